@@ -27,7 +27,8 @@ pub mod validation;
 pub mod weakest;
 
 use crate::record::Verdict;
-use crate::trials::quantity::significant;
+use crate::trials::quantity::{number, significant};
+use model::{Loaded, Service};
 
 /// A search ends at this many times the first load, or at the first load divided by the second number. Higher loads
 /// are expensive: each step up takes as long as all steps before it.
@@ -45,6 +46,12 @@ pub(crate) fn bracket(
     let high = of(Verdict::Missed).reduce(f64::min);
     let below = of(Verdict::Met).filter(|load| high.is_none_or(|high| *load < high));
     (below.reduce(f64::max), high)
+}
+
+/// The price of an instance, if the model states one.
+pub(crate) fn price(loaded: &Loaded, service: &Service) -> Option<f64> {
+    let path = format!("services.{}.price", service.name);
+    number(&loaded.sources.value(&path)?)
 }
 
 /// Rounds to four digits, so that the load can be written down and used again.

@@ -27,6 +27,7 @@ pub(super) struct Search<'a> {
     pub(super) plan: &'a CapacityPlan,
     /// An estimate of the simulated time of the searches after this one.
     pub(super) later: Duration,
+    pub(super) tested: Vec<MeasuredLoad<'a>>,
 }
 
 pub(super) struct SearchResult {
@@ -37,34 +38,31 @@ pub(super) struct SearchResult {
     pub(super) is_complete: bool,
 }
 
-impl<'a> Search<'a> {
-    pub(super) fn case(&self, model: &Model, first: f64) -> Result<SearchResult, StudyError> {
-        let mut tested: Vec<MeasuredLoad> = Vec::new();
-        let result = self.search(model, first, &mut tested);
-        let result = result.and_then(|()| self.curve(model, first, &mut tested));
-        self.runner.progress.reserve_at_most(self.later);
-        tested.retain(|point| !point.variant.runs.is_empty());
-        tested.sort_by(|a, b| a.load.total_cmp(&b.load));
-        let is_complete = match result {
-            Ok(()) => true,
-            Err(StudyError::Stopped) if !tested.is_empty() => false,
-            Err(error) => return Err(error),
-        };
-        Ok(self.found(&tested, is_complete))
+impl Search<'_> {
+    pub(super) fn case(mut self, first: f64) -> Result<SearchResult, StudyError> {
+        let result = self.search(first).and_then(|()| self.curve(first));
+        self.expect_runs(0);
+        self.tested.retain(|point| !point.variant.runs.is_empty());
+        self.tested.sort_by(|a, b| a.load.total_cmp(&b.load));
+        match result {
+            Err(StudyError::Stopped) if !self.tested.is_empty() => Ok(self.found(false)),
+            other => other.map(|()| self.found(true)),
+        }
+    }
+
+    /// Tells the progress that at most so many runs are left of this search.
+    fn expect_runs(&self, runs: u64) {
+        let time = self.runner.model.run.duration.saturating_mul(runs);
+        (self.runner.progress).reserve_at_most(time.saturating_add(self.later));
     }
 
     /// Tests loads until the capacity certainly lies between two of them.
-    fn search(
-        &self,
-        model: &Model,
-        first: f64,
-        tested: &mut Vec<MeasuredLoad<'a>>,
-    ) -> Result<(), StudyError> {
+    fn search(&mut self, first: f64) -> Result<(), StudyError> {
         let mut looks = 0;
-        let range = range(model, first);
+        let range = range(self.runner.model, first);
         let seen = rough_search(first, range, self.plan.within, |load, how| {
             looks += 1;
-            self.runner.look(model, load, how, looks)
+            self.runner.look(load, how, looks)
         })?;
         let wanted = Requirements {
             within: self.plan.within,
@@ -73,77 +71,50 @@ impl<'a> Search<'a> {
             error: 1.0 - CONFIDENCE,
             range,
         };
-        find(&wanted, &seen, |tests| self.measure(model, tests, tested))?;
-        Ok(())
+        find(&wanted, &seen, |tests| self.measure(tests)).map(drop)
     }
 
-    fn measure(
-        &self,
-        model: &Model,
-        tests: &[Test],
-        tested: &mut Vec<MeasuredLoad<'a>>,
-    ) -> Result<Vec<(Verdict, Reading)>, StudyError> {
+    fn measure(&mut self, tests: &[Test]) -> Result<Vec<(Verdict, Reading)>, StudyError> {
         for test in tests {
-            if tested.iter().all(|point| point.load != test.load) {
-                tested.push(self.runner.prepare(model, test.load)?);
+            if self.tested.iter().all(|point| point.load != test.load) {
+                self.tested.push(self.runner.prepare(test.load)?);
             }
         }
         // Tests begin with half of the replications that they may need.
-        let runs: u64 = tests
-            .iter()
-            .map(|test| 2 * u64::from(test.replications))
-            .sum();
-        let time = (model.run.duration).saturating_mul(runs + curve_runs(self.plan));
-        (self.runner.progress).reserve_at_most(time.saturating_add(self.later));
+        let runs = tests.iter().map(|test| 2 * u64::from(test.replications));
+        self.expect_runs(runs.sum::<u64>() + curve_runs(self.plan));
         let test_of = |load: f64| tests.iter().find(|test| test.load == load);
-        let mut running: Vec<(&mut MeasuredLoad, u32)> = (tested.iter_mut())
+        let mut running: Vec<(&mut MeasuredLoad, u32)> = (self.tested.iter_mut())
             .filter_map(|point| test_of(point.load).map(|test| (point, test.replications)))
             .collect();
         let result = self.runner.run(&mut running);
-        let objectives = &self.runner.objectives;
         for (point, _) in running {
             // A load that was stopped half-way was not tested as planned.
             point.searched = result.is_ok();
-            let error = test_of(point.load).filter(|_| result.is_ok());
-            let error = error.map_or(curve::POINTWISE, |test| test.error);
-            point.judgement = self.runner.judge(point, error);
+            if let Some(test) = test_of(point.load).filter(|_| point.searched) {
+                point.judgement = self.runner.judge(point, test.error);
+            }
         }
         result?;
         let judged = tests.iter().filter_map(|test| {
-            let point = tested.iter().find(|point| point.load == test.load)?;
-            let reading = objectives.reading(point.load, &point.variant.runs);
-            Some((point.judgement.verdict, curve::pooled(reading, point)))
+            let point = self.tested.iter().find(|point| point.load == test.load)?;
+            Some((point.judgement.verdict, self.runner.reading(point)))
         });
         Ok(judged.collect())
     }
 
-    fn curve(
-        &self,
-        model: &Model,
-        first: f64,
-        tested: &mut Vec<MeasuredLoad<'a>>,
-    ) -> Result<(), StudyError> {
-        let curve = model.run.duration.saturating_mul(curve_runs(self.plan));
-        let left = curve.saturating_add(self.later);
-        self.runner.progress.reserve_at_most(left);
-        let (low, high) = between(tested);
-        let far = match (low, high) {
+    fn curve(&mut self, first: f64) -> Result<(), StudyError> {
+        self.expect_runs(curve_runs(self.plan));
+        let far = match between(&self.tested) {
             (Some(low), Some(high)) => f64::midpoint(low, high) * BEYOND,
             (Some(low), None) => low,
             (None, _) => first,
         };
-        let (points, replications) = (self.plan.points, self.plan.replications);
-        curve::draw(
-            &self.runner,
-            model,
-            rounded(far),
-            points,
-            replications,
-            tested,
-        )
+        curve::draw(&self.runner, self.plan, rounded(far), &mut self.tested)
     }
 
-    fn found(&self, tested: &[MeasuredLoad], is_complete: bool) -> SearchResult {
+    fn found(&self, is_complete: bool) -> SearchResult {
+        let (runner, tested) = (&self.runner, &self.tested[..]);
         let (low, high) = between(tested);
         let (outcome, capacity) = match (low, high) {
             (Some(low), Some(high)) => (Outcome::Found, Some(crossing(tested, low, high))),
@@ -151,7 +122,6 @@ impl<'a> Search<'a> {
             (Some(_), None) => (Outcome::Above, None),
             (None, _) => (Outcome::Below, None),
         };
-        let runner = &self.runner;
         let recorded = |point: &MeasuredLoad| recorded(point, runner);
         let loads: Vec<LoadRecord> = tested.iter().map(recorded).collect();
         let limit = high.and_then(|high| tested.iter().find(|point| point.load == high));
@@ -163,15 +133,15 @@ impl<'a> Search<'a> {
             .or_else(|| tested.last().filter(|_| outcome == Outcome::Above));
         // If no load is low enough, the lowest one shows why.
         let shows = limit.or_else(|| tested.first().filter(|_| outcome == Outcome::Below));
-        let mut warnings: Vec<String> = (tested.iter())
-            .flat_map(|point| {
-                point
-                    .variant
+        let mut warnings = Vec::new();
+        for MeasuredLoad { load, variant, .. } in tested {
+            warnings.extend(
+                variant
                     .warnings
                     .iter()
-                    .map(|what| format!("at {}/s: {what}", point.load))
-            })
-            .collect();
+                    .map(|it| format!("at {load}/s: {it}")),
+            );
+        }
         warnings.extend(curve::non_monotonic(tested, runner));
         warnings.extend(curve::left_out(tested, low));
         if is_complete && !is_close(low, high) {
@@ -205,13 +175,11 @@ impl<'a> Search<'a> {
             knee: knee(&loads).filter(|_| outcome != Outcome::Below),
             loads,
         };
+        let violations = tested.iter().map(|point| violations(&point.variant.runs));
         SearchResult {
             case,
             warnings,
-            violations: tested
-                .iter()
-                .map(|point| violations(&point.variant.runs))
-                .sum(),
+            violations: violations.sum(),
             is_complete,
         }
     }

@@ -2,8 +2,9 @@
 //!
 //! The estimate only determines which load is tested next.
 
-use crate::measure::objectives::{Criterion, Objectives};
+use crate::measure::objectives::Objectives;
 use crate::record::replication::ReplicationResult;
+use itertools::Itertools;
 use stats::Summary;
 
 /// The result of the worst objective at one load.
@@ -86,46 +87,34 @@ pub(super) fn zero_crossing(readings: &[Reading]) -> Result<ZeroCrossing, Side> 
     let (a, b) = (pair[0], pair[1]);
     let gap = b.load - a.load;
     let slope = (a.balance - b.balance) / gap;
-    let between = ZeroCrossing {
+    let mut zero = ZeroCrossing {
         load: a.load + a.balance / slope,
         deviation: deviation(&[a, b]) / slope,
         between: (a.load, b.load),
     };
     // The slope between two close loads is mostly noise, so all nearby loads are used.
-    let near: Vec<Block> = (readings.iter())
-        .filter(|reading| reading.balance.abs() < NEAR)
-        .map(Block::of)
-        .collect();
-    let Some((load, slope)) = line(&near) else {
-        return Ok(between);
-    };
-    let deviation = deviation(&near) / slope;
-    let runs: f64 = near.iter().map(|block| block.runs).sum();
-    let is_inside = a.load - gap < load && load < b.load + gap;
-    let is_noisy = deviation / runs.sqrt() > gap / 4.0;
-    Ok(ZeroCrossing {
-        load: if is_noisy && is_inside {
-            load
-        } else {
-            between.load
-        },
-        deviation: if deviation > 0.0 {
-            deviation
-        } else {
-            between.deviation
-        },
-        ..between
-    })
+    let near = readings.iter().filter(|it| it.balance.abs() < NEAR);
+    let near = Vec::from_iter(near.map(Block::of));
+    if let Some((load, slope)) = line(&near) {
+        let deviation = deviation(&near) / slope;
+        let runs: f64 = near.iter().map(|block| block.runs).sum();
+        let is_noisy = deviation / runs.sqrt() > gap / 4.0;
+        if is_noisy && a.load - gap < load && load < b.load + gap {
+            zero.load = load;
+        }
+        if deviation > 0.0 {
+            zero.deviation = deviation;
+        }
+    }
+    Ok(zero)
 }
 
 /// Up to this value, the balance is nearly linear.
 const NEAR: f64 = 0.5;
 
 fn pooled(readings: &[Reading]) -> Vec<Block> {
-    let mut sorted = readings.to_vec();
-    sorted.sort_by(|a, b| a.load.total_cmp(&b.load));
     let mut blocks: Vec<Block> = Vec::new();
-    for reading in &sorted {
+    for reading in readings.iter().sorted_by(|a, b| a.load.total_cmp(&b.load)) {
         let mut block = Block::of(reading);
         while let Some(last) =
             blocks.pop_if(|last| last.balance < block.balance || last.load == block.load)
@@ -141,23 +130,18 @@ fn pooled(readings: &[Reading]) -> Vec<Block> {
 fn deviation(blocks: &[Block]) -> f64 {
     let freedom: f64 = blocks.iter().map(|block| block.freedom).sum();
     let squares: f64 = blocks.iter().map(|block| block.squares).sum();
-    if freedom > 0.0 {
-        (squares / freedom).sqrt()
-    } else {
-        0.0
-    }
+    // The degrees of freedom are a whole number, and without any there are no squares.
+    (squares / freedom.max(1.0)).sqrt()
 }
 
 /// Where the least-squares line crosses zero, and its slope downwards; `None` if it does not fall.
 fn line(blocks: &[Block]) -> Option<(f64, f64)> {
-    let runs: f64 = blocks.iter().map(|block| block.runs).sum();
-    let mean = |of: fn(&Block) -> f64| blocks.iter().map(|b| b.runs * of(b)).sum::<f64>() / runs;
-    let (load, balance) = (mean(|b| b.load), mean(|b| b.balance));
-    let apart = |b: &Block| (b.load - load, b.balance - balance);
-    let across: f64 = blocks.iter().map(|b| b.runs * apart(b).0.powi(2)).sum();
-    let down: f64 = (blocks.iter())
-        .map(|b| -b.runs * apart(b).0 * apart(b).1)
-        .sum();
+    let sum = |of: &dyn Fn(&Block) -> f64| blocks.iter().map(of).sum::<f64>();
+    let runs = sum(&|it| it.runs);
+    let load = sum(&|it| it.runs * it.load) / runs;
+    let balance = sum(&|it| it.runs * it.balance) / runs;
+    let across = sum(&|it| it.runs * (it.load - load).powi(2));
+    let down = sum(&|it| -it.runs * (it.load - load) * (it.balance - balance));
     let slope = down / across;
     (slope.is_finite() && slope > 0.0).then(|| (load + balance / slope, slope))
 }
@@ -176,28 +160,26 @@ impl Objectives {
             return worst;
         }
         let readings = self.all().map(|criterion| {
-            if runs.iter().any(|run| criterion.value(run).is_none()) {
+            let values = runs.iter().map(|run| criterion.value(run));
+            let Some(values) = values.collect::<Option<Vec<f64>>>() else {
                 return worst;
-            }
-            let values = runs.iter().filter_map(|run| criterion.value(run));
-            let each: Summary = values.clone().map(|v| balance(criterion, v)).collect();
-            let all: Summary = values.collect();
+            };
+            let balance = |value| balance(criterion.margin(value));
+            let each: Summary = values.iter().copied().map(balance).collect();
             Reading {
-                balance: balance(criterion, all.mean().unwrap_or(f64::NAN)),
+                balance: balance(Summary::from_iter(values).mean().unwrap_or(f64::NAN)),
                 variance: each.variance().unwrap_or(0.0),
                 ..worst
             }
         });
-        readings
-            .min_by(|a, b| a.balance.total_cmp(&b.balance))
-            .unwrap_or(worst)
+        let lowest = readings.min_by(|a, b| a.balance.total_cmp(&b.balance));
+        lowest.unwrap_or(worst)
     }
 }
 
 /// A margin between -1 and 1: 0 at the limit, and nearly linear on both sides of it if latency grows without
 /// bound, as in a queue.
-fn balance(criterion: &Criterion, value: f64) -> f64 {
-    let margin = criterion.margin(value);
+pub(super) fn balance(margin: f64) -> f64 {
     margin / (2.0 - margin)
 }
 
@@ -244,13 +226,8 @@ mod tests {
     #[test]
     fn all_may_be_on_one_side() {
         assert_eq!(zero_crossing(&[]), Err(Side::Above));
-        assert_eq!(
-            zero_crossing(&[reading(1.0, 0.2, 1), reading(2.0, 0.1, 1)]),
-            Err(Side::Below)
-        );
-        assert_eq!(
-            zero_crossing(&[reading(1.0, -1.0, 1), reading(2.0, -1.0, 1)]),
-            Err(Side::Above)
-        );
+        let of = |a, b| zero_crossing(&[reading(1.0, a, 1), reading(2.0, b, 1)]);
+        assert_eq!(of(0.2, 0.1), Err(Side::Below));
+        assert_eq!(of(-1.0, -1.0), Err(Side::Above));
     }
 }

@@ -1,6 +1,6 @@
 //! Computes the curve of the tested loads, the point where the margin crosses zero, and the knee.
 
-use super::crossing::Reading;
+use super::CapacityPlan;
 use super::record::{Bounded, Latencies, LoadRecord, ObjectiveAtLoad};
 use super::runner::{LoadRunner, MeasuredLoad};
 use crate::StudyError;
@@ -9,10 +9,8 @@ use crate::measure::objectives::{Judgement, Objective, Verdict, WORST};
 use crate::record::Estimate;
 use crate::record::replication::summary;
 use crate::search::rounded;
-use model::Model;
+use itertools::Itertools;
 
-/// The error of an interval of the curve, on each side. It holds for that interval alone.
-pub(super) const POINTWISE: f64 = 0.025;
 /// A mean latency is precise enough for the curve if the width of its interval is below this share of it.
 const NARROW: f64 = 0.1;
 /// A verdict contradicts the search if the probability that it is wrong is below this.
@@ -22,38 +20,24 @@ const CONTRADICTS: f64 = 0.0005;
 /// often suffices; the others are only run where the noise is stronger.
 pub(super) fn draw<'a>(
     runner: &LoadRunner<'a>,
-    model: &Model,
+    plan: &CapacityPlan,
     far: f64,
-    points: u32,
-    replications: u32,
     tested: &mut Vec<MeasuredLoad<'a>>,
 ) -> Result<(), StudyError> {
-    let step = far / f64::from(points.max(1));
-    let is_near = |load: f64| {
-        tested
-            .iter()
-            .any(|point| (point.load - load).abs() < step / 2.0)
-    };
-    let loads = (1..=points).map(|n| rounded(step * f64::from(n)));
-    let loads: Vec<f64> = loads
-        .filter(|load| *load > 0.0 && !is_near(*load))
-        .collect();
-    let first = tested.len();
-    for load in loads {
-        tested.push(runner.prepare(model, load)?);
-    }
-    let mut result = Ok(());
-    for part in [4, 2, 1] {
-        let count = replications.div_ceil(part).max(2);
-        let is_open = |point: &&mut MeasuredLoad| !is_known(point, runner);
-        let open = tested[first..].iter_mut().filter(is_open);
-        let mut open: Vec<(&mut MeasuredLoad, u32)> = open.map(|point| (point, count)).collect();
-        result = result.and_then(|()| runner.run(&mut open));
-        for (point, _) in open {
-            point.judgement = runner.judge(point, POINTWISE);
+    let (step, first) = (far / f64::from(plan.points.max(1)), tested.len());
+    for load in (1..=plan.points).map(|n| rounded(step * f64::from(n))) {
+        let is_near = |point: &MeasuredLoad| (point.load - load).abs() < step / 2.0;
+        if load > 0.0 && !tested[..first].iter().any(is_near) {
+            tested.push(runner.prepare(load)?);
         }
     }
-    result
+    for part in [4, 2, 1] {
+        let count = plan.replications.div_ceil(part).max(2);
+        let is_open = |point: &&mut MeasuredLoad| !is_known(point, runner);
+        let open = tested[first..].iter_mut().filter(is_open);
+        runner.run(&mut Vec::from_iter(open.map(|point| (point, count))))?;
+    }
+    Ok(())
 }
 
 /// Whether it is clear if a load meets the objectives, and its latency is precise enough.
@@ -61,10 +45,8 @@ fn is_known(point: &MeasuredLoad, runner: &LoadRunner<'_>) -> bool {
     let name = format!("{}.latency.mean", runner.load.name());
     let latency = find_metric(&runner.metrics, &name).is_none_or(|at| {
         let values = summary(&point.variant.runs, at);
-        let width = values.half_width(0.95).map(|half| 2.0 * half);
-        width
-            .zip(values.mean())
-            .is_some_and(|(width, mean)| width <= NARROW * mean)
+        let both = values.half_width(0.95).zip(values.mean());
+        both.is_some_and(|(half, mean)| 2.0 * half <= NARROW * mean)
     });
     latency && point.judgement.verdict != Verdict::Unclear
 }
@@ -103,55 +85,34 @@ pub(super) fn doubt(
             && between.contains(&point.load)
     });
     let point = open.min_by_key(|point| std::cmp::Reverse(point.variant.runs.len()))?;
-    let mut each = point.judgement.each.iter().map(|it| &it.one);
+    let (load, mut each) = (point.load, point.judgement.each.iter().map(|it| &it.one));
     let (metric, doubt) =
         each.find_map(|one| Some((one.objective.metric(), one.doubt.as_ref()?)))?;
-    Some(format!(
-        "at {}/s, `{metric}` is unclear: {doubt}",
-        point.load
-    ))
+    Some(format!("at {load}/s, `{metric}` is unclear: {doubt}"))
 }
 
 /// The objectives that the load which meets all others has too few requests to judge.
 pub(super) fn left_out(tested: &[MeasuredLoad], low: Option<f64>) -> Vec<String> {
     let met = tested.iter().filter(|point| Some(point.load) == low);
-    let each = met
-        .flat_map(|point| &point.judgement.each)
-        .map(|it| &it.one);
-    let unclear = each.filter(|one| one.verdict == Verdict::Unclear);
+    let each = met.flat_map(|point| &point.judgement.each);
+    let unclear = each.filter(|it| it.one.verdict == Verdict::Unclear);
     let warning = |metric| format!("`{metric}` has too few requests to be judged, and is left out");
-    unclear.map(|one| warning(one.objective.metric())).collect()
-}
-
-/// The reading of a load with the margin by which it was judged, that of all replications together.
-pub(super) fn pooled(reading: Reading, point: &MeasuredLoad) -> Reading {
-    let margin = point.judgement.margin();
-    if margin <= WORST {
-        return reading;
-    }
-    Reading {
-        balance: margin / (2.0 - margin),
-        ..reading
-    }
+    unclear
+        .map(|it| warning(it.one.objective.metric()))
+        .collect()
 }
 
 /// Where the margin of the worst objective crosses zero between two tested loads: on the straight line between
 /// the last load above zero and the next one below.
 pub(super) fn crossing(tested: &[MeasuredLoad], low: f64, high: f64) -> f64 {
-    let inside = tested
-        .iter()
-        .filter(|point| (low..=high).contains(&point.load));
-    let margins: Vec<(f64, f64)> = inside
-        .map(|point| (point.load, point.judgement.margin()))
-        .collect();
-    let falls = margins
-        .windows(2)
-        .rfind(|pair| pair[0].1 >= 0.0 && pair[1].1 < 0.0);
-    match falls {
-        Some(&[(a, above), (b, below)]) if below > WORST => a + (b - a) * above / (above - below),
+    let margins = tested.iter().map(|it| (it.load, it.judgement.margin()));
+    let inside = margins.filter(|(load, _)| (low..=high).contains(load));
+    let pairs = inside.tuple_windows();
+    match pairs.filter(|(a, b)| a.1 >= 0.0 && b.1 < 0.0).last() {
+        Some(((a, above), (b, below))) if below > WORST => a + (b - a) * above / (above - below),
         // Nothing was answered at the higher load, so nothing can be interpolated.
-        Some(&[(a, _), (b, _)]) => f64::midpoint(a, b),
-        _ => f64::midpoint(low, high),
+        Some(((a, _), (b, _))) => f64::midpoint(a, b),
+        None => f64::midpoint(low, high),
     }
 }
 
@@ -166,10 +127,8 @@ pub(super) fn recorded(tested: &MeasuredLoad, runner: &LoadRunner<'_>) -> LoadRe
     let (workload, metrics) = (runner.load.name(), &runner.metrics);
     let throughputs = runner.throughputs();
     let throughput = (tested.variant.runs.iter()).filter_map(|run| {
-        throughputs
-            .iter()
-            .map(|at| run.values[*at])
-            .sum::<Option<f64>>()
+        let each = throughputs.iter().map(|at| run.values[*at]);
+        each.sum::<Option<f64>>()
     });
     let sample = tested.variant.sample();
     let of = |what: &str| match find_metric(metrics, &format!("{workload}.{what}")) {
@@ -185,7 +144,7 @@ pub(super) fn recorded(tested: &MeasuredLoad, runner: &LoadRunner<'_>) -> LoadRe
         replications: tested.variant.runs.len() as u32,
         searched: tested.searched,
         verdict: tested.judgement.verdict,
-        cut: tested.variant.runs.iter().find_map(|run| run.cut.clone()),
+        cut: tested.variant.cut(),
         throughput: Estimate::of(&throughput.collect(), metrics[throughputs[0]].unit),
         availability: of("availability"),
         degraded: of("degraded"),
@@ -205,16 +164,13 @@ pub(super) fn recorded(tested: &MeasuredLoad, runner: &LoadRunner<'_>) -> LoadRe
 /// tried.
 pub(super) fn knee(loads: &[LoadRecord]) -> Option<Bounded> {
     let power = |point: &LoadRecord| Some(point.throughput.mean? / point.latency_ms.mean.mean?);
-    let powers: Vec<(f64, f64)> = loads
-        .iter()
-        .filter_map(|point| Some((point.load, power(point).filter(|p| p.is_finite())?)))
-        .collect();
-    let best = (0..powers.len()).max_by(|a, b| powers[*a].1.total_cmp(&powers[*b].1))?;
-    let below = powers.get(best.checked_sub(1)?)?;
-    let above = powers.get(best + 1)?;
+    let powers =
+        (loads.iter()).filter_map(|it| Some((it.load, power(it).filter(|p| p.is_finite())?)));
+    let (loads, powers): (Vec<f64>, Vec<f64>) = powers.unzip();
+    let best = powers.into_iter().position_max_by(f64::total_cmp)?;
     Some(Bounded {
-        value: powers[best].0,
-        low: below.0,
-        high: above.0,
+        value: loads[best],
+        low: loads[best.checked_sub(1)?],
+        high: *loads.get(best + 1)?,
     })
 }

@@ -21,7 +21,8 @@ pub use record::{Bounded, Capacity, Case, Latencies, LoadRecord, ObjectiveAtLoad
 
 use crate::StudyError;
 
-use crate::measure::objectives::{Objective, Verdict, objectives_of};
+use crate::measure::objectives::{Criterion, Objective, Verdict, objectives_of};
+use itertools::Itertools;
 
 use crate::search::{losses, saturation};
 use crate::trials::load::Load;
@@ -90,33 +91,28 @@ pub fn capacity(
     progress.reserve(likely_time(model, plan, wanted));
 
     let mut found: Vec<SearchResult> = Vec::new();
-    let names = plan.without.iter().map(Loss::to_string);
-    let all = std::iter::once((String::new(), model)).chain(names.zip(&losses));
-    for (at, (without, model)) in all.enumerate() {
-        let intact = found.first().map(|found| found.case.clone());
-        let first = intact.as_ref().and_then(|case| case.capacity);
+    for (at, model) in [model].into_iter().chain(&losses).enumerate() {
+        let intact = found.first().map(|found| &found.case);
+        let first = intact.and_then(|case| case.capacity);
         // A system with a loss has its own figures.
         let runner = LoadRunner::new(model, &load, &guards, &options, progress);
-        objectives = Vec::from_iter(
-            runner
-                .objectives
-                .all()
-                .map(|it| (it.objective.clone(), it.is_implied)),
-        );
+        objectives = runner.objectives.all().cloned().collect();
         let search = Search {
             runner,
             plan,
             later: likely_time(model, plan, wanted - at - 1),
+            tested: Vec::new(),
         };
-        let mut result = match search.case(model, first.unwrap_or(load.own())) {
+        let mut result = match search.case(first.unwrap_or(load.own())) {
             Err(StudyError::Stopped) if !found.is_empty() => break,
             other => other?,
         };
-        if at > 0 {
-            result.case.lost = losses::gone(model, &plan.without[at - 1])?;
+        if let Some(intact) = intact {
+            let loss = &plan.without[at - 1];
+            result.case.lost = losses::gone(model, loss)?;
+            result.case.left = ratio(&result.case, intact);
+            result.case.without = loss.to_string();
         }
-        result.case.left = intact.and_then(|intact| ratio(&result.case, &intact));
-        result.case.without = without;
         found.push(result);
         if progress.is_stopped() {
             break;
@@ -133,14 +129,12 @@ pub fn capacity(
         simulated_s: model.run.duration.as_secs_f64(),
         own_load: load.own(),
         within: plan.within,
-        precise: found
-            .iter()
-            .all(|found| is_precise(&found.case, plan.within)),
+        precise: found.iter().all(|it| is_precise(&it.case, plan.within)),
         confidence: CONFIDENCE,
         objectives,
         warnings: (derived.map(|_| saturation::NOTE.to_owned()).into_iter())
             .chain(period_warning(model))
-            .chain(warnings(&found))
+            .chain(found.iter().flat_map(|it| &it.warnings).unique().cloned())
             .collect(),
         violations: found.iter().map(|found| found.violations).sum(),
         cases: found.into_iter().map(|found| found.case).collect(),
@@ -148,21 +142,22 @@ pub fn capacity(
 }
 
 /// Leaves out the implied objectives that limit no capacity.
-fn shown(all: Vec<(Objective, bool)>, found: &mut [SearchResult]) -> Vec<Objective> {
+fn shown(all: Vec<Criterion>, found: &mut [SearchResult]) -> Vec<Objective> {
     let mut shown = Vec::new();
-    for (objective, is_implied) in all {
+    for one in all {
         let at = shown.len();
         let limits = |case: &Case| {
             let lowest = case.loads.first().and_then(|load| load.objectives.get(at));
-            case.limits.contains(&objective) || lowest.is_some_and(|it| it.verdict != Verdict::Met)
+            let is_never_met = lowest.is_some_and(|it| it.verdict != Verdict::Met);
+            case.limits.contains(&one.objective) || is_never_met
         };
-        if !is_implied || found.iter().any(|it| limits(&it.case)) {
-            shown.push(objective);
+        if !one.is_implied || found.iter().any(|it| limits(&it.case)) {
+            shown.push(one.objective);
         } else {
             let loads = found.iter_mut().flat_map(|it| &mut it.case.loads);
-            loads
-                .filter(|load| at < load.objectives.len())
-                .for_each(|load| _ = load.objectives.remove(at));
+            for load in loads.filter(|load| at < load.objectives.len()) {
+                load.objectives.remove(at);
+            }
         }
     }
     shown
@@ -187,21 +182,9 @@ fn period_warning(model: &Model) -> Option<String> {
     })
 }
 
-/// Each warning once.
-fn warnings(found: &[SearchResult]) -> Vec<String> {
-    let mut warnings: Vec<String> = Vec::new();
-    for warning in found.iter().flat_map(|found| &found.warnings) {
-        if !warnings.contains(warning) {
-            warnings.push(warning.clone());
-        }
-    }
-    warnings
-}
-
 /// How far the search has come.
 fn stopped(found: &[SearchResult], wanted: usize) -> String {
-    let open = found.iter().filter(|found| !found.is_complete).count();
-    let done = found.len() - open;
+    let done = found.iter().filter(|found| found.is_complete).count();
     match wanted {
         1 => "stopped by the user before the search and its curve were finished".to_owned(),
         _ => format!("stopped by the user after {done} of {wanted} searches"),
@@ -209,10 +192,7 @@ fn stopped(found: &[SearchResult], wanted: usize) -> String {
 }
 
 fn is_precise(case: &Case, within: f64) -> bool {
-    match (case.low, case.high) {
-        (Some(low), Some(high)) => high - low <= within * low,
-        _ => false,
-    }
+    (case.low.zip(case.high)).is_some_and(|(low, high)| high - low <= within * low)
 }
 
 /// The ratio of two capacities; `None` if either was not found.

@@ -3,7 +3,6 @@
 //! It is estimated on a ladder of loads around the capacity that was found, by the means of a few replications. So a
 //! value without influence costs two loads.
 
-use super::curve::{POINTWISE, pooled};
 use super::runner::{LoadRunner, guards};
 use super::{Capacity, CapacityPlan, Case};
 use crate::measure::metrics::Unit;
@@ -15,7 +14,6 @@ use crate::search::saturation;
 use crate::trials::load::Load;
 use crate::trials::progress::Progress;
 use crate::trials::run::Options;
-use model::Model;
 
 /// The ratio of two loads of the ladder, and its rungs: from a hundredth of the capacity to five times.
 const STEP: f64 = 1.05;
@@ -54,12 +52,12 @@ pub fn ranges(
         let rungs = cases.zip(&starts).zip(from).map(|((model, start), from)| {
             let model = model?;
             let runner = LoadRunner::new(&model, &load, &guards, &options, progress);
-            let mut is_met = |rung| {
-                let (is_met, used) = meets(&runner, &model, at(*start, rung))?;
-                events += used;
-                Some(is_met)
-            };
-            highest(*from, &mut is_met)
+            highest(*from, &mut |rung| {
+                let mut point = runner.prepare(at(*start, rung)).ok()?;
+                runner.run(&mut [(&mut point, REPLICATIONS)]).ok()?;
+                events += point.variant.events();
+                Some(runner.reading(&point).balance >= 0.0)
+            })
         });
         let rungs: Vec<i32> = rungs.collect::<Option<_>>()?;
         Some((rungs, events))
@@ -84,24 +82,18 @@ pub fn ranges(
     };
     let figure = |case: &Case| {
         let loss = Some(&*case.without).filter(|loss| !loss.is_empty());
+        let value = case.capacity.or(case.low);
         Figure {
             noise: 1.5 * (STEP - 1.0),
-            ..Figure::new(
-                "capacity",
-                loss,
-                Unit::PerSecond,
-                case.capacity.or(case.low),
-            )
+            ..Figure::new("capacity", loss, Unit::PerSecond, value)
         }
     };
     let claim = |(figure, case): (usize, &Case)| {
-        let (bounds, words) = if case.capacity.or(case.low) >= Some(record.own_load) {
-            ((record.own_load, f64::INFINITY), ("enough", "not enough"))
+        let own = record.own_load;
+        let (bounds, words) = if case.capacity.or(case.low) >= Some(own) {
+            ((own, f64::INFINITY), ("enough", "not enough"))
         } else {
-            (
-                (f64::NEG_INFINITY, record.own_load),
-                ("not enough", "enough"),
-            )
+            ((f64::NEG_INFINITY, own), ("not enough", "enough"))
         };
         Claim {
             figure,
@@ -129,16 +121,6 @@ fn start(case: &Case) -> f64 {
 
 fn at(start: f64, rung: i32) -> f64 {
     rounded(start * STEP.powi(rung))
-}
-
-/// Whether the means meet the objectives, and the events that it took to see; `None` after a stop.
-fn meets(runner: &LoadRunner<'_>, model: &Model, rate: f64) -> Option<(bool, u64)> {
-    let mut point = runner.prepare(model, rate).ok()?;
-    runner.run(&mut [(&mut point, REPLICATIONS)]).ok()?;
-    point.judgement = runner.judge(&point, POINTWISE);
-    let reading = runner.objectives.reading(rate, &point.variant.runs);
-    let is_met = pooled(reading, &point).balance >= 0.0;
-    Some((is_met, point.variant.events()))
 }
 
 /// The highest rung that is met, searched in growing steps from one; below `LOWEST` if there is none.

@@ -4,11 +4,11 @@
 //! the same figures. The quick runs use other replications, so that they reveal nothing about the draws by
 //! which loads are judged.
 
+use super::crossing::{Reading, balance};
 use super::estimate::{Effort, RoughResult};
-
 use crate::StudyError;
 use crate::measure::metrics::{Metric, find_metric};
-use crate::measure::objectives::{Judged, Judgement, Objective, Objectives, Verdict};
+use crate::measure::objectives::{Judged, Judgement, Objective, Objectives, Verdict, WORST};
 use crate::measure::wanted::Wanted;
 use crate::measure::within_run::is_steady;
 use crate::trials::bench::SEARCHING;
@@ -20,6 +20,8 @@ use clock::Duration;
 use model::{Model, Warmup};
 use std::borrow::Cow;
 
+/// The error of an interval of the curve, on each side. It holds for that interval alone.
+const POINTWISE: f64 = 0.025;
 /// A workload with fewer requests in a replication would keep every load unclear.
 const SPARSE: f64 = 30.0;
 /// The number of whole replications in a look at a load.
@@ -31,6 +33,7 @@ const SHORTEST: f64 = 0.05;
 
 /// What the loads of a model have in common.
 pub(super) struct LoadRunner<'a> {
+    pub(super) model: &'a Model,
     pub(super) load: &'a Load,
     pub(super) objectives: Objectives,
     pub(super) metrics: Vec<Metric>,
@@ -49,7 +52,7 @@ pub(super) struct MeasuredLoad<'a> {
 
 impl<'a> LoadRunner<'a> {
     pub(super) fn new(
-        model: &Model,
+        model: &'a Model,
         load: &'a Load,
         guards: &[Objective],
         options: &'a Options,
@@ -57,6 +60,7 @@ impl<'a> LoadRunner<'a> {
     ) -> Self {
         let metrics = Metric::of(model, &Wanted::RESOURCES);
         Self {
+            model,
             load,
             objectives: Objectives::lasting(model, &metrics).and(guards, &metrics),
             metrics,
@@ -89,47 +93,50 @@ impl<'a> LoadRunner<'a> {
         judgement
     }
 
-    /// Prepares a load.
-    pub(super) fn prepare(&self, model: &Model, load: f64) -> Result<MeasuredLoad<'a>, StudyError> {
-        let model = Cow::Owned(self.load.at(model, load));
+    /// The reading of a load with the margin by which it was judged, that of all replications together.
+    pub(super) fn reading(&self, point: &MeasuredLoad<'_>) -> Reading {
+        let mut reading = self.objectives.reading(point.load, &point.variant.runs);
+        if point.judgement.margin() > WORST {
+            reading.balance = balance(point.judgement.margin());
+        }
+        reading
+    }
+
+    fn variant(&self, model: Model) -> Result<Variant<'a>, StudyError> {
+        let model = Cow::Owned(model);
+        Ok(Variant::of(model, Wanted::RESOURCES, self.options, self.progress)?.lasting())
+    }
+
+    pub(super) fn prepare(&self, load: f64) -> Result<MeasuredLoad<'a>, StudyError> {
         Ok(MeasuredLoad {
             load,
-            variant: Variant::of(model, Wanted::RESOURCES, self.options, self.progress)?.lasting(),
+            variant: self.variant(self.load.at(self.model, load))?,
             judgement: Judgement::NONE,
             searched: false,
         })
     }
 
-    /// Runs several loads at the same time, each up to a total number of replications.
+    /// Runs several loads at the same time, each up to a total number of replications. Then judges each for itself, also
+    /// after a stop.
     pub(super) fn run(&self, loads: &mut [(&mut MeasuredLoad<'_>, u32)]) -> Result<(), StudyError> {
-        let wanted = loads
-            .iter_mut()
-            .map(|(point, count)| (&mut point.variant, *count));
-        run_variants(wanted.collect(), None)
+        let wanted = (loads.iter_mut()).map(|(it, count)| (&mut it.variant, *count));
+        let result = run_variants(wanted.collect(), None);
+        for (point, _) in loads {
+            point.judgement = self.judge(point, POINTWISE);
+        }
+        result
     }
 
     /// A quick look at a load, with its own draws.
-    pub(super) fn look(
-        &self,
-        model: &Model,
-        load: f64,
-        how: Effort,
-        number: u32,
-    ) -> Result<RoughResult, StudyError> {
-        let mut model = self.load.at(model, load);
+    pub(super) fn look(&self, load: f64, how: Effort, nth: u32) -> Result<RoughResult, StudyError> {
+        let mut model = self.load.at(self.model, load);
         let is_short = how == Effort::Short && is_steady(&model);
         if is_short {
             shorten(&mut model, load);
         }
         let runs = if how == Effort::Short { 1 } else { FULL_RUNS };
-        let mut variant = Variant::of(
-            Cow::Owned(model),
-            Wanted::RESOURCES,
-            self.options,
-            self.progress,
-        )?
-        .lasting();
-        variant.first = SEARCHING + number * FULL_RUNS;
+        let mut variant = self.variant(model)?;
+        variant.first = SEARCHING + nth * FULL_RUNS;
         variant.run_up_to(runs)?;
         let done = variant.runs;
         let mean = |at: usize| {

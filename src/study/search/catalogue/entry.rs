@@ -191,24 +191,20 @@ impl Entry {
         };
         let (kind, size, element) = match way {
             Way::Refusing => (Kind::Refusing, None, fault("crash", None)),
-            Way::Silent => (
-                Kind::Silent,
-                None,
-                fault("crash", Some(("mode", "blackhole".into()))),
-            ),
+            Way::Silent => {
+                let mode = Some(("mode", "blackhole".into()));
+                (Kind::Silent, None, fault("crash", mode))
+            }
             Way::Paused(_) => (Kind::Paused, None, fault("pause", None)),
             Way::Slow(factor) => {
                 let stretches = service.and_then(|service| only_waits(model, service));
-                let element = if stretches.is_some() {
+                let mut element = if stretches.is_some() {
                     let keys = json!({"latency": {"to": place_keys(model, place), "add": 0}});
                     Element::of(FAULTS, keys).sized("/latency/add")
                 } else {
                     fault("slow", Some(("factor", 0.into()))).sized("/slow/factor")
                 };
-                let element = Element {
-                    stretches,
-                    ..element
-                };
+                element.stretches = stretches;
                 (Kind::Slow, Some(Size::Factor(factor)), element)
             }
             Way::Failing(ratio) => {
@@ -221,21 +217,16 @@ impl Entry {
             Way::Paused(time) => time.filter(|time| !time.is_zero() && *time <= ROLLOUT),
             _ => None,
         };
-        let length = passes
-            .map(|time| format!(" for {time}"))
-            .unwrap_or_default();
+        let length = passes.map_or(String::new(), |time| format!(" for {time}"));
         let name = format!("{} {}{length}", place.label(model), kind.name());
         let hits = instances(model, place);
+        let effect = if hits.is_empty() { &name } else { kind.name() };
         Self {
             scope: Some(scope),
             place: Some((place, way)),
             service,
             size,
-            effect: if hits.is_empty() {
-                name.clone()
-            } else {
-                kind.name().to_owned()
-            },
+            effect: effect.to_owned(),
             hits,
             passes,
             ..Self::new(name, kind, vec![element])
@@ -267,6 +258,16 @@ impl Entry {
             Some(size) => format!("{} {}", self.name, size.words()),
             None => self.name.clone(),
         }
+    }
+
+    /// Its effect with its size and length: equal for entries that do the same to what they hit.
+    pub(super) fn whole_effect(&self) -> String {
+        format!("{} {:?} {:?}", self.effect, self.size, self.passes)
+    }
+
+    /// Whether a node or a zone fails.
+    pub(crate) fn is_of_machines(&self) -> bool {
+        matches!(self.scope, Some(Scope::Node | Scope::Zone))
     }
 
     /// The same with its size at another [level](Size::at).

@@ -40,10 +40,9 @@ impl Mirrors {
             }
         };
         let numbered = |entry: &Entry| {
-            let effect = format!("{} {:?} {:?}", entry.effect, entry.size, entry.passes);
             let next = mix(2, effects.len() as u64);
             Numbered {
-                effect: *effects.entry(effect).or_insert(next),
+                effect: *effects.entry(entry.whole_effect()).or_insert(next),
                 kind: entry.kind,
                 hits: entry.hits.iter().map(numbers).collect(),
             }

@@ -26,7 +26,8 @@ pub(crate) use yaml::yaml;
 
 use clock::Duration;
 use entry::Element;
-use model::{Discovery, Loaded, Model, Place, ServiceId, Source};
+use itertools::{Itertools, chain};
+use model::{Discovery, Loaded, Model, Place, ServiceId, Source, Workload};
 use places::{groups, inside, instances};
 use rates::stated;
 use serde_json::{Value, json};
@@ -37,21 +38,14 @@ pub(crate) fn catalogue(
     loaded: &Loaded,
     wanted: &dyn Fn(Kind, Option<Scope>) -> bool,
 ) -> Vec<Entry> {
-    let implied = [
-        failures(loaded),
-        surges(loaded),
-        failovers(loaded),
-        deployments(loaded),
-    ]
-    .concat();
+    let implied = [failures, surges, failovers, deployments].map(|list| list(loaded));
     let (mut entries, mut positions) = (Vec::<Entry>::new(), BTreeMap::new());
-    for entry in implied {
+    for entry in implied.into_iter().flatten() {
         if !wanted(entry.kind, entry.scope) {
             continue;
         }
-        let at = *positions
-            .entry(identity(&loaded.model, &entry))
-            .or_insert(entries.len());
+        let key = identity(&loaded.model, &entry);
+        let at = *positions.entry(key).or_insert(entries.len());
         let Some(same) = entries.get_mut(at) else {
             entries.push(entry);
             continue;
@@ -78,7 +72,7 @@ pub(crate) fn catalogue(
     entries
 }
 
-/// The same for entries that are the same.
+/// A key that is equal for entries which do the same at the same place.
 fn identity(model: &Model, entry: &Entry) -> (String, Option<Scope>, Vec<Hit>) {
     let is_only_node = |hit: &Hit| {
         let Hit::Instance(service, number) = *hit else {
@@ -92,8 +86,7 @@ fn identity(model: &Model, entry: &Entry) -> (String, Option<Scope>, Vec<Hit>) {
         Some(Scope::Node) if entry.hits.first().is_some_and(is_only_node) => Some(Scope::Zone),
         other => other,
     };
-    let effect = format!("{} {:?} {:?}", entry.effect, entry.size, entry.passes);
-    (effect, scope, entry.hits.clone())
+    (entry.whole_effect(), scope, entry.hits.clone())
 }
 
 /// Each place, in each way.
@@ -101,22 +94,17 @@ fn failures(Loaded { model, sources }: &Loaded) -> Vec<Entry> {
     let mut entries = Vec::new();
     for (scope, service, places) in groups(model) {
         let service = service.map(|service| &*model.services[service].name);
-        for kind in [
-            Kind::Refusing,
-            Kind::Silent,
-            Kind::Paused,
-            Kind::Slow,
-            Kind::Failing,
-        ] {
+        use Kind::{Failing, Paused, Refusing, Silent, Slow};
+        for kind in [Refusing, Silent, Paused, Slow, Failing] {
             let key = format!("{}.{}", scope.name(), kind.name());
             let Some(stated) = stated(sources, service, &key) else {
                 continue;
             };
             let way = match kind {
-                Kind::Refusing => Way::Refusing,
-                Kind::Silent => Way::Silent,
-                Kind::Paused => Way::Paused(Some(Duration::from_secs_f64(stated.rate.mttr_s))),
-                Kind::Slow => Way::Slow(stated.factor),
+                Refusing => Way::Refusing,
+                Silent => Way::Silent,
+                Paused => Way::Paused(Some(Duration::from_secs_f64(stated.rate.mttr_s))),
+                Slow => Way::Slow(stated.factor),
                 _ => Way::Failing(stated.ratio),
             };
             entries.extend(places.iter().map(|place| Entry {
@@ -133,18 +121,19 @@ fn surges(Loaded { model, sources }: &Loaded) -> Vec<Entry> {
     let Some(stated) = stated(sources, None, Kind::Surge.name()) else {
         return Vec::new();
     };
-    let has_rate = |at: &usize| !matches!(model.workloads[*at].source, Source::Batch { .. });
-    let all = Vec::from_iter((0..model.workloads.len()).filter(has_rate));
+    let all = surging(model);
     let together = (all.len() > 1).then_some(&all[..]);
     let surge = |workloads| Entry {
         rates: vec![stated.rate.clone()],
         ..Entry::surge(model, workloads, stated.factor)
     };
-    together
-        .into_iter()
-        .chain(all.chunks(1))
-        .map(surge)
-        .collect()
+    chain(together, all.chunks(1)).map(surge).collect()
+}
+
+/// The workloads that can surge: all but batches.
+pub(crate) fn surging(model: &Model) -> Vec<usize> {
+    let has_rate = |it: &Workload| !matches!(it.source, Source::Batch { .. });
+    model.workloads.iter().positions(has_rate).collect()
 }
 
 /// The worst failover of each service with a standby: the old primary is back before its name has moved, so that new
@@ -155,21 +144,16 @@ fn failovers(Loaded { model, sources }: &Loaded) -> Vec<Entry> {
         let stated = stated(sources, Some(&service.name), Kind::Failover.name())?;
         let element = Element::of(FAULTS, json!({"crash": {"leader": service.name}}));
         let name = format!("{} failover", service.name);
+        let down_s = (promotion / 3.0).ceil().clamp(1.0, 10.0);
         Some(Entry {
             service: Some(at),
-            passes: Some(Duration::from_secs_f64(
-                (promotion / 3.0).ceil().clamp(1.0, 10.0),
-            )),
+            passes: Some(Duration::from_secs_f64(down_s)),
             rates: vec![stated.rate],
             ..Entry::new(name, Kind::Failover, vec![element])
         })
     };
-    model
-        .services
-        .iter()
-        .enumerate()
-        .filter_map(failover)
-        .collect()
+    let services = model.services.iter().enumerate();
+    services.filter_map(failover).collect()
 }
 
 /// A restart and a bad push of each service, with the strategy and the rollback of its deployments in the model.
@@ -185,16 +169,13 @@ fn deployments(loaded: &Loaded) -> Vec<Entry> {
         };
         let strategy = own_key("strategy").unwrap_or_else(|| strategy(model, service));
         let mut keys = json!({"service": name, "strategy": strategy});
+        let label = |kind: Kind| format!("{name} {}", kind.name().replace('_', " "));
         let entry = |kind: Kind, element, rate| Entry {
             service: Some(service),
             effect: kind.name().to_owned(),
             hits: instances(model, Place::Service(service)),
             rates: vec![rate],
-            ..Entry::new(
-                format!("{name} {}", kind.name().replace('_', " ")),
-                kind,
-                vec![element],
-            )
+            ..Entry::new(label(kind), kind, vec![element])
         };
         if let Some(stated) = stated(sources, Some(name), Kind::Restart.name()) {
             let element = Element::of(DEPLOYMENTS, keys.clone());

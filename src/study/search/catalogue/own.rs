@@ -33,13 +33,9 @@ pub(super) fn entries(Loaded { model, sources }: &Loaded) -> Vec<(Entry, bool)> 
     for path in [DEPLOYMENTS, PUSHES] {
         for (at, keys) in list(sources, path).into_iter().enumerate() {
             let key = format!("{path}.{at}");
-            let name = match (
-                keys["service"].as_str(),
-                keys.get("change"),
-                keys.get("set"),
-            ) {
-                (Some(service), Some(_), _) => format!("{service} deployment ({key})"),
-                (_, _, Some(_)) => format!("push ({key})"),
+            let name = match (keys["service"].as_str(), keys.get("change")) {
+                (Some(service), Some(_)) => format!("{service} deployment ({key})"),
+                _ if keys.get("set").is_some() => format!("push ({key})"),
                 // Restarts are in the catalogue already, and going back is no fault.
                 _ => continue,
             };
@@ -93,11 +89,8 @@ fn of_fault(model: &Model, kind: &FaultKind, when: &Occurrence, keys: &Value) ->
                 settings.retain(|key, _| !["service", "zone", "node"].contains(&key.as_str()));
                 settings.extend(place_keys(model, place));
             }
-            Entry::new(
-                kind.label(model),
-                Kind::Own,
-                vec![Element::of(FAULTS, keys)],
-            )
+            let elements = vec![Element::of(FAULTS, keys)];
+            Entry::new(kind.label(model), Kind::Own, elements)
         }
     }
 }

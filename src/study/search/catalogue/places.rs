@@ -2,8 +2,10 @@
 
 use super::entry::{Hit, Scope};
 use crate::measure::topology::steps;
+use itertools::Itertools;
 use model::{Model, Part, Place, ServiceId, Step};
 use serde_json::{Map, Value};
+use std::collections::BTreeSet;
 
 /// Places of one scope, and their service if they have one.
 pub(super) type Group = (Scope, Option<ServiceId>, Vec<Place>);
@@ -17,22 +19,14 @@ pub(super) fn groups(model: &Model) -> Vec<Group> {
         groups.push((Scope::Instance, Some(service), places.collect()));
     }
     let used = places.iter().flatten().flatten().copied();
-    let mut nodes = Vec::from_iter(used.filter(|(zone, _)| model.zones[*zone].nodes.is_some()));
-    nodes.sort_unstable();
-    nodes.dedup();
-    let mut zones = Vec::from_iter(nodes.iter().map(|(zone, _)| Place::Zone(*zone)));
-    zones.dedup();
+    let nodes = BTreeSet::from_iter(used.filter(|(zone, _)| model.zones[*zone].nodes.is_some()));
+    let zones = nodes.iter().map(|(zone, _)| Place::Zone(*zone)).dedup();
+    groups.push((Scope::Zone, None, zones.collect()));
     let nodes = nodes.iter().map(|(zone, node)| Place::Node(*zone, *node));
-    groups.extend([
-        (Scope::Zone, None, zones),
-        (Scope::Node, None, nodes.collect()),
-    ]);
+    groups.push((Scope::Node, None, nodes.collect()));
     for service in dependencies(model) {
-        groups.push((
-            Scope::Dependency,
-            Some(service),
-            vec![Place::Service(service)],
-        ));
+        let whole = vec![Place::Service(service)];
+        groups.push((Scope::Dependency, Some(service), whole));
     }
     for service in inside(model) {
         let own = &places[service];
@@ -102,9 +96,8 @@ pub(super) fn instances(model: &Model, place: Place) -> Vec<Hit> {
     };
     let mut hits = Vec::new();
     for (service, places) in model.places().into_iter().enumerate() {
-        let there = (0..)
-            .zip(places)
-            .filter(|(_, at)| part.contains(service, *at));
+        let numbered = (0..).zip(places);
+        let there = numbered.filter(|(_, at)| part.contains(service, *at));
         hits.extend(there.map(|(number, _)| Hit::Instance(service, number)));
     }
     hits

@@ -8,7 +8,8 @@ use super::times::Times;
 use super::yaml;
 use crate::trials::quantity::significant;
 use clock::{Duration, Instant};
-use model::{Dimension, Loaded, RateProfile, Set, Source, Sources, parse_quantity};
+use itertools::Itertools;
+use model::{Dimension, Loaded, RateProfile, RateSegment, Set, Source, Sources, parse_quantity};
 use serde_json::Value;
 
 /// The rate at which a load that varies is held.
@@ -132,11 +133,21 @@ impl Stage {
         length: Option<Duration>,
         duration: Duration,
     ) -> Vec<Set> {
+        let added = |list| self.elements(entries, list, length);
+        self.sets_with([self.settled, duration], added)
+    }
+
+    /// The changes for a calm run that is measured between two times, with the elements that are `added` to each list.
+    pub(crate) fn sets_with(
+        &self,
+        [from, to]: [Duration; 2],
+        added: impl Fn(&'static str) -> Vec<Value>,
+    ) -> Vec<Set> {
         let mut sets = self.calm.clone();
-        sets.push(Set::new("run.duration", duration.to_string()));
-        sets.push(Set::new("run.warmup", self.settled.to_string()));
+        sets.push(Set::new("run.duration", to.to_string()));
+        sets.push(Set::new("run.warmup", from.to_string()));
         for list in [FAULTS, DEPLOYMENTS, PUSHES] {
-            let elements = self.elements(entries, list, length);
+            let elements = added(list);
             if !elements.is_empty() {
                 sets.retain(|set| set.path != list);
                 sets.push(Set::new(list, yaml(&Value::Array(elements))));
@@ -154,11 +165,8 @@ impl Stage {
     ) -> Vec<Value> {
         let elements = |entry: &&Entry| match entry.passes {
             Some(own) => {
-                let lasts = length
-                    .filter(|it| *it < self.length())
-                    .unwrap_or(own)
-                    .min(own);
-                entry.elements(list, self.settled, Some(lasts))
+                let shorter = length.filter(|it| *it < self.length());
+                entry.elements(list, self.settled, Some(shorter.unwrap_or(own).min(own)))
             }
             None => {
                 let at = length.map_or(self.onset, |length| self.end.saturating_sub(length));
@@ -181,9 +189,8 @@ impl Stage {
 
 /// What removes the faults, deployments and pushes of a model.
 pub(crate) fn without_faults(sources: &Sources) -> Vec<Set> {
-    let stated = [FAULTS, DEPLOYMENTS, PUSHES]
-        .into_iter()
-        .filter(|list| sources.value(list).is_some());
+    let lists = [FAULTS, DEPLOYMENTS, PUSHES].into_iter();
+    let stated = lists.filter(|list| sources.value(list).is_some());
     stated.map(|list| Set::new(list, "[]")).collect()
 }
 
@@ -207,13 +214,8 @@ fn rate(source: &Source, duration: Duration, level: Level) -> f64 {
 fn mean(RateProfile(parts): &RateProfile, duration: Duration) -> f64 {
     let end = duration.as_secs_f64();
     // A ramp counts as a step in its middle.
-    let starts = parts
-        .iter()
-        .map(|it| (it.at.as_secs_f64() + it.ramp.as_secs_f64() / 2.0).min(end));
-    let starts = Vec::from_iter(starts.chain([end]));
-    let spans = starts.windows(2).zip(parts);
-    spans
-        .map(|(span, part)| (span[1] - span[0]) * part.rate)
-        .sum::<f64>()
-        / end
+    let middle = |it: &RateSegment| (it.at.as_secs_f64() + it.ramp.as_secs_f64() / 2.0).min(end);
+    let spans = parts.iter().map(middle).chain([end]).tuple_windows();
+    let requests = (spans.zip(parts)).map(|((from, to), part)| (to - from) * part.rate);
+    requests.sum::<f64>() / end
 }

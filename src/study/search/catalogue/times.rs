@@ -1,7 +1,7 @@
 //! How long the parts of a stage must be for a model to warm up, to react to a fault, and to be judged.
 
 use crate::measure::topology::has_cache;
-use clock::{Duration, Instant};
+use clock::Duration;
 use model::{Discovery, Model, Occurrence, Service, Sharing, Warmup};
 use policy::config::{LayerConfig, Span};
 
@@ -41,28 +41,23 @@ impl Times {
         // Requests that wait for a timeout at the end of a shorter run would count as unanswered.
         let (timeout, starting) = (timeout(model), longest(startup));
         let silence = reaction.max(longest(silence) + step).max(timeout + 2.0);
+        let awaited = (AWAITED_REQUESTS / rate)
+            .max(60.0)
+            .max(longest(reconnecting));
         Self {
             lead_in: seconds(lead_in(model).max(longest(scaling)).max(step)),
             usual: (seconds(reaction), seconds(measured)),
             silent: (seconds(silence), seconds(measured.max(4.0 * timeout))),
             starting: seconds(starting),
-            awaited: seconds(
-                (AWAITED_REQUESTS / rate)
-                    .max(60.0)
-                    .max(longest(reconnecting))
-                    .max(2.0 * (silence + starting)),
-            ),
+            awaited: seconds(awaited.max(2.0 * (silence + starting))),
         }
     }
 }
 
 /// Seconds after which all parts of a model have reacted to an instance that refuses connections.
 pub(super) fn reaction_time(model: &Model) -> f64 {
-    model
-        .services
-        .iter()
-        .map(reaction)
-        .fold(rebalance(model), f64::max)
+    let times = model.services.iter().map(reaction);
+    times.fold(rebalance(model), f64::max)
 }
 
 /// The number of requests in which the strictest availability can be judged.
@@ -82,12 +77,10 @@ fn lead_in(model: &Model) -> f64 {
         Occurrence::Renewal { .. } => None,
     });
     let first = faults.chain(model.deployments.iter().map(|it| it.at)).min();
-    match model.run.warmup {
-        Warmup::Fixed(length) if !length.is_zero() => length.as_secs_f64(),
-        _ => first.map_or(
-            model.run.duration.as_secs_f64() / 10.0,
-            Instant::as_secs_f64,
-        ),
+    match (model.run.warmup, first) {
+        (Warmup::Fixed(length), _) if !length.is_zero() => length.as_secs_f64(),
+        (_, Some(first)) => first.as_secs_f64(),
+        (_, None) => model.run.duration.as_secs_f64() / 10.0,
     }
 }
 
@@ -128,10 +121,7 @@ fn silence(service: &Service) -> f64 {
 
 /// The seconds of the longest timeout, up to a limit.
 fn timeout(model: &Model) -> f64 {
-    let layers = model
-        .policies
-        .iter()
-        .flat_map(|policy| &policy.config.layers);
+    let layers = model.policies.iter().flat_map(|it| &it.config.layers);
     let times = layers.map(|layer| match layer.config {
         LayerConfig::Timeout(Span::Constant(time)) => time.as_secs_f64(),
         _ => 0.0,
@@ -142,15 +132,9 @@ fn timeout(model: &Model) -> f64 {
 /// The seconds of the highest limit of a latency or a delay.
 fn highest_limit(model: &Model) -> f64 {
     let latencies = (0..model.workloads.len()).flat_map(|at| model.slo.of_workload(at).latency);
-    let delays = model
-        .slo
-        .queues
-        .iter()
-        .flat_map(|(_, limits)| limits.clone());
-    latencies
-        .chain(delays)
-        .map(|(_, limit)| limit.as_secs_f64())
-        .fold(0.0, f64::max)
+    let delays = model.slo.queues.iter().flat_map(|it| it.1.clone());
+    let highest = latencies.chain(delays).map(|(_, limit)| limit).max();
+    highest.map_or(0.0, Duration::as_secs_f64)
 }
 
 /// Seconds for two rounds of an autoscaler.

@@ -1,5 +1,6 @@
 //! JSON values as people write them in models.
 
+use itertools::Itertools;
 use serde_json::Value;
 
 /// Keys that come before the others.
@@ -11,13 +12,11 @@ const FIRST: [&str; 7] = [
 pub(crate) fn yaml(value: &Value) -> String {
     match value {
         Value::String(text) => word(text),
-        Value::Array(items) => format!("[{}]", Vec::from_iter(items.iter().map(yaml)).join(", ")),
+        Value::Array(items) => format!("[{}]", items.iter().map(yaml).join(", ")),
         Value::Object(keys) => {
-            let mut keys = Vec::from_iter(keys);
-            keys.sort_by_key(|(key, _)| !FIRST.contains(&key.as_str()));
-            let keys = keys.iter();
-            let keys = keys.map(|(key, value)| format!("{}: {}", word(key), yaml(value)));
-            format!("{{{}}}", Vec::from_iter(keys).join(", "))
+            let keys = (keys.iter()).sorted_by_key(|(key, _)| !FIRST.contains(&key.as_str()));
+            let mut keys = keys.map(|(key, value)| format!("{}: {}", word(key), yaml(value)));
+            format!("{{{}}}", keys.join(", "))
         }
         other => other.to_string(),
     }

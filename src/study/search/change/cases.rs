@@ -5,11 +5,10 @@ use crate::measure::topology::steps;
 use crate::search::catalogue::{
     DEPLOYMENTS, Entry, FAULTS, Kind, Level, Mirrors, PUSHES, Scope, Stage, Way,
 };
-use crate::search::catalogue::{catalogue, dependencies, yaml};
+use crate::search::catalogue::{catalogue, dependencies, surging};
 use crate::trials::load::Load;
 use clock::Duration;
-use model::{Model, Part, Place, Scenario, ServiceId, Set, Source, Step};
-use serde_json::Value;
+use model::{Model, Part, Place, Scenario, ServiceId, Set, Step};
 use std::collections::BTreeMap;
 
 const SURGE: f64 = 2.0;
@@ -45,17 +44,17 @@ pub(super) fn cases(versions: &[Version<'_>; 2], scenarios: &[Scenario]) -> Vec<
     let [old, new] = versions.each_ref().map(|it| &it.loaded.model);
     let stages = |level| versions.each_ref().map(|it| Stage::of(it.loaded, level));
     let (mean, peak) = (stages(Level::Mean), stages(Level::Peak));
-    let seconds = Load::of(new, None).map(|load| (BRIEF.0 / load.own()).max(BRIEF.1).ceil());
-    let brief = seconds.map_or(Duration::MAX, Duration::from_secs_f64);
     let scales = (old.services.iter().chain(&new.services)).any(|it| it.autoscale.is_some());
-    let brief = if scales { Duration::MAX } else { brief };
-    let mut cases = vec![staged("calm", &mean, [None, None], brief)];
+    let load = Load::of(new, None).ok().filter(|_| !scales);
+    let seconds = load.map(|load| (BRIEF.0 / load.own()).max(BRIEF.1).ceil());
+    let brief = seconds.map_or(Duration::MAX, Duration::from_secs_f64);
+    let mut cases = vec![staged("calm", &mean, &[None, None], brief)];
     if peak.iter().any(|stage| stage.is_held) {
-        cases.push(staged("peak load", &peak, [None, None], brief));
+        cases.push(staged("peak load", &peak, &[None, None], brief));
     }
     let surges = [old, new].map(surge);
     if surges.iter().all(Option::is_some) {
-        cases.push(staged(OVERLOAD, &peak, surges, brief));
+        cases.push(staged(OVERLOAD, &peak, &surges, brief));
     }
     cases.extend(written(&versions[1], scenarios));
 
@@ -74,27 +73,16 @@ pub(super) fn cases(versions: &[Version<'_>; 2], scenarios: &[Scenario]) -> Vec<
         let is_outage = matches!(entry.kind, Kind::Refusing | Kind::Silent | Kind::Restart);
         let is_main = is_outage || entry.rates.is_empty();
         let longest = if is_whole { brief } else { Duration::MAX };
-        let order = (
-            !is_main,
-            !entry.service.map_or(have_moved, is_changed),
-            longest,
-        );
-        let machines = entry
-            .scope
-            .filter(|it| have_moved && matches!(it, Scope::Node | Scope::Zone));
-        let case = Case {
-            moved: machines.map(|scope| ((scope, entry.kind), count)),
-            ..staged(&entry.label(), &peak, entries.clone(), longest)
-        };
-        staged_faults.push((order, case));
+        let is_unchanged = !entry.service.map_or(have_moved, is_changed);
+        let machines = entry.scope.filter(|_| have_moved && entry.is_of_machines());
+        let mut case = staged(&entry.label(), &peak, &entries, longest);
+        case.moved = machines.map(|scope| ((scope, entry.kind), count));
+        staged_faults.push(((!is_main, is_unchanged, longest), case));
     }
     staged_faults.sort_by_key(|(order, _)| *order);
-    for (at, ((_, is_unchanged, _), case)) in staged_faults.into_iter().enumerate() {
-        let is_required = !is_unchanged && at < REQUIRED;
-        cases.push(Case {
-            is_required,
-            ..case
-        });
+    for (at, ((_, is_unchanged, _), mut case)) in staged_faults.into_iter().enumerate() {
+        case.is_required = !is_unchanged && at < REQUIRED;
+        cases.push(case);
     }
     cases
 }
@@ -107,43 +95,28 @@ fn faults(versions: &[Version<'_>; 2], before: &[Option<ServiceId>]) -> Vec<Faul
     let [old, new] = versions.each_ref().map(|it| &it.loaded.model);
     let (used, mut entries) = (dependencies(new), Vec::new());
     for (service, before) in before.iter().enumerate() {
-        let whole = if used.contains(&service) {
-            &OF_A_SERVICE[..]
-        } else {
-            &[SLOW]
-        };
-        entries.extend(
-            whole
-                .iter()
-                .map(|way| Entry::at(new, Place::Service(service), *way)),
-        );
+        let is_used = used.contains(&service);
+        let ways = OF_A_SERVICE
+            .into_iter()
+            .filter(|way| is_used || *way == SLOW);
+        entries.extend(ways.map(|way| Entry::at(new, Place::Service(service), way)));
         let instances = before.map_or(0, |before| old.services[before].instances);
         if instances.max(new.services[service].instances) > 1 {
-            entries
-                .extend(OF_AN_INSTANCE.map(|way| Entry::at(new, Place::Instance(service, 0), way)));
+            let first = Place::Instance(service, 0);
+            entries.extend(OF_AN_INSTANCE.map(|way| Entry::at(new, first, way)));
         }
     }
-    let [of_old, of_new] = versions
-        .each_ref()
-        .map(|it| catalogue(it.loaded, &|kind, _| kind != Kind::Own));
+    let [of_old, of_new] = versions.map(|it| catalogue(it.loaded, &|kind, _| kind != Kind::Own));
     // The surge of all workloads is a case already.
-    entries.extend(
-        of_new
-            .into_iter()
-            .filter(|it| it.kind != Kind::Surge || it.hits.len() < new.workloads.len()),
-    );
+    let is_new = |it: &Entry| it.kind != Kind::Surge || it.hits.len() < new.workloads.len();
+    entries.extend(of_new.into_iter().filter(is_new));
     // A node or a zone that the change has emptied no longer hurts.
-    let machines = of_old
-        .iter()
-        .filter(|it| matches!(it.scope, Some(Scope::Node | Scope::Zone)));
-    let emptied =
-        machines
-            .filter_map(|it| Some((it, it.place?)))
-            .filter_map(|(it, (place, way))| {
-                let same = Entry::at(new, counterpart([new, old], place, None)?, way);
-                (same.name == it.name && same.hits.is_empty()).then_some(same)
-            });
-    entries.extend(emptied);
+    let machines = of_old.iter().filter(|it| it.is_of_machines());
+    entries.extend(machines.filter_map(|entry| {
+        let (place, way) = entry.place?;
+        let same = Entry::at(new, counterpart([new, old], place, None)?, way);
+        (same.name == entry.name && same.hits.is_empty()).then_some(same)
+    }));
     let pair = |entry: Entry| {
         let service = entry.service.map(|service| before[service]);
         let mut same = match (entry.place, service) {
@@ -152,15 +125,12 @@ fn faults(versions: &[Version<'_>; 2], before: &[Option<ServiceId>]) -> Vec<Faul
                 Entry::at(old, counterpart([old, new], place, service.flatten())?, way)
             }
             (None, Some(service)) => {
-                let mut same = of_old
-                    .iter()
-                    .filter(|it| (it.kind, it.service) == (entry.kind, service));
-                same.next()?.clone()
+                let is_same = |it: &&Entry| (it.kind, it.service) == (entry.kind, service);
+                of_old.iter().find(is_same)?.clone()
             }
             (None, None) => of_old.iter().find(|it| it.name == entry.name)?.clone(),
         };
         // A change of `failure_rates` is no regression.
-
         same.size = entry.size;
         Some([Some(same), Some(entry)])
     };
@@ -170,10 +140,8 @@ fn faults(versions: &[Version<'_>; 2], before: &[Option<ServiceId>]) -> Vec<Faul
 /// The place of the first model that has the name of this one in the second, or else one of its kind; `None` if it has no zones.
 fn counterpart([old, new]: [&Model; 2], place: Place, service: Option<ServiceId>) -> Option<Place> {
     let zone = |zone: usize| {
-        let named = old
-            .zones
-            .iter()
-            .position(|it| it.name == new.zones[zone].name);
+        let name = &new.zones[zone].name;
+        let named = old.zones.iter().position(|it| it.name == *name);
         let at = named.unwrap_or(zone % old.zones.len());
         Some((at, old.zones[at].nodes?))
     };
@@ -198,23 +166,20 @@ fn distinct(models: [&Model; 2], faults: Vec<Fault>) -> Vec<(Fault, u32)> {
     let shapes = [0, 1].map(|side| {
         let entries = Vec::from_iter(faults.iter().filter_map(|it| it[side].clone()));
         let (mirrors, mut positions) = (Mirrors::of(models[side], &entries), 0..);
-        let shape = |it: &Fault| {
-            it[side]
-                .as_ref()
-                .and_then(|_| positions.next())
-                .map(|at| mirrors.shape(&[at]))
-        };
+        let mut next = || positions.next().map(|at| mirrors.shape(&[at]));
+        let shape = |it: &Fault| it[side].as_ref().and_then(|_| next());
         Vec::from_iter(faults.iter().map(shape))
     });
     let (mut kept, mut firsts) = (Vec::<(Fault, u32)>::new(), BTreeMap::new());
     for (at, fault) in faults.into_iter().enumerate() {
         // Nodes and zones are added up if instances have moved, so they are kept apart from what else hits the same.
-        let machines = fault[1]
-            .as_ref()
-            .and_then(|it| it.scope.filter(|_| it.service.is_none()));
-        let first = *firsts
-            .entry((shapes[0][at], shapes[1][at], machines))
-            .or_insert(kept.len());
+        let machines = fault[1].as_ref().filter(|it| it.service.is_none());
+        let key = (
+            shapes[0][at],
+            shapes[1][at],
+            machines.and_then(|it| it.scope),
+        );
+        let first = *firsts.entry(key).or_insert(kept.len());
         match kept.get_mut(first) {
             Some((_, count)) => *count += 1,
             None => kept.push((fault, 1)),
@@ -224,60 +189,45 @@ fn distinct(models: [&Model; 2], faults: Vec<Fault>) -> Vec<(Fault, u32)> {
 }
 
 /// A short run, of which the fault takes the first two thirds: the rest shows whether the system recovers.
-fn staged(name: &str, stages: &[Stage; 2], entries: Fault, longest: Duration) -> Case {
+fn staged(name: &str, stages: &[Stage; 2], entries: &Fault, longest: Duration) -> Case {
     let longer = |time: fn(&Stage) -> Duration| time(&stages[0]).max(time(&stages[1]));
     let passes = entries[1].as_ref().and_then(|it| it.passes);
     let (onset, length) = (longer(|it| it.onset), longer(Stage::length).min(longest));
     let end = onset.saturating_add(length.max(passes.unwrap_or_default()).mul_f64(1.5));
+    let lasts = Some(passes.unwrap_or(length));
     let sets = [0, 1].map(|side| {
-        let mut sets = stages[side].calm.clone();
-        sets.push(Set::new("run.duration", end.to_string()));
-        sets.push(Set::new("run.warmup", onset.to_string()));
-        for list in [FAULTS, DEPLOYMENTS] {
-            let entry = entries[side].iter();
-            let elements = Vec::from_iter(
-                entry.flat_map(|it| it.elements(list, onset, Some(passes.unwrap_or(length)))),
-            );
-            if !elements.is_empty() {
-                sets.retain(|set| set.path != list);
-                sets.push(Set::new(list, yaml(&Value::Array(elements))));
-            }
-        }
-        sets
+        let added = |list| {
+            entries[side]
+                .as_ref()
+                .map(|it| it.elements(list, onset, lasts))
+        };
+        stages[side].sets_with([onset, end], |list| added(list).unwrap_or_default())
     });
     Case {
         name: name.to_owned(),
         sets,
-        is_calm: entries[1]
-            .as_ref()
-            .is_none_or(|it| it.kind == Kind::Restart),
+        is_calm: entries[1].iter().all(|it| it.kind == Kind::Restart),
         moved: None,
         is_required: true,
     }
 }
 
 fn surge(model: &Model) -> Option<Entry> {
-    let has_rate = |at: &usize| !matches!(model.workloads[*at].source, Source::Batch { .. });
-    let all = Vec::from_iter((0..model.workloads.len()).filter(has_rate));
+    let all = surging(model);
     (!all.is_empty()).then(|| Entry::surge(model, &all, SURGE))
 }
 
 /// The faults and the scenarios of the changed model, for both models: a new fault is no regression.
 fn written(new: &Version<'_>, scenarios: &[Scenario]) -> Vec<Case> {
     let (model, sources) = (&new.loaded.model, &new.loaded.sources);
-    let faults = Set::new(
-        FAULTS,
-        sources.value(FAULTS).unwrap_or_else(|| "[]".to_owned()),
-    );
+    let faults = Set::new(FAULTS, sources.value(FAULTS).unwrap_or("[]".to_owned()));
     let duration = Set::new("run.duration", model.run.duration.to_string());
     let case = |name: String, own: &[Set]| {
         let own = Vec::from_iter(own.iter().filter(|set| set.path != "name").cloned());
+        let of_old = [&[faults.clone(), duration.clone()], &own[..]].concat();
         Case {
             name,
-            sets: [
-                [&[faults.clone(), duration.clone()], &own[..]].concat(),
-                own,
-            ],
+            sets: [of_old, own],
             is_calm: false,
             moved: None,
             is_required: true,

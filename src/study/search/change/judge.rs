@@ -58,22 +58,15 @@ pub(super) fn figures(both: &[Variant<'_>; 2], rules: Rules) -> (Vec<ChangedFigu
     let follow_orders = both.iter().all(|it| it.model.orders.is_some());
     for (of, harm) in both[1].metrics().iter().filter_map(Metric::harm) {
         if harm != Harm::Wrong || follow_orders {
-            judge.harm(
-                of,
-                harm,
-                judge.values([renamed.get(of).unwrap_or(&of), of], harm.name()),
-            );
+            let values = judge.values([renamed.get(of).unwrap_or(&of), of], harm.name());
+            judge.harm(of, harm, values);
         }
     }
     // It is worse to be told that a wrong order is done.
-    let [lost, placed] =
-        LOST_ORDERS.map(|name| judge.values(["orders"; 2], &name["orders.".len()..]));
-    let shares = lost
-        .iter()
-        .zip(placed)
-        .map(|(lost, all)| [0, 1].map(|side| per(lost[side]?, all[side]?)));
     if follow_orders {
-        judge.harm("orders", Harm::Lost, shares.collect());
+        let [lost, placed] = ["lost", "placed"].map(|name| judge.values(["orders"; 2], name));
+        let shares = combined(&lost, &placed, |lost, all| per(lost?, all?));
+        judge.harm("orders", Harm::Lost, shares);
     }
     judge.figures.sort_by(ChangedFigure::order);
     (judge.figures, judge.left_out)
@@ -95,11 +88,8 @@ pub(super) fn unknown(both: [&Model; 2]) -> Vec<String> {
     all.extend(orders.map(|lacks| format!("wrong orders: {lacks} `orders`")));
     let is_new = |queue: &&MessageQueue| both[0].queues.iter().all(|it| it.name != queue.name);
     let queues = both[1].queues.iter().filter(is_new);
-    all.extend(queues.map(|it| {
-        format!(
-            "the delay of `{}`: only the new model has this queue",
-            it.name
-        )
+    all.extend(queues.map(|MessageQueue { name, .. }| {
+        format!("the delay of `{name}`: only the new model has this queue")
     }));
     all
 }
@@ -136,29 +126,24 @@ impl Judge<'_> {
     /// Times leave out failed requests, so they count only where both models answer about as many.
     fn workload(&mut self, names: [&str; 2]) {
         // Users who have asked, or hang, and got no answer have no availability.
-        let (mut answered, issued) = (
-            self.values(names, "availability"),
-            self.values(names, "issued"),
+        let [answered, issued, hanging] =
+            ["availability", "issued", "hanging"].map(|figure| self.values(names, figure));
+        let has_asked = |a, b| (a > Some(0.0) || b > Some(0.0)).then_some(0.0);
+        let answered = combined(
+            &answered,
+            &combined(&issued, &hanging, has_asked),
+            Option::or,
         );
-        let hanging = self.values(names, "hanging");
-        for ((answered, issued), hanging) in answered.iter_mut().zip(&issued).zip(&hanging) {
-            *answered = [0, 1].map(|side| {
-                let has_asked = issued[side] > Some(0.0) || hanging[side] > Some(0.0);
-                answered[side].or(has_asked.then_some(0.0))
-            });
-        }
         let Some(availability) = self.share(names[1], "availability", &answered) else {
             return self.left_out.push(format!("{}.availability", names[1]));
         };
         self.figures.push(availability.clone());
         let degraded = self.values(names, "degraded");
         if degraded.iter().flatten().flatten().any(|it| *it > 0.0) {
-            let full = answered.iter().zip(degraded);
-            let full = full.map(|(all, degraded)| {
-                [0, 1].map(|side| Some(all[side]? - degraded[side].unwrap_or(0.0)))
-            });
-            self.figures
-                .extend(self.share(names[1], "full_answers", &Vec::from_iter(full)));
+            let without = |all, degraded: Option<f64>| Some(all? - degraded.unwrap_or(0.0));
+            let full = combined(&answered, &degraded, without);
+            let full = self.share(names[1], "full_answers", &full);
+            self.figures.extend(full);
         }
         let least = availability.old.min(availability.new);
         let is_alike = (availability.new - availability.old).abs() <= self.tolerance(OF_A_SHARE);
@@ -176,12 +161,8 @@ impl Judge<'_> {
         let target = self.target(&metric).unwrap_or(0.0);
         let room = Some(pairs.first().mean()? - target).filter(|room| *room >= 0.0);
         let tolerance = self.tolerance(OF_A_SHARE).min(room.unwrap_or(1.0));
-        self.figure(
-            metric,
-            Unit::Ratio,
-            &pairs,
-            tolerance.max(self.rules.tolerance * OF_A_SHARE.0),
-        )
+        let tolerance = tolerance.max(self.rules.tolerance * OF_A_SHARE.0);
+        self.figure(metric, Unit::Ratio, &pairs, tolerance)
     }
 
     /// The median, the 99th percentile, and those with an objective. With a fault, a time that meets its objective may
@@ -189,10 +170,8 @@ impl Judge<'_> {
     fn times(&mut self, names: [&str; 2], kind: &str, answers: f64) {
         for quantile in LatencyQuantile::ALL {
             let figure = format!("{kind}.{}", quantile.name());
-            let (metric, pairs) = (
-                format!("{}.{figure}", names[1]),
-                paired(&self.values(names, &figure)),
-            );
+            let metric = format!("{}.{figure}", names[1]);
+            let pairs = paired(&self.values(names, &figure));
             let (target, old) = (self.target(&metric), pairs.first().mean().unwrap_or(0.0));
             let is_usual = quantile == LatencyQuantile::P99
                 || quantile == LatencyQuantile::P50 && kind == "latency";
@@ -204,16 +183,10 @@ impl Judge<'_> {
                 Some(target) => (target - old).max(least),
                 None => self.tolerance(OF_A_TIME) * old,
             };
-            let needed = MIN_ANSWERS
-                .0
-                .max((MIN_ANSWERS.1 / (1.0 - quantile.probability())).round());
-            let figure = self.figure(
-                metric.clone(),
-                Unit::Milliseconds,
-                &pairs,
-                tolerance.max(MIN_MILLISECONDS),
-            );
-            match figure.filter(|_| answers >= needed) {
+            let needed = (MIN_ANSWERS.1 / (1.0 - quantile.probability())).round();
+            let tolerance = tolerance.max(MIN_MILLISECONDS);
+            let figure = self.figure(metric.clone(), Unit::Milliseconds, &pairs, tolerance);
+            match figure.filter(|_| answers >= needed.max(MIN_ANSWERS.0)) {
                 Some(figure) => self.figures.push(figure),
                 None => self.left_out.push(metric),
             }
@@ -222,15 +195,12 @@ impl Judge<'_> {
 
     /// What a model does not have does no harm. Where there was none, even a fault may bring hardly any.
     fn harm(&mut self, of: &str, harm: Harm, values: Vec<[Option<f64>; 2]>) {
-        let values = values.into_iter();
-        let pairs: Paired = values
-            .map(|[old, new]| (old.unwrap_or(0.0), new.unwrap_or(0.0)))
-            .collect();
+        let pair = |[old, new]: [Option<f64>; 2]| (old.unwrap_or(0.0), new.unwrap_or(0.0));
+        let pairs: Paired = values.into_iter().map(pair).collect();
         let [old, new] = [pairs.first(), pairs.second()].map(|it| it.mean().unwrap_or(0.0));
-        let least = if harm == Harm::Growth {
-            OF_A_SHARE.1
-        } else {
-            OF_A_SHARE.0
+        let least = match harm {
+            Harm::Growth => OF_A_SHARE.1,
+            _ => OF_A_SHARE.0,
         };
         let tolerance = self.rules.tolerance * least.max(OF_A_TIME.0 * old);
         let metric = format!("{of}.{}", harm.name());
@@ -239,12 +209,8 @@ impl Judge<'_> {
     }
 
     fn target(&self, metric: &str) -> Option<f64> {
-        Some(
-            self.objectives
-                .iter()
-                .find(|it| it.metric() == metric)?
-                .target,
-        )
+        let objective = self.objectives.iter().find(|it| it.metric() == metric);
+        objective.map(|it| it.target)
     }
 
     fn tolerance(&self, (calm, with_fault): (f64, f64)) -> f64 {
@@ -253,20 +219,12 @@ impl Judge<'_> {
 
     /// By replication: a figure of something that has these names before and after the change.
     fn values(&self, names: [&str; 2], figure: &str) -> Vec<[Option<f64>; 2]> {
-        let [before, after] = [0, 1].map(|side| {
-            find_metric(
-                self.both[side].metrics(),
-                &format!("{}.{figure}", names[side]),
-            )
+        let [old, new] = [0, 1].map(|side| {
+            let variant = &self.both[side];
+            let at = find_metric(variant.metrics(), &format!("{}.{figure}", names[side]));
+            variant.runs.iter().map(move |run| run.values[at?])
         });
-        let pairs = self.both[0].runs.iter().zip(&self.both[1].runs);
-        let both = pairs.map(|(old, new)| {
-            [
-                before.and_then(|at| old.values[at]),
-                after.and_then(|at| new.values[at]),
-            ]
-        });
-        both.collect()
+        old.zip(new).map(Into::into).collect()
     }
 
     fn figure(
@@ -288,10 +246,9 @@ impl Judge<'_> {
             outcome: ChangeOutcome::Unclear,
         };
         if size > tolerance.max(half_width(1.0 - self.rules.error)?) {
-            figure.outcome = if figure.loss() > 0.0 {
-                ChangeOutcome::Worse
-            } else {
-                ChangeOutcome::Better
+            figure.outcome = match figure.loss() {
+                loss if loss > 0.0 => ChangeOutcome::Worse,
+                _ => ChangeOutcome::Better,
             };
         } else if size + half_width(0.9)? <= tolerance {
             // Two one-sided tests, each at 5 %.
@@ -302,8 +259,16 @@ impl Judge<'_> {
 }
 
 fn paired(values: &[[Option<f64>; 2]]) -> Paired {
-    values
-        .iter()
-        .filter_map(|[old, new]| old.zip(*new))
-        .collect()
+    let pairs = values.iter().filter_map(|[old, new]| old.zip(*new));
+    pairs.collect()
+}
+
+/// A figure that follows from two others, in each replication and on each side.
+fn combined(
+    a: &[[Option<f64>; 2]],
+    b: &[[Option<f64>; 2]],
+    of: impl Fn(Option<f64>, Option<f64>) -> Option<f64>,
+) -> Vec<[Option<f64>; 2]> {
+    let both = a.iter().zip(b);
+    Vec::from_iter(both.map(|(a, b)| [of(a[0], b[0]), of(a[1], b[1])]))
 }

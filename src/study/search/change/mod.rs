@@ -92,23 +92,16 @@ pub fn change(
 ) -> Result<Change, StudyError> {
     let cases = cases(&versions, scenarios);
     let seed = plan.seed.unwrap_or(versions[0].loaded.model.run.seed);
-    let looks = 1 + plan
-        .max_replications
-        .div_ceil(FIRST)
-        .next_power_of_two()
-        .ilog2();
+    let doublings = plan.max_replications.div_ceil(FIRST).next_power_of_two();
+    let looks = 1 + doublings.ilog2();
     let model = &versions[1].loaded.model;
     let tests = cases.len() * (4 * model.workloads.len() + model.queues.len());
     let bench = Bench::new(versions[1].template, versions[1].sets, Some(seed), progress);
     let mut study = Study {
         versions,
         plan,
-        benches: [
-            bench.of(versions[0].template, versions[0].sets),
-            bench.clone(),
-        ],
+        benches: versions.map(|it| bench.of(it.template, it.sets)),
         error: ERROR / (tests as f64 * f64::from(looks)),
-
         tried: Vec::new(),
         depends: Vec::new(),
         warnings: not_judged(versions.map(|it| &it.loaded.model)),
@@ -123,16 +116,12 @@ pub fn change(
     progress.reserve_at_most(Duration::ZERO);
     study.sort();
     let found = Vec::from_iter(study.tried.iter().map(|it| study.record(it)));
-    let outcome = found
-        .first()
-        .map_or(ChangeOutcome::Unclear, |it| it.outcome);
-    let is_short = progress.is_stopped() && outcome != ChangeOutcome::Worse;
+    let outcome = match found.first().map(|it| it.outcome) {
+        Some(outcome) if outcome == ChangeOutcome::Worse || !progress.is_stopped() => outcome,
+        _ => ChangeOutcome::Unclear,
+    };
     Ok(Change {
-        outcome: if is_short {
-            ChangeOutcome::Unclear
-        } else {
-            outcome
-        },
+        outcome,
         old: versions[0].name.to_owned(),
         new: versions[1].name.to_owned(),
         cases: found,
@@ -152,7 +141,6 @@ struct Study<'a> {
     /// Of both versions; they share their counts.
     benches: [Bench<'a>; 2],
     error: f64,
-
     tried: Vec<Tried<'a>>,
     depends: Vec<OtherOutcome>,
     warnings: Vec<String>,
@@ -191,20 +179,19 @@ impl<'a> Study<'a> {
         while let [case, rest @ ..] = *waiting
             && (case.is_required || self.benches[1].work() < FOR_CASES)
         {
-            match self.begin(case, FIRST, rest.len())? {
-                Some(tried) => {
-                    if !tried.both.iter().all(Variant::is_finished) {
-                        let name = &case.name;
-                        self.warnings
-                            .push(format!("{name}: a limit ended a run early"));
-                    }
-                    self.tried.push(tried);
-                }
-                None => self.warnings.push(format!(
-                    "{} was not run: it does not fit both models",
-                    case.name
-                )),
+            let (tried, name) = (self.begin(case, FIRST, rest.len())?, &case.name);
+            if tried.is_none() {
+                let warning = format!("{name} was not run: it does not fit both models");
+                self.warnings.push(warning);
+            } else if tried
+                .iter()
+                .flat_map(|it| &it.both)
+                .any(|it| !it.is_finished())
+            {
+                let warning = format!("{name}: a limit ended a run early");
+                self.warnings.push(warning);
             }
+            self.tried.extend(tried);
             *waiting = rest;
         }
         let budget = self.benches[1].work() + FOR_REPLICATIONS;
@@ -286,12 +273,12 @@ impl<'a> Study<'a> {
             };
             for one in &mut tried.figures {
                 let [worse, better] = sums[&(class, one.metric.clone())];
-                let is_offset = if one.loss() > 0.0 {
-                    better >= OFFSET * worse
+                let (own, other) = if one.loss() > 0.0 {
+                    (worse, better)
                 } else {
-                    worse >= OFFSET * better
+                    (better, worse)
                 };
-                if is_offset && one.outcome != ChangeOutcome::Same {
+                if other >= OFFSET * own && one.outcome != ChangeOutcome::Same {
                     (one.outcome, is_any) = (ChangeOutcome::Same, true);
                 }
             }
@@ -320,14 +307,11 @@ impl<'a> Study<'a> {
     }
 
     fn sort(&mut self) {
-        self.tried
-            .sort_by(|a, b| match (a.figures.first(), b.figures.first()) {
-                (Some(a), Some(b)) => a.order(b),
-                _ => a
-                    .outcome()
-                    .cmp(&b.outcome())
-                    .then(b.figures.len().cmp(&a.figures.len())),
-            });
+        let order = |a: &Tried<'_>, b: &Tried<'_>| match (a.figures.first(), b.figures.first()) {
+            (Some(a), Some(b)) => a.order(b),
+            _ => (a.outcome(), b.figures.len()).cmp(&(b.outcome(), a.figures.len())),
+        };
+        self.tried.sort_by(order);
     }
 
     /// Runs the case that decides with the ends of each assumed value. If all are the same, that is the overload.
@@ -339,10 +323,8 @@ impl<'a> Study<'a> {
         };
         let (case, outcome) = (deciding.case.clone(), deciding.outcome());
         let [old, new] = self.versions.map(|it| it.loaded.sources.assumptions());
-        let (budget, mut depends) = (
-            (!self.plan.as_assumed).then_some(FOR_ASSUMPTIONS),
-            Vec::new(),
-        );
+        let budget = (!self.plan.as_assumed).then_some(FOR_ASSUMPTIONS);
+        let mut depends = Vec::new();
         let untried = try_ends(&self.benches[1], &Vec::from_iter(new), budget, |end| {
             let mut case = case.clone();
             let before = old.iter().filter(|it| it.path() == end.path());

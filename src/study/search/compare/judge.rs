@@ -7,6 +7,7 @@ use crate::measure::metrics::{Basis, Better};
 use crate::measure::objectives::seldom;
 use crate::measure::sample::Sample;
 use crate::record::replication::{ReplicationResult, summary};
+use itertools::Itertools;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stats::{Paired, bonferroni, holm, share_interval};
@@ -50,46 +51,34 @@ pub(super) fn judge(
     correction: Correction,
 ) -> Vec<Difference> {
     let pairs: Vec<Paired> = pairings.iter().map(|p| paired(p, done)).collect();
-    let tested: Vec<usize> = (0..pairs.len())
-        .filter(|i| pairs[*i].difference().count() > 1)
-        .collect();
+    let tested = Vec::from_iter(pairs.iter().positions(|it| it.difference().count() > 1));
     let p: Vec<f64> = tested.iter().filter_map(|i| pairs[*i].p_value()).collect();
     let adjusted = match correction {
         Correction::Holm => holm(&p),
         Correction::Bonferroni => bonferroni(&p),
     };
     let level = 1.0 - (1.0 - CONFIDENCE) / tested.len().max(1) as f64;
-    let place = |i| tested.iter().position(|tested| *tested == i);
-    (pairings.iter().zip(&pairs).enumerate())
-        .map(|(i, (pairing, pairs))| {
-            let adjusted = place(i).map(|at| adjusted[at]);
-            let mut found = Difference {
-                full: full_answers(pairing, done, level),
-                ..difference(pairing, pairs, level, adjusted)
+    let mut all = Vec::new();
+    for (i, (pairing, pairs)) in pairings.iter().zip(&pairs).enumerate() {
+        let adjusted = tested.binary_search(&i).ok().map(|at| adjusted[at]);
+        let mut found = difference(pairing, pairs, level, adjusted);
+        found.full = full_answers(pairing, done, level);
+        let sides = [done[0], done[pairing.of]];
+        if sides.into_iter().flatten().any(|run| run.cut.is_some()) {
+            found.verdict = Verdict::Unknown;
+        } else if is_due_to_failures(pairing, &found, done, samples) {
+            found.verdict = match found.verdict {
+                Verdict::Worse => Verdict::More,
+                _ => Verdict::Less,
             };
-            let sides = [0, pairing.of];
-            if sides
-                .iter()
-                .any(|of| done[*of].iter().any(|run| run.cut.is_some()))
-            {
-                found.verdict = Verdict::Unknown;
-            } else if is_due_to_failures(pairing, &found, done, samples) {
-                found.verdict = if found.verdict == Verdict::Worse {
-                    Verdict::More
-                } else {
-                    Verdict::Less
-                };
-            }
-            let is_alike = done[0]
-                .iter()
-                .map(|run| run.fingerprint)
-                .eq(done[pairing.of].iter().map(|run| run.fingerprint));
-            if matches!(pairing.metric.basis(), Basis::Share(_)) && !is_alike {
-                widen(&mut found, samples[0].tally.trials(pairing.here), level);
-            }
-            found
-        })
-        .collect()
+        }
+        let [first, other] = sides.map(|runs| runs.iter().map(|run| run.fingerprint));
+        if matches!(pairing.metric.basis(), Basis::Share(_)) && first.ne(other) {
+            widen(&mut found, samples[0].tally.trials(pairing.here), level);
+        }
+        all.push(found);
+    }
+    all
 }
 
 /// Shares that differ in none of these cases may still differ in a few of as many others.

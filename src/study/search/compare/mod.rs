@@ -75,10 +75,11 @@ pub fn compare(
     let seed = plan.seed.unwrap_or(settings[0].model.run.seed);
     let options = Options::seeded(Some(seed));
     // Wrong names are reported before anything is simulated.
-    let names: Vec<_> = settings
-        .iter()
-        .map(|s| Metric::of(&s.model, &Wanted::ALL))
-        .collect();
+    let names = Vec::from_iter(
+        settings
+            .iter()
+            .map(|it| Metric::of(&it.model, &Wanted::ALL)),
+    );
     let (mut pairings, missing) = pairings(settings, &names, plan)?;
     to_refine(&names[0], &pairings, plan.precision.as_ref())?;
 
@@ -138,7 +139,7 @@ pub fn compare(
         missing,
         warnings,
         violations: done.iter().map(|done| violations(done)).sum(),
-        values: values(&pairings, settings.len(), &done),
+        values: values(&pairings, &done),
     })
 }
 
@@ -184,26 +185,21 @@ fn span_and_seed_warnings(
     seed: u64,
 ) -> Vec<String> {
     let mut warnings = Vec::new();
-    let (first, rest) = (&settings[0], &settings[1..]);
-    for (setting, own) in rest.iter().zip(&variants[1..]) {
-        if setting.model.run.duration != first.model.run.duration {
+    let (first, spans) = (
+        &settings[0].name,
+        "different time spans affect the comparison",
+    );
+    for (Setting { name, model, .. }, own) in settings.iter().zip(variants).skip(1) {
+        let durations = ("runs", variants[0].model.run.duration, model.run.duration);
+        let warmups = ("warms up", variants[0].warmup(), own.warmup());
+        if let Some((does, a, b)) = [durations, warmups].iter().find(|(_, a, b)| a != b) {
             warnings.push(format!(
-                "{} runs for {} and {} for {}: different time spans affect the comparison",
-                first.name, first.model.run.duration, setting.name, setting.model.run.duration
-            ));
-        } else if own.warmup() != variants[0].warmup() {
-            warnings.push(format!(
-                "{} warms up for {} and {} for {}: different time spans affect the comparison",
-                first.name,
-                variants[0].warmup(),
-                setting.name,
-                own.warmup()
+                "{first} {does} for {a} and {name} for {b}: {spans}"
             ));
         }
-        if asked.is_none() && setting.model.run.seed != seed {
+        if asked.is_none() && model.run.seed != seed {
             warnings.push(format!(
-                "the seed of {} is not used: all settings share seed {seed}, for common random numbers",
-                setting.name
+                "the seed of {name} is not used: all settings share seed {seed}, for common random numbers"
             ));
         }
     }

@@ -4,6 +4,7 @@ use super::{ComparePlan, Precision, Setting};
 use crate::StudyError;
 use crate::measure::metrics::{Metric, find_metric, is_of_workload, require_metric};
 use crate::record::replication::{ReplicationResult, summary};
+use itertools::Itertools;
 
 /// The most calls between services whose attempts are compared by default.
 const MAX_CALLS: usize = 3;
@@ -101,12 +102,12 @@ const ATTEMPTS: &str = ".amplification";
 
 /// Whether a metric counts the attempts of a service, not those of a workload.
 fn is_inner_call(setting: &Setting, name: &str) -> bool {
-    let call = name
-        .strip_prefix("calls.")
-        .filter(|_| name.ends_with(ATTEMPTS));
     let mut workloads = setting.model.workloads.iter();
-    let caller = call.and_then(|call| call.split_once("->"));
-    caller.is_some_and(|(caller, _)| workloads.all(|workload| workload.name != caller))
+    let caller = name
+        .strip_prefix("calls.")
+        .and_then(|it| it.split_once("->"));
+    let is_inner = caller.is_some_and(|(caller, _)| workloads.all(|it| it.name != caller));
+    is_inner && name.ends_with(ATTEMPTS)
 }
 
 /// Of the optional pairings, keeps the harms that occur, and the calls that either side repeats most, if it does at all.
@@ -120,15 +121,8 @@ pub(super) fn keep_repeated(pairings: &mut Vec<Pairing>, done: &[&[ReplicationRe
     let mut repeated: Vec<(f64, usize)> = optional.map(|p| (attempts(p), p.here)).collect();
     repeated.retain(|(attempts, _)| *attempts > 1.0);
     repeated.sort_by(|a, b| b.0.total_cmp(&a.0));
-    let mut kept = Vec::new();
-    for (_, at) in repeated {
-        if kept.len() < MAX_CALLS && !kept.contains(&at) {
-            kept.push(at);
-        }
-    }
-    let harms = pairings
-        .iter()
-        .filter(|it| it.metric.harm().is_some() && attempts(it) > 0.0);
+    let mut kept = Vec::from_iter(repeated.iter().map(|it| it.1).unique().take(MAX_CALLS));
+    let harms = (pairings.iter()).filter(|it| it.metric.harm().is_some() && attempts(it) > 0.0);
     kept.extend(harms.map(|it| it.here));
     pairings.retain(|pairing| !pairing.is_optional || kept.contains(&pairing.here));
 }
@@ -149,10 +143,8 @@ fn usual(metrics: &[Metric]) -> Vec<usize> {
                 || name.starts_with("queues.") && name.ends_with(".delay.p99")
         }
     };
-    let all = metrics.iter().enumerate();
-    all.filter(|(_, metric)| is_usual(&metric.name) || metric.harm().is_some())
-        .map(|(at, _)| at)
-        .collect()
+    let is_shown = |metric: &Metric| is_usual(&metric.name) || metric.harm().is_some();
+    metrics.iter().positions(is_shown).collect()
 }
 
 /// The pairings that must reach the precision.
@@ -166,9 +158,11 @@ pub(super) fn to_refine(
     };
     let metric = &first[require_metric(first, &precision.metric)?];
     precision.check(metric)?;
-    let to_refine: Vec<usize> = (0..pairings.len())
-        .filter(|i| pairings[*i].metric.name == metric.name)
-        .collect();
+    let to_refine = Vec::from_iter(
+        pairings
+            .iter()
+            .positions(|it| it.metric.name == metric.name),
+    );
     if to_refine.is_empty() {
         let compared: Vec<Metric> = pairings.iter().map(|p| p.metric.clone()).collect();
         return Err(StudyError::no_metric(&precision.metric, &compared));
@@ -179,23 +173,16 @@ pub(super) fn to_refine(
 /// By metric's name, then setting, then replication; settings that lack a metric have no values.
 pub(super) fn values(
     pairings: &[Pairing],
-    settings: usize,
     done: &[&[ReplicationResult]],
 ) -> Vec<(String, Vec<Vec<Option<f64>>>)> {
-    let mut values: Vec<(String, Vec<Vec<Option<f64>>>)> = Vec::new();
-    for pairing in pairings {
-        let of = |setting: usize, at: usize| -> Vec<Option<f64>> {
-            done[setting].iter().map(|run| run.values[at]).collect()
-        };
-        let name = &pairing.metric.name;
-        let place = values.iter().position(|(known, _)| known == name);
-        let place = place.unwrap_or_else(|| {
-            let mut all = vec![Vec::new(); settings];
-            all[0] = of(0, pairing.here);
-            values.push((name.clone(), all));
-            values.len() - 1
-        });
-        values[place].1[pairing.of] = of(pairing.of, pairing.there);
-    }
-    values
+    let of = |setting: usize, at| Vec::from_iter(done[setting].iter().map(|run| run.values[at]));
+    let metrics = pairings.iter().unique_by(|it| it.here).map(|first| {
+        let mut all = vec![Vec::new(); done.len()];
+        all[0] = of(0, first.here);
+        for pairing in pairings.iter().filter(|it| it.here == first.here) {
+            all[pairing.of] = of(pairing.of, pairing.there);
+        }
+        (first.metric.name.clone(), all)
+    });
+    metrics.collect()
 }

@@ -167,21 +167,20 @@ impl<'a> Search<'a> {
     fn furthest(&mut self, number: usize, edge: f64) -> Result<Option<f64>, StudyError> {
         let mut good = self.best.clone();
         let mut bad = edge;
-        if !self.is_allowed(&mut good, number, edge)? {
-            for _ in 0..HALVINGS {
-                let middle = (good[number] + bad) / 2.0;
-                let unknown = &self.unknowns[number];
-                let text = unknown.text(middle);
-                if text == unknown.text(good[number]) || text == unknown.text(bad) {
-                    break;
-                }
-                if !self.is_allowed(&mut good, number, middle)? {
-                    bad = middle;
-                }
-            }
-            return Ok(Some(good[number]));
+        if self.is_allowed(&mut good, number, edge)? {
+            return Ok(None);
         }
-        Ok(None)
+        for _ in 0..HALVINGS {
+            let middle = (good[number] + bad) / 2.0;
+            let text = |at| self.unknowns[number].text(at);
+            if text(middle) == text(good[number]) || text(middle) == text(bad) {
+                break;
+            }
+            if !self.is_allowed(&mut good, number, middle)? {
+                bad = middle;
+            }
+        }
+        Ok(Some(good[number]))
     }
 
     /// Whether chance explains the disagreement with one value at this position. If so, `good` moves there.
@@ -283,19 +282,15 @@ impl<'a> Search<'a> {
         let Some(Some(figures)) = self.tried.get(&self.texts(&self.best)) else {
             return Vec::new();
         };
-        let pairs = figures.iter().zip(self.targets);
-        pairs
-            .map(|(figure, target)| {
-                // Times and rates are compared by their ratio, so their noise is a share of them.
-                let mean = figure
-                    .mean
-                    .filter(|mean| figure.unit != Unit::Ratio && *mean > 0.0);
-                let scale = mean.map_or(1.0, |mean| target.known.expected / mean);
-                let scale = if scale > 0.0 { scale } else { 1.0 };
-                let noise = scale * figure.half.unwrap_or(0.0) / HALF;
-                measured_variance(target, figure.unit) + noise * noise
-            })
-            .collect()
+        let variance = |(figure, target): (&Figure, &Target)| {
+            // Times and rates are compared by their ratio, so their noise is a share of them.
+            let mean = (figure.mean).filter(|mean| figure.unit != Unit::Ratio && *mean > 0.0);
+            let scale = mean.map_or(1.0, |mean| target.known.expected / mean);
+            let scale = if scale > 0.0 { scale } else { 1.0 };
+            let noise = scale * figure.half.unwrap_or(0.0) / HALF;
+            measured_variance(target, figure.unit) + noise * noise
+        };
+        figures.iter().zip(self.targets).map(variance).collect()
     }
 }
 

@@ -19,13 +19,19 @@ const NEARLY: f64 = 0.75;
 /// A change is harmful if this share of a workload's requests fails because of it, with everything up.
 const HARM: f64 = 0.002;
 
-/// Measures what a change does to a concern; `None` if the model is not valid with it.
+/// Measures what a change does to a concern.
 pub(super) trait Gauge {
-    /// The figure without the change and with it, on the seeds of the search. Both have the `given` sets.
-    fn look(&self, change: &Change, given: &[Set]) -> Result<Option<[f64; 2]>, StudyError>;
+    /// With and without the change, the model has the `given` sets. `None` if it is not valid.
+    fn gain(&self, change: &Change, given: &[Set], on: Seeds) -> Result<Option<Gain>, StudyError>;
+}
 
-    /// The same on fresh seeds.
-    fn confirm(&self, change: &Change) -> Result<Option<Gain>, StudyError>;
+/// The replications on which a change is measured.
+#[derive(Clone, Copy)]
+pub(super) enum Seeds {
+    /// Those of the search.
+    Search,
+    /// Others, which confirm it.
+    Fresh,
 }
 
 /// What a change does to the figure of a concern.
@@ -38,6 +44,14 @@ pub(super) struct Gain {
 }
 
 impl Gain {
+    /// A capacity improves by rising, all other figures by falling.
+    fn improvement(&self, against: Concern) -> f64 {
+        match against {
+            Concern::Capacity => self.after - self.before,
+            _ => self.before - self.after,
+        }
+    }
+
     pub(super) fn estimate(&self) -> Estimate {
         Estimate {
             mean: Some((self.before - self.after).abs()),
@@ -71,10 +85,9 @@ impl<'a> Choice<'a> {
         setup: &'a Setup<'a>,
         doubts: Vec<&'a Assumption>,
     ) -> Result<Self, StudyError> {
-        let calm = calm(setup, &[])?;
         Ok(Self {
             setup,
-            calm,
+            calm: setup.bench.judge(&setup.calm(&[], 4)?),
             doubts,
             chosen: Vec::new(),
             rejected: Vec::new(),
@@ -91,21 +104,19 @@ impl<'a> Choice<'a> {
     ) -> Result<(), StudyError> {
         let mut looked = Vec::new();
         for change in changes {
-            looked.extend(gauge.look(&change, &[])?.map(|figures| (change, figures)));
+            let found = gauge.gain(&change, &[], Seeds::Search)?;
+            looked.extend(found.map(|it| (change, it.improvement(against), it)));
         }
-        let gain = |figures: &[f64; 2]| improvement(against, *figures);
         let best = |kind: Kind| {
-            let of_kind = looked.iter().filter(|(it, _)| it.kind == kind);
-            of_kind
-                .map(|(_, figures)| gain(figures))
-                .fold(0.0, f64::max)
+            let of_kind = looked.iter().filter(|(it, ..)| it.kind == kind);
+            of_kind.map(|(_, gain, _)| *gain).fold(0.0, f64::max)
         };
-        let largest = looked.iter().map(|(_, it)| gain(it)).fold(0.0, f64::max);
-        let is_good = |(it, figures): &&(Change, [f64; 2])| gain(figures) >= NEARLY * best(it.kind);
+        let largest = looked.iter().map(|(_, gain, _)| *gain).fold(0.0, f64::max);
+        let is_good = |(it, gain, _): &&(Change, f64, Gain)| *gain >= NEARLY * best(it.kind);
         let (first, others): (Vec<_>, Vec<_>) = looked.iter().partition(is_good);
         let (start, mut taken) = (self.chosen.len(), Vec::new());
-        for (change, figures @ [before, after]) in first.into_iter().chain(others) {
-            let why = if gain(figures) <= (MIN_GAIN * before).max(OF_BEST * largest) {
+        for (change, gain, seen) in first.into_iter().chain(others) {
+            let why = if *gain <= (MIN_GAIN * seen.before).max(OF_BEST * largest) {
                 Rejection::NoGain
             } else if self.chosen.iter().any(|it| it.change.is_like(change)) {
                 taken.push(change.kind);
@@ -114,54 +125,45 @@ impl<'a> Choice<'a> {
                 Rejection::Harmful
             } else if taken.contains(&change.kind) {
                 Rejection::Alternative
-            } else if let Some(confirmed) = gauge.confirm(change)?.filter(|it| it.low > 0.0) {
-                let not_if = self.not_if(against, change, gauge, gain(figures))?;
+            } else if let Some(confirmed) = gauge.gain(change, &[], Seeds::Fresh)?
+                && confirmed.low > 0.0
+            {
                 taken.push(change.kind);
                 self.chosen.push(Chosen {
                     against,
                     change: change.clone(),
                     gain: confirmed,
-                    not_if,
+                    not_if: self.not_if(against, change, gauge, *gain)?,
                 });
                 continue;
             } else {
                 Rejection::NotConfirmed
             };
-            let (change, before, after) = (change.words.clone(), *before, *after);
             self.rejected.push(NotRecommended {
                 against,
-                change,
+                change: change.words.clone(),
                 why,
-                before,
-                after,
+                before: seen.before,
+                after: seen.after,
             });
         }
+        let turn = |it: &Change| (it.kind != Kind::FewerRetries, it.is_fallback());
+        let gain = |it: &Chosen| it.gain.improvement(against);
         self.chosen[start..].sort_by(|a, b| {
-            let order = |it: &Chosen| {
-                (
-                    it.change.kind != Kind::FewerRetries,
-                    it.change.is_fallback(),
-                )
-            };
-            let gain = |it: &Chosen| improvement(against, [it.gain.before, it.gain.after]);
-            order(a).cmp(&order(b)).then(gain(b).total_cmp(&gain(a)))
+            (turn(&a.change).cmp(&turn(&b.change))).then(gain(b).total_cmp(&gain(a)))
         });
         Ok(())
     }
 
     fn is_harmful(&self, change: &Change) -> Result<bool, StudyError> {
-        let changed = calm(self.setup, &change.sets)?;
-        Ok(self
-            .calm
-            .each
-            .iter()
-            .zip(changed.each)
-            .any(|(before, after)| {
-                let both = before.one.value.mean.zip(after.one.value.mean);
-                let fails_more = both.is_some_and(|(before, after)| after < before - HARM);
-                before.margin >= 0.0 && after.margin < 0.0
-                    || before.one.objective.is_least() && fails_more
-            }))
+        let changed = self.setup.bench.judge(&self.setup.calm(&change.sets, 4)?);
+        let mut each = self.calm.each.iter().zip(changed.each);
+        Ok(each.any(|(before, after)| {
+            let both = before.one.value.mean.zip(after.one.value.mean);
+            let fails_more = both.is_some_and(|(before, after)| after < before - HARM);
+            before.margin >= 0.0 && after.margin < 0.0
+                || before.one.objective.is_least() && fails_more
+        }))
     }
 
     /// The assumed values with which a change has less than half of its `usual` gain.
@@ -174,28 +176,12 @@ impl<'a> Choice<'a> {
     ) -> Result<Vec<String>, StudyError> {
         let mut found = Vec::new();
         try_ends(&self.setup.bench, &self.doubts, Some(u64::MAX), |end| {
-            let figures = gauge.look(change, &end.sets())?;
-            if figures.is_some_and(|it| improvement(against, it) < usual / 2.0) {
+            let gain = gauge.gain(change, &end.sets(), Seeds::Search)?;
+            if gain.is_some_and(|it| it.improvement(against) < usual / 2.0) {
                 found.push(Set::new(end.path(), end.value).to_string());
             }
             Ok(())
         })?;
         Ok(found)
     }
-}
-
-/// A capacity improves by rising, all other figures by falling.
-fn improvement(against: Concern, [before, after]: [f64; 2]) -> f64 {
-    if against == Concern::Capacity {
-        after - before
-    } else {
-        before - after
-    }
-}
-
-fn calm(setup: &Setup<'_>, changes: &[Set]) -> Result<Judgement, StudyError> {
-    let variant = setup
-        .bench
-        .screen(setup.valid(&setup.at(1.0, changes))?, 0..4)?;
-    Ok(setup.bench.judge(&variant))
 }

@@ -20,12 +20,9 @@ pub(super) fn dependencies(setup: &Setup<'_>) -> Result<(Vec<Dependency>, usize)
         |entries: &[&Entry]| setup.valid(&[&setup.stage.sets(entries)[..], &loaded].concat());
     let calm = setup.bench.screen(model(&[])?, 0..1)?;
     let name = |at: usize| &setup.model.services[at].name;
-    let requests = |at: &usize| {
-        calm.mean(&format!("services.{}.arrivals", name(*at)))
-            .unwrap_or(0.0)
-    };
+    let requests = |at: &usize| calm.mean(&format!("services.{}.arrivals", name(*at)));
     let mut used = catalogue::dependencies(&setup.model);
-    used.sort_by(|a, b| requests(b).total_cmp(&requests(a)));
+    used.sort_by(|a, b| f64::total_cmp(&requests(b).unwrap_or(0.0), &requests(a).unwrap_or(0.0)));
     let untried = used.split_off(used.len().min(MAX_DEPENDENCIES)).len();
     let mut all = Vec::new();
     for at in used {
@@ -50,12 +47,8 @@ pub(super) fn dependencies(setup: &Setup<'_>) -> Result<(Vec<Dependency>, usize)
             effects,
         });
     }
-    let harm = |it: &Dependency| -> f64 {
-        it.effects
-            .iter()
-            .map(|it| it.failed + it.degraded / 100.0)
-            .sum()
-    };
+    let weight = |it: &Effect| it.failed + it.degraded / 100.0;
+    let harm = |it: &Dependency| it.effects.iter().map(weight).sum::<f64>();
     all.sort_by(|a, b| harm(b).total_cmp(&harm(a)));
     Ok((all, untried))
 }
@@ -73,16 +66,13 @@ fn effect(
     };
     let (before, after) = both("availability")?;
     let degraded = both("degraded").and_then(|(before, after)| Some(after? - before));
+    let left = (before > 0.0).then(|| after.unwrap_or(0.0) / before);
+    let slower = |(before, after): (f64, Option<f64>)| (before > 0.0).then_some(after? / before);
     Some(Effect {
         trouble,
         workload: workload.to_owned(),
-        failed: if before > 0.0 {
-            (1.0 - after.unwrap_or(0.0) / before).max(0.0)
-        } else {
-            0.0
-        },
+        failed: left.map_or(0.0, |left| (1.0 - left).max(0.0)),
         degraded: degraded.unwrap_or(0.0).max(0.0),
-        slower: both("latency.p50")
-            .and_then(|(before, after)| (before > 0.0).then_some(after? / before)),
+        slower: both("latency.p50").and_then(slower),
     })
 }

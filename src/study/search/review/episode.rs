@@ -5,7 +5,7 @@ use super::setup::Setup;
 use crate::StudyError;
 use crate::measure::causes::calls;
 use crate::measure::counters::succeeded;
-use crate::measure::objectives::ObjectiveVerdict;
+use crate::measure::objectives::{Judged, ObjectiveVerdict};
 use crate::measure::schedule::Schedule;
 use crate::measure::windows::{QUANTILES, Windows, WorkloadWindow};
 use crate::record::replication::ReplicationResult;
@@ -55,39 +55,34 @@ pub(super) fn episode(
     numbers: Range<u32>,
 ) -> Result<Episode, StudyError> {
     let healths = Vec::from_iter((0..model.workloads.len()).map(|at| health(&model, at)));
-    let mut variant = setup.bench.variant(model, numbers.start)?;
+    let bench = &setup.bench;
+    let mut variant = bench.variant(model, numbers.start)?;
     let courses = Mutex::new(BTreeMap::new());
     let read = |run: &mut ReplicationResult, windows: &Windows, schedule: &Schedule| {
         let course = course(windows, schedule, &healths, over);
         let mut all = courses.lock().unwrap_or_else(PoisonError::into_inner);
         all.insert(run.replication, course);
     };
-    setup
-        .bench
-        .run([&mut variant], numbers.len() as u32, Some(&read))?;
+    bench.run([&mut variant], numbers.len() as u32, Some(&read))?;
     let courses = courses.into_inner().unwrap_or_else(PoisonError::into_inner);
     let bottleneck = bottleneck(&variant.model, variant.metrics(), &variant.runs);
-    let mut services = variant.model.services.iter();
-    let full = services.find(|it| {
-        bottleneck
-            .as_ref()
-            .is_some_and(|full| full.service == it.name)
+    let served = bottleneck.as_ref().and_then(|full| {
+        let service = (variant.model.services.iter()).find(|it| it.name == full.service)?;
+        let completed = variant.mean(&format!("services.{}.completed", service.name))?;
+        Some(completed / variant.measured_seconds() / f64::from(service.instances))
     });
-    let served = full.and_then(|it| {
-        let completed = variant.mean(&format!("services.{}.completed", it.name))?;
-        Some(completed / variant.measured_seconds() / f64::from(it.instances))
-    });
-    let harms = setup
-        .bench
-        .judge(&variant)
-        .only(|it| it.one.objective.harm().is_some() && it.margin < 0.0);
+    let is_harm = |it: &Judged| it.one.objective.harm().is_some() && it.margin < 0.0;
+    let schedule = Schedule::of(&variant.model, variant.warmup());
     Ok(Episode {
-        harm: harms.shown().into_iter().next(),
+        harm: bench
+            .judge(&variant)
+            .only(is_harm)
+            .shown()
+            .into_iter()
+            .next(),
         served: served.unwrap_or(0.0),
         courses: courses.into_values().collect(),
-        window_s: Schedule::of(&variant.model, variant.warmup())
-            .window
-            .as_secs_f64(),
+        window_s: schedule.window.as_secs_f64(),
         bottleneck,
         retries: retries(&variant),
     })
@@ -97,10 +92,7 @@ pub(super) fn episode(
 /// nothing about a single one.
 fn health(model: &Model, workload: usize) -> Health {
     let slo = model.slo.of_workload(workload);
-    let limits = slo
-        .latency
-        .iter()
-        .filter(|(it, _)| *it != LatencyQuantile::P50);
+    let limits = slo.latency.iter().filter(|it| it.0 != LatencyQuantile::P50);
     Health {
         share: slo.availability.unwrap_or(HEALTHY).min(HEALTHY),
         slowest: limits.map(|(_, limit)| *limit).max(),
@@ -140,19 +132,20 @@ fn in_time(row: &WorkloadWindow, limit: Option<Duration>) -> f64 {
 }
 
 fn retries(variant: &Variant<'_>) -> Vec<Retries> {
-    let retried = calls(&variant.model)
-        .into_iter()
-        .filter_map(|(call, settings)| {
-            settings.layers.iter().find(|layer| *layer == "retry")?;
-            let attempts = variant.mean(&format!("calls.{call}.amplification"))?;
-            let policy = settings.policy?;
-            (attempts >= MIN_ATTEMPTS).then_some(Retries {
+    let mut retried = Vec::new();
+    for (call, settings) in calls(&variant.model) {
+        if settings.layers.iter().any(|layer| layer == "retry")
+            && let Some(policy) = settings.policy
+            && let Some(attempts) = variant.mean(&format!("calls.{call}.amplification"))
+            && attempts >= MIN_ATTEMPTS
+        {
+            retried.push(Retries {
                 call,
                 policy,
                 attempts,
-            })
-        });
-    let mut retried = Vec::from_iter(retried);
+            });
+        }
+    }
     retried.sort_by(|a, b| b.attempts.total_cmp(&a.attempts));
     retried
 }

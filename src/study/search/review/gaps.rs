@@ -2,6 +2,7 @@
 
 use super::{Command, Level, Review, ReviewPlan};
 use crate::search::advice::ModelFile;
+use crate::search::price;
 use crate::search::shell::shell_line;
 use crate::trials::load::Load;
 use model::{Loaded, Set};
@@ -11,11 +12,8 @@ pub(super) fn lacks(own: &Loaded, record: &Review, plan: &ReviewPlan) -> Vec<Str
     let model = &own.model;
     let has_rate = record.loads.iter().all(|row| row.load.is_some());
     let has_budget = record.has_objectives && record.objectives.iter().any(|it| it.is_least());
-    let has_price = |name: &str| {
-        own.sources
-            .value(&format!("services.{name}.price"))
-            .is_some()
-    };
+
+    let is_steady = (record.loads.first()).is_some_and(|it| it.level == Level::Today);
     let all = [
         (
             !record.has_objectives,
@@ -30,7 +28,7 @@ pub(super) fn lacks(own: &Loaded, record: &Review, plan: &ReviewPlan) -> Vec<Str
             "zones: the loss of one was not tried. Add `zones`",
         ),
         (
-            !model.services.iter().any(|it| has_price(&it.name)),
+            model.services.iter().all(|it| price(own, it).is_none()),
             "prices: costs are given in instances. Add `price` to the services",
         ),
         (
@@ -42,11 +40,7 @@ pub(super) fn lacks(own: &Loaded, record: &Review, plan: &ReviewPlan) -> Vec<Str
             "a rate of requests: there is no headroom, growth or overload. Give a workload `arrivals` with a rate",
         ),
         (
-            has_rate
-                && record
-                    .loads
-                    .first()
-                    .is_some_and(|it| it.level == Level::Today),
+            has_rate && is_steady,
             "a peak: the load is steady, and counts as the peak. If the real one is higher, set it with `--load`",
         ),
         (
@@ -61,6 +55,7 @@ pub(super) fn lacks(own: &Loaded, record: &Review, plan: &ReviewPlan) -> Vec<Str
 pub(super) fn not_covered(own: &Loaded, untried: usize, repeats_own: bool) -> Vec<String> {
     let model = &own.model;
     let dependencies = format!("the {untried} dependencies with the fewest requests");
+    let mut lines = own.sources.text().lines();
     true_ones([
         (true, "several faults at once; `weakest` tries them"),
         (
@@ -80,10 +75,7 @@ pub(super) fn not_covered(own: &Loaded, untried: usize, repeats_own: bool) -> Ve
             "how fast autoscalers follow a rising load: each load begins with the instances that it needs",
         ),
         (
-            own.sources
-                .text()
-                .lines()
-                .any(|line| line.starts_with("scenarios:")),
+            lines.any(|line| line.starts_with("scenarios:")),
             "the model's `scenarios`; `run --scenario all` runs them",
         ),
         (
@@ -119,11 +111,8 @@ pub(super) fn commands(
     let effort = plan.effort.map(|it| it.to_string());
     options.extend(effort.iter().flat_map(|it| ["--effort", it]));
     options.extend(plan.as_assumed.then_some("--as-assumed"));
-    let place = if own.model.zones.len() > 1 {
-        "zone"
-    } else {
-        "instance"
-    };
+    let has_zones = own.model.zones.len() > 1;
+    let place = if has_zones { "zone" } else { "instance" };
     let calm = Vec::from_iter((!own.model.faults.is_empty()).then_some("--calm"));
     let mut commands = vec![command("this review", "review", &options)];
     if Load::of(&own.model, None).is_ok() {
@@ -131,16 +120,10 @@ pub(super) fn commands(
     }
     if record.has_objectives {
         let purpose = format!("the fewest instances that survive the loss of any {place}");
-        commands.push(command(
-            &purpose,
-            "size",
-            &[&calm[..], &["--survive", place]].concat(),
-        ));
-        commands.push(command(
-            "the risks, also of several faults at once",
-            "weakest",
-            &[],
-        ));
+        let options = [&calm[..], &["--survive", place]].concat();
+        commands.push(command(&purpose, "size", &options));
+        let purpose = "the risks, also of several faults at once";
+        commands.push(command(purpose, "weakest", &[]));
     }
     commands
 }

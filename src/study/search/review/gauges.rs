@@ -1,7 +1,7 @@
 //! How the gain of a change is measured: in capacity, in bad minutes, or in lost requests.
 
 use super::changes::Change;
-use super::choice::{Gain, Gauge};
+use super::choice::{Gain, Gauge, Seeds};
 use super::episode::Episode;
 use super::headroom;
 use super::risks::{Class, Classes};
@@ -21,6 +21,16 @@ const LOOKS: u32 = 1000;
 const FRESH: u32 = 2000;
 /// All changes together are tried on so many classes of faults.
 const TOGETHER: usize = 48;
+
+impl Seeds {
+    /// Their numbers, if a search takes so many, and a confirmation two more.
+    fn numbers(self, count: u32) -> Range<u32> {
+        match self {
+            Self::Search => LOOKS..LOOKS + count,
+            Self::Fresh => FRESH..FRESH + count + 2,
+        }
+    }
+}
 
 /// What was measured: by the changes and the first replication.
 type Kept<T> = RefCell<BTreeMap<(Vec<String>, u32), T>>;
@@ -70,15 +80,9 @@ impl<'a> OfCapacity<'a> {
 }
 
 impl Gauge for OfCapacity<'_> {
-    fn look(&self, change: &Change, given: &[Set]) -> Result<Option<[f64; 2]>, StudyError> {
-        let both = self
-            .with(given)?
-            .zip(self.with(&[given, &change.sets].concat())?);
-        Ok(both.map(|(before, after)| [before[1], after[1]]))
-    }
-
-    fn confirm(&self, change: &Change) -> Result<Option<Gain>, StudyError> {
-        let both = self.with(&[])?.zip(self.with(&change.sets)?);
+    fn gain(&self, change: &Change, given: &[Set], _: Seeds) -> Result<Option<Gain>, StudyError> {
+        let changed = [given, &change.sets].concat();
+        let both = self.with(given)?.zip(self.with(&changed)?);
         Ok(both.map(|(before, after)| Gain {
             before: before[1],
             after: after[1],
@@ -115,9 +119,8 @@ impl<'a> OfOutages<'a> {
         let (classes, today): (Vec<Class>, Vec<f64>) =
             self.classes.0.iter().take(TOGETHER).cloned().unzip();
         let others = (self.today - today.iter().sum::<f64>()).max(0.0);
-        Ok(self
-            .minutes(changes, &classes, LOOKS..LOOKS + 1)?
-            .map(|it| others + it[0]))
+        let minutes = self.minutes(changes, &classes, Seeds::Search.numbers(1))?;
+        Ok(minutes.map(|it| others + it[0]))
     }
 
     /// Of some classes together, by replication.
@@ -135,35 +138,27 @@ impl<'a> OfOutages<'a> {
         let mut entries = catalogue(&loaded, &|_, _| true);
         entries
             .retain(|it| classes.contains(&Class::of(it)) && !known.contains_key(&Class::of(it)));
+        let mut sums = vec![0.0; numbers.len()];
         if !entries.is_empty() {
             let bench = self.setup.bench.with(changes);
-            let each = costs((bench, &loaded), &self.workload, &entries, numbers.clone())?;
+            let each = costs((bench, &loaded), &self.workload, &entries, numbers)?;
             for (entry, minutes) in entries.iter().zip(each) {
-                add(
-                    known
-                        .entry(Class::of(entry))
-                        .or_insert(vec![0.0; numbers.len()]),
-                    &minutes,
-                );
+                let of_class = known.entry(Class::of(entry)).or_insert(sums.clone());
+                add(of_class, &minutes);
             }
         }
-        let mut sums = vec![0.0; numbers.len()];
-        classes
-            .iter()
-            .filter_map(|class| known.get(class))
-            .for_each(|minutes| add(&mut sums, minutes));
+        for minutes in classes.iter().filter_map(|class| known.get(class)) {
+            add(&mut sums, minutes);
+        }
         Ok(Some(sums))
     }
+}
 
-    fn gain(
-        &self,
-        change: &Change,
-        given: &[Set],
-        numbers: Range<u32>,
-    ) -> Result<Option<Gain>, StudyError> {
+impl Gauge for OfOutages<'_> {
+    fn gain(&self, change: &Change, given: &[Set], on: Seeds) -> Result<Option<Gain>, StudyError> {
         let classes = self.classes.for_change(change);
-        let before = self.minutes(given, &classes, numbers.clone())?;
-        let after = self.minutes(&[given, &change.sets].concat(), &classes, numbers)?;
+        let before = self.minutes(given, &classes, on.numbers(1))?;
+        let after = self.minutes(&[given, &change.sets].concat(), &classes, on.numbers(1))?;
         Ok(paired(before, after).map(|gain| Gain {
             before: self.today,
             after: (self.today - (gain.before - gain.after)).max(0.0),
@@ -172,22 +167,8 @@ impl<'a> OfOutages<'a> {
     }
 }
 
-impl Gauge for OfOutages<'_> {
-    fn look(&self, change: &Change, given: &[Set]) -> Result<Option<[f64; 2]>, StudyError> {
-        Ok(self
-            .gain(change, given, LOOKS..LOOKS + 1)?
-            .map(|it| [it.before, it.after]))
-    }
-
-    fn confirm(&self, change: &Change) -> Result<Option<Gain>, StudyError> {
-        self.gain(change, &[], FRESH..FRESH + 3)
-    }
-}
-
 fn add(sums: &mut [f64], values: &[f64]) {
-    sums.iter_mut()
-        .zip(values)
-        .for_each(|(sum, value)| *sum += value);
+    std::iter::zip(sums, values).for_each(|(sum, value)| *sum += value);
 }
 
 /// Runs some replications of an episode with changes.
@@ -201,21 +182,16 @@ pub(super) struct OfEpisode<'a> {
 
 impl<'a> OfEpisode<'a> {
     pub(super) fn new(run: &'a Run<'a>) -> Self {
-        Self {
-            run,
-            kept: Kept::default(),
-        }
+        let kept = Kept::default();
+        Self { run, kept }
     }
+}
 
-    fn gain(
-        &self,
-        change: &Change,
-        given: &[Set],
-        numbers: Range<u32>,
-    ) -> Result<Option<Gain>, StudyError> {
+impl Gauge for OfEpisode<'_> {
+    fn gain(&self, change: &Change, given: &[Set], on: Seeds) -> Result<Option<Gain>, StudyError> {
         let lost = |changes: &[Set]| {
-            kept(&self.kept, key(changes, numbers.start), || {
-                let episode = (self.run)(changes, numbers.clone())?;
+            kept(&self.kept, key(changes, on.numbers(2).start), || {
+                let episode = (self.run)(changes, on.numbers(2))?;
                 Ok(episode.map(|it| it.courses.iter().map(|course| course.lost).collect()))
             })
         };
@@ -223,26 +199,12 @@ impl<'a> OfEpisode<'a> {
     }
 }
 
-impl Gauge for OfEpisode<'_> {
-    fn look(&self, change: &Change, given: &[Set]) -> Result<Option<[f64; 2]>, StudyError> {
-        Ok(self
-            .gain(change, given, LOOKS..LOOKS + 2)?
-            .map(|it| [it.before, it.after]))
-    }
-
-    fn confirm(&self, change: &Change) -> Result<Option<Gain>, StudyError> {
-        self.gain(change, &[], FRESH..FRESH + 4)
-    }
-}
-
 /// Of a loss in replications with the same requests. A single one has no bounds.
 fn paired(before: Option<Vec<f64>>, after: Option<Vec<f64>>) -> Option<Gain> {
     let (before, after) = before.zip(after)?;
     let gains: Summary = before.iter().zip(&after).map(|(a, b)| a - b).collect();
-    let (gain, half) = (
-        gains.mean()?,
-        gains.half_width(0.95).unwrap_or(f64::INFINITY),
-    );
+    let (gain, half) = (gains.mean()?, gains.half_width(0.95));
+    let half = half.unwrap_or(f64::INFINITY);
     Some(Gain {
         before: Summary::from_iter(before).mean()?,
         after: Summary::from_iter(after).mean()?,

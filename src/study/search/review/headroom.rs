@@ -32,30 +32,25 @@ pub(super) fn headroom(
     growth: Option<Growth>,
 ) -> Result<Headroom, StudyError> {
     let mut fills = fills(setup, peak, 1.0)?;
-    let likely = fills
-        .first()
-        .map_or(FURTHEST, |first| CALM * first.full_at / peak);
+    let likely = (fills.first()).map_or(FURTHEST, |first| CALM * first.full_at / peak);
     let sets = conditions(setup, likely, &[]);
     let most = ((setup.effort * f64::from(REPLICATIONS)) as u32).clamp(WITH_CHANGES, REPLICATIONS);
     let capacity = search(setup, &setup.valid(&sets)?, &plan(most, POINTS))?;
-    let mut headroom = Headroom {
-        capacity,
-        months: None,
-        fills: Vec::new(),
-    };
-    let limit = headroom.limit();
-    if let Some(factor) = limit
-        .map(|limit| CALM * limit / peak)
-        .filter(|it| *it < 1.0)
+    let limit = bounds(&capacity).map(|[_, estimate, _]| estimate);
+    if let Some(factor) = limit.map(|limit| CALM * limit / peak)
+        && factor < 1.0
     {
         fills = self::fills(setup, peak, factor)?;
     }
     let months = |load: f64| growth.map(|growth| growth.months_until(load / peak));
-    fills
-        .iter_mut()
-        .for_each(|fill| fill.months = months(fill.full_at));
-    (headroom.months, headroom.fills) = (limit.and_then(months), fills);
-    Ok(headroom)
+    for fill in &mut fills {
+        fill.months = months(fill.full_at);
+    }
+    Ok(Headroom {
+        capacity,
+        months: limit.and_then(months),
+        fills,
+    })
 }
 
 /// The highest load that meets the objectives on average, the capacity, and the lowest load that certainly misses them;
@@ -84,21 +79,14 @@ pub(super) fn over_assumptions(
     own: &Loaded,
     headroom: &Headroom,
 ) -> Option<Ranges> {
-    let likely = headroom
-        .limit()
-        .map_or(1.0, |limit| limit / headroom.capacity.own_load);
-    let sets = setup.sets(&conditions(setup, likely, &[]));
+    let sets = setup.sets(&conditions(setup, headroom.factor(), &[]));
     let assumed = Assumed::new(setup.bench.template, &sets, own);
     let mut found = headroom.capacity.clone();
     if found.cases[0].outcome == Outcome::Below {
         found.cases[0].capacity = headroom.limit();
     }
-    ranges(
-        &assumed,
-        &plan(REPLICATIONS, 0),
-        &found,
-        setup.bench.progress,
-    )
+    let plan = plan(REPLICATIONS, 0);
+    ranges(&assumed, &plan, &found, setup.bench.progress)
 }
 
 /// The capacity with changes, which is likely to be this multiple of the peak; `None` if they are not valid.
@@ -108,9 +96,8 @@ pub(super) fn with(
     changes: &[Set],
 ) -> Result<Option<Capacity>, StudyError> {
     let model = setup.model(&conditions(setup, likely, changes));
-    model
-        .map(|model| search(setup, &model, &plan(WITH_CHANGES, 0)))
-        .transpose()
+    let found = model.map(|model| search(setup, &model, &plan(WITH_CHANGES, 0)));
+    found.transpose()
 }
 
 /// Autoscalers have had time to reach their maximum.
@@ -135,7 +122,7 @@ fn plan(most: u32, points: u32) -> CapacityPlan {
 fn search(setup: &Setup<'_>, model: &Model, plan: &CapacityPlan) -> Result<Capacity, StudyError> {
     let found = capacity(model, plan, setup.bench.progress)?;
     setup.bench.count(0, found.violations);
-    setup.goes_on().map(|()| found)
+    setup.bench.progress.go_on().map(|()| found)
 }
 
 /// Measures all resources at a multiple of the peak. Each fills in proportion to the load (the utilization law).
@@ -159,10 +146,7 @@ fn fills(setup: &Setup<'_>, peak: f64, factor: f64) -> Result<Vec<Fill>, StudyEr
 
 /// Why more instances do not add to a resource.
 fn fixed(model: &Model, used: &Bottleneck) -> Option<String> {
-    let at = model
-        .services
-        .iter()
-        .position(|it| it.name == used.service)?;
+    let at = (model.services.iter()).position(|it| it.name == used.service)?;
     let why = match used.resource {
         Resource::Locks => "transactions wait for the same keys",
         Resource::Partition if used.share.is_some() => "one partition gets most messages",

@@ -39,18 +39,15 @@ pub(super) fn levels(setup: &Setup<'_>, own: &Loaded, growth: Option<Growth>) ->
 /// The cases that differ in a model. Without nodes, each instance has its own.
 fn cases(model: &Model) -> Vec<Case> {
     let has_nodes = model.zones.iter().any(|zone| zone.nodes.is_some());
+    let has_places = model.places().iter().flatten().any(Option::is_some);
     let cases = [
-        (Case::AllUp, true),
-        (
-            Case::Instance,
-            model.places().iter().flatten().any(Option::is_some),
-        ),
-        (Case::Node, has_nodes),
-        (Case::Zone, model.zones.len() > 1),
-        (Case::Deployment, true),
+        Some(Case::AllUp),
+        has_places.then_some(Case::Instance),
+        has_nodes.then_some(Case::Node),
+        (model.zones.len() > 1).then_some(Case::Zone),
+        Some(Case::Deployment),
     ];
-    let cases = cases.into_iter().filter(|(_, differs)| *differs);
-    cases.map(|(case, _)| case).collect()
+    cases.into_iter().flatten().collect()
 }
 
 /// Tests the model with these changes at a multiple of the peak.
@@ -89,9 +86,8 @@ pub(super) fn row(
 /// The changes of a run in which each service is restarted once, one after the other.
 pub(super) fn deploying(setup: &Setup<'_>, own: &Loaded, factor: f64, changes: &[Set]) -> Vec<Set> {
     let changed = setup.bench.loaded(changes);
-    let restarts = catalogue(changed.as_ref().unwrap_or(own), &|kind, _| {
-        kind == Kind::Restart
-    });
+    let is_restart = |kind, _| kind == Kind::Restart;
+    let restarts = catalogue(changed.as_ref().unwrap_or(own), &is_restart);
     let gap = setup.seconds(factor) / (restarts.len() + 1) as f64;
     let each = restarts.iter().zip(0..).flat_map(|(restart, turn)| {
         let at = significant(setup.warmup_s + gap * (f64::from(turn) + 0.5), 4);

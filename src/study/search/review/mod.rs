@@ -28,14 +28,16 @@ pub use record::*;
 use crate::StudyError;
 use crate::measure::explain::explain;
 use crate::measure::objectives::{Verdict, objectives_of};
-use crate::search::advice::{Advice, ModelFile};
+use crate::search::advice::ModelFile;
 use crate::search::assumptions::{Assumed, Ranges, of_run};
 use crate::trials::progress::Progress;
 use crate::trials::run::{Options, run};
+use itertools::Itertools;
 use model::{Loaded, Template};
 use overload::Surge;
 use recommend::Adviser;
 use setup::{Part, Setup, has_own_faults};
+use std::cmp::Reverse;
 
 /// Changes are tried against the model's own faults if its run has at most this many events.
 const MAX_OWN_EVENTS: f64 = 5e6;
@@ -72,32 +74,14 @@ pub fn review(
 ) -> Result<Review, StudyError> {
     let setup = Setup::new(template, loaded, file, plan.effort.unwrap_or(1.0), progress)?;
     let mut record = Review {
-        outcome: ReviewOutcome::Unfinished,
-        concerns: Vec::new(),
-        advice: Advice::default(),
         model: loaded.model.name.clone(),
         growth: plan.growth.as_ref().map(|(_, text)| text.clone()),
         objectives: objectives_of(&setup.model),
         has_objectives: !setup.is_derived,
         workloads: workloads(&setup)?,
         assumptions: Ranges::untried(&[Assumed::new(template, file.sets, loaded)]),
-        measurements: None,
-        warnings: Vec::new(),
-        loads: Vec::new(),
-        own_faults: None,
-        headroom: None,
-        dependencies: Vec::new(),
-        risks: None,
-        overloads: Vec::new(),
-        recommendations: Vec::new(),
-        not_recommended: Vec::new(),
-        together: None,
-        lacks: Vec::new(),
-        not_covered: Vec::new(),
-        commands: Vec::new(),
         seed: loaded.model.run.seed,
-        runs: 0,
-        violations: 0,
+        ..Review::default()
     };
     match fill(&mut record, &setup, loaded, plan) {
         Ok(()) => record.outcome = outcome(&record),
@@ -130,14 +114,13 @@ fn fill(
         (record.own_faults, repeats_own) = (found, events as f64 <= MAX_OWN_EVENTS * setup.effort);
     }
     setup.begin(Part::Headroom);
-    record.headroom = setup
-        .peak
-        .map(|peak| headroom::headroom(setup, peak, growth))
-        .transpose()?;
+    if let Some(peak) = setup.peak {
+        record.headroom = Some(headroom::headroom(setup, peak, growth)?);
+    }
     if record.assumptions.is_some() && !plan.as_assumed {
         record.assumptions =
             assumptions(setup, own, record.headroom.as_ref())?.or(record.assumptions.take());
-        setup.goes_on()?;
+        setup.bench.progress.go_on()?;
     }
     setup.begin(Part::Dependencies);
     let (dependencies, untried) = dependencies::dependencies(setup)?;
@@ -146,11 +129,7 @@ fn fill(
     setup.begin(Part::Risks);
     record.risks = risks::risks(setup)?;
     setup.begin(Part::Overloads);
-    let surges = record
-        .headroom
-        .as_ref()
-        .map(|it| Surge::all(setup, it))
-        .unwrap_or_default();
+    let surges = Vec::from_iter(record.headroom.iter().flat_map(|it| Surge::all(setup, it)));
     for surge in &surges {
         record.overloads.extend(surge.overload(setup, &[])?);
     }
@@ -170,9 +149,7 @@ fn fill(
 }
 
 fn workloads(setup: &Setup<'_>) -> Result<Vec<WorkloadAtPeak>, StudyError> {
-    let variant = setup
-        .bench
-        .screen(setup.valid(&setup.at(1.0, &[]))?, 0..4)?;
+    let variant = setup.calm(&[], 4)?;
     let each = variant.model.workloads.iter().map(|workload| {
         let figure = |name: &str| variant.mean(&format!("{}.{name}", workload.name));
         let issued = figure("issued").unwrap_or(0.0) / variant.measured_seconds();
@@ -192,33 +169,15 @@ fn own_faults(setup: &Setup<'_>) -> Result<(Option<OwnFaults>, u64), StudyError>
     let Some(model) = setup.bench.model(&[]) else {
         return Ok((None, 0));
     };
-    let record = run(&model, &Options::default(), setup.bench.progress)?;
-    setup
-        .bench
-        .count(record.events, record.violations.len() as u64);
-    setup.goes_on()?;
-    let mut roots = Vec::from_iter(
-        explain(&record)
-            .bursts
-            .into_iter()
-            .flat_map(|it| it.roots.into_iter().next()),
-    );
-    roots.sort_by_key(|root| std::cmp::Reverse(root.failed));
-    let mut causes = Vec::new();
-    for root in roots {
-        causes.extend((!causes.contains(&root.label)).then_some(root.label));
-    }
-    let missed = record
-        .slo
-        .iter()
-        .filter(|it| it.verdict() == Verdict::Missed);
-    let missed = missed
-        .map(|it| format!("{}.{}", it.workload, it.objective))
-        .collect();
-    Ok((
-        Some(OwnFaults { missed, causes }),
-        record.events / u64::from(record.replications),
-    ))
+    let record = setup.bench.record(&model, None)?;
+    let bursts = explain(&record).bursts.into_iter();
+    let roots = bursts.filter_map(|it| it.roots.into_iter().next());
+    let roots = roots.sorted_by_key(|root| Reverse(root.failed));
+    let causes = roots.map(|root| root.label).unique().collect();
+    let missed = (record.slo.iter()).filter(|it| it.verdict() == Verdict::Missed);
+    let missed = Vec::from_iter(missed.map(|it| format!("{}.{}", it.workload, it.objective)));
+    let events = record.events / u64::from(record.replications);
+    Ok((Some(OwnFaults { missed, causes }), events))
 }
 
 /// What the capacity owes to the assumed values; without one, what the objectives do.
@@ -230,14 +189,10 @@ fn assumptions(
     if let Some(headroom) = headroom {
         return Ok(headroom::over_assumptions(setup, own, headroom));
     }
-    let changes = setup.at(1.0, &[]);
-    let record = run(
-        &setup.valid(&changes)?,
-        &Options::default(),
-        setup.bench.progress,
-    )?;
+    let (changes, progress) = (setup.at(1.0, &[]), setup.bench.progress);
+    let record = run(&setup.valid(&changes)?, &Options::default(), progress)?;
     let assumed = Assumed::new(setup.bench.template, &setup.sets(&changes), own);
-    Ok(of_run(&assumed, &record, setup.bench.progress))
+    Ok(of_run(&assumed, &record, progress))
 }
 
 fn concerns(record: &Review) -> Vec<Concern> {
@@ -247,60 +202,30 @@ fn concerns(record: &Review) -> Vec<Concern> {
             .any(|it| it.case == case && !it.trial.holds)
     };
     let mut expected = record.loads.iter().filter(|row| row.level != Level::More);
-    let highest = expected
-        .clone()
-        .filter_map(|row| row.load)
-        .fold(0.0, f64::max);
+    let is_short = expected.any(|row| misses(row, Case::AllUp));
     let holds = record.peak().filter(|row| !misses(row, Case::AllUp));
-    let budget = record
-        .risks
-        .as_ref()
-        .and_then(|it| Some(it.budget_minutes_per_year? - it.bad_minutes_per_year));
-    let is_fragile = holds.is_some_and(|row| misses(row, Case::Instance));
+    let misses_only = |case| holds.is_some_and(|row| misses(row, case));
+    let risks = record.risks.as_ref();
+    let left = risks.and_then(|it| Some(it.budget_minutes_per_year? - it.bad_minutes_per_year));
+    let has_outages = left.map_or(misses_only(Case::Instance), |left| left < 0.0)
+        || risks.is_some_and(|it| it.worst_loss().is_some());
+    let is_stuck = |it: &Overload| it.load <= record.highest_load() && !it.comes_back();
+    let is_hurt = record.own_faults.iter().any(|it| !it.missed.is_empty());
     let all = [
-        (
-            Concern::Capacity,
-            expected.any(|row| misses(row, Case::AllUp)),
-        ),
-        (
-            Concern::Outages,
-            budget.map_or(is_fragile, |left| left < 0.0)
-                || record.risks.iter().any(|it| it.worst_loss().is_some()),
-        ),
-        (
-            Concern::Overload,
-            record
-                .overloads
-                .iter()
-                .any(|it| it.load <= highest && !it.comes_back()),
-        ),
-        (
-            Concern::OwnFaults,
-            holds.is_some()
-                && record
-                    .own_faults
-                    .as_ref()
-                    .is_some_and(|it| !it.missed.is_empty()),
-        ),
-        (
-            Concern::Deployments,
-            holds.is_some_and(|row| misses(row, Case::Deployment)),
-        ),
+        is_short.then_some(Concern::Capacity),
+        has_outages.then_some(Concern::Outages),
+        (record.overloads.iter().any(is_stuck)).then_some(Concern::Overload),
+        (holds.is_some() && is_hurt).then_some(Concern::OwnFaults),
+        misses_only(Case::Deployment).then_some(Concern::Deployments),
     ];
-    all.into_iter()
-        .filter(|(_, is_true)| *is_true)
-        .map(|(it, _)| it)
-        .collect()
+    all.into_iter().flatten().collect()
 }
 
 fn outcome(record: &Review) -> ReviewOutcome {
     let Some(calm) = record.peak().and_then(|row| row.cells.first()) else {
         return ReviewOutcome::Unfinished;
     };
-    let depends = record
-        .assumptions
-        .as_ref()
-        .is_some_and(|it| !it.depends.is_empty());
+    let depends = record.assumptions.iter().any(|it| !it.depends.is_empty());
     if depends || calm.trial.verdict == Verdict::Unclear && calm.margin < CLOSE {
         ReviewOutcome::Unclear
     } else if !calm.trial.holds {

@@ -6,7 +6,8 @@ use super::{Headroom, Overload};
 use crate::StudyError;
 use crate::trials::quantity::significant;
 use clock::{Duration, Instant};
-use model::Set;
+use itertools::Itertools;
+use model::{Set, Workload};
 use std::ops::Range;
 
 /// The factor of the surge.
@@ -36,10 +37,9 @@ impl Surge {
         let found = headroom.limit().filter(|_| !headroom.is_open());
         let busy = found.map(|it| significant(BUSY * it, 2) / headroom.capacity.own_load);
         let factors = [1.0].into_iter().chain(busy.filter(|it| *it > CLEARLY));
+        let shortest = setup.shortest(|it| it.objective.starts_with("latency"));
         let surge = |factor| {
-            let lasts_s = setup
-                .shortest(|it| it.objective.starts_with("latency"))
-                .max(setup.seconds(factor).min(MAX_SECONDS));
+            let lasts_s = shortest.max(setup.seconds(factor).min(MAX_SECONDS));
             Self {
                 factor,
                 from_s: setup.warmup_s + BEFORE * lasts_s,
@@ -51,21 +51,13 @@ impl Surge {
 
     fn sets(self, setup: &Setup<'_>, changes: &[Set]) -> Vec<Set> {
         let (at, lasts) = (time(self.from_s), time(self.lasts_s));
-        let each = setup.model.workloads.iter().map(|it| {
-            format!(
-                "{{at: {at}, for: {lasts}, surge: {{workload: {}, factor: {SURGE}}}}}",
-                it.name
-            )
+        let mut each = setup.model.workloads.iter().map(|Workload { name, .. }| {
+            format!("{{at: {at}, for: {lasts}, surge: {{workload: {name}, factor: {SURGE}}}}}")
         });
-        let faults = Set::new("faults", format!("[{}]", Vec::from_iter(each).join(", ")));
+        let faults = Set::new("faults", format!("[{}]", each.join(", ")));
         let lasting = setup.lasting((BEFORE + 1.0 + AFTER) * self.lasts_s);
-        [
-            changes,
-            &lasting,
-            &setup.loaded(self.factor, changes),
-            &[faults],
-        ]
-        .concat()
+        let loaded = setup.loaded(self.factor, changes);
+        [changes, &lasting, &loaded, &[faults]].concat()
     }
 
     /// `None` if the changes are not valid.
@@ -77,9 +69,8 @@ impl Surge {
     ) -> Result<Option<Episode>, StudyError> {
         let over = Instant::ZERO + Duration::from_secs_f64(self.from_s + self.lasts_s);
         let model = setup.model(&self.sets(setup, changes));
-        model
-            .map(|model| episode(setup, model, over, numbers))
-            .transpose()
+        let episode = model.map(|model| episode(setup, model, over, numbers));
+        episode.transpose()
     }
 
     /// What it does to the model with these changes.

@@ -31,20 +31,19 @@ pub(super) fn advice(file: ModelFile<'_>, sets: &[Set]) -> Advice {
             with_policy(&text, set).or_else(|| edited(&text, std::slice::from_ref(set)))
         };
         let text = sets.iter().try_fold(file.text.to_owned(), edit);
-        advice.patch = text
-            .filter(|text| text != file.text)
-            .map(|text| diff(file, &text));
+        let changed = text.filter(|text| text != file.text);
+        advice.patch = changed.map(|text| diff(file, &text));
     }
     advice
 }
 
 /// Of a set of all `policies`, adds only the new one, so that the others keep their comments. `None` for another set.
 fn with_policy(text: &str, set: &Set) -> Option<String> {
-    let (_, layers) = set
-        .value
-        .rsplit_once(&format!("{NEW_POLICY}: "))
-        .filter(|_| set.path == "policies")?;
-    let new = Document::new(text.to_owned())?
-        .set(&format!("policies.{NEW_POLICY}"), layers.strip_suffix('}')?)?;
-    Some(new.into_text())
+    let policies = Some(&set.value).filter(|_| set.path == "policies")?;
+    let (_, layers) = policies.rsplit_once(&format!("{NEW_POLICY}: "))?;
+    let (document, path) = (
+        Document::new(text.to_owned())?,
+        format!("policies.{NEW_POLICY}"),
+    );
+    Some(document.set(&path, layers.strip_suffix('}')?)?.into_text())
 }

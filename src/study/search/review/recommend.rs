@@ -8,11 +8,15 @@ use super::overload::Surge;
 use super::patch::{advice, merged};
 use super::risks::Classes;
 use super::setup::{Part, Setup};
-use super::{Case, Concern, Headroom, Level, Recommendation, Review, Together, loads};
+use super::{Case, Concern, Headroom, Recommendation, Review, Together, loads};
 use crate::StudyError;
+use crate::search::capacity::Bottleneck;
 use crate::search::catalogue::Kind;
-use crate::trials::quantity::{number, significant};
+use crate::search::price;
+use crate::search::size::Trial;
+use crate::trials::quantity::significant;
 use clock::Instant;
+use itertools::chain;
 use model::{Assumption, Loaded, Model, Set};
 use std::ops::Range;
 
@@ -50,16 +54,11 @@ impl<'a> Adviser<'a> {
         let mut choice = Choice::new(self.setup, self.doubts(record))?;
         // Outages are measured at the peak, so the objectives must hold there.
         let holds = record.peak().is_some_and(|row| row.cells[0].trial.holds);
-        let outages = record
-            .risks
-            .as_ref()
-            .filter(|_| holds)
-            .map(|it| OfOutages::new(self.setup, Classes::of(self.own, it), it));
+        let risks = record.risks.as_ref().filter(|_| holds);
+        let outages = risks.map(|it| OfOutages::new(self.setup, Classes::of(self.own, it), it));
         let limited = record.headroom.as_ref().filter(|it| !it.is_open());
-        let capacity = limited.map(|it| {
-            let likely = 1.5 * it.limit().map_or(1.0, |limit| limit / it.capacity.own_load);
-            OfCapacity::new(self.setup, &it.capacity, likely)
-        });
+        let capacity =
+            limited.map(|it| OfCapacity::new(self.setup, &it.capacity, 1.5 * it.factor()));
         let searched = self.search(record, &mut choice, capacity.as_ref(), outages.as_ref());
         let mut chosen = choice.chosen;
         in_turns(&mut chosen, &record.concerns);
@@ -74,24 +73,18 @@ impl<'a> Adviser<'a> {
                 recommended.overload = surge.overload(self.setup, &chosen.change.sets)?;
             }
         }
-        if let Some(peak) = record
-            .peak()
-            .filter(|_| !all.is_empty() && self.setup.model(&all).is_some())
-        {
+        let is_valid = !all.is_empty() && self.setup.model(&all).is_some();
+        if let Some(peak) = record.peak().filter(|_| is_valid) {
             let (instances, cost) = self.price(&all);
             // A fallback would pass off a starved service as more capacity.
             chosen.retain(|it| !it.change.is_fallback());
             let whole = merged(&chosen);
-            let capacity = capacity.map(|it| it.with(&whole)).transpose()?.flatten();
+            let capacity = capacity.map_or(Ok(None), |it| it.with(&whole))?;
             record.together = Some(Together {
                 peak: loads::row(self.setup, self.own, (peak.level, 1.0), &all)?,
                 capacity: capacity.map(|[_, estimate, _]| estimate),
-                bad_minutes_per_year: outages.map(|it| it.total(&all)).transpose()?.flatten(),
-                overload: self
-                    .surge
-                    .map(|it| it.overload(self.setup, &all))
-                    .transpose()?
-                    .flatten(),
+                bad_minutes_per_year: outages.map_or(Ok(None), |it| it.total(&all))?,
+                overload: (self.surge).map_or(Ok(None), |it| it.overload(self.setup, &all))?,
                 instances,
                 cost,
             });
@@ -108,39 +101,24 @@ impl<'a> Adviser<'a> {
     ) -> Result<(), StudyError> {
         let (setup, changes) = (self.setup, Changes::of(self.own));
         if let Some((headroom, gauge)) = record.headroom.as_ref().zip(capacity) {
-            choice.among(
-                Concern::Capacity,
-                self.for_capacity(record, headroom),
-                gauge,
-            )?;
+            let proposed = self.for_capacity(record, headroom);
+            choice.among(Concern::Capacity, proposed, gauge)?;
         }
         setup.begin(Part::AgainstOverload);
-        let is_worth = record
-            .overloads
-            .last()
-            .is_some_and(|it| it.lost >= MIN_LOST);
-        if let Some(surge) = self.surge.filter(|_| is_worth) {
+        let lost = record.overloads.last().map_or(0.0, |it| it.lost);
+        if let Some(surge) = self.surge.filter(|_| lost >= MIN_LOST) {
             let run = |sets: &[Set], numbers: Range<u32>| surge.run(setup, sets, numbers);
-            let proposed = run(&[], 0..1)?.map(|it| self.for_overload(record, &it));
-            choice.among(
-                Concern::Overload,
-                proposed.unwrap_or_default(),
-                &OfEpisode::new(&run),
-            )?;
+            let proposed = run(&[], 0..1)?.map_or(Vec::new(), |it| self.for_overload(record, &it));
+            choice.among(Concern::Overload, proposed, &OfEpisode::new(&run))?;
         }
         setup.begin(Part::AgainstOutages);
         if let Some(gauge) = outages {
-            choice.among(
-                Concern::Outages,
-                self.for_outages(record, &gauge.classes),
-                gauge,
-            )?;
+            let proposed = self.for_outages(record, &gauge.classes);
+            choice.among(Concern::Outages, proposed, gauge)?;
         }
         setup.begin(Part::AgainstOthers);
         let run = |model: Option<Model>, numbers| {
-            model
-                .map(|it| episode(setup, it, Instant::ZERO, numbers))
-                .transpose()
+            (model.map(|it| episode(setup, it, Instant::ZERO, numbers))).transpose()
         };
         let all = Vec::from_iter(self.own.model.services.iter().map(|it| &*it.name));
         if record.concerns.contains(&Concern::OwnFaults) && self.repeats_own {
@@ -161,61 +139,42 @@ impl<'a> Adviser<'a> {
             choice.among(Concern::OwnFaults, proposed, &OfEpisode::new(&run))?;
         }
         if record.concerns.contains(&Concern::Deployments) {
-            let run = |sets: &[Set], numbers: Range<u32>| {
-                run(
-                    setup.model(&loads::deploying(setup, self.own, 1.0, sets)),
-                    numbers,
-                )
-            };
+            let deploying = |sets: &[Set]| loads::deploying(setup, self.own, 1.0, sets);
+            let run = |sets: &[Set], numbers| run(setup.model(&deploying(sets)), numbers);
             let proposed = [
                 changes.pre_stop(),
                 changes.health_checks(),
                 changes.second_instances(&all),
             ];
-            choice.among(
-                Concern::Deployments,
-                proposed.into_iter().flatten().collect(),
-                &OfEpisode::new(&run),
-            )?;
+            let proposed = proposed.into_iter().flatten().collect();
+            choice.among(Concern::Deployments, proposed, &OfEpisode::new(&run))?;
         }
         Ok(())
     }
 
     /// Twice the bottleneck, or as much as the last row needs: in larger instances, or in more.
     fn for_capacity(&self, record: &Review, headroom: &Headroom) -> Vec<Change> {
-        let case = &headroom.capacity.cases[0];
-        let rows = record.loads.iter().filter(|row| row.level != Level::More);
-        let needed = rows.filter_map(|row| row.load).fold(0.0, f64::max);
-        let short = match (&case.bottleneck, headroom.limit()) {
+        let needed = RESERVE * record.highest_load();
+        let short = match (&headroom.capacity.cases[0].bottleneck, headroom.limit()) {
             _ if headroom.is_open() => Vec::new(),
-            (Some(first), Some(limit)) => short(
-                first,
-                &headroom.fills,
-                (RESERVE * needed / limit).max(CLOSE),
-            ),
+            (Some(first), Some(limit)) => {
+                short(first, &headroom.fills, (needed / limit).max(CLOSE))
+            }
             (_, None) => {
-                let full = record
-                    .peak()
-                    .and_then(|row| row.cells[0].trial.bottleneck.as_ref());
-                Vec::from_iter(full.filter(|it| it.busy >= BUSY).map(|it| (it, MUCH_MORE)))
+                let full = record.peak().and_then(|row| full(&row.cells[0].trial));
+                Vec::from_iter(full.map(|it| (it, MUCH_MORE)))
             }
             _ => Vec::new(),
         };
         let changes = Changes::of(self.own);
-        [changes.larger(&short), changes.more(&short)]
-            .into_iter()
-            .flatten()
-            .collect()
+        chain(changes.larger(&short), changes.more(&short)).collect()
     }
 
     fn for_overload(&self, record: &Review, seen: &Episode) -> Vec<Change> {
         let changes = Changes::of(self.own);
         let most = seen.retries.first().map_or(1.0, |it| it.attempts);
-        let retried = seen
-            .retries
-            .iter()
-            .take_while(|it| it.attempts - 1.0 >= (most - 1.0) / 2.0);
-        let mut proposed = changes.fewer_retries(&seen.retries[..retried.count()]);
+        let often = (seen.retries).partition_point(|it| it.attempts - 1.0 >= (most - 1.0) / 2.0);
+        let mut proposed = changes.fewer_retries(&seen.retries[..often]);
         if let Some(full) = &seen.bottleneck {
             proposed.extend(changes.shedding(&full.service, seen.served, WAIT * slowest_s(record)));
         }
@@ -226,18 +185,11 @@ impl<'a> Adviser<'a> {
         let changes = Changes::of(self.own);
         let hurt = classes.services(self.own, |kind| kind != Kind::BadPush);
         let pushed = classes.services(self.own, |kind| kind == Kind::BadPush);
-        let cells = Vec::from_iter(record.peak().into_iter().flat_map(|row| &row.cells));
         // What is left after a loss may be too little.
-        let losses = cells
-            .iter()
-            .filter(|it| matches!(it.case, Case::Instance | Case::Node | Case::Zone));
-        let trials = losses
-            .map(|it| &it.trial)
-            .filter(|it| !it.holds && it.lost.is_empty());
-        let short =
-            Vec::from_iter(trials.filter_map(|it| {
-                Some((it.bottleneck.as_ref().filter(|it| it.busy >= BUSY)?, 1.5))
-            }));
+        let cells = record.peak().into_iter().flat_map(|row| &row.cells);
+        let losses = cells.filter(|it| matches!(it.case, Case::Instance | Case::Node | Case::Zone));
+        let missed = losses.filter(|it| !it.trial.holds && it.trial.lost.is_empty());
+        let short = Vec::from_iter(missed.filter_map(|it| Some((full(&it.trial)?, 1.5))));
         let proposed = [
             changes.health_checks(),
             changes.second_instances(&hurt),
@@ -247,26 +199,16 @@ impl<'a> Adviser<'a> {
         ];
         // What fills first does the main work.
         let first = record.headroom.as_ref().and_then(|it| it.fills.first());
-        let fallbacks = hurt
-            .iter()
-            .filter(|name| first.is_none_or(|it| it.used.service != **name))
-            .filter_map(|it| changes.fallback(it))
-            .take(MAX_FALLBACKS);
-        proposed
-            .into_iter()
-            .flatten()
-            .chain(changes.avoidance(&hurt))
-            .chain(fallbacks)
-            .collect()
+        let is_minor = |name: &&&str| first.is_none_or(|it| it.used.service != **name);
+        let fallbacks = (hurt.iter().filter(is_minor)).filter_map(|it| changes.fallback(it));
+        let proposed = chain(proposed.into_iter().flatten(), changes.avoidance(&hurt));
+        proposed.chain(fallbacks.take(MAX_FALLBACKS)).collect()
     }
 
     /// The assumed values that change the capacity most, and then the alternatives.
     fn doubts(&self, record: &Review) -> Vec<&'a Assumption> {
-        let values = record
-            .assumptions
-            .iter()
-            .filter(|_| !self.as_assumed)
-            .flat_map(|it| &it.values);
+        let ranges = record.assumptions.iter().filter(|_| !self.as_assumed);
+        let values = ranges.flat_map(|it| &it.values);
         let values = values.filter(|it| it.effect.is_some() || !it.or.is_empty());
         let all = self.own.sources.assumptions();
         let found = values.filter_map(|value| all.iter().find(|it| it.path() == value.path));
@@ -274,15 +216,10 @@ impl<'a> Adviser<'a> {
     }
 
     fn recommendation(&self, chosen: &Chosen) -> Recommendation {
-        let Chosen {
-            against,
-            change,
-            gain,
-            not_if,
-        } = chosen;
+        let (change, gain) = (&chosen.change, &chosen.gain);
         let (instances, cost) = self.price(&change.sets);
         Recommendation {
-            against: *against,
+            against: chosen.against,
             change: change.words.clone(),
             advice: advice(self.setup.file, &change.sets),
             before: gain.before,
@@ -292,7 +229,7 @@ impl<'a> Adviser<'a> {
             cost,
             drawback: change.drawback.clone(),
             overload: None,
-            not_if: not_if.clone(),
+            not_if: chosen.not_if.clone(),
         }
     }
 
@@ -301,25 +238,24 @@ impl<'a> Adviser<'a> {
         let changed = self
             .setup
             .model(changes)
-            .map(|it| it.services)
-            .unwrap_or_default();
+            .into_iter()
+            .flat_map(|it| it.services);
         let (mut instances, mut cost) = (0, Some(0.0));
         for (before, after) in self.own.model.services.iter().zip(changed) {
             let added = after.max_instances().saturating_sub(before.max_instances());
             let added = added.max(after.instances.saturating_sub(before.instances));
             if added > 0 {
-                let price = self
-                    .own
-                    .sources
-                    .value(&format!("services.{}.price", before.name));
                 instances += added;
-                cost = cost
-                    .zip(price.as_deref().and_then(number))
-                    .map(|(sum, one)| sum + one * f64::from(added));
+                cost = cost.and_then(|sum| Some(sum + price(self.own, before)? * f64::from(added)));
             }
         }
         (instances, cost)
     }
+}
+
+/// The bottleneck of a trial, if it is short.
+fn full(trial: &Trial) -> Option<&Bottleneck> {
+    trial.bottleneck.as_ref().filter(|it| it.busy >= BUSY)
 }
 
 /// The highest p99 of a workload at the peak.
@@ -331,10 +267,8 @@ fn slowest_s(record: &Review) -> f64 {
 /// The best change against each concern comes before the second best of any; `concerns` come before what is fine.
 fn in_turns(chosen: &mut Vec<Chosen>, concerns: &[Concern]) {
     let turn = |at: usize| {
-        chosen[..at]
-            .iter()
-            .filter(|it| it.against == chosen[at].against)
-            .count()
+        let before = chosen[..at].iter();
+        before.filter(|it| it.against == chosen[at].against).count()
     };
     let turns = Vec::from_iter((0..chosen.len()).map(turn));
     let mut all = Vec::from_iter(turns.into_iter().zip(chosen.drain(..)));

@@ -15,6 +15,7 @@ use serde::{Deserialize, Serialize};
 
 keywords! {
     /// The verdict of a review.
+    #[derive(Default)]
     ReviewOutcome {
         /// The objectives hold at the peak, and there is no concern.
         Holds = "holds",
@@ -25,6 +26,7 @@ keywords! {
         /// Whether they hold at the peak is too close to call, or depends on assumed values.
         Unclear = "unclear",
         /// The review was stopped; it has the parts that were finished.
+        #[default]
         Unfinished = "unfinished",
     }
 }
@@ -96,7 +98,7 @@ impl Trouble {
 }
 
 /// A capacity review of a model.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct Review {
     /// The verdict.
@@ -160,6 +162,12 @@ impl Review {
     pub fn peak(&self) -> Option<&LoadRow> {
         let mut rows = self.loads.iter();
         rows.find(|row| matches!(row.level, Level::Today | Level::Peak))
+    }
+
+    /// The highest load of the table that is to be expected.
+    pub(super) fn highest_load(&self) -> f64 {
+        let expected = self.loads.iter().filter(|row| row.level != Level::More);
+        expected.filter_map(|row| row.load).fold(0.0, f64::max)
     }
 }
 
@@ -276,6 +284,11 @@ impl Headroom {
     /// The capacity, by means where the runs do not tell with certainty; `None` if no load meets the objectives.
     pub fn limit(&self) -> Option<f64> {
         super::headroom::bounds(&self.capacity).map(|[_, estimate, _]| estimate)
+    }
+
+    /// That as a multiple of the peak; 1 without any.
+    pub(super) fn factor(&self) -> f64 {
+        self.limit().map_or(1.0, |it| it / self.capacity.own_load)
     }
 
     /// Whether no load that was tried misses the objectives.

@@ -3,9 +3,9 @@
 use super::changes::{Change, Kind as Does};
 use super::setup::Setup;
 use crate::StudyError;
-use crate::search::advice::ModelFile;
 use crate::search::catalogue::{Entry, Kind, Scope, catalogue};
 use crate::search::weakest::{Weakest, WeakestOutcome, WeakestPlan, weakest};
+use itertools::Itertools;
 use model::{Loaded, ServiceId};
 use std::collections::BTreeMap;
 
@@ -27,22 +27,14 @@ pub(super) fn risks(setup: &Setup<'_>) -> Result<Option<Weakest>, StudyError> {
         as_assumed: true,
         ..WeakestPlan::default()
     };
-    let file = ModelFile {
-        sets: &setup.bench.sets,
-        ..setup.file
-    };
-    let mut found = match weakest(
-        setup.bench.template,
-        &loaded,
-        file,
-        &plan,
-        setup.bench.progress,
-    ) {
+    let (bench, mut file) = (&setup.bench, setup.file);
+    file.sets = &bench.sets;
+    let mut found = match weakest(bench.template, &loaded, file, &plan, bench.progress) {
         Err(StudyError::NoFaults { .. }) => return Ok(None),
         other => other?,
     };
-    setup.bench.count(0, found.violations);
-    setup.goes_on()?;
+    bench.count(0, found.violations);
+    bench.progress.go_on()?;
     if setup.is_derived {
         found.drop_budgets();
     }
@@ -115,12 +107,8 @@ impl Classes {
         own: &'m Loaded,
         is_wanted: fn(Kind) -> bool,
     ) -> Vec<&'m str> {
-        let mut names = Vec::new();
         let classes = self.0.iter().filter(|(class, _)| is_wanted(class.kind));
-        for at in classes.filter_map(|(class, _)| class.service) {
-            let name = &*own.model.services[at].name;
-            names.extend((!names.contains(&name)).then_some(name));
-        }
-        names
+        let services = classes.filter_map(|(class, _)| class.service).unique();
+        services.map(|at| &*own.model.services[at].name).collect()
     }
 }

@@ -70,7 +70,6 @@ pub(super) struct Setup<'a> {
     pub(super) stage: Stage,
     /// Multiplies the length of the runs.
     pub(super) effort: f64,
-
     /// The number of parts that have begun.
     parts: Cell<usize>,
 }
@@ -114,11 +113,14 @@ impl<'a> Setup<'a> {
             setup.bench.sets.push(objectives);
             (setup.model, setup.is_derived) = (setup.valid(&[])?, true);
         }
-        let calm = setup
-            .bench
-            .screen(setup.valid(&setup.at(1.0, &[]))?, 0..1)?;
-        setup.bench.guards = calm.guards();
+        setup.bench.guards = setup.calm(&[], 1)?.guards();
         Ok(setup)
+    }
+
+    /// So many replications at the peak with these changes, and with everything up.
+    pub(super) fn calm(&self, changes: &[Set], count: u32) -> Result<Variant<'a>, StudyError> {
+        let model = self.valid(&self.at(1.0, changes))?;
+        self.bench.screen(model, 0..count)
     }
 
     /// All sets of a run with these changes.
@@ -186,12 +188,8 @@ impl<'a> Setup<'a> {
         if sources.any(|it| matches!(it, Source::Batch { .. })) {
             return own + self.stage.length().as_secs_f64();
         }
-        let least = self.shortest(|_| true);
-        let seconds = EVENTS / (self.events * factor);
-        significant(
-            least.max(self.effort * seconds.min(MAX_SECONDS.max(own))),
-            2,
-        )
+        let seconds = (EVENTS / (self.events * factor)).min(MAX_SECONDS.max(own));
+        significant(self.shortest(|_| true).max(self.effort * seconds), 2)
     }
 
     /// The shortest time in which some objectives can be judged.
@@ -211,9 +209,7 @@ impl<'a> Setup<'a> {
             self.bench.progress.expect(time(&USUAL_RUNS));
         }
         // With the parts that were left out.
-        self.bench
-            .progress
-            .begin_part(time(&USUAL_RUNS[done..next]));
+        (self.bench.progress).begin_part(time(&USUAL_RUNS[done..next]));
     }
 
     /// Tests the objectives as `size` does; with the smallest margin.
@@ -232,14 +228,6 @@ impl<'a> Setup<'a> {
         let tested = tester.test_model(model.clone(), effort, &[])?;
         Ok((tested.trial, tested.margin))
     }
-
-    /// For after a search that returns what it has when it is stopped.
-    pub(super) fn goes_on(&self) -> Result<(), StudyError> {
-        if self.bench.progress.is_stopped() {
-            return Err(StudyError::Stopped);
-        }
-        Ok(())
-    }
 }
 
 /// Seconds as a model writes them.
@@ -249,10 +237,7 @@ pub(super) fn time(seconds: f64) -> String {
 
 /// Whether a model has faults, deployments or pushes.
 pub(super) fn has_own_faults(model: &Model) -> bool {
-    let has_pushes = model
-        .config
-        .as_ref()
-        .is_some_and(|it| !it.pushes.is_empty());
+    let has_pushes = model.config.iter().any(|it| !it.pushes.is_empty());
     !model.faults.is_empty() || !model.deployments.is_empty() || has_pushes
 }
 

@@ -10,7 +10,9 @@ use crate::search::losses::{gone, unaware};
 use crate::trials::bench::{Bench, SEARCHING};
 use crate::trials::loss::Loss;
 use crate::trials::variant::Variant;
+use itertools::Itertools;
 use model::{Model, Set};
+use std::cmp::Ordering::Equal;
 use std::collections::BTreeMap;
 
 /// A quick test needs no certain verdict for an objective with a margin beyond these: half of what it allows is left, or
@@ -64,9 +66,7 @@ impl Tester<'_> {
         demand: &[f64],
     ) -> Result<Option<Tested>, StudyError> {
         let model = self.bench.model(sets);
-        model
-            .map(|model| self.test_model(model, effort, demand))
-            .transpose()
+        (model.map(|model| self.test_model(model, effort, demand))).transpose()
     }
 
     /// Decides case after case, until one fails. Returns the worst.
@@ -103,14 +103,9 @@ impl Tester<'_> {
                     || is_quick && is_far(judgement, &requests, done)
             })?);
         }
-        let order = |at: &usize| (decided[*at].holds(), decided[*at].margin());
-        let worst = (0..decided.len()).reduce(|worst, at| {
-            if order(&at) < order(&worst) {
-                at
-            } else {
-                worst
-            }
-        });
+        let order = |it: &&Judgement| (it.holds(), it.margin());
+        let worst = (decided.iter())
+            .position_min_by(|a, b| order(a).partial_cmp(&order(b)).unwrap_or(Equal));
         let worst = worst.expect("the whole system is a case");
         let (without, mut variant) = cases.swap_remove(worst);
         let mut longer_s = None;
@@ -131,12 +126,8 @@ impl Tester<'_> {
 /// The requests of each workload in a replication.
 fn requests(variant: &Variant<'_>) -> BTreeMap<String, f64> {
     let issued = |name: &String| Some((name.clone(), variant.mean(&format!("{name}.issued"))?));
-    variant
-        .model
-        .workloads
-        .iter()
-        .filter_map(|it| issued(&it.name))
-        .collect()
+    let workloads = variant.model.workloads.iter();
+    workloads.filter_map(|it| issued(&it.name)).collect()
 }
 
 /// Whether so many replications are far from the limits of all objectives, or far beyond one.
@@ -175,7 +166,7 @@ fn tested(
             replications: runs.len() as u32,
             longer_s: None,
             objectives: judgement.shown(),
-            cut: runs.iter().find_map(|run| run.cut.clone()),
+            cut: variant.cut(),
             bottleneck: bottleneck(model, metrics, runs),
             lost: lost.unwrap_or_default(),
             unaware: unaware(runs, metrics),

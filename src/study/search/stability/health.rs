@@ -196,11 +196,9 @@ impl Health {
         let failed = sum.ended * self.share * (1.0 - self.share);
         let drift = (sum.in_flight.0 + sum.in_flight.1 + failed).sqrt();
         let deviation = (sum.answered / 4.0).sqrt();
+        let is_surprising = surprise(sum.answered, sum.ended, self.share) > ODDS;
         [
-            verdict(
-                failures,
-                surprise(sum.answered, sum.ended, self.share) > ODDS,
-            ),
+            verdict(failures, is_surprising),
             verdict(backlog, backlog > CHANCE * drift),
             verdict(sum.late, sum.late > CHANCE * deviation),
         ]

@@ -85,11 +85,9 @@ pub fn stability(
     let runner = MapRunner::new(plan, load.workloads(), slowest, progress);
     runner.reserve(first, settings.len() * lengths.len());
 
-    let mut violations = 0;
     let mut found: Vec<Baseline> = Vec::new();
     for (_, model) in settings {
-        let load = Load::of(model, plan.workload.as_deref())?;
-        found.push(runner.capacity(model, &load));
+        found.push(runner.capacity(model, Load::of(model, plan.workload.as_deref())?));
     }
     if found[0].tried.is_empty() {
         return Err(StudyError::Stopped);
@@ -97,17 +95,12 @@ pub fn stability(
     let mut loads = map_loads(plan, &found, load.own());
     let mut records = Vec::new();
     for ((setting, model), baseline) in settings.iter().zip(&mut found) {
-        let load = Load::of(model, plan.workload.as_deref())?;
-        runner.measure_baseline(model, &load, &loads, baseline);
+        runner.measure_baseline(model, &loads, baseline);
         let mut triggers = Vec::new();
         for length in &lengths {
             let triggered = with_duration(model, *length);
-            let times = times(&triggered)?;
-            let result = runner.trigger(&triggered, &load, times, baseline, &loads);
-            violations += result.violations;
-            triggers.push(result.record);
+            triggers.push(runner.trigger(&triggered, times(&triggered)?, baseline, &loads));
         }
-        violations += baseline.violations;
         records.push(SettingRecord {
             setting: setting.clone(),
             capacity: baseline.boundary,
@@ -116,9 +109,8 @@ pub fn stability(
             triggers,
         });
     }
-    let stopped = progress
-        .is_stopped()
-        .then(|| partial::cut(&mut records, &mut loads, settings.len() * lengths.len()));
+    let all = settings.len() * lengths.len();
+    let stopped = (progress.is_stopped()).then(|| partial::cut(&mut records, &mut loads, all));
     for record in &mut records {
         if !record.triggers.is_empty() {
             record.states = states(&loads, &record.triggers);
@@ -126,6 +118,7 @@ pub fn stability(
     }
     let begins = times(&with_duration(first, lengths[0]))?.begins;
     let warnings = recovery_warnings(settings, &lengths, &records)?;
+    let window = Schedule::new(first.run.duration, Duration::ZERO).window;
     Ok(Stability {
         stopped,
         model: first.name.clone(),
@@ -134,9 +127,7 @@ pub fn stability(
         seed: plan.seed.unwrap_or(first.run.seed),
         replications: plan.replications,
         simulated_s: first.run.duration.as_secs_f64(),
-        window_s: Schedule::new(first.run.duration, Duration::ZERO)
-            .window
-            .as_secs_f64(),
+        window_s: window.as_secs_f64(),
         own_load: load.own(),
         healthy: plan.healthy,
         slowest_ms: slowest.map(Duration::as_millis_f64),
@@ -147,26 +138,21 @@ pub fn stability(
         loads,
         settings: records,
         warnings,
-        violations,
+        violations: runner.violations.into_inner(),
     })
 }
 
 /// The loads of the map, rising, each once.
 fn map_loads(plan: &StabilityPlan, found: &[Baseline], own: f64) -> Vec<f64> {
-    let mut loads: Vec<f64> = if plan.loads.is_empty() {
-        let known = found.iter().filter_map(|baseline| {
-            let Boundary { value, low, high } = baseline.boundary;
-            value.or(low).or(high)
-        });
+    let mut loads = plan.loads.clone();
+    if loads.is_empty() {
+        let known = found.iter().map(|baseline| baseline.boundary);
+        let known = known.filter_map(|it| it.value.or(it.low).or(it.high));
         let far = known.fold(0.0, f64::max);
         let far = if far > 0.0 { far } else { own } * BEYOND;
         let points = plan.points.max(1);
-        (1..=points)
-            .map(|n| rounded(far * f64::from(n) / f64::from(points)))
-            .collect()
-    } else {
-        plan.loads.clone()
-    };
+        loads.extend((1..=points).map(|n| rounded(far * f64::from(n) / f64::from(points))));
+    }
     loads.sort_by(f64::total_cmp);
     loads.dedup();
     loads
@@ -190,16 +176,12 @@ fn boundary((low, high): (Option<f64>, Option<f64>)) -> Boundary {
 }
 
 fn states(loads: &[f64], triggers: &[TriggerRecord]) -> Vec<State> {
-    let outcomes = |load: f64| {
-        let cells = triggers.iter().flat_map(|trigger| &trigger.cells);
-        cells
-            .filter(move |cell| cell.load == load)
-            .map(|c| c.outcome)
-    };
     let state = |load: &f64| {
-        if outcomes(*load).any(|outcome| outcome == Outcome::Overloaded) {
+        let cells = triggers.iter().flat_map(|trigger| &trigger.cells);
+        let mut cells = cells.filter(|cell| cell.load == *load);
+        if cells.clone().any(|it| it.outcome == Outcome::Overloaded) {
             State::Overloaded
-        } else if outcomes(*load).all(|outcome| outcome == Outcome::Recovers) {
+        } else if cells.all(|it| it.outcome == Outcome::Recovers) {
             State::Stable
         } else {
             State::Vulnerable
@@ -219,9 +201,8 @@ fn recovery_warnings(
     for ((_, model), record) in settings.iter().zip(records) {
         for (length, trigger) in lengths.iter().zip(&record.triggers) {
             let ends = times(&with_duration(model, *length))?.ends;
-            let left = (Instant::ZERO + model.run.duration)
-                .since(ends)
-                .as_secs_f64();
+            let left = model.run.duration.saturating_sub(ends.since(Instant::ZERO));
+            let left = left.as_secs_f64();
             let cells = trigger.cells.iter().filter_map(|cell| cell.longest_s);
             let longest = cells.fold(0.0, f64::max);
             if longest > left / 2.0 {

@@ -17,6 +17,7 @@ use clock::{Duration, Instant};
 use cluster::EndReason;
 use model::Model;
 use stats::Summary;
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
 /// A boundary above this multiple of the highest given load is not searched.
 const FAR: f64 = 4.0;
@@ -28,36 +29,25 @@ pub(super) struct MapRunner<'a> {
     health: Health,
     plan: &'a StabilityPlan,
     progress: &'a Progress,
+    pub(super) violations: AtomicU64,
 }
 
 /// A setting without a trigger.
 pub(super) struct Baseline {
+    load: Load,
     pub(super) boundary: Boundary,
     /// The tested loads, and whether all replications were healthy.
     pub(super) tried: Vec<(f64, bool)>,
-    pub(super) violations: u64,
-}
-
-impl Baseline {
-    fn add(&mut self, runs: &LoadResult) {
-        self.tried.push((runs.load, runs.verdict() == Verdict::Met));
-        self.violations += runs.violations;
-    }
-}
-
-pub(super) struct Triggered {
-    pub(super) record: TriggerRecord,
-    pub(super) violations: u64,
 }
 
 /// The results of the replications of a load.
+#[derive(Default)]
 struct LoadResult {
     load: f64,
     /// Seconds, by replication; `None` if it was not healthy at the end.
     recoveries: Vec<Option<f64>>,
     /// At the end, over all replications.
     degraded: Degraded,
-    violations: u64,
 }
 
 impl LoadResult {
@@ -86,6 +76,7 @@ impl<'a> MapRunner<'a> {
             health: Health { share, slowest },
             plan,
             progress,
+            violations: AtomicU64::new(0),
         }
     }
 
@@ -95,8 +86,7 @@ impl<'a> MapRunner<'a> {
         let loads = self.plan.loads.len().max(self.plan.points as usize) as f64;
         let cells = ((searched + loads) * (rows + 1) as f64) as u64;
         let runs = cells.saturating_mul(self.plan.replications.into());
-        self.progress
-            .reserve(model.run.duration.saturating_mul(runs));
+        (self.progress).reserve(model.run.duration.saturating_mul(runs));
     }
 
     /// If loads are given, a boundary far above all of them is not searched.
@@ -108,47 +98,38 @@ impl<'a> MapRunner<'a> {
     }
 
     /// The highest load that is served without a trigger.
-    pub(super) fn capacity(&self, model: &Model, load: &Load) -> Baseline {
-        let model = without(model);
+    pub(super) fn capacity(&self, model: &Model, load: Load) -> Baseline {
+        let (model, mut tried) = (without(model), Vec::new());
         let mut search = self.wanted(Bisection::new(load.own(), self.plan.within));
-        let mut baseline = Baseline {
-            boundary: boundary((None, None)),
-            tried: Vec::new(),
-            violations: 0,
-        };
-        while let Some(next) = search.next() {
-            let Some(runs) = self.run_load(&model, load, next, Instant::ZERO) else {
-                break;
-            };
-            search.tell(runs.load, runs.verdict());
-            baseline.add(&runs);
+        while let Some(next) = search.next()
+            && let Some(runs) = self.run_load(&model, &load, next, Instant::ZERO)
+        {
+            search.tell(next, runs.verdict());
+            tried.push((next, runs.verdict() == Verdict::Met));
         }
-        baseline.boundary = boundary(search.bracket());
-        baseline
+        Baseline {
+            load,
+            boundary: boundary(search.bracket()),
+            tried,
+        }
     }
 
     /// Whether loads of the map are served without a trigger, if that is not known yet.
-    pub(super) fn measure_baseline(
-        &self,
-        model: &Model,
-        load: &Load,
-        loads: &[f64],
-        baseline: &mut Baseline,
-    ) {
-        let Boundary { low, high, .. } = baseline.boundary;
+    pub(super) fn measure_baseline(&self, model: &Model, loads: &[f64], baseline: &mut Baseline) {
+        let (Boundary { low, high, .. }, tried) = (baseline.boundary, &mut baseline.tried);
         let mut open = Vec::new();
         for load in loads {
             // Loads below one that is served are served, and loads above one that is not are not.
             if low.is_some_and(|low| *load <= low) {
-                baseline.tried.push((*load, true));
+                tried.push((*load, true));
             } else if high.is_some_and(|high| *load >= high) {
-                baseline.tried.push((*load, false));
+                tried.push((*load, false));
             } else {
                 open.push(*load);
             }
         }
-        for runs in self.run(&without(model), load, &open, Instant::ZERO) {
-            baseline.add(&runs);
+        for runs in self.run(&without(model), &baseline.load, &open, Instant::ZERO) {
+            tried.push((runs.load, runs.verdict() == Verdict::Met));
         }
     }
 
@@ -156,37 +137,29 @@ impl<'a> MapRunner<'a> {
     pub(super) fn trigger(
         &self,
         model: &Model,
-        load: &Load,
         times: TriggerSpan,
         baseline: &Baseline,
         loads: &[f64],
-    ) -> Triggered {
-        let overloaded = |load: f64| {
-            let known = baseline.tried.iter().find(|(tried, _)| *tried == load);
-            known.map_or_else(
-                || baseline.boundary.high.is_some_and(|high| load >= high),
-                |(_, healthy)| !healthy,
-            )
+    ) -> TriggerRecord {
+        let (Boundary { low, high, .. }, load) = (baseline.boundary, &baseline.load);
+        let overloaded = |load: &f64| match baseline.tried.iter().find(|it| it.0 == *load) {
+            Some((_, is_healthy)) => !is_healthy,
+            None => high.is_some_and(|high| *load >= high),
         };
-        let mut cells: Vec<Cell> = Vec::new();
-        let mut violations = 0;
-        let open: Vec<f64> = loads.iter().copied().filter(|l| !overloaded(*l)).collect();
-        let first = baseline.boundary.low.unwrap_or(load.own());
+        let first = low.unwrap_or(load.own());
         let mut search = self.wanted(Bisection::new(first, self.plan.within));
-        if baseline.boundary.high.is_none() {
+        if high.is_none() {
             // Higher loads were not tested without a trigger either.
             search = search.up_to(first);
         }
-        let measured = self.run(model, load, &open, times.ends);
-        let missing = loads.iter().filter(|l| overloaded(**l));
-        cells.extend(missing.map(|load| overloaded_cell(*load)));
-        for runs in &measured {
+        let (too_high, open): (Vec<f64>, Vec<f64>) = loads.iter().copied().partition(overloaded);
+        let mut cells = Vec::from_iter(too_high.into_iter().map(overloaded_cell));
+        for runs in self.run(model, load, &open, times.ends) {
             search.know(runs.load, runs.verdict());
-            violations += runs.violations;
-            cells.push(cell(runs, false));
+            cells.push(cell(&runs, false));
         }
         while let Some(next) = search.next() {
-            if overloaded(next) {
+            if overloaded(&next) {
                 search.tell(next, Verdict::Missed);
                 continue;
             }
@@ -194,17 +167,13 @@ impl<'a> MapRunner<'a> {
                 break;
             };
             search.tell(next, runs.verdict());
-            violations += runs.violations;
             cells.push(cell(&runs, true));
         }
         cells.sort_by(|a, b| a.load.total_cmp(&b.load));
-        Triggered {
-            record: TriggerRecord {
-                lasts_s: times.ends.since(times.begins).as_secs_f64(),
-                hidden_capacity: boundary(search.bracket()),
-                cells,
-            },
-            violations,
+        TriggerRecord {
+            lasts_s: times.ends.since(times.begins).as_secs_f64(),
+            hidden_capacity: boundary(search.bracket()),
+            cells,
         }
     }
 
@@ -226,29 +195,20 @@ impl<'a> MapRunner<'a> {
             if simulated.ended.reason == EndReason::Stopped {
                 return None;
             }
-            let time = (self.workloads.iter()).try_fold(Duration::ZERO, |latest, workload| {
-                Some(
-                    latest.max(
-                        self.health
-                            .recovery(&own.windows, *workload, length, span)?,
-                    ),
-                )
-            });
+            (self.violations).fetch_add(simulated.violations.len() as u64, Relaxed);
+            let recovery = |at: &usize| self.health.recovery(&own.windows, *at, length, span);
+            let mut each = self.workloads.iter().map(recovery);
+            let time = each.try_fold(Duration::ZERO, |latest, next| Some(latest.max(next?)));
             let time = time.filter(|_| simulated.ended.reason == EndReason::Finished);
             let degraded = |at: &usize| Degraded::at_end(&own.windows, *at, length, span);
             let degraded: Degraded = self.workloads.iter().map(degraded).sum();
-            Some((
-                time.map(Duration::as_secs_f64),
-                degraded,
-                simulated.violations.len() as u64,
-            ))
+            Some((time.map(Duration::as_secs_f64), degraded))
         })
         .concat();
         (all.len() == replications as usize).then(|| LoadResult {
             load: rate,
-            recoveries: all.iter().map(|(time, ..)| *time).collect(),
-            degraded: all.iter().map(|(_, degraded, _)| *degraded).sum(),
-            violations: all.iter().map(|(.., violations)| violations).sum(),
+            recoveries: all.iter().map(|(time, _)| *time).collect(),
+            degraded: all.iter().map(|(_, degraded)| *degraded).sum(),
         })
     }
 }
@@ -273,14 +233,9 @@ fn cell(runs: &LoadResult, searched: bool) -> Cell {
 
 /// A load that is not served even without a trigger.
 fn overloaded_cell(load: f64) -> Cell {
-    let none = LoadResult {
-        load,
-        recoveries: Vec::new(),
-        degraded: Degraded::default(),
-        violations: 0,
-    };
     Cell {
+        load,
         outcome: Outcome::Overloaded,
-        ..cell(&none, false)
+        ..cell(&LoadResult::default(), false)
     }
 }

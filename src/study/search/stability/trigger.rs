@@ -53,11 +53,8 @@ pub(super) fn times(model: &Model) -> Result<TriggerSpan, StudyError> {
                 format!("`{name}` cannot be left out: it is part of the configuration history");
             return Err(wrong(why));
         }
-        let (begins, lasts) = match &fault.when {
-            Occurrence::Once { at, lasts } => (*at, *lasts),
-            Occurrence::Renewal { .. } => {
-                return Err(wrong(format!("`{name}` repeats")));
-            }
+        let Occurrence::Once { at: begins, lasts } = fault.when else {
+            return Err(wrong(format!("`{name}` repeats")));
         };
         let lasts = lasts.ok_or_else(|| wrong(format!("`{name}` never ends")))?;
         let ends = begins + lasts;

@@ -77,9 +77,7 @@ fn challenge(
     let mut winning = Vec::from_iter(rivals.iter().filter(may_win).cloned());
     field.measure(&winning, field.problem.replications)?;
     winning.retain(|it| {
-        field.found[it].tested.holds
-            && field.judgement(it).is_met()
-            && (!held || beats(&field, it, answer))
+        field.holds(it) && field.judgement(it).is_met() && (!held || beats(&field, it, answer))
     });
     Ok(Some(winning))
 }

@@ -10,6 +10,7 @@ use crate::StudyError;
 use crate::measure::objectives::Judgement;
 use crate::measure::objectives::Verdict;
 use crate::trials::stopping::{HalfWidth, until_precise};
+use std::iter::zip;
 
 /// The finalists among the settings that hold, and among those that may.
 const FINALISTS: usize = 6;
@@ -63,31 +64,21 @@ pub(super) fn confirm<'a>(search: &mut Field<'a>) -> Result<Confirmed<'a>, Study
     let holding = field.select(Judgement::holds);
 
     let is_tie = |field: &Field<'_>, point: &Point| {
-        let is_close = field
-            .differences(point, &best)
-            .iter()
-            .all(|it| it.verdict == Standing::Tie);
+        let differences = field.differences(point, &best);
+        let is_close = differences.iter().all(|it| it.verdict == Standing::Tie);
         *point != best && is_close && field.judgement(point).holds()
     };
-    let mut ties = Vec::from_iter(
-        finalists
-            .into_iter()
-            .filter(|it| field.found[&best].tested.holds && is_tie(search, it)),
-    );
+    let mut ties = finalists;
+    ties.retain(|point| field.holds(&best) && is_tie(search, point));
     decide(&mut field, &ties)?;
     let is_as_sure = |point: &Point| sureness(&field, point) >= sureness(&field, &best);
     ties.retain(|point| is_tie(&field, point) && is_as_sure(point));
-    let is_unsure = |point: &Point| {
-        field.found[point].tested.holds && !is_as_sure(point) && beats(&field, point, &best)
-    };
+    let is_unsure = |it: &Point| field.holds(it) && !is_as_sure(it) && beats(&field, it, &best);
     let unsure = Vec::from_iter(holding.into_iter().filter(is_unsure));
 
-    let answer = if is_better(&field, &best, today) {
-        &best
-    } else {
-        today
-    };
-    let outcome = if !field.found[answer].tested.holds {
+    let is_change = is_better(&field, &best, today);
+    let answer = if is_change { &best } else { today };
+    let outcome = if !field.holds(answer) {
         TuneOutcome::NothingMeets
     } else if answer == today {
         TuneOutcome::KeepToday
@@ -109,13 +100,11 @@ pub(super) fn confirm<'a>(search: &mut Field<'a>) -> Result<Confirmed<'a>, Study
 /// Gives the leading settings all their replications, and returns them.
 fn race(field: &mut Field<'_>) -> Result<Vec<Point>, StudyError> {
     let count = field.problem.replications;
-    let is_raced =
-        |field: &Field<'_>, point: &Point| field.found[point].tested.replications >= count;
     for _ in 0..ROUNDS {
         let leading = finalists(field, |_| true);
         field.measure(&leading, count)?;
     }
-    Ok(finalists(field, |point| is_raced(field, point)))
+    Ok(finalists(field, |point| field.replications(point) >= count))
 }
 
 /// Of the wanted settings: the best that hold, that may hold, and that surely do; or else those that miss least.
@@ -133,10 +122,8 @@ fn finalists(field: &Field<'_>, is_wanted: impl Fn(&Point) -> bool) -> Vec<Point
     if all.is_empty() {
         all.extend(field.ranked().into_iter().filter(&is_wanted).take(DOUBTFUL));
     }
-    all.extend(leading(
-        |it| it.verdict != Verdict::Missed && it.margin() > -1.0,
-        DOUBTFUL,
-    ));
+    let may_hold = |it: &Judgement| it.verdict != Verdict::Missed && it.margin() > -1.0;
+    all.extend(leading(may_hold, DOUBTFUL));
     all.extend(leading(Judgement::is_met, 1));
     all.sort_by(|a, b| field.order(a, b).then(a.cmp(b)));
     all.dedup();
@@ -148,7 +135,7 @@ fn choose(field: &Field<'_>, among: &[Point]) -> (Point, Vec<Point>) {
     let mut front = field.unbeaten(among);
     let nearest = front.first().cloned();
     let nearest = nearest.unwrap_or_else(|| field.ranked().swap_remove(0));
-    front.retain(|point| field.found[point].tested.holds);
+    front.retain(|point| field.holds(point));
     (compromise(field, &front).unwrap_or(nearest), front)
 }
 
@@ -157,24 +144,17 @@ fn compromise(field: &Field<'_>, front: &[Point]) -> Option<Point> {
     let losses = |point: &Point| &field.found[point].losses;
     let ends = losses(front.first()?).iter().zip(losses(front.last()?));
     let distance = |point: &Point| {
-        let shares = ends
-            .clone()
-            .zip(losses(point))
-            .map(|((a, b), own)| (own - a.min(*b)) / (a - b).abs());
+        let both = ends.clone().zip(losses(point));
+        let shares = both.map(|((a, b), own)| (own - a.min(*b)) / (a - b).abs());
         shares.map(|share| share * share).sum::<f64>()
     };
-    front
-        .iter()
-        .min_by(|a, b| distance(a).total_cmp(&distance(b)))
-        .cloned()
+    let nearest = (front.iter()).min_by(|a, b| distance(a).total_cmp(&distance(b)));
+    nearest.cloned()
 }
 
 /// Whether more replications may still show that a setting meets the objectives, or that it does not.
 fn is_open(field: &Field<'_>, point: &Point) -> bool {
-    let (judgement, count) = (
-        field.judgement(point),
-        field.found[point].tested.replications,
-    );
+    let (judgement, count) = (field.judgement(point), field.replications(point));
     let first = field.problem.replications;
     match judgement.verdict {
         Verdict::Met => judgement.margin() < NARROW && count < 4 * first,
@@ -185,16 +165,11 @@ fn is_open(field: &Field<'_>, point: &Point) -> bool {
 
 /// Doubles the replications of these settings until none is open.
 pub(super) fn decide(field: &mut Field<'_>, points: &[Point]) -> Result<(), StudyError> {
-    let (mut count, most) = (
-        field.problem.replications,
-        field.problem.plan.max_replications,
-    );
-    let mut open = points.to_vec();
+    let most = field.problem.plan.max_replications;
+    let (mut open, mut count) = (points.to_vec(), field.problem.replications);
     while !open.is_empty() {
         field.measure(&open, count)?;
-        open.retain(|point| {
-            count < most && field.found.contains_key(point) && is_open(field, point)
-        });
+        open.retain(|it| count < most && field.found.contains_key(it) && is_open(field, it));
         count = (2 * count).min(most);
     }
     Ok(())
@@ -204,22 +179,15 @@ pub(super) fn decide(field: &mut Field<'_>, points: &[Point]) -> Result<(), Stud
 fn compare(field: &mut Field<'_>, best: &Point, today: &Point) -> Result<(), StudyError> {
     let both = [best.clone(), today.clone()];
     decide(field, &both)?;
-    let first = both
-        .iter()
-        .map(|it| field.found[it].tested.replications)
-        .max();
-    until_precise(
-        first.unwrap_or_default(),
-        field.problem.plan.max_replications,
-        |count| {
-            field.measure(&both, count)?;
-            let widths = field.differences(best, today).into_iter().filter_map(|it| {
-                let (now, wanted) = (it.estimate.half_width()?, it.estimate.mean?.abs() / 2.0);
-                Some(HalfWidth { now, wanted })
-            });
-            Ok(widths.collect())
-        },
-    )?;
+    let first = field.replications(best).max(field.replications(today));
+    until_precise(first, field.problem.plan.max_replications, |count| {
+        field.measure(&both, count)?;
+        let widths = field.differences(best, today).into_iter().filter_map(|it| {
+            let (now, wanted) = (it.estimate.half_width()?, it.estimate.mean?.abs() / 2.0);
+            Some(HalfWidth { now, wanted })
+        });
+        Ok(widths.collect())
+    })?;
     decide(field, &both)?;
     field.prolong(&both)
 }
@@ -227,11 +195,7 @@ fn compare(field: &mut Field<'_>, best: &Point, today: &Point) -> Result<(), Stu
 /// Rises with how sure it is that a setting meets all objectives, then those that count.
 fn sureness(field: &Field<'_>, point: &Point) -> (bool, bool, bool) {
     let judgement = field.judgement(point);
-    (
-        field.found[point].tested.holds,
-        judgement.holds(),
-        judgement.is_met(),
-    )
+    (field.holds(point), judgement.holds(), judgement.is_met())
 }
 
 /// Whether a setting is better in a goal, and worse in none.
@@ -250,12 +214,8 @@ fn is_better(field: &Field<'_>, best: &Point, today: &Point) -> bool {
     if !field.judgement(best).holds() {
         return field.judgement(best).shortfall() < field.judgement(today).shortfall();
     }
-    let goals = field
-        .differences(best, today)
-        .into_iter()
-        .zip(&field.found[best].losses);
-    let mut gains = goals.map(|(it, loss)| {
+    let mut goals = zip(field.differences(best, today), &field.found[best].losses);
+    goals.any(|(it, loss)| {
         it.verdict == Standing::Better || it.verdict == Standing::Unknown && loss.is_finite()
-    });
-    gains.any(|is_gain| is_gain)
+    })
 }

@@ -27,16 +27,11 @@ const MAX_KNOWN: usize = 80;
 /// Tries as many settings as the plan says, or all that it finds.
 pub(super) fn explore(field: &mut Field<'_>) -> Result<(), StudyError> {
     let problem = field.problem;
-    let budget = problem.plan.settings as usize;
+    let (space, budget) = (&problem.space, problem.plan.settings as usize);
     let first = problem.plan.settings.div_ceil(3);
-    let mut spread = problem
-        .space
-        .spread(first, budget, problem.seed)
-        .take(MAX_DRAWS + budget);
-    let is_small = problem
-        .space
-        .size()
-        .is_some_and(|size| size <= budget as u64);
+    let spread = space.spread(first, budget, problem.seed);
+    let mut spread = spread.take(MAX_DRAWS + budget);
+    let is_small = space.size().is_some_and(|size| size <= budget as u64);
     let mut random = Xoshiro256PlusPlus::seed_from_u64(problem.seed);
     loop {
         let tried = field.ranked().len();
@@ -45,14 +40,12 @@ pub(super) fn explore(field: &mut Field<'_>) -> Result<(), StudyError> {
         let mut candidates = promising.into_iter().flatten().chain(&mut spread);
         let size = MIN_BATCH.max(budget / MAX_GUESSES).min(budget - tried);
         let mut batch = Vec::new();
-        while batch.len() < size && !problem.is_exhausted() {
-            let Some(point) = candidates.next() else {
-                break;
-            };
-            if !field.found.contains_key(&point)
-                && !batch.contains(&point)
-                && field.admits(&point)?
-            {
+        while batch.len() < size
+            && !problem.is_exhausted()
+            && let Some(point) = candidates.next()
+        {
+            let is_new = !field.found.contains_key(&point) && !batch.contains(&point);
+            if is_new && field.admits(&point)? {
                 batch.push(point);
             }
         }

@@ -10,6 +10,9 @@ use crate::measure::objectives::{Judged, Judgement};
 use crate::measure::wanted::Wanted;
 use crate::record::Estimate;
 use crate::trials::bench::{Bench, SEARCHING};
+use itertools::Itertools;
+use std::cmp::Ordering;
+use std::iter::zip;
 
 use crate::search::advice::settings;
 
@@ -108,10 +111,8 @@ impl<'a> Field<'a> {
         }
         let Some(models) = problem.models(&self.assumed, point) else {
             if let Err(error) = problem.check(point) {
-                problem
-                    .invalid
-                    .borrow_mut()
-                    .insert(point.clone(), error.to_string());
+                let mut invalid = problem.invalid.borrow_mut();
+                invalid.insert(point.clone(), error.to_string());
             }
             return Ok(false);
         };
@@ -153,17 +154,9 @@ impl<'a> Field<'a> {
         }
         let Problem { bench, loaded, .. } = self.problem;
         (bench.progress).reserve_at_least(loaded.model.run.duration.saturating_mul(RUNS_AHEAD));
-        let wanted = self
-            .variants
-            .iter_mut()
-            .filter(|(point, _)| points.contains(point));
-        bench.run(
-            wanted
-                .flat_map(|(_, cases)| cases)
-                .map(|(variant, _)| variant),
-            count,
-            None,
-        )
+        let all = self.variants.iter_mut();
+        let cases = (all.filter(|it| points.contains(it.0))).flat_map(|(_, cases)| cases);
+        bench.run(cases.map(|(variant, _)| variant), count, None)
     }
 
     /// Tests those of these settings that hold by longer runs, too.
@@ -176,11 +169,8 @@ impl<'a> Field<'a> {
             let mut longer = Vec::new();
             for (case, (variant, _)) in self.variants[point].iter().enumerate() {
                 let bench = self.bench(case, variant);
-                longer.push(
-                    bench
-                        .prolong(variant, &bench.judge(variant))?
-                        .map(|(_, it)| it),
-                );
+                let found = bench.prolong(variant, &bench.judge(variant))?;
+                longer.push(found.map(|(_, judgement)| judgement));
             }
             self.longer.insert(point.clone(), longer);
         }
@@ -190,10 +180,7 @@ impl<'a> Field<'a> {
     /// With the guards of a setting in a case.
     fn bench(&self, case: usize, variant: &Variant<'_>) -> Bench<'a> {
         let mut bench = self.problem.bench.clone();
-        bench.guards = self.guards[case]
-            .iter()
-            .map(|guard| guard.of(variant))
-            .collect();
+        bench.guards = Vec::from_iter(self.guards[case].iter().map(|it| it.of(variant)));
         bench
     }
 
@@ -204,18 +191,13 @@ impl<'a> Field<'a> {
             let longer = self.longer.get(point).and_then(|all| all[case].clone());
             longer.filter(|_| short.holds()).unwrap_or(short)
         }));
-        let cut = cases
-            .iter()
-            .flat_map(|(it, _)| &it.runs)
-            .find_map(|run| run.cut.clone());
+        let cut = cases.iter().find_map(|(variant, _)| variant.cut());
         let is_other = |it: &Judged| {
             let (objective, goal) = (&it.one.objective, &problem.goals[0]);
             objective.metric() != goal.name || objective.is_least() != goal.maximize
         };
-        let all = Judgement::of(
-            judged.iter().flat_map(|it| it.each.clone()).collect(),
-            cut.is_none(),
-        );
+        let each = judged.iter().flat_map(|it| it.each.clone());
+        let all = Judgement::of(each.collect(), cut.is_none());
         let relaxed = all.only(is_other);
         let count = cases[0].0.runs.len();
         let values = Vec::from_iter((0..problem.goals.len()).map(|goal| {
@@ -228,27 +210,19 @@ impl<'a> Field<'a> {
                 is_exact: cases.iter().all(|(_, of)| of[goal].is_exact()),
             }
         }));
-        let goals = problem.goals.iter().zip(&values);
-        let goals = Vec::from_iter(goals.map(|(goal, it)| {
-            Estimate::of(&it.each.iter().flatten().copied().collect(), goal.unit)
-        }));
-        let losses = problem
-            .goals
-            .iter()
-            .zip(&goals)
-            .map(|(goal, it)| goal.loss(it.mean))
-            .collect();
-
-        let margin = |case: &usize| judged[*case].only(Judged::is_shown).margin();
-        let worst = (0..cases.len())
-            .min_by(|a, b| margin(a).total_cmp(&margin(b)))
-            .unwrap_or(0);
+        let (mut goals, mut losses) = (Vec::new(), Vec::new());
+        for (goal, Values { each, .. }) in problem.goals.iter().zip(&values) {
+            let estimate = Estimate::of(&each.iter().flatten().copied().collect(), goal.unit);
+            goals.push(estimate);
+            losses.push(goal.loss(estimate.mean));
+        }
+        let margins = judged.iter().map(|it| it.only(Judged::is_shown).margin());
+        let worst = margins.position_min_by(f64::total_cmp).unwrap_or(0);
         let labels = problem.space.choices.iter().zip(problem.values(point));
+        let labels = labels.map(|(it, value)| Some(it.axis.label(&value?).to_owned()));
         let tested = Tested {
             settings: settings(&problem.stated(point)),
-            labels: labels
-                .map(|(it, value)| Some(it.axis.label(&value?).to_owned()))
-                .collect(),
+            labels: labels.collect(),
             goals,
             holds: all.holds(),
             verdict: all.verdict,
@@ -266,6 +240,15 @@ impl<'a> Field<'a> {
         }
     }
 
+    /// Whether all objectives hold with a setting that was measured.
+    pub(super) fn holds(&self, point: &Point) -> bool {
+        self.found[point].tested.holds
+    }
+
+    pub(super) fn replications(&self, point: &Point) -> u32 {
+        self.found[point].tested.replications
+    }
+
     /// Of the objectives that count.
     pub(super) fn judgement(&self, point: &Point) -> &Judgement {
         let found = &self.found[point];
@@ -279,20 +262,16 @@ impl<'a> Field<'a> {
     /// The settings of the space that were measured: by how far they miss, then by their goals, then by their margin.
     pub(super) fn ranked(&self) -> Vec<Point> {
         let mut all = Vec::from_iter(self.found.keys().filter(|it| !it.is_empty()).cloned());
-        all.sort_by(|a, b| {
-            self.judgement(a)
-                .shortfall()
-                .total_cmp(&self.judgement(b).shortfall())
-                .then_with(|| self.order(a, b))
-        });
+        let shortfall = |point: &Point| self.judgement(point).shortfall();
+        all.sort_by(|a, b| (shortfall(a).total_cmp(&shortfall(b))).then_with(|| self.order(a, b)));
         all
     }
 
     /// The ranked settings with such a judgement.
     pub(super) fn select(&self, is_wanted: fn(&Judgement) -> bool) -> Vec<Point> {
-        let all = self.ranked().into_iter();
-        all.filter(|point| is_wanted(self.judgement(point)))
-            .collect()
+        let mut all = self.ranked();
+        all.retain(|point| is_wanted(self.judgement(point)));
+        all
     }
 
     /// Those for which no other is as good in all goals, by the first goal. With one goal, that is a single one.
@@ -305,31 +284,19 @@ impl<'a> Field<'a> {
     }
 
     /// By the goals, then by the margin, then by the number of values that are not today's.
-    pub(super) fn order(&self, a: &Point, b: &Point) -> std::cmp::Ordering {
-        let today = &self.problem.today;
+    pub(super) fn order(&self, a: &Point, b: &Point) -> Ordering {
         let key = |point: &Point| {
-            let changes = point
-                .iter()
-                .zip(today)
-                .filter(|(own, today)| own != today)
-                .count();
-            (
-                &self.found[point].losses,
-                -self.judgement(point).margin(),
-                changes,
-            )
+            let changes = zip(point, &self.problem.today).filter(|(own, today)| own != today);
+            let margin = self.judgement(point).margin();
+            (&self.found[point].losses, -margin, changes.count())
         };
-        key(a)
-            .partial_cmp(&key(b))
-            .unwrap_or(std::cmp::Ordering::Equal)
+        key(a).partial_cmp(&key(b)).unwrap_or(Ordering::Equal)
     }
 
     /// By goal: `own` minus `other`.
     pub(super) fn differences(&self, own: &Point, other: &Point) -> Vec<GoalDifference> {
-        let values = self.found[own].values.iter().zip(&self.found[other].values);
-        let goals = self.problem.goals.iter().zip(values);
-        goals
-            .map(|(goal, (own, other))| goal.difference(own, other))
-            .collect()
+        let values = zip(&self.found[own].values, &self.found[other].values);
+        let goals = zip(&self.problem.goals, values);
+        Vec::from_iter(goals.map(|(goal, (own, other))| goal.difference(own, other)))
     }
 }

@@ -6,7 +6,8 @@ use crate::StudyError;
 use crate::measure::metrics::{Metric, Unit, find_metric};
 use crate::record::Estimate;
 use crate::record::replication::ReplicationResult;
-use crate::trials::quantity::{ValueType, number};
+use crate::search::price;
+use crate::trials::quantity::ValueType;
 use model::{Loaded, Placement};
 use stats::Paired;
 
@@ -61,9 +62,7 @@ impl Goal {
             }
             (None, None) => {
                 let paths = space.choices.iter().map(|it| &*it.axis.path);
-                let known = paths
-                    .chain([COST])
-                    .chain(metrics.iter().map(|it| &*it.name));
+                let known = (paths.chain([COST])).chain(metrics.iter().map(|it| &*it.name));
                 let (name, known) = (name.to_owned(), known.map(str::to_owned).collect());
                 return Err(StudyError::NoMetric { name, known });
             }
@@ -78,20 +77,16 @@ impl Goal {
 
     /// The value as something of which less is better; infinite if nothing was measured.
     pub(super) fn loss(&self, value: Option<f64>) -> f64 {
-        value.map_or(
-            f64::INFINITY,
-            |value| if self.maximize { -value } else { value },
-        )
+        let sign = if self.maximize { -1.0 } else { 1.0 };
+        value.map_or(f64::INFINITY, |value| sign * value)
     }
 
     /// `own` minus `other`, from the replications that both have.
     pub(super) fn difference(&self, own: &Values, other: &Values) -> GoalDifference {
         let pairs = other.each.iter().zip(&own.each);
         let pairs: Paired = pairs.filter_map(|(other, own)| other.zip(*own)).collect();
-        let (mean, interval) = (
-            pairs.difference().mean(),
-            pairs.difference().interval(CONFIDENCE),
-        );
+        let difference = pairs.difference();
+        let (mean, interval) = (difference.mean(), difference.interval(CONFIDENCE));
         let base = pairs.first().mean().unwrap_or_default();
         let negligible = match self.unit {
             _ if own.is_exact && other.is_exact => 1e-12 * base,
@@ -130,11 +125,8 @@ impl Formula {
     pub(super) fn cost(loaded: &Loaded, metrics: &[Metric]) -> Self {
         let (mut fixed, mut scaled) = (0.0, Vec::new());
         for (service, price) in loaded.model.services.iter().zip(prices(loaded).0) {
-            let mean = find_metric(
-                metrics,
-                &format!("services.{}.instances.mean", service.name),
-            );
-            match mean.filter(|_| service.autoscale.is_some()) {
+            let mean = format!("services.{}.instances.mean", service.name);
+            match find_metric(metrics, &mean).filter(|_| service.autoscale.is_some()) {
                 Some(at) => scaled.push((at, price)),
                 None => fixed += price * f64::from(service.instances),
             }
@@ -150,10 +142,7 @@ impl Formula {
     }
 
     pub(super) fn value(&self, run: &ReplicationResult) -> Option<f64> {
-        let parts = self
-            .metrics
-            .iter()
-            .map(|(at, factor)| Some(factor * run.values[*at]?));
+        let parts = (self.metrics.iter()).map(|(at, factor)| Some(factor * run.values[*at]?));
         parts.chain([self.constant]).sum()
     }
 }
@@ -162,20 +151,10 @@ impl Formula {
 /// others, or 1; an external service is free.
 pub(super) fn prices(loaded: &Loaded) -> (Vec<f64>, Option<String>) {
     let services = &loaded.model.services;
-    let stated = services.iter().map(|it| {
-        number(
-            &loaded
-                .sources
-                .value(&format!("services.{}.price", it.name))?,
-        )
-    });
-    let stated = Vec::from_iter(stated);
+    let stated = Vec::from_iter(services.iter().map(|it| price(loaded, it)));
     let known = Vec::from_iter(stated.iter().flatten().copied());
-    let usual = known
-        .iter()
-        .copied()
-        .reduce(|a, b| a + b)
-        .map_or(1.0, |sum| sum / known.len() as f64);
+    let sum = known.iter().copied().reduce(|a, b| a + b);
+    let usual = sum.map_or(1.0, |sum| sum / known.len() as f64);
     let (mut prices, mut missing) = (Vec::new(), 0);
     for (service, price) in services.iter().zip(stated) {
         let price = price.or((service.placement == Placement::External).then_some(0.0));

@@ -5,6 +5,7 @@ use crate::measure::metrics::find_metric;
 use crate::measure::objectives::{Objective, objectives_of};
 use crate::record::MetricRecord;
 use crate::trials::variant::Variant;
+use itertools::Itertools;
 use model::Model;
 
 /// A guard lets a share be worse than today's interval by this much.
@@ -33,12 +34,10 @@ impl Guard {
         if !has_budget(&today.model) {
             taken.extend(objectives_of(&today.model).iter().map(Objective::metric));
         }
-        let workloads = today.model.workloads.iter();
-        let all = workloads
-            .flat_map(|it| ["availability", "degraded"].map(|key| Self::new(today, &it.name, key)));
-        all.flatten()
-            .filter(|it| !taken.contains(&it.objective.metric()))
-            .collect()
+        let names = today.model.workloads.iter().map(|it| &it.name);
+        let all = names.cartesian_product(["availability", "degraded"]);
+        let all = all.filter_map(|(workload, key)| Self::new(today, workload, key));
+        Vec::from_iter(all.filter(|it| !taken.contains(&it.objective.metric())))
     }
 
     /// `None` if nothing could miss it.

@@ -21,7 +21,7 @@ pub use record::{
 
 use crate::StudyError;
 use crate::measure::objectives::Objective;
-use crate::search::advice::{Advice, ModelFile, settings};
+use crate::search::advice::{Advice, ModelFile};
 use crate::trials::progress::Progress;
 use clock::Duration;
 use confirm::Confirmed;
@@ -29,7 +29,7 @@ use field::Field;
 use guard::Guard;
 use model::{Experiment, Loaded, Template};
 use problem::Problem;
-use space::Point;
+use space::{Choice, Point};
 
 /// The settings that the progress expects to get all their replications, in the search or after it.
 const USUAL_FINALISTS: u32 = 20;
@@ -66,27 +66,17 @@ pub fn tune(
     progress: &Progress,
 ) -> Result<Tune, StudyError> {
     if !(1..=2).contains(&plan.goals.len()) || plan.settings == 0 || plan.max_replications < 2 {
-        return Err(refused(
-            "it takes one or two goals, a setting and two replications".to_owned(),
-        ));
+        let why = "it takes one or two goals, a setting and two replications";
+        return Err(refused(why));
     }
     let problem = Problem::new((template, loaded, file), experiment, plan, progress)?;
-    let settings = problem
-        .space
-        .size()
-        .unwrap_or(u64::MAX)
-        .min(plan.settings.into());
-    let runs =
-        u64::from(explore::FIRST) * settings + u64::from(USUAL_FINALISTS * problem.replications);
-    progress.reserve(
-        loaded
-            .model
-            .run
-            .duration
-            .saturating_mul(runs * problem.cases.len() as u64),
-    );
+    let size = problem.space.size().unwrap_or(u64::MAX);
+    let runs = u64::from(explore::FIRST) * size.min(plan.settings.into())
+        + u64::from(USUAL_FINALISTS * problem.replications);
+    let runs = runs * problem.cases.len() as u64;
+    progress.reserve(loaded.model.run.duration.saturating_mul(runs));
     let search = Field::new(&problem, Vec::new())?;
-    let mut search = search.ok_or_else(|| refused("the model is not valid as it is".to_owned()))?;
+    let mut search = search.ok_or_else(|| refused("the model is not valid as it is"))?;
     let mut record = Tune {
         outcome: TuneOutcome::Unfinished,
         advice: Advice::default(),
@@ -137,9 +127,8 @@ pub fn tune(
 fn solve(search: &mut Field<'_>, record: &mut Tune) -> Result<(), StudyError> {
     explore::explore(search)?;
     if search.ranked().is_empty() {
-        return Err(refused(
-            "no valid setting was found that satisfies the constraints".to_owned(),
-        ));
+        let why = "no valid setting was found that satisfies the constraints";
+        return Err(refused(why));
     }
     let confirmed = confirm::confirm(search)?;
     describe(&confirmed, record);
@@ -152,24 +141,13 @@ fn solve(search: &mut Field<'_>, record: &mut Tune) -> Result<(), StudyError> {
 }
 
 fn describe(confirmed: &Confirmed<'_>, record: &mut Tune) {
-    let Confirmed {
-        field,
-        best,
-        answer,
-        ..
-    } = confirmed;
-    let problem = field.problem;
+    let (field, best, answer) = (&confirmed.field, &confirmed.best, &confirmed.answer);
+    let (problem, sets) = (field.problem, field.problem.stated(answer));
     let tested = |point: &Point| field.found[point].tested.clone();
-    let advice = if *answer == problem.today {
-        Advice {
-            settings: settings(&problem.stated(answer)),
-            ..Advice::default()
-        }
-    } else {
-        Advice::new(problem.file, &problem.stated(answer), |set| {
-            !problem.is_today(set)
-        })
-    };
+    let mut advice = Advice::new(problem.file, &sets, |set| !problem.is_today(set));
+    if *answer == problem.today {
+        (advice.command, advice.patch) = (None, None);
+    }
     record.outcome = confirmed.outcome;
     if record.outcome == TuneOutcome::NothingMeets {
         record.nearest = Some(advice);
@@ -188,13 +166,11 @@ fn describe(confirmed: &Confirmed<'_>, record: &mut Tune) {
 }
 
 fn paths(problem: &Problem<'_>, best: &Point) -> Vec<TunedPath> {
-    let choices = problem.space.choices.iter();
-    choices
-        .map(|it| TunedPath {
-            path: it.axis.path.clone(),
-            bound: it.bound(best),
-        })
-        .collect()
+    let path = |choice: &Choice<'_>| TunedPath {
+        path: choice.axis.path.clone(),
+        bound: choice.bound(best),
+    };
+    problem.space.choices.iter().map(path).collect()
 }
 
 /// Of the guards of all cases, the loosest of each metric.
@@ -210,6 +186,6 @@ fn loosest(guards: &[Vec<Guard>]) -> Vec<Objective> {
     kept
 }
 
-fn refused(why: String) -> StudyError {
-    StudyError::NoTuning { why }
+fn refused(why: impl Into<String>) -> StudyError {
+    StudyError::NoTuning { why: why.into() }
 }

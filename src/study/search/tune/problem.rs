@@ -1,7 +1,7 @@
 //! What stays the same while settings are tried: the model, the space, the goals, and the cases.
 
 use super::goal::{COST, Formula, prices};
-use super::space::{Point, Space};
+use super::space::{Choice, Point, Space};
 use super::{Goal, TunePlan, refused};
 use crate::StudyError;
 use crate::measure::metrics::Metric;
@@ -11,6 +11,7 @@ use crate::trials::bench::Bench;
 use crate::trials::memory_limit::check_memory;
 use crate::trials::progress::Progress;
 use crate::trials::quantity::{ValueType, number};
+use itertools::Itertools;
 use model::{Experiment, Loaded, Model, Set, Template};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -27,7 +28,6 @@ pub(super) struct Problem<'a> {
     pub(super) loaded: &'a Loaded,
     pub(super) file: ModelFile<'a>,
     pub(super) plan: &'a TunePlan,
-
     pub(super) space: Space<'a>,
     pub(super) goals: Vec<Goal>,
     pub(super) cases: Vec<Case>,
@@ -38,7 +38,6 @@ pub(super) struct Problem<'a> {
     pub(super) replications: u32,
     /// The settings whose model is not valid, with the reason.
     pub(super) invalid: RefCell<BTreeMap<Point, String>>,
-
     pub(super) warnings: Vec<String>,
 }
 
@@ -59,6 +58,7 @@ impl<'a> Problem<'a> {
         // Each case has the sets of the file, after those of its scenario.
         let mut bench = Bench::new(template, &[], plan.seed, progress);
         bench.error = ERROR;
+        let replications = experiment.replications.min.max(4);
         let mut problem = Self {
             bench,
             loaded,
@@ -69,23 +69,16 @@ impl<'a> Problem<'a> {
             cases: Vec::new(),
             today: Point::new(),
             seed: plan.seed.unwrap_or(loaded.model.run.seed),
-            replications: experiment
-                .replications
-                .min
-                .max(4)
-                .min(plan.max_replications),
+            replications: replications.min(plan.max_replications),
             invalid: RefCell::default(),
-
             warnings: Vec::new(),
         };
         problem.add_cases()?;
         problem.check(&Point::new())?;
-        let mut metrics = Metric::of(&loaded.model, &Wanted::ALL);
         let (valid, model) = problem.any_setting()?;
         problem.check_texts(&valid)?;
-        let more = Metric::of(&model, &Wanted::ALL).into_iter();
-        let more = Vec::from_iter(more.filter(|one| metrics.iter().all(|it| it.name != one.name)));
-        metrics.extend(more);
+        let both = [&loaded.model, &model].map(|it| Metric::of(it, &Wanted::ALL));
+        let metrics = Vec::from_iter(both.into_iter().flatten().unique_by(|it| it.name.clone()));
         for (name, maximize) in &plan.goals {
             let goal = Goal::named(name, *maximize, &problem.space, loaded, &metrics)?;
             if problem.goals.iter().any(|other| other.name == goal.name) {
@@ -93,13 +86,11 @@ impl<'a> Problem<'a> {
             }
             problem.goals.push(goal);
         }
-        problem
-            .warnings
-            .extend(prices(loaded).1.filter(|_| names.contains(&COST)));
+        let unpriced = prices(loaded).1.filter(|_| names.contains(&COST));
+        problem.warnings.extend(unpriced);
         let today = problem.space.find(|set| problem.is_today(set));
-        problem.today = today
-            .filter(|it| problem.space.allows(it).is_ok_and(|it| it))
-            .unwrap_or_default();
+        let today = today.filter(|it| problem.space.allows(it).is_ok_and(|it| it));
+        problem.today = today.unwrap_or_default();
         Ok(problem)
     }
 
@@ -107,12 +98,8 @@ impl<'a> Problem<'a> {
     fn add_cases(&mut self) -> Result<(), StudyError> {
         let mut scenarios = vec![(String::new(), Vec::new())];
         let mut left_out = Vec::new();
-        for scenario in self
-            .bench
-            .template
-            .scenarios(self.loaded)
-            .map_err(StudyError::InvalidModel)?
-        {
+        let stated = self.bench.template.scenarios(self.loaded);
+        for scenario in stated.map_err(StudyError::InvalidModel)? {
             let is_chosen = |set: &Set| set.path != "faults" && self.is_chosen(&set.path);
             if scenario.sets.iter().any(is_chosen) {
                 left_out.push(scenario.name);
@@ -148,13 +135,8 @@ impl<'a> Problem<'a> {
 
     /// Whether the model has this value already, as it is written or as a default.
     pub(super) fn is_today(&self, set: &Set) -> bool {
-        match self
-            .loaded
-            .sources
-            .value(&set.path)
-            .as_deref()
-            .and_then(number)
-        {
+        let today = self.loaded.sources.value(&set.path);
+        match today.as_deref().and_then(number) {
             Some(today) => number(&set.value) == Some(today),
             None => {
                 let sets = [self.file.sets, std::slice::from_ref(set)].concat();
@@ -165,14 +147,11 @@ impl<'a> Problem<'a> {
 
     /// The values of a point; for the empty one, those that the model states.
     pub(super) fn values(&self, point: &Point) -> Vec<Option<String>> {
-        let choices = self.space.choices.iter();
-        choices
-            .map(|it| {
-                it.value(point)
-                    .map(str::to_owned)
-                    .or_else(|| self.loaded.sources.value(&it.axis.path))
-            })
-            .collect()
+        let value = |choice: &Choice<'_>| match choice.value(point) {
+            Some(value) => Some(value.to_owned()),
+            None => self.loaded.sources.value(&choice.axis.path),
+        };
+        self.space.choices.iter().map(value).collect()
     }
 
     /// The same as changes of the model.
@@ -218,7 +197,7 @@ impl<'a> Problem<'a> {
             }
         }
         wrong.first().map(|first| self.check(first)).transpose()?;
-        Err(refused("no setting satisfies the constraints".to_owned()))
+        Err(refused("no setting satisfies the constraints"))
     }
 
     /// A text is a mistake if it fits neither today's values nor those of a valid setting. Numbers often exclude each
@@ -228,14 +207,10 @@ impl<'a> Problem<'a> {
         let choices = self.space.choices.iter();
         for choice in choices.filter(|it| it.kind == ValueType::Text) {
             for value in &choice.values {
-                let with = |sets: &[Set]| {
-                    self.bench
-                        .template
-                        .with(&[sets, &[Set::new(&choice.axis.path, value)]].concat())
-                };
-                with(self.file.sets)
-                    .or_else(|_| with(&others))
-                    .map_err(StudyError::InvalidModel)?;
+                let set = [Set::new(&choice.axis.path, value)];
+                let with = |sets: &[Set]| self.bench.template.with(&[sets, &set].concat());
+                let model = with(self.file.sets).or_else(|_| with(&others));
+                model.map_err(StudyError::InvalidModel)?;
             }
         }
         Ok(())
@@ -250,12 +225,8 @@ impl<'a> Problem<'a> {
         metrics: &[Metric],
     ) -> Vec<Formula> {
         let formula = |Goal { name, .. }: &Goal| {
-            if let Some(at) = self
-                .space
-                .choices
-                .iter()
-                .position(|it| it.axis.path == *name)
-            {
+            let mut choices = self.space.choices.iter();
+            if let Some(at) = choices.position(|it| it.axis.path == *name) {
                 Formula::constant(self.values(point)[at].as_deref().and_then(number))
             } else if name == COST {
                 let loaded = self.bench.template.loaded(&self.sets(case, assumed, point));

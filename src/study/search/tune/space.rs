@@ -8,8 +8,8 @@ use crate::StudyError;
 use crate::search::points::is_condition;
 use crate::search::points::{holds, latin_hypercube, points};
 use crate::trials::quantity::{ValueType, number, significant};
+use itertools::Itertools;
 use model::{Axis, Experiment, Sampling, Set};
-use std::collections::BTreeSet;
 
 /// A sampled range has this many steps.
 const STEPS: u32 = 100;
@@ -63,8 +63,7 @@ impl<'a> Space<'a> {
                 values = sampled(axis, &values);
             }
             if !is_zip {
-                let mut seen = BTreeSet::new();
-                values.retain(|value| seen.insert(value.clone()));
+                values = values.into_iter().unique().collect();
             }
             if !is_zip && is_ordered {
                 let size = |value: &String| number(value).unwrap_or_default();
@@ -142,11 +141,8 @@ impl<'a> Space<'a> {
     pub(super) fn allows(&self, point: &Point) -> Result<bool, StudyError> {
         let (axes, own) = (&self.experiment.vary, self.sets(point));
         for condition in &self.conditions {
-            let value = |axis: &Axis| {
-                own.iter()
-                    .chain(condition)
-                    .find(|set| set.path == axis.path)
-            };
+            let all = own.iter().chain(condition);
+            let value = |axis: &Axis| all.clone().find(|set| set.path == axis.path);
             let values = Vec::from_iter(axes.iter().filter_map(value).map(|set| set.value.clone()));
             for constraint in &self.experiment.constraints {
                 if !holds(constraint, axes, &values).map_err(refused)? {
@@ -220,16 +216,13 @@ impl Choice<'_> {
 /// The values of an axis in a sampled experiment: a range has fine steps with four digits, a list what it has in a grid.
 fn sampled(axis: &Axis, in_grid: &[String]) -> Vec<String> {
     let between = (0..=STEPS).map(|step| axis.at(f64::from(step) / f64::from(STEPS)));
-    let between = between
-        .filter(|value| !in_grid.contains(value))
-        .map(|value| {
-            let end = value.find(|c: char| !(c.is_ascii_digit() || c == '.' || c == '-'));
-            let (digits, unit) = value.split_at(end.unwrap_or(value.len()));
-            format!(
-                "{}{unit}",
-                significant(digits.parse().unwrap_or_default(), 4)
-            )
-        });
+    let rounded = |value: String| {
+        let end = value.find(|c: char| !(c.is_ascii_digit() || c == '.' || c == '-'));
+        let (digits, unit) = value.split_at(end.unwrap_or(value.len()));
+        let number = significant(digits.parse().unwrap_or_default(), 4);
+        format!("{number}{unit}")
+    };
+    let between = between.filter(|it| !in_grid.contains(it)).map(rounded);
     between.chain(in_grid.iter().cloned()).collect()
 }
 
@@ -240,11 +233,8 @@ fn conditions(experiment: &Experiment, axes: &[&Axis]) -> Result<Vec<Vec<Set>>, 
     }
     let mut own = experiment.clone();
     let chosen = Vec::from_iter(own.vary.extract_if(.., |axis| !axes.contains(&&*axis)));
-    own.constraints.retain(|it| {
-        chosen
-            .iter()
-            .all(|axis| axis.path != it.left && axis.path != it.right)
-    });
+    let is_chosen = |path: &str| chosen.iter().any(|axis| axis.path == path);
+    (own.constraints).retain(|it| !is_chosen(&it.left) && !is_chosen(&it.right));
     if own.sampling != Sampling::Zip {
         own.sampling = Sampling::Grid;
     }
@@ -257,12 +247,7 @@ fn conditions(experiment: &Experiment, axes: &[&Axis]) -> Result<Vec<Vec<Set>>, 
             all.len()
         )));
     }
-    let sets = |values| {
-        Vec::from_iter(
-            axes.iter()
-                .zip::<Vec<_>>(values)
-                .map(|(axis, value)| Set::new(&axis.path, value)),
-        )
-    };
+    let set = |(axis, value): (&&Axis, String)| Set::new(&axis.path, value);
+    let sets = |values: Vec<String>| axes.iter().zip(values).map(set).collect();
     Ok(all.into_iter().map(sets).collect())
 }

@@ -11,6 +11,7 @@
 use super::crossing::{Reading, Side, zero_crossing};
 use crate::measure::objectives::Verdict;
 use crate::search::{bracket, rounded};
+use std::collections::BTreeMap;
 
 /// The maximum number of tested loads.
 pub(super) const MAX_LOADS: usize = 12;
@@ -50,6 +51,14 @@ pub(super) struct Test {
     pub(super) load: f64,
     pub(super) replications: u32,
     pub(super) error: f64,
+}
+
+impl Requirements {
+    /// A load that begins with the fewest replications.
+    fn candidate(&self, load: f64, side: Option<Side>) -> Candidate {
+        let need = self.first;
+        Candidate { load, side, need }
+    }
 }
 
 /// A load that was tested.
@@ -162,22 +171,16 @@ fn candidates(
             need: need.clamp(wanted.first, wanted.most),
         }
     };
-    let below = candidate(Side::Below, zero.load - reach[0], reach[0]);
-    let above = candidate(Side::Above, zero.load + reach[1], reach[1]);
     // A load is close enough if the next one would not be much closer.
-    let is_far = [
-        low.is_none_or(|low| zero.load - low > 1.5 * reach[0]),
-        high.is_none_or(|high| high - zero.load > 1.5 * reach[1]),
-    ];
+    let below = low.is_none_or(|low| zero.load - low > 1.5 * reach[0]);
+    let below = below.then(|| candidate(Side::Below, zero.load - reach[0], reach[0]));
+    let above = high.is_none_or(|high| high - zero.load > 1.5 * reach[1]);
+    let above = above.then(|| candidate(Side::Above, zero.load + reach[1], reach[1]));
     let is_inside = |next: &Candidate| {
         low.is_none_or(|low| low < next.load) && high.is_none_or(|high| next.load < high)
     };
-    [below, above]
-        .into_iter()
-        .zip(is_far)
-        .filter(|(next, is_far)| *is_far && is_new(next) && is_inside(next))
-        .map(|(next, _)| next)
-        .collect()
+    let both = below.into_iter().chain(above);
+    both.filter(is_new).filter(is_inside).collect()
 }
 
 /// "Nothing limits the load" takes a test of the highest one: a step towards it, as long as no load misses the objectives.
@@ -185,22 +188,14 @@ fn higher(wanted: &Requirements, tried: &[Tried]) -> Option<Candidate> {
     let (_, top) = wanted.range;
     let highest = tried.iter().map(|tried| tried.load).reduce(f64::max)?;
     let is_answered = highest >= top || tried.iter().any(|t| t.verdict == Verdict::Missed);
-    (!is_answered).then(|| Candidate {
-        load: rounded(2.0 * highest).min(top),
-        side: None,
-        need: wanted.first,
-    })
+    (!is_answered).then(|| wanted.candidate(rounded(2.0 * highest).min(top), None))
 }
 
 /// "No load is low enough" takes a test of the lowest one.
 fn lowest(wanted: &Requirements, tried: &[Tried]) -> Option<Candidate> {
     let (load, _) = wanted.range;
     let is_answered = |tried: &Tried| tried.verdict == Verdict::Met || tried.load <= load;
-    (!tried.iter().any(is_answered)).then_some(Candidate {
-        load,
-        side: Some(Side::Below),
-        need: wanted.first,
-    })
+    (!tried.iter().any(is_answered)).then(|| wanted.candidate(load, Some(Side::Below)))
 }
 
 /// The middle of the widest gap between the tested loads around the capacity, if it is wide.
@@ -212,11 +207,8 @@ fn halved(wanted: &Requirements, tried: &[Tried]) -> Option<Candidate> {
     loads.sort_by(f64::total_cmp);
     let gaps = loads.windows(2).map(|pair| (pair[0], pair[1] - pair[0]));
     let (from, gap) = gaps.max_by(|a, b| a.1.total_cmp(&b.1))?;
-    (gap > WIDE.max(wanted.within) * around.end()).then(|| Candidate {
-        load: rounded(from + gap / 2.0),
-        side: None,
-        need: wanted.first,
-    })
+    let is_wide = gap > WIDE.max(wanted.within) * around.end();
+    is_wide.then(|| wanted.candidate(rounded(from + gap / 2.0), None))
 }
 
 /// If all loads are on one side: the furthest one, then others beyond it, at increasing distances.
@@ -234,15 +226,11 @@ fn beyond(wanted: &Requirements, all: &[Reading], side: Side, tried: usize) -> O
         (true, Side::Below) => rounded(edge * step).min(top.max(edge)),
         (true, Side::Above) => rounded(edge / step).max(bottom.min(edge)),
     };
-    Some(Candidate {
-        load,
-        side: Some(side),
-        need: wanted.first,
-    })
+    Some(wanted.candidate(load, Some(side)))
 }
 
 /// Runs more and more replications of some loads until their verdicts are certain, or the maximum is reached.
-/// `first` is the number of the first one among all loads.
+/// `number` is that of the first one among all loads.
 fn test<E>(
     wanted: &Requirements,
     loads: &[Candidate],
@@ -250,40 +238,35 @@ fn test<E>(
     measure: &mut impl FnMut(&[Test]) -> Result<Vec<(Verdict, Reading)>, E>,
 ) -> Result<Vec<Tried>, E> {
     // Most loads need fewer replications than those that make a verdict nearly certain.
-    let mut counts: Vec<Option<u32>> = (loads.iter())
-        .map(|next| Some((next.need / 2).clamp(wanted.first, wanted.most)))
-        .collect();
-    let mut tried: Vec<Option<Tried>> = vec![None; loads.len()];
+    let first = |next: &Candidate| (next.need / 2).clamp(wanted.first, wanted.most);
+    let mut open = Vec::from_iter(loads.iter().map(first).enumerate());
+    let mut tried = BTreeMap::new();
     for look in 0..LOOKS {
-        let open: Vec<usize> = (0..loads.len())
-            .filter(|at| counts[*at].is_some())
-            .collect();
-        let tests: Vec<Test> = open
-            .iter()
-            .map(|at| Test {
-                load: loads[*at].load,
-                replications: counts[*at].unwrap_or(wanted.most),
-                error: wanted.error * share(number + at, look),
-            })
-            .collect();
-        if tests.is_empty() {
+        if open.is_empty() {
             break;
         }
-        for (at, (test, (verdict, reading))) in
-            open.into_iter().zip(tests.iter().zip(measure(&tests)?))
-        {
-            tried[at] = Some(Tried {
-                load: test.load,
-                verdict,
-                reading,
-            });
-            counts[at] = match verdict {
-                Verdict::Unclear => more(wanted, &reading, look, loads[at].side),
-                _ => None,
-            };
+        let tests = open.iter().map(|&(at, replications)| Test {
+            load: loads[at].load,
+            replications,
+            error: wanted.error * share(number + at, look),
+        });
+        let found = measure(&Vec::from_iter(tests))?;
+        for ((at, _), (verdict, reading)) in std::mem::take(&mut open).into_iter().zip(found) {
+            let Candidate { load, side, .. } = loads[at];
+            if verdict == Verdict::Unclear {
+                open.extend(more(wanted, &reading, look, side).map(|count| (at, count)));
+            }
+            tried.insert(
+                at,
+                Tried {
+                    load,
+                    verdict,
+                    reading,
+                },
+            );
         }
     }
-    Ok(tried.into_iter().flatten().collect())
+    Ok(tried.into_values().collect())
 }
 
 /// The next number of replications for a load; `None` if no allowed number would lead to a verdict.
