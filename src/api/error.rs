@@ -1,5 +1,6 @@
 //! Errors and warnings as data. They name the keys of requests, never the flags of a front end.
 
+use itertools::Itertools;
 use model::{Loaded, Location, Report};
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -96,17 +97,16 @@ impl Error {
         Self::new(ErrorKind::Input, message)
     }
 
+    pub(crate) fn bug(message: impl Display) -> Self {
+        Self::new(ErrorKind::Bug, message)
+    }
+
     /// The values of all results, or all their mistakes at once.
     pub(crate) fn collect<T>(
         results: impl IntoIterator<Item = Result<T, Self>>,
     ) -> Result<Vec<T>, Self> {
-        let (mut values, mut mistakes) = (Vec::new(), Vec::new());
-        for result in results {
-            match result {
-                Ok(value) => values.push(value),
-                Err(error) => mistakes.extend(error.diagnostics),
-            }
-        }
+        let (values, errors): (Vec<T>, Vec<Self>) = results.into_iter().partition_result();
+        let mistakes = Vec::from_iter(errors.into_iter().flat_map(|error| error.diagnostics));
         if mistakes.is_empty() {
             Ok(values)
         } else {
@@ -180,14 +180,13 @@ impl From<StudyError> for Error {
 
 impl From<report::Error> for Error {
     fn from(error: report::Error) -> Self {
-        Self::new(ErrorKind::Bug, error)
+        Self::bug(error)
     }
 }
 
 impl Display for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let lines: Vec<String> = self.diagnostics.iter().map(Diagnostic::to_string).collect();
-        f.write_str(&lines.join("\n"))
+        f.write_str(&self.diagnostics.iter().join("\n"))
     }
 }
 

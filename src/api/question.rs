@@ -72,6 +72,14 @@ impl<R: 'static> Job<R> {
         }
     }
 
+    /// For a result that has no folder.
+    pub(crate) fn unsaved(
+        warnings: Vec<Diagnostic>,
+        work: impl FnOnce(&Progress) -> Result<Answer<R>, Error> + Send + 'static,
+    ) -> Self {
+        Self::new(warnings, Destination::default(), work)
+    }
+
     /// Does the work, on the current rayon pool.
     ///
     /// # Errors

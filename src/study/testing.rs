@@ -3,13 +3,12 @@
 use crate::Progress;
 use crate::measure::figures::ComponentKind;
 use crate::measure::observed::Observed;
-use model::{Files, Model};
+use model::Model;
 use serde_json::Value;
-use std::io;
 
 /// Reads a model that needs no other file.
 pub(crate) fn model(text: &str) -> Model {
-    match model::read(text, "test.yaml", &NoFiles, &[]) {
+    match model::read(text, "test.yaml", &(), &[]) {
         Ok(loaded) => loaded.model,
         Err(report) => panic!("{}", report.render(100, false)),
     }
@@ -35,14 +34,6 @@ pub(crate) fn matches_its_schema<T: serde::Serialize + schemars::JsonSchema>(res
     let texts = [crate::to_json(result), crate::schema_of::<T>()];
     let [value, schema] = texts.map(|text| serde_json::from_str(&text).unwrap());
     conforms_to(&value, &schema);
-}
-
-pub(crate) struct NoFiles;
-
-impl Files for NoFiles {
-    fn read(&self, path: &str) -> io::Result<String> {
-        Err(io::Error::new(io::ErrorKind::NotFound, path))
-    }
 }
 
 /// Checks a value against a schema, as far as the schemas of this crate go.

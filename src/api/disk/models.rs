@@ -1,6 +1,7 @@
 //! The common mistakes in the path of a model or an experiment.
 
 use crate::Error;
+use itertools::Itertools;
 use std::fs;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
@@ -8,23 +9,21 @@ use std::path::{Path, PathBuf};
 /// Refuses a missing file or a folder, and names the file that may have been meant. `key` is one that such a file has.
 pub(crate) fn check_path(file: &Path, key: &str) -> Result<(), Error> {
     let shown = file.display();
+    let hint = |before: &str, other: Option<PathBuf>, after: &str| {
+        other.map_or(String::new(), |it| {
+            format!("{before} `{}`{after}", it.display())
+        })
+    };
     let why = match fs::metadata(file) {
         Ok(found) if found.is_dir() => {
-            match yaml_files(file).iter().find(|file| has_key(file, key)) {
-                Some(found) => format!(
-                    "`{shown}` is a folder; name a file, such as `{}`",
-                    found.display()
-                ),
-                None => format!("`{shown}` is a folder; name a file"),
-            }
+            let inside = yaml_files(file).into_iter().find(|file| has_key(file, key));
+            let hint = hint(", such as", inside, "");
+            format!("`{shown}` is a folder; name a file{hint}")
         }
-        Err(error) if error.kind() == ErrorKind::NotFound => match similar(file) {
-            Some(other) => format!(
-                "there is no file `{shown}`; did you mean `{}`?",
-                other.display()
-            ),
-            None => format!("there is no file `{shown}`"),
-        },
+        Err(error) if error.kind() == ErrorKind::NotFound => {
+            let hint = hint("; did you mean", similar(file), "?");
+            format!("there is no file `{shown}`{hint}")
+        }
         _ => return Ok(()),
     };
     Err(Error::input(why))
@@ -39,20 +38,14 @@ fn has_key(file: &Path, key: &str) -> bool {
 
 /// The YAML files of a folder, sorted.
 fn yaml_files(folder: &Path) -> Vec<PathBuf> {
-    let listed = if folder.as_os_str().is_empty() {
-        Path::new(".")
-    } else {
-        folder
-    };
-    let entries = fs::read_dir(listed).into_iter().flatten().flatten();
+    let entries = fs::read_dir(Path::new(".").join(folder));
     let is_yaml = |path: &PathBuf| {
         let extension = path.extension().and_then(|extension| extension.to_str());
         matches!(extension, Some("yaml" | "yml")) && path.is_file()
     };
+    let entries = entries.into_iter().flatten().flatten();
     let paths = entries.map(|entry| folder.join(entry.file_name()));
-    let mut files: Vec<PathBuf> = paths.filter(is_yaml).collect();
-    files.sort();
-    files
+    paths.filter(is_yaml).sorted().collect()
 }
 
 /// The file beside a missing one whose name is nearly the same.

@@ -1,13 +1,16 @@
 //! The folders of results: choosing one, saving to it, and reading it.
 
-use crate::{Answer, Destination, Error, ErrorKind, File, PlannedSweep};
+use crate::{Answer, Destination, Error, File, PlannedSweep};
 use crate::{Progress, Render, RunResult, Set, SweepResult};
 use serde::Serialize;
 use std::path::{Path, PathBuf};
+use study::capacity::Capacity;
 use study::change::Change;
+use study::compare::Comparison;
 use study::folder::{SavedResult, read, read_record, read_result, results};
 use study::review::Review;
 use study::size::Size;
+use study::stability::Stability;
 use study::sweep::{Cell, CellStore, Outline};
 use study::tune::Tune;
 use study::weakest::Weakest;
@@ -31,48 +34,27 @@ pub trait Saved: Render + Serialize + Sized {
     /// # Errors
     /// They cannot be written.
     fn save(&self, files: Vec<File>, to: &OutDir) -> Result<WrittenFiles, Error> {
-        let files = files
+        let made = files
             .into_iter()
             .map(|file| (file.name, Contents::Bytes(file.bytes)));
-        let records = self
-            .records()
-            .into_iter()
-            .map(|(name, it)| (name.to_owned(), it));
-        Ok(to.save(files.chain(records).collect())?)
+        let records = self.records().into_iter();
+        let records = records.map(|(name, contents)| (name.to_owned(), contents));
+        Ok(to.save(made.chain(records).collect())?)
     }
 }
 
-impl Saved for study::compare::Comparison {
-    const KIND: ResultKind = ResultKind::Comparison;
+/// The results that are one JSON file, and whose kind has the name of their type.
+macro_rules! saved_as_json {
+    ($($result:ident),*) => {$(
+        impl Saved for $result {
+            const KIND: ResultKind = ResultKind::$result;
+        }
+    )*};
 }
 
-impl Saved for Change {
-    const KIND: ResultKind = ResultKind::Change;
-}
-
-impl Saved for study::capacity::Capacity {
-    const KIND: ResultKind = ResultKind::Capacity;
-}
-
-impl Saved for study::stability::Stability {
-    const KIND: ResultKind = ResultKind::Stability;
-}
-
-impl Saved for Size {
-    const KIND: ResultKind = ResultKind::Size;
-}
-
-impl Saved for Tune {
-    const KIND: ResultKind = ResultKind::Tune;
-}
-
-impl Saved for Review {
-    const KIND: ResultKind = ResultKind::Review;
-}
-
-impl Saved for Weakest {
-    const KIND: ResultKind = ResultKind::Weakest;
-}
+saved_as_json!(
+    Comparison, Change, Capacity, Stability, Size, Tune, Review, Weakest
+);
 
 impl Saved for study::trace::record::Traces {
     const KIND: ResultKind = ResultKind::Traces;
@@ -117,12 +99,8 @@ impl Destination {
 
     /// The path of that folder, without creating it.
     pub fn path<R: Saved>(&self, out: Option<&Path>) -> PathBuf {
-        match out {
-            Some(folder) => folder.to_owned(),
-            None => OutDir::choose(&self.default_folder(), self.planned(R::KIND))
-                .folder()
-                .to_owned(),
-        }
+        let free = || OutDir::choose(&self.default_folder(), self.planned(R::KIND));
+        out.map_or_else(|| free().folder().to_owned(), Path::to_owned)
     }
 
     fn planned(&self, kind: ResultKind) -> PlannedOutput {
@@ -155,7 +133,7 @@ pub fn report(folder: &Path, title: Option<&str>) -> Result<String, Error> {
             Some(crate::render::html(&read(folder)?, title, manifest))
         }
     };
-    report.ok_or_else(|| Error::new(ErrorKind::Bug, "this result has no report"))
+    report.ok_or_else(|| Error::bug("this result has no report"))
 }
 
 /// Reads the run in a folder.
@@ -175,10 +153,7 @@ pub fn read_run(folder: &Path) -> Result<RunResult, Error> {
     }
     match read_result(folder, ResultKind::Run)? {
         SavedResult::Run(run) => Ok(RunResult(*run)),
-        _ => Err(Error::new(
-            ErrorKind::Bug,
-            "this is not the result of a run",
-        )),
+        _ => Err(Error::bug("this is not the result of a run")),
     }
 }
 

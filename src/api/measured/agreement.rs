@@ -79,10 +79,8 @@ impl Agreement {
         // Quantiles of rare requests need a longer run. Faults have their times, so that another run is another story.
         let issued = |one: &Traced| record.workloads[&one.workload].count("issued").max(1);
         let fewest = traced.iter().map(issued).min().unwrap_or(ENOUGH);
-        let longer = ENOUGH
-            .div_ceil(fewest)
-            .min(LONGEST)
-            .min(MAX_EVENTS / record.events.max(1));
+        let most = LONGEST.min(MAX_EVENTS / record.events.max(1));
+        let longer = ENOUGH.div_ceil(fewest).min(most);
         if longer > 1 && model.faults.is_empty() && !progress.is_stopped() {
             model.run.duration = model.run.duration.saturating_mul(longer);
             record = study::run(&model, &Options::default(), progress)?;
@@ -101,12 +99,8 @@ impl Agreement {
 
     /// Adds an availability, unless it is far off and only agrees because the traces have few requests.
     fn add_availability(&mut self, figure: CheckedFigure) {
-        let KnownAnswer {
-            what,
-            source,
-            expected,
-            ..
-        } = &figure.known;
+        let (what, source) = (&figure.known.what, &figure.known.source);
+        let expected = &figure.known.expected;
         match figure.simulated {
             Some(simulated) if figure.agrees() && (simulated - expected).abs() > TOLERANCE => {
                 let [traced, simulated] = [*expected, simulated].map(|share| 100.0 * share);
@@ -119,16 +113,8 @@ impl Agreement {
     }
 
     /// Adds a measured quantile beside the simulated one, with the interval on the side of the latter.
-    fn add_latency(
-        &mut self,
-        Quantile {
-            mut known,
-            low,
-            high,
-        }: Quantile,
-        service: &str,
-        record: &RunRecord,
-    ) {
+    fn add_latency(&mut self, quantile: Quantile, service: &str, record: &RunRecord) {
+        let (mut known, low, high) = (quantile.known, quantile.low, quantile.high);
         let mean = |metric: &str| record.metrics.get(metric).and_then(|metric| metric.mean);
         let simulated = mean(&known.metric).unwrap_or_default();
         let is_above = simulated > known.expected;
@@ -140,20 +126,11 @@ impl Agreement {
         let Some(figure) = known.beside(record) else {
             return;
         };
-        let KnownAnswer {
-            what,
-            source,
-            expected,
-            spread,
-            metric,
-            ..
-        } = &figure.known;
+        let known = &figure.known;
+        let (what, source, expected) = (&known.what, &known.source, known.expected);
         // A span begins when a worker takes the request.
-        let statistic = if metric.ends_with("p50") {
-            "mean"
-        } else {
-            "p99"
-        };
+        let is_median = known.metric.ends_with("p50");
+        let statistic = if is_median { "mean" } else { "p99" };
         let wait = mean(&format!("services.{service}.wait.{statistic}")).unwrap_or(0.0);
         if !is_above || figure.agrees() {
             self.figures.push(figure);
@@ -161,7 +138,7 @@ impl Agreement {
             self.undecided.push(format!(
                 "{what}: too few requests. {source} show that it is {low:.3} ms at least, and the model has {simulated:.3} ms"
             ));
-        } else if simulated - wait <= expected + spread.max(TOLERANCE * expected) {
+        } else if simulated - wait <= expected + known.spread.max(TOLERANCE * expected) {
             self.undecided.push(format!(
                 "{what}: spans show {expected:.3} ms, and the model has {simulated:.3} ms. Its wait in front of {service}, \
                  which no span shows, may be the difference"
@@ -180,16 +157,13 @@ fn availability(traced: &Traced, record: &RunRecord) -> Option<CheckedFigure> {
     let metric = format!("{}.availability", traced.workload);
     let simulated = record.metrics.get(&metric)?.mean?;
     let Interval { low, high } = share_interval(expected, count, 0.025);
+    let end = if simulated > expected { high } else { low };
     let known = KnownAnswer {
         group: "trace".into(),
         what: format!("{} availability", traced.workload),
         metric,
         expected,
-        spread: if simulated > expected {
-            high - expected
-        } else {
-            expected - low
-        },
+        spread: (end - expected).abs(),
         tolerance: 0.01,
         source: format!("{} requests", traced.requests),
     };

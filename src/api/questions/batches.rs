@@ -103,25 +103,18 @@ impl Project {
         let template = project.template(&shared.model)??;
         let replications = Replications::from(&shared.outline.replications);
         let metrics = &shared.outline.metrics;
-        let mut results = Vec::new();
-        for cell in &cells {
+        let (options, mut results) = (Options::default(), Vec::new());
+        for cell @ Cell { key, .. } in &cells {
             let model = template.with(&shared.outline.sets(cell))?;
             // One key is enough to tell other code or other files.
             if results.is_empty()
-                && cell_key(model.clone(), metrics, &replications, &self.program) != cell.key
+                && cell_key(model.clone(), metrics, &replications, &self.program) != *key
             {
                 let why = "a worker's cell is not the planned one: its build differs, or a file changed while the sweep started";
                 return Err(Error::input(why));
             }
-            let options = Options::default();
-            results.push(run_cell(
-                &cell.key,
-                &model,
-                metrics,
-                &replications,
-                &options,
-                progress,
-            )?);
+            let result = run_cell(key, &model, metrics, &replications, &options, progress);
+            results.push(result?);
         }
         Ok(write(&results))
     }

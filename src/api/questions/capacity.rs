@@ -52,9 +52,7 @@ impl Question for CapacityRequest {
         let sets = project.sets_and(self.calm.then(|| Set::new("faults", "[]")));
         let loaded = input.model(&sets)?;
         let needs_precision = self.within.is_some();
-        let within = self
-            .within
-            .unwrap_or_else(|| Written::known(DEFAULT_WITHIN));
+        let within = self.within.unwrap_or(Written::known(DEFAULT_WITHIN));
         let plan = CapacityPlan {
             workload: self.workload,
             without: values(&self.without),

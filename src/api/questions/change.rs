@@ -1,6 +1,6 @@
 //! The verdict on a change of a model, in calm and under faults.
 
-use super::compare::{OwnSetting, check_names, destination, wanted};
+use super::compare::{OwnSetting, check_names, destination, inputs, wanted};
 use crate::project::Input;
 use crate::question::request;
 use crate::values::values;
@@ -39,9 +39,7 @@ impl Question for ChangeRequest {
             let why = format!("{} is not from 0.01 to 100", self.tolerance);
             return Err(Error::input(why).of_key("tolerance"));
         }
-        let files = std::iter::once(&project.file).chain(&self.others);
-        let files = files.chain(self.settings.iter().map(|own| &own.file));
-        let inputs = Error::collect(files.map(|file| project.input_of(file)))?;
+        let inputs = inputs(project, &self.others, &self.settings)?;
         let wanted = wanted(&inputs, &project.sets, values(&self.with), &self.settings);
         if wanted.len() > 2 {
             return Err(Error::input(format!(

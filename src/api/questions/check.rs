@@ -2,7 +2,7 @@
 
 use crate::error::diagnostics;
 use crate::question::request;
-use crate::{Answer, Destination, Diagnostic, Error, Job, Project, Question, Render, Style};
+use crate::{Answer, Diagnostic, Error, Job, Project, Question, Render, Style};
 use model::{Model, Part, Place};
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -99,8 +99,7 @@ impl Question for CheckRequest {
             result.errors = error.diagnostics;
             Vec::new()
         });
-        let work = |_: &_| Ok(Answer::plain(result));
-        Ok(Job::new(warnings, Destination::default(), work))
+        Ok(Job::unsaved(warnings, |_| Ok(Answer::plain(result))))
     }
 }
 
@@ -150,12 +149,8 @@ impl Render for CheckResult {
             line.replace(char::is_control, " ") + "\n"
         };
         let lines: String = self.assumptions.iter().map(line).collect();
-        let width = self
-            .places
-            .iter()
-            .map(|one| one.instance.len())
-            .max()
-            .unwrap_or(0);
+        let widths = self.places.iter().map(|one| one.instance.len());
+        let width = widths.max().unwrap_or(0);
         let places: String = self.places.iter().map(|one| one.line(width)).collect();
         format!("{}: valid{warnings}\n{places}{assumed}{lines}", self.file)
     }

@@ -5,6 +5,7 @@ use crate::question::request;
 use crate::values::values;
 use crate::{Answer, Destination, Error, ErrorKind, Job, Project, Question};
 use crate::{Set, Variant, Written, limits};
+use itertools::{Itertools, chain};
 use std::path::{Path, PathBuf};
 use study::assumptions::{Assumed, of_comparison};
 use study::compare::{ComparePlan, Comparison, Correction, Precision, Setting};
@@ -54,9 +55,7 @@ impl Question for CompareRequest {
     type Result = Comparison;
 
     fn prepare(self, project: &Project) -> Result<Job<Comparison>, Error> {
-        let files = std::iter::once(&project.file).chain(&self.others);
-        let files = files.chain(self.settings.iter().map(|own| &own.file));
-        let inputs = Error::collect(files.map(|file| project.input_of(file)))?;
+        let inputs = inputs(project, &self.others, &self.settings)?;
         let variants = values(&self.with);
         self.job(inputs, &project.sets, variants)
     }
@@ -111,6 +110,16 @@ impl CompareRequest {
     }
 }
 
+/// Reads the project's model, the `others`, and those of `own`.
+pub(super) fn inputs(
+    project: &Project,
+    others: &[PathBuf],
+    own: &[OwnSetting],
+) -> Result<Vec<Input>, Error> {
+    let files = chain!([&project.file], others, own.iter().map(|own| &own.file));
+    Error::collect(files.map(|file| project.input_of(file)))
+}
+
 /// A setting before its model is made.
 pub(super) struct Wanted {
     pub(super) name: String,
@@ -153,22 +162,14 @@ pub(super) fn wanted(
 
 pub(super) fn check_names(wanted: &[Wanted]) -> Result<(), Error> {
     if wanted.len() < 2 {
-        let error = Error::new(
-            ErrorKind::NothingToCompare,
-            "there is nothing to compare with",
-        );
-        return Err(error.help("add a model to `others`, or a change to `with`"));
+        let why = "there is nothing to compare with";
+        let help = "add a model to `others`, or a change to `with`";
+        return Err(Error::new(ErrorKind::NothingToCompare, why).help(help));
     }
-    for (at, Wanted { name, .. }) in wanted.iter().enumerate() {
-        if wanted[..at].iter().any(|other| other.name == *name) {
-            let error = Error::new(
-                ErrorKind::SameName,
-                format!("two settings are called `{name}`"),
-            );
-            return Err(
-                error.help("name each file once, and write `NAME: PATH=VALUE` to name a change")
-            );
-        }
+    if let Some(name) = wanted.iter().map(|it| &it.name).duplicates().next() {
+        let why = format!("two settings are called `{name}`");
+        let help = "name each file once, and write `NAME: PATH=VALUE` to name a change";
+        return Err(Error::new(ErrorKind::SameName, why).help(help));
     }
     Ok(())
 }

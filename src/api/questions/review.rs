@@ -53,11 +53,8 @@ impl Question for ReviewRequest {
             let located = |error| Error::located(error, &input.file, &loaded);
             let agreement = measured.map(|(traced, model)| Agreement::of(model, &traced, progress));
             let agreement = agreement.transpose().map_err(located)?;
-            let file = ModelFile {
-                name: &input.file.display().to_string(),
-                text: loaded.sources.text(),
-                sets: &sets,
-            };
+            let name = input.file.display().to_string();
+            let file = ModelFile::new(&name, &loaded, &sets);
             let mut record = study::review::review(&input.template, &loaded, file, &plan, progress)
                 .map_err(located)?;
             record.measurements = agreement.map(|it| Measurements::new(&it.figures, it.undecided));

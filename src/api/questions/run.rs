@@ -235,7 +235,7 @@ impl Question for ReplayRequest {
 
     fn prepare(self, project: &Project) -> Result<Job<Replay>, Error> {
         let Chosen { input, loaded, .. } = self.run.choose(project)?;
-        let mut job = Job::new(input.warnings(), Destination::default(), move |progress| {
+        let mut job = Job::unsaved(input.warnings(), move |progress| {
             let replay = study::replay(&loaded.model, self.replication, self.until, progress);
             Ok(Answer::plain(replay))
         });

@@ -4,6 +4,7 @@ use super::{CompareRequest, RunRequest};
 use crate::project::Input;
 use crate::question::request;
 use crate::{Error, ErrorKind, Job, Project, Question, Set, Variant};
+use itertools::Itertools;
 use model::Scenario;
 use study::compare::Comparison;
 
@@ -33,10 +34,7 @@ impl Question for ScenariosRequest {
                 sets: [scenario.sets, sets.clone()].concat(),
             }
         };
-        let variants = all(&input, &sets, "all")?
-            .into_iter()
-            .map(variant)
-            .collect();
+        let variants = Vec::from_iter(all(&input, &sets, "all")?.into_iter().map(variant));
         let compare = CompareRequest {
             seed: run.seed,
             replications: run.replications,
@@ -53,11 +51,8 @@ pub(super) fn sets_of(name: &str, input: &Input, sets: &[Set]) -> Result<Vec<Set
     if let Some(scenario) = scenarios.iter().find(|scenario| scenario.name == name) {
         return Ok([&scenario.sets, sets].concat());
     }
-    let known: Vec<String> = scenarios.iter().map(|s| format!("`{}`", s.name)).collect();
-    let why = format!(
-        "there is no scenario `{name}`; there are {}",
-        known.join(", ")
-    );
+    let known = scenarios.iter().map(|it| &it.name).join("`, `");
+    let why = format!("there is no scenario `{name}`; there are `{known}`");
     Err(Error::new(ErrorKind::NoScenario, why))
 }
 

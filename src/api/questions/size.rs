@@ -55,11 +55,8 @@ impl Question for SizeRequest {
         plan.as_assumed = self.as_assumed;
         let destination = Destination::new(format!("{}-size", loaded.model.name), &input.file);
         Ok(Job::new(input.warnings(), destination, move |progress| {
-            let file = ModelFile {
-                name: &input.file.display().to_string(),
-                text: loaded.sources.text(),
-                sets: &sets,
-            };
+            let name = input.file.display().to_string();
+            let file = ModelFile::new(&name, &loaded, &sets);
             let mut record = study::size::size(&input.template, &loaded, file, &plan, progress)
                 .map_err(|error| Error::located(error, &input.file, &loaded))?;
             if !loaded.model.faults.is_empty() {

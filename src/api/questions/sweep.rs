@@ -76,15 +76,9 @@ impl PlannedSweep {
         let scaled = template.iter().filter(|_| has_load);
         let scaled = scaled.flat_map(|template| template.loaded(&experiment.set));
         let unscaled: Vec<_> = scaled.flat_map(|loaded| model::unscaled(&loaded)).collect();
-        let model = project.source(&experiment.model);
-        let plan = SweepPlan::of(
-            &experiment,
-            template.clone(),
-            source,
-            model,
-            &project.program,
-            progress,
-        );
+        let (model, program) = (project.source(&experiment.model), &project.program);
+        let for_plan = template.clone();
+        let plan = SweepPlan::of(&experiment, for_plan, source, model, program, progress);
         let plan = plan.map_err(|error| match &error {
             PlanError::Model { report, .. } => {
                 Error::new(ErrorKind::InvalidCell, &error).followed_by(report)
@@ -125,16 +119,12 @@ impl PlannedSweep {
     pub fn remaining(&self, finished: &dyn Cells, progress: &Progress) -> Remaining {
         let cells = self.outline().cells.iter();
         let missing: Vec<&Cell> = cells.filter(|c| finished.get(&c.key).is_none()).collect();
-        let each = [self.plan.replications.min, self.plan.replications.max];
+        let (plan, options) = (&self.plan, Options::default());
+        let each = [plan.replications.min, plan.replications.max];
         Remaining {
             cells: missing.len(),
             runs: each.map(|each| missing.len() as u64 * u64::from(each)),
-            time: study::sweep::forecast_by_clock(
-                &self.plan,
-                &missing,
-                &Options::default(),
-                progress,
-            ),
+            time: study::sweep::forecast_by_clock(plan, &missing, &options, progress),
         }
     }
 
@@ -158,20 +148,17 @@ impl PlannedSweep {
         })?;
         // `merge` and `report` read only cells, and a cell may be from before the doubts were edited.
         for cell in &mut swept.finished {
-            let own = cell
-                .warnings
-                .iter()
-                .filter(|it| !it.starts_with(model::DOUBT));
+            let own = cell.warnings.iter();
+            let own = own.filter(|it| !it.starts_with(model::DOUBT));
             let warnings = Vec::from_iter(self.doubts.iter().chain(own).cloned());
             if warnings != cell.warnings {
                 cell.warnings = warnings;
                 finished.put(cell)?;
             }
         }
-        Ok(Answer {
-            warnings: self.warnings.clone(),
-            ..SweepResult::answer(swept.outline, swept.finished)
-        })
+        let mut answer = SweepResult::answer(swept.outline, swept.finished);
+        answer.warnings.clone_from(&self.warnings);
+        Ok(answer)
     }
 }
 
@@ -195,13 +182,10 @@ impl SweepResult {
         let violations = results.iter().map(|result| result.violations).sum();
         let record = SweepRecord::new(&outline, results);
         let (stopped, is_precise) = (outline.stopped.is_some(), record.imprecise() == 0);
+        let result = Self(SweepFolder { outline, record });
         Answer {
             stopped,
-            ..Answer::new(
-                violations,
-                is_precise,
-                Self(SweepFolder { outline, record }),
-            )
+            ..Answer::new(violations, is_precise, result)
         }
     }
 

@@ -33,15 +33,12 @@ impl Question for TuneRequest {
         let enough = limits::REPLICATIONS_FOR_INTERVAL;
         limits::check("max_replications", self.max_replications, enough)?;
         let mut plan = TunePlan::default();
-        plan.goals
-            .extend(self.minimize.into_iter().map(|name| (name, false)));
-        plan.goals
-            .extend(self.maximize.into_iter().map(|name| (name, true)));
-        if !(1..=2).contains(&plan.goals.len()) {
-            let why = format!(
-                "there must be one or two goals to minimize or maximize, not {}",
-                plan.goals.len()
-            );
+        let small = self.minimize.into_iter().map(|name| (name, false));
+        let large = self.maximize.into_iter().map(|name| (name, true));
+        plan.goals = small.chain(large).collect();
+        if let count @ (0 | 3..) = plan.goals.len() {
+            let why =
+                format!("there must be one or two goals to minimize or maximize, not {count}");
             return Err(Error::input(why).help("limit further figures with objectives under `slo`"));
         }
         plan.settings = self.settings;
@@ -54,11 +51,7 @@ impl Question for TuneRequest {
         let (name, main) = (project.source(&experiment.model).file, project.file.clone());
         let destination = Destination::new(format!("{}-tune", experiment.name), &main);
         Ok(Job::new(input.warnings(), destination, move |progress| {
-            let file = ModelFile {
-                name: &name,
-                text: loaded.sources.text(),
-                sets: &experiment.set,
-            };
+            let file = ModelFile::new(&name, &loaded, &experiment.set);
             let record =
                 study::tune::tune(&input.template, &loaded, file, &experiment, &plan, progress);
             let mut record = record.map_err(|error| match error {

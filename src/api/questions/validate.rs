@@ -3,47 +3,42 @@
 use crate::measured::traced;
 use crate::question::request;
 use crate::values::split_outside_brackets;
-use crate::{Agreement, Answer, Destination, Error, ErrorKind, Job, Project, Question};
+use crate::{Agreement, Answer, Error, ErrorKind, Job, Project, Question};
 use model::{Model, Set};
 use std::path::PathBuf;
 use study::validation::KnownAnswer;
 use study::{Options, Progress, StudyError};
 
-/// The models of the suite, by name.
-const MODELS: &[(&str, &str)] = &[
-    (
-        "single_server",
-        include_str!("../validation/single_server.yaml"),
-    ),
-    ("pool", include_str!("../validation/pool.yaml")),
-    ("in_turn", include_str!("../validation/in_turn.yaml")),
-    ("fork_join", include_str!("../validation/fork_join.yaml")),
-    (
-        "closed_loop",
-        include_str!("../validation/closed_loop.yaml"),
-    ),
-    ("retries", include_str!("../validation/retries.yaml")),
-    ("outages", include_str!("../validation/outages.yaml")),
-    ("haproxy", include_str!("../validation/haproxy.yaml")),
-    ("pgbouncer", include_str!("../validation/pgbouncer.yaml")),
-    ("opossum", include_str!("../validation/opossum.yaml")),
-    ("etcd", include_str!("../validation/etcd.yaml")),
-    ("rabbitmq", include_str!("../validation/rabbitmq.yaml")),
-    ("postgres", include_str!("../validation/postgres.yaml")),
-    (
-        "postgres_lock",
-        include_str!("../validation/postgres_lock.yaml"),
-    ),
-    (
-        "postgres_failover",
-        include_str!("../validation/postgres_failover.yaml"),
-    ),
-    ("redis", include_str!("../validation/redis.yaml")),
-    ("tower", include_str!("../validation/tower.yaml")),
-    ("mosquitto", include_str!("../validation/mosquitto.yaml")),
-    ("nginx", include_str!("../validation/nginx.yaml")),
-    ("gunicorn", include_str!("../validation/gunicorn.yaml")),
-    ("varnish", include_str!("../validation/varnish.yaml")),
+/// Each of these models of the folder `validation`, as its name and its text.
+macro_rules! models {
+    ($($name:literal,)*) => {
+        &[$(($name, include_str!(concat!("../validation/", $name, ".yaml"))),)*]
+    };
+}
+
+/// The models of the suite.
+const MODELS: &[(&str, &str)] = models![
+    "single_server",
+    "pool",
+    "in_turn",
+    "fork_join",
+    "closed_loop",
+    "retries",
+    "outages",
+    "haproxy",
+    "pgbouncer",
+    "opossum",
+    "etcd",
+    "rabbitmq",
+    "postgres",
+    "postgres_lock",
+    "postgres_failover",
+    "redis",
+    "tower",
+    "mosquitto",
+    "nginx",
+    "gunicorn",
+    "varnish",
 ];
 const CASES: &str = include_str!("../validation/cases.csv");
 
@@ -65,26 +60,21 @@ impl Question for ValidateRequest {
                 let why = "changes need a model, and traces to compare it with";
                 return Err(Error::input(why).of_key("against"));
             }
-            return Ok(Job::new(Vec::new(), Destination::default(), suite));
+            return Ok(Job::unsaved(Vec::new(), suite));
         }
         let input = project.input()?;
         let model = input.model(&project.sets)?.model;
         let traced = traced(&model, project, &self.against)?;
-        Ok(Job::new(
-            input.warnings(),
-            Destination::default(),
-            move |progress| {
-                let found = Agreement::of(model, &traced, progress)?;
-                if found.figures.is_empty() && !progress.is_stopped() {
-                    let why = format!(
-                        "nothing can be compared: the traces have too few requests\n{}",
-                        found.undecided.join("\n")
-                    );
-                    return Err(Error::new(ErrorKind::TooFewRequests, why));
-                }
-                Ok(Answer::plain(found))
-            },
-        ))
+        Ok(Job::unsaved(input.warnings(), move |progress| {
+            let found = Agreement::of(model, &traced, progress)?;
+            if found.figures.is_empty() && !progress.is_stopped() {
+                let each = found.undecided.join("\n");
+                let why =
+                    format!("nothing can be compared: the traces have too few requests\n{each}");
+                return Err(Error::new(ErrorKind::TooFewRequests, why));
+            }
+            Ok(Answer::plain(found))
+        }))
     }
 }
 
@@ -97,9 +87,7 @@ struct Case {
 
 fn cases() -> Vec<Case> {
     let mut table = csv::Reader::from_reader(CASES.as_bytes());
-    let rows = table
-        .records()
-        .map(|row| row.expect("the suite is a table"));
+    let rows = table.records().map(|row| row.expect("it is a table"));
     let case = |row: csv::StringRecord| {
         let text = |column: usize| row[column].to_owned();
         let digits = |column: usize| row[column].trim_end_matches('%');
@@ -140,7 +128,7 @@ fn suite(progress: &Progress) -> Result<Answer<Agreement>, Error> {
         }
         let record = record?;
         for Case { known, .. } in *cases {
-            let missing = || Error::new(ErrorKind::Bug, format!("no metric `{}`", known.metric));
+            let missing = || Error::bug(format!("no metric `{}`", known.metric));
             let figure = known.clone().beside(&record).ok_or_else(missing)?;
             agreement.figures.push(figure);
         }
@@ -160,7 +148,6 @@ fn shipped(name: &str, changes: &str) -> Model {
     let sets = changes.map(|change| change.parse().expect("a change is PATH=VALUE"));
     let sets: Vec<Set> = sets.collect();
     let loaded = model::read(text, name, &(), &sets);
-    loaded
-        .unwrap_or_else(|report| panic!("{}", report.render(100, false)))
-        .model
+    let loaded = loaded.unwrap_or_else(|report| panic!("{}", report.render(100, false)));
+    loaded.model
 }

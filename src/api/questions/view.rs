@@ -2,7 +2,7 @@
 
 use super::outline::check_size;
 use crate::question::request;
-use crate::{Answer, Destination, Error, Job, Project, Question, Render, Style, limits};
+use crate::{Answer, Error, Job, Project, Question, Render, Style, limits};
 use report::view::{Snapshot, View};
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -36,13 +36,10 @@ impl Question for ViewRequest {
 
     fn prepare(self, project: &Project) -> Result<Job<ViewResult>, Error> {
         limits::check("replications", self.replications, limits::REPLICATIONS)?;
-        let before = self
-            .before
-            .map(serde_json::from_value::<Snapshot>)
-            .transpose();
         let invalid =
             |error| Error::input(format!("this is not a snapshot: {error}")).of_key("before");
-        let before = before.map_err(invalid)?.unwrap_or_default();
+        let before = self.before.map(serde_json::from_value::<Snapshot>);
+        let before = before.transpose().map_err(invalid)?.unwrap_or_default();
         let input = project.input()?;
         let loaded = input.model(&project.sets)?;
         check_size(&loaded.model)?;
@@ -51,24 +48,16 @@ impl Question for ViewRequest {
             replications: Some(self.replications),
             ..Options::default()
         };
-        Ok(Job::new(
-            input.warnings(),
-            Destination::default(),
-            move |progress| {
-                let mut record = study::run(&loaded.model, &options, progress)?;
-                record.set_assumptions(assumed);
-                for warning in &mut record.warnings {
-                    *warning = warning.replace("use `--replications`", "add replications");
-                }
-                record.warnings.splice(..0, model::doubts([&loaded]));
-                let (view, violations) = (View::new(&record, &before), record.violations.len());
-                Ok(Answer::new(
-                    violations as u64,
-                    true,
-                    ViewResult { view, record },
-                ))
-            },
-        ))
+        Ok(Job::unsaved(input.warnings(), move |progress| {
+            let mut record = study::run(&loaded.model, &options, progress)?;
+            record.set_assumptions(assumed);
+            for warning in &mut record.warnings {
+                *warning = warning.replace("use `--replications`", "add replications");
+            }
+            record.warnings.splice(..0, model::doubts([&loaded]));
+            let (view, violations) = (View::new(&record, &before), record.violations.len() as u64);
+            Ok(Answer::new(violations, true, ViewResult { view, record }))
+        }))
     }
 }
 

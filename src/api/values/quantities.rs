@@ -45,9 +45,8 @@ impl FromStr for Rate {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let rate = model::parse_rate(&plain(text)).ok();
-        rate.filter(|rate| *rate > 0.0)
-            .map(Self)
-            .ok_or_else(|| format!("`{text}` is not a rate above 0, such as `150/s` or `30/min`"))
+        let rate = rate.filter(|rate| *rate > 0.0).map(Self);
+        rate.ok_or_else(|| format!("`{text}` is not a rate above 0, such as `150/s` or `30/min`"))
     }
 }
 
@@ -129,19 +128,15 @@ mod tests {
         assert_eq!("0.5".parse(), Ok(Share(0.5)));
         assert_eq!("150/s".parse(), Ok(Rate(150.0)));
         assert_eq!("30/min".parse(), Ok(Rate(0.5)));
-        assert_eq!(
-            "1.5s".parse(),
-            Ok(PositiveDuration(Duration::from_millis(1500)))
-        );
-        assert_eq!("2m".parse(), Ok(PositiveDuration(Duration::from_secs(120))));
-        assert_eq!(
-            "10 s".parse(),
-            Ok(PositiveDuration(Duration::from_secs(10)))
-        );
-        assert_eq!(
-            ".5s".parse(),
-            Ok(PositiveDuration(Duration::from_millis(500)))
-        );
+        for (text, ms) in [
+            ("1.5s", 1500),
+            ("2m", 120_000),
+            ("10 s", 10_000),
+            (".5s", 500),
+        ] {
+            let expected = PositiveDuration(Duration::from_millis(ms));
+            assert_eq!(text.parse(), Ok(expected));
+        }
         for wrong in ["", "0", "-1", "101%", "x%", "NaN"] {
             assert!(wrong.parse::<Share>().is_err(), "{wrong}");
         }

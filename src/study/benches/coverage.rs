@@ -6,23 +6,14 @@
 
 #![allow(clippy::print_stdout, reason = "it is a program that prints a table")]
 
-use model::{Files, Model};
+use model::Model;
 use rayon::prelude::*;
 use stats::{Paired, next_check};
-use std::io;
 use stormglass_study::record::Estimate;
 use stormglass_study::{Options, Progress, Variant, find_metric, run};
 
 const STUDIES: u64 = 400;
 const REPLICATIONS: u32 = 10;
-
-struct NoFiles;
-
-impl Files for NoFiles {
-    fn read(&self, path: &str) -> io::Result<String> {
-        Err(io::Error::new(io::ErrorKind::NotFound, path))
-    }
-}
 
 /// The queue at a load, with a mean demand in milliseconds, for this many seconds, of which the first ten are
 /// left out.
@@ -34,7 +25,7 @@ services: {{server: {{endpoints: {{serve: [{{compute: {{exponential: {{mean: {de
 workloads: {{users: {{target: server.serve, arrivals: {{poisson: {{rate: {rate}/s}}}}}}}}
 "
     );
-    let loaded = model::read(&text, "mm1.yaml", &NoFiles, &[]);
+    let loaded = model::read(&text, "mm1.yaml", &(), &[]);
     loaded.map(|loaded| loaded.model).expect("it is a model")
 }
 

@@ -2,7 +2,7 @@
 
 use super::shell::run_command;
 use itertools::Itertools;
-use model::Set;
+use model::{Loaded, Set};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Number, Value};
@@ -53,6 +53,14 @@ pub struct ModelFile<'a> {
     pub text: &'a str,
     /// The changes with which the question was asked.
     pub sets: &'a [Set],
+}
+
+impl<'a> ModelFile<'a> {
+    /// The file from which a model was `loaded` with these sets.
+    pub fn new(name: &'a str, loaded: &'a Loaded, sets: &'a [Set]) -> Self {
+        let text = loaded.sources.text();
+        Self { name, text, sets }
+    }
 }
 
 impl Advice {

@@ -12,6 +12,7 @@ use crate::store::output::atomic_swap::FolderLock;
 use crate::store::output::contents::Contents;
 use crate::store::output::ownership::ResultKind;
 use crate::store::sweep::cells::{CellStore, file_of_cell};
+use itertools::Itertools;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
@@ -68,14 +69,11 @@ pub fn sweep_file(outline: &Outline) -> (&'static str, String) {
 pub fn results(folder: &Path) -> Vec<ResultKind> {
     let time =
         |kind: &ResultKind| fs::metadata(folder.join(kind.file())).and_then(|meta| meta.modified());
-    let kinds = ResultKind::ALL
-        .into_iter()
-        .filter(|kind| *kind != ResultKind::Traces);
-    let mut there: Vec<_> = kinds
-        .filter_map(|kind| Some((time(&kind).ok()?, kind)))
-        .collect();
-    there.sort_by_key(|(time, _)| Reverse(*time));
-    there.into_iter().map(|(_, kind)| kind).collect()
+    let readable = ResultKind::ALL.into_iter();
+    let readable = readable.filter(|kind| *kind != ResultKind::Traces);
+    let there = readable.filter_map(|kind| Some((time(&kind).ok()?, kind)));
+    let there = there.sorted_by_key(|(time, _)| Reverse(*time));
+    there.map(|(_, kind)| kind).collect()
 }
 
 /// Reads the newest result in a folder.
@@ -244,7 +242,7 @@ fn unknown(folder: &Path) -> StudyError {
 mod tests {
     use super::*;
     use crate::search::saved::RunManifest;
-    use crate::search::sweep::Program;
+    use crate::search::sweep::tests::program;
     use crate::{Options, Progress, run, testing, write_files};
     use model::Set;
 
@@ -275,14 +273,10 @@ faults:
     fn a_run() -> RunFolder {
         let model = testing::model(MODEL);
         let record = run(&model, &Options::default(), &Progress::new()).unwrap();
-        let program = Program {
-            version: "0.1.0".to_owned(),
-            hash: "0".repeat(64),
-        };
         let sets = [Set::new("run.seed", "1"), Set::new("name", "a shop")];
         RunFolder {
             record,
-            manifest: RunManifest::new(Path::new("no such file"), MODEL, &sets, &model, program),
+            manifest: RunManifest::new(Path::new("no such file"), MODEL, &sets, &model, program()),
             model: MODEL.to_owned(),
         }
     }

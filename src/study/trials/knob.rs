@@ -1,7 +1,6 @@
 //! A value of a model that a search may change, and its range: `services.db.workers=1..64`.
 
 use super::quantity::{ValueType, significant, written};
-
 use model::{Alternatives, Assumption, Dimension, Set, parse_quantity};
 use std::str::FromStr;
 

@@ -45,9 +45,7 @@ impl Cursor {
 
     /// The position of the innermost open bracket.
     fn bracket(&self) -> Option<usize> {
-        self.levels
-            .iter()
-            .rposition(|(_, level)| *level == Level::Bracket)
+        self.levels.iter().rposition(|it| it.1 == Level::Bracket)
     }
 
     fn line(&mut self, line: &str) {

@@ -3,8 +3,9 @@
 mod cursor;
 
 use crate::question::request;
-use crate::{Answer, Destination, Error, Job, Project, Question, Render, Style};
+use crate::{Answer, Error, Job, Project, Question, Render, Style};
 use cursor::{Cursor, Level};
+use itertools::Itertools;
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value as Json;
@@ -56,16 +57,13 @@ impl Question for CompleteRequest {
         let mut items: Vec<Completion> = Vec::new();
         // A value needs a space after the colon.
         if !cursor.is_in_comment && !before.ends_with(':') {
-            for item in names(&cursor, &text).into_iter().chain(of_schema(&cursor)) {
-                let is_new = items.iter().all(|known| known.text != item.text);
-                if is_new && item.text.starts_with(&cursor.typed) {
-                    items.push(item);
-                }
-            }
+            let all = names(&cursor, &text).into_iter().chain(of_schema(&cursor));
+            let fitting = all.filter(|item| item.text.starts_with(&cursor.typed));
+            items.extend(fitting.unique_by(|item| item.text.clone()));
         }
         let typed = cursor.typed;
         let work = |_: &_| Ok(Answer::plain(Completions { typed, items }));
-        Ok(Job::new(Vec::new(), Destination::default(), work))
+        Ok(Job::unsaved(Vec::new(), work))
     }
 }
 
@@ -109,16 +107,11 @@ fn of_schema(cursor: &Cursor) -> Vec<Completion> {
                 .or(schema.get("additionalProperties")),
             _ => schema.get("items"),
         };
-        schemas = schemas
-            .into_iter()
-            .filter_map(inner)
-            .flat_map(forms)
-            .collect();
+        schemas = Vec::from_iter(schemas.into_iter().filter_map(inner).flat_map(forms));
     }
     let item = |text: String, schema: &Json| {
-        let about = forms(schema)
-            .into_iter()
-            .find_map(|form| form["description"].as_str());
+        let mut forms = forms(schema).into_iter();
+        let about = forms.find_map(|form| form["description"].as_str());
         let about = about.unwrap_or_default().to_owned();
         Completion { text, about }
     };
@@ -131,22 +124,13 @@ fn of_schema(cursor: &Cursor) -> Vec<Completion> {
         }
         if takes_word {
             let examples = schema["examples"].as_array().into_iter().flatten();
-            let values = examples.chain(schema.get("const"));
-            let flags = ["true", "false"]
-                .into_iter()
-                .filter(|_| schema["type"] == "boolean");
-            let words = values.map(|value| {
-                value
-                    .to_string()
-                    .replace('"', "")
-                    .replace(':', ": ")
-                    .replace(',', ", ")
-            });
-            items.extend(
-                words
-                    .chain(flags.map(str::to_owned))
-                    .map(|word| item(word, schema)),
-            );
+            for value in examples.chain(schema.get("const")) {
+                let word = value.to_string().replace('"', "");
+                items.push(item(word.replace(':', ": ").replace(',', ", "), schema));
+            }
+            if schema["type"] == "boolean" {
+                items.extend(["true", "false"].map(|word| item(word.to_owned(), schema)));
+            }
         }
     }
     items
@@ -154,9 +138,8 @@ fn of_schema(cursor: &Cursor) -> Vec<Completion> {
 
 /// A schema and all that it refers to or may be. Assumptions, which fit everywhere, are left out.
 fn forms(schema: &Json) -> Vec<&Json> {
-    let target = schema["$ref"]
-        .as_str()
-        .filter(|to| !to.ends_with("/AssumedShape"));
+    let target = schema["$ref"].as_str();
+    let target = target.filter(|to| !to.ends_with("/AssumedShape"));
     let target = target.and_then(|to| SCHEMA.pointer(to.strip_prefix('#')?));
     let choices = schema["oneOf"].as_array().into_iter().flatten();
     let inner = choices.chain(target).flat_map(forms);

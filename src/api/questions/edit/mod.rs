@@ -6,7 +6,8 @@ pub(super) use model::Document;
 pub(super) use policy::{Policies, Setting};
 
 use crate::question::request;
-use crate::{Answer, Destination, Error, Job, Project, Question, Render, Set, Style};
+use crate::{Answer, Error, Job, Project, Question, Render, Set, Style};
+use model::Template;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -55,6 +56,17 @@ impl Change {
         is_yaml && !list.contains(['\n', '\r']) && Document::new(list).is_some_and(is_single)
     }
 
+    /// Why it cannot be written. The model may know better what is wrong.
+    fn refusal(&self, template: &Template) -> Error {
+        let Self { id, value } = self;
+        let is_path = !value.is_empty() && id != NEW_FAULT && !id.starts_with("calls.");
+        if is_path && let Err(report) = template.loaded(&[Set::new(id, value)]) {
+            return report.into();
+        }
+        let error = Error::input(format!("`{value}` cannot be written here"));
+        error.of_key(id).help("change it in the model's text")
+    }
+
     fn write(&self, document: Document) -> Option<Document> {
         let (id, value) = (&*self.id, self.value.trim());
         if let Some((policy, setting)) = Setting::of(id, "policies")
@@ -83,28 +95,15 @@ impl Question for EditRequest {
         let mut template = project.template_of(text.clone(), file)?;
         for change in &self.changes {
             let document = Document::new(text).filter(|_| change.is_one_value(project));
-            let Some(written) = document.and_then(|document| change.write(document)) else {
-                let error = Error::input(format!("`{}` cannot be written here", change.value));
-                let error = error
-                    .of_key(&change.id)
-                    .help("change it in the model's text");
-                // The model may know better what is wrong.
-                let is_path = !change.value.is_empty()
-                    && change.id != NEW_FAULT
-                    && !change.id.starts_with("calls.");
-                let as_set = is_path.then(|| {
-                    template
-                        .loaded(&[Set::new(&change.id, &change.value)])
-                        .err()
-                });
-                return Err(as_set.flatten().map_or(error, Error::from));
-            };
-            text = written.into_text();
+            let written = document.and_then(|document| change.write(document));
+            text = written
+                .ok_or_else(|| change.refusal(&template))?
+                .into_text();
             template = project.template_of(text.clone(), file)?;
         }
         template.loaded(&project.sets)?;
         let work = |_: &_| Ok(Answer::plain(EditedModel { text }));
-        Ok(Job::new(Vec::new(), Destination::default(), work))
+        Ok(Job::unsaved(Vec::new(), work))
     }
 }
 

@@ -70,10 +70,8 @@ impl Policies for Document {
     }
 
     fn layer_of(&self, policy: &str, setting: Setting) -> Option<String> {
-        let at = self
-            .layers(policy)?
-            .iter()
-            .rposition(|key| key == setting.layer())?;
+        let layers = self.layers(policy)?;
+        let at = layers.iter().rposition(|key| key == setting.layer())?;
         Some(format!("policies.{policy}.{at}"))
     }
 
@@ -100,9 +98,8 @@ impl Policies for Document {
                 format!("{{attempts: {value}, backoff: 100ms, jitter: full}}"),
             ),
             Setting::Breaker => {
-                let outer = layers
-                    .iter()
-                    .rposition(|key| key != "timeout" && key != "preset");
+                let is_outer = |key: &String| key != "timeout" && key != "preset";
+                let outer = layers.iter().rposition(is_outer);
                 let value = if value == "on" { BREAKER } else { value };
                 (outer.map_or(0, |at| at + 1), value.to_owned())
             }

@@ -2,11 +2,11 @@
 
 mod table;
 
-use crate::measured::{Traced, traced};
+use crate::measured::{Quantile, Traced, traced};
 use crate::project::Input;
 use crate::question::request;
 use crate::values::values;
-use crate::{Answer, Destination, Error, ErrorKind, Job, Project, Question};
+use crate::{Answer, Error, ErrorKind, Job, Project, Question};
 use crate::{Render, Style, Written, limits};
 use model::{Model, Set};
 use schemars::JsonSchema;
@@ -71,37 +71,32 @@ impl Question for FitRequest {
         let unknowns = values(&self.unknowns);
         check(&unknowns, project, &input)?;
         let (fitted, held_back) = figures(project, &self.to, &model)?;
-        Ok(Job::new(
-            input.warnings(),
-            Destination::default(),
-            move |progress| {
-                let model_with = |sets: &[Set]| input.template.assuming(&[&own, sets].concat());
-                let assumed = input.assumed(&own);
-                let unknowns = match &assumed {
-                    _ if !unknowns.is_empty() => unknowns,
-                    Some(assumed) => from_assumptions(assumed, &model_with, progress)?,
-                    None => return Err(without_unknowns(&model)),
-                };
-                let plan = FitPlan {
-                    unknowns,
-                    fitted,
-                    held_back,
-                    replications: self.replications,
-                };
-                let fit = study::fit::fit(&plan, &model_with, progress)?;
-                let found = plan.unknowns.iter().zip(&fit.found);
-                let found = found.filter(|(_, found)| fit.fits && found.is_limited());
-                let sets =
-                    Vec::from_iter(found.flat_map(|(unknown, found)| unknown.sets(&found.best)));
-                let file = input.file.display().to_string();
-                Ok(Answer::plain(FitResult {
-                    fit,
-                    set: sets.iter().map(Set::to_string).collect(),
-                    assumed: assumed.map_or(0, |assumed| assumed.assumptions().len()),
-                    command: study::run_command(&file, &[own, sets].concat(), &[]),
-                }))
-            },
-        ))
+        Ok(Job::unsaved(input.warnings(), move |progress| {
+            let model_with = |sets: &[Set]| input.template.assuming(&[&own, sets].concat());
+            let assumed = input.assumed(&own);
+            let unknowns = match &assumed {
+                _ if !unknowns.is_empty() => unknowns,
+                Some(assumed) => from_assumptions(assumed, &model_with, progress)?,
+                None => return Err(without_unknowns(&model)),
+            };
+            let plan = FitPlan {
+                unknowns,
+                fitted,
+                held_back,
+                replications: self.replications,
+            };
+            let fit = study::fit::fit(&plan, &model_with, progress)?;
+            let found = plan.unknowns.iter().zip(&fit.found);
+            let found = found.filter(|(_, found)| fit.fits && found.is_limited());
+            let sets = Vec::from_iter(found.flat_map(|(unknown, found)| unknown.sets(&found.best)));
+            let file = input.file.display().to_string();
+            Ok(Answer::plain(FitResult {
+                fit,
+                set: sets.iter().map(Set::to_string).collect(),
+                assumed: assumed.map_or(0, |assumed| assumed.assumptions().len()),
+                command: study::run_command(&file, &[own, sets].concat(), &[]),
+            }))
+        }))
     }
 }
 
@@ -134,11 +129,8 @@ fn without_unknowns(model: &Model) -> Error {
     let services = model.services.iter().take(MOST_UNKNOWN);
     let examples = services.map(|service| format!("services.{}.workers=1..100", service.name));
     let examples = examples.collect();
-    Error::new(
-        ErrorKind::NoUnknowns { examples },
-        "the model assumes nothing",
-    )
-    .help("name the values to find in `unknowns`")
+    let kind = ErrorKind::NoUnknowns { examples };
+    Error::new(kind, "the model assumes nothing").help("name the values to find in `unknowns`")
 }
 
 /// Both ends of each range must be values that the model can have.
@@ -199,11 +191,9 @@ fn figures(
 }
 
 fn quantiles(traced: &Traced, latency_ms: &[f64]) -> Vec<Target> {
-    let known = traced.quantiles(latency_ms, 5).into_iter();
-    known
-        .map(|quantile| Target {
-            known: quantile.known,
-            during: None,
-        })
-        .collect()
+    let target = |quantile: Quantile| Target {
+        known: quantile.known,
+        during: None,
+    };
+    Vec::from_iter(traced.quantiles(latency_ms, 5).into_iter().map(target))
 }

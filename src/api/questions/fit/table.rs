@@ -20,20 +20,13 @@ pub(super) fn table(
 ) -> Result<Option<Vec<Target>>, Error> {
     let shown = file.display();
     let refuse = |line: u64, why: String| Error::input(why).in_file(file).at_line(line as usize);
-    let is_csv = file
-        .extension()
-        .is_some_and(|extension| extension.eq_ignore_ascii_case("csv"));
-    if !is_csv {
+    if !(file.extension()).is_some_and(|it| it.eq_ignore_ascii_case("csv")) {
         return Ok(None);
     }
     let rows = model::csv_rows(&project.text(file)?).map_err(|why| refuse(0, why))?;
     // Spreadsheets have titles above the header.
     let header = rows.iter().enumerate().find_map(|(at, (_, cells))| {
-        let column = |name: &str| {
-            cells
-                .iter()
-                .position(|known| known.eq_ignore_ascii_case(name))
-        };
+        let column = |name: &str| cells.iter().position(|it| it.eq_ignore_ascii_case(name));
         column("metric").zip(column("value"))?;
         Some((at, ["metric", "value", "spread", "from", "to"].map(column)))
     });
@@ -43,11 +36,8 @@ pub(super) fn table(
     };
     let mut targets = Vec::new();
     for (line, cells) in &rows[header + 1..] {
-        let [metric, value, spread, from, to] = columns.map(|column| {
-            column
-                .and_then(|at| cells.get(at))
-                .map_or("", String::as_str)
-        });
+        let cell = |at: Option<usize>| cells.get(at?).map(String::as_str);
+        let [metric, value, spread, from, to] = columns.map(|at| cell(at).unwrap_or(""));
         let refuse = |why| refuse(*line, why);
         if metric.is_empty() || value.is_empty() {
             let missing = if metric.is_empty() { "metric" } else { "value" };
@@ -90,9 +80,8 @@ fn tolerance(metric: &str, value: f64) -> f64 {
 
 /// A quantity as models write it, from one as spreadsheets do: `20,5 ms`.
 fn plain(text: &str) -> Result<String, String> {
-    let plain = text
-        .replace(char::is_whitespace, "")
-        .replace(['µ', 'μ'], "u");
+    let plain = text.replace(char::is_whitespace, "");
+    let plain = plain.replace(['µ', 'μ'], "u");
     let Some((whole, rest)) = plain.split_once(',') else {
         return Ok(plain);
     };
@@ -164,24 +153,15 @@ mod tests {
     /// The figures of a file with this content: metric, value, spread and the line.
     fn read(content: &str) -> Result<Vec<(String, f64, f64, String)>, String> {
         let project = Project::new("figures.csv", content);
-        let units = |metric: &str| {
-            Ok(if metric.contains("latency") {
-                Unit::Milliseconds
-            } else {
-                Unit::Ratio
-            })
+        let units = |metric: &str| match metric {
+            "u.availability" => Ok(Unit::Ratio),
+            _ => Ok(Unit::Milliseconds),
         };
         let targets = table(&project, &project.file, &units).map_err(|error| error.to_string())?;
         let targets = targets.expect("a table");
-        let figure = |target: Target| {
-            let line = target.known.source.rsplit(':').next().map(str::to_owned);
-            let KnownAnswer {
-                metric,
-                expected,
-                spread,
-                ..
-            } = target.known;
-            (metric, expected, spread, line.unwrap_or_default())
+        let figure = |Target { known, .. }| {
+            let line = known.source.rsplit(':').next().unwrap().to_owned();
+            (known.metric, known.expected, known.spread, line)
         };
         Ok(targets.into_iter().map(figure).collect())
     }

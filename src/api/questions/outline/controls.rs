@@ -64,20 +64,13 @@ impl Controls<'_> {
         let sources = &self.loaded.sources;
         let written = self.document.get(&path);
         let is_here = |at: &String| {
-            let is_same = || {
-                self.document
-                    .get(at)
-                    .zip(written.as_ref())
-                    .is_some_and(|(a, b)| std::rc::Rc::ptr_eq(&a, b))
-            };
-            path.strip_prefix(at)
-                .is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
-                || is_same()
+            let rest = path.strip_prefix(at);
+            let both = self.document.get(at).zip(written.as_ref());
+            rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+                || both.is_some_and(|(a, b)| std::rc::Rc::ptr_eq(&a, b))
         };
-        let assumption = sources
-            .assumptions()
-            .iter()
-            .find(|it| it.paths.iter().any(is_here));
+        let mut assumptions = sources.assumptions().iter();
+        let assumption = assumptions.find(|it| it.paths.iter().any(is_here));
         Control {
             label,
             kind,
@@ -100,19 +93,14 @@ impl Controls<'_> {
             Abandoned::DropQueued => "drop_queued",
             Abandoned::Cancel => "cancel",
         };
+        let (path, now) = (path("abandoned"), Some(abandoned.to_owned()));
+        let mut abandoned = self.control("abandoned requests", Kind::Choice, path, now);
+        abandoned.options = &["serve", "drop_queued", "cancel"];
         vec![
             count("instances", "instances", Some(service.instances)),
             count("workers", "workers", Some(service.workers)),
             count("queue capacity", "queue.capacity", None),
-            Control {
-                options: &["serve", "drop_queued", "cancel"],
-                ..self.control(
-                    "abandoned requests",
-                    Kind::Choice,
-                    path("abandoned"),
-                    Some(abandoned.to_owned()),
-                )
-            },
+            abandoned,
         ]
     }
 
@@ -124,30 +112,23 @@ impl Controls<'_> {
             Warmup::Auto => Duration::ZERO,
         };
         let measured = run.duration.saturating_sub(warmup).as_nanos();
-        let (at, lasts) = (
-            warmup.saturating_add(round(measured / 3)),
-            round(measured / 10),
-        );
-        let name = &service.name;
+        let at = warmup.saturating_add(round(measured / 3));
+        let (lasts, name) = (round(measured / 10), &service.name);
         let action = |label, fault: String| Action {
             label,
             id: NEW_FAULT,
             value: format!("{{at: {at}, for: {lasts}, {fault}}}"),
         };
         let all = format!("crash: {{service: {name}}}");
-        let mut actions = if service.instances > 1 {
-            vec![
-                action("Crash one", format!("crash: {{instance: {name}-1}}")),
-                action("Crash all", all),
-            ]
-        } else {
-            vec![action("Crash", all)]
-        };
-        actions.push(action(
+        let slow = action(
             "Slow down",
             format!("slow: {{service: {name}, factor: 10}}"),
-        ));
-        actions
+        );
+        if service.instances <= 1 {
+            return vec![action("Crash", all), slow];
+        }
+        let one = action("Crash one", format!("crash: {{instance: {name}-1}}"));
+        vec![one, action("Crash all", all), slow]
     }
 
     pub(super) fn of_fault(&self, path: &str) -> Vec<Control> {
@@ -161,10 +142,8 @@ impl Controls<'_> {
         ];
         controls.retain(|control| !control.value.is_empty());
         if self.line(&format!("{path}.at")).is_some() {
-            controls.insert(
-                1,
-                self.control("lasts", Kind::Duration, format!("{path}.for"), None),
-            );
+            let lasts = self.control("lasts", Kind::Duration, format!("{path}.for"), None);
+            controls.insert(1, lasts);
         }
         controls
     }
@@ -181,22 +160,18 @@ impl Controls<'_> {
             Setting::Attempts => ("attempts", Kind::Count),
             Setting::Breaker => ("circuit breaker", Kind::Switch),
         };
-        let owner = policy.map_or(format!("calls.{call}"), |it| {
-            format!("policies.{}", it.name)
-        });
-        let id = format!("{owner}.{}", setting.path());
+        let owner = match policy {
+            Some(policy) => format!("policies.{}", policy.name),
+            None => format!("calls.{call}"),
+        };
         let layers = policy.iter().flat_map(|policy| &policy.config.layers);
-        let now = layers
-            .rev()
-            .find_map(|layer| value_in(&layer.config, setting));
+        let now = layers.rev().find_map(|it| value_in(&it.config, setting));
         let layer = policy.and_then(|policy| self.document.layer_of(&policy.name, setting));
         if now.is_some() && layer.is_none() {
             return None;
         }
-        let path = layer
-            .as_ref()
-            .map_or(id.clone(), |layer| format!("{layer}.{}", setting.path()));
-        let mut control = self.control(label, kind, path, None);
+        let (place, key) = (layer.as_ref().unwrap_or(&owner), setting.path());
+        let mut control = self.control(label, kind, format!("{place}.{key}"), None);
         match setting {
             Setting::Timeout => {}
             Setting::Attempts => {
@@ -204,12 +179,8 @@ impl Controls<'_> {
             }
             Setting::Breaker => control.value = now.unwrap_or_default(),
         }
-        let line = self.line(&layer.unwrap_or(owner));
-        Some(Control {
-            id,
-            line,
-            ..control
-        })
+        (control.id, control.line) = (format!("{owner}.{key}"), self.line(place));
+        Some(control)
     }
 }
 

@@ -6,9 +6,7 @@ use super::edit::{Document, Setting};
 use crate::error::diagnostics;
 use crate::project::Input;
 use crate::question::request;
-use crate::{
-    Answer, Destination, Diagnostic, Error, ErrorKind, Job, Project, Question, Render, Set, Style,
-};
+use crate::{Answer, Diagnostic, Error, ErrorKind, Job, Project, Question, Render, Set, Style};
 use controls::{Action, Control, Controls};
 use model::{LoadLevel, Loaded, Model, Occurrence, PolicyId, Source, Step, Target};
 use schemars::JsonSchema;
@@ -109,8 +107,7 @@ impl Question for OutlineRequest {
         let loaded = input.model(&project.sets)?;
         let topology = check_size(&loaded.model)?;
         let document = Document::new(loaded.sources.text().to_owned());
-        let document =
-            document.ok_or_else(|| Error::new(ErrorKind::Bug, "the text cannot be read again"))?;
+        let document = document.ok_or_else(|| Error::bug("the text cannot be read again"))?;
         let controls = Controls {
             loaded: &loaded,
             document: &document,
@@ -127,17 +124,13 @@ impl Question for OutlineRequest {
             warnings: [input.warnings(), diagnostics(&model::lint(&loaded))].concat(),
             assumed: guesses.collect(),
             diagram: report::view::diagram(&topology),
-            nodes: topology
-                .nodes
-                .iter()
-                .map(|node| part(node, &controls))
-                .collect(),
+            nodes: Vec::from_iter(topology.nodes.iter().map(|node| part(node, &controls))),
             links: links(&topology, &controls),
             load: load(project, &input, &loaded)?,
             faults: faults(&controls),
         };
         let work = |_: &_| Ok(Answer::plain(outline));
-        Ok(Job::new(input.warnings(), Destination::default(), work))
+        Ok(Job::unsaved(input.warnings(), work))
     }
 }
 
@@ -162,12 +155,7 @@ pub(super) fn check_size(model: &Model) -> Result<Topology, Error> {
             "use `stormglass run` and `stormglass report`",
         );
     }
-    let rate: f64 = model
-        .workloads
-        .iter()
-        .filter_map(|it| it.source.rate())
-        .sum();
-    let requests = rate * model.run.duration.as_secs_f64();
+    let requests = total_rate(model) * model.run.duration.as_secs_f64();
     if requests > MAX_REQUESTS {
         let [requests, most] = [requests, MAX_REQUESTS].map(|it| (it / 1e6).ceil());
         return refused(
@@ -176,6 +164,12 @@ pub(super) fn check_size(model: &Model) -> Result<Topology, Error> {
         );
     }
     Ok(topology)
+}
+
+/// The requests per second of all workloads that have a rate.
+fn total_rate(model: &Model) -> f64 {
+    let rates = model.workloads.iter().filter_map(|it| it.source.rate());
+    rates.sum()
 }
 
 fn part(node: &Node, controls: &Controls<'_>) -> Part {
@@ -191,9 +185,7 @@ fn part(node: &Node, controls: &Controls<'_>) -> Part {
         name: node.name.clone(),
         kind,
         line: controls.line(&format!("{kind}s.{}", node.name)),
-        controls: service
-            .map(|it| controls.of_service(it))
-            .unwrap_or_default(),
+        controls: service.map_or(Vec::new(), |it| controls.of_service(it)),
         actions: service.map(|it| controls.actions(it)).unwrap_or_default(),
     }
 }
@@ -201,12 +193,8 @@ fn part(node: &Node, controls: &Controls<'_>) -> Part {
 /// Each `caller->service.endpoint` with each policy that it has somewhere.
 fn calls(model: &Model) -> BTreeSet<(String, Option<PolicyId>)> {
     let name = |caller: &str, target: Target| format!("{caller}->{}", model.target_name(target));
-    let mut calls = BTreeSet::from_iter(
-        model
-            .workloads
-            .iter()
-            .map(|it| (name(&it.name, it.target), it.policy)),
-    );
+    let workloads = model.workloads.iter();
+    let mut calls = BTreeSet::from_iter(workloads.map(|it| (name(&it.name, it.target), it.policy)));
     for service in &model.services {
         for endpoint in &service.endpoints {
             Step::walk(&endpoint.steps, &mut |step| {
@@ -236,59 +224,39 @@ fn links(topology: &Topology, controls: &Controls<'_>) -> Vec<Calls> {
             note.push_str("; what a preset or a custom layer sets is changed in the text");
         }
         let is_alone = all.iter().filter(|(other, _)| other == edge).count() == 1;
+        let named = policy.filter(|_| !is_alone);
         Call {
-            name: policy
-                .filter(|_| !is_alone)
-                .map_or(edge.clone(), |it| format!("{edge} ({})", it.name)),
+            name: named.map_or(edge.clone(), |it| format!("{edge} ({})", it.name)),
             note,
             controls: own.into_iter().flatten().collect(),
         }
     };
-    let links = topology
-        .links
-        .iter()
-        .filter(|link| link.kind == LinkKind::Call);
+    let links = topology.links.iter().filter(|it| it.kind == LinkKind::Call);
     let links = links.map(|link| Calls {
         from: link.from,
         to: link.to,
-        calls: all
-            .iter()
-            .filter(|(edge, _)| link.edges.contains(edge))
-            .map(call)
-            .collect(),
+        calls: Vec::from_iter(all.iter().filter(|it| link.edges.contains(&it.0)).map(call)),
     });
     links.collect()
 }
 
 fn load(project: &Project, input: &Input, loaded: &Loaded) -> Result<Option<LoadNow>, Error> {
     let workloads = &loaded.model.workloads;
-    if workloads
-        .iter()
-        .all(|it| matches!(it.source, Source::Times(_)))
-    {
+    let mut sources = workloads.iter().map(|it| &it.source);
+    if sources.all(|it| matches!(it, Source::Times(_))) {
         return Ok(None);
     }
-    let total = |model: &Model| -> f64 {
-        model
-            .workloads
-            .iter()
-            .filter_map(|it| it.source.rate())
-            .sum()
-    };
     let level = loaded.sources.value("run.load");
     let factor = match level.and_then(|it| it.trim_matches('"').parse().ok()) {
         None => 1.0,
         Some(LoadLevel::Times(factor)) => factor,
         Some(LoadLevel::Rate(rate)) => {
-            rate / total(
-                &input
-                    .template
-                    .with(&project.sets_and([Set::new("run.load", "1x")]))?,
-            )
+            let unscaled = project.sets_and([Set::new("run.load", "1x")]);
+            rate / total_rate(&input.template.with(&unscaled)?)
         }
     };
     let has_rate = workloads.iter().all(|it| it.source.rate().is_some());
-    let rate = has_rate.then(|| total(&loaded.model) / factor);
+    let rate = has_rate.then(|| total_rate(&loaded.model) / factor);
     Ok(Some(LoadNow { factor, rate }))
 }
 

@@ -4,7 +4,7 @@ mod alibaba;
 mod yaml;
 
 use crate::question::request;
-use crate::{Answer, Destination, Error, Job, Project, Question, Render, Style, limits};
+use crate::{Answer, Error, Job, Project, Question, Render, Style, limits};
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -31,7 +31,7 @@ impl Question for SyntheticRequest {
 
     fn prepare(self, _: &Project) -> Result<Job<SyntheticModel>, Error> {
         limits::check("services", self.services, limits::SERVICES)?;
-        Ok(Job::new(Vec::new(), Destination::default(), move |_| {
+        Ok(Job::unsaved(Vec::new(), move |_| {
             let model = yaml::model(self.services, self.seed);
             Ok(Answer::plain(SyntheticModel { model }))
         }))

@@ -5,7 +5,6 @@ use crate::measure::metrics::Unit;
 use crate::measure::objectives::{Objective, objectives_of};
 use crate::measure::wanted::Wanted;
 use crate::record::RunRecord;
-
 use crate::trials::progress::Progress;
 use crate::trials::run::Options;
 use crate::trials::variant::Variant;

@@ -29,7 +29,9 @@ impl RunRecord {
     pub fn set_assumptions(&mut self, ranges: Option<Ranges>) {
         for one in &mut self.slo {
             let metric = format!("{}.{}", one.workload, one.objective);
-            let found = (ranges.iter()).find_map(|all| all.of_objective(None, &metric));
+            let found = ranges
+                .iter()
+                .find_map(|all| all.of_objective(None, &metric));
             if let Some(found) = found {
                 (one.verdict, one.doubt) = (Some(Verdict::Unclear), Some(found.doubt()));
                 one.confidence = "unclear".into();

@@ -164,8 +164,9 @@ pub(super) fn recorded(tested: &MeasuredLoad, runner: &LoadRunner<'_>) -> LoadRe
 /// tried.
 pub(super) fn knee(loads: &[LoadRecord]) -> Option<Bounded> {
     let power = |point: &LoadRecord| Some(point.throughput.mean? / point.latency_ms.mean.mean?);
-    let powers =
-        (loads.iter()).filter_map(|it| Some((it.load, power(it).filter(|p| p.is_finite())?)));
+    let powers = loads
+        .iter()
+        .filter_map(|it| Some((it.load, power(it).filter(|p| p.is_finite())?)));
     let (loads, powers): (Vec<f64>, Vec<f64>) = powers.unzip();
     let best = powers.into_iter().position_max_by(f64::total_cmp)?;
     Some(Bounded {

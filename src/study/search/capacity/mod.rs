@@ -20,10 +20,7 @@ pub use ranges::ranges;
 pub use record::{Bounded, Capacity, Case, Latencies, LoadRecord, ObjectiveAtLoad, Outcome};
 
 use crate::StudyError;
-
 use crate::measure::objectives::{Criterion, Objective, Verdict, objectives_of};
-use itertools::Itertools;
-
 use crate::search::{losses, saturation};
 use crate::trials::load::Load;
 use crate::trials::loss::Loss;
@@ -32,6 +29,7 @@ use crate::trials::progress::Progress;
 use crate::trials::run::Options;
 use case::{Search, SearchResult, curve_runs};
 use clock::{Duration, Instant};
+use itertools::Itertools;
 use model::Model;
 use runner::{LoadRunner, guards};
 
@@ -192,7 +190,9 @@ fn stopped(found: &[SearchResult], wanted: usize) -> String {
 }
 
 fn is_precise(case: &Case, within: f64) -> bool {
-    (case.low.zip(case.high)).is_some_and(|(low, high)| high - low <= within * low)
+    case.low
+        .zip(case.high)
+        .is_some_and(|(low, high)| high - low <= within * low)
 }
 
 /// The ratio of two capacities; `None` if either was not found.

@@ -119,7 +119,9 @@ impl<'a> LoadRunner<'a> {
     /// Runs several loads at the same time, each up to a total number of replications. Then judges each for itself, also
     /// after a stop.
     pub(super) fn run(&self, loads: &mut [(&mut MeasuredLoad<'_>, u32)]) -> Result<(), StudyError> {
-        let wanted = (loads.iter_mut()).map(|(it, count)| (&mut it.variant, *count));
+        let wanted = loads
+            .iter_mut()
+            .map(|(it, count)| (&mut it.variant, *count));
         let result = run_variants(wanted.collect(), None);
         for (point, _) in loads {
             point.judgement = self.judge(point, POINTWISE);

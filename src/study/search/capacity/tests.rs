@@ -24,10 +24,18 @@ fn plan() -> CapacityPlan {
 
 fn rough_plan() -> CapacityPlan {
     CapacityPlan {
-        points: 0,
-        replications: 2,
         most: 4,
         within: 0.2,
+        ..quick_plan()
+    }
+}
+
+/// Two replications of each load, and no curve.
+fn quick_plan() -> CapacityPlan {
+    CapacityPlan {
+        points: 0,
+        replications: 2,
+        most: 2,
         ..plan()
     }
 }
@@ -44,16 +52,12 @@ fn the_capacity_of_mm1_and_its_knee() {
     assert_eq!(case.outcome, Outcome::Found);
     assert!(low <= 69.299 && 69.299 <= high, "{low} {high}");
     assert!(high - low < 0.12 * low, "{low} {high}");
-    assert!(
-        (case.capacity.unwrap() / 69.299 - 1.0).abs() < 0.03,
-        "{case:?}"
-    );
+    let estimate = case.capacity.unwrap();
+    assert!((estimate / 69.299 - 1.0).abs() < 0.03, "{case:?}");
     assert_eq!(case.limits[0].objective, "latency.p99");
     let bottleneck = case.bottleneck.clone().unwrap();
-    assert_eq!(
-        (&*bottleneck.service, bottleneck.resource),
-        ("server", Resource::Workers)
-    );
+    assert_eq!(bottleneck.service, "server");
+    assert_eq!(bottleneck.resource, Resource::Workers);
     assert!((bottleneck.busy - 0.7).abs() < 0.05, "{bottleneck:?}");
     assert!((case.headroom.unwrap().value / (69.299 / 30.0) - 1.0).abs() < 0.03);
     let knee = case.knee.unwrap();
@@ -98,10 +102,7 @@ fn half_of_it_is_left_without_one_of_two() {
     );
     let plan = CapacityPlan {
         without: vec!["node:a-1".parse().unwrap()],
-        points: 0,
-        replications: 2,
-        most: 2,
-        ..plan()
+        ..quick_plan()
     };
     let found = capacity(&model, &plan, &Progress::new()).unwrap();
     let [intact, without] = &found.cases[..] else {
@@ -113,11 +114,8 @@ fn half_of_it_is_left_without_one_of_two() {
         // 1 % may fail: 200/0.99 is 202.
         assert!(low <= 1.02 * capacity && high >= capacity, "{low} {high}");
     }
-    assert!(
-        (without.left.unwrap().value - 0.5).abs() < 0.02,
-        "{:?}",
-        without.left
-    );
+    let left = without.left.unwrap();
+    assert!((left.value - 0.5).abs() < 0.02, "{left:?}");
     assert!(found.precise);
 }
 
@@ -130,9 +128,7 @@ fn objectives_met_always_or_never_give_no_capacity() {
     );
     let plan = CapacityPlan {
         points: 2,
-        replications: 2,
-        most: 2,
-        ..plan()
+        ..quick_plan()
     };
     let found = capacity(&always, &plan, &Progress::new()).unwrap();
     let case = &found.cases[0];
@@ -154,13 +150,7 @@ fn a_fault_happens_once_in_a_period() {
              workloads: {{users: {{target: s.e, arrivals: {{deterministic: {{rate: 50/s}}}}}}}}\n\
              faults: [{{at: 10s, for: 5s, errors: {{service: s, ratio: 100%}}}}]\n"
         ));
-        let plan = CapacityPlan {
-            points: 0,
-            replications: 2,
-            most: 2,
-            ..plan()
-        };
-        capacity(&model, &plan, &Progress::new()).unwrap()
+        capacity(&model, &quick_plan(), &Progress::new()).unwrap()
     };
     assert_eq!(found("").cases[0].outcome, Outcome::Below);
     let over_a_day = found(", period: 1d");
@@ -182,13 +172,7 @@ fn a_failure_that_outlives_its_fault_lasts_for_the_period() {
          workloads: {users: {target: db.get, policy: client, arrivals: {deterministic: {rate: 10/s}}}}\n\
          faults: [{at: 20s, for: 10s, pause: {service: db}}]\n",
     );
-    let plan = CapacityPlan {
-        points: 0,
-        replications: 2,
-        most: 2,
-        ..plan()
-    };
-    let found = capacity(&model, &plan, &Progress::new()).unwrap();
+    let found = capacity(&model, &quick_plan(), &Progress::new()).unwrap();
     let capacity = found.cases[0].capacity.unwrap();
     assert!((13.8..15.0).contains(&capacity), "{capacity}");
 }
@@ -236,11 +220,8 @@ fn a_service_that_is_gone_is_the_reason() {
         without: ["zone:a", "instance:db-1", "service:db"]
             .map(|loss| loss.parse().unwrap())
             .to_vec(),
-        points: 0,
-        replications: 2,
-        most: 2,
         within: 0.5,
-        ..plan()
+        ..quick_plan()
     };
     let found = capacity(&model, &plan, &Progress::new()).unwrap();
     // Ten workers of 1 ms each have a capacity of 10,000/s, which is beyond the highest load that is tried.
@@ -326,11 +307,8 @@ fn callers_of_lost_instances_are_named() {
     );
     let plan = CapacityPlan {
         without: vec!["instance:s-2".parse().unwrap()],
-        points: 0,
-        replications: 2,
-        most: 2,
         within: 0.5,
-        ..plan()
+        ..quick_plan()
     };
     let found = capacity(&model, &plan, &Progress::new()).unwrap();
     let case = &found.cases[1];
@@ -372,16 +350,10 @@ fn blocked_workers_are_the_bottleneck() {
     };
     let found = capacity(&model, &plan, &Progress::new()).unwrap();
     let case = &found.cases[0];
-    assert!(
-        case.capacity
-            .is_some_and(|load| (80.0..101.0).contains(&load)),
-        "{case:?}"
-    );
+    assert!((80.0..101.0).contains(&case.capacity.unwrap()), "{case:?}");
     let bottleneck = case.bottleneck.clone().unwrap();
-    assert_eq!(
-        (&*bottleneck.service, bottleneck.resource),
-        ("shop", Resource::Workers)
-    );
+    assert_eq!(bottleneck.service, "shop");
+    assert_eq!(bottleneck.resource, Resource::Workers);
     assert!(
         bottleneck.busy < 0.01 && bottleneck.waiting > 1.0,
         "{bottleneck:?}"

@@ -216,6 +216,8 @@ fn mean(RateProfile(parts): &RateProfile, duration: Duration) -> f64 {
     // A ramp counts as a step in its middle.
     let middle = |it: &RateSegment| (it.at.as_secs_f64() + it.ramp.as_secs_f64() / 2.0).min(end);
     let spans = parts.iter().map(middle).chain([end]).tuple_windows();
-    let requests = (spans.zip(parts)).map(|((from, to), part)| (to - from) * part.rate);
+    let requests = spans
+        .zip(parts)
+        .map(|((from, to), part)| (to - from) * part.rate);
     requests.sum::<f64>() / end
 }

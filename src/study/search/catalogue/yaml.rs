@@ -14,7 +14,9 @@ pub(crate) fn yaml(value: &Value) -> String {
         Value::String(text) => word(text),
         Value::Array(items) => format!("[{}]", items.iter().map(yaml).join(", ")),
         Value::Object(keys) => {
-            let keys = (keys.iter()).sorted_by_key(|(key, _)| !FIRST.contains(&key.as_str()));
+            let keys = keys
+                .iter()
+                .sorted_by_key(|(key, _)| !FIRST.contains(&key.as_str()));
             let mut keys = keys.map(|(key, value)| format!("{}: {}", word(key), yaml(value)));
             format!("{{{}}}", keys.join(", "))
         }

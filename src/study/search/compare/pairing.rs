@@ -122,7 +122,9 @@ pub(super) fn keep_repeated(pairings: &mut Vec<Pairing>, done: &[&[ReplicationRe
     repeated.retain(|(attempts, _)| *attempts > 1.0);
     repeated.sort_by(|a, b| b.0.total_cmp(&a.0));
     let mut kept = Vec::from_iter(repeated.iter().map(|it| it.1).unique().take(MAX_CALLS));
-    let harms = (pairings.iter()).filter(|it| it.metric.harm().is_some() && attempts(it) > 0.0);
+    let harms = pairings
+        .iter()
+        .filter(|it| it.metric.harm().is_some() && attempts(it) > 0.0);
     kept.extend(harms.map(|it| it.here));
     pairings.retain(|pairing| !pairing.is_optional || kept.contains(&pairing.here));
 }

@@ -159,16 +159,9 @@ fn replications_are_added_until_the_precision_is_reached() {
 fn different_durations_and_seeds_give_warnings() {
     let other = QUEUE.replace("warmup: 5s", "warmup: 6s, seed: 9");
     let record = of(&[setting("a", QUEUE), setting("b", &other)], &plan());
-    assert!(
-        record.warnings[0].contains("a warms up for 5s and b for 6s"),
-        "{:?}",
-        record.warnings
-    );
-    assert!(
-        record.warnings[1].contains("all settings share seed 1"),
-        "{:?}",
-        record.warnings
-    );
+    let all = &record.warnings;
+    assert!(all[0].contains("a warms up for 5s and b for 6s"), "{all:?}");
+    assert!(all[1].contains("all settings share seed 1"), "{all:?}");
 }
 
 #[test]

@@ -284,7 +284,9 @@ impl<'a> Search<'a> {
         };
         let variance = |(figure, target): (&Figure, &Target)| {
             // Times and rates are compared by their ratio, so their noise is a share of them.
-            let mean = (figure.mean).filter(|mean| figure.unit != Unit::Ratio && *mean > 0.0);
+            let mean = figure
+                .mean
+                .filter(|mean| figure.unit != Unit::Ratio && *mean > 0.0);
             let scale = mean.map_or(1.0, |mean| target.known.expected / mean);
             let scale = if scale > 0.0 { scale } else { 1.0 };
             let noise = scale * figure.half.unwrap_or(0.0) / HALF;

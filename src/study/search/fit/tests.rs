@@ -28,7 +28,7 @@ fn search(unknown: &[&str], fitted: Vec<Target>, held_back: Vec<Target>) -> Fit 
         let text = "run: {duration: 100s, warmup: 5s}\n\
              services: {s: {workers: 1, endpoints: {e: [{compute: {exponential: {mean: 10ms}}}]}}}\n\
              workloads: {w: {target: s.e, arrivals: {poisson: {rate: 50/s}}}}\n";
-        let loaded = model::read(text, "test.yaml", &testing::NoFiles, sets);
+        let loaded = model::read(text, "test.yaml", &(), sets);
         loaded.ok().map(|loaded| loaded.model)
     };
     fit(&plan, &model, &Progress::new()).unwrap()

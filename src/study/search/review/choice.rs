@@ -150,7 +150,9 @@ impl<'a> Choice<'a> {
         let turn = |it: &Change| (it.kind != Kind::FewerRetries, it.is_fallback());
         let gain = |it: &Chosen| it.gain.improvement(against);
         self.chosen[start..].sort_by(|a, b| {
-            (turn(&a.change).cmp(&turn(&b.change))).then(gain(b).total_cmp(&gain(a)))
+            turn(&a.change)
+                .cmp(&turn(&b.change))
+                .then(gain(b).total_cmp(&gain(a)))
         });
         Ok(())
     }

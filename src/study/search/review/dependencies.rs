@@ -3,7 +3,6 @@
 use super::setup::Setup;
 use super::{Dependency, Effect, Trouble};
 use crate::StudyError;
-
 use crate::search::catalogue::{self, Entry, Way};
 use crate::trials::variant::Variant;
 use model::Place;

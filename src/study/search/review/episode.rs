@@ -67,7 +67,11 @@ pub(super) fn episode(
     let courses = courses.into_inner().unwrap_or_else(PoisonError::into_inner);
     let bottleneck = bottleneck(&variant.model, variant.metrics(), &variant.runs);
     let served = bottleneck.as_ref().and_then(|full| {
-        let service = (variant.model.services.iter()).find(|it| it.name == full.service)?;
+        let service = variant
+            .model
+            .services
+            .iter()
+            .find(|it| it.name == full.service)?;
         let completed = variant.mean(&format!("services.{}.completed", service.name))?;
         Some(completed / variant.measured_seconds() / f64::from(service.instances))
     });

@@ -12,8 +12,10 @@ pub(super) fn lacks(own: &Loaded, record: &Review, plan: &ReviewPlan) -> Vec<Str
     let model = &own.model;
     let has_rate = record.loads.iter().all(|row| row.load.is_some());
     let has_budget = record.has_objectives && record.objectives.iter().any(|it| it.is_least());
-
-    let is_steady = (record.loads.first()).is_some_and(|it| it.level == Level::Today);
+    let is_steady = record
+        .loads
+        .first()
+        .is_some_and(|it| it.level == Level::Today);
     let all = [
         (
             !record.has_objectives,

@@ -32,7 +32,9 @@ pub(super) fn headroom(
     growth: Option<Growth>,
 ) -> Result<Headroom, StudyError> {
     let mut fills = fills(setup, peak, 1.0)?;
-    let likely = (fills.first()).map_or(FURTHEST, |first| CALM * first.full_at / peak);
+    let likely = fills
+        .first()
+        .map_or(FURTHEST, |first| CALM * first.full_at / peak);
     let sets = conditions(setup, likely, &[]);
     let most = ((setup.effort * f64::from(REPLICATIONS)) as u32).clamp(WITH_CHANGES, REPLICATIONS);
     let capacity = search(setup, &setup.valid(&sets)?, &plan(most, POINTS))?;
@@ -146,7 +148,10 @@ fn fills(setup: &Setup<'_>, peak: f64, factor: f64) -> Result<Vec<Fill>, StudyEr
 
 /// Why more instances do not add to a resource.
 fn fixed(model: &Model, used: &Bottleneck) -> Option<String> {
-    let at = (model.services.iter()).position(|it| it.name == used.service)?;
+    let at = model
+        .services
+        .iter()
+        .position(|it| it.name == used.service)?;
     let why = match used.resource {
         Resource::Locks => "transactions wait for the same keys",
         Resource::Partition if used.share.is_some() => "one partition gets most messages",

@@ -174,7 +174,10 @@ fn own_faults(setup: &Setup<'_>) -> Result<(Option<OwnFaults>, u64), StudyError>
     let roots = bursts.filter_map(|it| it.roots.into_iter().next());
     let roots = roots.sorted_by_key(|root| Reverse(root.failed));
     let causes = roots.map(|root| root.label).unique().collect();
-    let missed = (record.slo.iter()).filter(|it| it.verdict() == Verdict::Missed);
+    let missed = record
+        .slo
+        .iter()
+        .filter(|it| it.verdict() == Verdict::Missed);
     let missed = Vec::from_iter(missed.map(|it| format!("{}.{}", it.workload, it.objective)));
     let events = record.events / u64::from(record.replications);
     Ok((Some(OwnFaults { missed, causes }), events))
@@ -214,7 +217,11 @@ fn concerns(record: &Review) -> Vec<Concern> {
     let all = [
         is_short.then_some(Concern::Capacity),
         has_outages.then_some(Concern::Outages),
-        (record.overloads.iter().any(is_stuck)).then_some(Concern::Overload),
+        record
+            .overloads
+            .iter()
+            .any(is_stuck)
+            .then_some(Concern::Overload),
         (holds.is_some() && is_hurt).then_some(Concern::OwnFaults),
         misses_only(Case::Deployment).then_some(Concern::Deployments),
     ];

@@ -84,7 +84,9 @@ impl<'a> Adviser<'a> {
                 peak: loads::row(self.setup, self.own, (peak.level, 1.0), &all)?,
                 capacity: capacity.map(|[_, estimate, _]| estimate),
                 bad_minutes_per_year: outages.map_or(Ok(None), |it| it.total(&all))?,
-                overload: (self.surge).map_or(Ok(None), |it| it.overload(self.setup, &all))?,
+                overload: self
+                    .surge
+                    .map_or(Ok(None), |it| it.overload(self.setup, &all))?,
                 instances,
                 cost,
             });
@@ -118,7 +120,9 @@ impl<'a> Adviser<'a> {
         }
         setup.begin(Part::AgainstOthers);
         let run = |model: Option<Model>, numbers| {
-            (model.map(|it| episode(setup, it, Instant::ZERO, numbers))).transpose()
+            model
+                .map(|it| episode(setup, it, Instant::ZERO, numbers))
+                .transpose()
         };
         let all = Vec::from_iter(self.own.model.services.iter().map(|it| &*it.name));
         if record.concerns.contains(&Concern::OwnFaults) && self.repeats_own {
@@ -173,7 +177,9 @@ impl<'a> Adviser<'a> {
     fn for_overload(&self, record: &Review, seen: &Episode) -> Vec<Change> {
         let changes = Changes::of(self.own);
         let most = seen.retries.first().map_or(1.0, |it| it.attempts);
-        let often = (seen.retries).partition_point(|it| it.attempts - 1.0 >= (most - 1.0) / 2.0);
+        let often = seen
+            .retries
+            .partition_point(|it| it.attempts - 1.0 >= (most - 1.0) / 2.0);
         let mut proposed = changes.fewer_retries(&seen.retries[..often]);
         if let Some(full) = &seen.bottleneck {
             proposed.extend(changes.shedding(&full.service, seen.served, WAIT * slowest_s(record)));
@@ -200,7 +206,10 @@ impl<'a> Adviser<'a> {
         // What fills first does the main work.
         let first = record.headroom.as_ref().and_then(|it| it.fills.first());
         let is_minor = |name: &&&str| first.is_none_or(|it| it.used.service != **name);
-        let fallbacks = (hurt.iter().filter(is_minor)).filter_map(|it| changes.fallback(it));
+        let fallbacks = hurt
+            .iter()
+            .filter(is_minor)
+            .filter_map(|it| changes.fallback(it));
         let proposed = chain(proposed.into_iter().flatten(), changes.avoidance(&hurt));
         proposed.chain(fallbacks.take(MAX_FALLBACKS)).collect()
     }

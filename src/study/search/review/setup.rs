@@ -16,7 +16,6 @@ use crate::trials::quantity::{significant, written};
 use crate::trials::variant::Variant;
 use clock::Duration;
 use model::{Dimension, Loaded, Model, ScaleMetric, Set, Source, Template};
-
 use std::cell::Cell;
 
 /// A run is measured for about this many events, within these seconds; longer only if the model's own run is.
@@ -209,7 +208,9 @@ impl<'a> Setup<'a> {
             self.bench.progress.expect(time(&USUAL_RUNS));
         }
         // With the parts that were left out.
-        (self.bench.progress).begin_part(time(&USUAL_RUNS[done..next]));
+        self.bench
+            .progress
+            .begin_part(time(&USUAL_RUNS[done..next]));
     }
 
     /// Tests the objectives as `size` does; with the smallest margin.

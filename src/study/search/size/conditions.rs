@@ -37,7 +37,10 @@ impl Conditions {
             && let (Ok(load), Ok(own)) = (Load::of(model, None), Load::of(today, None))
         {
             let events = variant.events() as f64;
-            let issued = (today.workloads.iter()).map(|it| format!("{}.issued", it.name));
+            let issued = today
+                .workloads
+                .iter()
+                .map(|it| format!("{}.issued", it.name));
             let requests: f64 = issued.filter_map(|name| variant.mean(&name)).sum();
             if events * load.own() / own.own() > LONG {
                 let seconds = (SHORT * requests / events / load.own()).max(MIN_SECONDS);

@@ -66,7 +66,9 @@ impl Tester<'_> {
         demand: &[f64],
     ) -> Result<Option<Tested>, StudyError> {
         let model = self.bench.model(sets);
-        (model.map(|model| self.test_model(model, effort, demand))).transpose()
+        model
+            .map(|model| self.test_model(model, effort, demand))
+            .transpose()
     }
 
     /// Decides case after case, until one fails. Returns the worst.

@@ -110,7 +110,9 @@ pub fn stability(
         });
     }
     let all = settings.len() * lengths.len();
-    let stopped = (progress.is_stopped()).then(|| partial::cut(&mut records, &mut loads, all));
+    let stopped = progress
+        .is_stopped()
+        .then(|| partial::cut(&mut records, &mut loads, all));
     for record in &mut records {
         if !record.triggers.is_empty() {
             record.states = states(&loads, &record.triggers);

@@ -86,7 +86,8 @@ impl<'a> MapRunner<'a> {
         let loads = self.plan.loads.len().max(self.plan.points as usize) as f64;
         let cells = ((searched + loads) * (rows + 1) as f64) as u64;
         let runs = cells.saturating_mul(self.plan.replications.into());
-        (self.progress).reserve(model.run.duration.saturating_mul(runs));
+        self.progress
+            .reserve(model.run.duration.saturating_mul(runs));
     }
 
     /// If loads are given, a boundary far above all of them is not searched.
@@ -195,7 +196,8 @@ impl<'a> MapRunner<'a> {
             if simulated.ended.reason == EndReason::Stopped {
                 return None;
             }
-            (self.violations).fetch_add(simulated.violations.len() as u64, Relaxed);
+            self.violations
+                .fetch_add(simulated.violations.len() as u64, Relaxed);
             let recovery = |at: &usize| self.health.recovery(&own.windows, *at, length, span);
             let mut each = self.workloads.iter().map(recovery);
             let time = each.try_fold(Duration::ZERO, |latest, next| Some(latest.max(next?)));

@@ -37,6 +37,11 @@ fn one(model: &Model, plan: &StabilityPlan) -> Stability {
     stability(&[(String::new(), model.clone())], plan, &Progress::new()).unwrap()
 }
 
+/// The cells of a trigger that are in the map.
+fn mapped(trigger: &TriggerRecord) -> Vec<&Cell> {
+    trigger.cells.iter().filter(|it| !it.searched).collect()
+}
+
 #[test]
 fn the_hidden_capacity_of_a_database_with_one_retry() {
     let found = one(&database(2, 700), &plan(&[60.0, 220.0]));
@@ -52,16 +57,10 @@ fn the_hidden_capacity_of_a_database_with_one_retry() {
         "{capacity:?}"
     );
     assert_eq!(setting.states, [State::Stable, State::Vulnerable]);
-    let cells: Vec<&Cell> = setting.triggers[0]
-        .cells
-        .iter()
-        .filter(|c| !c.searched)
-        .collect();
+    let cells = mapped(&setting.triggers[0]);
     assert_eq!(cells[0].outcome, Outcome::Recovers);
-    assert_eq!(
-        (cells[1].outcome, cells[1].recovered),
-        (Outcome::Metastable, 0)
-    );
+    assert_eq!(cells[1].outcome, Outcome::Metastable);
+    assert_eq!(cells[1].recovered, 0);
 }
 
 /// At 60/s the pause leaves 600 first attempts and 540 retries, which shrink by 300 - 120 a second. An attempt is in time
@@ -75,12 +74,7 @@ fn the_time_to_recover_is_that_of_the_backlog() {
         ..plan(&[60.0])
     };
     let found = one(&testing::model(&text), &plan);
-    let mut cells = found.settings[0].triggers[0].cells.iter();
-    let time = cells
-        .find(|cell| !cell.searched)
-        .unwrap()
-        .longest_s
-        .unwrap();
+    let time = mapped(&found.settings[0].triggers[0])[0].longest_s.unwrap();
     assert!((time - 5.67).abs() < 0.2, "{time}");
 }
 
@@ -97,8 +91,8 @@ fn settings_and_lengths_of_the_trigger() {
     };
     let found = stability(&settings, &plan, &Progress::new()).unwrap();
     let outcomes = |setting: usize, trigger: usize| -> Vec<Outcome> {
-        let cells = found.settings[setting].triggers[trigger].cells.iter();
-        cells.filter(|c| !c.searched).map(|c| c.outcome).collect()
+        let cells = mapped(&found.settings[setting].triggers[trigger]);
+        cells.iter().map(|cell| cell.outcome).collect()
     };
     use Outcome::{Metastable, Overloaded, Recovers};
     assert_eq!(
@@ -147,11 +141,7 @@ fn noise_of_the_arrivals_is_no_failure() {
         ..plan(&[2.0, 20.0, 50.0, 100.0, 200.0, 400.0])
     };
     let found = one(&model, &plan);
-    for cell in found.settings[0].triggers[0]
-        .cells
-        .iter()
-        .filter(|c| !c.searched)
-    {
+    for cell in mapped(&found.settings[0].triggers[0]) {
         assert_eq!(cell.outcome, Outcome::Recovers, "{cell:?}");
         assert_eq!(cell.longest_s, Some(0.0), "{cell:?}");
     }

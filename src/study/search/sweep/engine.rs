@@ -63,15 +63,8 @@ pub fn sweep(
         progress.reserve(once.saturating_mul(most(&plan.replications).into()));
     }
     let filled = fill(&mut done, &new, progress, |key| {
-        let model = plan.model(by_key[key]);
-        let result = run_cell(
-            key,
-            &model,
-            &plan.outline.metrics,
-            &plan.replications,
-            options,
-            progress,
-        )?;
+        let (model, metrics) = (plan.model(by_key[key]), &plan.outline.metrics);
+        let result = run_cell(key, &model, metrics, &plan.replications, options, progress)?;
         store.put(&result)?;
         progress.finish_cell();
         Ok(result)
@@ -219,9 +212,7 @@ fn estimates(variant: &Variant<'_>) -> BTreeMap<usize, Estimate> {
     let (metrics, sample) = (variant.metrics(), variant.sample());
     let is_special = |at: &usize| variant.runs.len() > 1 && metrics[*at].basis() != Basis::Other;
     let special = (0..metrics.len()).filter(is_special);
-    special
-        .map(|at| (at, sample.record(at).estimate()))
-        .collect()
+    BTreeMap::from_iter(special.map(|at| (at, sample.record(at).estimate())))
 }
 
 /// By figure, the ends of the reliable intervals.

@@ -5,6 +5,7 @@ use super::outline::{AxisOutline, Cell, Outline, Program, ReplicationRange, Sour
 use super::record::SweepRecord;
 use crate::measure::json::{schema_of, to_json};
 use crate::measure::objectives::Compliance;
+use itertools::{Itertools, izip};
 use schemars::JsonSchema;
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -79,8 +80,21 @@ struct CellEntry<'a> {
 #[inline]
 pub fn manifest(outline: &Outline, record: &SweepRecord) -> String {
     let cells = outline.cells.iter().zip(&record.results);
-    let seeds = outline.cells.iter().map(|cell| cell.seed);
-    let first = outline.cells.first().map(|cell| cell.seed);
+    let cells = cells.map(|(cell, result)| CellEntry {
+        cell: cell.index,
+        settings: settings(outline, cell),
+        labels: labels(outline, cell),
+        seed: cell.seed,
+        replications: result.values.len(),
+        precise: result.precise,
+        objectives: result.compliance.as_ref(),
+        events: result.events,
+        fingerprint: &result.fingerprint,
+        warnings: &result.warnings,
+        key: &cell.key,
+        run: outline.run_command(cell, result.values.len()),
+    });
+    let mut seeds = outline.cells.iter().map(|cell| cell.seed);
     let manifest = Manifest {
         manifest_format: 1,
         name: &outline.name,
@@ -89,27 +103,12 @@ pub fn manifest(outline: &Outline, record: &SweepRecord) -> String {
         plan: &outline.plan,
         experiment: &outline.experiment,
         model: &outline.model,
-        seed: first.filter(|first| seeds.into_iter().all(|seed| seed == *first)),
+        seed: seeds.all_equal_value().ok(),
         replications: &outline.replications,
         set: outline.set.iter().map(|(p, v)| (&**p, &**v)).collect(),
         axes: &outline.axes,
         metrics: &record.figures,
-        cells: cells
-            .map(|(cell, result)| CellEntry {
-                cell: cell.index,
-                settings: settings(outline, cell),
-                labels: labels(outline, cell),
-                seed: cell.seed,
-                replications: result.values.len(),
-                precise: result.precise,
-                objectives: result.compliance.as_ref(),
-                events: result.events,
-                fingerprint: &result.fingerprint,
-                warnings: &result.warnings,
-                key: &cell.key,
-                run: outline.run_command(cell, result.values.len()),
-            })
-            .collect(),
+        cells: cells.collect(),
     };
     to_json(&manifest)
 }
@@ -128,11 +127,7 @@ pub(crate) fn settings<'a>(outline: &'a Outline, cell: &'a Cell) -> BTreeMap<&'a
 
 /// The labels of the values that have one.
 pub(crate) fn labels<'a>(outline: &'a Outline, cell: &'a Cell) -> BTreeMap<&'a str, &'a str> {
-    let both = cell.values.iter().zip(&cell.labels);
-    let paths = outline.axes.iter().map(|axis| &*axis.path);
-    paths
-        .zip(both)
-        .filter(|(_, (value, label))| value != label)
-        .map(|(path, (_, label))| (path, &**label))
-        .collect()
+    let all = izip!(&outline.axes, &cell.values, &cell.labels);
+    let labelled = all.filter(|(_, value, label)| value != label);
+    BTreeMap::from_iter(labelled.map(|(axis, _, label)| (&*axis.path, &**label)))
 }

@@ -180,11 +180,9 @@ impl Outline {
     /// All changes to the model for a cell.
     pub fn sets(&self, cell: &Cell) -> Vec<Set> {
         let varied = self.axes.iter().zip(&cell.values);
-        let varied = varied.map(|(axis, value)| (&axis.path, value));
-        let set = self.set.iter().map(|(path, value)| (path, value));
-        set.chain(varied)
-            .map(|(path, value)| Set::new(path, value))
-            .collect()
+        let varied = varied.map(|(axis, value)| Set::new(&axis.path, value));
+        let common = self.set.iter().map(|(path, value)| Set::new(path, value));
+        common.chain(varied).collect()
     }
 
     /// The command that repeats the whole sweep.

@@ -7,6 +7,7 @@ use crate::search::points::points;
 use crate::trials::evaluate::each;
 use crate::trials::progress::Progress;
 use clock::Duration;
+use itertools::Itertools;
 use model::{Experiment, Model, Replications, Report, Template};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
@@ -71,9 +72,8 @@ impl SweepPlan {
     ) -> Result<Self, PlanError> {
         let points = points(experiment, 1).map_err(PlanError::Points)?;
         if points.is_empty() {
-            return Err(PlanError::Points(
-                "no cell satisfies the constraints".to_owned(),
-            ));
+            let why = "no cell satisfies the constraints";
+            return Err(PlanError::Points(why.to_owned()));
         }
         let template = template.map_err(|report| PlanError::Model {
             index: 0,
@@ -147,6 +147,5 @@ fn labels(experiment: &Experiment, values: &[String]) -> Vec<String> {
 
 fn shown(experiment: &Experiment, labels: &[String]) -> String {
     let pairs = experiment.vary.iter().zip(labels);
-    let pairs: Vec<String> = pairs.map(|(a, v)| format!("{}={v}", a.path)).collect();
-    pairs.join(", ")
+    pairs.map(|(a, v)| format!("{}={v}", a.path)).join(", ")
 }

@@ -21,25 +21,18 @@ pub struct SweepRecord {
 impl SweepRecord {
     /// Finds the figures that the outline requests; without a request, all figures that any cell has.
     pub fn new(outline: &Outline, results: Vec<CellResult>) -> Self {
-        let mut figures: Vec<Figure> = Vec::new();
-        let mut seen = BTreeSet::new();
         // Nearly always, all cells have the same figures.
-        for alike in results.chunk_by(|a, b| a.figures == b.figures) {
-            let new = alike[0]
-                .figures
-                .iter()
-                .filter(|figure| seen.insert(*figure));
-            figures.extend(new.cloned());
-        }
+        let groups = Vec::from_iter(results.chunk_by(|a, b| a.figures == b.figures));
+        let mut seen = BTreeSet::new();
+        let all = groups.iter().flat_map(|alike| &alike[0].figures);
+        let mut figures = Vec::from_iter(all.filter(|figure| seen.insert(*figure)).cloned());
         if !outline.metrics.is_empty() {
             let asked = outline.metrics.iter().map(|word| plain_name(word));
-            figures = asked
-                .filter_map(|name| figures.iter().find(|figure| figure.name == name))
-                .cloned()
-                .collect();
+            let found = asked.filter_map(|name| figures.iter().find(|it| it.name == name));
+            figures = found.cloned().collect();
         }
         let mut places: Vec<Vec<Option<usize>>> = Vec::with_capacity(results.len());
-        for alike in results.chunk_by(|a, b| a.figures == b.figures) {
+        for alike in groups {
             let positions = BTreeMap::from_iter(alike[0].figures.iter().zip(0..));
             let found = figures.iter().map(|figure| positions.get(figure).copied());
             places.extend(std::iter::repeat_n(found.collect(), alike.len()));

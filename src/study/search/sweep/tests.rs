@@ -13,6 +13,11 @@ services: {server: {workers: 1, endpoints: {serve: [{compute: {exponential: {mea
 workloads: {users: {target: server.serve, arrivals: {poisson: {rate: 60/s}}}}
 ";
 
+pub(crate) fn program() -> Program {
+    let (version, hash) = ("0".into(), "none".into());
+    Program { version, hash }
+}
+
 fn plan(text: &str) -> SweepPlan {
     plan_of(MODEL, text)
 }
@@ -21,22 +26,10 @@ fn plan_of(model: &str, text: &str) -> SweepPlan {
     let text = format!("model: m.yaml\n{text}");
     let experiment = model::read_experiment(&text, "e.yaml").unwrap();
     let template = Template::of_text(model.to_owned(), "m.yaml".as_ref(), &Registry::new());
-    let program = Program {
-        version: "0".into(),
-        hash: "none".into(),
-    };
     let [own, model] = [("e.yaml", &*text), ("m.yaml", model)]
         .map(|(file, text)| Source::new(file, text.as_bytes()));
-    let template = template.map(Arc::new);
-    SweepPlan::of(
-        &experiment,
-        template,
-        own,
-        model,
-        &program,
-        &Progress::new(),
-    )
-    .unwrap()
+    let (template, progress) = (template.map(Arc::new), Progress::new());
+    SweepPlan::of(&experiment, template, own, model, &program(), &progress).unwrap()
 }
 
 /// The result, and the number of replications that were simulated.
@@ -103,14 +96,8 @@ replications: 2\nmetrics: [users.throughput, bots.throughput]"
     // A metric that no cell has is an error.
     let mut wrong = plan.clone();
     wrong.outline.metrics.push("nobody.throughput".into());
-    let store = MemoryCells::default();
-    let error = sweep(
-        &wrong,
-        |_| true,
-        &store,
-        &Options::default(),
-        &Progress::new(),
-    );
+    let (store, progress) = (MemoryCells::default(), Progress::new());
+    let error = sweep(&wrong, |_| true, &store, &Options::default(), &progress);
     assert!(matches!(error, Err(StudyError::NoMetric { name, .. }) if name == "nobody.throughput"));
 }
 

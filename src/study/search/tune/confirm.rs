@@ -148,7 +148,9 @@ fn compromise(field: &Field<'_>, front: &[Point]) -> Option<Point> {
         let shares = both.map(|((a, b), own)| (own - a.min(*b)) / (a - b).abs());
         shares.map(|share| share * share).sum::<f64>()
     };
-    let nearest = (front.iter()).min_by(|a, b| distance(a).total_cmp(&distance(b)));
+    let nearest = front
+        .iter()
+        .min_by(|a, b| distance(a).total_cmp(&distance(b)));
     nearest.cloned()
 }
 

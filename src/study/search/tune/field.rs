@@ -9,18 +9,15 @@ use crate::StudyError;
 use crate::measure::objectives::{Judged, Judgement};
 use crate::measure::wanted::Wanted;
 use crate::record::Estimate;
-use crate::trials::bench::{Bench, SEARCHING};
-use itertools::Itertools;
-use std::cmp::Ordering;
-use std::iter::zip;
-
 use crate::search::advice::settings;
-
+use crate::trials::bench::{Bench, SEARCHING};
 use crate::trials::variant::Variant;
 use clock::Duration;
+use itertools::Itertools;
 use model::{Set, Warmup};
-
+use std::cmp::Ordering;
 use std::collections::BTreeMap;
+use std::iter::zip;
 
 /// The runs that the progress expects after the current ones.
 const RUNS_AHEAD: u64 = 30;
@@ -155,7 +152,9 @@ impl<'a> Field<'a> {
         let Problem { bench, loaded, .. } = self.problem;
         (bench.progress).reserve_at_least(loaded.model.run.duration.saturating_mul(RUNS_AHEAD));
         let all = self.variants.iter_mut();
-        let cases = (all.filter(|it| points.contains(it.0))).flat_map(|(_, cases)| cases);
+        let cases = all
+            .filter(|it| points.contains(it.0))
+            .flat_map(|(_, cases)| cases);
         bench.run(cases.map(|(variant, _)| variant), count, None)
     }
 
@@ -263,7 +262,11 @@ impl<'a> Field<'a> {
     pub(super) fn ranked(&self) -> Vec<Point> {
         let mut all = Vec::from_iter(self.found.keys().filter(|it| !it.is_empty()).cloned());
         let shortfall = |point: &Point| self.judgement(point).shortfall();
-        all.sort_by(|a, b| (shortfall(a).total_cmp(&shortfall(b))).then_with(|| self.order(a, b)));
+        all.sort_by(|a, b| {
+            shortfall(a)
+                .total_cmp(&shortfall(b))
+                .then_with(|| self.order(a, b))
+        });
         all
     }
 

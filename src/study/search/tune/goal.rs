@@ -62,7 +62,9 @@ impl Goal {
             }
             (None, None) => {
                 let paths = space.choices.iter().map(|it| &*it.axis.path);
-                let known = (paths.chain([COST])).chain(metrics.iter().map(|it| &*it.name));
+                let known = paths
+                    .chain([COST])
+                    .chain(metrics.iter().map(|it| &*it.name));
                 let (name, known) = (name.to_owned(), known.map(str::to_owned).collect());
                 return Err(StudyError::NoMetric { name, known });
             }
@@ -142,7 +144,10 @@ impl Formula {
     }
 
     pub(super) fn value(&self, run: &ReplicationResult) -> Option<f64> {
-        let parts = (self.metrics.iter()).map(|(at, factor)| Some(factor * run.values[*at]?));
+        let parts = self
+            .metrics
+            .iter()
+            .map(|(at, factor)| Some(factor * run.values[*at]?));
         parts.chain([self.constant]).sum()
     }
 }

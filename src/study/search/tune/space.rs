@@ -234,7 +234,8 @@ fn conditions(experiment: &Experiment, axes: &[&Axis]) -> Result<Vec<Vec<Set>>, 
     let mut own = experiment.clone();
     let chosen = Vec::from_iter(own.vary.extract_if(.., |axis| !axes.contains(&&*axis)));
     let is_chosen = |path: &str| chosen.iter().any(|axis| axis.path == path);
-    (own.constraints).retain(|it| !is_chosen(&it.left) && !is_chosen(&it.right));
+    own.constraints
+        .retain(|it| !is_chosen(&it.left) && !is_chosen(&it.right));
     if own.sampling != Sampling::Zip {
         own.sampling = Sampling::Grid;
     }

@@ -157,7 +157,9 @@ impl<'a> Ledger<'a> {
             let with_other = |part: Faults| part.into_iter().merge([*other]).collect_vec();
             let mut completed = Vec::from_iter(set.iter().copied().powerset().map(with_other));
             completed.retain(|with| self.weaknesses.contains(with));
-            let losses = (completed.iter()).map(|with| Course::mean(&self.courses(with)).loss);
+            let losses = completed
+                .iter()
+                .map(|with| Course::mean(&self.courses(with)).loss);
             let (count, loss) = (completed.len() as f64, losses.fold(0.0, f64::max));
             share *= 1.0 - odds * loss * count / (count + 1.0);
         }

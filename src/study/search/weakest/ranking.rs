@@ -190,7 +190,10 @@ impl<'a> Ranking<'a> {
         let shrink = |at: &usize| {
             let (weakness, entries) = (&all[*at], examiner.entries(sets[*at]));
             let smallest = (!weakness.objectives.is_empty()).then(|| examiner.smallest(&entries));
-            let shortest = (weakness.recovery_s.is_none()).then(|| examiner.shortest(&entries));
+            let shortest = weakness
+                .recovery_s
+                .is_none()
+                .then(|| examiner.shortest(&entries));
             let smallest = smallest.transpose()?.flatten();
             Ok((smallest, shortest.transpose()?.flatten()))
         };
@@ -264,7 +267,9 @@ impl<'a> Ranking<'a> {
         }
         let factor = |it: &super::Threshold| it.factor.unwrap_or(f64::MAX);
         record.thresholds = found.into_values().collect();
-        (record.thresholds).sort_by(|a, b| factor(a).total_cmp(&factor(b)));
+        record
+            .thresholds
+            .sort_by(|a, b| factor(a).total_cmp(&factor(b)));
         outcome
     }
 }

@@ -1,7 +1,6 @@
 //! How small and how short faults can be and still hurt, and how large harmless ones must become.
 
 use super::Threshold;
-
 use super::search::Examiner;
 use crate::StudyError;
 use crate::search::catalogue::{Entry, Kind, Size};

@@ -106,12 +106,8 @@ impl FolderLock {
             Ok(text) => {
                 let journal: Journal = serde_json::from_slice(&text)?;
                 // The folder may come from anywhere.
-                if !journal
-                    .gone
-                    .iter()
-                    .chain(&journal.new)
-                    .all(|name| is_plain(name))
-                {
+                let mut names = journal.gone.iter().chain(&journal.new);
+                if !names.all(|name| is_plain(name)) {
                     let why = "its plan names files outside of the folder";
                     return Err(io::Error::new(ErrorKind::InvalidData, why));
                 }
@@ -228,7 +224,7 @@ fn is_at(file: &File, path: &Path) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::collections::BTreeMap;
+    use std::collections::{BTreeMap, BTreeSet};
 
     impl FolderLock {
         fn exchange(&self, gone: Vec<String>, new: &[(String, String)]) -> io::Result<()> {
@@ -288,12 +284,8 @@ mod tests {
             let here = |name: &str| dir.path().join(name);
             // Files that are written, then files that are renamed.
             let plan_text = serde_json::to_string(&journal).unwrap();
-            let mut written: Vec<(PathBuf, &str)> = Vec::new();
-            written.extend(
-                second
-                    .iter()
-                    .map(|(name, text)| (work("new").join(name), &**text)),
-            );
+            let new = |(name, _): &(String, String)| (work("new").join(name), "2");
+            let mut written = Vec::from_iter(second.iter().map(new));
             written.push((work("plan.part"), &plan_text));
             let mut renamed = vec![(work("plan.part"), work(JOURNAL))];
             let gone = journal.gone.iter();
@@ -310,15 +302,10 @@ mod tests {
             held._lock.unlock().unwrap();
             std::mem::forget(held);
 
-            let runs = |files: &Files| {
-                let mut runs: Vec<String> = files.values().cloned().collect();
-                runs.sort();
-                runs.dedup();
-                runs
-            };
             // Beside the file of the user.
             let seen = files(dir.path());
-            assert!(runs(&seen).len() <= 2, "{steps}: {seen:?}");
+            let runs = BTreeSet::from_iter(seen.values());
+            assert!(runs.len() <= 2, "{steps}: {seen:?}");
             drop(FolderLock::take(dir.path()).unwrap());
             let settled = files(dir.path());
             let mut expected: Files = if steps >= 5 {
@@ -344,10 +331,8 @@ mod tests {
         assert_eq!(error.unwrap_err().kind(), ErrorKind::AlreadyExists);
         assert_eq!(files(dir.path()), before);
         // One that cannot be written.
-        assert!(
-            held.exchange(gone(), &set("2", &["a", "no/where"]))
-                .is_err()
-        );
+        let unwritable = set("2", &["a", "no/where"]);
+        assert!(held.exchange(gone(), &unwritable).is_err());
         drop(held);
         assert_eq!(files(dir.path()), before);
         assert!(!dir.path().join(WORK).exists());

@@ -51,25 +51,17 @@ impl Checksums {
             from: from.to_vec(),
             files,
         })?;
-        let mut end = Tail::of(
-            File::options()
-                .read(true)
-                .write(true)
-                .open(folder.join(main))?,
-        )?;
+        let path = folder.join(main);
+        let mut end = Tail::of(File::options().read(true).write(true).open(path)?)?;
         let Some(before) = end.bytes.trim_ascii_end().strip_suffix(b"}") else {
             return Ok(());
         };
-        let (space, line) = if before.ends_with(b"\n") {
-            ("\n  ", "\n")
+        let added = if before.ends_with(b"\n") {
+            format!(",\n  {KEY}{checksums}\n}}\n")
         } else {
-            ("", "")
+            format!(",{KEY}{checksums}}}\n")
         };
-        end.bytes = [
-            before.trim_ascii_end(),
-            format!(",{space}{KEY}{checksums}{line}}}\n").as_bytes(),
-        ]
-        .concat();
+        end.bytes = [before.trim_ascii_end(), added.as_bytes()].concat();
         let hash = end.hash_of_file()?;
         end.replace_hash(BLANK, &hash);
         end.file.seek(SeekFrom::Start(end.start))?;
@@ -121,9 +113,8 @@ impl Tail {
 
     /// The last place of a word, which is not empty.
     fn find(&self, word: &str) -> Option<usize> {
-        self.bytes
-            .windows(word.len())
-            .rposition(|bytes| bytes == word.as_bytes())
+        let mut places = self.bytes.windows(word.len());
+        places.rposition(|bytes| bytes == word.as_bytes())
     }
 
     fn replace_hash(&mut self, old: &str, new: &str) {
@@ -153,13 +144,8 @@ mod tests {
         let long = "é".repeat(TAIL as usize);
         fs::write(&main, format!("{{\"first\": \"{long}\", \"last\": 1}}\n")).unwrap();
         fs::write(folder.join("other"), "abc").unwrap();
-        Checksums::write(
-            folder,
-            "main.json",
-            &["main.json".into(), "other".into()],
-            &[],
-        )
-        .unwrap();
+        let names = ["main.json".into(), "other".into()];
+        Checksums::write(folder, "main.json", &names, &[]).unwrap();
 
         let text = fs::read_to_string(&main).unwrap();
         let value: serde_json::Value = serde_json::from_str(&text).unwrap();

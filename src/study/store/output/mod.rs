@@ -33,6 +33,11 @@ where
         .collect()
 }
 
+/// `None` if the file is missing, or has something else.
+pub(crate) fn read_json<T: serde::de::DeserializeOwned>(path: &Path) -> Option<T> {
+    serde_json::from_slice(&fs::read(path).ok()?).ok()
+}
+
 impl StudyError {
     pub(crate) fn output(path: &Path, source: io::Error) -> Self {
         Self::Output {
@@ -44,15 +49,12 @@ impl StudyError {
 
 fn write_file(dir: &Path, name: &str, bytes: &[u8]) -> Result<PathBuf, StudyError> {
     let path = dir.join(name);
-    let inside = Path::new(name)
-        .components()
-        .all(|part| matches!(part, Component::Normal(_)));
+    let mut parts = Path::new(name).components();
+    let inside = parts.all(|part| matches!(part, Component::Normal(_)));
     let (Some(folder), Some(file), true) = (path.parent(), Path::new(name).file_name(), inside)
     else {
-        let error = io::Error::new(
-            io::ErrorKind::InvalidInput,
-            "not a file name inside the folder",
-        );
+        let why = "not a file name inside the folder";
+        let error = io::Error::new(io::ErrorKind::InvalidInput, why);
         return Err(StudyError::output(&path, error));
     };
     fs::create_dir_all(folder).map_err(|error| StudyError::output(folder, error))?;

@@ -6,6 +6,7 @@
 use crate::search::hash::sha256;
 use crate::store::output::atomic_swap::{exists, is_plain};
 use crate::store::output::checksums::Checksums;
+use crate::store::output::read_json;
 use serde_json::Value;
 use std::fs;
 use std::path::Path;
@@ -71,19 +72,7 @@ impl ResultKind {
 
     /// The file that determines this kind of result.
     pub fn file(self) -> &'static str {
-        match self {
-            Self::Run => "result.json",
-            Self::Sweep => "sweep.json",
-            Self::Comparison => "comparison.json",
-            Self::Change => "change.json",
-            Self::Capacity => "capacity.json",
-            Self::Stability => "stability.json",
-            Self::Traces => "traces.chrome.json",
-            Self::Size => "size.json",
-            Self::Tune => "tune.json",
-            Self::Weakest => "weakest.json",
-            Self::Review => "review.json",
-        }
+        self.always()[0]
     }
 
     /// The command that creates it.
@@ -103,7 +92,7 @@ impl ResultKind {
         }
     }
 
-    /// Files that every result of this kind has.
+    /// Files that every result of this kind has; the first is the one that determines it.
     pub(crate) fn always(self) -> &'static [&'static str] {
         match self {
             Self::Run => &[
@@ -206,7 +195,7 @@ fn result_in(folder: &Path, kind: ResultKind) -> Option<ResultFiles> {
         Some(checksums) => checksums,
         None => {
             // It is of format 1, or the user has formatted it anew.
-            let value = json(&path)?;
+            let value: Value = read_json(&path)?;
             let Some(checksums) = value.get("folder") else {
                 return of_format_1(folder, kind, &value);
             };
@@ -214,11 +203,7 @@ fn result_in(folder: &Path, kind: ResultKind) -> Option<ResultFiles> {
         }
     };
     // The user may have changed the list.
-    let names: Vec<String> = checksums
-        .names()
-        .filter(|name| is_plain(name))
-        .cloned()
-        .collect();
+    let names = Vec::from_iter(checksums.names().filter(|name| is_plain(name)).cloned());
     let is_intact = |name: &&String| checksums.is_intact(folder, name, kind.file());
     Some(ResultFiles {
         kind,
@@ -233,11 +218,7 @@ fn of_format_1(folder: &Path, kind: ResultKind, value: &Value) -> Option<ResultF
     let from: Vec<String> = match kind {
         ResultKind::Run => {
             value.get("fingerprint")?;
-            let manifest = json(&folder.join("manifest.json"));
-            let file = manifest
-                .as_ref()
-                .and_then(|it| it["model"]["file"].as_str());
-            file.map(str::to_owned).into_iter().collect()
+            Vec::from_iter(of_model(folder, "file"))
         }
         ResultKind::Sweep => vec![value["experiment"]["file"].as_str()?.to_owned()],
         ResultKind::Comparison => {
@@ -282,10 +263,7 @@ fn is_copy(folder: &Path, from: &[String]) -> bool {
         return false;
     };
     let copy = folder.join("model.yaml");
-    let manifest = json(&folder.join("manifest.json"));
-    let recorded = manifest
-        .as_ref()
-        .and_then(|it| it["model"]["sha256"].as_str());
+    let recorded = of_model(folder, "sha256");
     let same = recorded
         .is_some_and(|recorded| fs::read(&copy).is_ok_and(|bytes| sha256(&bytes) == recorded));
     let itself = match (fs::canonicalize(from), fs::canonicalize(&copy)) {
@@ -296,8 +274,10 @@ fn is_copy(folder: &Path, from: &[String]) -> bool {
     same && !itself
 }
 
-fn json(path: &Path) -> Option<Value> {
-    serde_json::from_slice(&fs::read(path).ok()?).ok()
+/// What the manifest of a run says about its model.
+fn of_model(folder: &Path, key: &str) -> Option<String> {
+    let manifest: Value = read_json(&folder.join("manifest.json"))?;
+    Some(manifest["model"][key].as_str()?.to_owned())
 }
 
 /// The first of these files that exists, was not written by stormglass, and differs from the new content.

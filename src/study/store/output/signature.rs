@@ -6,7 +6,7 @@ use crate::search::hash::sha256;
 use crate::store::output::atomic_swap::exists;
 use crate::store::output::write_files;
 use std::fs;
-use std::io::{Error, ErrorKind};
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 const LABEL: &str = "written by stormglass, sha256 of all above:";
@@ -76,10 +76,7 @@ pub fn write_signed(
     for (name, _) in files {
         let path = folder.join(name);
         if path.is_dir() {
-            return Err(StudyError::output(
-                &path,
-                Error::from(ErrorKind::IsADirectory),
-            ));
+            return Err(StudyError::output(&path, ErrorKind::IsADirectory.into()));
         }
         let ours = || fs::read(&path).is_ok_and(|text| syntax.is_unchanged(&text));
         if exists(&path) && !ours() {

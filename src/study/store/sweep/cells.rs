@@ -6,7 +6,8 @@
 use crate::StudyError;
 use crate::measure::json::to_json;
 use crate::search::sweep::{CellResult, Cells, Outline};
-use crate::store::output::write_files;
+use crate::store::output::{read_json, write_files};
+use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::fs;
@@ -57,12 +58,11 @@ impl CellStore {
 
     /// The result of a cell, if it exists and is complete.
     pub fn get(&self, key: &str) -> Option<CellResult> {
-        let text = fs::read(self.folder.join(file_of_cell(key))).ok()?;
-        let result: CellResult = serde_json::from_slice(&text).ok()?;
+        let result: CellResult = read_json(&self.folder.join(file_of_cell(key)))?;
         let is_complete = result
             .values
             .iter()
-            .all(|v| v.len() == result.figures.len());
+            .all(|it| it.len() == result.figures.len());
         (result.key == key && is_complete).then_some(result)
     }
 
@@ -99,28 +99,19 @@ impl CellStore {
     /// The finished shard in this folder.
     #[inline]
     pub fn shard(&self, shard: u32, of: u32) -> Option<ShardRecord> {
-        let text = fs::read(self.folder.join(file_of_shard(shard, of))).ok()?;
-        serde_json::from_slice(&text).ok()
+        read_json(&self.folder.join(file_of_shard(shard, of)))
     }
 
     /// The finished shards in this folder, by the names of their files; `None` for a file that cannot be read.
     #[inline]
     pub fn shards(&self) -> Vec<(PathBuf, Option<ShardRecord>)> {
-        let Ok(entries) = fs::read_dir(&self.folder) else {
-            return Vec::new();
-        };
-        let mut paths: Vec<PathBuf> = entries.flatten().map(|entry| entry.path()).collect();
-        paths.sort();
+        let entries = fs::read_dir(&self.folder).into_iter().flatten().flatten();
         let is_shard = |path: &PathBuf| {
             let name = path.file_name().and_then(|name| name.to_str());
             name.is_some_and(|name| name.starts_with("shard-") && name.ends_with(".json"))
         };
-        let read = |path: PathBuf| {
-            let text = fs::read(&path).ok();
-            let shard = text.and_then(|text| serde_json::from_slice(&text).ok());
-            (path, shard)
-        };
-        paths.into_iter().filter(is_shard).map(read).collect()
+        let paths = entries.map(|entry| entry.path()).filter(is_shard).sorted();
+        paths.map(|path| (path.clone(), read_json(&path))).collect()
     }
 
     /// Removes half-written files that a kill has left for these cells, now that they are complete. Files that

@@ -2,6 +2,7 @@
 
 use super::cells::{CellStore, ShardRecord};
 use crate::search::sweep::{CellResult, Outline};
+use itertools::Itertools;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
@@ -69,7 +70,7 @@ pub enum MergeError {
 #[inline]
 pub fn merge(folders: &[PathBuf]) -> Result<(Outline, Vec<CellResult>), MergeError> {
     let mut shards: BTreeMap<u32, (PathBuf, ShardRecord, CellStore)> = BTreeMap::new();
-    let mut first: Option<(PathBuf, Outline, u32)> = None;
+    let mut first = None;
     for folder in folders {
         let store = CellStore::new(folder);
         let found = store.shards();
@@ -79,10 +80,8 @@ pub fn merge(folders: &[PathBuf]) -> Result<(Outline, Vec<CellResult>), MergeErr
         for (path, record) in found {
             let record = record.filter(ShardRecord::is_sound);
             let record = record.ok_or_else(|| MergeError::Unreadable(path.clone()))?;
-            match &first {
-                None => first = Some((path.clone(), record.sweep.clone(), record.of)),
-                Some((first, sweep, of)) => same_study(first, sweep, *of, &path, &record)?,
-            }
+            let (first, known) = first.get_or_insert_with(|| (path.clone(), record.clone()));
+            same_study(first, known, &path, &record)?;
             if let Some((one, ..)) = shards.get(&record.shard) {
                 return Err(MergeError::Double {
                     shard: record.shard,
@@ -94,13 +93,12 @@ pub fn merge(folders: &[PathBuf]) -> Result<(Outline, Vec<CellResult>), MergeErr
             shards.insert(record.shard, (path, record, store.clone()));
         }
     }
-    let Some((_, _, of)) = first else {
+    // The reported paths must not depend on the order of the folders.
+    let Some((_, lowest, _)) = shards.values().next() else {
         return Err(MergeError::NoShard(PathBuf::new()));
     };
+    let (outline, of) = (lowest.sweep.clone(), lowest.of);
     let missing: Vec<u32> = (1..=of).filter(|n| !shards.contains_key(n)).collect();
-    // The reported paths must not depend on the order of the folders.
-    let (_, lowest, _) = shards.values().next().expect("there is a first one");
-    let outline = lowest.sweep.clone();
     if !missing.is_empty() {
         return Err(MergeError::Missing {
             shards: missing,
@@ -125,12 +123,11 @@ pub fn merge(folders: &[PathBuf]) -> Result<(Outline, Vec<CellResult>), MergeErr
 
 fn same_study(
     first: &Path,
-    sweep: &Outline,
-    of: u32,
+    known: &ShardRecord,
     path: &Path,
     record: &ShardRecord,
 ) -> Result<(), MergeError> {
-    let other = &record.sweep;
+    let (sweep, of, other) = (&known.sweep, known.of, &record.sweep);
     let what = if other.program != sweep.program {
         format!(
             "it was run by another program ({} {}, not {} {})",
@@ -158,13 +155,10 @@ fn same_study(
 
 fn listed(shards: &[u32]) -> String {
     const MAX_SHOWN: usize = 8;
-    let shown: Vec<String> = shards.iter().take(MAX_SHOWN).map(u32::to_string).collect();
-    let rest = shards.len().saturating_sub(MAX_SHOWN);
-    let more = if rest > 0 {
-        format!(" and {rest} more")
-    } else {
-        String::new()
-    };
-    let verb = if shards.len() == 1 { "is" } else { "are" };
-    format!("{}{more} {verb}", shown.join(", "))
+    let shown = shards.iter().take(MAX_SHOWN).join(", ");
+    match shards.len() {
+        1 => format!("{shown} is"),
+        ..=MAX_SHOWN => format!("{shown} are"),
+        all => format!("{shown} and {} more are", all - MAX_SHOWN),
+    }
 }

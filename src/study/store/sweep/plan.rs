@@ -30,14 +30,8 @@ impl SweepPlan {
             Ok(_) => Source::of(&plain_path(&experiment.model)),
             Err(_) => Source::new("", &[]),
         };
-        Self::of(
-            experiment,
-            template,
-            Source::of(file),
-            model,
-            program,
-            progress,
-        )
+        let file = Source::of(file);
+        Self::of(experiment, template, file, model, program, progress)
     }
 }
 
@@ -45,10 +39,8 @@ impl Source {
     /// The file at a path.
     pub fn of(path: &Path) -> Self {
         // It was read before; if it is gone since, this is the hash of an empty file.
-        Self::new(
-            &path.display().to_string(),
-            &fs::read(path).unwrap_or_default(),
-        )
+        let bytes = fs::read(path).unwrap_or_default();
+        Self::new(&path.display().to_string(), &bytes)
     }
 }
 
@@ -64,9 +56,7 @@ pub fn plain_path(path: &Path) -> PathBuf {
     for part in path.components() {
         match (part, plain.components().next_back()) {
             (Component::CurDir, _) => {}
-            (Component::ParentDir, Some(Component::Normal(_))) => {
-                plain.pop();
-            }
+            (Component::ParentDir, Some(Component::Normal(_))) => drop(plain.pop()),
             _ => plain.push(part),
         }
     }

@@ -4,7 +4,7 @@
 use super::cells::{CellStore, file_of_cell, file_of_shard};
 use crate::measure::json::{schema_of, to_json};
 use crate::search::sweep::manifest::{labels, settings};
-use crate::search::sweep::{Outline, Program, ReplicationRange, Source};
+use crate::search::sweep::{Cell, Outline, Program, ReplicationRange, Source};
 use schemars::JsonSchema;
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -75,36 +75,22 @@ struct Task {
 #[inline]
 pub fn tasks(outline: &Outline, store: &CellStore, shards: u32, sets: &[model::Set]) -> String {
     let folder = store.folder().display().to_string();
-    let there: Vec<bool> = outline
-        .cells
-        .iter()
-        .map(|cell| store.get(&cell.key).is_some())
-        .collect();
-    let words = |words: &[&str]| words.iter().map(|word| (*word).to_owned()).collect();
+    let is_there = |cell: &Cell| store.get(&cell.key).is_some();
+    let there = Vec::from_iter(outline.cells.iter().map(is_there));
+    let words = |words: &[&str]| Vec::from_iter(words.iter().map(|word| (*word).to_owned()));
     let task = |shard: u32| {
-        let cells: Vec<usize> = outline.cells_of(shard, shards).map(|c| c.index).collect();
-        let mut files: Vec<String> = cells
-            .iter()
-            .map(|cell| file_of_cell(&outline.cells[*cell].key))
-            .collect();
+        let own = || outline.cells_of(shard, shards);
+        let cells = Vec::from_iter(own().map(|cell| cell.index));
+        let mut files = Vec::from_iter(own().map(|cell| file_of_cell(&cell.key)));
         files.push(file_of_shard(shard, shards));
         let record = store.shard(shard, shards);
         let is_recorded = record.is_some_and(|record| record.sweep.plan == outline.plan);
-        let which = format!("{shard}/{shards}");
-        let file = &*outline.experiment.file;
-        let mut command: Vec<String> = words(&[
-            "stormglass",
-            "sweep",
-            file,
-            "--shard",
-            &which,
-            "--out",
-            &folder,
-        ]);
-        command.extend(
-            sets.iter()
-                .flat_map(|set| ["--set".to_owned(), set.to_string()]),
-        );
+        let mut command = words(&["stormglass", "sweep", &outline.experiment.file]);
+        command.extend(words(&["--shard", &format!("{shard}/{shards}")]));
+        command.extend(words(&["--out", &folder]));
+        for set in sets {
+            command.extend(["--set".to_owned(), set.to_string()]);
+        }
         Task {
             shard,
             of: shards,
@@ -114,6 +100,15 @@ pub fn tasks(outline: &Outline, store: &CellStore, shards: u32, sets: &[model::S
             files,
         }
     };
+    let cells = outline.cells.iter().zip(&there);
+    let cells = cells.map(|(cell, there)| PlannedCell {
+        cell: cell.index,
+        settings: settings(outline, cell),
+        labels: labels(outline, cell),
+        seed: cell.seed,
+        key: &cell.key,
+        finished: *there,
+    });
     let plan = TaskList {
         plan_format: 1,
         name: &outline.name,
@@ -122,19 +117,7 @@ pub fn tasks(outline: &Outline, store: &CellStore, shards: u32, sets: &[model::S
         experiment: &outline.experiment,
         model: &outline.model,
         replications: &outline.replications,
-        cells: outline
-            .cells
-            .iter()
-            .zip(&there)
-            .map(|(cell, there)| PlannedCell {
-                cell: cell.index,
-                settings: settings(outline, cell),
-                labels: labels(outline, cell),
-                seed: cell.seed,
-                key: &cell.key,
-                finished: *there,
-            })
-            .collect(),
+        cells: cells.collect(),
         tasks: (1..=shards).map(task).collect(),
         merge: words(&["stormglass", "merge", &folder, "--out", &folder]),
         folder,

@@ -1,6 +1,6 @@
 //! Sweeps in folders: what is kept there, and how shards are combined.
 
-use crate::search::sweep::tests::MODEL;
+use crate::search::sweep::tests::{MODEL, program};
 use crate::sweep::*;
 use crate::{Options, Progress};
 use policy::custom::Registry;
@@ -27,18 +27,8 @@ impl Place {
         let file = self.dir.path().join("e.yaml");
         fs::write(&file, format!("model: m.yaml\n{text}")).unwrap();
         let experiment = model::load_experiment(&file).unwrap_or_else(|e| panic!("{e:?}"));
-        let program = Program {
-            version: "0".into(),
-            hash: "none".into(),
-        };
-        SweepPlan::new(
-            &experiment,
-            &file,
-            &Registry::new(),
-            &program,
-            &Progress::new(),
-        )
-        .unwrap()
+        let (registry, progress) = (Registry::new(), Progress::new());
+        SweepPlan::new(&experiment, &file, &registry, &program(), &progress).unwrap()
     }
 }
 
@@ -156,11 +146,7 @@ fn shards_that_do_not_fit_are_refused() {
     let other = place.plan(&EXPERIMENT.replace("replications: 2", "replications: 3"));
     part(&other, &none, (2, 3));
     assert!(error(&[&a, &none]).contains("the experiment file differs"));
-    fs::write(
-        place.dir.path().join("m.yaml"),
-        MODEL.replace("60/s", "61/s"),
-    )
-    .unwrap();
+    fs::write(place.folder("m.yaml"), MODEL.replace("60/s", "61/s")).unwrap();
     part(&place.plan(EXPERIMENT), &none, (2, 3));
     assert!(error(&[&a, &none]).contains("the model file differs"));
     fs::write(place.dir.path().join("m.yaml"), MODEL).unwrap();
@@ -222,12 +208,8 @@ fn one_replication_has_an_interval_within_it() {
     };
     assert_eq!(faulty.within, None);
 
-    let run = crate::run(
-        &plan.model(&plan.outline.cells[0]),
-        &Options::default(),
-        &Progress::new(),
-    )
-    .unwrap();
+    let model = plan.model(&plan.outline.cells[0]);
+    let run = crate::run(&model, &Options::default(), &Progress::new()).unwrap();
     let within = run.within_run.unwrap();
     let mut checked = 0;
     for (at, figure) in steady.figures.iter().enumerate() {

@@ -202,7 +202,9 @@ fn record(
     if stopped.is_none() {
         if let Some(fault) = tally.seldom().next() {
             // An unclear objective says the same.
-            let is_said = (slo.iter()).any(|it| it.doubt.is_some() && it.implied().is_none());
+            let is_said = slo
+                .iter()
+                .any(|it| it.doubt.is_some() && it.implied().is_none());
             warnings.extend((!is_said).then(|| objectives::seldom(fault, &tally)));
         } else if simulator.single {
             warnings.extend(too_short(simulator.model, within_run.as_ref(), &metrics));

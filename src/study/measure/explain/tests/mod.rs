@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::record::{Entry, RunRecord};
-use crate::{Options, Progress, run, testing};
+use crate::{Options, Progress, run};
 
 mod advice;
 mod ends;
@@ -28,7 +28,7 @@ fn explained_with(rest: &str, sets: &[&str]) -> (RunRecord, Explanation) {
 fn read(rest: &str, sets: &[&str]) -> Result<model::Model, String> {
     let text = format!("name: test\nrun: {{duration: 60s, warmup: 0s, seed: 1}}\n{rest}");
     let sets: Vec<model::Set> = sets.iter().map(|set| set.parse().unwrap()).collect();
-    let loaded = model::read(&text, "test.yaml", &testing::NoFiles, &sets);
+    let loaded = model::read(&text, "test.yaml", &(), &sets);
     loaded
         .map(|it| it.model)
         .map_err(|report| report.render(200, false))

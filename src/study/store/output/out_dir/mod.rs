@@ -60,24 +60,17 @@ impl OutDir {
             let path = folder.join(name);
             return Err(StudyError::NotOurs { path });
         }
-        let other = there
-            .iter()
-            .find(|existing| is_displaced(existing, planned.kind));
-        let note = other.map(|existing| {
-            format!(
-                "replacing the results of `stormglass {}` in `{}`",
-                existing.kind.command(),
-                folder.display()
-            )
+        check_writable(folder)?;
+        let note = displaced(&there, planned.kind).map(|command| {
+            let shown = folder.display();
+            format!("replacing the results of `stormglass {command}` in `{shown}`")
         });
-        let out_dir = Self {
+        Ok(Self {
             folder: folder.to_owned(),
             planned,
             is_named: true,
             note,
-        };
-        check_writable(folder)?;
-        Ok(out_dir)
+        })
     }
 
     /// The default folder, or the first of `NAME-2`, `NAME-3`, … that is free.
@@ -133,12 +126,8 @@ impl OutDir {
                     moved,
                 });
             };
-            moved.get_or_insert(
-                StudyError::NotOurs {
-                    path: folder.join(name),
-                }
-                .to_string(),
-            );
+            let path = folder.join(name);
+            moved.get_or_insert(StudyError::NotOurs { path }.to_string());
             number += 1;
         }
     }
@@ -153,9 +142,7 @@ impl OutDir {
         fs::create_dir_all(folder).map_err(failed)?;
         let held = FolderLock::take(folder).map_err(failed)?;
         let there = results_in(folder);
-        let coming = files
-            .iter()
-            .map(|(name, contents)| (&**name, contents.bytes()));
+        let coming = files.iter().map(|(name, it)| (&**name, it.bytes()));
         if let Some(name) = conflicting_file(folder, &there, coming) {
             return Ok(Some(name));
         }
@@ -163,11 +150,8 @@ impl OutDir {
         let goes = |existing: &&ResultFiles| {
             existing.kind == self.planned.kind || existing.names.iter().any(is_coming)
         };
-        let mut gone: Vec<String> = there
-            .iter()
-            .filter(goes)
-            .flat_map(|existing| existing.intact.iter().cloned())
-            .collect();
+        let gone = there.iter().filter(goes);
+        let mut gone = Vec::from_iter(gone.flat_map(|existing| existing.intact.clone()));
         let report = fs::read(folder.join("report.html"));
         if report.is_ok_and(|text| CommentSyntax::Html.is_unchanged(&text)) {
             gone.push("report.html".to_owned());
@@ -176,13 +160,8 @@ impl OutDir {
         files.retain(|(name, _)| gone.contains(name) || !exists(&folder.join(name)));
         let names: Vec<String> = files.iter().map(|(name, _)| name.clone()).collect();
         let prepared = held.prepare(files).map_err(failed)?;
-        Checksums::write(
-            &prepared,
-            self.planned.kind.file(),
-            &names,
-            &self.planned.from,
-        )
-        .map_err(failed)?;
+        let (main, from) = (self.planned.kind.file(), &self.planned.from);
+        Checksums::write(&prepared, main, &names, from).map_err(failed)?;
         held.commit(gone, names).map_err(failed)?;
         Ok(None)
     }
@@ -224,10 +203,12 @@ fn blocked(folder: &Path, there: &[ResultFiles], planned: &PlannedOutput) -> Opt
     conflicting_file(folder, there, coming)
 }
 
-/// Whether a result of another kind must be removed because both have files of the same name.
-fn is_displaced(existing: &ResultFiles, by: ResultKind) -> bool {
-    let mut always = by.always().iter();
-    existing.kind != by && always.any(|name| existing.names.iter().any(|own| own == name))
+/// The command of a result of another kind that must be removed because both have files of the same name.
+fn displaced(there: &[ResultFiles], by: ResultKind) -> Option<&'static str> {
+    let is_always = |name: &String| by.always().contains(&name.as_str());
+    let mut others = there.iter().filter(|existing| existing.kind != by);
+    let other = others.find(|existing| existing.names.iter().any(is_always))?;
+    Some(other.kind.command())
 }
 
 /// Why the default folder is not used.
@@ -238,20 +219,14 @@ fn why_taken(folder: &Path, planned: &PlannedOutput) -> Option<String> {
         let path = folder.join(name);
         return Some(StudyError::NotOurs { path }.to_string());
     }
-    let other = there
-        .iter()
-        .find(|existing| is_displaced(existing, planned.kind));
     // A sweep that was stopped continues with the cells in its folder.
     let unfinished = planned.kind == ResultKind::Run && folder.join("cells").is_dir();
-    let other = other.map(|existing| existing.kind.command());
-    if let Some(command) = other.or(unfinished.then_some("sweep")) {
+    if let Some(command) = displaced(&there, planned.kind).or(unfinished.then_some("sweep")) {
         return Some(format!(
             "`{shown}` has the results of `stormglass {command}`"
         ));
     }
-    let same = there
-        .iter()
-        .find(|existing| existing.kind == planned.kind)?;
+    let same = there.iter().find(|it| it.kind == planned.kind)?;
     let others = same.from.iter().find(|file| {
         let is_file = Path::new(file).is_file();
         is_file && !planned.from.iter().any(|own| is_same_file(own, file))
