@@ -6,11 +6,13 @@ use crate::columns::{Cells, DataTable};
 use crate::page::Page;
 use crate::style::{Style, Tone};
 use crate::table::Table;
-use crate::units::{amount, bound, figure, listed, load, objective_name, plural, seconds};
+use crate::units::{
+    NOTHING, amount, bound, figure, listed, load, objective_name, plural, seconds, three_digits,
+};
 use crate::{Error, File};
 use study::advice::Advice;
 use study::objectives::{Harm, Objective, ObjectiveVerdict, Verdict};
-use study::size::{Remedy, Size, SizeOutcome, SizedValue, Trial, Turn};
+use study::size::{Container, Cores, Remedy, Size, SizeOutcome, SizedValue, Trial, Turn};
 
 /// The name of the patch in a result folder.
 pub(crate) const PATCH: &str = "model.patch";
@@ -35,6 +37,12 @@ pub fn size_page(record: &Size, style: &Style) -> String {
             table = table.column("with remedy", |(at, _)| remedy.values.get(at).cloned());
         }
         table.write(page);
+        Table::of(containers(record))
+            .column("", |it| it.service.clone())
+            .column("uses", |it| three_digits(it.used))
+            .column("request", |it| changed(it.request))
+            .column("limit", |it| changed(it.limit))
+            .section("Cores of each instance", page);
         if let Some(command) = &advice(record).command {
             page.heading("To try it");
             // One line, so that it can be copied.
@@ -44,6 +52,33 @@ pub fn size_page(record: &Size, style: &Style) -> String {
         page.paragraph(Tone::Faint, 0, &facts(record));
         page.warnings(&warnings(record));
     })
+}
+
+/// The services that share nodes, if any has a request or a limit.
+pub(crate) fn containers(record: &Size) -> &[Container] {
+    let mut all = record.containers.iter();
+    if all.any(|it| it.request.best.or(it.limit.best).is_some()) {
+        &record.containers
+    } else {
+        &[]
+    }
+}
+
+/// `0.5`, or `0.3 (today 0.5)`.
+pub(crate) fn changed(cores: Cores) -> String {
+    match (cores.best, cores.today) {
+        (Some(best), Some(today)) if best != today => format!("{best} (today {today})"),
+        (best, _) => best.map_or(NOTHING.to_owned(), |it| it.to_string()),
+    }
+}
+
+/// `1 core`, `2.5 cores`.
+pub(crate) fn cores(count: f64) -> String {
+    format!(
+        "{} core{}",
+        amount(count),
+        if count == 1.0 { "" } else { "s" }
+    )
 }
 
 /// The patch, the table and the chart.
@@ -111,30 +146,39 @@ pub(crate) fn headline(record: &Size) -> (Tone, String) {
 }
 
 fn numbers(record: &Size) -> String {
-    let Some(count) = record.instances else {
+    if record.instances.or(record.nodes).is_none() {
         let each = record.values.iter();
         let each =
             each.filter_map(|it| Some(format!("{} = {}", name(&it.path), it.best.as_ref()?)));
         return listed(each, 3, ", ").unwrap_or_default();
-    };
-    let cost = record.cost.map(|cost| {
+    }
+    let cost = record.cost.map(|it| {
         format!(
             ", at a cost of {} (today {})",
-            amount(cost.best),
-            amount(cost.today)
+            amount(it.best),
+            amount(it.today)
         )
     });
-    let instances = plural(count.best as u64, "instance");
     let scales = record
         .values
         .iter()
         .any(|it| it.path.ends_with(".autoscale.max"));
-    let most = if scales { "up to " } else { "" };
-    format!(
-        "{most}{instances} (today {most}{}){}",
-        count.today,
-        cost.unwrap_or_default()
-    )
+    let counts = [
+        (record.nodes, "", "node"),
+        (
+            record.instances,
+            if scales { "up to " } else { "" },
+            "instance",
+        ),
+    ];
+    let counts = counts.into_iter().filter_map(|(count, most, what)| {
+        Some(format!(
+            "{most}{} (today {most}{})",
+            plural(count?.best as u64, what),
+            count?.today
+        ))
+    });
+    Vec::from_iter(counts).join(" with ") + &cost.unwrap_or_default()
 }
 
 /// What the numbers do, what else helps, what the answer depends on, and what today's numbers do.
@@ -166,6 +210,17 @@ pub(crate) fn details(record: &Size) -> Vec<String> {
     }
     if record.outcome == SizeOutcome::NoNumberIsEnough {
         lines.push(remedy(record.remedy.as_ref()));
+    }
+    let used: f64 = record
+        .containers
+        .iter()
+        .map(|it| it.used * f64::from(it.instances))
+        .sum();
+    if let Some(all) = record.cores.filter(|it| it.best > it.today) {
+        lines.push(format!(
+"more instances alone are not enough: the work keeps {} cores busy, and today's nodes have {}",
+three_digits(used), amount(all.today)
+));
     }
     lines.extend(record.depends.iter().map(turn));
     let today = match record.today.verdict {
@@ -267,11 +322,16 @@ pub(crate) fn metric(objective: &Objective) -> String {
 fn cause(trial: &Trial) -> Option<String> {
     let names = |names: &[String]| listed(names.iter().map(|it| format!("`{it}`")), 3, ", ");
     let lost = names(&trial.lost).map(|names| format!("no instance of {names} is left"));
+    let no_room = names(&trial.no_room).map(|names| format!("instances of {names} find no room"));
     let unaware = names(&trial.unaware);
     let unaware = unaware.map(|names| format!("callers keep calling lost instances of {names}"));
     let found = trial.bottleneck.as_ref();
     let short = found.filter(|it| bottleneck::is_short(it));
-    (lost.or(unaware).or(short.map(bottleneck::words))).or_else(|| trial.cut.clone())
+    (no_room
+        .or(lost)
+        .or(unaware)
+        .or(short.map(bottleneck::words)))
+    .or_else(|| trial.cut.clone())
 }
 
 /// `api` for the instances of a service, `db.workers` for another of its keys.

@@ -5,7 +5,11 @@ use super::shell::{Section, page};
 use super::table::HtmlTable;
 use super::{About, capital, command, notes, picture, prose, source};
 use crate::chart;
-use crate::size::{advice, best_heading, details, facts, fewer, headline, name, title, warnings};
+use crate::size::{
+    advice, best_heading, changed, containers, details, facts, fewer, headline, name, title,
+    warnings,
+};
+use crate::units::three_digits;
 use maud::html;
 use study::advice::Advice;
 use study::size::Size;
@@ -33,6 +37,18 @@ pub fn size_html(record: &Size, about: &About) -> String {
         Section::new("objectives", "Objectives", chart),
         Section::new("numbers", "Numbers", table.draw("values")),
     ];
+    if !containers(record).is_empty() {
+        let table = HtmlTable::of(containers(record))
+            .words("service", |it| it.service.clone())
+            .words("uses", |it| three_digits(it.used))
+            .words("request", |it| changed(it.request))
+            .words("limit", |it| changed(it.limit));
+        sections.push(Section::new(
+            "cores",
+            "Cores of each instance",
+            table.draw("containers"),
+        ));
+    }
     sections.extend(advice_section(advice(record)));
     page(&about.title(&title(record)), &head, &sections, &plots)
 }

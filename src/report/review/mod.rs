@@ -26,6 +26,9 @@ pub fn review_page(record: &Review, style: &Style) -> String {
             let line = format!("{}: {}; {}", tile.name, tile.value, tile.notes.join("; "));
             page.item(tile.tone, 2, &format!("{} {line}", tile.tone.sign()));
         }
+        if let Some(nodes) = words::nodes(record) {
+            page.item(Tone::Plain, 4, &format!("It runs on {nodes}."));
+        }
         let mut table = Table::of(&record.loads).column("", |row| words::level(record, row));
         for (at, cell) in record
             .loads
@@ -76,7 +79,8 @@ pub fn review_files(record: &Review) -> Result<Vec<File>, Error> {
         .number("after", |it| Some(it.after))
         .estimate("gain", |it| it.gain)
         .integer("instances", |it| it.instances.into())
-        .number("cost", |it| it.cost);
+        .number("cost", |it| it.cost)
+        .integer("nodes", |it| it.nodes.into());
     files.push(table.csv("recommendations")?);
     files.extend(chart::review(record)?.into_iter().flat_map(Chart::files));
     Ok(files)

@@ -349,7 +349,11 @@ pub(crate) fn changes(record: &Review) -> Vec<Item> {
     let mut items: Vec<Item> = Vec::new();
     for one in &record.recommendations {
         if items.len() < SHOWN && items.iter().all(|(known, _)| *known != one.change) {
-            let price = price(one.instances, one.cost, one.drawback.as_deref());
+            let price = price(
+                (one.instances, one.nodes),
+                one.cost,
+                one.drawback.as_deref(),
+            );
             items.push((
                 one.change.clone(),
                 vec![
@@ -374,7 +378,7 @@ pub(crate) fn together(record: &Review) -> Option<String> {
             .map(|it| format!("a capacity of {}", load(it))),
         all.bad_minutes_per_year
             .map(|it| format!("{} bad minutes a year", minutes(it))),
-        Some(price(all.instances, all.cost, None)),
+        Some(price((all.instances, all.nodes), all.cost, None)),
     ];
     let changes = plural(record.recommendations.len() as u64, "recommendation");
     Some(format!(

@@ -3,8 +3,8 @@
 use crate::units::{amount, plural, seconds, significant};
 use study::capacity::{Bottleneck, Resource};
 use study::review::{
-    Case, Concern, Effect, Level, LoadRow, NotRecommended, Overload, Recommendation, Rejection,
-    Retries, Review,
+    Case, Concern, Effect, Level, LoadRow, NodesAtPeak, NotRecommended, Overload, Recommendation,
+    Rejection, Retries, Review,
 };
 
 pub(crate) use crate::units::rate as load;
@@ -66,6 +66,9 @@ pub(crate) fn case(case: Case) -> &'static str {
 
 /// ``the workers of `catalog` ``.
 pub(crate) fn resource(it: &Bottleneck) -> String {
+    if let Some(node) = &it.node {
+        return format!("the cores of node `{node}`");
+    }
     let queue = it.queue.as_ref().unwrap_or(&it.service);
     let (what, of) = match (it.resource, &it.pool, &it.call) {
         (Resource::Workers, ..) => ("workers", &it.service),
@@ -177,11 +180,20 @@ pub(crate) fn interval(it: &Recommendation) -> String {
     format!("{low} and {high} {unit}")
 }
 
-pub(crate) fn price(instances: u32, cost: Option<f64>, drawback: Option<&str>) -> String {
+pub(crate) fn price(
+    (instances, nodes): (u32, u32),
+    cost: Option<f64>,
+    drawback: Option<&str>,
+) -> String {
     let count = match instances {
         0 => "no new instances".to_owned(),
         1 => "1 more instance".to_owned(),
         more => format!("{more} more instances"),
+    };
+    let count = match nodes {
+        0 => count,
+        1 => format!("1 more node and {count}"),
+        more => format!("{more} more nodes and {count}"),
     };
     let cost = cost
         .filter(|it| *it > 0.0)
@@ -211,4 +223,33 @@ pub(crate) fn facts(record: &Review) -> String {
         plural(record.runs.into(), "run"),
         record.seed
     )
+}
+
+/// `6 nodes with 24 cores, at a cost of 720; 41 % busy at the peak, the busiest 63 %`; `None` without nodes of a size.
+pub(crate) fn nodes(record: &Review) -> Option<String> {
+    let sum = |of: fn(&NodesAtPeak) -> Option<f64>| -> Option<f64> {
+        record
+            .nodes
+            .iter()
+            .map(|it| Some(of(it)? * f64::from(it.count)))
+            .sum()
+    };
+    let count = sum(|_| Some(1.0)).filter(|count| *count > 0.0)?;
+    let mut text = plural(count as u64, "node");
+    let cores = sum(|it| it.cores);
+    text.extend(cores.map(|it| format!(" with {}", crate::size::cores(it))));
+    text.extend(sum(|it| it.price).map(|it| format!(", at a cost of {}", amount(it))));
+    let busy = sum(|it| Some(it.cores? * it.utilization?)).zip(cores);
+    text.extend(busy.map(|(busy, all)| format!("; {} busy", whole_percent(busy / all))));
+    let busiest = record
+        .nodes
+        .iter()
+        .filter_map(|it| it.busiest)
+        .reduce(f64::max);
+    text.extend(
+        busiest
+            .filter(|_| count > 1.0)
+            .map(|it| format!(", the busiest {}", whole_percent(it))),
+    );
+    Some(text)
 }

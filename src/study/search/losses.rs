@@ -8,7 +8,7 @@ use crate::record::replication::ReplicationResult;
 use crate::trials::loss::Loss;
 use cluster::World;
 use itertools::Itertools;
-use model::Model;
+use model::{Loaded, Model, Place};
 
 /// Callers that send less than this share of their attempts to lost instances have detected the loss.
 const FOUND_OUT: f64 = 0.01;
@@ -17,7 +17,13 @@ const FOUND_OUT: f64 = 0.01;
 pub(crate) fn gone(model: &Model, loss: &Loss) -> Result<Vec<String>, StudyError> {
     let places = loss.places(model)?;
     let world = World::new(model, model.run.seed, 0);
-    let left = world.instances_outside(&places);
+    let mut left = world.instances_outside(&places);
+    for service in (0..left.len())
+        .filter(|it| left[*it] == 0 && moves(model, *it, &places))
+        .collect_vec()
+    {
+        left[service] = 1;
+    }
     let is_called = |name: &str| {
         let mut targets = world.edges().iter().map(|edge| edge.target.as_str());
         targets.any(|target| edge::service(target) == name)
@@ -30,6 +36,54 @@ pub(crate) fn gone(model: &Model, loss: &Loss) -> Result<Vec<String>, StudyError
     let gone =
         services.filter(|(it, left)| *left == 0 && (is_called(&it.name) || holds_queue(&it.name)));
     Ok(gone.map(|(service, _)| service.name.clone()).collect())
+}
+
+/// Whether an instance of a service that is lost with its node starts on another one while the run lasts.
+fn moves(model: &Model, service: usize, lost: &[Place]) -> bool {
+    let is_left = |(zone, node)| {
+        !lost.contains(&Place::Zone(zone)) && !lost.contains(&Place::Node(zone, node))
+    };
+    if !model.needs_room(service) || lost.contains(&Place::Service(service)) {
+        return false;
+    }
+    let placed = model.placed();
+    placed.places[service].iter().flatten().any(|&own| {
+        let size = model.node_size(own.0);
+        !is_left(own)
+            && size.is_limited()
+            && size.reschedule_after < model.run.duration
+            && placed.scheduler.find(service, own, is_left).is_some()
+    })
+}
+
+/// Services with an instance that fits on no node at the start.
+pub(crate) fn no_room(model: &Model) -> Vec<String> {
+    let waiting = model.has_limited_nodes().then(|| model.placed().waiting);
+    let services = waiting
+        .into_iter()
+        .flatten()
+        .map(|(service, _)| service)
+        .dedup();
+    services.map(|it| model.services[it].name.clone()).collect()
+}
+
+/// The warning for an answer that relies on instances which move at once, as the model does not say how long it takes.
+pub(crate) fn moves_at_once(Loaded { model, sources }: &Loaded) -> Option<String> {
+    let (zone, _) = model
+        .limited_nodes()
+        .nth(1)
+        .and(model.limited_nodes().find(|(zone, _)| {
+            sources
+                .value(&format!(
+                    "zones.{}.reschedule_after",
+                    model.zones[*zone].name
+                ))
+                .is_none()
+        }))?;
+    Some(format!(
+        "the instances of a lost node start on others at once here, but Kubernetes waits about 6 minutes by default; set `zones.{}.reschedule_after`",
+        model.zones[zone].name
+    ))
 }
 
 /// Services whose callers sent a considerable share of their attempts to instances that were down.

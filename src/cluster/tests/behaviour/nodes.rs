@@ -22,28 +22,49 @@ faults: [{faults}]
 #[test]
 fn without_requests_each_request_that_computes_gets_an_equal_share() {
     // Three share the core from 0 to 90.
-    assert_eq!(ends(1.0, [("", "0 0"), ("", "0")], ""), [vec![90.0; 2], vec![90.0]]);
+    assert_eq!(
+        ends(1.0, [("", "0 0"), ("", "0")], ""),
+        [vec![90.0; 2], vec![90.0]]
+    );
     // One thread for both requests of `a`: it has half of the core until 60, and 30 ms of work left.
-    assert_eq!(ends(1.0, [("cores: 1,", "0 0"), ("", "0")], ""), [vec![90.0; 2], vec![60.0]]);
+    assert_eq!(
+        ends(1.0, [("cores: 1,", "0 0"), ("", "0")], ""),
+        [vec![90.0; 2], vec![60.0]]
+    );
     // No request is faster than one core.
-    assert_eq!(ends(8.0, [("", "0 0"), ("", "0")], ""), [vec![30.0; 2], vec![30.0]]);
+    assert_eq!(
+        ends(8.0, [("", "0 0"), ("", "0")], ""),
+        [vec![30.0; 2], vec![30.0]]
+    );
 }
 
 #[test]
 fn requests_are_weights_and_what_one_leaves_goes_to_the_others() {
     let (large, small) = ("requests: {cpu: 0.75},", "requests: {cpu: 0.25},");
     // `a` needs 40 ms at three quarters. `b` has done 10 by then, and is alone.
-    assert_eq!(ends(1.0, [(large, "0"), (small, "0")], ""), [[40.0], [60.0]]);
+    assert_eq!(
+        ends(1.0, [(large, "0"), (small, "0")], ""),
+        [[40.0], [60.0]]
+    );
     // `a` could have 1.5 of two cores, but uses one. The two requests of `b` get the other, then one each.
-    assert_eq!(ends(2.0, [(large, "0"), (small, "0 0")], ""), [vec![30.0], vec![45.0; 2]]);
+    assert_eq!(
+        ends(2.0, [(large, "0"), (small, "0 0")], ""),
+        [vec![30.0], vec![45.0; 2]]
+    );
 }
 
 #[test]
 fn only_the_cpu_share_of_work_takes_cores() {
     // Four requests need a quarter of a core each; with a fifth that needs a whole one, all run at half speed.
     let quarter = ("cpu_share: 25%,", "0 0 0 0");
-    assert_eq!(ends(1.0, [quarter, ("", "0")], ""), [vec![60.0; 4], vec![60.0]]);
-    assert_eq!(ends(1.0, [quarter, ("", "100")], ""), [vec![30.0; 4], vec![130.0]]);
+    assert_eq!(
+        ends(1.0, [quarter, ("", "0")], ""),
+        [vec![60.0; 4], vec![60.0]]
+    );
+    assert_eq!(
+        ends(1.0, [quarter, ("", "100")], ""),
+        [vec![30.0; 4], vec![130.0]]
+    );
 }
 
 #[test]
@@ -53,7 +74,10 @@ fn a_quota_throttles_on_top_of_the_share() {
     assert_eq!(ends(1.0, [limited, ("", "0")], ""), [[110.0], [50.0]]);
     // A tenth of the core is within the quota of every period.
     let nine = ("", "0 0 0 0 0 0 0 0 0");
-    assert_eq!(ends(1.0, [limited, nine], ""), [vec![300.0], vec![300.0; 9]]);
+    assert_eq!(
+        ends(1.0, [limited, nine], ""),
+        [vec![300.0], vec![300.0; 9]]
+    );
 }
 
 #[test]
@@ -94,7 +118,11 @@ workloads:
 "
     ));
     for workload in ["u", "v"] {
-        assert_agrees(metric(&format!("{workload}.latency.mean")), 10.0 / 0.3, 0.03);
+        assert_agrees(
+            metric(&format!("{workload}.latency.mean")),
+            10.0 / 0.3,
+            0.03,
+        );
     }
     assert_agrees(metric("nodes.z-1.utilization"), 0.7, 0.01);
     // Work waits while there are two or more requests.
@@ -151,11 +179,18 @@ fn the_instances_of_a_lost_node_start_where_there_is_room() {
         ("a: {nodes: 2, cores: 2, reschedule_after: 2s}", 1150.0),
         ("a: {nodes: 2, cores: 1}", 1150.0),
     ] {
-        assert_eq!(placed(zones, 2, LOSS).up("s"), [(100.0, -1), (back, 1)], "{zones}");
+        assert_eq!(
+            placed(zones, 2, LOSS).up("s"),
+            [(100.0, -1), (back, 1)],
+            "{zones}"
+        );
     }
     // The crash of an instance is no loss of its node.
     let crash = "{at: 100ms, for: 1s, crash: {instance: s-1}}";
-    assert_eq!(placed("a: {nodes: 2, cores: 2}", 2, crash).up("s"), [(100.0, -1), (1150.0, 1)]);
+    assert_eq!(
+        placed("a: {nodes: 2, cores: 2}", 2, crash).up("s"),
+        [(100.0, -1), (1150.0, 1)]
+    );
 }
 
 #[test]
@@ -165,8 +200,14 @@ fn an_instance_that_has_moved_has_the_faults_of_its_new_node() {
          {{at: 2s, for: 1s, crash: {{node: a-1}}}}, {{at: 4s, for: 1s, crash: {{node: a-2}}}}"
     );
     let log = placed("a: {nodes: 2, cores: 1}", 1, &faults);
-    assert_eq!(log.ends("w->s.e"), [20.0, 40.0, 60.0, 80.0, 515.0, 535.0, 555.0, 575.0]);
-    assert_eq!(log.up("s"), [(100.0, -1), (150.0, 1), (4000.0, -1), (4050.0, 1)]);
+    assert_eq!(
+        log.ends("w->s.e"),
+        [20.0, 40.0, 60.0, 80.0, 515.0, 535.0, 555.0, 575.0]
+    );
+    assert_eq!(
+        log.up("s"),
+        [(100.0, -1), (150.0, 1), (4000.0, -1), (4050.0, 1)]
+    );
 }
 
 /// The work needs 0.7 cores, and the target is half of a request of 0.5: three instances. Two fit on the node.
@@ -187,5 +228,8 @@ fn an_autoscaler_aims_at_a_share_of_the_request_and_needs_room() {
     let log = scaled("");
     assert_eq!(log.scaled("s").last(), Some(&(1000.0, 1, 3)));
     assert_eq!(log.up("s"), [(1000.0, 1)]);
-    assert_eq!(scaled(", node_startup: 2s").up("s"), [(1000.0, 1), (3000.0, 1)]);
+    assert_eq!(
+        scaled(", node_startup: 2s").up("s"),
+        [(1000.0, 1), (3000.0, 1)]
+    );
 }

@@ -109,7 +109,15 @@ pub(super) fn most_cpu(shape: &ServiceShape, scheduling: Scheduling) -> f64 {
     at_once * shape.cpu_share.as_ref().map_or(1.0, |share| share.0)
 }
 
-/// The cores that an instance requests.
+/// The cores that an instance requests, if its use of cores can be measured against that.
 pub(super) fn requested_cpu(shape: &ServiceShape) -> Option<f64> {
-    Some(shape.requests.as_ref()?.cpu.as_ref()?.0)
+    let is_fcfs = shape
+        .scheduling
+        .as_ref()
+        .is_some_and(|it| it.value == SchedulingMode::Fcfs);
+    let requests = shape
+        .requests
+        .as_ref()
+        .filter(|_| !is_fcfs && shape.batching.is_none());
+    Some(requests?.cpu.as_ref()?.0)
 }

@@ -7,7 +7,7 @@ use super::plot::Plots;
 use super::shell::{Section, page};
 use super::{About, capital, notes, prose};
 use crate::review::summary::{self, Item};
-use crate::review::words::facts;
+use crate::review::words::{facts, nodes};
 use maud::{Markup, html};
 use study::review::Review;
 
@@ -68,6 +68,7 @@ fn first_screen(record: &Review) -> Markup {
                 @for note in &tile.notes { small { (prose(note)) } }
             }
         } }
+        @if let Some(nodes) = nodes(record) { p { "It runs on " (nodes) "." } }
         div.pair {
             (ranked("The largest risks", &summary::risks(record), "None was found."))
             (ranked("The first changes to make", &summary::changes(record), "None of those that were tried helps."))

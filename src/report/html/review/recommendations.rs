@@ -41,7 +41,7 @@ fn recommendation(record: &Review, it: &Recommendation) -> Markup {
         b { (prose(&capital(&it.change))) }
         dl.why {
             dt { "gain" } dd { (words::gain(record, it)) " " small.soft { "(between " (words::interval(it)) ")" } }
-            dt { "price" } dd { (words::price(it.instances, it.cost, it.drawback.as_deref())) }
+            dt { "price" } dd { (words::price((it.instances, it.nodes), it.cost, it.drawback.as_deref())) }
             @if let Some(values) = not_if { dt { "unless" } dd { (prose(&values)) ": with that instead of the assumed value, it gains less than half as much" } }
         }
         (advice(&it.advice))
@@ -100,7 +100,11 @@ fn together(record: &Review, all: &Together) -> Markup {
     rows.push((
         "price".to_owned(),
         text(None),
-        text(Some(words::price(all.instances, all.cost, None))),
+        text(Some(words::price(
+            (all.instances, all.nodes),
+            all.cost,
+            None,
+        ))),
     ));
     HtmlTable::of(&rows)
         .words("", |(name, ..)| name.clone())

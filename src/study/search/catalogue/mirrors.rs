@@ -1,6 +1,6 @@
 //! Tells which sets of faults are mirror images: they do the same to instances that only differ in their numbers.
 
-use super::{Entry, Hit, Kind};
+use super::{Entry, Hit, Kind, Scope};
 use model::{Discovery, Model, ServiceId, Sharing};
 use policy::config::BalancerConfig;
 use std::collections::BTreeMap;
@@ -26,6 +26,24 @@ impl Mirrors {
     pub(crate) fn of(model: &Model, entries: &[Entry]) -> Self {
         let (places, zones_differ) = (model.places(), zones_differ(model));
         let alike = Vec::from_iter((0..model.services.len()).map(|at| are_alike(model, at)));
+        // Instances on nodes with a size are alike only among the same neighbours.
+        let mut nodes = BTreeMap::from_iter(model.limited_nodes().map(|it| {
+            let size = model.node_size(it.0);
+            (
+                it,
+                mix(
+                    size.cores.unwrap_or(0.0).to_bits(),
+                    size.memory.unwrap_or(0),
+                ),
+            )
+        }));
+        for (service, own) in places.iter().enumerate() {
+            for place in own.iter().flatten() {
+                nodes
+                    .entry(*place)
+                    .and_modify(|it| *it = mix(*it, service as u64));
+            }
+        }
         let mut effects = BTreeMap::new();
         let numbers = |hit: &Hit| match *hit {
             Hit::Workload(at) => (mix(0, at as u64), mix(0, at as u64)),
@@ -33,7 +51,8 @@ impl Mirrors {
                 let service = mix(1, at as u64);
                 let own = mix(service, number.into());
                 let zone = places[at][number as usize].filter(|_| zones_differ);
-                let zone = zone.map_or(0, |(zone, _)| zone as u64);
+                let node = places[at][number as usize].and_then(|it| nodes.get(&it));
+                let zone = zone.map_or(0, |(zone, _)| zone as u64) ^ node.unwrap_or(&0);
                 let runs_at_first = number < model.services[at].instances;
                 let shared = mix(mix(!service, zone), runs_at_first.into());
                 (own, if alike[at] { shared } else { own })
@@ -41,8 +60,10 @@ impl Mirrors {
         };
         let numbered = |entry: &Entry| {
             let next = mix(2, effects.len() as u64);
+            // The instances of a lost node start elsewhere, and those that crash by themselves do not.
+            let moves = !nodes.is_empty() && matches!(entry.scope, Some(Scope::Node | Scope::Zone));
             Numbered {
-                effect: *effects.entry(entry.whole_effect()).or_insert(next),
+                effect: *effects.entry((entry.whole_effect(), moves)).or_insert(next),
                 kind: entry.kind,
                 hits: entry.hits.iter().map(numbers).collect(),
             }

@@ -30,8 +30,16 @@ pub(super) fn lacks(own: &Loaded, record: &Review, plan: &ReviewPlan) -> Vec<Str
             "zones: the loss of one was not tried. Add `zones`",
         ),
         (
-            model.services.iter().all(|it| price(own, it).is_none()),
+            !model.has_limited_nodes() && model.services.iter().all(|it| price(own, it).is_none()),
             "prices: costs are given in instances. Add `price` to the services",
+        ),
+        (
+            record.nodes.iter().any(|it| it.price.is_none()),
+            "prices: costs are given in nodes. Add `price` to the zones",
+        ),
+        (
+            !model.has_limited_nodes(),
+            "the size of nodes: each instance has cores of its own, so more instances always add capacity. Add `cores` to the zones",
         ),
         (
             plan.against.is_empty(),
@@ -62,7 +70,7 @@ pub(super) fn not_covered(own: &Loaded, untried: usize, repeats_own: bool) -> Ve
         (true, "several faults at once; `weakest` tries them"),
         (
             true,
-            "what the model leaves out, such as memory, disks, bandwidth, the capacity of nodes and the quotas of providers",
+            "what the model leaves out, such as memory, disks, bandwidth and the quotas of providers",
         ),
         (
             true,

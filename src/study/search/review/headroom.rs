@@ -153,6 +153,7 @@ fn fixed(model: &Model, used: &Bottleneck) -> Option<String> {
         .iter()
         .position(|it| it.name == used.service)?;
     let why = match used.resource {
+        _ if used.node.is_some() => "instances share them, so only more or larger nodes help",
         Resource::Locks => "transactions wait for the same keys",
         Resource::Partition if used.share.is_some() => "one partition gets most messages",
         Resource::Partition => "a partition has one consumer at a time",

@@ -30,8 +30,10 @@ use crate::measure::explain::explain;
 use crate::measure::objectives::{Verdict, objectives_of};
 use crate::search::advice::ModelFile;
 use crate::search::assumptions::{Assumed, Ranges, of_run};
+use crate::search::losses::moves_at_once;
 use crate::trials::progress::Progress;
 use crate::trials::run::{Options, run};
+use crate::trials::variant::Variant;
 use itertools::Itertools;
 use model::{Loaded, Template};
 use overload::Surge;
@@ -73,12 +75,15 @@ pub fn review(
     progress: &Progress,
 ) -> Result<Review, StudyError> {
     let setup = Setup::new(template, loaded, file, plan.effort.unwrap_or(1.0), progress)?;
+    let calm = setup.calm(&[], 4)?;
     let mut record = Review {
         model: loaded.model.name.clone(),
         growth: plan.growth.as_ref().map(|(_, text)| text.clone()),
         objectives: objectives_of(&setup.model),
         has_objectives: !setup.is_derived,
-        workloads: workloads(&setup)?,
+        workloads: workloads(&calm),
+        nodes: nodes(&calm),
+        warnings: Vec::from_iter(moves_at_once(loaded)),
         assumptions: Ranges::untried(&[Assumed::new(template, file.sets, loaded)]),
         seed: loaded.model.run.seed,
         ..Review::default()
@@ -148,8 +153,7 @@ fn fill(
     Ok(())
 }
 
-fn workloads(setup: &Setup<'_>) -> Result<Vec<WorkloadAtPeak>, StudyError> {
-    let variant = setup.calm(&[], 4)?;
+fn workloads(variant: &Variant<'_>) -> Vec<WorkloadAtPeak> {
     let each = variant.model.workloads.iter().map(|workload| {
         let figure = |name: &str| variant.mean(&format!("{}.{name}", workload.name));
         let issued = figure("issued").unwrap_or(0.0) / variant.measured_seconds();
@@ -161,7 +165,30 @@ fn workloads(setup: &Setup<'_>) -> Result<Vec<WorkloadAtPeak>, StudyError> {
             p99: figure("latency.p99"),
         }
     });
-    Ok(each.collect())
+    each.collect()
+}
+
+fn nodes(variant: &Variant<'_>) -> Vec<NodesAtPeak> {
+    let model = &variant.model;
+    let nodes = model.limited_nodes().collect_vec();
+    let zones = nodes.chunk_by(|a, b| a.0 == b.0).map(|own| {
+        let (size, count) = (model.node_size(own[0].0), own.len() as u32);
+        let busy = own
+            .iter()
+            .filter_map(|it| variant.mean(&format!("nodes.{}.utilization", model.node_name(*it))));
+        NodesAtPeak {
+            zone: model.zones[own[0].0].name.clone(),
+            count,
+            cores: size.cores,
+            memory: size.memory,
+            price: size.price,
+            utilization: size
+                .cores
+                .map(|_| busy.clone().sum::<f64>() / f64::from(count)),
+            busiest: busy.reduce(f64::max),
+        }
+    });
+    zones.collect()
 }
 
 /// Runs the model as it is written; with the number of events.

@@ -75,7 +75,7 @@ impl<'a> Adviser<'a> {
         }
         let is_valid = !all.is_empty() && self.setup.model(&all).is_some();
         if let Some(peak) = record.peak().filter(|_| is_valid) {
-            let (instances, cost) = self.price(&all);
+            let (instances, nodes, cost) = self.price(&all);
             // A fallback would pass off a starved service as more capacity.
             chosen.retain(|it| !it.change.is_fallback());
             let whole = merged(&chosen);
@@ -88,6 +88,7 @@ impl<'a> Adviser<'a> {
                     .surge
                     .map_or(Ok(None), |it| it.overload(self.setup, &all))?,
                 instances,
+                nodes,
                 cost,
             });
         }
@@ -226,7 +227,7 @@ impl<'a> Adviser<'a> {
 
     fn recommendation(&self, chosen: &Chosen) -> Recommendation {
         let (change, gain) = (&chosen.change, &chosen.gain);
-        let (instances, cost) = self.price(&change.sets);
+        let (instances, nodes, cost) = self.price(&change.sets);
         Recommendation {
             against: chosen.against,
             change: change.words.clone(),
@@ -235,6 +236,7 @@ impl<'a> Adviser<'a> {
             after: gain.after,
             gain: gain.estimate(),
             instances,
+            nodes,
             cost,
             drawback: change.drawback.clone(),
             overload: None,
@@ -242,23 +244,31 @@ impl<'a> Adviser<'a> {
         }
     }
 
-    /// The instances that changes add, and what they cost.
-    fn price(&self, changes: &[Set]) -> (u32, Option<f64>) {
-        let changed = self
-            .setup
-            .model(changes)
-            .into_iter()
-            .flat_map(|it| it.services);
-        let (mut instances, mut cost) = (0, Some(0.0));
-        for (before, after) in self.own.model.services.iter().zip(changed) {
+    /// The instances and the nodes that changes add, and what they cost. The price of a larger node is not known.
+    fn price(&self, changes: &[Set]) -> (u32, u32, Option<f64>) {
+        let own = &self.own.model;
+        let changed = self.setup.model(changes).unwrap_or_else(|| own.clone());
+        let (mut instances, mut nodes, mut cost) = (0, 0, Some(0.0));
+        for (at, (before, after)) in own.services.iter().zip(&changed.services).enumerate() {
             let added = after.max_instances().saturating_sub(before.max_instances());
             let added = added.max(after.instances.saturating_sub(before.instances));
+            let each = price(self.own, before).or(own.needs_room(at).then_some(0.0));
             if added > 0 {
                 instances += added;
-                cost = cost.and_then(|sum| Some(sum + price(self.own, before)? * f64::from(added)));
+                cost = cost.and_then(|sum| Some(sum + each? * f64::from(added)));
             }
         }
-        (instances, cost)
+        for (at, (before, after)) in own.zones.iter().zip(&changed.zones).enumerate() {
+            let added = after
+                .nodes
+                .unwrap_or(0)
+                .saturating_sub(before.nodes.unwrap_or(0));
+            nodes += added;
+            let size = Some(own.node_size(at)).filter(|size| *size == changed.node_size(at));
+            let each = size.and_then(|it| it.price.or((added == 0).then_some(0.0)));
+            cost = cost.and_then(|sum| Some(sum + each? * f64::from(added)));
+        }
+        (instances, nodes, cost)
     }
 }
 

@@ -118,6 +118,9 @@ pub struct Review {
     pub has_objectives: bool,
     /// What the workloads get at the peak, with everything up.
     pub workloads: Vec<WorkloadAtPeak>,
+    /// The nodes with `cores` or `memory`, by zone; absent without any.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub nodes: Vec<NodesAtPeak>,
     /// What depends on the values that the model assumes; null if it assumes none.
     pub assumptions: Option<Ranges>,
     /// How well the model agrees with traces; null if none were given.
@@ -169,6 +172,26 @@ impl Review {
         let expected = self.loads.iter().filter(|row| row.level != Level::More);
         expected.filter_map(|row| row.load).fold(0.0, f64::max)
     }
+}
+
+/// The nodes of a zone at the peak, with everything up.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct NodesAtPeak {
+    /// The zone.
+    pub zone: String,
+    /// The number of its nodes.
+    pub count: u32,
+    /// The cores of each.
+    pub cores: Option<f64>,
+    /// The memory of each, in bytes.
+    pub memory: Option<u64>,
+    /// What each costs.
+    pub price: Option<f64>,
+    /// The share of their cores that is busy.
+    pub utilization: Option<f64>,
+    /// The same of the busiest one.
+    pub busiest: Option<f64>,
 }
 
 /// A workload at the peak.
@@ -416,6 +439,9 @@ pub struct Recommendation {
     pub gain: Estimate,
     /// The instances that it adds; with an autoscaler, to its maximum.
     pub instances: u32,
+    /// The same for nodes.
+    #[serde(default)]
+    pub nodes: u32,
     /// What they cost; null if one has no `price`.
     pub cost: Option<f64>,
     /// What else it takes.
@@ -472,6 +498,9 @@ pub struct Together {
     pub overload: Option<Overload>,
     /// The instances that are added.
     pub instances: u32,
+    /// The same for nodes.
+    #[serde(default)]
+    pub nodes: u32,
     /// What they cost; null if one has no `price`.
     pub cost: Option<f64>,
 }

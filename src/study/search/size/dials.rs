@@ -1,6 +1,8 @@
 //! The numbers of a model that are sized. Each is a count of steps, so that "one fewer" has a meaning for all.
 
+use super::containers::Request;
 use crate::StudyError;
+use crate::search::price;
 use crate::trials::bench::Bench;
 use crate::trials::knob::Knob;
 use crate::trials::quantity::{number, written};
@@ -9,6 +11,11 @@ use std::str::FromStr;
 
 /// The most instances that a model may have.
 const MAX_INSTANCES: u32 = 10_000;
+/// The most nodes of a zone that are tried.
+const MAX_NODES: u32 = 1_000;
+/// Where nodes are sized, an instance without a price weighs this share of a node, and one with a price at most that of a
+/// node without.
+const NEGLIGIBLE: f64 = 1e-4;
 /// Without a range, another number goes up to this many times today's, and to at least this many steps.
 const TIMES_TODAY: f64 = 16.0;
 const STEPS: f64 = 1024.0;
@@ -51,6 +58,11 @@ pub(super) struct Dial {
     pub(super) today: Option<String>,
     /// Of one step, if the model has prices.
     pub(super) price: Option<f64>,
+    /// What a step adds to the sum that the search makes small.
+    pub(super) weight: f64,
+    /// For instances: the CPU request and the limit that go with them, if these change.
+    pub(super) request: Option<Request>,
+    pub(super) limit: Option<Set>,
     step: (Dimension, f64),
 }
 
@@ -62,6 +74,8 @@ pub(super) enum Kind {
     Minimum {
         start: String,
     },
+    /// The nodes of this zone.
+    Nodes(usize),
     Other,
 }
 
@@ -75,14 +89,6 @@ impl Dial {
         Some(number(self.today.as_ref()?)? / self.step.1)
     }
 
-    /// What a step adds to the sum that the search makes small.
-    pub(super) fn weight(&self) -> f64 {
-        match self.kind {
-            Kind::Minimum { .. } => 0.0,
-            _ => self.price.unwrap_or(1.0),
-        }
-    }
-
     fn counting(path: String, kind: Kind, today: u32) -> Self {
         Self {
             path,
@@ -91,8 +97,20 @@ impl Dial {
             high: MAX_INSTANCES,
             today: Some(today.to_string()),
             price: None,
+            weight: 1.0,
+            request: None,
+            limit: None,
             step: (Dimension::Number, 1.0),
         }
+    }
+
+    /// Keeps it within the range that the user has named.
+    fn within(mut self, named: Option<&Varied>) -> Self {
+        if let Some((low, high)) = named.and_then(|one| one.range.as_ref()) {
+            self.low = low.parse().unwrap_or(self.low);
+            self.high = high.parse().unwrap_or(self.high);
+        }
+        self
     }
 
     /// Whole numbers have steps of 1, others of a unit in the second digit of today's value.
@@ -124,12 +142,16 @@ impl Dial {
             high: high.max(low.ceil()) as u32,
             today,
             price: None,
+            weight: 1.0,
+            request: None,
+            limit: None,
             step: (dimension, step),
         })
     }
 }
 
-/// The dials of what is varied; if nothing is, those of all services that are neither external nor replicated.
+/// The dials of what is varied; if nothing is, those of all services that are neither external nor replicated, and of
+/// all nodes with a size.
 pub(super) fn dials(
     loaded: &Loaded,
     varied: &[Varied],
@@ -153,15 +175,33 @@ pub(super) fn dials(
             dials.push(Dial::counting(path("autoscale.min"), minimum, scale.min));
             dial = Dial::counting(path("autoscale.max"), dial.kind, scale.max);
         }
-        if let Some((low, high)) = named.and_then(|one| one.range.as_ref()) {
-            dial.low = low.parse().unwrap_or(dial.low);
-            dial.high = high.parse().unwrap_or(dial.high);
-        }
-        let price = loaded.sources.value(&path("price"));
-        dial.price = price.and_then(|price| number(&price));
-        dials.push(dial);
+        dial.price = price(loaded, service);
+        dials.push(dial.within(named));
     }
-    warnings.extend(fill_prices(&mut dials));
+    for (at, zone) in loaded.model.zones.iter().enumerate() {
+        let (path, size) = (
+            format!("zones.{}.nodes", zone.name),
+            loaded.model.node_size(at),
+        );
+        let named = others
+            .iter()
+            .position(|one| one.path == path && size.is_limited());
+        let named = named.map(|position| others.remove(position));
+        if named.is_some() || varied.is_empty() && size.is_limited() {
+            let dial = Dial::counting(path, Kind::Nodes(at), zone.nodes.unwrap_or(1));
+            let (high, weight) = (MAX_NODES, size.cores.unwrap_or(1.0));
+            dials.push(
+                Dial {
+                    high,
+                    weight,
+                    price: size.price,
+                    ..dial
+                }
+                .within(named),
+            );
+        }
+    }
+    warnings.extend(weigh(&mut dials));
     for one in others {
         dials.push(Dial::other(one, loaded, bench)?);
     }
@@ -170,6 +210,42 @@ pub(super) fn dials(
         return Err(StudyError::NoSize { why });
     }
     Ok(dials)
+}
+
+/// Sets the weights of instances, and of nodes, which have their cores as weights before. Says if a price is missing.
+fn weigh(dials: &mut [Dial]) -> Option<String> {
+    let is_nodes = |dial: &Dial| matches!(dial.kind, Kind::Nodes(_));
+    let nodes = Vec::from_iter(
+        dials
+            .iter()
+            .filter(|it| is_nodes(it))
+            .map(|it| (it.price, it.weight)),
+    );
+    let warning = match nodes.iter().filter(|it| it.0.is_none()).count() {
+        _ if nodes.is_empty() => fill_prices(dials),
+        0 => None,
+        _ if dials.iter().all(|it| it.price.is_none()) => None,
+        some => Some(format!(
+            "nodes without a `price` ({some} zones) count by their cores, and there is no total cost"
+        )),
+    };
+    let dearest = dials.iter().filter_map(|it| it.price).fold(1.0, f64::max);
+    let per_core = nodes
+        .iter()
+        .filter_map(|(price, cores)| Some((*price)? / cores));
+    let per_core = per_core.reduce(f64::max).unwrap_or(dearest / NEGLIGIBLE);
+    let of_node = |(price, cores): (Option<f64>, f64)| price.unwrap_or(cores * per_core);
+    let cheapest = nodes.into_iter().map(of_node).reduce(f64::min);
+    for dial in dials {
+        dial.weight = match dial.kind {
+            Kind::Nodes(_) => of_node((dial.price, dial.weight)),
+            Kind::Minimum { .. } => 0.0,
+            _ => dial
+                .price
+                .unwrap_or(cheapest.map_or(1.0, |node| NEGLIGIBLE * node)),
+        };
+    }
+    warning
 }
 
 /// If only some services have a price, gives the others their mean, and says so.
@@ -205,6 +281,12 @@ pub(super) fn sets(dials: &[Dial], point: &Point) -> Vec<Set> {
             sets.push(Set::new(start, dial.text(count)));
         }
         sets.push(Set::new(&dial.path, dial.text(count)));
+        sets.extend(
+            dial.request
+                .iter()
+                .map(|it| it.of(count))
+                .chain(dial.limit.clone()),
+        );
     }
     sets
 }

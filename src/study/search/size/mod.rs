@@ -1,27 +1,31 @@
-//! The fewest instances, or the cheapest, with which a model meets its objectives, also while any one place is lost.
+//! The fewest instances and nodes, or the cheapest, with which a model meets its objectives, also while any one place is lost.
 //!
 //! `dials` are the numbers, and `search` decides which to try. The `tester` tests them under the same `conditions`, in
-//! all cases. If no number is enough, `remedy` tries other changes; `assumed` tries other assumed values.
+//! all cases. `containers` has other requests and limits, which may save `nodes`.
+//! If no number is enough, `remedy` tries other changes; `assumed` tries other assumed values.
 
 mod assumed;
-mod tester;
-
 mod conditions;
+mod containers;
 mod dials;
+mod nodes;
 mod record;
 mod remedy;
 mod search;
+mod tester;
 
 pub use crate::search::catalogue::Survive;
 pub use dials::Varied;
-pub use record::{Fewer, Remedy, Size, SizeOutcome, SizedValue, Totals, Trial, Turn};
+pub use record::{
+    Container, Cores, Fewer, Remedy, Size, SizeOutcome, SizedValue, Totals, Trial, Turn,
+};
 pub(crate) use tester::{Effort, Tester};
 
 use crate::StudyError;
 use crate::measure::objectives::{Objective, Verdict};
 use crate::record::Harm;
 use crate::search::advice::{Advice, ModelFile};
-use crate::search::saturation;
+use crate::search::{losses, saturation};
 use crate::trials::bench::Bench;
 use crate::trials::load::Load;
 use crate::trials::progress::Progress;
@@ -86,6 +90,9 @@ pub fn size(
     let own = unloaded.as_ref().unwrap_or(model);
     let conditions = Conditions::of(model, own, !plan.whole_run, &mut bench)?;
     warnings.extend(bench.lax_guard());
+    if matches!(plan.survive, Some(Survive::Node | Survive::Zone)) {
+        warnings.extend(losses::moves_at_once(loaded));
+    }
     let duration = conditions.apply(model.clone()).run.duration;
     progress.reserve(duration.saturating_mul(USUAL_RUNS * dials.len() as u64));
     let held_at = conditions.peak.and_then(|_| Load::of(model, None).ok());
@@ -104,6 +111,9 @@ pub fn size(
         survive: plan.survive,
         values: Vec::new(),
         instances: None,
+        nodes: None,
+        cores: None,
+        containers: Vec::new(),
         cost: None,
         today: today.ok_or_else(too_large)?.trial,
         best: None,
@@ -122,7 +132,7 @@ pub fn size(
         loaded,
         file,
     };
-    match sizing.fill(&mut record, plan.as_assumed) {
+    match sizing.fill(&mut record, plan) {
         Err(StudyError::Stopped) => record.warnings.push("stopped by the user".to_owned()),
         other => other?,
     }
@@ -133,20 +143,32 @@ pub fn size(
 }
 
 /// The objective that a trial misses only now and then: in longer runs alone, or by a few losses. Runs of the same length
-/// cannot show that one more is free of that. A backlog that grows is no such case: it ends at a certain number.
+/// cannot show that one more is free of that. A backlog that certainly grows is no such case: it ends at a certain number.
 fn rare_failure(trial: &Trial) -> Option<&Objective> {
     let worst = trial.objectives.first().filter(|_| !trial.holds)?;
     let is_rare = match worst.objective.harm() {
         Some(Harm::Wrong | Harm::Lost) => {
             worst.objective.target == 0.0 && worst.value.mean? < FEW_LOSSES
         }
+        Some(Harm::Hanging) => trial.longer_s.is_some(),
         _ => trial.longer_s.is_some() && worst.objective.is_least(),
     };
     let grows = trial
         .objectives
         .iter()
-        .any(|it| it.objective.harm() == Some(Harm::Growth));
+        .any(|it| it.objective.harm() == Some(Harm::Growth) && it.verdict == Verdict::Missed);
     (is_rare && !grows).then_some(&worst.objective)
+}
+
+/// Whether the answer is none, or has cores to spare for a node fewer.
+fn may_save_a_node(record: &Size) -> bool {
+    let used = record
+        .containers
+        .iter()
+        .map(|it| it.used * f64::from(it.instances))
+        .sum::<f64>();
+    let totals = record.nodes.zip(record.cores);
+    totals.is_none_or(|(nodes, cores)| used < cores.best * (1.0 - 1.0 / nodes.best))
 }
 
 fn too_large() -> StudyError {
@@ -164,17 +186,44 @@ struct Sizing<'a> {
 
 impl Sizing<'_> {
     /// After an error, the record has what was found until then.
-    fn fill(&self, record: &mut Size, as_assumed: bool) -> Result<(), StudyError> {
+    fn fill(&self, record: &mut Size, plan: &SizePlan) -> Result<(), StudyError> {
         let mut search = Search::new(self.tester, self.dials, Vec::new());
         let solved = search.solve();
         let shown = solved.as_ref().ok().cloned().or_else(|| search.cheapest());
         self.describe(record, &search, shown.as_ref());
-        let best = solved?;
-        let tested = search.result(&best);
+        let mut best = solved?;
+        let now = search.result(&best).filter(|_| plan.vary.is_empty());
+        let others = now.map(|now| {
+            containers::alternatives(self.loaded, self.dials, &search.demand, &now.demand)
+        });
+        let (others, mut dials) = (others.unwrap_or_default(), self.dials);
+        for other in &others {
+            if !may_save_a_node(record) {
+                break;
+            }
+            let mut rival = Search::new(self.tester, other, Vec::new());
+            let point = rival.solve()?;
+            if rival.cost_of_nodes(&point) < search.cost_of_nodes(&best) {
+                (search, best, dials) = (rival, point, other);
+                Sizing { dials, ..*self }.describe(record, &search, Some(&best));
+            }
+        }
+        Sizing { dials, ..*self }.conclude(record, &search, &best, plan.as_assumed)
+    }
+
+    /// Adds the advice or a remedy, and what the answer depends on.
+    fn conclude(
+        &self,
+        record: &mut Size,
+        search: &Search<'_>,
+        best: &Point,
+        as_assumed: bool,
+    ) -> Result<(), StudyError> {
+        let tested = search.result(best);
         let holds = tested.is_some_and(|tested| tested.trial.holds);
         if holds {
             record.outcome = SizeOutcome::Found;
-            record.advice = self.advice(&sets(self.dials, &best));
+            record.advice = self.advice(&sets(self.dials, best));
         } else {
             let remedy = search
                 .closest()
@@ -185,7 +234,7 @@ impl Sizing<'_> {
         let is_sized = |one: &&Assumption| self.dials.iter().any(|dial| dial.path == one.path());
         let assumptions = self.loaded.sources.assumptions().iter();
         let assumptions = Vec::from_iter(assumptions.filter(|one| !is_sized(one)));
-        let (answer, turns) = ((&best, holds), &mut record.depends);
+        let (answer, turns) = ((best, holds), &mut record.depends);
         let untried = assumed::turns(
             self.tester,
             self.dials,
@@ -222,22 +271,38 @@ impl Sizing<'_> {
         {
             best.verdict = Verdict::Unclear;
             record.warnings.push(format!(
-                "with one fewer, `{}` is missed in rare spells; still rarer ones may strike these numbers, so take one more",
+                "with one fewer, `{}` is missed in rare spells; still rarer ones may strike these numbers, so leave a margin",
                 rare.metric()
             ));
         }
         if let Some(best) = best.filter(|_| holds) {
-            record.instances = self.totals(best, |_| Some(1.0));
-            record.cost = self.totals(best, |dial| dial.price);
+            let (model, has_nodes) = (&self.loaded.model, !search.node_dials().is_empty());
+            let of_nodes = |of: &dyn Fn(usize) -> Option<f64>| {
+                self.totals(best, |dial| match dial.kind {
+                    Kind::Nodes(zone) => of(zone),
+                    _ => Some(0.0),
+                })
+            };
+            record.instances = self.totals(best, |dial| {
+                Some(f64::from(matches!(dial.kind, Kind::Instances(_))))
+            });
+            record.nodes = of_nodes(&|_| Some(1.0));
+            record.cores = of_nodes(&|zone| model.node_size(zone).cores);
+            let is_free = |dial: &Dial| has_nodes && matches!(dial.kind, Kind::Instances(_));
+            record.cost = self.totals(best, |dial| dial.price.or(is_free(dial).then_some(0.0)));
+            let found = self.tester.bench.loaded(&sets(self.dials, best));
+            if let Some((found, tested)) = found.zip(search.result(best)) {
+                record.containers = containers::describe(self.loaded, &found, &tested.demand);
+            }
         }
     }
 
-    /// `None` unless all dials are about instances, and have a weight.
-    fn totals(&self, point: &Point, weight: fn(&Dial) -> Option<f64>) -> Option<Totals> {
+    /// `None` unless all dials are about instances or nodes and have a weight, and the sum is above 0.
+    fn totals(&self, point: &Point, weight: impl Fn(&Dial) -> Option<f64>) -> Option<Totals> {
         let (mut today, mut best) = (0.0, 0.0);
         for (dial, count) in self.dials.iter().zip(point) {
             match dial.kind {
-                Kind::Instances(_) => {
+                Kind::Instances(_) | Kind::Nodes(_) => {
                     today += weight(dial)? * dial.today()?;
                     best += weight(dial)? * f64::from(*count);
                 }
@@ -245,7 +310,7 @@ impl Sizing<'_> {
                 Kind::Other => return None,
             }
         }
-        Some(Totals { today, best })
+        (best > 0.0).then_some(Totals { today, best })
     }
 
     fn advice(&self, sets: &[Set]) -> Advice {

@@ -39,7 +39,16 @@ pub struct Size {
     pub values: Vec<SizedValue>,
     /// The instances of all sized services, autoscaled ones at their maximum; null if other numbers were sized.
     pub instances: Option<Totals>,
-    /// What they cost; null without prices.
+    /// The nodes of all sized zones; absent if none were sized.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub nodes: Option<Totals>,
+    /// Their cores.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cores: Option<Totals>,
+    /// The services that share the cores of nodes, with the numbers that were found; absent without any.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub containers: Vec<Container>,
+    /// What the nodes and instances cost; null without prices.
     pub cost: Option<Totals>,
     /// What the model does as it is.
     pub today: Trial,
@@ -63,7 +72,33 @@ pub struct Size {
     pub violations: u64,
 }
 
-/// A sum over the sized services.
+/// The CPU of each instance of a service, in cores.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Container {
+    /// The service.
+    pub service: String,
+    /// Its instances; with an autoscaler, the maximum.
+    pub instances: u32,
+    /// What one of them uses on average.
+    pub used: f64,
+    /// Its `requests.cpu`.
+    pub request: Cores,
+    /// Its `cores`.
+    pub limit: Cores,
+}
+
+/// A number of cores; null where the model has none.
+#[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Cores {
+    /// As the model is.
+    pub today: Option<f64>,
+    /// With the numbers that were found.
+    pub best: Option<f64>,
+}
+
+/// A sum over the sized services or zones.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct Totals {
@@ -125,6 +160,9 @@ pub struct Trial {
     pub lost: Vec<String>,
     /// The services whose callers still send to instances that are down.
     pub unaware: Vec<String>,
+    /// The services with an instance that fits on no node at the start.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub no_room: Vec<String>,
 }
 
 /// Changes that were tried because no number is enough.

@@ -8,7 +8,7 @@ use crate::StudyError;
 
 use crate::record::bottleneck::{Bottleneck, Resource};
 
-use model::{Discovery, Model, Placement, Service, Set, Sources};
+use model::{Discovery, Model, Placement, Service, Set, Sources, ZoneId};
 
 /// A resource is short from this share on, and is multiplied by the second number.
 const BUSY: f64 = 0.5;
@@ -29,9 +29,10 @@ pub(super) fn remedies(
 ) -> Result<(Vec<Change>, bool), StudyError> {
     let (mut kept, mut sets) = (Vec::new(), Vec::new());
     // The least drastic first. More resources may be needed in two places.
-    let proposals: [Proposal<'_>; 5] = [
+    let proposals: [Proposal<'_>; 6] = [
         &|model, trial| more_zones(model, sources, trial),
         &discovery,
+        &more_nodes,
         &more_resources,
         &more_resources,
         &more_instances,
@@ -46,9 +47,9 @@ pub(super) fn remedies(
             continue;
         }
         let all = [&sets, &change, numbers].concat();
-        let mut next = tester.test(&all, Effort::Quick, &now.demand)?;
+        let mut next = tester.test(&all, Effort::Quick, &now.demand.instances)?;
         if next.as_ref().is_some_and(|it| it.trial.holds) {
-            next = tester.test(&all, Effort::Long, &now.demand)?;
+            next = tester.test(&all, Effort::Long, &now.demand.instances)?;
         }
         let Some(next) = next else { continue };
         if next.shortfall < SMALLER * now.shortfall || next.trial.lost.len() < now.trial.lost.len()
@@ -74,8 +75,11 @@ fn set(service: &Service, key: &str, value: impl ToString) -> Set {
 fn more_zones(model: &Model, sources: &Sources, trial: &Trial) -> Option<Change> {
     trial.lost.first()?;
     if let [only] = &model.zones[..] {
-        let (name, nodes) = (&only.name, only.nodes.unwrap_or(2));
-        let zones = ["", "-b", "-c"].map(|end| format!("{name}{end}: {{nodes: {nodes}}}"));
+        let name = &only.name;
+        let nodes = sources
+            .value(&format!("zones.{name}"))
+            .unwrap_or("{nodes: 2}".to_owned());
+        let zones = ["", "-b", "-c"].map(|end| format!("{name}{end}: {nodes}"));
         let zones = Set::new("zones", format!("{{{}}}", zones.join(", ")));
         return Some(("three zones".to_owned(), vec![zones]));
     }
@@ -119,7 +123,28 @@ fn short<'a>(model: &'a Model, trial: &'a Trial) -> Option<(&'a Service, &'a Bot
     (found.busy >= BUSY || found.waiting >= 1.0).then_some((service, found))
 }
 
+/// The zone of the node that is the bottleneck.
+fn full_zone(model: &Model, trial: &Trial) -> Option<ZoneId> {
+    let (zone, _) = short(model, trial)?.1.node.as_ref()?.rsplit_once('-')?;
+    model.zones.iter().position(|it| it.name == zone)
+}
+
+fn more_nodes(model: &Model, trial: &Trial) -> Option<Change> {
+    let zone = &model.zones[full_zone(model, trial)?];
+    let count = 2 * zone.nodes?;
+    let set = Set::new(format!("zones.{}.nodes", zone.name), count.to_string());
+    Some((format!("{count} nodes in zone `{}`", zone.name), vec![set]))
+}
+
 fn more_resources(model: &Model, trial: &Trial) -> Option<Change> {
+    if let Some(zone) = full_zone(model, trial) {
+        let (name, cores) = (&model.zones[zone].name, 2.0 * model.node_size(zone).cores?);
+        let set = Set::new(format!("zones.{name}.cores"), cores.to_string());
+        return Some((
+            format!("nodes of {cores} cores in zone `{name}`"),
+            vec![set],
+        ));
+    }
     let (service, found) = short(model, trial)?;
     let workers = f64::from(service.workers);
     let best = service.contention.map(|it| it.peak().round().max(1.0));

@@ -3,14 +3,14 @@
 //! 1. A run with ample instances shows how many each service keeps busy while it waits for no other.
 //! 2. From there all numbers rise together until the objectives hold. They rise from below, as more can be worse.
 //! 3. Each number is lowered as far as it goes. Then one is traded for another, as long as that is cheaper, or leaves
-//!    a wider margin at the same cost: services share their objectives.
+//!    a wider margin at the same cost: services share their objectives. Nodes have [steps of their own](super::nodes).
 //! 4. The result, and one fewer of each number, are tested on fresh replications. A surprise sends the search back.
 
 use super::dials::{Dial, Kind, Point, sets, valid};
-use super::tester::{Effort, Tested, Tester};
+use super::tester::{Demand, Effort, Tested, Tester};
 use crate::StudyError;
 use crate::measure::objectives::Verdict;
-use model::Set;
+use model::{Model, Set};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Ample instances are at least this many, and at most half busy. While more of them help, they are raised to the second
@@ -30,11 +30,11 @@ const TRADERS: usize = 4;
 /// After so many surprises, no quick test that holds is believed.
 const MISLED: usize = 3;
 
-type Found<T> = Result<T, StudyError>;
+pub(super) type Found<T> = Result<T, StudyError>;
 
 pub(super) struct Search<'a> {
     tester: &'a Tester<'a>,
-    dials: &'a [Dial],
+    pub(super) dials: &'a [Dial],
     /// Other changes of the model.
     changes: Vec<Set>,
     /// `None` if the model is not valid there.
@@ -44,8 +44,8 @@ pub(super) struct Search<'a> {
     surprises: Vec<Point>,
     /// By dial: lower counts were hopeless, and only the last step tries them again.
     floors: Point,
-    /// By service, with ample instances.
-    pub(super) demand: Vec<f64>,
+    /// With ample instances.
+    pub(super) demand: Demand,
 }
 
 impl<'a> Search<'a> {
@@ -58,7 +58,7 @@ impl<'a> Search<'a> {
             confirmed: BTreeSet::new(),
             surprises: Vec::new(),
             floors: dials.iter().map(|dial| dial.low).collect(),
-            demand: Vec::new(),
+            demand: Demand::default(),
         }
     }
 
@@ -131,9 +131,10 @@ impl<'a> Search<'a> {
     fn ample(&mut self) -> Found<Point> {
         let first = |dial: &Dial| match dial.kind {
             Kind::Instances(_) => (2 * dial.today().unwrap_or(1.0) as u32).max(AMPLE),
+            Kind::Nodes(_) => 2 * dial.today().unwrap_or(1.0) as u32,
             _ => dial.high,
         };
-        let mut point = self.point(|_, dial| first(dial));
+        let mut point = self.roomy(self.point(|_, dial| first(dial)));
         if (self.dials.iter()).all(|dial| dial.kind == Kind::Other) {
             return Ok(point);
         }
@@ -145,10 +146,17 @@ impl<'a> Search<'a> {
             };
             let helps = !holds && tested.shortfall < SMALLER * before;
             let more = self.point(|at, dial| match dial.kind {
-                Kind::Instances(of) if 2.0 * tested.demand[of] > point[at].into() => 4 * point[at],
-                Kind::Instances(_) if helps => (4 * point[at]).min(MOST_AMPLE).max(point[at]),
+                _ if busy(&tested.demand, &dial.kind)
+                    .is_some_and(|it| 2.0 * it > point[at].into()) =>
+                {
+                    4 * point[at]
+                }
+                Kind::Instances(_) | Kind::Nodes(_) if helps => {
+                    (4 * point[at]).min(MOST_AMPLE).max(point[at])
+                }
                 _ => point[at],
             });
+            let more = self.roomy(more);
             (before, self.demand) = (tested.shortfall, tested.demand);
             if more == point {
                 return Ok(point);
@@ -171,7 +179,8 @@ impl<'a> Search<'a> {
             (Kind::Minimum { .. }, _) | (_, None) => ample[at],
             (_, Some(today)) => today.round() as u32,
         });
-        let points = Vec::from_iter(rungs.chain([today, ample.clone()]));
+        let points = rungs.chain([today, ample.clone()]);
+        let points = Vec::from_iter(points.map(|point| self.roomy(point)));
         let mut missed = Vec::new();
         for point in points {
             if self.holds(&point)? {
@@ -191,11 +200,10 @@ impl<'a> Search<'a> {
     /// The count of a dial at a factor of its demand.
     fn rung(&self, at: usize, factor: f64) -> u32 {
         let dial = &self.dials[at];
+        let needed = (busy(&self.demand, &dial.kind).unwrap_or(1.0) * factor) as u32 + 1;
         match dial.kind {
-            Kind::Instances(of) => {
-                let busy = self.demand.get(of).unwrap_or(&1.0) * factor;
-                busy as u32 + 1 + u32::from(self.tester.survive.is_some())
-            }
+            Kind::Instances(_) => needed + u32::from(self.tester.survive.is_some()),
+            Kind::Nodes(_) => needed,
             Kind::Minimum { .. } => dial.high,
             Kind::Other => (f64::from(dial.low.max(1)) * factor).round() as u32,
         }
@@ -223,13 +231,24 @@ impl<'a> Search<'a> {
 
     /// From a point that holds. The minimums of autoscalers come last: until then they equal their maximums.
     fn improve(&mut self, mut best: Point) -> Found<Point> {
-        let mut order = Vec::from_iter(0..best.len());
-        order.sort_by(|a, b| self.dials[*b].weight().total_cmp(&self.dials[*a].weight()));
+        let nodes = self.node_dials();
+        let mut order = Vec::from_iter((0..best.len()).filter(|at| !nodes.contains(at)));
+        order.sort_by(|a, b| self.dials[*b].weight.total_cmp(&self.dials[*a].weight));
         let (priced, minimums): (Vec<usize>, Vec<usize>) =
-            order.iter().partition(|at| self.dials[**at].weight() > 0.0);
-        best = self.lower(best, &priced)?;
-        while let Some(better) = self.trade(&best, &priced)? {
-            best = better;
+            order.iter().partition(|at| self.dials[**at].weight > 0.0);
+        best = self.shed_nodes(best)?;
+        loop {
+            best = self.lower(best, &priced)?;
+            for dials in [&priced, &nodes] {
+                while let Some(better) = self.trade(&best, dials)? {
+                    best = better;
+                }
+            }
+            let shed = self.shed_nodes(best.clone())?;
+            if shed == best {
+                break;
+            }
+            best = shed;
         }
         self.lower(valid(self.dials, &best), &minimums)
     }
@@ -261,9 +280,8 @@ impl<'a> Search<'a> {
         let mut givers = Vec::from_iter(dials.iter().copied().filter(|at| spare(at) > 0));
         givers.sort_by_key(|at| std::cmp::Reverse(spare(at)));
         givers.truncate(TRADERS);
-        let busy = |at: &usize| match self.dials[*at].kind {
-            Kind::Instances(of) => self.demand.get(of).unwrap_or(&0.0) / f64::from(best[*at]),
-            _ => 1.0,
+        let busy = |at: &usize| {
+            busy(&self.demand, &self.dials[*at].kind).map_or(1.0, |it| it / f64::from(best[*at]))
         };
         let mut takers = dials.to_vec();
         takers.sort_by(|a, b| busy(b).total_cmp(&busy(a)));
@@ -271,7 +289,7 @@ impl<'a> Search<'a> {
         for &taker in &takers {
             for &giver in givers.iter().filter(|giver| **giver != taker) {
                 // What one and two steps of the giver pay for.
-                let ratio = self.dials[giver].weight() / self.dials[taker].weight();
+                let ratio = self.dials[giver].weight / self.dials[taker].weight;
                 let twice = if ratio == 1.0 { 1.0 } else { 2.0 * ratio };
                 for more in BTreeSet::from([ratio, twice].map(|it| (it as u32).max(1))) {
                     let traded = self.point(|at, _| match at {
@@ -298,19 +316,19 @@ impl<'a> Search<'a> {
         saved > 1e-9 || saved > -1e-9 && margin(a) > margin(b) + WIDER
     }
 
-    fn cost(&self, point: &Point) -> f64 {
+    pub(super) fn cost(&self, point: &Point) -> f64 {
         let each = self.dials.iter().zip(point);
-        each.map(|(dial, count)| dial.weight() * f64::from(*count))
+        each.map(|(dial, count)| dial.weight * f64::from(*count))
             .sum()
     }
 
     /// The point with these counts, within the ranges.
-    fn point(&self, count: impl Fn(usize, &Dial) -> u32) -> Point {
+    pub(super) fn point(&self, count: impl Fn(usize, &Dial) -> u32) -> Point {
         let within = |(at, dial): (usize, &Dial)| count(at, dial).clamp(dial.low, dial.high);
         self.dials.iter().enumerate().map(within).collect()
     }
 
-    fn holds(&mut self, point: &Point) -> Found<bool> {
+    pub(super) fn holds(&mut self, point: &Point) -> Found<bool> {
         let point = &valid(self.dials, point);
         if !self.tried.contains_key(point) {
             self.test(point, Effort::Quick)?;
@@ -355,16 +373,39 @@ impl<'a> Search<'a> {
         self.holds(point)
     }
 
+    fn sets(&self, point: &Point) -> Vec<Set> {
+        [self.changes.clone(), sets(self.dials, point)].concat()
+    }
+
+    /// `None` if it is not valid.
+    pub(super) fn model(&self, point: &Point) -> Option<Model> {
+        self.tester.bench.model(&self.sets(point))
+    }
+
+    /// Numbers with which an instance has no room do not hold.
     fn test(&mut self, point: &Point, effort: Effort) -> Found<()> {
-        let sets = [self.changes.clone(), sets(self.dials, point)].concat();
-        let tested = self.tester.test(&sets, effort, &self.demand)?;
+        let mut tested = self
+            .tester
+            .test(&self.sets(point), effort, &self.demand.instances)?;
+        if let Some(it) = tested.as_mut().filter(|it| !it.trial.no_room.is_empty()) {
+            (it.trial.holds, it.trial.verdict) = (false, Verdict::Missed);
+        }
         self.tried.insert(valid(self.dials, point), tested);
         Ok(())
     }
 }
 
-fn with(point: &Point, at: usize, count: u32) -> Point {
+pub(super) fn with(point: &Point, at: usize, count: u32) -> Point {
     let mut point = point.clone();
     point[at] = count;
     point
+}
+
+/// The instances or nodes that the work keeps busy; `None` for other dials, and while that is not known.
+fn busy(demand: &Demand, kind: &Kind) -> Option<f64> {
+    match *kind {
+        Kind::Instances(service) => demand.instances.get(service).copied(),
+        Kind::Nodes(zone) => demand.nodes.get(zone).copied(),
+        Kind::Minimum { .. } | Kind::Other => None,
+    }
 }

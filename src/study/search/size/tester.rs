@@ -1,12 +1,13 @@
 //! Tests whether the objectives hold with some numbers, in all cases, with as few replications as that takes.
 
 use super::conditions::Conditions;
+use super::containers::node_cores;
 use super::{Survive, Trial};
 use crate::StudyError;
 use crate::measure::objectives::{Judged, Judgement, Verdict};
 use crate::search::bottleneck::bottleneck;
 use crate::search::catalogue::loss_cases;
-use crate::search::losses::{gone, unaware};
+use crate::search::losses::{gone, no_room, unaware};
 use crate::trials::bench::{Bench, SEARCHING};
 use crate::trials::loss::Loss;
 use crate::trials::variant::Variant;
@@ -53,8 +54,48 @@ pub(crate) struct Tested {
     pub(crate) seconds: f64,
     /// How far all objectives together are from being met.
     pub(crate) shortfall: f64,
-    /// By service: the number of instances that it keeps busy.
-    pub(crate) demand: Vec<f64>,
+    pub(crate) demand: Demand,
+}
+
+/// What the work of a model needs.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Demand {
+    /// By service: the instances that it keeps busy, the cores of nodes that it uses, and the share of the time in which a
+    /// quota stops it.
+    pub(super) instances: Vec<f64>,
+    pub(super) cores: Vec<f64>,
+    pub(super) throttled: Vec<f64>,
+    /// By zone: the nodes that are kept busy.
+    pub(super) nodes: Vec<f64>,
+}
+
+impl Demand {
+    fn of(variant: &Variant<'_>) -> Self {
+        let (model, mut it) = (&*variant.model, Self::default());
+        for (at, service) in model.services.iter().enumerate() {
+            let mean = |figure: &str| variant.mean(&format!("services.{}.{figure}", service.name));
+            let [busy, waits, cores, throttled] = [
+                "utilization",
+                "cpu.wait",
+                "cpu.used",
+                "quota.throttled_time",
+            ]
+            .map(|it| mean(it).unwrap_or(0.0));
+            let instances = mean("instances.mean").unwrap_or(service.instances.into());
+            // An instance uses no more than one node.
+            let nodes = node_cores(model, at).map_or(0.0, |node| cores / node);
+            it.instances
+                .push((busy * (1.0 - waits) * instances).max(nodes));
+            it.cores.push(cores);
+            it.throttled.push(throttled);
+        }
+        it.nodes = vec![0.0; model.zones.len()];
+        for node in model.limited_nodes() {
+            let busy = variant.mean(&format!("nodes.{}.utilization", model.node_name(node)));
+            it.nodes[node.0] += busy.unwrap_or(0.0);
+        }
+        it
+    }
 }
 
 impl Tester<'_> {
@@ -150,17 +191,12 @@ fn tested(
     variant: &Variant<'_>,
 ) -> Result<Tested, StudyError> {
     let (model, metrics, runs) = (&*variant.model, variant.metrics(), &variant.runs);
-    let demand = model.services.iter().map(|service| {
-        let mean = |figure: &str| variant.mean(&format!("services.{}.{figure}", service.name));
-        let instances = mean("instances.mean").unwrap_or(service.instances.into());
-        mean("utilization").unwrap_or(0.0) * instances
-    });
     let lost = without.map(|loss| gone(model, loss)).transpose()?;
     Ok(Tested {
         margin: judgement.margin(),
         seconds: variant.measured_seconds() * runs.len() as f64,
         shortfall: judgement.shortfall(),
-        demand: demand.collect(),
+        demand: Demand::of(variant),
         trial: Trial {
             holds: judgement.holds(),
             verdict: judgement.verdict,
@@ -172,6 +208,7 @@ fn tested(
             bottleneck: bottleneck(model, metrics, runs),
             lost: lost.unwrap_or_default(),
             unaware: unaware(runs, metrics),
+            no_room: no_room(model),
         },
     })
 }

@@ -118,7 +118,7 @@ pub fn weakest(
     }
     let mut staged = Staged::at_peak(bench.clone(), loaded, plan.effort);
     progress.reserve(staged.stage.end.saturating_mul(entries.len() as u64));
-    let mut warnings = Vec::new();
+    let mut warnings = Vec::from_iter(crate::search::losses::moves_at_once(loaded));
     let calm = calm::settle(&mut staged, loaded, &mut warnings)?;
     let mut record = blank(&staged, loaded, &entries, warnings);
     if let Some((scale, calm)) = calm.zip(staged.screen(&[], 1)?) {

@@ -125,7 +125,7 @@ impl Generator<'_> {
         self.scaling_to_zero();
         self.standby();
         self.tenants();
-self.node_sizes();
+        self.node_sizes();
     }
 
     fn add_to_service(&mut self, service: usize, key: &str) {

@@ -11,15 +11,17 @@ impl Generator<'_> {
             let size = self.choices.of(&[
                 "cores: 1, ",
                 "cores: 0.5, reschedule_after: 5ms, ",
-                "cores: 2, memory: 2GiB, ",
-                "memory: 1GiB, reschedule_after: 50ms, ",
+                "cores: 2, memory: 3B, ",
+                "memory: 2B, reschedule_after: 50ms, ",
                 "",
             ]);
             let head = format!("z{zone}: {{");
             self.text = self.text.replacen(&head, &format!("{head}{size}"), 1);
         }
         for service in 0..self.shape.services.len() {
-            let requests = self.choices.of(&["{}", "{cpu: 0.05}", "{cpu: 0.2}"]);
+            let requests = self
+                .choices
+                .of(&["{}", "{cpu: 0.05}", "{cpu: 0.2}", "{memory: 1B}"]);
             self.add_to_service(service, &format!("    requests: {requests}\n"));
         }
     }

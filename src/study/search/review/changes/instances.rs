@@ -156,18 +156,20 @@ impl<'a> Changes<'a> {
         Some(change?.but("deployments take longer"))
     }
 
-    /// The own services whose instances have no roles.
-    fn movable(self) -> impl Iterator<Item = &'a Service> {
-        let model = self.model;
-        let is_free = move |(at, it): &(usize, &Service)| {
-            let is_broker = model.queues.iter().any(|queue| queue.broker == Some(*at));
-            !model.is_external(*at) && !it.has_leader() && !is_broker
-        };
-        model
-            .services
+    /// Whether a service is the system's own, and its instances have no roles.
+    pub(super) fn is_movable(self, at: usize) -> bool {
+        let is_broker = self
+            .model
+            .queues
             .iter()
-            .enumerate()
-            .filter(is_free)
+            .any(|queue| queue.broker == Some(at));
+        !self.model.is_external(at) && !self.model.services[at].has_leader() && !is_broker
+    }
+
+    fn movable(self) -> impl Iterator<Item = &'a Service> {
+        let services = self.model.services.iter().enumerate();
+        services
+            .filter(move |(at, _)| self.is_movable(*at))
             .map(|(_, it)| it)
     }
 }

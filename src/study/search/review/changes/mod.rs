@@ -2,6 +2,7 @@
 
 mod calls;
 mod instances;
+mod nodes;
 mod resources;
 
 pub(super) use resources::short;

@@ -4,6 +4,7 @@ use super::{Change, Changes, Kind, listed, path, set};
 use crate::search::capacity::{Bottleneck, Resource};
 use crate::search::review::Fill;
 use crate::trials::quantity::significant;
+use itertools::Itertools;
 use model::Set;
 
 impl Changes<'_> {
@@ -13,7 +14,9 @@ impl Changes<'_> {
             .iter()
             .filter_map(|(it, times)| self.enlarged(it, *times));
         let (words, sets): (Vec<String>, Vec<Set>) = each.unzip();
-        let drawback = if short.iter().any(|(it, _)| it.resource == Resource::Cores) {
+        let drawback = if short.iter().any(|(it, _)| it.node.is_some()) {
+            "larger nodes"
+        } else if short.iter().any(|(it, _)| it.resource == Resource::Cores) {
             "larger instances"
         } else if short.iter().any(|(it, _)| it.resource == Resource::Workers) {
             "more workers need more CPU and memory"
@@ -24,6 +27,9 @@ impl Changes<'_> {
     }
 
     fn enlarged(self, it: &Bottleneck, times: f64) -> Option<(String, Set)> {
+        if let Some(zone) = self.zone_of(it) {
+            return self.larger_nodes(zone, times);
+        }
         let service = self.own(&it.service)?;
         let mut queues = self.model.queues.iter();
         let queue = queues.find(|queue| Some(&queue.name) == it.queue.as_ref());
@@ -74,8 +80,16 @@ impl Changes<'_> {
         })
     }
 
-    /// So many times the instances of each service; with an autoscaler, its maximum.
+    /// So many times the instances of each service; with an autoscaler, its maximum. If a node is short, more
+    /// instances need more nodes.
     pub(crate) fn more(self, short: &[(&Bottleneck, f64)]) -> Option<Change> {
+        let zones = short
+            .iter()
+            .filter_map(|(it, times)| Some((self.zone_of(it)?, *times)));
+        let zones = Vec::from_iter(zones.unique_by(|it| it.0));
+        if !zones.is_empty() {
+            return self.more_nodes(&zones);
+        }
         let (mut words, mut sets) = (Vec::new(), Vec::<Set>::new());
         for (it, times) in short {
             let Some(service) = self.own(&it.service).filter(|it| !it.has_leader()) else {
@@ -102,10 +116,11 @@ pub(crate) fn short<'a>(
     fills: &'a [Fill],
     times: f64,
 ) -> Vec<(&'a Bottleneck, f64)> {
-    let is_first = |it: &&Fill| {
-        (&it.used.service, it.used.resource, &it.used.pool)
-            == (&first.service, first.resource, &first.pool)
+    let key = |it: &'a Bottleneck| match &it.node {
+        Some(node) => (node.rsplit_once('-').map_or("", |it| it.0), None, &None),
+        None => (&*it.service, Some(it.resource), &it.pool),
     };
+    let is_first = |it: &&'a Fill| key(&it.used) == key(first);
     let wanted = fills
         .iter()
         .find(is_first)
