@@ -12,6 +12,7 @@ from pathlib import Path
 
 HERE = Path(__file__).parent
 POSTGRES, COLLECTOR = 28415, 28417
+INHERITED = ("PATH", "NODE_PATH", "LANG", "PYTHONDONTWRITEBYTECODE")
 ENVIRONMENT = {
     "OTEL_EXPORTER_OTLP_ENDPOINT": f"http://127.0.0.1:{COLLECTOR}",
     "OTEL_EXPORTER_OTLP_PROTOCOL": "http/protobuf",
@@ -19,7 +20,7 @@ ENVIRONMENT = {
     "OTEL_LOGS_EXPORTER": "none",
     "OTEL_NODE_RESOURCE_DETECTORS": "env,serviceinstance",
     "OTEL_BSP_SCHEDULE_DELAY": "1000",
-} | {name: os.environ[name] for name in ("PATH", "NODE_PATH", "LANG") if name in os.environ}
+} | {name: os.environ[name] for name in INHERITED if name in os.environ}
 
 
 def put_first(pid: int) -> None:
@@ -28,9 +29,29 @@ def put_first(pid: int) -> None:
     Path(f"/proc/{pid}/autogroup").write_text("-20")
 
 
+def go_first() -> None:
+    """Puts this process first in a session of its own, so that no other process gains by it."""
+    if os.getsid(0) != os.getpid():
+        try:
+            os.setsid()
+        except PermissionError:
+            raise SystemExit("--first needs a session of its own: use `setsid --wait`") from None
+    put_first(os.getpid())
+
+
 def is_listening(port: int) -> bool:
     with socket.socket() as probe:
         return probe.connect_ex(("127.0.0.1", port)) == 0
+
+
+def becomes_free(port: int) -> bool:
+    """Workers end after their master."""
+    deadline = time.monotonic() + 5
+    while is_listening(port):
+        if time.monotonic() > deadline:
+            return False
+        time.sleep(0.1)
+    return True
 
 
 class Cluster:
@@ -66,6 +87,29 @@ class Cluster:
                 raise RuntimeError(f"{name} does not start:\n{log.read_text()[-2000:]}")
             time.sleep(0.1)
 
+    def start_pinned(
+        self, name: str, cores: str, command: str, variables: dict[str, str], sockets: list[int]
+    ) -> None:
+        """Linux shares a core evenly among sessions, as it does among containers."""
+        with (self.work / f"{name}.log").open("a") as output:
+            process = self.processes[name] = subprocess.Popen(
+                ["taskset", "--cpu-list", cores, *shlex.split(command)],
+                cwd=self.app,
+                env=variables | ENVIRONMENT,
+                start_new_session=True,
+                pass_fds=sockets,
+                stdout=output,
+                stderr=output,
+            )
+        if os.getpriority(os.PRIO_PROCESS, 0) == -20:
+            put_first(process.pid)
+
+    def check(self) -> None:
+        for name, process in self.processes.items():
+            if process.poll() is not None:
+                log = (self.work / f"{name}.log").read_text()
+                raise RuntimeError(f"{name} has ended:\n{log[-2000:]}")
+
     def kill(self, name: str) -> None:
         process = self.processes.pop(name)
         with suppress(ProcessLookupError):
@@ -74,9 +118,7 @@ class Cluster:
 
     def restart(self, name: str) -> None:
         port, command, variables = self.commands[name]
-        deadline = time.monotonic() + 5
-        while is_listening(port) and time.monotonic() < deadline:  # Workers end after their master.
-            time.sleep(0.1)
+        becomes_free(port)
         self.start(name, port, command, **variables)
 
     def close(self) -> None:
@@ -126,7 +168,7 @@ class Cluster:
 
     def pids(self) -> list[int]:
         """The processes that were started, and their children."""
-        pids = [process.pid for process in self.processes.values()]
+        pids = [process.pid for process in list(self.processes.values())]
         for pid in list(pids):
             with suppress(OSError):
                 pids += map(int, Path(f"/proc/{pid}/task/{pid}/children").read_text().split())

@@ -24,6 +24,10 @@ class Outcome:
     """How much later than planned it was sent."""
 
 
+def percentile(values: list[float], share: float) -> float | None:
+    return round(sorted(values)[int(share * len(values))], 1) if values else None
+
+
 def connect() -> aiohttp.ClientSession:
     return aiohttp.ClientSession(
         connector=aiohttp.TCPConnector(limit=0, keepalive_timeout=2),

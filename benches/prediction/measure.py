@@ -1,83 +1,64 @@
 """Starts a system, traces or measures it, and stops it."""
 
 import argparse
-import asyncio
-import importlib
 import json
-import os
 import re
-import signal
 import statistics
-import sys
-import tempfile
-import threading
 import time
 from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
-from . import collector, load
-from .cluster import HERE, Cluster, put_first
-from .load import Event, Outcome
-from .system import Request, Scenario, System
+from . import collector
+from .cluster import HERE
+from .load import Outcome, percentile
+from .rig import Rig, Run, open_rig
+from .system import Compose, Request, Scenario
 
 
-def percentile(values: list[float], share: float) -> float | None:
-    return round(sorted(values)[int(share * len(values))], 1) if values else None
-
-
-def settle(system: System) -> None:
-    """Waits until the backlog of the last run is gone, and its spans have arrived."""
-    for _ in range(30):
-        if asyncio.run(load.throughput(system, 1, 1)) >= 2:
-            time.sleep(2)
-            return
-    raise RuntimeError("the system does not answer")
-
-
-def run(
-    system: System, cluster: Cluster, scenario: Scenario, seed: str
-) -> tuple[list[Outcome], float]:
-    """Returns what became of each request, and the cores that the system used."""
-    events: list[Event] = []
-    if slow := scenario.slow:
-        events.append((slow.at_s, lambda: cluster.sql(f"UPDATE knob SET factor = {slow.factor}")))
-        events.append((slow.at_s + slow.for_s, lambda: cluster.sql("UPDATE knob SET factor = 1")))
-    if crash := scenario.crash:
-        events.append((crash.at_s, lambda: cluster.kill(crash.instance)))
-    settle(system)
-    collector.exports.clear()
-    cpu, start = cluster.cpu_seconds(), time.monotonic()
-    outcomes = asyncio.run(load.open_loop(system, scenario, seed, events))
-    cores = (cluster.cpu_seconds() - cpu) / (time.monotonic() - start)
-    if crash:
-        cluster.restart(crash.instance)
-    good, lag = sum(o.is_ok for o in outcomes), max(o.lag_ms for o in outcomes)
-    if good < 0.9 * len(outcomes):  # A service may never recover from overload.
-        for name in [name for name in cluster.processes if name not in ("postgres", "redis")]:
-            cluster.kill(name)
-            cluster.restart(name)
-        settle(system)
-        asyncio.run(load.throughput(system, system.clients, 2))
-    print(f"{seed}: {good} of {len(outcomes)} good, {cores:.2f} cores, lag up to {lag:.0f} ms")
-    return outcomes, cores
-
-
-def trace(system: System, cluster: Cluster, folder: Path) -> dict[str, Any]:
-    rates = {}
-    for name, scenario in system.traced.items():
-        outcomes, _ = run(system, cluster, scenario, name)
+def trace(rig: Rig, folder: Path) -> dict[str, Any]:
+    rates, cpu = {}, {}
+    for name, scenario in rig.system.traced.items():
+        rig.variant({}).settle()
+        time.sleep(2)  # Earlier spans arrive.
+        run = rig.variant({}).run(scenario, name)
         time.sleep(2)
         collector.write(folder / "traces" / f"{name}.json.gz")
-        rates[name] = round(len(outcomes) / scenario.duration_s, 1)
-    return {"traced_rate": rates}
+        rates[name] = round(len(run.outcomes) / scenario.duration_s, 1)
+        cpu[name] = round(run.cpu_ms_per_request, 1)
+    return {"traced_rate": rates, "traced_cpu_ms_per_request": cpu}
 
 
-def capacity(system: System, cluster: Cluster) -> dict[str, Any]:
-    settle(system)
-    rate = asyncio.run(load.throughput(system, system.clients, 30))
-    print(f"capacity: {rate:.1f}/s")
-    return {"capacity": round(rate, 1), "bottleneck": system.bottleneck}
+def capacity(rig: Rig) -> dict[str, Any]:
+    rates = [round(rig.variant({}).throughput(10), 1) for _ in range(3)]
+    print(f"capacity: {rates}")
+    return {
+        "capacity": round(statistics.fmean(rates), 1),
+        "capacity_repeats": rates,
+        "bottleneck": rig.system.bottleneck,
+    }
+
+
+def sustained(rig: Rig, capacity: float) -> dict[str, Any]:
+    """The highest random load, in tenths of the capacity, at which 99 % of the requests succeed
+    and fewer jobs are left than requests come in a second."""
+    tried: dict[int, dict[str, Any]] = {}
+    tenths = 9
+    while tenths and tenths not in tried:
+        rate = round(capacity * tenths / 10)
+        run = rig.variant({}).run(Scenario(f"{rate}/s", rate, 25), f"sustained:{tenths}")
+        availability = round(statistics.fmean(o.is_ok for o in run.outcomes), 4)
+        holds = availability >= 0.99 and run.backlog < rate
+        tried[tenths] = {
+            "sent_rate": round(len(run.outcomes) / 25, 1),
+            "holds": holds,
+            "availability": availability,
+            "backlog": run.backlog,
+            "cpu_ms_per_request": round(run.cpu_ms_per_request, 1),
+        }
+        tenths += 1 if holds else -1
+    rates = [step["sent_rate"] for step in tried.values() if step["holds"]]
+    return {"sustained": max(rates, default=0), "sustained_steps": list(tried.values())}
 
 
 def figures(request: Request, repeats: list[list[Outcome]]) -> dict[str, Any]:
@@ -92,21 +73,28 @@ def figures(request: Request, repeats: list[list[Outcome]]) -> dict[str, Any]:
     }
 
 
-def scenarios(system: System, cluster: Cluster, repeats: int) -> dict[str, Any]:
-    runs: dict[Scenario, list[tuple[list[Outcome], float]]] = {s: [] for s in system.scenarios}
+def scenarios(rig: Rig, repeats: int) -> dict[str, Any]:
+    system = rig.system
+    runs: dict[str, list[Run]] = {scenario.name: [] for scenario in system.scenarios}
     for repeat in range(1, repeats + 1):
-        for scenario, results in runs.items():
-            results.append(run(system, cluster, scenario, f"{scenario.name}:{repeat}"))
+        for scenario in system.scenarios:
+            seed = f"{scenario.baseline or scenario.name}:{repeat}"
+            runs[scenario.name].append(rig.variant(scenario.change).run(scenario, seed))
+    rig.stop_changed()
     entries = []
-    for scenario, results in runs.items():
-        counted = [[o for o in outcomes if o.at_s >= scenario.skip_s] for outcomes, _ in results]
+    for scenario in system.scenarios:
+        results = runs[scenario.name]
+        counted = [[o for o in run.outcomes if o.at_s >= scenario.skip_s] for run in results]
         entry = asdict(scenario)
         if scenario.slow:
             entry["slow"]["service"] = "postgres"
         entry["requests"] = {r.name: figures(r, counted) for r in system.requests}
         seconds = scenario.duration_s - scenario.skip_s
         entry["sent_rate"] = [round(len(each) / seconds, 1) for each in counted]
-        entry["cores"] = [round(cores, 2) for _, cores in results]
+        entry["cores"] = [round(run.cores, 2) for run in results]
+        entry["cpu_ms_per_request"] = [round(run.cpu_ms_per_request, 1) for run in results]
+        if isinstance(system.start, Compose):
+            entry["backlog"] = [run.backlog for run in results]
         entry["max_lag_ms"] = [round(max(o.lag_ms for o in each), 1) for each in counted]
         entries.append(entry)
     return {"scenarios": entries}
@@ -121,35 +109,25 @@ def record(file: Path, news: dict[str, Any]) -> None:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("system", choices=sorted(p.parent.name for p in HERE.glob("*/system.py")))
-    parser.add_argument("steps", nargs="+", choices=["traces", "capacity", "scenarios"])
+    parser.add_argument(
+        "steps", nargs="+", choices=["traces", "capacity", "sustained", "scenarios"]
+    )
     parser.add_argument("--repeats", type=int, default=2)
     parser.add_argument("--out", type=Path, help="a folder; by default that of the system")
     parser.add_argument("--first", action="store_true", help="take the CPU first (needs root)")
     arguments = parser.parse_args()
-    system: System = importlib.import_module(f"{__package__}.{arguments.system}.system").SYSTEM
     folder: Path = arguments.out or HERE / arguments.system
     folder.mkdir(parents=True, exist_ok=True)
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
-    collector.start()
-    with tempfile.TemporaryDirectory() as work:
-        cluster = Cluster(HERE / arguments.system / "app", Path(work))
-        if arguments.first:
-            put_first(os.getpid())
-            threading.Thread(target=cluster.stay_first, daemon=True).start()
+    file = folder / "measured.json"
+    with open_rig(arguments.system, arguments.first) as rig:
         steps = {
-            "traces": lambda: trace(system, cluster, folder),
-            "capacity": lambda: capacity(system, cluster),
-            "scenarios": lambda: scenarios(system, cluster, arguments.repeats),
+            "traces": lambda: trace(rig, folder),
+            "capacity": lambda: capacity(rig),
+            "sustained": lambda: sustained(rig, json.loads(file.read_text())["capacity"]),
+            "scenarios": lambda: scenarios(rig, arguments.repeats),
         }
-        try:
-            cluster.start_postgres()
-            system.start(cluster)
-            settle(system)
-            asyncio.run(load.throughput(system, system.clients, 8))  # warms it up
-            for step in arguments.steps:
-                record(folder / "measured.json", steps[step]())
-        finally:
-            cluster.close()
+        for step in arguments.steps:
+            record(file, steps[step]())
 
 
 if __name__ == "__main__":

@@ -1,9 +1,14 @@
 """What the harness needs to know about a system."""
 
+import importlib
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from .cluster import Cluster
+
+Settings = dict[str, int]
+"""Changes of a system: `SERVICE.instances`, `.workers` and `.cores`; `SERVICE.timeout_ms` and
+`.attempts` of the calls to it; `machine.nodes`, and `machine.cores` of each node."""
 
 
 @dataclass(frozen=True)
@@ -39,11 +44,45 @@ class Scenario:
     skip_s: int = 5
     slow: Slow | None = None
     crash: Crash | None = None
+    change: Settings = field(default_factory=dict)
+    baseline: str | None = None
+    """The same scenario without the change. It comes shortly before, and has the same requests."""
+
+
+@dataclass(frozen=True)
+class Knob:
+    """An option or variable of a service in the Compose file."""
+
+    service: str
+    name: str
+    value: Callable[[int], int] = int
+    """What it must be for a setting."""
+    most: int = 1_000_000
+
+
+@dataclass(frozen=True)
+class Compose:
+    """A system that is started as its Compose file says."""
+
+    knobs: dict[str, Knob]
+    """By the key of their setting. Instances and cores need none."""
+    queue: tuple[int, str]
+    """The Redis database and list in which jobs wait."""
+    variables: dict[str, str] = field(default_factory=dict)
+    """For all services, in place of what their image has."""
+
+
+@dataclass(frozen=True)
+class Objectives:
+    """For each type of request."""
+
+    availability: float
+    p95_ms: int
 
 
 @dataclass(frozen=True)
 class System:
-    start: Callable[[Cluster], None]
+    start: Callable[[Cluster], None] | Compose
     port: int
     probes: list[str]
     """The URLs that Compose's health checks ask every 10 seconds."""
@@ -54,3 +93,10 @@ class System:
     traced: dict[str, Scenario]
     scenarios: list[Scenario]
     """The calm one comes first."""
+    objectives: Objectives | None = None
+    needs_postgres: bool = True
+
+
+def find(name: str) -> System:
+    system: System = importlib.import_module(f"{__package__}.{name}.system").SYSTEM
+    return system
