@@ -2,7 +2,6 @@
 
 import json
 from collections.abc import Iterator
-from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from functools import partial
 from typing import Literal
@@ -91,7 +90,7 @@ class Adviser:
             yield Promise(source, words, "meets", rate, answer["settings"])
 
     def review(self, source: str, rate: float) -> Iterator[Promise]:
-        answer = self.model.ask("review", self.given(rate), "--as-assumed")
+        answer = self.model.ask("review", self.given(rate), "--effort", 0.25, "--as-assumed")
         share = self.model.of_users((answer.get("headroom") or {}).get("capacity") or {})
         for each in answer["recommendations"]:
             change, settings = each["change"], each["settings"]
@@ -124,15 +123,12 @@ def ask(model: Model, system: System, measured: Json) -> list[Promise]:
     questions = [("review", REVIEWED_LOAD, partial(adviser.review))]
     questions += [("tune", TUNED_LOAD, partial(adviser.tune, callee=callee, request=slowest))]
     questions += [("size", load, partial(adviser.size)) for load in SIZED_LOADS]
-
-    def answer(index: int) -> list[Promise]:
-        command, load, question = questions[index]
+    promises: list[Promise] = []
+    for command, load, question in questions:
         rate = round(load * measured["capacity"])
         source = f"{command} at {rate}/s"
         try:
-            return list(question(source, rate))
+            promises += question(source, rate)
         except Refused as error:
-            return [Promise(source, str(error), "none")]
-
-    with ThreadPoolExecutor(2) as pool:
-        return [promise for each in pool.map(answer, range(len(questions))) for promise in each]
+            promises.append(Promise(source, str(error), "none"))
+    return promises

@@ -4,6 +4,8 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 
+import yaml
+
 from . import compose
 from .model import Json, Model, namesake
 from .system import Compose, Settings
@@ -40,7 +42,10 @@ def apply(
     settings: Settings = {}
     edits, obstacles = [], []
     calls = {model.path(key): key for key in system.knobs}
-    values = dict(leaf for each in advised.items() for leaf in leaves(*each))
+    parsed = {path: yaml.safe_load(str(value)) for path, value in advised.items()}
+    values = dict(leaf for each in parsed.items() for leaf in leaves(*each))
+    imported = yaml.safe_load(model.file.read_text())
+    today = dict(leaf for each in imported.items() for leaf in leaves(*each))
     for path, key in calls.items():  # A whole policy without a retry has one attempt.
         if key.endswith(".attempts") and path.removesuffix(".retry.attempts") in advised:
             values.setdefault(path, 1)
@@ -65,5 +70,6 @@ def apply(
                 settings[key] = number(value)
                 edits += new
         except ValueError as error:
-            obstacles.append(f"{path}={value} ({error})")
+            if value != today.get(path, today.get(f"{path}.assumed")):
+                obstacles.append(f"{path}={value} ({error})")
     return settings, edits, obstacles

@@ -13,6 +13,7 @@ if not __package__:  # It runs as a script.
     sys.path[0] = str(Path(__file__).resolve().parent.parent)
 
 from prediction.accuracy import score_capacity, score_scenarios
+from prediction.cluster import go_first
 from prediction.model import Model, Refused, call
 from prediction.system import find
 
@@ -34,6 +35,8 @@ def main() -> None:
         sys.exit(f"{packed} is missing: `python3 -m prediction.measure {folder.name} traces`")
     if arguments.advice and not find(folder.name).objectives:
         sys.exit(f"{folder.name} has no objectives, which --advice needs")
+    if arguments.first:
+        go_first()
     measured = json.loads((folder / "measured.json").read_text())
     with tempfile.TemporaryDirectory() as work:
         traces, file = Path(work, "traces.json"), Path(work, "model.yaml")

@@ -109,14 +109,17 @@ def score_advice(model: Model, name: str, measured: Json, deadline: float, is_fi
     """Runs get shorter if the time is short, but no promise is left out."""
     system = find(name)
     assert system.objectives and isinstance(system.start, Compose)
-    promises = ask(model, system, measured)
     print(
         f"\nadvice for {100 * system.objectives.availability:g} % and a p95 of "
         f"{system.objectives.p95_ms} ms; figures are those of the worst type of request"
     )
     verdicts: Counter[str] = Counter()
     with open_rig(name, is_first) as rig:
+        promises = ask(model, system, measured)
         plans = [(p, *apply(model, rig.app, system.start, p.settings)) for p in promises]
+        for promise, settings, _, obstacles in plans:
+            if promise.kind in ("capacity", "goodput", "no harm") and not (settings or obstacles):
+                obstacles.append("it changes no setting of the real system")
         runs = [
             0 if obstacles or promise.kind == "none" else 4 if settings else 2
             for promise, settings, _, obstacles in plans
