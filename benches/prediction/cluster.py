@@ -60,6 +60,7 @@ class Cluster:
     def __init__(self, app: Path, work: Path) -> None:
         self.app = app
         self.work = work
+        self.ended_cpu_s = 0.0
         self.database = app.parent.name
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
         self.commands: dict[str, tuple[int, str, dict[str, str]]] = {}
@@ -111,7 +112,9 @@ class Cluster:
                 raise RuntimeError(f"{name} has ended:\n{log[-2000:]}")
 
     def kill(self, name: str) -> None:
+        before = self.cpu_seconds()
         process = self.processes.pop(name)
+        self.ended_cpu_s += before - self.cpu_seconds()
         with suppress(ProcessLookupError):
             os.killpg(process.pid, signal.SIGINT if name == "postgres" else signal.SIGKILL)
         process.wait()
@@ -174,13 +177,20 @@ class Cluster:
                 pids += map(int, Path(f"/proc/{pid}/task/{pid}/children").read_text().split())
         return pids
 
-    def cpu_seconds(self) -> float:
-        ticks = 0
+    def stats(self) -> list[list[str]]:
+        """Of each process, the fields of its `stat` from the state on."""
+        stats = []
         for pid in self.pids():
             with suppress(OSError):
-                fields = Path(f"/proc/{pid}/stat").read_text().rsplit(")", 1)[1].split()
-                ticks += sum(map(int, fields[11:15]))
-        return ticks / os.sysconf("SC_CLK_TCK")
+                stats.append(Path(f"/proc/{pid}/stat").read_text().rsplit(")", 1)[1].split())
+        return stats
+
+    def cpu_seconds(self) -> float:
+        ticks = sum(int(field) for fields in self.stats() for field in fields[11:15])
+        return self.ended_cpu_s + ticks / os.sysconf("SC_CLK_TCK")
+
+    def wants_cpu(self) -> bool:
+        return any(fields[0] in "RD" for fields in self.stats())
 
     def stay_first(self) -> None:
         """Never returns: every backend of PostgreSQL opens a session of its own."""

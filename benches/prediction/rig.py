@@ -61,7 +61,7 @@ class Variant:
         while time.monotonic() < deadline:
             before = self.cluster.cpu_seconds()
             time.sleep(0.3)
-            if self.cluster.cpu_seconds() - before < 0.025:
+            if self.cluster.cpu_seconds() - before < 0.025 and not self.cluster.wants_cpu():
                 return True
         return False
 
