@@ -61,13 +61,8 @@ pub(crate) fn import(args: ImportArgs) -> Result<Exit, Exit> {
     request.namespaces = args.namespace;
     let job = work::prepare(&project, request)?;
     let model = job.destination.model.clone().unwrap_or_default();
-    match out {
-        None => terminal::print_data(&model),
-        Some(out) if existing.is_none() => {
-            crate::files::write_new(out, &model).map_err(|error| unwritable(out, &error))?;
-        }
-        Some(out) if fs::read(out).is_ok_and(|text| text.starts_with(model.as_bytes())) => {}
-        Some(out) => return Err(exists(out)),
+    if let (Some(out), None) = (out, existing) {
+        crate::files::write_new(out, &model).map_err(|error| unwritable(out, &error))?;
     }
     let mut style = terminal::style();
     if out.is_none() {
@@ -75,11 +70,10 @@ pub(crate) fn import(args: ImportArgs) -> Result<Exit, Exit> {
     }
     let answer = work::answer(job, None)?;
     let checked = &answer.result.model;
-    let doubt = checked.strip_prefix(&model).unwrap_or_default();
     match out {
-        None => terminal::print_data(doubt),
+        None => terminal::print_data(checked),
         Some(out) if existing.is_none() => {
-            append(out, doubt).map_err(|error| unwritable(out, &error))?;
+            replace(out, &model, checked).map_err(|error| unwritable(out, &error))?;
         }
         Some(out) if answer.stopped || fs::read(out).is_ok_and(|it| it == checked.as_bytes()) => {}
         Some(out) => return Err(exists(out)),
@@ -109,14 +103,13 @@ pub(crate) fn import(args: ImportArgs) -> Result<Exit, Exit> {
     Ok(Exit::Done)
 }
 
-fn append(out: &Path, text: &str) -> io::Result<()> {
-    if text.is_empty() {
-        return Ok(());
+/// Brings a file with the `old` model up to date.
+fn replace(out: &Path, old: &str, new: &str) -> io::Result<()> {
+    match new.strip_prefix(old) {
+        Some("") => Ok(()),
+        Some(end) => (fs::File::options().append(true).open(out)?).write_all(end.as_bytes()),
+        None => fs::remove_file(out).and_then(|()| crate::files::write_new(out, new)),
     }
-    fs::File::options()
-        .append(true)
-        .open(out)?
-        .write_all(text.as_bytes())
 }
 
 fn unwritable(out: &Path, error: &io::Error) -> Exit {

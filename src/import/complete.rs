@@ -6,7 +6,7 @@ use crate::distribution::Distribution;
 use crate::names::{self, UsedNames};
 use crate::proxied;
 use crate::system::{Endpoint, Origin, Queue, Rate, Service, Sourced, Step, System, Workload};
-use crate::{Options, brokers, concurrency, cycles, pools};
+use crate::{Options, brokers, concurrency, cycles, machines, pools};
 use std::collections::BTreeSet;
 
 /// The work of a request if nothing is known about it, at an instance with a whole core. One with less is taken to
@@ -53,6 +53,7 @@ pub(crate) fn complete(options: &Options, system: &mut System) {
     crate::splits::apply(system);
     crate::config::apply_rates(system);
     pools::add(system);
+    machines::add(system);
     concurrency::add(options.workers, system);
 }
 

@@ -1,9 +1,9 @@
 //! Decides how many requests an instance serves at a time, and on how many cores, from what files state and traces show.
 //! What neither does is written as an assumption with its range.
 
-use crate::distribution::digits;
-use crate::guess;
-use crate::system::{Origin, Service, Sourced, System};
+use crate::distribution::{Distribution, digits};
+use crate::system::{Origin, Service, Sourced, Step, System};
+use crate::{guess, machines};
 use std::collections::BTreeMap;
 
 /// How busy a service was in the traces.
@@ -12,6 +12,8 @@ pub(crate) struct Load {
     /// For each request from outside: the seconds that requests were at the service, and those that were its own time.
     pub(crate) serving: f64,
     pub(crate) working: f64,
+    /// The requests that came to it for each one from outside.
+    pub(crate) requests: f64,
     /// The nanoseconds that 99 % of the stretches of own time stay below.
     pub(crate) long_work: f64,
     /// On so many cores, requests would have slowed each other down more, if all own time were CPU time.
@@ -29,6 +31,8 @@ pub(crate) struct Load {
 pub(crate) enum CpuShare {
     /// The traces may make a share likely, and refute those above `high`.
     Unknown { likely: Option<f64>, high: f64 },
+    /// The traces do not show it. The stretch of a shared machine was taken out of their times with this one.
+    Likely(f64),
     /// Requests slowed each other down as with this share.
     Shared(Sourced<f64>),
     /// All of it, for one request after the other, as in an event loop.
@@ -46,29 +50,40 @@ impl Default for CpuShare {
     }
 }
 
+impl CpuShare {
+    /// The share, or its guess. A handler mostly computes between its calls; a store also waits for disks and locks.
+    pub(crate) fn likely(&self, is_store: bool) -> f64 {
+        match self {
+            Self::Unknown { likely, high } => likely
+                .unwrap_or(if is_store { 0.5 } else { 1.0 })
+                .min(*high),
+            Self::Likely(share) | Self::Shared(Sourced { value: share, .. }) => *share,
+            Self::InTurn(_) | Self::Throttled => 1.0,
+        }
+    }
+}
+
 /// The workers of a server that has no limit.
 const UNLIMITED: u32 = 10_000;
 /// Those of an unknown server: many, so that the guess seldom makes a queue.
 const MANY: u32 = 1_000;
 /// Those of an unknown pool of threads: Tomcat's default.
 const THREADS: u32 = 200;
-/// The cores of a large machine.
-const MACHINE: f64 = 64.0;
+/// Why a limit that the spans of the first service show is no measurement.
+pub(crate) const CALLERS_LIMIT: &str =
+    "never more at a time, but that may be the limit of its callers' connections";
 const SEE_CORES: &str = "the cores of its machine";
 const SEE_WORKERS: &str = "gunicorn --threads, server.tomcat.threads.max";
-const SEE_CPU: &str = "its CPU metrics, which import reads";
+pub(crate) const SEE_CPU: &str = "its CPU metrics, which import reads";
 
 /// Sets `cores`, `workers` and `threading` of all services. `workers` is the user's number for those that have none.
 pub(crate) fn add(workers: Option<u32>, system: &mut System) {
-    let rate: f64 = system
-        .workloads
-        .iter()
-        .map(|workload| workload.rate.value.mean())
-        .sum();
+    let rate = system.rate();
     for service in &mut system.services {
         let instances = service.instance_count();
         let rate = rate / f64::from(instances);
         let configured = std::mem::take(&mut service.keys);
+        add_unseen_work(service, rate);
         add_cores(service, rate);
         add_workers(service, rate, workers);
         add_threading(service);
@@ -78,6 +93,29 @@ pub(crate) fn add(workers: Option<u32>, system: &mut System) {
         for (key, Sourced { value, origin }) in configured {
             service.set(key, value, origin);
         }
+    }
+}
+
+/// If metrics show more CPU time than the spans have, each request gets its part of the rest.
+fn add_unseen_work(service: &mut Service, rate: f64) {
+    let (Some(used), rate) = (
+        &service.cpu_used,
+        rate * f64::from(service.instance_count()),
+    ) else {
+        return;
+    };
+    let rest = used.value / rate - service.load.working;
+    let time = 1e9 * rest / service.load.requests;
+    if rest > 0.05 * service.load.working && time.is_finite() {
+        let step = Step::Compute(Sourced::new(
+            Distribution::Constant(time),
+            used.origin.clone(),
+        ));
+        for endpoint in &mut service.endpoints {
+            endpoint.steps.insert(0, step.clone());
+        }
+        service.load.working += rest;
+        service.load.serving += rest;
     }
 }
 
@@ -110,19 +148,26 @@ fn add_cores(service: &mut Service, rate: f64) {
             };
             // The limit of a container is enforced by throttling, unless requests were seen to share cores.
             let is_shared = matches!(service.cpu, CpuShare::Shared(_)) && value >= 1.0;
-            let has_quota = !matches!(origin, Origin::Assumed(_))
-                && !is_shared
-                && !service.runtime.limits_cores;
+            let has_quota =
+                !matches!(origin, Origin::Assumed(_)) && !is_shared && !service.is_never_throttled;
             service.set("cores", text, origin);
             if has_quota {
                 service.set("quota", "{period: 100ms}", Origin::Default("Linux".into()));
             }
             value
         }
+        // The cores of its machine limit it, and its processes.
+        (None, own) if service.placement.cores.is_some() => {
+            if own.is_some() && shares_a_process {
+                let (text, origin) = processes(service);
+                service.set("cores", text, origin);
+            }
+            own.unwrap_or(f64::INFINITY)
+        }
         // An autoscaler needs to know the CPU, too.
         (None, None) if service.autoscaler.is_some() => f64::INFINITY,
         (None, own) => {
-            let most = own.unwrap_or(MACHINE);
+            let most = own.unwrap_or(machines::LARGE);
             let least = f64::from(service.load.too_few_cores + 1).max(working.ceil());
             let has_few_workers = threads.is_some_and(|threads| {
                 let processes = service.runtime.processes.as_ref();
@@ -144,6 +189,7 @@ fn add_cores(service: &mut Service, rate: f64) {
         }
     };
     if working > 0.0 {
+        let cores = cores.min(service.placement.cores.unwrap_or(cores));
         add_share(service, cores, working);
     }
 }
@@ -179,22 +225,28 @@ fn add_share(service: &mut Service, cores: f64, working: f64) {
         .cpu_used
         .clone()
         .map(|used| Sourced::new(used.value / f64::from(instances) / working, used.origin));
-    let (likely, high) = match (used, service.cpu.clone()) {
+    let mut likely = service.cpu.likely(service.is_store).max(0.01);
+    // The traced times hold what the cores have cost already: at the traced load, the guess must add little.
+    let harmless =
+        cores / (working + 2.0 * working.sqrt()).max((service.load.long_work / 100e6).min(1.0));
+    let high = match (used, service.cpu.clone()) {
         (Some(share), _) => return service.set("cpu_share", percent(share.value), share.origin),
         (_, CpuShare::Shared(share)) if share.value * working < cores => {
             return service.set("cpu_share", percent(share.value), share.origin);
         }
         (_, CpuShare::InTurn(_) | CpuShare::Throttled) => return,
-        (_, CpuShare::Shared(_)) => (None, 1.0),
-        (_, CpuShare::Unknown { likely, high }) => (likely, high),
+        (_, CpuShare::Likely(_)) => 1.0,
+        (_, CpuShare::Shared(_)) => {
+            likely = CpuShare::default().likely(service.is_store).min(harmless);
+            1.0
+        }
+        (_, CpuShare::Unknown { high, .. }) => {
+            likely = likely.min(harmless);
+            high
+        }
     };
-    // A handler mostly computes between its calls; a store also waits for disks and locks.
-    let usual = if service.is_store { 0.5 } else { 1.0 };
-    // The traced times hold what the cores have cost already: at the traced load, the guess must add little.
-    let harmless =
-        cores / (working + 2.0 * working.sqrt()).max((service.load.long_work / 100e6).min(1.0));
     let high = high.min(possible);
-    let share = likely.unwrap_or(usual).max(0.01).min(harmless).min(high);
+    let share = likely.min(high);
     let text = guess::between(
         percent(share),
         percent(share.min(0.01)),
@@ -252,6 +304,10 @@ fn add_workers(service: &mut Service, rate: f64, given: Option<u32>) {
         (_, Some(given), _) => (given.to_string(), Origin::Declared("--workers".into())),
         (Some(threads), ..) => {
             let value = threads.value.max(least);
+            let origin = match threads.origin {
+                Origin::Assumed(why) if why == CALLERS_LIMIT => Origin::Assumed(why),
+                _ => Origin::assumed("the files leave a part of it open"),
+            };
             (
                 guess::between(
                     value,
@@ -259,7 +315,7 @@ fn add_workers(service: &mut Service, rate: f64, given: Option<u32>) {
                     value.saturating_mul(8).clamp(value, value.max(MANY)),
                     see,
                 ),
-                Origin::assumed("the files leave a part of it open"),
+                origin,
             )
         }
         _ if runtime.blocks.as_ref().is_some_and(|blocks| !blocks.value) => (

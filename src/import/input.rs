@@ -4,6 +4,7 @@
 use crate::config::{Configuration, ParseError};
 use crate::traces::{self, Spans};
 use flate2::bufread::MultiGzDecoder;
+use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader, Read};
 
 /// The maximum size of a configuration file; traces may have any size.
@@ -18,13 +19,51 @@ const ZSTD: &[u8] = b"\x28\xb5\x2f\xfd";
 const OLD_CODE_PAGE: &str =
     "it may be in an older code page, such as Windows-1252: save it as UTF-8";
 
-/// Reads a file, and returns its format.
+/// What a file has in it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Content {
+    Spans(usize),
+    /// The name of a format of configuration, or what else is to be said.
+    Other(&'static str),
+}
+
+/// A line for each file with its content. Of many files with one format, the first stands for all.
+pub(crate) fn listed(files: &[(String, Content)]) -> Vec<String> {
+    const MANY: usize = 10;
+    let parts = |content: &Content| match *content {
+        Content::Spans(count) => ("spans", count),
+        Content::Other(format) => (format, 0),
+    };
+    // By format: its files, and their spans.
+    let mut totals: BTreeMap<&str, (usize, usize)> = BTreeMap::new();
+    for (format, spans) in files.iter().map(|(_, content)| parts(content)) {
+        let total = totals.entry(format).or_default();
+        *total = (total.0 + 1, total.1 + spans);
+    }
+    let line = |(name, content): &(String, Content)| {
+        let (format, own) = parts(content);
+        let (name, spans) = match *totals.get(format)? {
+            (count @ MANY.., spans) => {
+                totals.remove(format);
+                (format!("{name} and {} other files", count - 1), spans)
+            }
+            _ => (name.clone(), own),
+        };
+        Some(match content {
+            Content::Spans(_) => format!("{name}: {spans} spans"),
+            Content::Other(_) => format!("{name}: {format}"),
+        })
+    };
+    files.iter().filter_map(line).collect()
+}
+
+/// Reads a file.
 pub(crate) fn read(
     name: &str,
     content: &mut dyn BufRead,
     spans: &mut Spans,
     configuration: &mut Configuration,
-) -> Result<String, ParseError> {
+) -> Result<Content, ParseError> {
     if content
         .fill_buf()
         .map_err(ParseError::of_file)?
@@ -62,11 +101,11 @@ pub(crate) fn read(
         }
         // Traces in UTF-16 are recognised only now.
         if !is_traces(text.as_bytes()) {
-            return configuration.add(name, &text).map(str::to_owned);
+            return configuration.add(name, &text).map(Content::Other);
         }
         add_traces(&mut text.as_bytes(), spans)?;
     }
-    Ok(format!("{} spans", spans.all.len() - before))
+    Ok(Content::Spans(spans.all.len() - before))
 }
 
 /// The whole content of a file that has no traces.

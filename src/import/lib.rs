@@ -15,6 +15,7 @@ mod distribution;
 mod guess;
 mod http_check;
 mod input;
+mod machines;
 mod names;
 mod pools;
 mod proxied;
@@ -29,6 +30,7 @@ mod write;
 pub use system::{Measured, Note};
 
 use config::{Configuration, NOTHING_KNOWN, ParseError};
+use input::Content;
 use std::io::{self, BufRead};
 use system::System;
 use traces::{Spans, Traces};
@@ -180,8 +182,8 @@ fn model_of(sources: Vec<Source<'_>>, importer: &Importer<'_>) -> Result<Importe
         let before = spans.all.len();
         let ParseError { line, message } =
             match input::read(&name, content, &mut spans, &mut configuration) {
-                Ok(format) => {
-                    made_of.push(format!("{name}: {format}"));
+                Ok(content) => {
+                    made_of.push((name, content));
                     continue;
                 }
                 Err(error) => error,
@@ -193,7 +195,7 @@ fn model_of(sources: Vec<Source<'_>>, importer: &Importer<'_>) -> Result<Importe
             message: message.clone() + if is_unknown { FORMATS } else { "" },
         };
         if !found && is_unknown && config::is_settings_file(&name) {
-            made_of.push(format!("{name}: not read"));
+            made_of.push((name.clone(), Content::Other("not read")));
             unknown.get_or_insert(refusal);
         } else if !found || spans.all.len() > before {
             // Spans that were read cannot be taken back.
@@ -210,9 +212,10 @@ fn model_of(sources: Vec<Source<'_>>, importer: &Importer<'_>) -> Result<Importe
     let opened = configuration.resolve(&|path| importer.text(path), &mut system)?;
     made_of.extend(
         opened
-            .iter()
-            .map(|path| format!("{path}: a part of a Compose project")),
+            .into_iter()
+            .map(|path| (path, Content::Other("a part of a Compose project"))),
     );
+    let made_of = input::listed(&made_of);
     configuration.finish(&mut system);
     if let Some(traces) = traces {
         traces.measure(&mut system);

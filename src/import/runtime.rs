@@ -9,12 +9,12 @@ pub(crate) struct Runtime {
     pub(crate) processes: Option<Sourced<u32>>,
     /// The requests that one process serves at a time. An event loop has no such limit, unless one is set.
     pub(crate) threads: Option<Sourced<u32>>,
+    /// The messages that an instance with an event loop takes from a queue at a time.
+    pub(crate) jobs: Option<Sourced<u32>>,
     /// Whether a handler keeps its thread while it waits.
     pub(crate) blocks: Option<Sourced<bool>>,
     /// Whether a process computes on one core at most, as an event loop or an interpreter with a global lock does.
     pub(crate) one_core: Option<Sourced<bool>>,
-    /// Whether the cores of its service are its own limit, as with `GOMAXPROCS`, and no quota that stops it.
-    pub(crate) limits_cores: bool,
     /// Where an owner finds the number of workers, such as `gunicorn --workers and --threads`.
     pub(crate) see: Option<&'static str>,
     pub(crate) pools: Vec<Pool>,

@@ -5,6 +5,7 @@ use crate::autoscaler::Autoscaler;
 use crate::concurrency::{CpuShare, Load};
 use crate::distribution::Distribution;
 use crate::http_check::HttpCheck;
+use crate::machines::{Machine, Placement, Zone};
 use crate::names::shown;
 use crate::routes::Route;
 use crate::runtime::Runtime;
@@ -19,7 +20,7 @@ pub(crate) enum Origin {
     Measured(usize),
     /// Derived from the times of this many calls, some of which a CPU limit throttled.
     Throttled(usize),
-    /// Measured between the spans of requests that waited for each other.
+    /// Measured between spans.
     Outside,
     /// Written in a file, at this place.
     Declared(String),
@@ -40,7 +41,7 @@ impl Origin {
             Self::Measured(1) => "measured: 1 request".into(),
             Self::Measured(requests) => format!("measured: {requests} requests"),
             Self::Throttled(calls) => format!("measured: throttling of {calls} calls"),
-            Self::Outside => "measured: a request keeps its worker outside of its span".into(),
+            Self::Outside => "measured: the work of a request outside of its span".into(),
             Self::Declared(place) => format!("declared: {place}"),
             Self::Default(software) => format!("default: {software}"),
             Self::Assumed(why) => format!("assumed: {why}"),
@@ -68,6 +69,11 @@ pub(crate) struct System {
     pub(crate) services: Vec<Service>,
     /// The position of each service.
     places: BTreeMap<String, usize>,
+    pub(crate) machines: Vec<Machine>,
+    /// The node of each pod.
+    pub(crate) pods: BTreeMap<String, String>,
+    /// What the machines become once the system is complete.
+    pub(crate) zones: Vec<Zone>,
     pub(crate) workloads: Vec<Workload>,
     /// Measurements of some workloads in traces.
     pub(crate) measured: Vec<Measured>,
@@ -122,8 +128,13 @@ pub(crate) struct Service {
     /// What traces call the Deployment, StatefulSet or container in which it runs.
     pub(crate) aliases: Vec<String>,
     pub(crate) instances: Option<Sourced<u32>>,
+    pub(crate) placement: Placement,
+    /// Whether it is no store, and neither has spans nor is in a file.
+    pub(crate) is_third_party: bool,
     /// Its CPU limit, in cores.
     pub(crate) cores: Option<Sourced<f64>>,
+    /// Whether that limit is no quota that stops it, but one of `GOMAXPROCS` or `cpuset`.
+    pub(crate) is_never_throttled: bool,
     /// The CPU that all its instances used together while they were traced, in cores.
     pub(crate) cpu_used: Option<Sourced<f64>>,
     pub(crate) autoscaler: Option<Sourced<Autoscaler>>,
@@ -161,6 +172,8 @@ pub(crate) struct Endpoint {
 pub(crate) enum Step {
     Compute(Sourced<Distribution>),
     Wait(Sourced<Distribution>),
+    /// Nanoseconds of CPU time that no span shows. The steps of one service have one assumption in common.
+    Unseen(f64),
     /// A time that traces have recorded, by its number there, until it is measured.
     Traced(usize),
     /// Steps that hold a connection to this store.
@@ -386,6 +399,12 @@ impl System {
         known
             .filter(is_it)
             .or_else(|| self.services.iter().find(is_it))
+    }
+
+    /// The requests per second of all workloads.
+    pub(crate) fn rate(&self) -> f64 {
+        let workloads = self.workloads.iter();
+        workloads.map(|workload| workload.rate.value.mean()).sum()
     }
 
     /// Notes that a service calls another one. Returns `false` if that was known.

@@ -17,7 +17,7 @@ pub(super) fn add_limit(name: &str, bytes: f64, node: &Node, system: &mut System
 }
 
 /// In the largest unit that leaves a whole number.
-fn written(bytes: u64) -> String {
+pub(super) fn written(bytes: u64) -> String {
     const UNITS: [(&str, u64); 5] = [
         ("GiB", 1 << 30),
         ("GB", 1_000_000_000),

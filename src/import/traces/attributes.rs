@@ -6,6 +6,7 @@ use std::fmt::{Formatter, Result as Formatted};
 
 /// The attributes that are read, in order. Most of a span has others, which are skipped.
 const KNOWN: &[&str] = &[
+    "bullmq.queue.name",
     "cassandra.query",
     "code",
     "container.id",
@@ -33,6 +34,7 @@ const KNOWN: &[&str] = &[
     "k8s.daemonset.name",
     "k8s.deployment.name",
     "k8s.namespace.name",
+    "k8s.node.name",
     "k8s.pod.name",
     "k8s.statefulset.name",
     "kafka.topic",
@@ -55,6 +57,8 @@ const KNOWN: &[&str] = &[
     "peer.service",
     "process.pid",
     "rabbit.queue",
+    "sampler.param",
+    "sampler.type",
     "server.address",
     "server.port",
     "service.instance.id",

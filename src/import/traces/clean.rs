@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 pub(crate) struct LeftOut {
     /// Health checks and monitoring.
     pub(crate) probes: BTreeMap<(Name, Name), u64>,
-    /// Calls that a server makes outside of requests, such as at its start.
+    /// Calls that a service makes outside of requests, such as at its start, or to poll a queue.
     pub(crate) unasked: BTreeMap<(Name, Name), u64>,
 }
 
@@ -47,8 +47,10 @@ pub(super) fn shorten_names(spans: &mut Spans) {
 /// Leaves out the traces that no user has caused, unless there are no others. The spans are sorted.
 pub(super) fn users_only(spans: &mut Vec<Span>, names: &Names) -> LeftOut {
     let mut serves = vec![false; names.len()];
+    let mut consumes = serves.clone();
     for span in spans.iter() {
         serves[span.service.index()] |= span.kind == SpanKind::Server;
+        consumes[span.service.index()] |= span.kind == SpanKind::Consumer;
     }
     let (mut left_out, mut traces) = (LeftOut::default(), Vec::new());
     let mut any_left = false;
@@ -57,12 +59,16 @@ pub(super) fn users_only(spans: &mut Vec<Span>, names: &Names) -> LeftOut {
             .iter()
             .find(|span| span.parent == 0)
             .unwrap_or(&trace[0]);
+        let [serves, consumes] = [&serves, &consumes].map(|all| all[first.service.index()]);
+        let is_call = first.store
+            || first.role == Role::Connect
+            || names.text(first.operation).ends_with(".connect")
+            || first.kind == SpanKind::Client && (serves || consumes);
+        // The work of a service that only consumes comes as messages.
         let is_unasked = first.parent == 0
-            && serves[first.service.index()]
-            && (first.store
-                || first.role == Role::Connect
-                || names.text(first.operation).ends_with(".connect"))
-            && trace.iter().all(|span| !span.kind.is_incoming());
+            && (is_call || consumes && !serves)
+            && (trace.iter())
+                .all(|span| !span.kind.is_incoming() && span.kind != SpanKind::Producer);
         let only_receives = trace.iter().all(|span| span.role == Role::Receive);
         let list = if is_probe(first, trace, names) {
             &mut left_out.probes

@@ -22,9 +22,9 @@ pub(super) struct Piece {
 }
 
 /// A test statistic above this many standard errors is no chance.
-const SURE: f64 = 4.0;
+pub(super) const SURE: f64 = 4.0;
 /// A share that is more standard errors off is refuted.
-const REFUTED: f64 = 2.5;
+pub(super) const REFUTED: f64 = 2.5;
 /// More pieces take longer, and do not make the result better.
 const ENOUGH: usize = 20_000;
 /// The shares that are tried are the multiples of one over this.
@@ -108,8 +108,7 @@ pub(super) fn by_slowdown(places: &[Vec<Piece>], cores: u32) -> (Share, f64) {
     (Share { high: 1.0, ..share }, best.1)
 }
 
-/// How much the work grows with the crowd at its start, in standard errors, and the variance of its logarithm. Pieces
-/// are compared with those of their own step, and long steps count more.
+/// How much the work grows with the crowd at its start, in standard errors, and the variance of its logarithm.
 fn dependence(places: &[(Occupancy, Vec<Piece>)], share: f64, cores: u32) -> (f64, f64) {
     let mut points = Vec::new();
     for (occupancy, pieces) in places {
@@ -122,33 +121,92 @@ fn dependence(places: &[(Occupancy, Vec<Piece>)], share: f64, cores: u32) -> (f6
             let Some(step) = step else { continue };
             let crowd = f64::from(occupancy.before(*start) + 1) / f64::from(cores);
             let time = (end - start) as f64;
-            let work = (time - lost.between(*start, *end)).max(1e3);
-            points.push((*step, [libm::log(crowd.max(1.0)), libm::log(work), time]));
+            let work = time - lost.between(*start, *end);
+            points.push(Dependence::point(*step, crowd, work, time));
         }
     }
-    points.sort_by_key(|(step, _)| *step);
-    let (mut sum, mut variance, mut spread, mut weights) = (0.0, 0.0, 0.0, 0.0);
-    for step in points.chunk_by(|a, b| a.0 == b.0) {
-        let count = step.len() as f64;
-        let [crowd, work, time] =
-            [0, 1, 2].map(|at| step.iter().map(|(_, point)| point[at]).sum::<f64>() / count);
-        let (mut both, mut crowds, mut works) = (0.0, 0.0, 0.0);
-        for (_, [x, y, _]) in step {
-            both += (x - crowd) * (y - work);
-            crowds += (x - crowd) * (x - crowd);
-            works += (y - work) * (y - work);
-        }
-        sum += time * both;
-        // No time is more regular than to a twentieth.
-        variance += time * time * crowds * (works / count).max(0.05 * 0.05);
-        (spread, weights) = (spread + time * works, weights + time * count);
+    let dependence = Dependence::of(points);
+    (dependence.sureness(), dependence.spread())
+}
+
+/// How much work grows with a crowd, both as logarithms. Pieces are compared with those of their own step, and long
+/// steps count more.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Dependence {
+    pub(super) sum: f64,
+    variance: f64,
+    squares: f64,
+    weights: f64,
+}
+
+/// A step, and the logarithms of a crowd and of work, with the time that this took.
+type Point = (usize, [f64; 3]);
+
+impl Dependence {
+    /// `crowd` is the number of requests for each core.
+    pub(super) fn point(step: usize, crowd: f64, work: f64, time: f64) -> Point {
+        (
+            step,
+            [libm::log(crowd.max(1.0)), libm::log(work.max(1e3)), time],
+        )
     }
-    let dependence = if variance > 1e-6 {
-        sum / variance.sqrt()
-    } else {
-        0.0
-    };
-    (dependence, spread / f64::max(weights, 1.0))
+
+    pub(super) fn of(mut points: Vec<Point>) -> Self {
+        points.sort_by_key(|(step, _)| *step);
+        let mut all = Self::default();
+        for step in points.chunk_by(|a, b| a.0 == b.0) {
+            let count = step.len() as f64;
+            let [crowd, work, time] =
+                [0, 1, 2].map(|at| step.iter().map(|(_, point)| point[at]).sum::<f64>() / count);
+            let (mut both, mut crowds, mut works) = (0.0, 0.0, 0.0);
+            for (_, [x, y, _]) in step {
+                both += (x - crowd) * (y - work);
+                crowds += (x - crowd) * (x - crowd);
+                works += (y - work) * (y - work);
+            }
+            all = all.with(&Self {
+                sum: time * both,
+                // No time is more regular than to a twentieth.
+                variance: time * time * crowds * (works / count).max(0.05 * 0.05),
+                squares: time * works,
+                weights: time * count,
+            });
+        }
+        all
+    }
+
+    /// That of the pieces of both.
+    pub(super) fn with(&self, other: &Self) -> Self {
+        Self {
+            sum: self.sum + other.sum,
+            variance: self.variance + other.variance,
+            squares: self.squares + other.squares,
+            weights: self.weights + other.weights,
+        }
+    }
+
+    /// The standard error of its sum; 0 if the crowd never differed.
+    pub(super) fn error(&self) -> f64 {
+        if self.variance > 1e-6 {
+            self.variance.sqrt()
+        } else {
+            0.0
+        }
+    }
+
+    /// Its sum in standard errors.
+    pub(super) fn sureness(&self) -> f64 {
+        if self.error() > 0.0 {
+            self.sum / self.error()
+        } else {
+            0.0
+        }
+    }
+
+    /// The variance of the logarithm of the work.
+    pub(super) fn spread(&self) -> f64 {
+        self.squares / self.weights.max(1.0)
+    }
 }
 
 /// The share of own time in which no other request of the process begins any: those that would have, by chance, less

@@ -71,6 +71,7 @@ impl SpanFields {
         for span in &mut spans.all[first..] {
             span.service = span.service.or(service);
             span.place.host = span.place.host.or(place.host);
+            span.place.machine = span.place.machine.or(place.machine);
             span.place.process = span.place.process.or(place.process);
             span.scope = span.scope.or(scope);
         }
@@ -118,7 +119,7 @@ impl SpanFields {
             port: port.and_then(|port| port.parse().ok()).unwrap_or(0),
             scope: spans.names.number(scope.unwrap_or_default()),
             statement: operation::statement(tags),
-            weight: state.and_then(weight).unwrap_or(0),
+            weight: state.and_then(weight).or(jaeger_weight(tags)).unwrap_or(0),
             role,
             operation: spans.names.number(&operation::name(name, kind, tags)),
             peer: spans.names.number(&peer),
@@ -173,7 +174,12 @@ impl SpanOwner {
         if language == Some("php") {
             process[0] = "";
         }
+        let node = tags.any(&["k8s.node.name"]);
+        let machine = node.or(tags.any(&["host.name", "hostname"]));
+        let machine = spans.names.number(machine.unwrap_or_default());
+        spans.nodes.extend(node.map(|_| machine));
         let place = Place {
+            machine,
             host: spans.names.number(tags.any(&HOST).unwrap_or_default()),
             process: spans.names.number(&process.concat()),
         };
@@ -200,6 +206,16 @@ fn weight(state: &str) -> Option<u32> {
         .filter(|_| digits.len() <= 14)?;
     let kept = 1.0 - dropped as f64 / (1u64 << (4 * digits.len())) as f64;
     Some((1e3 / kept).round() as u32)
+}
+
+/// The same by the tags that Jaeger's clients give the first span. With other samplers, `sampler.param` is no
+/// probability (jaeger-client 1.1 for Ruby).
+fn jaeger_weight(tags: &Attributes) -> Option<u32> {
+    if tags.any(&["sampler.type"])? != "probabilistic" {
+        return None;
+    }
+    let kept: f64 = tags.any(&["sampler.param"])?.parse().ok()?;
+    (kept > 0.0 && kept <= 1.0).then(|| (1e3 / kept).round() as u32)
 }
 
 #[cfg(test)]

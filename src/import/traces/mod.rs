@@ -7,6 +7,7 @@ mod attributes;
 mod balancing;
 mod clean;
 mod contention;
+mod crowd;
 mod failures;
 mod fields;
 mod handler;
@@ -17,7 +18,9 @@ mod notes;
 mod occupancy;
 mod operation;
 mod outline;
+mod outside;
 mod parts;
+mod placement;
 mod pools;
 mod processes;
 pub(crate) mod protobuf;
@@ -25,6 +28,7 @@ mod quota;
 mod read;
 mod requests;
 mod scalar;
+mod sharing;
 mod software;
 mod span;
 mod statistics;
@@ -62,6 +66,8 @@ pub(crate) struct Traces {
     retries: Vec<(EndpointId, Target, Retries)>,
     /// That of all requests from outside.
     weight: f64,
+    /// The share of all requests that the traces have.
+    seen: f64,
 }
 
 impl Traces {
@@ -78,6 +84,7 @@ impl Traces {
             parts: Vec::new(),
             retries: Vec::new(),
             weight: 0.0,
+            seen: 1.0,
         };
         let outside = traces.outline(system);
         traces.weight = outside
@@ -85,12 +92,14 @@ impl Traces {
             .map(|arrivals| arrivals.weight)
             .sum::<f64>()
             .max(1.0);
+        traces.seen = traces.share_seen(rate);
         traces.add_workloads(outside, rate, system);
         traces
     }
 
     /// Adds times, limits, timeouts and retries, as far as the configuration leaves them open.
     pub(crate) fn measure(self, system: &mut System) {
+        self.add_placement(system);
         let work = self.work(system);
         let quotas = self.add_network(&work, system);
         let waits = self.add_pools(system);

@@ -34,7 +34,7 @@ impl Traces {
         let quotas = self.add_quotas(&transits, system);
         for ((from, to), Transits { rest, free, calls }) in transits {
             let [caller, callee] = [from, to].map(|name| self.naming.services[&name].clone());
-            let [sides, other] = [from, to].map(|name| work.0.get(&name));
+            let [sides, other] = [from, to].map(|name| work.services.get(&name));
             // The handlers of a load generator are not in the model.
             let Some(sides) = sides.zip(other) else {
                 continue;
@@ -82,13 +82,14 @@ impl Traces {
                 );
                 let callee = &requests.all[callee as usize];
                 let held_back = work
-                    .0
+                    .services
                     .get(&to)
                     .map_or(0, |work| work.held_back(callee, transit));
                 let is_late = work
-                    .0
+                    .services
                     .get(&from)
                     .is_some_and(|work| work.was_busy(caller, call.end, transit));
+                let is_late = is_late || !work.crowded.is_quiet(from, caller, call.start, call.end);
                 let transits = all.entry((from, to)).or_default();
                 transits.calls.push(call.end - call.start);
                 transits.rest.push(transit.saturating_sub(held_back));

@@ -97,14 +97,11 @@ impl Occupancy {
     }
 
     pub(super) fn integral(&self, of: impl Fn(u32) -> f64) -> Integral {
-        let mut sums = Vec::with_capacity(self.levels.len());
-        let (mut sum, mut value, mut since) = (0.0, 0.0, 0);
+        let mut integral = Integral::default();
         for (time, level) in &self.levels {
-            sum += value * (time - since) as f64;
-            (value, since) = (of(*level), *time);
-            sums.push((*time, sum, value));
+            integral.set(*time, of(*level));
         }
-        Integral { sums }
+        integral
     }
 
     /// The time with this many stays or more.
@@ -126,6 +123,18 @@ impl Occupancy {
 }
 
 impl Integral {
+    /// Gives the function a value from this time on, which is not before the last one.
+    pub(super) fn set(&mut self, time: u64, value: f64) {
+        match self.sums.last().copied() {
+            Some((.., before)) if before == value => {}
+            Some((since, sum, before)) => {
+                self.sums
+                    .push((time, sum + before * (time - since) as f64, value))
+            }
+            None => self.sums.push((time, 0.0, value)),
+        }
+    }
+
     fn up_to(&self, time: u64) -> f64 {
         let next = self.sums.partition_point(|(at, ..)| *at <= time);
         next.checked_sub(1).map_or(0.0, |last| {

@@ -230,7 +230,7 @@ pub(super) fn is_store(name: &str, tags: &Attributes) -> bool {
 /// The queue or topic of a message.
 pub(super) fn queue(tags: &Attributes) -> &str {
     // With RabbitMQ's default exchange, only the routing key names the queue.
-    const QUEUE: [&str; 7] = [
+    const QUEUE: [&str; 8] = [
         "messaging.destination.name",
         "messaging.destination",
         "messaging.rabbitmq.destination.routing_key",
@@ -238,6 +238,7 @@ pub(super) fn queue(tags: &Attributes) -> &str {
         "message_bus.destination",
         "kafka.topic",
         "rabbit.queue",
+        "bullmq.queue.name",
     ];
     tags.any(&QUEUE).unwrap_or_default()
 }

@@ -4,12 +4,13 @@ use super::Traces;
 use super::handler::Handler;
 use super::requests::EndpointId;
 use super::software::add_software;
+use super::span::Name;
 use super::steps::StepBuilder;
 use super::workloads::{Arrivals, arrivals, measured};
 use crate::config::is_load_generator;
 use crate::runtime::Runtime;
 use crate::system::{Endpoint, Queue, Step, System};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 impl Traces {
     /// Adds the services with their endpoints and queues. Returns what comes to them from outside.
@@ -191,11 +192,65 @@ impl Traces {
         is_named
     }
 
+    /// The service and the endpoint of each consumer that gets all messages of a queue. Endpoints of one service that
+    /// share the messages, as kinds of job do, become one that chooses among them.
+    fn consumers(&self, queue: Name, system: &mut System) -> Vec<(String, String)> {
+        let requests = &self.requests;
+        let ids = requests
+            .consumers
+            .get(&queue)
+            .map_or(&[][..], Vec::as_slice);
+        let mut consumers: Vec<_> = ids.iter().map(|id| self.naming.of(requests, *id)).collect();
+        let mut by_service: BTreeMap<Name, Vec<EndpointId>> = BTreeMap::new();
+        for id in ids {
+            let service = requests.service_of(*id);
+            by_service.entry(service).or_default().push(*id);
+        }
+        for (service, ids) in by_service.iter().filter(|(_, ids)| ids.len() > 1) {
+            let handled = |id: &EndpointId| {
+                let all = self.stats.requests_of[*id as usize].iter();
+                all.map(|at| requests.all[*at as usize].weight)
+                    .fold(0, u32::saturating_add)
+            };
+            let all: f64 = ids.iter().map(|id| f64::from(handled(id))).sum();
+            if all > 1.2 * requests.messages(queue) as f64 {
+                continue;
+            }
+            let service = system.service(&self.naming.services[service]);
+            let mut ways = Vec::new();
+            for id in ids {
+                let name = &self.naming.endpoints[*id as usize];
+                let endpoint = service.endpoints.iter().find(|one| one.name == *name);
+                ways.extend(endpoint.map(|endpoint| (handled(id), endpoint.steps.clone())));
+            }
+            if ways.is_empty() {
+                continue;
+            }
+            let mut taken = service
+                .endpoints
+                .iter()
+                .map(|one| (one.name.clone(), 1))
+                .collect();
+            let name = crate::names::unused(&self.naming.queues[&queue], &mut taken);
+            for id in ids.iter().filter(|id| requests.is_only_for_one_queue(**id)) {
+                let name = &self.naming.endpoints[*id as usize];
+                service.endpoints.retain(|one| one.name != *name);
+            }
+            consumers.retain(|(other, _)| *other != service.name);
+            consumers.push((service.name.clone(), name.clone()));
+            service.endpoints.push(Endpoint {
+                name,
+                route: None,
+                steps: vec![Step::Choose(ways)],
+            });
+        }
+        consumers
+    }
+
     fn add_queues(&self, system: &mut System) -> Vec<Arrivals> {
         let requests = &self.requests;
         for (queue, name) in self.naming.queues.iter() {
-            let ids = requests.consumers.get(queue).into_iter().flatten();
-            let consumers: Vec<_> = ids.map(|id| self.naming.of(requests, *id)).collect();
+            let consumers = self.consumers(*queue, system);
             match system.queues.iter_mut().find(|known| known.name == *name) {
                 Some(known) => known.consumers.extend(consumers),
                 None => system.queues.push(Queue {

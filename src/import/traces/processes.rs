@@ -4,9 +4,10 @@ use super::occupancy::{AtLevel, Occupancy, Stay};
 use super::requests::{Request, Requests};
 use super::span::{CLOCK, Name, Place, is_whole_tick};
 use super::statistics::Statistics;
+use crate::concurrency::CALLERS_LIMIT;
 use crate::runtime::Runtime;
 use crate::system::{Origin, Sourced};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// An instance: its host, and its port, as a host may have several.
 pub(super) type Instance = (Name, u16);
@@ -19,6 +20,8 @@ pub(super) struct Processes {
     pub(super) requests: usize,
     /// How far their clock may be off.
     pub(super) slack: u64,
+    /// Whether all requests come from callers without spans: a limit may be that of their connections.
+    is_entry: bool,
 }
 
 impl Processes {
@@ -61,6 +64,11 @@ impl Processes {
             processes.requests += stays.len();
             let occupancy = Occupancy::new(stays, processes.slack);
             processes.all.insert(place, ((place.host, port), occupancy));
+        }
+        let inner = requests.all.iter().filter(|request| !request.root);
+        let inner = BTreeSet::from_iter(inner.map(|request| requests.service_of(request.endpoint)));
+        for (service, processes) in &mut all {
+            processes.is_entry = !inner.contains(service);
         }
         all
     }
@@ -151,8 +159,8 @@ impl Processes {
         Some(Sourced::new(count, origin))
     }
 
-    /// Completes what files state with what the spans show.
-    pub(super) fn complete(&self, instances: u32, runtime: &mut Runtime) {
+    /// Completes what files state with what the spans show. A sample of the traces shows no limit.
+    pub(super) fn complete(&self, instances: u32, is_sample: bool, runtime: &mut Runtime) {
         let measured = |value| Some(Sourced::new(value, Origin::Measured(self.requests)));
         let is_stated = |value: &Option<Sourced<u32>>| {
             value
@@ -178,12 +186,14 @@ impl Processes {
         if known.is_some_and(|known| known < threads) && !is_stated(&runtime.threads) {
             runtime.threads = None;
         }
-        if is_stated(&runtime.threads) || is_event_loop {
+        if is_stated(&runtime.threads) || is_event_loop || is_sample {
             return;
         }
         // Forked workers that never have two requests need no queue to be recognised.
         let is_forked = self.peak() == 1 && seen > 1 && full.held_back >= 20.0;
-        if full.is_limit() || is_forked {
+        if full.is_limit() && !is_forked && self.is_entry && known != Some(threads) {
+            runtime.threads = Some(Sourced::new(threads, Origin::assumed(CALLERS_LIMIT)));
+        } else if full.is_limit() || is_forked {
             runtime.threads = measured(threads);
             runtime.blocks = runtime
                 .blocks

@@ -138,6 +138,8 @@ pub(crate) struct Place {
     /// The pod, container or machine.
     pub(crate) host: Name,
     pub(crate) process: Name,
+    /// The node, or the name of the host, which in a container is often that of the container.
+    pub(crate) machine: Name,
 }
 
 /// One span. Times are nanoseconds.
@@ -193,4 +195,6 @@ pub(crate) struct Spans {
     pub(crate) languages: BTreeMap<Name, Name>,
     /// Services, each with a name that it has in Kubernetes.
     pub(crate) aliases: BTreeSet<(Name, Name)>,
+    /// The machines that are nodes of Kubernetes.
+    pub(crate) nodes: BTreeSet<Name>,
 }

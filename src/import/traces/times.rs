@@ -32,20 +32,17 @@ impl Traces {
         {
             fill(&mut endpoint.steps, &steps);
         }
-        for (name, work) in work.0.iter() {
+        for (name, work) in work.services.iter() {
             let service = &self.naming.services[name];
             let (around, origin) = match quotas.get(name) {
                 Some(quota) => (quota.around, Origin::Throttled(quota.calls)),
                 None => (work.around, Origin::Outside),
             };
             let step = Step::Compute(Sourced::new(Distribution::Constant(around as f64), origin));
-            for endpoint in system
-                .service(service)
-                .endpoints
-                .iter_mut()
-                .filter(|_| around > 0)
-            {
-                endpoint.steps.insert(0, step.clone());
+            for endpoint in system.service(service).endpoints.iter_mut() {
+                let unseen = (work.unseen > 0).then_some(Step::Unseen(work.unseen as f64));
+                let first = unseen.into_iter().chain((around > 0).then(|| step.clone()));
+                endpoint.steps.splice(..0, first);
             }
             // Users wait for that, too.
             let is_here = |target: &str| {
@@ -61,7 +58,7 @@ impl Traces {
                 measured
                     .latency_ms
                     .iter_mut()
-                    .for_each(|time| *time += (around + work.turn) as f64 / 1e6);
+                    .for_each(|time| *time += (around + work.turn + work.unseen) as f64 / 1e6);
             }
         }
     }
@@ -75,7 +72,7 @@ impl Traces {
         pools: &Exhausted,
     ) -> Vec<(u32, u64)> {
         let none = Work::default();
-        let work = all.0.get(&part.service).unwrap_or(&none);
+        let work = all.services.get(&part.service).unwrap_or(&none);
         let request = |interval: &Interval| &self.requests.all[interval.request as usize];
         let longest = quotas
             .get(&part.service)
@@ -92,7 +89,7 @@ impl Traces {
         };
         let time = |interval: &Interval| {
             let caller = all
-                .0
+                .services
                 .get(&self.requests.service_of(request(interval).endpoint));
             let turn = caller.map_or(0, |caller| caller.turn);
             let time = match part.spent {

@@ -4,6 +4,7 @@
 use super::Traces;
 use super::contention::{Piece, Share, by_exclusion, by_slowdown, lost, occupancy};
 use super::occupancy::{HANDOVER, Integral, Occupancy, Stay};
+use super::outside::Crowded;
 use super::parts::{Part, Spent};
 use super::processes::{Instance, Processes};
 use super::requests::Request;
@@ -21,20 +22,27 @@ pub(super) struct Work {
     /// By process: the time in which all its workers were busy, and in which it computed while others had to wait.
     full: BTreeMap<Place, Integral>,
     computing: BTreeMap<Place, Integral>,
-    /// The time lost on shared cores, by process; all of an instance have the same if they share its cores.
+    /// The time lost on shared cores, by process; all of an instance have the same if they share only its cores.
     lost: Vec<Integral>,
     lost_at: BTreeMap<Place, usize>,
-    /// How long a request keeps its worker outside of its span.
+    pub(super) has_spans: bool,
+    /// The work of a request outside of its span.
     pub(super) around: u64,
+    /// A guess of the CPU time for each request that the traces do not show.
+    pub(super) unseen: u64,
     /// The work between two stretches of own time in an event loop, such as for sending and receiving.
     pub(super) turn: u64,
 }
 
 /// The work of all services.
-pub(super) struct AllWork(pub(super) BTreeMap<Name, Work>);
+#[derive(Default)]
+pub(super) struct AllWork {
+    pub(super) services: BTreeMap<Name, Work>,
+    pub(super) crowded: Crowded,
+}
 
 /// Pieces of own time by process, each ordered by start.
-type Pieces = BTreeMap<Place, Vec<Piece>>;
+pub(super) type Pieces = BTreeMap<Place, Vec<Piece>>;
 
 impl Work {
     /// How much of this time before a request's span its process had no room for it.
@@ -58,11 +66,19 @@ impl Work {
 
     /// An interval in this process, without what it lost to others.
     pub(super) fn alone(&self, place: Place, interval: &Interval) -> u64 {
-        let lost = self
-            .lost_at
-            .get(&place)
-            .map(|at| self.lost[*at].between(interval.start, interval.end));
-        (interval.end - interval.start).saturating_sub(lost.unwrap_or(0.0) as u64)
+        let lost = self.lost(place, interval.start, interval.end);
+        (interval.end - interval.start).saturating_sub(lost as u64)
+    }
+
+    /// What a piece of own time in this process has lost to others.
+    pub(super) fn lost(&self, place: Place, start: u64, end: u64) -> f64 {
+        let at = self.lost_at.get(&place);
+        at.map_or(0.0, |at| self.lost[*at].between(start, end))
+    }
+
+    pub(super) fn set_lost(&mut self, place: Place, lost: Integral) {
+        self.lost_at.insert(place, self.lost.len());
+        self.lost.push(lost);
     }
 }
 
@@ -75,7 +91,7 @@ impl Traces {
                 parts.entry(part.service).or_default().push(at);
             }
         }
-        let mut all = AllWork(BTreeMap::new());
+        let (mut all, mut all_pieces) = (AllWork::default(), BTreeMap::new());
         // The times of a service without spans are known once its callers' work is.
         for recorded in [true, false] {
             for (name, parts) in parts
@@ -85,11 +101,40 @@ impl Traces {
                 let service = system.service(&self.naming.services[name]);
                 let pieces = self.pieces(parts, &all);
                 let work = self.work_of(*name, &pieces, service);
-                self.add_load(*name, parts, &pieces, &work, service);
-                all.0.insert(*name, work);
+                all.services.insert(*name, work);
+                all_pieces.insert(*name, pieces);
             }
         }
+        let machines = self.share_machines(&all_pieces, &mut all, system);
+        self.shorten_handovers(&mut all);
+        self.add_outside_work(&machines, &mut all, system);
+        for (name, work) in &all.services {
+            let service = system.service(&self.naming.services[name]);
+            self.add_load(*name, &parts[name], &all_pieces[name], work, service);
+        }
         all
+    }
+
+    /// The time from one request to the next is measured while all workers are busy, so that shared cores stretch it.
+    fn shorten_handovers(&self, all: &mut AllWork) {
+        const MOMENT: u64 = 100_000;
+        let mut kept: BTreeMap<Name, Vec<u64>> = BTreeMap::new();
+        for request in &self.requests.all {
+            let name = self.requests.service_of(request.endpoint);
+            let work = all.services.get(&name).filter(|work| work.around > 0);
+            if let Some(work) = work.filter(|work| work.held_back(request, 2 * work.around) > 0) {
+                let lost = work.lost(
+                    request.place,
+                    request.start,
+                    request.start.saturating_add(MOMENT),
+                );
+                let time = work.around as f64 * (1.0 - lost / MOMENT as f64);
+                kept.entry(name).or_default().push(time as u64);
+            }
+        }
+        for (name, times) in kept {
+            all.services.entry(name).or_default().around = quantile(times, 0.5);
+        }
     }
 
     /// The process in which an interval of a part was spent.
@@ -105,7 +150,9 @@ impl Traces {
     /// Whether a caller was free to take the answer that ends this interval.
     pub(super) fn is_prompt(&self, interval: &Interval, work: &AllWork) -> bool {
         let request = &self.requests.all[interval.request as usize];
-        let caller = work.0.get(&self.requests.service_of(request.endpoint));
+        let caller = work
+            .services
+            .get(&self.requests.service_of(request.endpoint));
         let time = (interval.end - interval.start).min(HANDOVER);
         !caller.is_some_and(|caller| caller.was_busy(request, interval.end, time))
     }
@@ -145,10 +192,11 @@ impl Traces {
             work.share_cores(pieces, None, service);
             return work;
         };
+        work.has_spans = true;
         let instances = service.instance_count();
         let runtime = &mut service.runtime;
         add_software(name, &self.requests, &self.spans, runtime);
-        processes.complete(instances, runtime);
+        processes.complete(instances, self.seen < 1.0, runtime);
         let hidden = processes.hidden(instances, runtime);
         let threads = runtime.threads.as_ref().map(|threads| threads.value);
         let mut is_often_full = false;
@@ -197,11 +245,11 @@ impl Traces {
         }
         load.long_work = quantile(times, 0.99) as f64;
         if let Some(processes) = self.processes.get(&name) {
-            let own = self
-                .stats
-                .endpoints(&self.requests)
-                .filter(|(_, endpoint)| endpoint.service == name);
-            let own = own.flat_map(|(id, _)| &self.stats.requests_of[id as usize]);
+            let own = (self.requests.endpoints.iter().zip(&self.stats.requests_of))
+                .filter(|(endpoint, _)| endpoint.service == name)
+                .flat_map(|(_, requests)| requests);
+            load.requests = own.clone().map(|at| 1e9 * weight(*at)).sum();
+            load.working += load.requests * (work.around + work.unseen) as f64 / 1e9;
             load.serving = own
                 .map(|at| self.requests.all[*at as usize].duration as f64 * weight(*at))
                 .sum();

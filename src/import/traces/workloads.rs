@@ -60,6 +60,16 @@ impl Arrivals {
 }
 
 impl Traces {
+    /// The share of all requests that the traces have, by the real `rate` or by their sampler.
+    pub(super) fn share_seen(&self, rate: Option<f64>) -> f64 {
+        let share = match rate {
+            Some(rate) => self.weight / self.stats.seconds / rate,
+            None => 1.0 / self.requests.scale.unwrap_or(1.0),
+        };
+        // A rate is seldom exact.
+        if share < 0.7 { share.max(1e-6) } else { 1.0 }
+    }
+
     /// Adds the workloads. `rate` is that of all together, if the user has said it.
     pub(super) fn add_workloads(
         &self,

@@ -2,11 +2,13 @@
 
 mod policies;
 
+use crate::concurrency::SEE_CPU;
 use crate::config::FlowMap;
 use crate::distribution::{Distribution, digits, duration};
 use crate::guess;
 use crate::system::{Endpoint, Origin, Queue, Rate, Service, Sourced, Step, System, Workload};
 use policies::Policies;
+use std::collections::BTreeSet;
 
 const ADVICE: &str = "# Comments say whether a value is measured, declared in a file, a default of the software, or assumed.\n\
                       # Where you know an assumed value, write it in place of its braces.";
@@ -23,8 +25,10 @@ pub(crate) fn write(
         text: String::new(),
         system,
         policies: &policies,
+        anchors: BTreeSet::new(),
     };
     out.header(name, made_of);
+    out.zones();
     out.network();
     out.policies();
     out.section("services:");
@@ -56,6 +60,8 @@ struct Writer<'a> {
     text: String,
     system: &'a System,
     policies: &'a Policies<'a>,
+    /// The services whose unseen work has been written once.
+    anchors: BTreeSet<String>,
 }
 
 impl Writer<'_> {
@@ -99,6 +105,18 @@ impl Writer<'_> {
         }
     }
 
+    fn zones(&mut self) {
+        if !self.system.zones.is_empty() {
+            self.section("zones:");
+        }
+        for zone in &self.system.zones {
+            self.line(1, format!("{}:", zone.name));
+            for (key, Sourced { value, origin }) in &zone.keys {
+                self.known(2, format!("{key}: {value}"), origin);
+            }
+        }
+    }
+
     fn network(&mut self) {
         let links = &self.system.links;
         if links.iter().all(|(.., latency)| latency.value.is_zero()) {
@@ -133,12 +151,23 @@ impl Writer<'_> {
             self.section("queues:");
         }
         for Queue { name, consumers } in &self.system.queues {
+            let jobs = match &**consumers {
+                [(only, _)] => self.system.find(only),
+                _ => None,
+            };
+            let jobs = jobs.and_then(|consumer| consumer.runtime.jobs.as_ref());
             let target = |(service, endpoint): &(String, String)| format!("{service}.{endpoint}");
             let consumers = match &*consumers.iter().map(target).collect::<Vec<_>>() {
                 [only] => format!("consumer: {only}"),
                 all => format!("consumers: [{}]", all.join(", ")),
             };
-            self.line(1, format!("{name}: {{{consumers}}}"));
+            match jobs {
+                Some(Sourced { value, origin }) => {
+                    let text = format!("{name}: {{{consumers}, prefetch: {value}}}");
+                    self.known(1, text, origin);
+                }
+                None => self.line(1, format!("{name}: {{{consumers}}}")),
+            }
         }
     }
 
@@ -192,6 +221,7 @@ impl Writer<'_> {
             match step {
                 Step::Compute(time) => self.time(depth, "compute", time),
                 Step::Wait(time) => self.time(depth, "wait", time),
+                Step::Unseen(time) => self.unseen(depth, caller, *time),
                 Step::Traced(_) => unreachable!("traced times have been measured"),
                 Step::Hold(pool, steps) => {
                     self.line(depth, format!("- hold: {pool}"));
@@ -225,6 +255,21 @@ impl Writer<'_> {
                 }
             }
         }
+    }
+
+    /// CPU time that no span shows may be a tenth of the guess, or five times as much.
+    fn unseen(&mut self, depth: usize, service: &str, time: f64) {
+        let text = if self.anchors.insert(service.to_owned()) {
+            let [time, low, high] = [time, time / 10.0, 5.0 * time].map(duration);
+            format!(
+                "&{service}-unseen {}",
+                guess::between(time, low, high, SEE_CPU)
+            )
+        } else {
+            format!("*{service}-unseen")
+        };
+        let origin = Origin::assumed("CPU time outside of spans");
+        self.known(depth, format!("- compute: {text}"), &origin);
     }
 
     /// A time that is guessed may be a tenth of that, or ten times as long.
@@ -275,8 +320,7 @@ impl Writer<'_> {
 /// So long that some hundred requests come, if there are few in a second.
 fn minutes(system: &System) -> u32 {
     const REQUESTS: f64 = 1_000.0;
-    let rates = (system.workloads.iter()).map(|workload| workload.rate.value.mean());
-    let seconds = REQUESTS / rates.sum::<f64>();
+    let seconds = REQUESTS / system.rate();
     (seconds / 60.0).ceil().clamp(2.0, 60.0) as u32
 }
 

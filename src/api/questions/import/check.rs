@@ -1,5 +1,6 @@
 //! The check of an imported model: how well it agrees with the traces, and which of its assumptions matter.
 
+use super::rivals::Rival;
 use crate::measured::{self, ENOUGH, Traced};
 use crate::{Agreement, Style};
 use clock::Duration;
@@ -32,6 +33,8 @@ pub struct SelfCheck {
     pub agreement: Option<Agreement>,
     /// Why its runs failed.
     pub failure: Option<String>,
+    /// The assumed values that were changed because it only agrees with the traces with these.
+    pub changed: Option<String>,
     /// The number of values that it assumes.
     pub assumed: usize,
     /// These, by how much they matter at three times the load; `None` if they were not tried.
@@ -39,14 +42,16 @@ pub struct SelfCheck {
 }
 
 impl SelfCheck {
+    /// Checks a model. Changes its `text` if it disagrees with the traces, and a rival does not.
     pub(super) fn of(
+        text: &mut String,
         template: &Template,
         loaded: &Loaded,
         measured: &[Measured],
         progress: &Progress,
     ) -> Self {
         let traced = measured::of_workloads(&loaded.model, measured);
-        let assumed = Assumed::new(template, &[], loaded);
+        let mut assumed = Assumed::new(template, &[], loaded);
         let mut check = Self {
             has_traces: !traced.is_empty(),
             assumed: assumed.assumptions().len(),
@@ -58,6 +63,17 @@ impl SelfCheck {
         match agreement(&loaded.model, &traced, progress) {
             Ok((agreement, is_small)) => {
                 check.agreement = agreement;
+                let own = check.agreement.as_ref();
+                let own = own.filter(|own| is_small && own.disagreeing() > 0);
+                if let Some((rival, found)) =
+                    own.and_then(|own| Rival::find(template, loaded, &traced, own, progress))
+                    && let Ok(changed) = template.loaded(&rival.sets())
+                    && let Some(new) = model::edited(text, &rival.sets())
+                {
+                    *text = new;
+                    assumed = Assumed::new(template, &rival.sets(), &changed);
+                    (check.agreement, check.changed) = (Some(found), Some(rival.described()));
+                }
                 if is_small && check.assumed <= MAX_ASSUMPTIONS {
                     check.ranking = ranked(&assumed, LOAD, progress);
                 }
@@ -88,11 +104,14 @@ impl SelfCheck {
                 "not checked: there are no traces of requests, and {count} values are assumed\n"
             );
         }
-        let lines = match (&self.agreement, &self.failure) {
+        let mut lines = match (&self.agreement, &self.failure) {
             (Some(it), _) => report::validation::summary(&it.figures, it.undecided.len(), style),
             (None, Some(why)) => format!("not checked: {why}\n"),
             (None, None) => "not checked: its runs are long; `validate --against` does it\n".into(),
         };
+        if let Some(changed) = &self.changed {
+            lines += &format!("  but only after changing a guess:\n  {changed}\n");
+        }
         match &self.ranking {
             Some(ranges) => {
                 let ranking = report::assumptions::ranking(ranges, SHOWN, style);

@@ -1,6 +1,7 @@
 //! A model of the traces and configuration files that people have.
 
 mod check;
+mod rivals;
 
 pub use check::SelfCheck;
 
@@ -61,8 +62,8 @@ impl Render for ImportResult {
 impl Question for ImportRequest {
     type Result = ImportResult;
 
-    /// The text of the model is in the job's `destination`: it can be saved before it is checked. The check only
-    /// adds lines at its end.
+    /// The text of the model is in the job's `destination`: it can be saved before it is checked. The check adds
+    /// lines at its end, and changes assumed values if the model only agrees with its traces with others.
     fn prepare(self, project: &Project) -> Result<Job<ImportResult>, Error> {
         limits::check("workers", self.workers, limits::WORKERS)?;
         let options = Options {
@@ -90,7 +91,7 @@ impl Question for ImportRequest {
         let note = |import::Note { about, text }| Note { about, text };
         let notes = notes.into_iter().map(note).collect();
         Ok(Job::new(Vec::new(), destination, move |progress| {
-            let check = SelfCheck::of(&template, &loaded, &measured, progress);
+            let check = SelfCheck::of(&mut model, &template, &loaded, &measured, progress);
             if let Some(doubt) = check.doubt(progress.is_stopped()) {
                 if loaded.sources.value("doubts").is_none() {
                     model += "\ndoubts:\n";

@@ -90,3 +90,41 @@ fn the_same_command_with_notes_lists_them_and_replaces_nothing() {
     assert!(error.contains("already exists"), "{error}");
     assert_eq!(fs::read_to_string(file).unwrap(), "# edited");
 }
+
+#[test]
+fn a_guess_that_fails_the_traces_gives_way_to_one_that_agrees() {
+    // `stock` has two threads, and yet three requests at a time wait for its database: it does not block.
+    let trace = |at: u64| {
+        let span = |id: u64, service: &str, kind: &str, from: u64, length: u64| {
+            let (parent, start, length) =
+                (id - 1, (35 * at + from) * 1_000 + 1_234, length * 1_000);
+            format!(
+                r#"{{"traceId":"{at}","id":"{id}","parentId":"{parent}","name":"get","kind":"{kind}","timestamp":{start},"duration":{length},"localEndpoint":{{"serviceName":"{service}"}},"remoteEndpoint":{{"serviceName":"db"}}}}"#
+            )
+        };
+        [
+            span(1, "web", "SERVER", 0, 102),
+            span(2, "stock", "SERVER", 1, 101),
+            span(3, "stock", "CLIENT", 2, 100),
+        ]
+    };
+    let spans = Vec::from_iter((1..=400).flat_map(trace)).join(",");
+    let compose = "services: {web: {build: a}, stock: {build: b, environment: {THREADS: 2}}}";
+    let dir = folder(&[
+        ("spans.json", &format!("[{spans}]")),
+        ("compose.yaml", compose),
+    ]);
+    let line = "import spans.json compose.yaml --rate 28.6/s --out shop.yaml";
+    let (page, _) = stormglass(dir.path(), line, 0);
+    assert!(page.contains("✓ against the traces"), "{page}");
+    assert!(
+        page.contains("services.stock.threading=async instead of blocking"),
+        "{page}"
+    );
+    let model = fs::read_to_string(dir.path().join("shop.yaml")).unwrap();
+    assert!(
+        model.contains("threading: {assumed: async, or: [blocking]"),
+        "{model}"
+    );
+    assert!(!model.contains("doubts"), "{model}");
+}

@@ -6,6 +6,7 @@ mod hosts;
 mod instances;
 mod join;
 mod load;
+mod machines;
 mod paths;
 mod projects;
 mod resources;

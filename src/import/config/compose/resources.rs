@@ -1,6 +1,6 @@
 //! What Compose services run with: replicas, CPU, health checks, and how others find them.
 
-use super::{ComposeServices, Service, hosts};
+use super::{ComposeServices, Service, hosts, machines};
 use crate::config::files::Files;
 use crate::config::roles::{add_role, is_backing_service, is_called_at_startup};
 use crate::config::tree::Node;
@@ -13,6 +13,7 @@ impl ComposeServices {
     pub(super) fn add_resources(&self, files: &mut Files, system: &mut System) {
         let is_swarm = self.is_swarm(files);
         let mut counts: BTreeMap<&str, u32> = BTreeMap::new();
+        let mut placed = Vec::new();
         for (service, name) in self.services.iter().zip(&self.model_names) {
             let node = &service.node;
             // An image that is built here has any name: `etl-kafka` is no broker.
@@ -29,6 +30,8 @@ impl ComposeServices {
             let own = service.instances(system);
             let before = counts.entry(name).or_default();
             service.add_cpu(name, (*before, own.value), system);
+            service.add_requests(name, system);
+            placed.push((service, &**name));
             let memory = node
                 .at("deploy.resources.limits.memory")
                 .or(node.get("mem_limit"));
@@ -44,6 +47,10 @@ impl ComposeServices {
             };
             *before = before.saturating_add(own.value);
             system.service(name).instances = Some(Sourced::new(*before, origin));
+        }
+        // A swarm has any number of machines.
+        if !is_swarm {
+            machines::add(&placed, system);
         }
         let names = counts.into_keys();
         files
@@ -124,7 +131,7 @@ impl Service {
     fn limit(&self) -> Option<(f64, &Node)> {
         let node = &self.node;
         let cpus = node.at("deploy.resources.limits.cpus").or(node.get("cpus"));
-        let (quota, set) = (node.get("cpu_quota"), node.get("cpuset"));
+        let quota = node.get("cpu_quota");
         // Microseconds, as in the kernel, whose period is 100 ms.
         let period = node
             .get("cpu_period")
@@ -136,7 +143,6 @@ impl Service {
                 quota.number().map(|quota| quota / period.unwrap_or(1e5)),
                 quota,
             ),
-            (set.parsed(cores_in), set),
         ];
         let limits = limits
             .into_iter()
@@ -198,14 +204,4 @@ impl Service {
             check.dismiss_all();
         }
     }
-}
-
-/// The number of cores in a set such as `0-3,6`.
-fn cores_in(set: &str) -> Option<f64> {
-    let count = |part: &str| {
-        let (first, last) = part.split_once('-').unwrap_or((part, part));
-        let [first, last] = [first, last].map(|end| end.trim().parse::<u16>().ok());
-        Some(f64::from(last?.checked_sub(first?)?) + 1.0)
-    };
-    set.split(',').map(count).sum()
 }

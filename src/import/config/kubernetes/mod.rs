@@ -5,6 +5,7 @@ mod autoscale;
 mod calls;
 mod keda;
 mod naming;
+mod nodes;
 mod notes;
 mod objects;
 mod pods;
@@ -63,6 +64,7 @@ impl Manifests {
         let unused = autoscale::add_to(&mut workloads, &objects, system);
         let left_out = naming::name(&mut workloads, &objects, files, system);
         services::add(&workloads, &objects, files, system);
+        nodes::add(&workloads, &objects, system);
         naming::add_others(&objects, files, system);
         self.add_readers(&workloads, &objects, files);
         for workload in &workloads {

@@ -63,6 +63,7 @@ impl Objects {
 /// Notes what an object means that has no settings of a model. Returns `false` if its kind is unknown.
 fn note_object(object: &Object, system: &mut System) -> bool {
     match &*object.kind {
+        "Node" => {}
         "PodDisruptionBudget" => {
             let text = "a disruption budget only limits evictions, which are not simulated";
             system.note_at(&object.node, text);
@@ -116,7 +117,8 @@ pub(super) fn note_workloads(workloads: &[Workload<'_>], objects: &Objects, syst
         let name = workload.name();
         left_out.extend(without_counterpart(workload));
         if limit(workload, objects).is_none() {
-            let text = "no CPU limit is set: in the model, only `workers` bounds their work";
+            let text =
+                "no CPU limit is set: in the model, only `workers` and their node bound their work";
             system.note(name, text);
         }
         if !main_container(workload).get("readinessProbe").exists() {
@@ -174,9 +176,6 @@ fn without_counterpart(workload: &Workload<'_>) -> Vec<&'static str> {
     for container in containers(workload) {
         let limit = Some(container.at("resources.limits.memory")).filter(|it| !it.is_used());
         settings.extend(limit.map(|limit| (limit, "memory limits of sidecars")));
-        // An autoscaler may have read it.
-        let request = Some(container.at("resources.requests.cpu")).filter(|cpu| !cpu.is_used());
-        settings.extend(request.map(|cpu| (cpu, "CPU requests")));
     }
     settings.retain(|(node, _)| node.exists());
     settings.iter().for_each(|(node, _)| node.dismiss_all());

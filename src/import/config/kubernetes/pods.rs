@@ -106,12 +106,26 @@ pub(super) fn memory_limit<'a>(workload: &Workload<'a>, objects: &'a Objects) ->
     lowest_limit(workload, objects, memory)
 }
 
-/// The cores that a container is sure to get. Without a request, that is its limit (`SetDefaults_Pod`).
-fn request<'a>(workload: &Workload<'_>, container: &'a Node, objects: &'a Objects) -> Quantity<'a> {
+/// What a container is sure to get. Without a request, that is its limit (`SetDefaults_Pod`).
+fn request<'a>(
+    workload: &Workload<'_>,
+    container: &'a Node,
+    objects: &'a Objects,
+    read: Resource,
+) -> Quantity<'a> {
     const DEFAULTS: [&str; 4] = ["defaultRequest", "default", "max", "min"];
-    cores(container.at("resources.requests"))
-        .or_else(|| cores(container.at("resources.limits")))
-        .or_else(|| of_namespace(workload, &DEFAULTS, objects, cores))
+    read(container.at("resources.requests"))
+        .or_else(|| read(container.at("resources.limits")))
+        .or_else(|| of_namespace(workload, &DEFAULTS, objects, read))
+}
+
+/// The cores and the bytes for which a pod needs room on a node: its own requests, or those of all its containers.
+pub(super) fn requests<'a>(workload: &Workload<'a>, objects: &'a Objects) -> [Quantity<'a>; 2] {
+    [cores as Resource, memory].map(|read| {
+        let all = containers(workload).filter_map(|one| request(workload, one, objects, read));
+        let sum = all.reduce(|(sum, first), (more, _)| (sum + more, first));
+        read(spec(workload).at("resources.requests")).or(sum)
+    })
 }
 
 /// The cores with which an autoscaler compares: the request of one container, or of the pod. `None` if a container has
@@ -126,7 +140,7 @@ pub(super) fn requested(
     }
     let counted =
         containers(workload).filter(|one| only.is_none_or(|name| one.get("name").str() == name));
-    let requests = counted.map(|one| Some(request(workload, one, objects)?.0));
+    let requests = counted.map(|one| Some(request(workload, one, objects, cores)?.0));
     requests.sum::<Option<f64>>().filter(|sum| *sum > 0.0)
 }
 

@@ -168,6 +168,12 @@ impl Workload<'_> {
             crate::config::memory::add_limit(name, bytes, node, system);
         }
         let service = system.service(name);
+        let [cpu, bytes] = pods::requests(self, objects);
+        service.placement.is_scheduled = true;
+        service.placement.cpu = cpu.map(|(cores, node)| Sourced::new(cores, node.origin()));
+        service.placement.memory = bytes.map(|(bytes, node)| {
+            Sourced::new(crate::config::memory::written(bytes as u64), node.origin())
+        });
         // A container that does not run is unready, with or without a probe.
         let (discovery, origin) = match probe(main, "readinessProbe") {
             Some((probe, node)) => (format!("{{readiness: {probe}}}"), node.origin()),

@@ -23,10 +23,6 @@ pub(crate) fn add(_: usize, document: &Node, files: &Files, system: &mut System)
         let text = "has no series: check the name of the metric and the range of time";
         return system.note_at(document, text);
     }
-    if document.at("data.resultType").text() != Some("matrix") {
-        let text = "is an instant query: use `query_range` to get the load over time";
-        system.note_at(result, text);
-    }
     let text = "`start` and `end` are not Prometheus keys: the timestamps of the values are used";
     system.note_if_set(document.get("start"), text);
     for warning in document.get("warnings").items() {
@@ -39,8 +35,14 @@ pub(crate) fn add(_: usize, document: &Node, files: &Files, system: &mut System)
             _ if !files.is_chosen(series.label("namespace")) => {}
             Kind::Requests => requests.push(series),
             Kind::Cpu => cpu.push(series),
+            Kind::Pod => add_pod(&series, files, system),
             Kind::Other => others += 1,
         }
+    }
+    let has_load = requests.len() + cpu.len() + others > 0;
+    if has_load && document.at("data.resultType").text() != Some("matrix") {
+        let text = "is an instant query: use `query_range` to get the load over time";
+        system.note_at(result, text);
     }
     if others > 0 {
         let text = format!(
@@ -50,6 +52,20 @@ pub(crate) fn add(_: usize, document: &Node, files: &Files, system: &mut System)
     }
     add_requests(&counted_once(requests, system), files, system);
     add_cpu(&counted_once(cpu, system), files, system);
+}
+
+/// Puts the service of a pod on the pod's node.
+fn add_pod(series: &Series<'_>, files: &Files, system: &mut System) {
+    let service = series.service(files).filter(|_| !files.hosts.is_empty());
+    match (service, series.label("pod"), series.label("node")) {
+        (Some(service), Some(pod), Some(node)) => {
+            system.place_pod(&service, pod, node, series.node.origin());
+        }
+        _ => {
+            let text = "has pods without a node, or of no service of the model: they are left out";
+            system.note(series.node.file(), text);
+        }
+    }
 }
 
 /// Leaves out the series that count what others count, too, or what no user asked for.

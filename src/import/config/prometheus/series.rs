@@ -43,6 +43,8 @@ pub(super) enum Kind {
     Requests,
     /// In cores.
     Cpu,
+    /// The node of a pod, as in `kube_pod_info` of kube-state-metrics 2.
+    Pod,
     Other,
 }
 
@@ -65,7 +67,10 @@ impl<'a> Series<'a> {
         points.sort_by(|(a, _), (b, _)| a.total_cmp(b));
         points.dedup_by(|(a, _), (b, _)| a == b);
         let name = node.at("metric.__name__").text().unwrap_or(query);
+        let is_of_pod = name.contains("kube_pod_info")
+            || name.is_empty() && has_any(node, &["created_by_kind"]);
         let named = match name {
+            _ if is_of_pod => Some(Kind::Pod),
             "" => kind_of(file_name(node.file())),
             name => kind_of(name).or(Some(Kind::Other).filter(|_| !has_any(node, &OF_REQUESTS))),
         };
@@ -167,6 +172,7 @@ impl<'a> Series<'a> {
         };
         let found = match self.kind {
             Kind::Cpu => of_pod().or(whole),
+            Kind::Pod => of_pod(),
             _ => whole.or_else(of_pod),
         };
         found.or_else(of_container).map(str::to_owned)

@@ -29,6 +29,7 @@ pub(super) fn add(settings: &Settings, with_options: bool, images: &Images, syst
     ]) {
         return;
     }
+    add_jobs(settings, system);
     let options = settings.options.iter().filter(|_| with_options);
     let options = options.map(|(name, value)| (name.trim_start_matches('-'), value));
     let named = Vec::from_iter(options.chain(settings.named()));
@@ -50,6 +51,24 @@ pub(super) fn add(settings: &Settings, with_options: bool, images: &Images, syst
     system
         .settings
         .extend(calls.filter(|calls| !calls.layers.is_empty()));
+}
+
+/// The jobs that a consumer with an event loop takes at a time: `WORKER_CONCURRENCY`.
+fn add_jobs(settings: &Settings, system: &mut System) {
+    let name = &settings.program.service;
+    let mut consumers = system.queues.iter().flat_map(|queue| &queue.consumers);
+    if !consumers.any(|(service, _)| service == name)
+        || !system.service(name).runtime.is_event_loop()
+    {
+        return;
+    }
+    let mut variables = settings.program.variables.iter();
+    if let Some((key, value)) =
+        variables.find(|(key, value)| key.ends_with("CONCURRENCY") && !value.is_used())
+    {
+        let jobs = settings.count(key, value, system);
+        system.service(name).runtime.jobs = jobs;
+    }
 }
 
 /// Notes the variables that look like settings about load, and that nothing has read.

@@ -109,7 +109,7 @@ fn add_cores_of_go(settings: &Settings, system: &mut System) {
         .is_none_or(|limit| limit.value >= cores)
     {
         service.cores = Some(Sourced::new(cores, value.origin()));
-        service.runtime.limits_cores = true;
+        service.is_never_throttled = true;
     }
 }
 

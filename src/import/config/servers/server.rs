@@ -25,6 +25,8 @@ pub(super) struct Server {
     pub(super) mode: Mode,
     /// A setting, words in its value, and the mode that they select.
     pub(super) other_modes: &'static [(Names, Names, Mode)],
+    /// The same for modes that have one process, whatever `processes` says.
+    pub(super) one_process_modes: &'static [(Names, Names, Mode)],
     pub(super) one_core: bool,
     /// Whether 0 processes are one for each core of the machine.
     pub(super) zero_is_all_cores: bool,
@@ -98,7 +100,11 @@ impl Server {
         sure: Origin,
         system: &mut System,
     ) -> Runtime {
-        let (mode, chosen) = self.mode(settings);
+        let single = self.selected(self.one_process_modes, settings);
+        let (mode, chosen) = match single.or_else(|| self.selected(self.other_modes, settings)) {
+            Some((mode, node)) => (mode, Some(node)),
+            None => (&self.mode, None),
+        };
         let unseen = self
             .unseen_settings(settings)
             .filter(|_| !matches!(sure, Origin::Assumed(_)));
@@ -111,11 +117,12 @@ impl Server {
             |count: &Count| Some(Sourced::new(count.default?, origin(count.names.is_empty())));
         let unknown = Sourced::new(1, Origin::assumed("the number depends on the machine"));
         let processes = match settings.find(self.prefix, self.processes.names) {
+            _ if single.is_some() => chosen.map(|node| Sourced::new(1, node.origin())),
             Some((_, node)) if self.zero_is_all_cores && settings.text(node) == "0" => {
                 Some(unknown)
             }
             Some((name, node)) => settings.count(name, node, system).or(Some(unknown)),
-            None => default(&self.processes),
+            None => default(&self.processes).or(Some(unknown)),
         };
         let threads = match settings.find(self.prefix, mode.threads.names) {
             Some((name, node)) => settings.count(name, node, system),
@@ -145,17 +152,21 @@ impl Server {
         }
     }
 
-    /// How it serves requests, and the setting that selects that.
-    fn mode<'a>(&self, settings: &'a Settings) -> (&Mode, Option<&'a Node>) {
-        for (names, words, mode) in self.other_modes {
+    /// The first of these modes that a setting selects, and that setting.
+    fn selected<'a>(
+        &self,
+        modes: &'static [(Names, Names, Mode)],
+        settings: &'a Settings,
+    ) -> Option<(&'static Mode, &'a Node)> {
+        for (names, words, mode) in modes {
             if let Some((_, node)) = settings.find(self.prefix, names) {
                 let value = settings.text(node).to_ascii_lowercase();
                 if words.iter().any(|word| value.contains(word)) {
-                    return (mode, Some(node));
+                    return Some((mode, node));
                 }
             }
         }
-        (&self.mode, None)
+        None
     }
 
     /// What may change the defaults, and was not imported.

@@ -236,8 +236,9 @@ impl<'a> Settings<'a> {
         system: &mut System,
     ) -> Option<Sourced<u32>> {
         let text = self.text(value);
-        // Puma has the least and the most: `5:16`.
+        // Puma has the least and the most: `5:16`. Celery has the most first: `16,5`.
         let most = text.rsplit(':').next().unwrap_or_default();
+        let most = most.split(',').next().unwrap_or_default();
         let Ok(count) = most.parse::<u32>() else {
             let text = format!(
                 "`{name}` is not a plain number (it may depend on the machine): its value is unknown"

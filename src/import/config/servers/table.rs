@@ -37,6 +37,7 @@ const PLAIN: Server = Server {
     processes: count(&[], 1),
     mode: event_loop(unset(&[])),
     other_modes: &[],
+    one_process_modes: &[],
     one_core: true,
     zero_is_all_cores: false,
     rejects_above: &[],
@@ -45,6 +46,8 @@ const PLAIN: Server = Server {
 };
 
 const WORKER_CLASS: Names = &["-k", "worker-class"];
+const CELERY_POOL: Names = &["-P", "pool"];
+const CELERY_THREADS: Count = unset(&["-c", "concurrency"]);
 const VIRTUAL: (Names, Names, Mode) = (
     &["spring.threads.virtual.enabled"],
     &["true"],
@@ -93,7 +96,26 @@ pub(super) const NODE: Server = Server {
 };
 
 /// A server that starts another one comes before it.
-pub(super) static SERVERS: [Server; 20] = [
+pub(super) static SERVERS: [Server; 21] = [
+    Server {
+        name: "Celery 5.7",
+        programs: &["celery"],
+        prefix: "CELERY_WORKER_",
+        // By default one for each core of the machine.
+        processes: unset(&["-c", "concurrency", "autoscale"]),
+        mode: blocking(count(&[], 1)),
+        one_process_modes: &[
+            (CELERY_POOL, &["solo"], blocking(count(&[], 1))),
+            (CELERY_POOL, &["threads"], blocking(CELERY_THREADS)),
+            (
+                CELERY_POOL,
+                &["gevent", "eventlet"],
+                event_loop(CELERY_THREADS),
+            ),
+        ],
+        see: "celery worker --concurrency",
+        ..PLAIN
+    },
     Server {
         name: "gunicorn 26",
         programs: &["gunicorn"],

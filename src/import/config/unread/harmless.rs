@@ -54,7 +54,7 @@ pub(crate) const DOTNET: &str = "Logging Serilog NLog AllowedHosts ApplicationIn
 
 pub(crate) const SERVERS: &str = "bind listen* port socket http http-socket module callable chdir uid gid user group pidfile \
     host require import reload* preload* proxy-headers forwarded-allow-ips root-path app-dir factory name \
-    capture-output error-log* no-access-log worker-tmp-dir wsgi* master vacuum die-on-term enable-threads config* ini \
+    app hostname without-* capture-output error-log* no-access-log worker-tmp-dir wsgi* master vacuum die-on-term enable-threads config* ini \
     character-set* collation* default-authentication-plugin requirepass accesslog errorlog log* access* auth* admin_users";
 
 /// The names of directives of HAProxy and nginx, with `-` between their words.

@@ -232,6 +232,26 @@ impl Requests {
             })
     }
 
+    /// How many messages came to a queue, by their weights.
+    pub(crate) fn messages(&self, queue: Name) -> u64 {
+        let published = self.all.iter().map(|request| {
+            let calls = self.calls(request).iter();
+            let count = calls
+                .filter(|call| call.target == Target::Queue(queue))
+                .count();
+            count as u64 * u64::from(request.weight)
+        });
+        published.sum::<u64>() + self.delivered.get(&queue).copied().unwrap_or(0)
+    }
+
+    /// Whether all requests of an endpoint are messages of one queue.
+    pub(crate) fn is_only_for_one_queue(&self, id: EndpointId) -> bool {
+        let queues = self.consumers.values().filter(|ids| ids.contains(&id));
+        queues.count() == 1
+            && (self.calls.iter()).all(|call| call.target != Target::Endpoint(id))
+            && (self.all.iter()).all(|request| !request.root || request.endpoint != id)
+    }
+
     pub(crate) fn service_of(&self, endpoint: EndpointId) -> Name {
         self.endpoints[endpoint as usize].service
     }

@@ -1,0 +1,328 @@
+//! Finds what services on one machine did to each other: how many cores they had, if no file says it, how much of their
+//! own time needs one, and how long their work would have taken alone.
+
+use super::Traces;
+use super::contention::{Dependence, Piece, REFUTED, SURE};
+use super::crowd::{Crowd, Group, Guess};
+use super::parts::Part;
+use super::span::{Name, Place};
+use super::statistics::median;
+use super::work::{AllWork, Pieces, Work};
+use crate::concurrency::CpuShare;
+use crate::system::{Origin, Sourced, System};
+use std::collections::BTreeMap;
+
+/// The numbers of cores that are tried. With more, traces seldom show a crowd.
+const CORES: [f64; 6] = [1.0, 2.0, 3.0, 4.0, 6.0, 8.0];
+/// A shorter step seldom loses its core, so that its times say nothing. It is taken to compute.
+const SLICE: u64 = 3_000_000;
+/// A share with a larger standard error is not measured.
+const EXACT: f64 = 0.2;
+/// More pieces take longer, and do not make the result better.
+const ENOUGH: usize = 30_000;
+const ROUNDS: usize = 4;
+
+/// The own time of the services on one machine.
+struct Guests {
+    crowd: Crowd,
+    /// The service and the process of each group.
+    places: Vec<(Name, Place)>,
+    services: Vec<Guest>,
+}
+
+struct Guest {
+    name: Name,
+    /// The share of its own time that needs a core: at least, and if nothing shows it.
+    least: f64,
+    usual: f64,
+    /// The nanoseconds of its own time, and their pieces.
+    time: f64,
+    pieces: usize,
+    /// Whether its requests slow each other down as on cores that no file states.
+    has_few_cores: bool,
+}
+
+/// The shares that explain the times best with some number of cores.
+struct Fit {
+    guess: Guess,
+    /// By service: the standard error of its share.
+    errors: Vec<f64>,
+    /// How much the work still varies.
+    spread: f64,
+    /// Whether requests that only compute would have slowed each other down more.
+    is_too_slow: bool,
+}
+
+impl Traces {
+    /// Replaces what each service lost by itself with what it lost on its machine, where the cores are known or show.
+    /// Returns these machines.
+    pub(super) fn share_machines(
+        &self,
+        pieces: &BTreeMap<Name, Pieces>,
+        work: &mut AllWork,
+        system: &mut System,
+    ) -> Vec<String> {
+        let mut machines: BTreeMap<String, Vec<(Name, Place)>> = BTreeMap::new();
+        for (service, places) in pieces {
+            for place in places.keys() {
+                if let Some(machine) = self.machine_of(*service, *place, system) {
+                    machines
+                        .entry(machine.to_owned())
+                        .or_default()
+                        .push((*service, *place));
+                }
+            }
+        }
+        let usual = |part: &Part| median(part.intervals.iter().map(|it| it.end - it.start));
+        let is_long = Vec::from_iter(self.parts.iter().map(|part| usual(part) >= SLICE));
+        let mut known = Vec::new();
+        for at in 0..system.machines.len() {
+            let Some(places) = machines.get(&system.machines[at].name) else {
+                continue;
+            };
+            let guests = self.guests(places, pieces, &is_long, system);
+            let sample = guests.crowd.first(ENOUGH);
+            let present = sample.present(guests.services.len());
+            let peak = present.iter().map(|[own, others]| own + others + 1).max();
+            let is_crowded = |cores: &f64| f64::from(peak.unwrap_or(0)) > *cores;
+            let machine = &mut system.machines[at];
+            let fit = match &machine.cores {
+                Some(cores) => Some(cores.value)
+                    .filter(is_crowded)
+                    .map(|cores| guests.fit(&sample, cores, self.seen)),
+                None => {
+                    let fits = CORES.into_iter().filter(is_crowded);
+                    let fits = fits.map(|cores| guests.fit(&sample, cores, self.seen));
+                    let fit = if guests.slow_each_other(&sample, &present, work) {
+                        best(fits)
+                    } else if guests.services.len() > 1
+                        && guests.services.iter().any(|it| it.has_few_cores)
+                    {
+                        // What looks like cores of one service may be those of all.
+                        best(fits).filter(|fit| fit.spread < guests.spread_apart(&sample, work))
+                    } else {
+                        None
+                    };
+                    let why =
+                        "no file states them, but services slow each other down as on so many";
+                    machine.cores = (fit.as_ref())
+                        .map(|fit| Sourced::new(fit.guess.cores, Origin::assumed(why)));
+                    fit
+                }
+            };
+            known.extend(machine.cores.as_ref().map(|_| machine.name.clone()));
+            if let Some(fit) = fit {
+                self.apply(&guests, &fit, work, system);
+            }
+        }
+        known
+    }
+
+    fn guests(
+        &self,
+        places: &[(Name, Place)],
+        pieces: &BTreeMap<Name, Pieces>,
+        is_long: &[bool],
+        system: &System,
+    ) -> Guests {
+        let (mut groups, mut members, mut all, mut services) =
+            (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+        for places in places.chunk_by(|a, b| a.0 == b.0) {
+            let name = places[0].0;
+            let Some(service) = system.find(&self.naming.services[&name]) else {
+                continue;
+            };
+            // How many processes or instances look like one.
+            let (instances, processes) = (service.instance_count(), self.processes.get(&name));
+            let has_own_cores = service.runtime.own_cores().is_some();
+            let hidden = processes.map_or(instances, |all| all.hidden(instances, &service.runtime));
+            let stated = service.cores.iter().filter(|_| service.is_never_throttled);
+            let most_cores = stated.fold(
+                if has_own_cores { 1.0 } else { f64::INFINITY },
+                |most, it| most.min(it.value),
+            );
+            let (mut time, mut short, first) = (0.0, 0.0, all.len());
+            for (_, place) in places {
+                for piece in &pieces[&name][place] {
+                    let length = (piece.stay.end - piece.stay.start) as f64;
+                    let step = piece.step.filter(|step| is_long[*step]);
+                    time += length;
+                    short += if piece.step == step { 0.0 } else { length };
+                    all.push((Piece { step, ..*piece }, groups.len()));
+                }
+                groups.push(Group {
+                    service: services.len(),
+                    most_cores: most_cores * f64::from(hidden),
+                });
+                members.push((name, *place));
+            }
+            let least = match service.cpu {
+                CpuShare::InTurn(_) | CpuShare::Throttled => 1.0,
+                _ => short / time.max(1.0),
+            };
+            let usual = least + (1.0 - least) * CpuShare::default().likely(service.is_store);
+            let mut cores = service.cores.iter();
+            let has_few_cores = cores.any(|cores| matches!(cores.origin, Origin::Assumed(_)));
+            services.push(Guest {
+                has_few_cores,
+                name,
+                least,
+                usual,
+                time,
+                pieces: all.len() - first,
+            });
+        }
+        Guests {
+            crowd: Crowd::new(groups, all),
+            places: members,
+            services,
+        }
+    }
+
+    fn apply(&self, guests: &Guests, fit: &Fit, work: &mut AllWork, system: &mut System) {
+        let lost = guests.crowd.replay(&fit.guess).lost;
+        for ((name, place), lost) in guests.places.iter().zip(lost) {
+            work.services
+                .entry(*name)
+                .or_default()
+                .set_lost(*place, lost);
+        }
+        for ((guest, share), error) in guests
+            .services
+            .iter()
+            .zip(&fit.guess.shares)
+            .zip(&fit.errors)
+        {
+            let service = system.service(&self.naming.services[&guest.name]);
+            // The machine explains what looked like cores of its own.
+            service
+                .cores
+                .take_if(|cores| matches!(cores.origin, Origin::Assumed(_)));
+            service.cpu = match &service.cpu {
+                CpuShare::InTurn(_) | CpuShare::Throttled => continue,
+                _ if *error <= EXACT => {
+                    CpuShare::Shared(Sourced::new(*share, Origin::Measured(guest.pieces)))
+                }
+                _ => CpuShare::Likely(*share),
+            };
+        }
+    }
+}
+
+/// The fit that leaves the least spread. More cores are not tried once it grows.
+fn best(fits: impl Iterator<Item = Fit>) -> Option<Fit> {
+    let mut best: Option<Fit> = None;
+    for fit in fits {
+        match &best {
+            Some(best) if best.spread <= fit.spread && !best.is_too_slow => break,
+            Some(best) if best.spread <= fit.spread => {}
+            _ => best = Some(fit),
+        }
+    }
+    best
+}
+
+impl Guests {
+    /// Whether work takes longer if it begins while other services work, beyond what a service does to itself.
+    fn slow_each_other(&self, sample: &Crowd, present: &[[u32; 2]], work: &AllWork) -> bool {
+        // The time of a service without spans has its caller's delays in it.
+        let points = self.points(sample, work, |at, work| {
+            let [own, others] = present[at];
+            (own == 0 && work.has_spans).then_some(f64::from(others + 1))
+        });
+        points.sureness() > SURE
+    }
+
+    /// How much the work varies if services only slow themselves down.
+    fn spread_apart(&self, sample: &Crowd, work: &AllWork) -> f64 {
+        self.points(sample, work, |_, _| Some(1.0)).spread()
+    }
+
+    /// How the work that each service has by itself depends on a crowd, in the pieces that have one.
+    fn points(
+        &self,
+        sample: &Crowd,
+        work: &AllWork,
+        crowd: impl Fn(usize, &Work) -> Option<f64>,
+    ) -> Dependence {
+        let point = |(at, (piece, group)): (usize, &(Piece, usize))| {
+            let (name, place) = self.places[*group];
+            let work = work.services.get(&name)?;
+            let time = (piece.stay.end - piece.stay.start) as f64;
+            let alone = time - work.lost(place, piece.stay.start, piece.stay.end);
+            Some(Dependence::point(
+                piece.step?,
+                crowd(at, work)?,
+                alone,
+                time,
+            ))
+        };
+        Dependence::of(sample.pieces.iter().enumerate().filter_map(point).collect())
+    }
+
+    /// The shares with which no service's work depends on the crowd. `seen` is the share of the requests in the traces.
+    fn fit(&self, sample: &Crowd, cores: f64, seen: f64) -> Fit {
+        let stays = || self.crowd.pieces.iter().map(|(piece, _)| piece.stay);
+        let length = stays().map(|it| it.end).max().unwrap_or(0)
+            - stays().map(|it| it.start).min().unwrap_or(0);
+        let unseen = |shares: &[f64]| {
+            let times = self
+                .services
+                .iter()
+                .zip(shares)
+                .map(|(guest, share)| guest.time * share);
+            times.sum::<f64>() / length.max(1) as f64 * (1.0 / seen - 1.0)
+        };
+        let shares = Vec::from_iter(self.services.iter().map(|guest| guest.usual));
+        let mut fit = Fit {
+            errors: vec![f64::INFINITY; shares.len()],
+            guess: Guess {
+                cores,
+                unseen: unseen(&shares),
+                shares,
+            },
+            spread: 0.0,
+            is_too_slow: false,
+        };
+        for round in 0..=ROUNDS {
+            let found = sample.dependences(&fit.guess);
+            let left = found
+                .iter()
+                .fold(Dependence::default(), |sum, [_, left]| sum.with(left));
+            fit.spread = left.spread();
+            fit.is_too_slow |= round == 0 && left.sureness() < -REFUTED;
+            // A sample hides most of the crowd.
+            if round == ROUNDS || seen < 1.0 {
+                break;
+            }
+            let before = fit.guess.shares.clone();
+            for (at, (guest, [raw, left])) in self.services.iter().zip(found).enumerate() {
+                (fit.guess.shares[at], fit.errors[at]) = guest.share(before[at], &raw, &left);
+            }
+            if before == fit.guess.shares {
+                break;
+            }
+        }
+        fit
+    }
+}
+
+impl Guest {
+    /// A better share than the one that turned the dependence `raw` into `left`, and its standard error.
+    fn share(&self, tried: f64, raw: &Dependence, left: &Dependence) -> (f64, f64) {
+        let slope = (raw.sum - left.sum) / tried;
+        if slope <= 0.0 || left.error() == 0.0 {
+            return (self.usual, f64::INFINITY);
+        }
+        let (long, error) = ((raw.sum / slope).clamp(0.0, 1.0), left.error() / slope);
+        let is_refuted = |share: f64| (share - long).abs() > REFUTED * error;
+        let share = match long {
+            _ if error > EXACT && !is_refuted(self.usual) => return (self.usual, error),
+            // Handlers seldom sleep, and Linux prefers a process that has just woken.
+            0.7.. => 1.0,
+            0.5.. if !is_refuted(1.0) => 1.0,
+            _ => self.least + (1.0 - self.least) * long,
+        };
+        (share.max(0.01), error)
+    }
+}
