@@ -55,6 +55,7 @@ pub(crate) fn complete(options: &Options, system: &mut System) {
     pools::add(system);
     machines::add(system);
     concurrency::add(options.workers, system);
+    machines::add_requests(system);
 }
 
 /// Adds an endpoint to services that no trace shows, with the calls that their configuration implies.

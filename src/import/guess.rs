@@ -20,3 +20,11 @@ pub(crate) fn between(
 pub(crate) fn or(value: &str, other: &str) -> String {
     format!("{{assumed: {value}, or: [{other}]}}")
 }
+
+/// The lowest value of a number, or of a range that [`between`] has written.
+pub(crate) fn lowest(text: &str) -> Option<f64> {
+    let range = text
+        .split_once("between: [")
+        .map_or(text, |(_, range)| range);
+    range.split(',').next()?.parse().ok()
+}

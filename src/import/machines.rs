@@ -116,6 +116,13 @@ impl System {
 
 /// Makes zones of the machines, and puts each service into its own.
 pub(crate) fn add(system: &mut System) {
+    for service in system
+        .services
+        .iter_mut()
+        .filter(|one| one.get("external").is_some())
+    {
+        (service.is_third_party, service.placement) = (true, Placement::default());
+    }
     place_on_nodes(system);
     let requests = |one: &Service| one.placement.cpu.is_some() || one.placement.memory.is_some();
     if system.machines.is_empty() && system.services.iter().any(requests) {
@@ -154,9 +161,10 @@ pub(crate) fn add(system: &mut System) {
         .collect();
     let other = names::unused(ELSEWHERE, &mut taken);
     for service in &mut system.services {
-        add_requests(service);
         let Some(Sourced { value, origin }) = service.placement.machines.clone() else {
-            if service.is_third_party {
+            if service.get("external").is_some() {
+                continue;
+            } else if service.is_third_party {
                 service.set(
                     "external",
                     true,
@@ -277,7 +285,26 @@ fn fit_requests(machine: &str, cores: f64, system: &mut System) {
     system.note(machine, text);
 }
 
-fn add_requests(service: &mut Service) {
+/// Writes the requests of all services, once their `cores` are known: the model allows no request above them.
+pub(crate) fn add_requests(system: &mut System) {
+    let mut lowered = Vec::new();
+    for service in &mut system.services {
+        let most = service
+            .get("cores")
+            .and_then(|cores| guess::lowest(&cores.value));
+        if let (Some(cpu), Some(most)) = (&mut service.placement.cpu, most)
+            && cpu.value > most
+        {
+            cpu.value = most;
+            lowered.push(service.name.clone());
+        }
+        write_requests(service);
+    }
+    let text = "request more CPU than their main container can use: in the model, they request their `cores`";
+    system.note_list(&lowered, text);
+}
+
+fn write_requests(service: &mut Service) {
     let Placement { cpu, memory, .. } = service.placement.clone();
     let keys = [
         cpu.map(|cpu| (format!("cpu: {}", digits(cpu.value.max(0.001))), cpu.origin)),

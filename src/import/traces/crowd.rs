@@ -3,6 +3,7 @@
 
 use super::contention::{Dependence, Piece};
 use super::occupancy::Integral;
+use std::collections::BTreeMap;
 
 /// A process, or an instance: requests that together get no more than some cores.
 #[derive(Clone, Copy, Debug)]
@@ -61,17 +62,19 @@ impl Crowd {
         Self::new(self.groups.clone(), pieces)
     }
 
-    /// By piece: those of its own service, and those of others, that were in progress when it began.
-    pub(super) fn present(&self, services: usize) -> Vec<[u32; 2]> {
+    /// By piece: those that were in progress when it began: of its own service, of other services and traces, and all.
+    pub(super) fn present(&self, services: usize) -> Vec<[u32; 3]> {
         let (mut counts, mut all) = (vec![0_u32; services], 0);
-        let mut present = vec![[0; 2]; self.pieces.len()];
+        let mut present = vec![[0; 3]; self.pieces.len()];
+        let mut traces: BTreeMap<u32, u32> = BTreeMap::new();
         for (_, begins, at) in &self.changes {
             let own = &mut counts[self.groups[self.pieces[*at].1].service];
+            let beside = traces.entry(self.pieces[*at].0.stay.trace).or_default();
             if *begins {
-                present[*at] = [*own, all - *own];
-                (*own, all) = (*own + 1, all + 1);
+                present[*at] = [*own, (all - *own).min(all - *beside), all];
+                (*own, *beside, all) = (*own + 1, *beside + 1, all + 1);
             } else {
-                (*own, all) = (*own - 1, all - 1);
+                (*own, *beside, all) = (*own - 1, *beside - 1, all - 1);
             }
         }
         present

@@ -83,7 +83,7 @@ impl Traces {
             let guests = self.guests(places, pieces, &is_long, system);
             let sample = guests.crowd.first(ENOUGH);
             let present = sample.present(guests.services.len());
-            let peak = present.iter().map(|[own, others]| own + others + 1).max();
+            let peak = present.iter().map(|[.., all]| all + 1).max();
             let is_crowded = |cores: &f64| f64::from(peak.unwrap_or(0)) > *cores;
             let machine = &mut system.machines[at];
             let fit = match &machine.cores {
@@ -93,11 +93,11 @@ impl Traces {
                 None => {
                     let fits = CORES.into_iter().filter(is_crowded);
                     let fits = fits.map(|cores| guests.fit(&sample, cores, self.seen));
-                    let fit = if guests.slow_each_other(&sample, &present, work) {
+                    let sureness = guests.slowdown(&sample, &present, work);
+                    let has_few_cores = guests.services.iter().any(|it| it.has_few_cores);
+                    let fit = if sureness > SURE {
                         best(fits)
-                    } else if guests.services.len() > 1
-                        && guests.services.iter().any(|it| it.has_few_cores)
-                    {
+                    } else if sureness > REFUTED && has_few_cores {
                         // What looks like cores of one service may be those of all.
                         best(fits).filter(|fit| fit.spread < guests.spread_apart(&sample, work))
                     } else {
@@ -223,14 +223,15 @@ fn best(fits: impl Iterator<Item = Fit>) -> Option<Fit> {
 }
 
 impl Guests {
-    /// Whether work takes longer if it begins while other services work, beyond what a service does to itself.
-    fn slow_each_other(&self, sample: &Crowd, present: &[[u32; 2]], work: &AllWork) -> bool {
+    /// How surely work takes longer if it begins while other services work, beyond what a service does to itself. Parts
+    /// of one trace are no evidence: a heavy request makes all of them long.
+    fn slowdown(&self, sample: &Crowd, present: &[[u32; 3]], work: &AllWork) -> f64 {
         // The time of a service without spans has its caller's delays in it.
         let points = self.points(sample, work, |at, work| {
-            let [own, others] = present[at];
+            let [own, others, _] = present[at];
             (own == 0 && work.has_spans).then_some(f64::from(others + 1))
         });
-        points.sureness() > SURE
+        points.sureness()
     }
 
     /// How much the work varies if services only slow themselves down.

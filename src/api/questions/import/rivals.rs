@@ -8,7 +8,7 @@ use study::Progress;
 /// Each takes as long as the check of the model.
 const MAX_RIVALS: usize = 8;
 /// The keys whose values explain a model that is too slow, and those for one that is too fast; the likely ones first.
-const IF_SLOW: [&str; 4] = ["workers", "threading", "cores", "cpu_share"];
+const IF_SLOW: [&str; 3] = ["workers", "threading", "cores"];
 const IF_FAST: [&str; 3] = ["cores", "threading", "workers"];
 
 /// Other values for some assumptions, which stay assumptions with their ranges.
@@ -74,7 +74,7 @@ impl Rival {
 /// The rivals of a model that is too fast, or too slow.
 fn all(assumptions: &[Assumption], is_fast: bool) -> Vec<Rival> {
     let mut rivals = Vec::new();
-    for key in if is_fast { &IF_FAST[..] } else { &IF_SLOW } {
+    for key in if is_fast { &IF_FAST } else { &IF_SLOW } {
         let is_it =
             |one: &&Assumption| one.paths.len() == 1 && one.path().rsplit('.').next() == Some(key);
         for one in assumptions.iter().filter(is_it) {
@@ -87,7 +87,7 @@ fn all(assumptions: &[Assumption], is_fast: bool) -> Vec<Rival> {
                     let fewer = counts.into_iter().filter(|count| *count < own);
                     fewer.map(|count| count.to_string()).collect()
                 }
-                Alternatives::Between(low, _) if is_fast || *key == "cpu_share" => {
+                Alternatives::Between(low, _) if is_fast => {
                     vec![low.clone()]
                 }
                 Alternatives::Between(_, high) => vec![high.clone()],

@@ -81,6 +81,8 @@ impl Service {
             (shares.number().map(|shares| shares / SHARES), shares),
             (cpus.parsed(units::cores), cpus),
         ];
+        let text = "is a request in the model, although Docker applies it only in a swarm";
+        system.note_if_set(cpus, text);
         let mut cpu = cpu.into_iter().filter_map(|(cores, node)| {
             Some(Sourced::new(
                 cores.filter(|cores| (0.001..1e4).contains(cores))?,

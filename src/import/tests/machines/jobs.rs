@@ -154,7 +154,7 @@ fn the_connections_of_a_load_generator_are_no_measured_workers() {
     has(
         &model,
         &[
-            "workers: {assumed: 4, between: [4, 1000]",
+            "workers: {assumed: 4, between: [4, ",
             "its callers' connections",
         ],
     );

@@ -111,7 +111,7 @@ fn a_later_file_may_reset_or_replace() {
     let later = "services:\n  gone: !reset null\n  web:\n    depends_on: !override [new]\n    links: !reset []\n    cpus: !reset null";
     let (model, _) = imported(&[("compose.yaml", main), ("compose.override.yaml", later)]);
     has(&model, &["call: new."]);
-    lacks(&model, &["call: old.", "cores:", "gone"]);
+    lacks(&model, &["call: old.", "cores: 0.5", "gone"]);
 }
 
 #[test]

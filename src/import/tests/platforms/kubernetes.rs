@@ -98,9 +98,9 @@ fn each_container_has_its_own_limit() {
     };
     has(
         &of(&[deployment("api", 1, &pod("limits: {cpu: 500m}"))]).0,
-        &["cores: 0.5 "],
+        &["cores: 0.5 ", "requests: {cpu: 0.5}"],
     );
-    lacks(&of(&[deployment("api", 1, &pod(""))]).0, &["cores:"]);
+    lacks(&of(&[deployment("api", 1, &pod(""))]).0, &["quota:"]);
     let whole = pod("") + ", resources: {limits: {cpu: 3}}";
     has(&of(&[deployment("api", 1, &whole)]).0, &["cores: 3 "]);
 }

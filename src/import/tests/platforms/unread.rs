@@ -27,10 +27,7 @@ fn keys_of_services_and_of_compose_files_are_listed() {
                 externalTrafficPolicy: Cluster, ports: [{port: 80}]}";
     let web = single("web", 1, "resources: {requests: {cpu: 1}}");
     let (_, notes) = imported(&[("k8s.yaml", &(web + &object("Service", "web", spec)))]);
-    has(
-        &notes,
-        &["`clusterIP: None`", "`trafficDistribution`", "CPU requests"],
-    );
+    has(&notes, &["`clusterIP: None`", "`trafficDistribution`"]);
     lacks(&notes, &["externalTrafficPolicy", "`ports`"]);
     let (_, notes) = imported(&[(
         "compose.yaml",
