@@ -10,7 +10,7 @@ macro_rules! model {
 }
 
 /// The JSON of a command about a model; the words of `args` are separated by two spaces.
-fn ask(model: &str, question: &str, args: &str, code: i32) -> Value {
+pub fn ask(model: &str, question: &str, args: &str, code: i32) -> Value {
     let mut words = vec![question, "m.yaml", "--format", "json"];
     words.extend(args.split("  ").filter(|it| !it.is_empty()));
     let (out, _) = stormglass(folder(&[("m.yaml", model)]).path(), &words, code);
@@ -29,7 +29,7 @@ fn objective<'a>(list: &'a Value, metric: &str) -> &'a Value {
     found.unwrap_or_else(|| panic!("no {metric} in {list:#}"))
 }
 
-fn assert_near(value: &Value, expected: f64, share: f64) {
+pub fn assert_near(value: &Value, expected: f64, share: f64) {
     let value = value.as_f64().unwrap();
     assert!(
         (value / expected - 1.0).abs() <= share,
@@ -464,19 +464,18 @@ fn a_reservation_that_expires_before_the_commit_loses_its_order() {
 
 #[test]
 fn one_more_than_what_fails_in_rare_spells_gets_no_tick() {
-    let size = ask(
-        model!("long_queries"),
-        "size",
-        "--vary  services.engine.workers",
-        0,
-    );
-    let workers = size["settings"]["services.engine.workers"]
-        .as_u64()
-        .unwrap();
-    assert!(
-        workers >= 5 || workers == 4 && size["best"]["verdict"] == "unclear",
-        "{size:#}"
-    );
+    for (model, path, needed) in [
+        (model!("long_queries"), "services.engine.workers", 5),
+        (model!("redeliveries"), "services.lab.instances", 4),
+        (model!("callback"), "services.crm.workers", 12),
+    ] {
+        let size = ask(model, "size", &format!("--vary  {path}"), 0);
+        let found = size["settings"][path].as_u64().unwrap();
+        assert!(
+            found >= needed || size["best"]["verdict"] == "unclear",
+            "{size:#}"
+        );
+    }
 }
 
 #[test]

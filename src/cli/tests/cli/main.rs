@@ -23,6 +23,7 @@ mod interrupted;
 mod load;
 #[cfg(unix)]
 mod manual;
+mod nodes;
 #[cfg(unix)]
 mod packages;
 mod places;

@@ -1,0 +1,89 @@
+//! Questions about services that share nodes. The right answers follow from the work: a request needs 20 ms of a core.
+
+use crate::harms::{ask, assert_near};
+use crate::support::{folder, stormglass};
+
+const MODEL: &str = "
+run: {duration: 40s, warmup: 5s}
+slo: {availability: 99%}
+zones: {a: {nodes: 1, cores: 1, memory: 8GiB, price: 60}}
+policies: {user: [{timeout: 1s}]}
+services:
+  web:
+    workers: 50
+    requests: {cpu: 0.25}
+    discovery: {health_check: {interval: 1s, timeout: 200ms}}
+    endpoints: {page: [{compute: 8ms}, {call: render.html}]}
+  render:
+    workers: 50
+    requests: {cpu: 0.25}
+    discovery: {health_check: {interval: 1s, timeout: 200ms}}
+    endpoints: {html: [{compute: 12ms}]}
+workloads: {users: {target: web.page, policy: user, arrivals: {deterministic: {rate: 20/s}}}}
+";
+
+#[test]
+fn the_node_is_the_bottleneck_when_the_work_of_all_fills_it() {
+    let capacity = ask(MODEL, "capacity", "", 0);
+    assert_near(&capacity["cases"][0]["capacity"], 50.0, 0.04);
+    assert_eq!(capacity["cases"][0]["bottleneck"]["node"], "a-1");
+}
+
+#[test]
+fn size_buys_nodes_and_one_more_to_survive_a_loss() {
+    // 60 requests a second need 1.2 cores.
+    for (args, nodes) in [("--load  3x", 2.0), ("--load  3x  --survive  node", 3.0)] {
+        let size = ask(MODEL, "size", args, 0);
+        assert_eq!(size["nodes"]["best"], nodes, "{size:#}");
+        assert_eq!(size["cost"]["best"], 60.0 * nodes);
+    }
+}
+
+#[test]
+fn more_instances_do_not_help_a_full_node() {
+    let args = "--load  3x  --vary  services.render.instances=1..3";
+    let size = ask(MODEL, "size", args, 0);
+    assert_eq!(size["outcome"], "no_number_is_enough");
+    assert_eq!(size["best"]["bottleneck"]["node"], "a-1");
+}
+
+#[test]
+fn a_review_shows_the_nodes_and_promises_no_capacity_without_more_cores() {
+    let review = ask(MODEL, "review", "--effort  0.25", 0);
+    assert_eq!(review["nodes"][0]["price"], 60.0);
+    assert_near(&review["nodes"][0]["utilization"], 0.4, 0.03);
+    let all = review["recommendations"].as_array().unwrap().iter();
+    let gains = Vec::from_iter(all.filter(|it| it["against"] == "capacity"));
+    assert!(!gains.is_empty(), "{review:#}");
+    for gain in gains {
+        assert!(
+            gain["settings"].to_string().contains("zones.a."),
+            "{gain:#}"
+        );
+    }
+}
+
+#[test]
+fn check_names_what_is_wrong_with_nodes_and_requests() {
+    let dir = folder(&[("m.yaml", MODEL)]);
+    for (set, code, words) in [
+        ("run.load=3x", 0, "need 1.2 cores, and it has 1"),
+        (
+            "services.web.requests.cpu=0.9",
+            0,
+            "`render` fits on no node",
+        ),
+        ("zones.a={nodes: 1}", 0, "have no `cores` or `memory`"),
+        ("zones.a.memory=0B", 2, "a node needs some `memory`"),
+        (
+            "zones.a={reschedule_after: 1m}",
+            2,
+            "needs `cores` or `memory`",
+        ),
+        ("services.web.cores=0.1", 2, "the request is above `cores`"),
+        ("services.web.external=true", 2, "runs on no node"),
+    ] {
+        let (out, err) = stormglass(dir.path(), &["check", "m.yaml", "--set", set], code);
+        assert!((out.clone() + &err).contains(words), "{set}: {out}{err}");
+    }
+}
