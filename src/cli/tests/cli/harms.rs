@@ -10,7 +10,7 @@ macro_rules! model {
 }
 
 /// The JSON of a command about a model; the words of `args` are separated by two spaces.
-pub fn ask(model: &str, question: &str, args: &str, code: i32) -> Value {
+pub(crate) fn ask(model: &str, question: &str, args: &str, code: i32) -> Value {
     let mut words = vec![question, "m.yaml", "--format", "json"];
     words.extend(args.split("  ").filter(|it| !it.is_empty()));
     let (out, _) = stormglass(folder(&[("m.yaml", model)]).path(), &words, code);
@@ -29,7 +29,7 @@ fn objective<'a>(list: &'a Value, metric: &str) -> &'a Value {
     found.unwrap_or_else(|| panic!("no {metric} in {list:#}"))
 }
 
-pub fn assert_near(value: &Value, expected: f64, share: f64) {
+pub(crate) fn assert_near(value: &Value, expected: f64, share: f64) {
     let value = value.as_f64().unwrap();
     assert!(
         (value / expected - 1.0).abs() <= share,
