@@ -33,7 +33,7 @@ pub struct SelfCheck {
     pub agreement: Option<Agreement>,
     /// Why its runs failed.
     pub failure: Option<String>,
-    /// The assumed values that were changed because it only agrees with the traces with these.
+    /// The assumed value that was changed to make it agree with the traces.
     pub changed: Option<String>,
     /// The number of values that it assumes.
     pub assumed: usize,

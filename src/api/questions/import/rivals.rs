@@ -9,10 +9,11 @@ use study::Progress;
 const MAX_RIVALS: usize = 8;
 /// The keys whose values explain a model that is too slow, and those for one that is too fast; the likely ones first.
 const IF_SLOW: [&str; 3] = ["workers", "threading", "cores"];
-const IF_FAST: [&str; 3] = ["cores", "threading", "workers"];
+/// Fewer cores are no rival: they make any model slower, and then promise a collapse that no trace shows.
+const IF_FAST: [&str; 2] = ["threading", "workers"];
 
-/// Other values for some assumptions, which stay assumptions with their ranges.
-pub(super) struct Rival(Vec<(Assumption, String)>);
+/// Another value for an assumption, which stays one with its range.
+pub(super) struct Rival(Assumption, String);
 
 impl Rival {
     /// The first one that agrees with the traces, with its figures. `own` is how the model itself does.
@@ -28,11 +29,7 @@ impl Rival {
         let errors = Vec::from_iter(latencies.filter_map(|figure| figure.error()));
         let is_fast = !errors.is_empty() && errors.iter().all(|error| *error < 0.0);
         let if_it_agrees = |rival: Self| {
-            let values = rival
-                .0
-                .iter()
-                .map(|(one, value)| Set::new(one.path(), value));
-            let model = template.assuming(&Vec::from_iter(values))?;
+            let model = template.assuming(&[Set::new(rival.0.path(), &rival.1)])?;
             let found = Agreement::of(model, traced, progress).ok()?;
             // A figure that can no longer be judged has not come to agree.
             let agrees = found.disagreeing() == 0 && found.figures.len() >= own.figures.len();
@@ -46,62 +43,44 @@ impl Rival {
     }
 
     /// What it changes in the model.
-    pub(super) fn sets(&self) -> Vec<Set> {
-        let set = |(one, value): &(Assumption, String)| {
-            let range = match &one.range {
-                Alternatives::Between(low, high) => format!("between: [{low}, {high}]"),
-                Alternatives::Or(all) => {
-                    let others = all.iter().chain([&one.assumed]).filter(|it| *it != value);
-                    format!("or: [{}]", Vec::from_iter(others.cloned()).join(", "))
-                }
-            };
-            let see = one.see.iter().map(|see| format!(", see: {see:?}"));
-            let see: String = see.collect();
-            Set::new(one.path(), format!("{{assumed: {value}, {range}{see}}}"))
+    pub(super) fn sets(&self) -> [Set; 1] {
+        let Self(one, value) = self;
+        let range = match &one.range {
+            Alternatives::Between(low, high) => format!("between: [{low}, {high}]"),
+            Alternatives::Or(all) => {
+                let others = all.iter().chain([&one.assumed]).filter(|it| *it != value);
+                format!("or: [{}]", Vec::from_iter(others.cloned()).join(", "))
+            }
         };
-        self.0.iter().map(set).collect()
+        let see = String::from_iter(one.see.iter().map(|see| format!(", see: {see:?}")));
+        [Set::new(
+            one.path(),
+            format!("{{assumed: {value}, {range}{see}}}"),
+        )]
     }
 
     /// Such as `services.web.workers=1000 instead of 4`.
     pub(super) fn described(&self) -> String {
-        let each = self.0.iter();
-        let each =
-            each.map(|(one, value)| format!("{}={value} instead of {}", one.path(), one.assumed));
-        Vec::from_iter(each).join(", ")
+        format!("{}={} instead of {}", self.0.path(), self.1, self.0.assumed)
     }
 }
 
 /// The rivals of a model that is too fast, or too slow.
 fn all(assumptions: &[Assumption], is_fast: bool) -> Vec<Rival> {
     let mut rivals = Vec::new();
-    for key in if is_fast { &IF_FAST } else { &IF_SLOW } {
+    for key in if is_fast { &IF_FAST[..] } else { &IF_SLOW } {
         let is_it =
             |one: &&Assumption| one.paths.len() == 1 && one.path().rsplit('.').next() == Some(key);
         for one in assumptions.iter().filter(is_it) {
             let values = match &one.range {
                 Alternatives::Or(others) => others.clone(),
-                // The fewest cores that carry the load would mostly be too few.
-                Alternatives::Between(low, _) if is_fast && *key == "cores" => {
-                    let [low, own] = [low, &one.assumed].map(|text| text.parse().unwrap_or(0.0));
-                    let counts = [4.0, 2.0, 1.0].map(|factor: f64| factor * low);
-                    let fewer = counts.into_iter().filter(|count| *count < own);
-                    fewer.map(|count| count.to_string()).collect()
-                }
                 Alternatives::Between(low, _) if is_fast => {
                     vec![low.clone()]
                 }
                 Alternatives::Between(_, high) => vec![high.clone()],
             };
-            // Few cores only matter if services share them.
-            let nodes = format!("{}nodes", one.path().trim_end_matches(key));
-            let nodes = assumptions
-                .iter()
-                .find(|other| is_fast && other.path() == nodes);
-            for value in values.into_iter().filter(|value| *value != one.assumed) {
-                let mut changes = vec![(one.clone(), value)];
-                changes.extend(nodes.map(|nodes| (nodes.clone(), "1".to_owned())));
-                rivals.push(Rival(changes));
-            }
+            let others = values.into_iter().filter(|value| *value != one.assumed);
+            rivals.extend(others.map(|value| Rival(one.clone(), value)));
         }
     }
     rivals

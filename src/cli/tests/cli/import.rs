@@ -95,17 +95,18 @@ fn the_same_command_with_notes_lists_them_and_replaces_nothing() {
 fn a_guess_that_fails_the_traces_gives_way_to_one_that_agrees() {
     // `stock` has two threads, and yet three requests at a time wait for its database: it does not block.
     let trace = |at: u64| {
-        let span = |id: u64, service: &str, kind: &str, from: u64, length: u64| {
-            let (parent, start, length) =
-                (id - 1, (35 * at + from) * 1_000 + 1_234, length * 1_000);
+        // Scattered over 14 seconds.
+        let came = at * at * at * 7_919 % 14_009;
+        let span = |id: u64, service: &str, kind: &str| {
+            let (parent, start, length) = (id - 1, came * 1_000 + 1_234, 100_000);
             format!(
                 r#"{{"traceId":"{at}","id":"{id}","parentId":"{parent}","name":"get","kind":"{kind}","timestamp":{start},"duration":{length},"localEndpoint":{{"serviceName":"{service}"}},"remoteEndpoint":{{"serviceName":"db"}}}}"#
             )
         };
         [
-            span(1, "web", "SERVER", 0, 102),
-            span(2, "stock", "SERVER", 1, 101),
-            span(3, "stock", "CLIENT", 2, 100),
+            span(1, "web", "SERVER"),
+            span(2, "stock", "SERVER"),
+            span(3, "stock", "CLIENT"),
         ]
     };
     let spans = Vec::from_iter((1..=400).flat_map(trace)).join(",");
