@@ -35,7 +35,7 @@ pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
         let y = Axis::from_zero(ValueFormat::Count, busiest.waiting.iter().copied());
         (
             "Work that waits for a core",
-            y.named("cores"),
+            y.named("cores that work waits for"),
             lines(|node| &node.waiting),
         )
     };
