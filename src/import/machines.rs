@@ -374,12 +374,11 @@ fn add_zones(system: &mut System) {
             Some(Sourced { value, origin }) => (value, digits(value), origin),
             None => {
                 let value = (4.0 * least).max(if are_apart { LARGE } else { USUAL });
-                let text = match std::mem::replace(&mut is_written, true) {
-                    true => "*cores".to_owned(),
-                    false => {
-                        anchor.take().unwrap_or_default().to_owned()
-                            + &range(value, least, value.max(LARGE))
-                    }
+                let text = if std::mem::replace(&mut is_written, true) {
+                    "*cores".to_owned()
+                } else {
+                    anchor.take().unwrap_or_default().to_owned()
+                        + &range(value, least, value.max(LARGE))
                 };
                 (value, text, Origin::assumed("no file states them"))
             }

@@ -14,7 +14,11 @@ fn jobs() -> String {
     );
     let spans = (1..=40).flat_map(|at: usize| {
         let times = |times: [f64; 2]| times.map(|time| time + 100.0 * at as f64);
-        let job = if at % 4 == 0 { "run/mail" } else { "run/index" };
+        let job = if at.is_multiple_of(4) {
+            "run/mail"
+        } else {
+            "run/index"
+        };
         [
             span(
                 WEB,
