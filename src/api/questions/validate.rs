@@ -9,36 +9,41 @@ use std::path::PathBuf;
 use study::validation::KnownAnswer;
 use study::{Options, Progress, StudyError};
 
-/// Each of these models of the folder `validation`, as its name and its text.
-macro_rules! models {
-    ($($name:literal,)*) => {
-        &[$(($name, include_str!(concat!("../validation/", $name, ".yaml"))),)*]
-    };
-}
-
-/// The models of the suite.
-const MODELS: &[(&str, &str)] = models![
-    "single_server",
-    "pool",
-    "in_turn",
-    "fork_join",
-    "closed_loop",
-    "retries",
-    "outages",
-    "haproxy",
-    "pgbouncer",
-    "opossum",
-    "etcd",
-    "rabbitmq",
-    "postgres",
-    "postgres_lock",
-    "postgres_failover",
-    "redis",
-    "tower",
-    "mosquitto",
-    "nginx",
-    "gunicorn",
-    "varnish",
+/// The models of the suite, by name.
+const MODELS: &[(&str, &str)] = &[
+    (
+        "single_server",
+        include_str!("../validation/single_server.yaml"),
+    ),
+    ("pool", include_str!("../validation/pool.yaml")),
+    ("in_turn", include_str!("../validation/in_turn.yaml")),
+    ("fork_join", include_str!("../validation/fork_join.yaml")),
+    (
+        "closed_loop",
+        include_str!("../validation/closed_loop.yaml"),
+    ),
+    ("retries", include_str!("../validation/retries.yaml")),
+    ("outages", include_str!("../validation/outages.yaml")),
+    ("haproxy", include_str!("../validation/haproxy.yaml")),
+    ("pgbouncer", include_str!("../validation/pgbouncer.yaml")),
+    ("opossum", include_str!("../validation/opossum.yaml")),
+    ("etcd", include_str!("../validation/etcd.yaml")),
+    ("rabbitmq", include_str!("../validation/rabbitmq.yaml")),
+    ("postgres", include_str!("../validation/postgres.yaml")),
+    (
+        "postgres_lock",
+        include_str!("../validation/postgres_lock.yaml"),
+    ),
+    (
+        "postgres_failover",
+        include_str!("../validation/postgres_failover.yaml"),
+    ),
+    ("redis", include_str!("../validation/redis.yaml")),
+    ("tower", include_str!("../validation/tower.yaml")),
+    ("mosquitto", include_str!("../validation/mosquitto.yaml")),
+    ("nginx", include_str!("../validation/nginx.yaml")),
+    ("gunicorn", include_str!("../validation/gunicorn.yaml")),
+    ("varnish", include_str!("../validation/varnish.yaml")),
 ];
 const CASES: &str = include_str!("../validation/cases.csv");
 

@@ -67,7 +67,7 @@ fn a_review_shows_the_nodes_and_promises_no_capacity_without_more_cores() {
 fn check_names_what_is_wrong_with_nodes_and_requests() {
     let dir = folder(&[("m.yaml", MODEL)]);
     for (set, code, words) in [
-        ("run.load=3x", 0, "need 1.2 cores, and it has 1"),
+        ("run.load=3x", 0, "utilization 1.2 on node a-1"),
         (
             "services.web.requests.cpu=0.9",
             0,
