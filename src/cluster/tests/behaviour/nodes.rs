@@ -164,9 +164,14 @@ const LOSS: &str = "{at: 100ms, for: 1s, crash: {node: a-1}}";
 
 #[test]
 fn an_instance_without_room_waits_and_gets_no_requests() {
-    let log = placed("a: {cores: 2}", 3, "");
-    assert_eq!(log.up("s"), [(0.0, -1)]);
-    assert_eq!(log.count("w->s.e", Success), 8);
+    let log = run("
+zones: {a: {cores: 2}}
+services: {s: {instances: 3, requests: {cpu: 1}, balancer: round_robin, endpoints: {e: [compute: 10ms]}}}
+workloads: {w: {target: s.e, AT(0 1 2)}}
+");
+    // The third request waits for the first instance.
+    assert_eq!(log.ends("w->s.e"), [10.0, 11.0, 20.0]);
+    assert_eq!(log.count("w->s.e", Success), 3);
 }
 
 #[test]
