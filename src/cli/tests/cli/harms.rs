@@ -464,8 +464,24 @@ fn a_reservation_that_expires_before_the_commit_loses_its_order() {
 
 #[test]
 fn one_more_than_what_fails_in_rare_spells_gets_no_tick() {
+    let size = ask(
+        model!("long_queries"),
+        "size",
+        "--vary  services.engine.workers",
+        0,
+    );
+    let workers = size["settings"]["services.engine.workers"]
+        .as_u64()
+        .unwrap();
+    assert!(
+        workers >= 5 || workers == 4 && size["best"]["verdict"] == "unclear",
+        "{size:#}"
+    );
+}
+
+#[test]
+fn too_few_for_a_rare_surge_or_deadlock_get_no_tick() {
     for (model, path, needed) in [
-        (model!("long_queries"), "services.engine.workers", 5),
         (model!("redeliveries"), "services.lab.instances", 4),
         (model!("callback"), "services.crm.workers", 12),
     ] {

@@ -89,7 +89,7 @@ impl Cores {
         self.at + Duration::from_nanos_f64(((clock - self.clock) / self.level()).max(0.0))
     }
 
-    /// Moves to the time of a change. The clock starts over while nobody reads it, to keep its precision.
+    /// Advances the clock to `now`. It is reset to 0 while no instance is short of cores, which limits rounding errors.
     pub(super) fn advance(&mut self, now: Instant) {
         self.clock = if self.weight == 0 {
             0.0

@@ -94,7 +94,7 @@ impl Core {
         Some(self.nodes.add(zone, self.now, self.now + time))
     }
 
-    /// An instance that is down for good gives its room back, or stops waiting for some.
+    /// Frees the room of an instance that will not start again, or ends its wait for room.
     pub(crate) fn give_up_node(&mut self, id: InstanceId) {
         if let Some(at) = self.nodes.waiting.iter().position(|&it| it == id) {
             self.nodes.waiting.remove(at);
