@@ -97,6 +97,26 @@ class System:
     needs_postgres: bool = True
 
 
+def traced(capacity: float) -> dict[str, Scenario]:
+    return {"calm": Scenario("calm", 8, 50), "busy": Scenario("busy", round(0.7 * capacity), 25)}
+
+
+def loads(capacity: float, callee: str, timeout_s: int) -> list[Scenario]:
+    """Shares of the capacity, a second instance of `callee`, and a longer timeout of its calls."""
+    half, more, most, over, far = (round(capacity * it) for it in (0.5, 0.65, 0.8, 1.1, 1.5))
+    patient = {f"{callee}.timeout_ms": 1000 * timeout_s}
+    return [
+        Scenario("calm", 8, 18, skip_s=0),
+        Scenario("load50", half, 18, 2),
+        Scenario("load65", more, 20, 2),
+        Scenario("load80", most, 20, 2),
+        Scenario("instances2", most, 20, 2, change={f"{callee}.instances": 2}, baseline="load80"),
+        Scenario("load110", over, 15, 3),
+        Scenario(f"timeout{timeout_s}s", over, 15, 3, change=patient, baseline="load110"),
+        Scenario("load150", far, 10, 3),
+    ]
+
+
 def find(name: str) -> System:
     system: System = importlib.import_module(f"{__package__}.{name}.system").SYSTEM
     return system

@@ -1,8 +1,9 @@
 """A forum: two Express services, a BullMQ worker and Redis, all on one core."""
 
-from ..system import Compose, Knob, Objectives, Request, Scenario, System
+from ..system import Compose, Knob, Objectives, Request, System, loads, traced
 
 API = 28700
+CAPACITY = 36.3
 
 SYSTEM = System(
     start=Compose(
@@ -26,15 +27,6 @@ SYSTEM = System(
     clients=5,
     bottleneck="the core that all services share",
     objectives=Objectives(availability=0.99, p95_ms=600),
-    traced={"calm": Scenario("calm", 8, 50), "busy": Scenario("busy", 26, 25)},
-    scenarios=[
-        Scenario("calm", 8, 18, skip_s=0),
-        Scenario("load50", 19, 18, 2),
-        Scenario("load65", 24, 20, 2),
-        Scenario("load80", 30, 20, 2),
-        Scenario("instances2", 30, 20, 2, change={"auth.instances": 2}, baseline="load80"),
-        Scenario("load110", 41, 15, 3),
-        Scenario("timeout2s", 41, 15, 3, change={"auth.timeout_ms": 2000}, baseline="load110"),
-        Scenario("load150", 56, 10, 3),
-    ],
+    traced=traced(CAPACITY),
+    scenarios=loads(CAPACITY, "auth", 2),
 )

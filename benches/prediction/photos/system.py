@@ -2,9 +2,10 @@
 
 import math
 
-from ..system import Compose, Knob, Objectives, Request, Scenario, System
+from ..system import Compose, Knob, Objectives, Request, System, loads, traced
 
 WEB = 28500
+CAPACITY = 31.7
 NOT_IN_THE_IMAGE = "fastapi,httpx,psycopg2,pyramid,sqlalchemy"
 
 SYSTEM = System(
@@ -30,15 +31,6 @@ SYSTEM = System(
     clients=5,
     bottleneck="the core that all services share",
     objectives=Objectives(availability=0.99, p95_ms=500),
-    traced={"calm": Scenario("calm", 8, 50), "busy": Scenario("busy", 23, 25)},
-    scenarios=[
-        Scenario("calm", 8, 18, skip_s=0),
-        Scenario("load50", 17, 18, 2),
-        Scenario("load65", 22, 20, 2),
-        Scenario("load80", 27, 20, 2),
-        Scenario("instances2", 27, 20, 2, change={"imaging.instances": 2}, baseline="load80"),
-        Scenario("load110", 37, 15, 3),
-        Scenario("timeout3s", 37, 15, 3, change={"imaging.timeout_ms": 3000}, baseline="load110"),
-        Scenario("load150", 50, 10, 3),
-    ],
+    traced=traced(CAPACITY),
+    scenarios=loads(CAPACITY, "imaging", 3),
 )
