@@ -93,6 +93,10 @@ impl Render for Explanation {
     fn page(&self, style: &Style) -> String {
         report::text::explanation(self, style)
     }
+
+    fn files(&self) -> Result<Vec<File>, Error> {
+        Ok(report::text::cure_files(self))
+    }
 }
 
 impl Render for Replay {

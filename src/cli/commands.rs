@@ -63,7 +63,7 @@ pub(crate) enum Command {
     ///
     /// Prints each mistake with its location and a fix. Warns about settings that are valid but probably unintended.
     Check(CheckArgs),
-    /// Explain why requests of a run failed.
+    /// Explain why requests failed, and find changes that help.
     ///
     /// Prints, for each burst of failures, its cause and how it spread from there to the users.
     Explain(ExplainArgs),

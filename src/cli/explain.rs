@@ -1,28 +1,87 @@
-//! `stormglass explain`: why requests of a run failed.
+//! `stormglass explain`: why requests failed, and the changes that help.
 
-use crate::args::Format;
+use crate::args::{Assumptions, Changes, Output, Threads, input_file};
 use crate::exit::Exit;
+use crate::files::save;
+use crate::work;
+use api::{ExplainRequest, Project, Render};
 use std::path::PathBuf;
 
 /// Options of `explain`.
 #[derive(clap::Args, Debug)]
 #[command(after_help = "\
 Examples:
-  stormglass run models/checkout.yaml
-  stormglass explain output/checkout")]
+  stormglass explain models/checkout.yaml
+  stormglass explain output/checkout --no-cures")]
 pub(crate) struct ExplainArgs {
-    /// The folder that `stormglass run` wrote.
-    #[arg(value_name = "DIR")]
-    folder: PathBuf,
+    /// The model file, or the folder that `stormglass run` wrote. `-` is standard input.
+    #[arg(value_name = "MODEL|DIR", value_parser = input_file())]
+    input: PathBuf,
 
-    /// What to print.
-    #[arg(long, value_enum, default_value_t = Format::Text)]
-    format: Format,
+    /// Only explain, and do not search for cures.
+    #[arg(long)]
+    no_cures: bool,
+
+    /// Explain one of the model's `scenarios`.
+    #[arg(long, value_name = "NAME")]
+    scenario: Option<String>,
+
+    #[command(flatten)]
+    changes: Changes,
+
+    #[command(flatten)]
+    assumptions: Assumptions,
+
+    #[command(flatten)]
+    threads: Threads,
+
+    #[command(flatten)]
+    output: Output,
 }
 
-/// Reads the run, explains its failures, prints that.
+/// Runs the model or reads the run, and prints the explanation. That of a run is saved only with `--out`.
 pub(crate) fn explain(args: ExplainArgs) -> Result<Exit, Exit> {
-    args.format
-        .print(&api::disk::read_run(&args.folder)?.explain());
-    Ok(Exit::Done)
+    let ExplainArgs {
+        input,
+        changes,
+        output,
+        ..
+    } = args;
+    let mut request = ExplainRequest::default();
+    request.no_cures = args.no_cures;
+    request.run.as_assumed = args.assumptions.as_assumed;
+    request.run.seed = changes.seed;
+    request.run.scenario = args.scenario;
+    let is_yaml = input
+        .extension()
+        .is_some_and(|it| it == "yaml" || it == "yml");
+    if !input.is_dir() && (is_yaml || input.exists()) {
+        return output.deliver(
+            &changes.values.project(&input),
+            request,
+            args.threads.threads,
+        );
+    }
+    let run = api::disk::read_run(&input)?;
+    if changes.seed.is_some() || request.run.scenario.is_some() || !changes.values.sets().is_empty()
+    {
+        let file = &run.manifest().model.file;
+        let why = format!(
+            "a run cannot be changed; to use `--set`, `--load`, `--seed` or `--scenario`, name its model, `{file}`"
+        );
+        return Err(Exit::bad_input(why));
+    }
+    let job = request.of_run(run, Project::open(&input));
+    let out_dir = output.out.as_ref().map(|_| output.open(&job)).transpose()?;
+    let answer = work::answer(job, args.threads.threads)?;
+    output.format.print(&answer.result);
+    if let Some(out_dir) = out_dir.flatten() {
+        save(
+            &answer.result,
+            answer.result.files()?,
+            &out_dir,
+            output.format,
+        )?;
+    }
+    Ok(Exit::after(&answer))
 }

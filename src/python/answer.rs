@@ -86,6 +86,7 @@ impl Answer {
                 AnyResult::Change(it) => save(&**it, &to, out),
                 AnyResult::Weakest(it) => save(&**it, &to, out),
                 AnyResult::Review(it) => save(&**it, &to, out),
+                AnyResult::Explain(it) => save(&**it, &to, out),
                 AnyResult::Trace(it) => save(&**it, &to, out),
                 AnyResult::Sweep(it) => {
                     let folder = save(&**it, &to, out)?;

@@ -135,7 +135,13 @@ pub(crate) fn headline(record: &Size) -> (Tone, String) {
                 [one] => format!(" (tried up to {one})"),
                 _ => String::new(),
             };
-            (Tone::Bad, format!("no number is enough{tried}"))
+            let dilutes = record.best.as_ref().is_some_and(Trial::would_dilute);
+            let text = if dilutes {
+                "more instances only dilute the lost one"
+            } else {
+                "no number is enough"
+            };
+            (Tone::Bad, format!("{text}{tried}"))
         }
         SizeOutcome::Unfinished if record.best.is_some() => {
             let so_far = numbers(record);
@@ -322,6 +328,8 @@ pub(crate) fn metric(objective: &Objective) -> String {
 fn cause(trial: &Trial) -> Option<String> {
     let names = |names: &[String]| listed(names.iter().map(|it| format!("`{it}`")), 3, ", ");
     let lost = names(&trial.lost).map(|names| format!("no instance of {names} is left"));
+    let lost =
+        lost.or(names(&trial.no_majority).map(|names| format!("{names} has no majority left")));
     let no_room = names(&trial.no_room).map(|names| format!("instances of {names} find no room"));
     let unaware = names(&trial.unaware);
     let unaware = unaware.map(|names| format!("callers keep calling lost instances of {names}"));

@@ -29,7 +29,8 @@ pub use record::replication::ReplicationResult;
 pub use record::unit::{Better, Unit};
 pub use search::shell::{run_command, shell_line};
 pub use search::{
-    advice, capacity, change, compare, fit, review, size, stability, tune, validation, weakest,
+    advice, capacity, change, compare, cure, fit, review, size, stability, tune, validation,
+    weakest,
 };
 #[cfg(feature = "files")]
 pub use store::output::{

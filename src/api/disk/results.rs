@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use study::capacity::Capacity;
 use study::change::Change;
 use study::compare::Comparison;
+use study::explain::Explanation;
 use study::folder::{SavedResult, read, read_record, read_result, results};
 use study::review::Review;
 use study::size::Size;
@@ -53,7 +54,15 @@ macro_rules! saved_as_json {
 }
 
 saved_as_json!(
-    Comparison, Change, Capacity, Stability, Size, Tune, Review, Weakest
+    Comparison,
+    Change,
+    Capacity,
+    Stability,
+    Size,
+    Tune,
+    Review,
+    Weakest,
+    Explanation
 );
 
 impl Saved for study::trace::record::Traces {
@@ -127,6 +136,10 @@ pub fn report(folder: &Path, title: Option<&str>) -> Result<String, Error> {
         Some(&Size::KIND) => read_record::<Size>(folder, Size::KIND)?.report(title),
         Some(&Tune::KIND) => read_record::<Tune>(folder, Tune::KIND)?.report(title),
         Some(&Weakest::KIND) => read_record::<Weakest>(folder, Weakest::KIND)?.report(title),
+        Some(&Explanation::KIND) => {
+            let why = "an explanation has no report; name the model, or the folder of its run";
+            return Err(Error::input(why));
+        }
         Some(&Review::KIND) => read_record::<Review>(folder, Review::KIND)?.report(title),
         _ => {
             let manifest = std::fs::read_to_string(folder.join("manifest.json")).ok();

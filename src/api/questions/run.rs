@@ -1,4 +1,4 @@
-//! A run of a model, why its requests failed, and one replication up to an event.
+//! A run of a model, and one replication up to an event.
 
 use super::scenarios;
 use crate::error::diagnostics;
@@ -31,14 +31,6 @@ request! {
         split: Option<u32>,
         /// Does not try the ranges of assumed values.
         as_assumed: bool,
-    }
-}
-
-request! {
-    /// Runs the model, and explains why requests failed. [`RunResult::explain`] does that for a run that exists.
-    ExplainRequest {
-        /// The run.
-        run: RunRequest,
     }
 }
 
@@ -83,17 +75,16 @@ impl RunResult {
         &self.0.model
     }
 
-    /// Why requests failed, and the doubts about the model.
+    /// Why requests failed, and the doubts about the model. Nothing is simulated, so it has no cures.
     pub fn explain(&self) -> Explanation {
         let mut explanation = study::explain::explain(self.record());
         let warnings = self.record().warnings.iter();
         for doubt in warnings.filter(|it| it.starts_with(model::DOUBT)) {
-            explanation.findings.push(Finding {
-                kind: FindingKind::Doubt,
-                at: explanation.model.clone(),
-                words: doubt.clone(),
-                advice: Vec::new(),
-            });
+            explanation.findings.push(Finding::new(
+                FindingKind::Doubt,
+                &explanation.model,
+                doubt.clone(),
+            ));
         }
         explanation
     }
@@ -217,16 +208,6 @@ impl Question for RunRequest {
         });
         job.is_parallel = is_parallel;
         Ok(job)
-    }
-}
-
-impl Question for ExplainRequest {
-    type Result = Explanation;
-
-    fn prepare(mut self, project: &Project) -> Result<Job<Explanation>, Error> {
-        // An explanation does not use the ranges.
-        self.run.as_assumed = true;
-        Ok(self.run.prepare(project)?.map(|run| run.explain()))
     }
 }
 

@@ -89,6 +89,19 @@ pub(super) fn read_tree(
         let source = index + 1;
         sources.texts[source].tree = set::apply(&mut tree, set, source as u32, &mut cx.problems);
     }
+    for (set, source) in sets.iter().zip(1..) {
+        let end = set.path.len() as u32;
+        let (file, at) = (
+            sources.texts[0].tree.as_ref(),
+            Span {
+                source,
+                end,
+                ..Span::START
+            },
+        );
+        cx.problems
+            .extend(file.and_then(|file| set::unused_policy(file, &tree, &set.path, at)));
+    }
     drop_extensions(&mut tree);
     sources.scenarios = tree.get("scenarios").cloned();
     let assumed = assumptions::settle(&mut tree, &mut cx);

@@ -2,7 +2,7 @@
 
 use crate::language::defs::Defs;
 use crate::language::load_level::LoadLevel;
-use crate::language::quantity::{Count, PositiveDuration};
+use crate::language::quantity::{Count, PositiveDuration, PositiveNumber};
 use crate::language::reader::{Reader, Value};
 use crate::language::shape::record;
 use crate::syntax::tree::Node;
@@ -27,6 +27,8 @@ record! {
         default replications: Count<1, 1_000_000> = "1",
         /// Scales all workloads: by a factor, `3x`, or to a rate of all of them together, `300/s`.
         optional load: LoadLevel,
+        /// Multiplies the time of every `compute` step, as a slower or faster processor does.
+        default work: PositiveNumber = "1",
     }
 }
 
@@ -49,6 +51,7 @@ impl Value for WarmupShape {
 /// Checks what one value alone cannot show.
 pub(crate) fn resolve_run(run: &RunShape, cx: &mut Reader<'_>) -> Run {
     let duration = run.duration.0;
+    cx.work = run.work.0;
     if duration > TEN_YEARS {
         cx.invalid_value(
             run.duration.span,

@@ -75,6 +75,11 @@ impl Template {
         self
     }
 
+    /// The text of the file.
+    pub fn text(&self) -> &str {
+        &self.text
+    }
+
     /// The model with these sets; the same as from [`load_with`](crate::load_with).
     ///
     /// # Errors

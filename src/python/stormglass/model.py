@@ -187,22 +187,28 @@ class Model(Searches):
         load: str | None = None,
         scenario: str | None = None,
         split: int | None = None,
+        as_assumed: bool = False,
+        no_cures: bool = False,
         threads: int | None = None,
         progress: Progress = None,
     ) -> Explanation:
-        """Runs the model as `run` does, and says why requests failed."""
-        return self.run(
+        """Runs the model as `run` does, says why requests failed, and searches for cures.
+
+        Args:
+            no_cures: Does not search for cures.
+        """
+        run = request(
+            "run",
             seed=seed,
             replications=replications,
-            duration=duration,
-            warmup=warmup,
-            load=load,
+            duration=optional(duration),
+            warmup=optional(warmup),
             scenario=scenario,
             split=split,
-            as_assumed=True,
-            threads=threads,
-            progress=progress,
-        ).explain()
+            as_assumed=as_assumed,
+        )
+        asked = request("explain", **run, no_cures=no_cures)
+        return Explanation(self._at(load).ask(asked, threads, progress))
 
     def trace(
         self,

@@ -54,7 +54,7 @@ class Run(Result):
         return next((verdict for verdict in weakest_first if verdict in found), None)
 
     def explain(self) -> Explanation:
-        """Why requests failed. Nothing is simulated again."""
+        """Why requests failed. Nothing is simulated again, so it has no cures."""
         return Explanation(self._answer.explain())
 
     def to_columns(self, table: str | None = None) -> dict[str, list[Any]]:
@@ -252,6 +252,8 @@ class Explanation(Result):
     """Times of many failures, `from_s` to `to_s` in simulated seconds, each with its `roots`."""
     background: Json
     """The failures outside of bursts."""
+    cures: list[Json]
+    """Changes that help, the best first. `Model.with_` takes the `settings` of each."""
 
 
 class Traces(Result):

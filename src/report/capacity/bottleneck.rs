@@ -1,7 +1,7 @@
 //! The bottleneck of a capacity in words.
 
 use crate::units::percent;
-use study::capacity::{Bottleneck, Resource};
+use study::capacity::{Bottleneck, Limit, Resource};
 
 /// A service is called full from this share of busy workers on.
 const FULL: f64 = 0.7;
@@ -16,6 +16,12 @@ pub(crate) fn words(it: &Bottleneck) -> String {
         "closest to its limit"
     };
     match (it.resource, it.share) {
+        _ if it.limit == Some(Limit::RateLimit) => {
+            format!("the `rate_limit` of `{service}` is {role}: {busy} of it is asked for")
+        }
+        _ if it.limit == Some(Limit::Contention) => format!(
+            "`contention` at `{service}` is {role}: it needs {busy} of its best throughput, and more requests at once lower that"
+        ),
         (Resource::Workers, _) => of_service(it, "workers"),
         (Resource::Cores, _) if let Some(node) = &it.node => {
             let text = format!(
@@ -58,7 +64,7 @@ pub(crate) fn words(it: &Bottleneck) -> String {
 pub(crate) fn is_short(it: &Bottleneck) -> bool {
     let waits_for_others = it.waiting >= 1.0 && it.busy < 0.5;
     let is_of_service = matches!(it.resource, Resource::Workers | Resource::Cores);
-    it.busy >= FULL || it.is_full || waits_for_others || !is_of_service
+    it.busy >= FULL || it.is_full || waits_for_others || !is_of_service || it.limit.is_some()
 }
 
 fn of_service(it: &Bottleneck, what: &str) -> String {
@@ -68,6 +74,9 @@ fn of_service(it: &Bottleneck, what: &str) -> String {
         Some(all) if is_saturated || it.waiting >= 1.0 => format!(
             "one instance of `{service}` is the bottleneck: {busy} of its {what} are busy, but only {} over all instances",
             percent(all)
+        ),
+        _ if it.limit == Some(Limit::Bursts) => format!(
+            "requests queue at `{service}` in bursts: on average, {busy} of its {what} are busy"
         ),
         _ if it.waiting >= 1.0 && it.busy < 0.5 => {
             format!("`{service}` runs out of {what}: {busy} compute, the others wait for answers")

@@ -172,7 +172,18 @@ pub fn weakest(record: &Weakest) -> Result<Chart, Error> {
 /// # Errors
 /// When one cannot be drawn, which is a defect of this crate.
 pub fn review(record: &Review) -> Result<Vec<Chart>, Error> {
-    slides(&review::pictures(record), "")
+    let own = [
+        Some(slide::review::decision(record)),
+        slide::review::system(record),
+    ];
+    own.into_iter()
+        .flatten()
+        .chain(
+            review::pictures(record)
+                .iter()
+                .map(|it| slide::draw(it, "")),
+        )
+        .collect()
 }
 
 /// The charts of a sweep: `lines` or `rows` against one axis, and for each of its first metrics

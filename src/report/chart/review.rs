@@ -52,7 +52,10 @@ pub(crate) fn objectives(record: &Review) -> Option<Picture> {
     let cases = Vec::from_iter(record.loads.first()?.cells.iter().map(|it| it.case));
     let cells = record.loads.iter().map(|row| {
         let of = |case: &review::Case| row.cells.iter().find(|it| it.case == *case);
-        cases.iter().map(|case| of(case).map(verdict)).collect()
+        cases
+            .iter()
+            .map(|case| of(case).map(|it| verdict(it, record.has_objectives)))
+            .collect()
     });
     let maps = Maps {
         down: "load".to_owned(),
@@ -80,8 +83,11 @@ pub(crate) fn objectives(record: &Review) -> Option<Picture> {
     ))
 }
 
-fn verdict(cell: &review::Cell) -> Cell {
-    let mark = cell.trial.verdict.name();
+fn verdict(cell: &review::Cell, has_objectives: bool) -> Cell {
+    let mark = match cell.trial.verdict {
+        Verdict::Met if !has_objectives => "keeps up",
+        other => other.name(),
+    };
     let closest = cell.trial.objectives.first().map(|it| {
         let value = figure(
             it.value.mean.unwrap_or(f64::NAN),
@@ -91,7 +97,7 @@ fn verdict(cell: &review::Cell) -> Cell {
         format!("{} {value}", metric(&it.objective))
     });
     Cell {
-        text: if cell.trial.holds {
+        text: if cell.trial.holds && has_objectives {
             format!("{mark}, margin {}", whole_percent(cell.margin))
         } else {
             mark.to_owned()

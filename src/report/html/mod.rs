@@ -7,7 +7,7 @@
 mod capacity;
 mod change;
 mod compare;
-mod layered;
+pub(crate) mod layered;
 mod picture;
 mod plot;
 mod review;
@@ -115,7 +115,7 @@ fn lines(lines: &[Markup], shown: usize) -> Markup {
     }
 }
 
-fn capital(words: &str) -> String {
+pub(crate) fn capital(words: &str) -> String {
     let mut letters = words.chars();
     let first = letters.next().map(|c| c.to_uppercase().collect::<String>());
     first.unwrap_or_default() + letters.as_str()

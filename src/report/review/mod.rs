@@ -80,7 +80,8 @@ pub fn review_files(record: &Review) -> Result<Vec<File>, Error> {
         .estimate("gain", |it| it.gain)
         .integer("instances", |it| it.instances.into())
         .number("cost", |it| it.cost)
-        .integer("nodes", |it| it.nodes.into());
+        .integer("nodes", |it| it.nodes.into())
+        .number("cores", |it| Some(it.cores));
     files.push(table.csv("recommendations")?);
     files.extend(chart::review(record)?.into_iter().flat_map(Chart::files));
     Ok(files)

@@ -38,6 +38,10 @@ pub(crate) fn headline(record: &Review) -> (Tone, String) {
         ("keeps up", "does not keep up")
     };
     match record.outcome {
+        ReviewOutcome::Holds if record.calm_loss().is_some() => (
+            Tone::Warning,
+            format!("the system {holds} {at}, but loses requests"),
+        ),
         ReviewOutcome::Holds => (Tone::Good, format!("the system {holds} {at}")),
         ReviewOutcome::AtRisk => (
             Tone::Warning,
@@ -86,10 +90,11 @@ pub(crate) fn concerns(record: &Review) -> Vec<String> {
                     Some(..=1.0) => return loss,
                     None if loss.is_some() => return loss,
                     Some(times) if times.is_finite() => format!(
-                        "Failures would cost {} times the downtime that the objectives allow.",
-                        significant(times, 2)
-                    ),
-                    Some(_) => {
+                        "Failures would cost about {} times the downtime that the objectives allow{}.",
+                        significant(times, if times < 3.0 { 2 } else { 1 }),
+if risks.iter().flat_map(|it| &it.rates).any(|it| it.assumed) { ", at guessed rates of failure" } else { "" }
+),
+Some(_) => {
                         "Failures would cost downtime, and the objectives allow none.".to_owned()
                     }
                     None => "The loss of a single instance can stop it.".to_owned(),
@@ -107,11 +112,47 @@ pub(crate) fn concerns(record: &Review) -> Vec<String> {
             Concern::Deployments => "It misses them while new versions are deployed.".to_owned(),
         })
     });
-    depends
-        .into_iter()
+    let first = [fails_in_calm(record), depends].into_iter().flatten();
+    first
         .chain(each)
+        .chain(stops(record))
         .chain(stays_down(record))
         .collect()
+}
+
+/// `1 in 40 requests of checkout fails today`: no fault costs as much as what fails all year.
+fn fails_in_calm(record: &Review) -> Option<String> {
+    let (workload, lost) = record.calm_loss()?;
+    let share = match 1.0 / lost {
+        one_in @ 5.0.. => format!(
+            "1 in {} requests of `{workload}` fails",
+            significant(one_in, 2)
+        ),
+        _ => format!(
+            "{} of the requests of `{workload}` fail",
+            whole_percent(lost)
+        ),
+    };
+    Some(format!("{share} today, with everything up."))
+}
+
+/// The smallest loss that fails most requests of a workload.
+fn stops(record: &Review) -> Option<String> {
+    let mut cells = record.peak()?.cells.iter();
+    cells.next().filter(|calm| calm.trial.holds)?;
+    cells.find_map(|cell| {
+        let worst = cell
+            .trial
+            .objectives
+            .iter()
+            .find(|it| it.objective.is_least())?;
+        let lost = Some(1.0 - worst.value.mean?).filter(|it| *it > 0.5)?;
+        let (place, name) = cell.trial.without.as_ref()?.split_once(':')?;
+        let (share, workload) = (whole_percent(lost), &worst.objective.workload);
+        Some(format!(
+            "One lost {place} stops it: without `{name}`, {share} of `{workload}` fail."
+        ))
+    })
 }
 
 /// Also if that takes more load than is expected.
@@ -166,6 +207,9 @@ fn today(record: &Review) -> Option<Tile> {
         )
     };
     let (value, tone) = match calm.trial.verdict {
+        Verdict::Met if names(false).is_some() || record.calm_loss().is_some() => {
+            ("holds", Tone::Warning)
+        }
         Verdict::Met => ("holds", Tone::Good),
         Verdict::Unclear if calm.trial.holds => ("likely holds", Tone::Warning),
         Verdict::Unclear => ("likely fails", Tone::Bad),
@@ -346,11 +390,12 @@ pub(crate) fn risks(record: &Review) -> Vec<Item> {
 }
 
 pub(crate) fn changes(record: &Review) -> Vec<Item> {
-    let mut items: Vec<Item> = Vec::new();
+    let (mut items, shown): (Vec<Item>, _) =
+        (Vec::new(), SHOWN.max(within_budget(record).unwrap_or(0)));
     for one in &record.recommendations {
-        if items.len() < SHOWN && items.iter().all(|(known, _)| *known != one.change) {
+        if items.len() < shown && items.iter().all(|(known, _)| *known != one.change) {
             let price = price(
-                (one.instances, one.nodes),
+                (one.instances, one.nodes, one.cores),
                 one.cost,
                 one.drawback.as_deref(),
             );
@@ -366,6 +411,22 @@ pub(crate) fn changes(record: &Review) -> Vec<Item> {
     items
 }
 
+/// How many of the first changes bring the bad minutes within the budget, if their gains add up.
+fn within_budget(record: &Review) -> Option<usize> {
+    let risks = record.risks.as_ref()?;
+    let mut over =
+        Some(risks.bad_minutes_per_year - risks.budget_minutes_per_year?).filter(|it| *it > 0.0)?;
+    let last = record.recommendations.iter().position(|it| {
+        over -= if it.against == Concern::Outages {
+            it.before - it.after
+        } else {
+            0.0
+        };
+        over <= 0.0
+    });
+    Some(last? + 1)
+}
+
 /// What all changes do together.
 pub(crate) fn together(record: &Review) -> Option<String> {
     let all = record
@@ -373,16 +434,39 @@ pub(crate) fn together(record: &Review) -> Option<String> {
         .as_ref()
         .filter(|_| record.recommendations.len() > 1)?;
     let figures = [
-        all.capacity
-            .filter(|it| *it > 0.0)
-            .map(|it| format!("a capacity of {}", load(it))),
+        all.capacity.filter(|it| *it > 0.0).map(|it| {
+            let each = record
+                .recommendations
+                .iter()
+                .filter(|one| one.against == Concern::Capacity);
+            let best = each.map(|one| one.after).fold(0.0, f64::max);
+            let less = if it < 0.9 * best {
+                " (the others cost some of it)"
+            } else {
+                ""
+            };
+            format!("a capacity of {}{less}", load(it))
+        }),
         all.bad_minutes_per_year
             .map(|it| format!("{} bad minutes a year", minutes(it))),
-        Some(price((all.instances, all.nodes), all.cost, None)),
+        Some(price((all.instances, all.nodes, all.cores), all.cost, None)),
     ];
     let changes = plural(record.recommendations.len() as u64, "recommendation");
+    let budget = record
+        .risks
+        .as_ref()
+        .and_then(|it| it.budget_minutes_per_year);
+    let is_over = all
+        .bad_minutes_per_year
+        .zip(budget)
+        .is_some_and(|(left, budget)| left > budget);
+    let over = if is_over {
+        " That is still above the budget."
+    } else {
+        ""
+    };
     Some(format!(
-        "With all {changes}: {}.",
+        "With all {changes}: {}.{over}",
         listed(figures.into_iter().flatten(), usize::MAX, ", ")?
     ))
 }

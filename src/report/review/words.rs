@@ -1,7 +1,8 @@
 //! The figures of a review in words. They have few digits, because a meeting needs no more.
 
-use crate::units::{amount, plural, seconds, significant};
-use study::capacity::{Bottleneck, Resource};
+use crate::units::{amount, joined, plural, seconds, significant};
+use study::capacity::{Bottleneck, Limit, Resource};
+use study::explain::Price;
 use study::review::{
     Case, Concern, Effect, Level, LoadRow, NodesAtPeak, NotRecommended, Overload, Recommendation,
     Rejection, Retries, Review,
@@ -19,7 +20,7 @@ pub(crate) fn minutes(minutes: f64) -> String {
     if minutes > 0.0 && minutes < 0.1 {
         "<0.1".to_owned()
     } else {
-        significant(minutes, if minutes < 100.0 { 2 } else { 3 })
+        significant(minutes, 2)
     }
 }
 
@@ -71,6 +72,8 @@ pub(crate) fn resource(it: &Bottleneck) -> String {
     }
     let queue = it.queue.as_ref().unwrap_or(&it.service);
     let (what, of) = match (it.resource, &it.pool, &it.call) {
+        _ if it.limit == Some(Limit::RateLimit) => ("rate limit", &it.service),
+        _ if it.limit == Some(Limit::Contention) => ("best throughput", &it.service),
         (Resource::Workers, ..) => ("workers", &it.service),
         (Resource::Cores, ..) => ("cores", &it.service),
         (Resource::Connections, Some(pool), _) => {
@@ -145,6 +148,7 @@ fn change(record: &Review, against: Concern, before: f64, after: f64) -> String 
                 .map(|it| format!(" from {}", load(it.load)));
             format!("in a surge{}", from.unwrap_or_default())
         }
+        Concern::OwnFaults if record.own_faults.is_none() => "with everything up".to_owned(),
         Concern::OwnFaults => "under the model's own faults".to_owned(),
         Concern::Deployments => "during deployments".to_owned(),
     };
@@ -164,45 +168,30 @@ pub(crate) fn gain(record: &Review, it: &Recommendation) -> String {
     }
 }
 
-/// The 95 % interval of a gain; for a capacity, from the loads that were tested around it.
-pub(crate) fn interval(it: &Recommendation) -> String {
-    let written = |value: f64| match it.against {
-        Concern::Capacity => load(value),
-        Concern::Outages => minutes(value),
-        _ => significant(100.0 * value, 2),
+/// The 95 % interval of the figure with a change. Bad minutes get none: the rates of failure are far less certain.
+pub(crate) fn interval(it: &Recommendation) -> Option<String> {
+    let (low, high) = it.gain.low.zip(it.gain.high)?;
+    let [low, high] = match it.against {
+        Concern::Outages => return None,
+        Concern::Capacity => [low, high].map(|gain| load(it.before + gain)),
+        _ => [high, low].map(|gain| whole_percent((it.before - gain).max(0.0))),
     };
-    let unit = match it.against {
-        Concern::Capacity => "more",
-        Concern::Outages => "minutes",
-        _ => "points",
-    };
-    let [low, high] = [it.gain.low, it.gain.high].map(|end| written(end.unwrap_or(f64::NAN)));
-    format!("{low} and {high} {unit}")
+    (low != high).then(|| format!("{low} to {high} with it"))
 }
 
 pub(crate) fn price(
-    (instances, nodes): (u32, u32),
+    (instances, nodes, cores): (u32, u32, f64),
     cost: Option<f64>,
     drawback: Option<&str>,
 ) -> String {
-    let count = match instances {
-        0 => "no new instances".to_owned(),
-        1 => "1 more instance".to_owned(),
-        more => format!("{more} more instances"),
-    };
-    let count = match nodes {
-        0 => count,
-        1 => format!("1 more node and {count}"),
-        more => format!("{more} more nodes and {count}"),
-    };
-    let cost = cost
-        .filter(|it| *it > 0.0)
-        .map(|it| format!(" at a cost of {}", amount(it)));
-    let drawback = drawback.map(|text| format!("; {text}"));
-    format!(
-        "{count}{}{}",
-        cost.unwrap_or_default(),
-        drawback.unwrap_or_default()
+    let mut price = Price::default();
+    (price.instances, price.nodes, price.cores, price.cost) = (instances, nodes, cores, cost);
+    joined(
+        &[
+            &crate::text::cures::price(&price),
+            drawback.unwrap_or_default(),
+        ],
+        "; ",
     )
 }
 
@@ -210,7 +199,7 @@ pub(crate) fn rejection(record: &Review, it: &NotRecommended) -> String {
     let why = match it.why {
         Rejection::NoGain => "gains too little",
         Rejection::NotConfirmed => "not certain on fresh seeds",
-        Rejection::Harmful => "does harm while everything is up",
+        Rejection::Harmful => return "does harm while everything is up".to_owned(),
         Rejection::Alternative => "an alternative",
         Rejection::Duplicate => "recommended above, and helps here, too",
     };

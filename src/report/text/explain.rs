@@ -4,8 +4,8 @@
 use crate::page::Page;
 use crate::style::{Style, Tone};
 use crate::units::{clock, count, percent, seconds};
-use std::collections::BTreeSet;
-use study::explain::{Advice, Burst, DegradedAnswers, Explanation, Finding, FindingKind};
+
+use study::explain::{Burst, DegradedAnswers, Explanation, Finding, FindingKind};
 use study::explain::{PathStep, Peak, Root};
 use unicode_width::UnicodeWidthStr;
 
@@ -19,8 +19,6 @@ const MAX_CHAINS: usize = 6;
 const MIN_SHARE: f64 = 0.05;
 /// The share of requests from which on the page of a run has a line for failures outside of bursts.
 const MIN_STEADY: f64 = 0.01;
-/// The share of a burst from which on a root beside the first one gets advice.
-const ADVISED: f64 = 0.2;
 /// If there are more roots than this, the others are only in the JSON.
 const MAX_ROOTS: usize = 4;
 
@@ -37,12 +35,17 @@ pub fn explanation(it: &Explanation, style: &Style) -> String {
         let (doubts, findings): (Vec<_>, Vec<_>) = it.findings.iter().partition(is_doubt);
         doubts.iter().for_each(|one| page.warning(&one.words));
         it.bursts.iter().for_each(|one| burst(one, page));
-        findings.iter().for_each(|one| finding(it, one, page));
+        for one in findings {
+            page.heading(&one.at);
+            entry("problem", &one.words, Tone::Bad, page);
+        }
         page.blank();
         for (tone, text) in remarks(it) {
             page.paragraph(tone, 2, &text);
         }
-        changes(other_advice(it), page);
+        if let Some(search) = &it.search {
+            super::cures::write(&it.cures, search, page);
+        }
     })
 }
 
@@ -75,49 +78,6 @@ fn background(it: &Explanation) -> String {
     let (failed, all) = (it.background.failed, it.background.requests);
     let (share, causes) = (percent(ratio(failed, all)), causes(&it.background.roots));
     format!("{}{when} ({share}): {causes}", failures(failed, all))
-}
-
-/// The advice for the roots of a burst that have a considerable share of its failures, each key once.
-pub(crate) fn advice(burst: &Burst) -> Vec<&Advice> {
-    let roots = burst.roots.iter().enumerate();
-    let roots = roots.filter(|(at, root)| *at == 0 || ratio(root.failed, burst.failed) >= ADVISED);
-    distinct(roots.flat_map(|(_, root)| &root.advice))
-}
-
-/// The advice for the main root of failures outside of bursts, and for that of degraded answers, unless it has been given.
-pub(crate) fn other_advice(it: &Explanation) -> Vec<&Advice> {
-    let degraded = it.degraded.as_ref().and_then(|it| it.roots.first());
-    let roots = it.background.roots.first().into_iter().chain(degraded);
-    let bursts = it.bursts.iter().flat_map(advice);
-    let given = Vec::from_iter(bursts.chain(it.findings.iter().flat_map(|it| &it.advice)));
-    let all = roots.flat_map(|root| &root.advice);
-    distinct(all.filter(|one| given.iter().all(|given| given.key != one.key)))
-}
-
-fn distinct<'a>(all: impl Iterator<Item = &'a Advice>) -> Vec<&'a Advice> {
-    let mut keys = BTreeSet::new();
-    all.filter(|one| keys.insert(&one.key)).collect()
-}
-
-fn changes<'a>(advice: impl IntoIterator<Item = &'a Advice>, page: &mut Page) {
-    for (at, one) in advice.into_iter().enumerate() {
-        let name = if at == 0 { "change" } else { "" };
-        entry(name, &one.key, Tone::Good, page);
-        for line in page.wrapped(INDENT + 4, &one.words) {
-            page.line(Tone::Plain, INDENT + 4, &line);
-        }
-    }
-}
-
-/// A finding, with the advice that no burst has.
-fn finding(it: &Explanation, finding: &Finding, page: &mut Page) {
-    page.heading(&finding.at);
-    entry("problem", &finding.words, Tone::Bad, page);
-    let given = Vec::from_iter(it.bursts.iter().flat_map(advice));
-    changes(
-        finding.advice.iter().filter(|one| !given.contains(one)),
-        page,
-    );
 }
 
 fn failures(failed: u64, all: u64) -> String {
@@ -223,7 +183,6 @@ fn burst(burst: &Burst, page: &mut Page) {
         let text = format!("{} for other reasons: --format json lists all", count(rest));
         entry("", &text, Tone::Faint, page);
     }
-    changes(advice(burst), page);
 }
 
 /// A step on the path from the cause to the user, with its count at the right.
@@ -245,7 +204,7 @@ fn step(step: &PathStep, page: &mut Page) {
 }
 
 /// A name at the left, and text beside it; nothing if the text is empty.
-fn entry(name: &str, text: &str, tone: Tone, page: &mut Page) {
+pub(super) fn entry(name: &str, text: &str, tone: Tone, page: &mut Page) {
     for (at, line) in page.wrapped(INDENT + 2, text).iter().enumerate() {
         let name = if at == 0 { name } else { "" };
         let name = page.style.paint(Tone::Faint, &format!("{name:INDENT$}"));

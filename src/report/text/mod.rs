@@ -3,6 +3,7 @@
 
 mod columns;
 mod components;
+pub(crate) mod cures;
 mod deployments;
 mod exhausted;
 pub(crate) mod explain;
@@ -17,6 +18,7 @@ use crate::style::{Style, Tone};
 use crate::units::{count, plural, seconds};
 use study::record::{RunRecord, Violation, Withheld};
 
+pub use cures::cure_files;
 pub use explain::explanation;
 pub use replay::replay;
 

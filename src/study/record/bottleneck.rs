@@ -1,5 +1,6 @@
 //! What is closest to its limit.
 
+use super::keywords::keywords;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -38,6 +39,9 @@ pub struct Bottleneck {
     /// For the cores of a node: its name. `busy` is then the share of these, and `service` uses the most of them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub node: Option<String>,
+    /// What limits the service, if that is not the amount of the resource.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub limit: Option<Limit>,
 }
 
 impl Bottleneck {
@@ -56,7 +60,21 @@ impl Bottleneck {
             share: None,
             transaction: None,
             node: None,
+            limit: None,
         }
+    }
+}
+
+keywords! {
+    /// What limits a service although its workers have time left.
+    #[non_exhaustive]
+    Limit {
+        /// The `rate_limit` of its `admission`; `busy` is the share of it that is asked for.
+        RateLimit = "rate_limit",
+        /// Its `contention`; `busy` is the share of its highest throughput that is needed.
+        Contention = "contention",
+        /// Requests queue only at times.
+        Bursts = "bursts",
     }
 }
 

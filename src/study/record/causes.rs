@@ -26,7 +26,7 @@ pub struct Causes {
     pub surges: BTreeMap<String, String>,
     /// By service: the number of its workers, over all instances in the model.
     pub workers: BTreeMap<String, f64>,
-    /// What advice needs to know of the model; absent in folders of older versions.
+    /// What explanations need to know of the model; absent in folders of older versions.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub settings: Option<Settings>,
 }

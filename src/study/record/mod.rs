@@ -4,6 +4,7 @@
 //! Times are milliseconds, rates per second, as in the results that the model language defines. Maps are
 //! ordered, so that the same run gives the same bytes.
 
+pub(crate) mod advice;
 pub(crate) mod assumptions;
 pub(crate) mod bottleneck;
 mod causes;

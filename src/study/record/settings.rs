@@ -1,4 +1,4 @@
-//! What advice needs to know of a model: where its parts are written, and which features they use.
+//! What explanations need to know of a model: where its parts are written, and which features they use.
 
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -38,7 +38,7 @@ pub struct ServiceSettings {
     pub features: BTreeSet<Feature>,
 }
 
-/// A feature of a service.
+/// A feature of a service. Runs record only those that explanations read; older folders have more.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
@@ -81,6 +81,8 @@ pub enum Feature {
     Shards,
     /// `batching`.
     Batching,
+    /// The loss of one instance is enough for its registry to stop evictions.
+    SelfPreservation,
 }
 
 /// A message queue.

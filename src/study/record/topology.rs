@@ -1,9 +1,10 @@
 //! The parts of a model and their connections, for drawings of the cluster.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// The parts of a model, and how requests and data move between them.
-#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize, JsonSchema)]
 pub struct Topology {
     /// Workloads, services, queues, stores, each in the order of the model. Names are
     /// unique only within a kind: a store may have the name of its owner.
@@ -13,7 +14,7 @@ pub struct Topology {
 }
 
 /// One part.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct Node {
     /// The name in the model.
     pub name: String,
@@ -29,7 +30,9 @@ pub struct Node {
 }
 
 /// The kind of a node.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+#[derive(
+    Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "snake_case")]
 pub enum NodeKind {
     /// Users, or another source of requests.
@@ -43,7 +46,7 @@ pub enum NodeKind {
 }
 
 /// A connection, in the direction in which requests or data move.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct Link {
     /// Index into [`Topology::nodes`].
     pub from: usize,
@@ -57,7 +60,9 @@ pub struct Link {
 }
 
 /// The kind of a connection.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+#[derive(
+    Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "snake_case")]
 pub enum LinkKind {
     /// A call, which waits for the answer.

@@ -11,11 +11,12 @@ use crate::measure::drain::at_once;
 use crate::measure::figures::busiest::{is_hot_partition, stands_out};
 use crate::measure::metrics::Metric;
 use crate::measure::observed::per;
-use crate::record::bottleneck::{Bottleneck, Resource};
+use crate::record::bottleneck::{Bottleneck, Limit, Resource};
 use crate::record::edge;
 use crate::record::replication::{ReplicationResult, summary};
+use crate::trials::pilot::fixed_warmup;
 use model::{MessageQueue, Model, Scheduling, Service, Sharing, Threading};
-use policy::config::AdmissionLayer;
+use policy::config::{AdmissionLayer, RateAlgorithm};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// From this share on, all cores count as in use.
@@ -122,7 +123,19 @@ fn candidates(
     let queues = Vec::from_iter(queues);
     let pools = metrics.iter();
     let pools = pools.filter_map(|metric| of_pool(metric, mean).or_else(|| of_locks(metric, mean)));
-    [services, pools.chain(queues).collect()]
+    let seconds = model
+        .run
+        .duration
+        .saturating_sub(fixed_warmup(model))
+        .as_secs_f64();
+    let limits = model
+        .services
+        .iter()
+        .flat_map(|it| [of_rate_limit(it, seconds, mean), of_contention(it, mean)]);
+    [
+        services,
+        pools.chain(queues).chain(limits.flatten()).collect(),
+    ]
 }
 
 /// `None` if no service did anything.
@@ -215,6 +228,7 @@ fn of_service(service: &Service, mean: impl Fn(&str) -> Option<f64>) -> Candidat
             waiting,
             is_full: up > 0.0 && waiting >= ALL * room * up,
             busy_of_all: hottest.map(|_| of_all),
+            limit: (waiting >= 1.0 && busy.max(held) < 0.5).then_some(Limit::Bursts),
             ..Bottleneck::new(&service.name, resource, busy)
         },
         // The service with the most waiting requests per worker; if none wait, the busiest one.
@@ -223,6 +237,77 @@ fn of_service(service: &Service, mean: impl Fn(&str) -> Option<f64>) -> Candidat
         is_short: of_cores || waiting >= QUEUED || mean("refused") > Some(0.0),
         waits: !of_cores && service.threading == Threading::Blocking,
     }
+}
+
+impl Candidate {
+    fn of_limit(service: &Service, limit: Limit, used: f64, is_short: bool) -> Self {
+        let found = Bottleneck::new(&service.name, Resource::Workers, used.min(1.0));
+        let limit = Some(limit);
+        Self {
+            is_short,
+            waits: false,
+            ..Self::of_slots(Bottleneck { limit, ..found })
+        }
+    }
+}
+
+/// The lowest rate limit that all requests of a service share, in a run that is measured for so many seconds.
+fn of_rate_limit(
+    service: &Service,
+    seconds: f64,
+    mean: impl Fn(&str) -> Option<f64>,
+) -> Option<Candidate> {
+    let rates = service
+        .admission
+        .layers
+        .iter()
+        .filter_map(|layer| match layer {
+            AdmissionLayer::RateLimit {
+                algorithm,
+                keys: None,
+            } => Some(per_second(algorithm)),
+            _ => None,
+        });
+    let mean = |what: &str| mean(&format!("services.{}.{what}", service.name));
+    let most = rates.reduce(f64::min)? * mean("instances_up").unwrap_or(service.instances.into());
+    let used = per(mean("arrivals")?, most * seconds)?;
+    Some(Candidate::of_limit(
+        service,
+        Limit::RateLimit,
+        used,
+        used >= HIGH_SHARE || mean("refused") > Some(0.0),
+    ))
+}
+
+fn per_second(algorithm: &RateAlgorithm) -> f64 {
+    use RateAlgorithm as R;
+    match *algorithm {
+        R::TokenBucket { rate, .. } | R::Gcra { rate, .. } | R::LeakyBucket { rate, .. } => rate,
+        R::FixedWindow { limit, window }
+        | R::SlidingLog { limit, window }
+        | R::SlidingCounter { limit, window }
+        | R::Cycles {
+            limit,
+            period: window,
+        } => f64::from(limit) / window.as_secs_f64(),
+    }
+}
+
+/// The throughput of a service that has more workers than its `contention` lets work well.
+fn of_contention(service: &Service, mean: impl Fn(&str) -> Option<f64>) -> Option<Candidate> {
+    let contention = service
+        .contention
+        .filter(|it| it.peak() < service.cores())?;
+    let at_once = mean(&format!("services.{}.utilization", service.name))? * service.cores();
+    let speed = |requests: f64| requests / contention.slowdown(requests.max(1.0));
+    let peak = contention.peak().max(1.0);
+    let used = speed(at_once.min(peak)) / speed(peak);
+    Some(Candidate::of_limit(
+        service,
+        Limit::Contention,
+        used,
+        used >= HIGH_SHARE,
+    ))
 }
 
 /// The `bulkhead` or the pool whose utilization a metric is. It is short if requests had to wait for it or were refused.

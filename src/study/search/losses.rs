@@ -8,13 +8,13 @@ use crate::record::replication::ReplicationResult;
 use crate::trials::loss::Loss;
 use cluster::World;
 use itertools::Itertools;
-use model::{Loaded, Model, Place};
+use model::{Loaded, Model, Place, ReplicationProtocol, Service};
 
 /// Callers that send less than this share of their attempts to lost instances have detected the loss.
 const FOUND_OUT: f64 = 0.01;
 
-/// Services that are called, or hold a message queue, and have no instance left.
-pub(crate) fn gone(model: &Model, loss: &Loss) -> Result<Vec<String>, StudyError> {
+/// Services that are called, or hold a message queue, and have no instance left; then those that have no majority.
+pub(crate) fn gone(model: &Model, loss: &Loss) -> Result<[Vec<String>; 2], StudyError> {
     let places = loss.places(model)?;
     let world = World::new(model, model.run.seed, 0);
     let mut left = world.instances_outside(&places);
@@ -32,10 +32,23 @@ pub(crate) fn gone(model: &Model, loss: &Loss) -> Result<Vec<String>, StudyError
         let mut brokers = model.queues.iter().filter_map(|queue| queue.broker);
         brokers.any(|broker| model.services[broker].name == name)
     };
-    let services = model.services.iter().zip(left);
-    let gone =
-        services.filter(|(it, left)| *left == 0 && (is_called(&it.name) || holds_queue(&it.name)));
-    Ok(gone.map(|(service, _)| service.name.clone()).collect())
+    let names = |is_wanted: &dyn Fn(&Service, u32) -> bool| {
+        let services = model
+            .services
+            .iter()
+            .zip(&left)
+            .filter(|(it, left)| is_wanted(it, **left));
+        services.map(|(it, _)| it.name.clone()).collect()
+    };
+    let votes = |it: &Service| {
+        it.replication
+            .as_ref()
+            .is_some_and(|it| it.protocol != ReplicationProtocol::PrimaryBackup)
+    };
+    Ok([
+        names(&|it, left| left == 0 && (is_called(&it.name) || holds_queue(&it.name))),
+        names(&|it, left| left > 0 && votes(it) && 2 * left <= it.instances),
+    ])
 }
 
 /// Whether an instance of a service that is lost with its node starts on another one while the run lasts.

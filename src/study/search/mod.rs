@@ -1,7 +1,8 @@
 //! The questions that take many runs, one folder each. A search asks `trials` for figures and decides what to try next;
 //! it knows no threads, clock or files.
 //!
-//! No question uses another, except `review`. They share the `catalogue` of what can go wrong, the `assumptions`, and the
+//! No question uses another, except `review`. They share the `catalogue` of what can go wrong, the `assumptions`, the search for a `cure`,
+//! and the
 //! single files here. `saved` has their results as folders and reports keep them. Below is what searches for a load share.
 
 pub mod advice;
@@ -11,6 +12,7 @@ pub mod capacity;
 pub(crate) mod catalogue;
 pub mod change;
 pub mod compare;
+pub mod cure;
 pub mod fit;
 pub(crate) mod hash;
 pub(crate) mod losses;

@@ -47,6 +47,8 @@ pub(crate) struct Reader<'a> {
     pub(crate) steps: u32,
     /// How deep the current step is nested.
     pub(crate) depth: u32,
+    /// The factor of all `compute` steps.
+    pub(crate) work: f64,
     /// By store: the tables that steps have named so far.
     pub(crate) tables: Vec<Vec<String>>,
     /// The distributions that policies draw from, each once.
@@ -72,6 +74,7 @@ impl<'a> Reader<'a> {
             problems: Vec::new(),
             steps: 0,
             depth: 0,
+            work: 1.0,
             tables: Vec::new(),
             policy_spans: Vec::new(),
             burn_rates: Vec::new(),

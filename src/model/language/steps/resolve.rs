@@ -49,7 +49,7 @@ impl Handler<'_> {
     fn step(&self, step: Step, cx: &mut Reader<'_>) -> Option<ModelStep> {
         let names = self.names;
         Some(match step {
-            Step::Compute(step) => ModelStep::Compute(step.compute.value),
+            Step::Compute(step) => ModelStep::Compute(step.compute.value.times(cx.work)),
             Step::Wait(step) => ModelStep::Wait(step.wait.value),
             Step::Call(step) => {
                 let target = names.target(&step.call, cx);

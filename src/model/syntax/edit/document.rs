@@ -6,7 +6,7 @@
 use super::tree::{Value, WrittenValue as Node};
 use super::{is_same, with};
 use crate::syntax::assumption::KEYS;
-use crate::syntax::set::{Set, holds_names, keys};
+use crate::syntax::set::{Reshape, Set, holds_names, keys};
 use crate::syntax::{tree, yaml};
 use std::ops::Range;
 use std::rc::Rc;
@@ -56,8 +56,20 @@ impl Document {
         node.filter(|_| rest.is_empty())
     }
 
-    /// Gives a path a value, and changes no other. Missing maps on the way are added; unlike a [`Set`], also new names.
+    /// Gives a path a value, and changes no other. Missing maps on the way are added; unlike a [`Set`], any new name.
     pub fn set(self, path: &str, value: &str) -> Option<Self> {
+        match Reshape::of(&self.meaning, path, matches!(value, "null" | "~")) {
+            Some(Reshape::Remove(keys)) => return self.remove(&keys.join(".")),
+            Some(Reshape::AddLayer { policy, at, layer }) => {
+                return self.insert(&policy, at, &format!("{layer}: {value}"));
+            }
+            Some(Reshape::Expand { path: at, word }) => {
+                return self
+                    .set(&at, &format!("{{{word}: {{}}}}"))?
+                    .set(path, value);
+            }
+            Some(Reshape::AddName { .. }) | None => {}
+        }
         let (keys, rest) = keys(&self.meaning, path);
         let wanted = with(self.meaning.clone(), &Set::new(path, value));
         // A value in the style of a block may fit only on one line.

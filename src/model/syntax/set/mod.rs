@@ -2,18 +2,21 @@
 //! the file.
 
 mod path;
+mod reshape;
 
 use crate::syntax::problem::{Problem, Span};
 use crate::syntax::tree::{Node, NodeKind, truncated};
 use crate::syntax::yaml::parse;
 pub(crate) use path::{find, holds_names, keys, put, value_at};
+pub(crate) use reshape::{Reshape, unused_policy};
 use std::fmt;
 use std::str::FromStr;
 
 /// A change to a model: a new value at a path.
 ///
 /// A path is the model's keys joined by dots. An element of a list is named by its index, counted from 0;
-/// a layer of a policy, and any other map in a list, also by its key: `policies.browser.timeout`.
+/// a layer of a policy, and any other map in a list, also by its key: `policies.browser.timeout`. A set can also add a
+/// policy, a zone or a layer, and `null` removes what is at its path.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Set {
     /// The path, such as `policies.interactive.retry.attempts`.
@@ -108,6 +111,12 @@ pub(crate) fn apply(
     };
     shift(&mut value, offset);
     let copy = value.clone();
+    if let Some(reshape) = Reshape::of(root, &set.path, matches!(value.kind, NodeKind::Null))
+        && reshape.apply(root, whole).is_some()
+        && matches!(reshape, Reshape::Remove(_))
+    {
+        return Some(copy);
+    }
     match put(root, &set.path, value, whole) {
         Ok(()) => Some(copy),
         Err(problem) => {

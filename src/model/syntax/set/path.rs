@@ -246,7 +246,7 @@ fn follow<'n>(node: &'n mut Node, found: PathTarget, segment: &str, here: Span) 
     }
 }
 
-fn unknown(at: Span, place: &str, segment: &str, known: &[&str]) -> Problem {
+pub(super) fn unknown(at: Span, place: &str, segment: &str, known: &[&str]) -> Problem {
     let mut problem = Problem::new(at, format!("{place} has no `{}`", truncated(segment)));
     problem.help(did_you_mean(segment, known, "it has", "it is empty"));
     problem

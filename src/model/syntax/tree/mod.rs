@@ -83,6 +83,14 @@ impl Node {
         }
     }
 
+    /// The elements of a list; none for any other value.
+    pub(crate) fn items(&self) -> &[Self] {
+        match &self.kind {
+            NodeKind::List(items) => items,
+            _ => &[],
+        }
+    }
+
     /// Removes the entries of a map whose keys match.
     pub(crate) fn remove_keys(&mut self, matches: fn(&str) -> bool) {
         if let NodeKind::Map(entries) = &mut self.kind {

@@ -11,6 +11,7 @@ mod map;
 mod names;
 mod panels;
 mod points;
+pub(super) mod review;
 mod sheet;
 mod strips;
 mod theme;
@@ -26,12 +27,19 @@ use sheet::Sheet;
 /// SVG and PNG of a chart. A slide is shown without the verdict of its page: `alarm` says what is wrong with the system,
 /// or is empty.
 pub(super) fn draw(picture: &Picture, alarm: &str) -> Result<Chart, Error> {
-    let canvas = canvas(picture, alarm);
+    let chart = files(&canvas(picture, alarm), picture.name, &picture.title)?;
     Ok(Chart {
-        name: picture.name,
         of: picture.of.clone(),
-        svg: image::svg(&canvas, &picture.title),
-        png: image::png(&canvas).map_err(|error| Error::Chart(error.to_string()))?,
+        ..chart
+    })
+}
+
+fn files(canvas: &Canvas, name: &'static str, title: &str) -> Result<Chart, Error> {
+    Ok(Chart {
+        name,
+        of: None,
+        svg: image::svg(canvas, title),
+        png: image::png(canvas).map_err(|error| Error::Chart(error.to_string()))?,
     })
 }
 

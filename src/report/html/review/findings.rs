@@ -68,6 +68,10 @@ pub(super) fn assumed(record: &Review) -> Markup {
         (workloads.draw("workloads"))
         h3 { "Assumed values" }
         @if record.assumptions.is_none() { p { "The model marks none of its values as assumed." } }
+        @if let Some(rates) = record.risks.as_ref().map(|it| &it.rates).filter(|all| all.iter().any(|it| it.assumed)) {
+            p { (rates.iter().filter(|it| it.assumed).count()) " of the " (rates.len()) " rates of failure are guesses, and so are all bad minutes; part 6 lists them." }
+        }
+        (list(&record.warnings))
         (crate::assumptions::draw(record.assumptions.as_ref()))
         (values.draw("values"))
         @if let Some(found) = &record.measurements { h3 { "Agreement with measurements" } (measurements(found)) }
@@ -289,13 +293,15 @@ pub(super) fn overload(record: &Review, plots: &mut Plots) -> Markup {
             )
         })
         .figures(
-            "goodput",
+            "goodput in the surge",
             "answered in time, in the second half of the surge",
             |(_, it)| Cell::written(load, it.goodput),
         )
-        .figures("lost", "of all requests of the run", |(_, it)| {
-            Cell::written(whole_percent, it.lost)
-        })
+        .figures(
+            "lost in all",
+            "of the requests before, during and after the surge",
+            |(_, it)| Cell::written(whole_percent, it.lost),
+        )
         .words("afterwards", |(_, it)| words::comes_back(it));
     html! {
         (table.draw("surges"))

@@ -40,8 +40,8 @@ fn recommendation(record: &Review, it: &Recommendation) -> Markup {
     html! { li {
         b { (prose(&capital(&it.change))) }
         dl.why {
-            dt { "gain" } dd { (words::gain(record, it)) " " small.soft { "(between " (words::interval(it)) ")" } }
-            dt { "price" } dd { (words::price((it.instances, it.nodes), it.cost, it.drawback.as_deref())) }
+            dt { "gain" } dd { (words::gain(record, it)) @if let Some(interval) = words::interval(it) { " " small.soft { "(" (interval) ")" } } }
+            dt { "price" } dd { (words::price((it.instances, it.nodes, it.cores), it.cost, it.drawback.as_deref())) }
             @if let Some(values) = not_if { dt { "unless" } dd { (prose(&values)) ": with that instead of the assumed value, it gains less than half as much" } }
         }
         (advice(&it.advice))
@@ -101,7 +101,7 @@ fn together(record: &Review, all: &Together) -> Markup {
         "price".to_owned(),
         text(None),
         text(Some(words::price(
-            (all.instances, all.nodes),
+            (all.instances, all.nodes, all.cores),
             all.cost,
             None,
         ))),

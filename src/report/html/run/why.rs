@@ -5,10 +5,10 @@ use crate::html::prose;
 use crate::html::table::{Cell, HtmlTable};
 use crate::html::value_format::ValueFormat;
 use crate::style::Tone;
-use crate::text::explain::{advice, ended, onset, origin, other_advice, remarks, title, worst};
+use crate::text::explain::{ended, onset, origin, remarks, title, worst};
 use crate::units::{clock, count};
 use maud::{Markup, html};
-use study::explain::{Advice, Burst, explain};
+use study::explain::{Burst, explain};
 use study::record::RunRecord;
 
 /// If there are more chains than this, the others are folded.
@@ -28,19 +28,11 @@ pub(crate) fn draw(record: &RunRecord) -> Option<Markup> {
         @for (at, burst) in it.bursts.iter().enumerate() { (self::burst(burst, at)) }
         @for finding in &it.findings {
             h3 { (finding.at) }
-            dl.why { dt { "problem" } dd { b { (finding.words) } } (changes(Vec::from_iter(&finding.advice))) }
+            dl.why { dt { "problem" } dd { b { (finding.words) } }  }
         }
         @for (tone, text) in remarks(&it) { p.about[tone == Tone::Faint] { (text) } }
-        @let advice = other_advice(&it);
-        @if !advice.is_empty() { dl.why { (changes(advice)) } }
+        p.about { (prose("`stormglass explain` tries changes of the model, and shows those that help.")) }
     })
-}
-
-fn changes(advice: Vec<&Advice>) -> Markup {
-    html! { @if !advice.is_empty() {
-        dt { "change" }
-        dd { @for one in advice { div { code { (one.key) } ": " (prose(&one.words)) } } }
-    } }
 }
 
 fn burst(burst: &Burst, at: usize) -> Markup {
@@ -66,7 +58,7 @@ fn burst(burst: &Burst, at: usize) -> Markup {
             }
             dt { "peak" } dd { (worst(&burst.peak)) }
             dt { "end" } dd { (ended(burst)) }
-            (changes(advice(burst)))
+
         }
         (impact(burst, at))
         (chains(burst, at))

@@ -1,11 +1,11 @@
-//! Takes from a model what advice needs to know of it.
+//! Takes from a model what explanations need to know of it.
 
 use crate::measure::combine::Combined;
 use crate::measure::figures::deployment::changes;
 use crate::record::{CallSettings, Feature, QueueSettings, ServiceSettings, Settings};
-use model::{Abandoned, Discovery, Model, PolicyId, Scheduling, Sharing, Step, Target};
+use model::{Discovery, Model, PolicyId, Scheduling, Sharing, Step, Target};
 use policy::Outcome;
-use policy::config::{BalancerConfig, LayerConfig, Role};
+use policy::config::{LayerConfig, Role};
 use std::collections::BTreeMap;
 
 impl Combined<'_> {
@@ -126,45 +126,23 @@ fn layer_name(layer: &LayerConfig) -> &'static str {
 }
 
 fn service(model: &Model, s: usize) -> ServiceSettings {
-    use {BalancerConfig as B, Feature as F};
+    use Feature as F;
     let it = &model.services[s];
     let mut exclusive = model
         .queues
         .iter()
         .filter(|queue| queue.sharing != Sharing::Competing);
     let has_partitions = exclusive.any(|queue| queue.consumers.iter().any(|c| c.service == s));
-    let hashes = matches!(it.balancer, B::ConsistentHash { .. } | B::Maglev { .. });
-    let has_zones = it.priority.is_some() || matches!(it.balancer, B::ZoneAware { .. });
-    let readiness = match &it.discovery {
-        Discovery::Kubernetes(kubernetes) => kubernetes.readiness,
-        _ => None,
-    };
+    let left = 1.0 - 1.0 / f64::from(it.instances.max(1));
+    let preserves =
+        matches!(&it.discovery, Discovery::Lease(lease) if lease.self_preservation > left);
     let features = [
-        (F::Autoscale, it.autoscale.is_some()),
         (F::Cores, it.scheduling != Scheduling::Fcfs),
         (F::Contention, it.contention.is_some()),
-        (F::DropsAbandoned, it.abandoned != Abandoned::Serve),
-        (F::Hashing, hashes),
-        (F::Connections, it.connections.is_some()),
-        (F::Weights, matches!(it.balancer, B::Weighted { .. })),
-        (F::Zones, has_zones),
-        (F::SlowStart, it.slow_start.is_some()),
         (F::Partitions, has_partitions),
-        (F::Replication, it.replication.is_some()),
-        (F::Standby, it.standby.is_some()),
-        (
-            F::Nodes,
-            it.autoscale.as_ref().is_some_and(|it| it.nodes.is_some()),
-        ),
-        (F::WarmUp, it.warm_up.is_some()),
         (F::Discovery, it.discovery != Discovery::Static),
-        (
-            F::Readiness,
-            readiness.is_some_and(|probe| probe.endpoint.is_some()),
-        ),
-        (F::Ejection, it.outlier_ejection.is_some()),
         (F::Shards, it.shard_size.is_some()),
-        (F::Batching, it.batching.is_some()),
+        (F::SelfPreservation, preserves),
     ];
     let used = features.into_iter().filter(|(_, is_used)| *is_used);
     ServiceSettings {

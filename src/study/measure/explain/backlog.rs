@@ -1,8 +1,7 @@
 //! Why a message queue falls behind: a hot partition, messages that come back, consumers that are exhausted, or too few
 //! messages at a time.
 
-use super::advice::{self, change};
-use super::record::{Advice, Finding, FindingKind};
+use super::record::{Finding, FindingKind};
 use super::view::{BUSY, View};
 use super::wording::{count, share};
 use crate::measure::figures::busiest::is_hot_partition;
@@ -25,35 +24,8 @@ pub(super) fn finding(record: &RunRecord, name: &str) -> Option<Finding> {
     // While the backlog grew to its peak.
     let low = depth[..peak].iter().rposition(|it| *it < depth[peak] / 4.0);
     let windows = low.map_or(0, |low| low + 1)..peak + 1;
-    let (kind, why, mut advice) = reason(&View { record, windows }, name, queue, settings);
-    advice.extend(turns(record, name, settings));
-    Some(Finding {
-        kind,
-        at: name.to_owned(),
-        words: format!("{state}: {why}"),
-        advice,
-    })
-}
-
-/// How a queue that is behind can get other turns: among its workloads, or among the queues of its consumers.
-fn turns(record: &RunRecord, name: &str, settings: &QueueSettings) -> Vec<Advice> {
-    let key = |key: &str| format!("queues.{name}.{key}");
-    let mut pairs = record.queue_workloads.keys();
-    let is_shared = pairs.any(|pair| pair.split('.').next() == Some(name));
-    let could_be_fair = is_shared && !settings.is_fair && settings.partitions.is_none();
-    let fair = could_be_fair.then(|| {
-        change(
-            key("discipline"),
-            "with `fair`, one workload does not wait behind the backlog of another",
-        )
-    });
-    let weight = settings.has_weight.then(|| {
-        change(
-            key("weight"),
-            "raise it, if the other queues of its consumers can wait",
-        )
-    });
-    fair.into_iter().chain(weight).collect()
+    let (kind, why) = reason(&View { record, windows }, queue, settings);
+    Some(Finding::new(kind, name, format!("{state}: {why}")))
 }
 
 /// How the queue fails to keep up; `None` if it does not.
@@ -92,115 +64,54 @@ fn state(record: &RunRecord, name: &str, queue: &Entry) -> Option<String> {
     }
 }
 
-fn reason(
-    view: &View<'_>,
-    name: &str,
-    queue: &Entry,
-    settings: &QueueSettings,
-) -> (FindingKind, String, Vec<Advice>) {
-    let key = |key: &str| format!("queues.{name}.{key}");
-    let other = |why: String, advice| (FindingKind::Backlog, why, advice);
+fn reason(view: &View<'_>, queue: &Entry, settings: &QueueSettings) -> (FindingKind, String) {
+    let other = |why: String| (FindingKind::Backlog, why);
     let repeated = queue.count("redelivered") as f64 / queue.count("delivered").max(1) as f64;
-    let refused = |service: &String| {
+    let refused = |service: &str| {
         view.record
             .services
             .get(service)
             .map_or(0, |it| it.count("refused"))
     };
     let failed = queue.count("redelivered") + queue.count("dead_lettered");
-    if let Some(service) = settings
-        .consumers
-        .iter()
-        .find(|it| failed > 0 && 2 * refused(it) >= failed)
-    {
-        let why = format!(
-            "{service} refuses {} deliveries, as `prefetch` is above its limit",
-            count(refused(service) as f64)
-        );
-        return other(
-            why,
-            vec![change(
-                key("prefetch"),
-                "lower it to what the consumer admits",
-            )],
-        );
+    let consumers = || settings.consumers.iter().map(String::as_str);
+    if let Some(service) = consumers().find(|it| failed > 0 && 2 * refused(it) >= failed) {
+        let refused = count(refused(service) as f64);
+        return other(format!(
+            "{service} refuses {refused} deliveries, as `prefetch` is above its limit"
+        ));
     }
     if repeated >= REPEATED {
-        let advice = vec![
-            change(
-                key("max_deliveries"),
-                "give up on a message that keeps failing",
-            ),
-            change(
-                key("ack_timeout"),
-                "raise it if handlers take longer than that",
-            ),
-        ];
-        return other(
-            format!("{} of the deliveries are repeats", share(repeated)),
-            advice,
-        );
+        return other(format!("{} of the deliveries are repeats", share(repeated)));
     }
-    let consumers = || settings.consumers.iter().map(String::as_str);
     let reached = consumers().flat_map(|consumer| view.reached_from(consumer));
     if let Some(service) = reached.rev().find(|service| view.is_busy(service)) {
-        let why = format!("{service} has too little capacity");
-        return other(why, advice::capacity(view, service));
+        return other(format!("{service} has too little capacity"));
     }
     if let Some(service) = consumers().find(|service| view.instances_up(service).is_some()) {
-        let advice = match settings.partitions {
-            Some(_) => change(
-                key("sharing"),
-                "shorten `session` and `rebalance`, during which partitions wait",
-            ),
-            None => change(
-                format!("services.{service}.instances"),
-                "add consumers that take over",
-            ),
-        };
-        return other(format!("instances of {service} are down"), vec![advice]);
+        return other(format!("instances of {service} are down"));
     }
-    let faster = consumers().take(1).map(|service| {
-        let words = "make the handler faster, as a partition delivers one message at a time";
-        change(format!("services.{service}.endpoints"), words)
-    });
     let [part, busy] =
         ["share", "utilization"].map(|it| queue.mean(&format!("busiest_partition.{it}")));
-    match (settings.partitions, part) {
+    other(match (settings.partitions, part) {
         (Some(all), Some(part)) if is_hot_partition(part, all) && busy >= Some(BUSY / 2.0) => {
-            let number = queue.count("busiest_partition.number");
             let why = format!(
-                "partition {number} of {all} gets {} of the messages, and is busy {} of the time",
+                "partition {} of {all} gets {} of the messages, and is busy {} of the time",
+                queue.count("busiest_partition.number"),
                 share(part),
                 share(busy.unwrap_or(0.0))
             );
-            let words = "`competing` spreads a hot key, if order does not matter; more partitions or consumers do not";
-            let advice = [change(key("sharing"), words)].into_iter().chain(faster);
-            (FindingKind::HotPartition, why, advice.collect())
+            return (FindingKind::HotPartition, why);
         }
         (Some(_), _) if queue.count("redelivered") > 0 && queue.count("dead_lettered") == 0 => {
-            let words = "give up on a message that keeps failing, as its partition waits for it";
-            let advice = vec![change(key("max_deliveries"), words)];
-            other(
-                "messages that fail block their partitions".to_owned(),
-                advice,
-            )
+            "messages that fail block their partitions".to_owned()
         }
         (Some(all), _) => {
-            let advice = [change(key("partitions"), "add partitions")]
-                .into_iter()
-                .chain(faster);
-            let why =
-                format!("with one message in each partition, it delivers at most {all} at a time");
-            other(why, advice.collect())
+            format!("with one message in each partition, it delivers at most {all} at a time")
         }
         (None, _) if settings.is_prefetch_low => {
-            let advice = vec![change(
-                key("prefetch"),
-                "raise it to the consumer's `workers`",
-            )];
-            other("workers of its consumers get no message".to_owned(), advice)
+            "`prefetch` leaves workers of its consumers without a message".to_owned()
         }
-        (None, _) => other("the cause is not known".to_owned(), Vec::new()),
-    }
+        (None, _) => "the cause is not known".to_owned(),
+    })
 }

@@ -1,12 +1,12 @@
-//! Problems that the figures of a whole service hide: one instance that is overloaded, instances that do not start, and
-//! undos that never end.
+//! Problems that the figures of a whole service hide: one instance that is overloaded, instances that do not start or are
+//! restarted, and undos that never end.
 
 use super::record::{Finding, FindingKind};
 use super::view::View;
 use super::wording::{count, ended, share};
-use super::{advice, backlog, nodes};
+use super::{backlog, nodes};
 use crate::measure::figures::busiest::stands_out;
-use crate::record::{Cause, Entry, Feature, RunRecord, edge};
+use crate::record::{Cause, DueKind, Entry, Feature, RunRecord, edge};
 
 /// An instance that is out of workers for a smaller share of the time is not reported.
 const MIN_TIME: f64 = 0.01;
@@ -24,6 +24,8 @@ pub(super) fn all(record: &RunRecord) -> Vec<Finding> {
     let view = View::at_end(record);
     for (name, service) in &record.services {
         found.extend(stuck(&view, name));
+        found.extend(restarts(record, name, service));
+        found.extend(kept_in_registry(&view, name));
         // The partition is why its consumer is busy.
         if !(has_hot_partition && view.has(name, Feature::Partitions)) {
             found.extend(hot_instance(&view, name, service));
@@ -35,18 +37,54 @@ pub(super) fn all(record: &RunRecord) -> Vec<Finding> {
 
 fn endless_undo((name, transaction): (&String, &Entry)) -> Option<Finding> {
     let stuck = Some(transaction.count("stuck")).filter(|stuck| *stuck > 0)?;
-    Some(Finding {
-        kind: FindingKind::Stuck,
-        at: name.clone(),
-        words: format!(
-            "the undo or confirmation of {} transactions of {name} is retried without end",
-            count(stuck as f64)
-        ),
-        advice: vec![advice::change(
-            format!("services.{}.endpoints", edge::service(name)),
-            "let what its participants undo or confirm succeed",
-        )],
-    })
+    let stuck = count(stuck as f64);
+    let words = format!(
+        "the undo or confirmation of {stuck} transactions of {name} is retried without end"
+    );
+    Some(Finding::new(FindingKind::Stuck, name, words))
+}
+
+/// Restarts by a liveness probe, with the last fault or change that began before the worst of their failures.
+fn restarts(record: &RunRecord, name: &str, service: &Entry) -> Option<Finding> {
+    let causes = &record.causes;
+    let is_own = |link: &Cause| {
+        link.due_to
+            .as_ref()
+            .is_some_and(|it| it.kind == DueKind::Liveness)
+            && edge::callee(&link.at) == name
+    };
+    let restarts = Some(service.count("restarts")).filter(|it| *it > 0)?;
+    let rows = causes
+        .counts
+        .iter()
+        .filter(|row| causes.chains[row.chain as usize].iter().any(is_own));
+    let worst_s = rows.max_by_key(|row| row.count)?.first_s;
+    let times = if restarts == 1 {
+        "once".to_owned()
+    } else {
+        format!("{} times", count(restarts as f64))
+    };
+    let mut words = format!("the liveness probe of {name} restarted an instance {times}");
+    let earlier = causes.events.iter().filter(|it| it.from_s <= worst_s);
+    if let Some(event) = earlier.max_by(|a, b| a.from_s.total_cmp(&b.from_s)) {
+        words += &format!(", worst after {}", event.label);
+    }
+    Some(Finding::new(FindingKind::Restarts, name, words))
+}
+
+/// Instances that are down at the end, and that a registry has never evicted.
+fn kept_in_registry(view: &View<'_>, name: &str) -> Option<Finding> {
+    let noticed = view
+        .record
+        .discovery
+        .get(name)?
+        .count("down_detected_ms.count");
+    view.instances_up(name)
+        .filter(|_| noticed == 0 && view.has(name, Feature::SelfPreservation))?;
+    let words = format!(
+        "callers never learn that instances of {name} are down: `self_preservation` keeps them in the registry"
+    );
+    Some(Finding::new(FindingKind::Unnoticed, name, words))
 }
 
 /// How the label of a root begins that is such retries.
@@ -85,19 +123,20 @@ fn hot_instance(view: &View<'_>, name: &str, service: &Entry) -> Option<Finding>
         return None;
     }
     let has_cores = view.has(name, Feature::Cores);
-    Some(Finding {
-        kind: FindingKind::HotInstance,
-        at: name.to_owned(),
-        words: format!(
-            "{} ran out of {} for {} of the time: its utilization is {}, that of all instances {}",
-            service.word("busiest_instance.name"),
-            if has_cores { "cores" } else { "workers" },
-            share(service.mean("busiest_instance.exhausted")?),
-            share(service.mean("busiest_instance.utilization")?),
-            share(service.mean("utilization_up")?),
-        ),
-        advice: advice::spread(view, name),
-    })
+    let words = format!(
+        "{}{} ran out of {} for {} of the time: its utilization is {}, that of all instances {}",
+        service.word("busiest_instance.name"),
+        if view.has(name, Feature::Shards) {
+            ", the busiest of its shard,"
+        } else {
+            ""
+        },
+        if has_cores { "cores" } else { "workers" },
+        share(service.mean("busiest_instance.exhausted")?),
+        share(service.mean("busiest_instance.utilization")?),
+        share(service.mean("utilization_up")?),
+    );
+    Some(Finding::new(FindingKind::HotInstance, name, words))
 }
 
 /// The window since which instances of a service have been starting without a break.
@@ -121,7 +160,7 @@ fn stuck(view: &View<'_>, name: &str) -> Option<Finding> {
         count(starting),
         count(starting + up)
     );
-    let call = advice::startup_call(view, name);
+    let call = startup_call(view, name);
     let failures = call.and_then(|call| record.calls.get(call)?.kinds("failed"));
     let most = failures.and_then(|kinds| kinds.iter().max_by_key(|(_, n)| **n));
     let failed = record.services.get(name)?.count("failed_starts");
@@ -131,10 +170,14 @@ fn stuck(view: &View<'_>, name: &str) -> Option<Finding> {
     if let (Some(call), Some((outcome, _))) = (call, most) {
         words += &format!(", as {} {}", edge::target(call), ended(outcome));
     }
-    Some(Finding {
-        kind: FindingKind::Startup,
-        at: name.to_owned(),
-        words,
-        advice: advice::startup(view, name),
-    })
+    Some(Finding::new(FindingKind::Startup, name, words))
+}
+
+/// The call of the start-up steps of a service that failed most often, or else hangs most often.
+fn startup_call<'a>(view: &View<'a>, service: &str) -> Option<&'a str> {
+    let calls = view.record.calls.iter().filter(|(call, _)| {
+        edge::caller(call) == service && view.call(call).is_some_and(|it| it.is_at_startup)
+    });
+    let worst = calls.max_by_key(|(_, it)| (it.failed(), it.count("in_flight")));
+    worst.map(|(call, _)| call.as_str())
 }

@@ -4,9 +4,9 @@
 //! are counted here, so that every failed request of a burst is in exactly one chain and has exactly one root.
 //! Nothing is simulated: the same record gives the same explanation.
 
-mod advice;
 mod backlog;
 mod bursts;
+mod cure;
 mod findings;
 mod impact;
 mod nodes;
@@ -16,6 +16,7 @@ mod roots;
 mod view;
 mod wording;
 
+pub use cure::{Cure, CureOutcome, CureSearch, CuredFigure, NoHelp, Price};
 pub use record::{
     Advice, Background, Burst, BurstWorkload, ChainCount, DegradedAnswers, End, Explanation,
     Finding, FindingKind, Impact, PathStep, Peak, Root, RootKind,
@@ -54,6 +55,33 @@ pub fn explain(record: &RunRecord) -> Explanation {
         background: background(record, &ranges, &outside),
         degraded: degraded(record),
         findings,
+        cures: Vec::new(),
+        search: None,
+    }
+}
+
+impl Explanation {
+    /// Adds what a search has found. Each cure also becomes advice of the main roots, and of the findings.
+    pub fn set_cures(&mut self, cures: Vec<Cure>, search: CureSearch) {
+        let advice = Vec::from_iter(cures.iter().filter_map(|cure| {
+            let key = cure.advice.settings.keys().next_back()?.clone();
+            let words = cure.change.clone();
+            Some(Advice { key, words })
+        }));
+        let roots = self.bursts.iter_mut().map(|it| &mut it.roots);
+        let roots = roots.chain([&mut self.background.roots]);
+        let roots = roots.chain(self.degraded.iter_mut().map(|it| &mut it.roots));
+        let of_roots = roots
+            .filter_map(|it| it.first_mut())
+            .map(|it| &mut it.advice);
+        let findings = self
+            .findings
+            .iter_mut()
+            .filter(|it| it.kind != FindingKind::Doubt);
+        for own in of_roots.chain(findings.map(|it| &mut it.advice)) {
+            own.clone_from(&advice);
+        }
+        (self.cures, self.search) = (cures, Some(search));
     }
 }
 
@@ -87,7 +115,7 @@ fn explain_burst(
     findings: &[Finding],
 ) -> Burst {
     let blamed = blame(record, rows);
-    let roots = roots_of(record, &blamed);
+    let roots = roots::listed(record, tally(&blamed));
     let first = roots.first().map(|(key, _)| key.clone());
     let of_first = |failures: &&Blamed<'_>| Some(&failures.key) == first.as_ref();
     let window = record.series.window_s;
@@ -171,16 +199,6 @@ fn blame<'a>(record: &RunRecord, rows: &[&'a CauseCount]) -> Vec<Blamed<'a>> {
         }
     }
     blamed
-}
-
-/// The roots of some rows with their advice, the one with most failures first.
-fn roots_of(record: &RunRecord, blamed: &[Blamed<'_>]) -> Vec<(Key, Root)> {
-    let mut roots = roots::listed(record, tally(blamed));
-    for (key, root) in &mut roots {
-        let own = blamed.iter().filter(|failures| failures.key == *key);
-        root.advice = advice::against(record, root, own.map(|failures| failures.row));
-    }
-    roots
 }
 
 fn tally(blamed: &[Blamed<'_>]) -> BTreeMap<Key, Tally> {
@@ -287,7 +305,7 @@ fn degraded(record: &RunRecord) -> Option<DegradedAnswers> {
 
 /// The roots of some rows, each by its own chain alone.
 fn own_roots(record: &RunRecord, rows: &[&CauseCount]) -> Vec<Root> {
-    let roots = roots_of(record, &by_chain(record, rows));
+    let roots = roots::listed(record, tally(&by_chain(record, rows)));
     roots.into_iter().map(|(_, root)| root).collect()
 }
 

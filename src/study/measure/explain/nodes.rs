@@ -1,7 +1,6 @@
 //! Nodes that run out of cores, and instances that find no room.
 
-use super::advice::change;
-use super::record::{Advice, Finding, FindingKind};
+use super::record::{Finding, FindingKind};
 use super::view::{BUSY, View};
 use super::wording::{figure, share};
 use crate::record::{Cause, DueKind, RunRecord};
@@ -22,7 +21,7 @@ pub(super) fn starving<'a>(view: &View<'a>, links: &[Cause]) -> Option<&'a str> 
 }
 
 /// The zone of a node.
-pub(super) fn zone(node: &str) -> &str {
+fn zone(node: &str) -> &str {
     node.rsplit_once('-').map_or(node, |(zone, _)| zone)
 }
 
@@ -39,47 +38,17 @@ pub(super) fn named(record: &RunRecord, node: &str) -> String {
     }
 }
 
-/// Against a node with too few cores.
-pub(super) fn more_cores(node: &str) -> Vec<Advice> {
-    let key = |key: &str| format!("zones.{}.{key}", zone(node));
-    vec![
-        change(
-            key("cores"),
-            "use larger nodes: more instances or workers on the same cores do not help",
-        ),
-        change(
-            key("nodes"),
-            "add nodes, with enough instances to spread the work over them",
-        ),
-    ]
-}
-
-/// Against instances of a service that fit nowhere.
-pub(super) fn more_room(service: &str) -> Vec<Advice> {
-    vec![
-        change("zones", "add `nodes`, or make them larger"),
-        change(
-            format!("services.{service}.requests"),
-            "request less, if its instances use less",
-        ),
-    ]
-}
-
 /// The node that was out of cores for longest, and the services whose instances had no room.
 pub(super) fn findings(record: &RunRecord) -> Vec<Finding> {
     let waited = record.services.iter().filter_map(|(name, service)| {
         let count = service
             .mean("unplaced")
             .filter(|count| *count >= MIN_TIME)?;
-        Some(Finding {
-            kind: FindingKind::NoRoom,
-            at: name.clone(),
-            words: format!(
-                "instances of {name} waited for room on a node: {} on average",
-                figure(count)
-            ),
-            advice: more_room(name),
-        })
+        let words = format!(
+            "instances of {name} waited for room on a node: {} on average",
+            figure(count)
+        );
+        Some(Finding::new(FindingKind::NoRoom, name, words))
     });
     full_node(record).into_iter().chain(waited).collect()
 }
@@ -114,10 +83,5 @@ fn full_node(record: &RunRecord) -> Option<Finding> {
     if full.len() > 1 {
         words += &format!(" ({} nodes ran out in all)", full.len());
     }
-    Some(Finding {
-        kind: FindingKind::FullNode,
-        at: name.clone(),
-        words,
-        advice: more_cores(name),
-    })
+    Some(Finding::new(FindingKind::FullNode, name, words))
 }

@@ -1,5 +1,6 @@
 //! The content of an explanation: bursts of failures, their roots, and the path from a root to the user.
 
+use super::cure::{Cure, CureSearch};
 use crate::record::{Cause, Keyword};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -27,6 +28,12 @@ pub struct Explanation {
     /// What is wrong whether or not requests failed; absent if nothing is.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub findings: Vec<Finding>,
+    /// Up to three changes that were tried and help, the best first.
+    #[serde(default)]
+    pub cures: Vec<Cure>,
+    /// How they were sought; absent if they were not.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub search: Option<CureSearch>,
 }
 
 /// A problem that the figures of a whole service or queue hide.
@@ -38,8 +45,21 @@ pub struct Finding {
     pub at: String,
     /// A description.
     pub words: String,
-    /// What to change.
+    /// The cures of the model, if they were sought.
     pub advice: Vec<Advice>,
+}
+
+impl Finding {
+    /// Without advice.
+    pub fn new(kind: FindingKind, at: &str, words: String) -> Self {
+        let (at, advice) = (at.to_owned(), Vec::new());
+        Self {
+            kind,
+            at,
+            words,
+            advice,
+        }
+    }
 }
 
 /// The kind of a finding.
@@ -63,14 +83,18 @@ pub enum FindingKind {
     FullNode,
     /// Instances of a service have waited for room on a node.
     NoRoom,
+    /// A liveness probe has restarted instances of a service.
+    Restarts,
+    /// A registry keeps instances that are down.
+    Unnoticed,
 }
 
-/// Something in the model that can be changed against a problem. It follows from the causes, and has not been tried.
+/// A [`Cure`] in short.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct Advice {
-    /// Its path in the model: `services.payment.instances`.
+    /// A path that it sets: `services.payment.instances`.
     pub key: String,
-    /// What to do there.
+    /// Its sentence.
     pub words: String,
 }
 
@@ -151,7 +175,7 @@ pub struct Root {
     /// The path of a fault, a deployment or a push in the model: `faults.0`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key: Option<String>,
-    /// What to change, the most direct first; absent if the cause is not known, and for folders of older versions.
+    /// For the first root: the cures of the model, if they were sought.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub advice: Vec<Advice>,
 }
@@ -168,7 +192,7 @@ pub enum RootKind {
     Deployment,
     /// A configuration that was pushed.
     Config,
-    /// A surge of a workload.
+    /// A surge or a burst of a workload.
     Surge,
     /// More load than a service can serve, without a surge.
     Capacity,
@@ -192,7 +216,7 @@ pub enum RootKind {
     Handler,
     /// Messages that are lost or late without a fault.
     Network,
-    /// Writes and transactions that conflict with each other.
+    /// Writes and transactions that conflict, or requests that slow each other down.
     Contention,
     /// A queue of messages that is full.
     QueueFull,

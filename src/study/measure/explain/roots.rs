@@ -20,10 +20,14 @@ pub(super) struct Key {
     pub(super) label: String,
     /// The overloaded service, if nothing else is known.
     pub(super) overloaded: Option<String>,
+    /// The workload of a burst.
+    workload: Option<String>,
 }
 
 /// Below this utilization, a queue is full only for moments.
 const ROOMY: f64 = 0.6;
+/// A group elects its first leader within so many seconds.
+const FIRST_ELECTION_S: f64 = 5.0;
 /// The number of windows after its end for which the load of a surge has effects.
 const AFTER: f64 = 3.0;
 
@@ -32,6 +36,7 @@ fn plain(kind: RootKind, label: String) -> Key {
         kind,
         label,
         overloaded: None,
+        workload: None,
     }
 }
 
@@ -67,6 +72,10 @@ pub(super) fn of_chain(record: &RunRecord, links: &[Cause], window: usize) -> Ke
             },
         );
     }
+    if last.what == CauseKind::Computing && view.is_thrashing(&last.at) {
+        let label = format!("contention at {}: too many requests at once", last.at);
+        return plain(RootKind::Contention, label);
+    }
     match shortage(&view, links) {
         Some(link) if link.what.is_at_pool() => {
             let label = format!("connection pool {}", link.at);
@@ -80,13 +89,17 @@ pub(super) fn of_chain(record: &RunRecord, links: &[Cause], window: usize) -> Ke
             of_last(&view, link)
         }
         Some(link) => or_surge(&view, &link.at, of_overload(&view, links, link)),
+        None if last.what == CauseKind::Computing && view.has(&last.at, Feature::Cores) => {
+            burst(&view, &last.at).unwrap_or_else(|| of_last(&view, last))
+        }
         None => of_last(&view, last),
     }
 }
 
 /// The last link of a chain that leads back to a queue or a pool, at a service that answers no request any more.
-pub(super) fn deadlock<'a>(view: &View<'_>, links: &'a [Cause]) -> Option<&'a Cause> {
-    let (last, before) = links.split_last()?;
+fn deadlock<'a>(view: &View<'_>, links: &'a [Cause]) -> Option<&'a Cause> {
+    let end = links.iter().rposition(|it| it.what != CauseKind::InVain)?;
+    let (last, before) = (&links[end], &links[..end]);
     let service = match last.what {
         // Those that hold a connection wait for the same pool, and a link is not repeated.
         CauseKind::Connection => edge::service(&last.at),
@@ -133,14 +146,14 @@ fn of_event(view: &View<'_>, link: &Cause, due: &DueTo) -> Key {
 }
 
 /// Whether an event is known to have ended before the windows of a view.
-pub(super) fn is_over(view: &View<'_>, label: &str) -> bool {
+fn is_over(view: &View<'_>, label: &str) -> bool {
     let end = view.windows.end as f64 * view.record.series.window_s;
     span(view.record, label, end).is_some_and(|span| span.to_s <= view.start_s())
 }
 
 /// The deepest link at which something was short, in a chain in which nothing else went wrong: work at a service whose
 /// cores are all busy, or a wait for a worker, a connection or a place in a limit.
-pub(super) fn shortage<'a>(view: &View<'_>, links: &'a [Cause]) -> Option<&'a Cause> {
+fn shortage<'a>(view: &View<'_>, links: &'a [Cause]) -> Option<&'a Cause> {
     use CauseKind as C;
     let is_short = |link: &&Cause| {
         let is_limit = matches!(link.how.as_deref(), Some("bulkhead" | "concurrency_limit"));
@@ -160,7 +173,7 @@ pub(super) fn shortage<'a>(view: &View<'_>, links: &'a [Cause]) -> Option<&'a Ca
 }
 
 /// Whether a link is a full queue at a service whose workers have much time left.
-pub(super) fn is_queue_short(view: &View<'_>, link: &Cause) -> bool {
+fn is_queue_short(view: &View<'_>, link: &Cause) -> bool {
     let service = &link.at;
     // Where work shares cores, the utilization says nothing of the workers.
     link.what == CauseKind::Full
@@ -193,6 +206,10 @@ fn of_overload(view: &View<'_>, links: &[Cause], link: &Cause) -> Key {
             RootKind::Capacity,
             format!("{} overload {service}", findings::ENDLESS),
         ),
+        None if is_hot && view.has(service, Feature::Shards) => (
+            RootKind::HotInstance,
+            format!("all instances in a shard of {service} are overloaded"),
+        ),
         None if is_hot => (
             RootKind::HotInstance,
             format!("one instance of {service} is overloaded"),
@@ -203,9 +220,8 @@ fn of_overload(view: &View<'_>, links: &[Cause], link: &Cause) -> Key {
         ),
     };
     Key {
-        kind,
-        label,
         overloaded: Some(service.clone()),
+        ..plain(kind, label)
     }
 }
 
@@ -230,6 +246,10 @@ fn of_last(view: &View<'_>, last: &Cause) -> Key {
         C::Failing | C::Failed => (R::Handler, format!("{callee} fails by itself")),
         C::Lost => (R::Network, format!("lost {}", between())),
         C::Travelling => (R::Network, format!("late {}", between())),
+        C::Leaderless if view.start_s() < view.record.series.warmup_s.min(FIRST_ELECTION_S) => (
+            R::Leaderless,
+            format!("{at} has yet to elect its first leader"),
+        ),
         C::Leaderless | C::Replicating => (R::Leaderless, format!("{at} without a leader")),
         C::ReadOnly => (R::Leaderless, format!("writes at an old primary of {at}")),
         C::AwaitingInstance => (R::Down, format!("{at} starts from zero")),
@@ -255,7 +275,23 @@ fn of_last(view: &View<'_>, last: &Cause) -> Key {
 
 /// The surge whose requests reach a service, if there is one; otherwise the given root.
 fn or_surge(view: &View<'_>, service: &str, other: Key) -> Key {
-    surge(view, service).map_or(other, |label| plain(RootKind::Surge, label))
+    let burst = || burst(view, service).filter(|_| other.kind == RootKind::Capacity);
+    let surge = surge(view, service).map(|label| plain(RootKind::Surge, label));
+    surge.or_else(burst).unwrap_or(other)
+}
+
+/// A workload that reaches a service, and has just sent far more than it usually does: a batch, or a spike.
+fn burst(view: &View<'_>, service: &str) -> Option<Key> {
+    let mut workloads = view.record.series.workloads.keys();
+    let workload = workloads
+        .find(|it| view.burst_of(it).is_some() && view.reached_from(it).contains(&service))?;
+    Some(Key {
+        workload: Some(workload.clone()),
+        ..plain(
+            RootKind::Surge,
+            format!("a burst of {workload} overloads {service}"),
+        )
+    })
 }
 
 /// The surge whose requests reach a service in a window.
@@ -289,7 +325,11 @@ pub(super) fn listed(record: &RunRecord, tallies: BTreeMap<Key, Tally>) -> Vec<(
             Some((service, since)) => (Some(service.as_str()), *since),
             None => (key.overloaded.as_deref(), tally.first),
         };
-        let note = service.and_then(|service| demand(record, service, since));
+        let sent = key
+            .workload
+            .as_ref()
+            .and_then(|it| sent(record, it, tally.first));
+        let note = sent.or_else(|| demand(record, service?, since));
         let settings = record.causes.settings.as_ref();
         let root = Root {
             kind: key.kind,
@@ -322,19 +362,37 @@ fn span<'a>(record: &'a RunRecord, label: &str, first: f64) -> Option<&'a FaultS
         .or_else(|| named.clone().next())
 }
 
+/// The size of the burst of a workload before a failure.
+fn sent(record: &RunRecord, workload: &str, first: f64) -> Option<String> {
+    let length = record.series.window_s;
+    let [most, usual] = View::at(record, (first / length) as usize)
+        .burst_of(workload)?
+        .map(wording::count);
+    Some(format!(
+        "it sends {most} requests within {} s, and usually {usual}",
+        wording::figure(length)
+    ))
+}
+
 /// The windows after the first failure over which the load of a service is given.
 const DEMAND_WINDOWS: usize = 10;
+const CAUGHT_UP: f64 = 1.001;
 
 /// The requests that arrive at a service and those that it serves, per second, from the first failure on.
 fn demand(record: &RunRecord, service: &str, first: f64) -> Option<String> {
     let from = (first / record.series.window_s) as usize;
     let windows = from..from + DEMAND_WINDOWS;
     let view = View { record, windows };
-    let mut text = format!(
-        "{service} receives {}/s and serves {}/s",
-        wording::figure(view.of(service, |it| &it.arrivals)?),
-        wording::figure(view.of(service, |it| &it.completed)?)
+    let (arrivals, served) = (
+        view.of(service, |it| &it.arrivals)?,
+        view.of(service, |it| &it.completed)?,
     );
+    // It has caught up within these windows.
+    if arrivals < CAUGHT_UP * served {
+        return None;
+    }
+    let [arrivals, served] = [arrivals, served].map(wording::figure);
+    let mut text = format!("{service} receives {arrivals}/s and serves {served}/s");
     if let Some((up, all)) = view.instances_up(service) {
         let [up, all] = [up, all].map(wording::count);
         text += &format!("; {up} of its {all} instances are up");

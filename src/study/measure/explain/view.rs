@@ -3,12 +3,20 @@
 use super::bursts::are_waiting;
 use super::wording;
 use crate::record::{CallSettings, CauseCount, Feature, RunRecord, ServiceSeries, edge};
+use itertools::Itertools;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// A service is overloaded from this utilization on.
 pub(super) const BUSY: f64 = 0.9;
+
+/// A burst has so many times the usual requests, in at most this share of the windows.
+const BURST: (f64, f64) = (1.5, 0.25);
+/// Its failures come within so many windows.
+const AFTER_BURST: usize = 2;
+/// With contention, a request takes at least so many times as long as at the best time.
+const THRASHING: f64 = 2.0;
 
 /// The mean of the values in these windows; `None` if there are none.
 pub(super) fn mean(values: &[f64], windows: Range<usize>) -> Option<f64> {
@@ -81,6 +89,52 @@ impl<'a> View<'a> {
         (up + 0.5 <= all).then_some((up, all))
     }
 
+    /// Whether a service with `contention` takes much longer for a request than it has at another time.
+    pub(super) fn is_thrashing(&self, service: &str) -> bool {
+        let series = self.record.series.services.get(service);
+        series
+            .filter(|_| self.has(service, Feature::Contention))
+            .is_some_and(|it| {
+                let times = it
+                    .utilization
+                    .iter()
+                    .zip(&it.completed)
+                    .map(|(busy, done)| busy / done);
+                let times = Vec::from_iter(times);
+                let best = times
+                    .iter()
+                    .copied()
+                    .filter(|it| *it > 0.0)
+                    .fold(f64::INFINITY, f64::min);
+                self.mean(&times) > Some(THRASHING * best)
+            })
+    }
+
+    /// If a workload has just had a burst: its requests in that window, and in a usual one.
+    pub(super) fn burst_of(&self, workload: &str) -> Option<[f64; 2]> {
+        let series = &self.record.series;
+        let counts = series
+            .workloads
+            .get(workload)?
+            .issued
+            .iter()
+            .map(|rate| rate * series.window_s);
+        let counts = Vec::from_iter(counts);
+        let usual = counts
+            .iter()
+            .copied()
+            .sorted_by(f64::total_cmp)
+            .nth(counts.len() / 2)?;
+        // Five standard deviations, so that chance is no burst.
+        let is_high =
+            |count: &&f64| **count > (BURST.0 * usual).max(usual + 5.0 * (usual + 1.0).sqrt());
+        let recent =
+            counts.get(self.windows.start.saturating_sub(AFTER_BURST)..self.windows.end)?;
+        let most = recent.iter().filter(is_high).copied().reduce(f64::max)?;
+        let is_rare = counts.iter().filter(is_high).count() as f64 <= BURST.1 * counts.len() as f64;
+        is_rare.then_some([most, usual])
+    }
+
     /// Whether instances of a service are starting, and starts have failed since there last were none.
     pub(super) fn cannot_start(&self, service: &str) -> bool {
         let Some(series) = self.record.series.services.get(service) else {
@@ -125,7 +179,7 @@ impl<'a> View<'a> {
         service.is_some_and(|it| it.features.contains(&feature))
     }
 
-    pub(super) fn max_instances(&self, service: &str) -> Option<u32> {
+    fn max_instances(&self, service: &str) -> Option<u32> {
         let settings = self.record.causes.settings.as_ref()?;
         Some(settings.services.get(service)?.instances)
     }

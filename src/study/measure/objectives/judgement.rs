@@ -85,6 +85,15 @@ impl Judgement {
         each.sum::<f64>().abs()
     }
 
+    /// The same, but 0 only if they hold.
+    pub(crate) fn harm(&self) -> f64 {
+        if self.holds() {
+            0.0
+        } else {
+            self.shortfall().max(1e-3)
+        }
+    }
+
     /// The objectives that readers see, the worst first. A backlog that grows comes after what it does to users.
     pub(crate) fn shown(&self) -> Vec<ObjectiveVerdict> {
         let mut shown = Vec::from_iter(self.each.iter().filter(|it| it.is_shown()));

@@ -15,7 +15,7 @@ mod ranges;
 mod record;
 mod runner;
 
-pub use crate::record::bottleneck::{Bottleneck, Resource};
+pub use crate::record::bottleneck::{Bottleneck, Limit, Resource};
 pub use ranges::ranges;
 pub use record::{Bounded, Capacity, Case, Latencies, LoadRecord, ObjectiveAtLoad, Outcome};
 
@@ -107,7 +107,7 @@ pub fn capacity(
         };
         if let Some(intact) = intact {
             let loss = &plan.without[at - 1];
-            result.case.lost = losses::gone(model, loss)?;
+            result.case.lost = losses::gone(model, loss).map(|[lost, _]| lost)?;
             result.case.left = ratio(&result.case, intact);
             result.case.without = loss.to_string();
         }

@@ -3,14 +3,20 @@
 //! Faults begin after a lead-in. The run is measured from when callers and autoscalers have had time to react, which is
 //! also when entries begin that pass by themselves. All of it is said as sets, so that users can run the same.
 
-use super::entry::{DEPLOYMENTS, Entry, FAULTS, Kind, PUSHES};
+use super::entry::{DEPLOYMENTS, Entry, FAULTS, Kind, PUSHES, Scope};
 use super::times::Times;
 use super::yaml;
+use crate::trials::load::Load;
 use crate::trials::quantity::significant;
 use clock::{Duration, Instant};
 use itertools::Itertools;
-use model::{Dimension, Loaded, RateProfile, RateSegment, Set, Source, Sources, parse_quantity};
+use model::{
+    Dimension, Loaded, Model, RateProfile, RateSegment, Set, Source, Sources, parse_quantity,
+};
 use serde_json::Value;
+
+/// A brief fault lasts for about so many requests, and at least for so many seconds.
+const BRIEF: (f64, f64) = (4_000.0, 6.0);
 
 /// The rate at which a load that varies is held.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -154,6 +160,31 @@ impl Stage {
             }
         }
         sets
+    }
+
+    /// A short run, of which a fault of this length takes the first two thirds: the rest shows whether the system recovers.
+    pub(crate) fn passing(
+        &self,
+        entry: Option<&Entry>,
+        onset: Duration,
+        length: Duration,
+    ) -> Vec<Set> {
+        let passes = entry.and_then(|it| it.passes);
+        let end = onset.saturating_add(length.max(passes.unwrap_or_default()).mul_f64(1.5));
+        let added = |list| entry.map(|it| it.elements(list, onset, Some(passes.unwrap_or(length))));
+        self.sets_with([onset, end], |list| added(list).unwrap_or_default())
+    }
+
+    /// How long such a fault lasts: briefly, if nothing has to react to it.
+    pub(crate) fn brief(&self, model: &Model, entry: Option<&Entry>) -> Duration {
+        let is_whole =
+            entry.is_none_or(|it| it.kind == Kind::Surge || it.scope == Some(Scope::Dependency));
+        let is_fixed = model.services.iter().all(|it| it.autoscale.is_none());
+        let load = Load::of(model, None).ok().filter(|_| is_whole && is_fixed);
+        let seconds = load.map(|load| (BRIEF.0 / load.own()).max(BRIEF.1).ceil());
+        seconds
+            .map_or(Duration::MAX, Duration::from_secs_f64)
+            .min(self.length())
     }
 
     /// What these entries add to a list of the model. With a `length`, faults that do not pass end with the measured part.

@@ -6,8 +6,7 @@ use crate::search::catalogue::{
     DEPLOYMENTS, Entry, FAULTS, Kind, Level, Mirrors, PUSHES, Scope, Stage, Way,
 };
 use crate::search::catalogue::{catalogue, dependencies, surging};
-use crate::trials::load::Load;
-use clock::Duration;
+
 use model::{Model, Part, Place, Scenario, ServiceId, Set, Step};
 use std::collections::BTreeMap;
 
@@ -17,8 +16,6 @@ const OF_A_SERVICE: [Way; 4] = [Way::Refusing, Way::Silent, SLOW, Way::Failing(0
 const OF_AN_INSTANCE: [Way; 2] = [Way::Refusing, Way::Silent];
 const SLOW: Way = Way::Slow(5.0);
 
-/// A fault to which nothing has to react lasts for about so many requests, and at least for so many seconds.
-const BRIEF: (f64, f64) = (4_000.0, 6.0);
 /// So many faults of changed services are run however long that takes.
 const REQUIRED: usize = 12;
 
@@ -44,17 +41,13 @@ pub(super) fn cases(versions: &[Version<'_>; 2], scenarios: &[Scenario]) -> Vec<
     let [old, new] = versions.each_ref().map(|it| &it.loaded.model);
     let stages = |level| versions.each_ref().map(|it| Stage::of(it.loaded, level));
     let (mean, peak) = (stages(Level::Mean), stages(Level::Peak));
-    let scales = (old.services.iter().chain(&new.services)).any(|it| it.autoscale.is_some());
-    let load = Load::of(new, None).ok().filter(|_| !scales);
-    let seconds = load.map(|load| (BRIEF.0 / load.own()).max(BRIEF.1).ceil());
-    let brief = seconds.map_or(Duration::MAX, Duration::from_secs_f64);
-    let mut cases = vec![staged("calm", &mean, &[None, None], brief)];
+    let mut cases = vec![staged("calm", [old, new], &mean, &[None, None])];
     if peak.iter().any(|stage| stage.is_held) {
-        cases.push(staged("peak load", &peak, &[None, None], brief));
+        cases.push(staged("peak load", [old, new], &peak, &[None, None]));
     }
     let surges = [old, new].map(surge);
     if surges.iter().all(Option::is_some) {
-        cases.push(staged(OVERLOAD, &peak, &surges, brief));
+        cases.push(staged(OVERLOAD, [old, new], &peak, &surges));
     }
     cases.extend(written(&versions[1], scenarios));
 
@@ -69,13 +62,13 @@ pub(super) fn cases(versions: &[Version<'_>; 2], scenarios: &[Scenario]) -> Vec<
     let mut staged_faults = Vec::new();
     for (entries, count) in distinct([old, new], faults(versions, &before)) {
         let Some(entry) = &entries[1] else { continue };
-        let is_whole = entry.scope == Some(Scope::Dependency);
+
         let is_outage = matches!(entry.kind, Kind::Refusing | Kind::Silent | Kind::Restart);
         let is_main = is_outage || entry.rates.is_empty();
-        let longest = if is_whole { brief } else { Duration::MAX };
+        let longest = peak[1].brief(new, Some(entry));
         let is_unchanged = !entry.service.map_or(have_moved, is_changed);
         let machines = entry.scope.filter(|_| have_moved && entry.is_of_machines());
-        let mut case = staged(&entry.label(), &peak, &entries, longest);
+        let mut case = staged(&entry.label(), [old, new], &peak, &entries);
         case.moved = machines.map(|scope| ((scope, entry.kind), count));
         staged_faults.push(((!is_main, is_unchanged, longest), case));
     }
@@ -188,20 +181,16 @@ fn distinct(models: [&Model; 2], faults: Vec<Fault>) -> Vec<(Fault, u32)> {
     kept
 }
 
-/// A short run, of which the fault takes the first two thirds: the rest shows whether the system recovers.
-fn staged(name: &str, stages: &[Stage; 2], entries: &Fault, longest: Duration) -> Case {
-    let longer = |time: fn(&Stage) -> Duration| time(&stages[0]).max(time(&stages[1]));
+/// The same fault at the same times in both models.
+fn staged(name: &str, models: [&Model; 2], stages: &[Stage; 2], entries: &Fault) -> Case {
+    let onset = stages[0].onset.max(stages[1].onset);
+    let [old, new] = [0, 1].map(|side| stages[side].brief(models[side], entries[1].as_ref()));
     let passes = entries[1].as_ref().and_then(|it| it.passes);
-    let (onset, length) = (longer(|it| it.onset), longer(Stage::length).min(longest));
-    let end = onset.saturating_add(length.max(passes.unwrap_or_default()).mul_f64(1.5));
-    let lasts = Some(passes.unwrap_or(length));
+    let length = old.max(new).max(passes.unwrap_or_default());
     let sets = [0, 1].map(|side| {
-        let added = |list| {
-            entries[side]
-                .as_ref()
-                .map(|it| it.elements(list, onset, lasts))
-        };
-        stages[side].sets_with([onset, end], |list| added(list).unwrap_or_default())
+        let mut entry = entries[side].clone();
+        entry.iter_mut().for_each(|it| it.passes = passes);
+        stages[side].passing(entry.as_ref(), onset, length)
     });
     Case {
         name: name.to_owned(),

@@ -1,7 +1,7 @@
 //! Chooses among the changes against one concern: each is tried alone, and the best of each kind is confirmed on fresh
 //! seeds.
 
-use super::changes::{Change, Kind};
+use super::proposal::{Kind, Proposal};
 use super::setup::Setup;
 use super::{Concern, NotRecommended, Rejection};
 use crate::StudyError;
@@ -22,7 +22,8 @@ const HARM: f64 = 0.002;
 /// Measures what a change does to a concern.
 pub(super) trait Gauge {
     /// With and without the change, the model has the `given` sets. `None` if it is not valid.
-    fn gain(&self, change: &Change, given: &[Set], on: Seeds) -> Result<Option<Gain>, StudyError>;
+    fn gain(&self, change: &Proposal, given: &[Set], on: Seeds)
+    -> Result<Option<Gain>, StudyError>;
 }
 
 /// The replications on which a change is measured.
@@ -64,7 +65,7 @@ impl Gain {
 /// A change that was confirmed.
 pub(super) struct Chosen {
     pub(super) against: Concern,
-    pub(super) change: Change,
+    pub(super) change: Proposal,
     pub(super) gain: Gain,
     pub(super) not_if: Vec<String>,
 }
@@ -99,7 +100,7 @@ impl<'a> Choice<'a> {
     pub(super) fn among(
         &mut self,
         against: Concern,
-        changes: Vec<Change>,
+        changes: Vec<Proposal>,
         gauge: &dyn Gauge,
     ) -> Result<(), StudyError> {
         let mut looked = Vec::new();
@@ -112,7 +113,7 @@ impl<'a> Choice<'a> {
             of_kind.map(|(_, gain, _)| *gain).fold(0.0, f64::max)
         };
         let largest = looked.iter().map(|(_, gain, _)| *gain).fold(0.0, f64::max);
-        let is_good = |(it, gain, _): &&(Change, f64, Gain)| *gain >= NEARLY * best(it.kind);
+        let is_good = |(it, gain, _): &&(Proposal, f64, Gain)| *gain >= NEARLY * best(it.kind);
         let (first, others): (Vec<_>, Vec<_>) = looked.iter().partition(is_good);
         let (start, mut taken) = (self.chosen.len(), Vec::new());
         for (change, gain, seen) in first.into_iter().chain(others) {
@@ -147,7 +148,7 @@ impl<'a> Choice<'a> {
                 after: seen.after,
             });
         }
-        let turn = |it: &Change| (it.kind != Kind::FewerRetries, it.is_fallback());
+        let turn = |it: &Proposal| (it.kind != Kind::Retries, it.is_fallback());
         let gain = |it: &Chosen| it.gain.improvement(against);
         self.chosen[start..].sort_by(|a, b| {
             turn(&a.change)
@@ -157,7 +158,7 @@ impl<'a> Choice<'a> {
         Ok(())
     }
 
-    fn is_harmful(&self, change: &Change) -> Result<bool, StudyError> {
+    fn is_harmful(&self, change: &Proposal) -> Result<bool, StudyError> {
         let changed = self.setup.bench.judge(&self.setup.calm(&change.sets, 4)?);
         let mut each = self.calm.each.iter().zip(changed.each);
         Ok(each.any(|(before, after)| {
@@ -172,7 +173,7 @@ impl<'a> Choice<'a> {
     fn not_if(
         &self,
         against: Concern,
-        change: &Change,
+        change: &Proposal,
         gauge: &dyn Gauge,
         usual: f64,
     ) -> Result<Vec<String>, StudyError> {

@@ -28,12 +28,19 @@ const MIN_ATTEMPTS: f64 = 1.01;
 pub(super) struct Episode {
     pub(super) courses: Vec<Course>,
     pub(super) window_s: f64,
+    /// The highest share of degraded answers of a workload.
+    pub(super) degraded: f64,
     pub(super) harm: Option<ObjectiveVerdict>,
     pub(super) bottleneck: Option<Bottleneck>,
-    /// The requests per second that one of its instances has served.
-    pub(super) served: f64,
     /// The calls that are retried, the one with the most attempts first.
     pub(super) retries: Vec<Retries>,
+}
+
+impl Episode {
+    /// The share of its requests that fail or are late.
+    pub(super) fn lost(&self) -> f64 {
+        self.courses.iter().map(|it| it.lost).sum::<f64>() / self.courses.len() as f64
+    }
 }
 
 /// One replication.
@@ -66,25 +73,19 @@ pub(super) fn episode(
     bench.run([&mut variant], numbers.len() as u32, Some(&read))?;
     let courses = courses.into_inner().unwrap_or_else(PoisonError::into_inner);
     let bottleneck = bottleneck(&variant.model, variant.metrics(), &variant.runs);
-    let served = bottleneck.as_ref().and_then(|full| {
-        let service = variant
-            .model
-            .services
-            .iter()
-            .find(|it| it.name == full.service)?;
-        let completed = variant.mean(&format!("services.{}.completed", service.name))?;
-        Some(completed / variant.measured_seconds() / f64::from(service.instances))
-    });
     let is_harm = |it: &Judged| it.one.objective.harm().is_some() && it.margin < 0.0;
     let schedule = Schedule::of(&variant.model, variant.warmup());
+    let workloads = variant.model.workloads.iter();
+    let degraded = workloads.filter_map(|it| variant.mean(&format!("{}.degraded", it.name)));
     Ok(Episode {
+        degraded: degraded.fold(0.0, f64::max),
         harm: bench
             .judge(&variant)
             .only(is_harm)
             .shown()
             .into_iter()
             .next(),
-        served: served.unwrap_or(0.0),
+
         courses: courses.into_values().collect(),
         window_s: schedule.window.as_secs_f64(),
         bottleneck,

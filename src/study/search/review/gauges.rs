@@ -1,9 +1,9 @@
 //! How the gain of a change is measured: in capacity, in bad minutes, or in lost requests.
 
-use super::changes::Change;
 use super::choice::{Gain, Gauge, Seeds};
 use super::episode::Episode;
 use super::headroom;
+use super::proposal::Proposal;
 use super::risks::{Class, Classes};
 use super::setup::Setup;
 use crate::StudyError;
@@ -57,12 +57,16 @@ pub(super) struct OfCapacity<'a> {
     setup: &'a Setup<'a>,
     /// The multiple of the peak that it is likely to be.
     likely: f64,
-    kept: Kept<Option<Capacity>>,
+    kept: Kept<Option<[f64; 3]>>,
 }
 
 impl<'a> OfCapacity<'a> {
     pub(super) fn new(setup: &'a Setup<'a>, today: &Capacity, likely: f64) -> Self {
-        let kept = BTreeMap::from([(key(&[], 0), Some(today.clone()))]).into();
+        let kept = BTreeMap::from([(
+            key(&[], 0),
+            Some(headroom::bounds(today).unwrap_or_default()),
+        )])
+        .into();
         Self {
             setup,
             likely,
@@ -72,15 +76,14 @@ impl<'a> OfCapacity<'a> {
 
     /// The lowest that it may be with these changes, its estimate, and the highest; all 0 if no load meets the objectives.
     pub(super) fn with(&self, changes: &[Set]) -> Result<Option<[f64; 3]>, StudyError> {
-        let found = kept(&self.kept, key(changes, 0), || {
+        kept(&self.kept, key(changes, 0), || {
             headroom::with(self.setup, self.likely, changes)
-        })?;
-        Ok(found.map(|it| headroom::bounds(&it).unwrap_or_default()))
+        })
     }
 }
 
 impl Gauge for OfCapacity<'_> {
-    fn gain(&self, change: &Change, given: &[Set], _: Seeds) -> Result<Option<Gain>, StudyError> {
+    fn gain(&self, change: &Proposal, given: &[Set], _: Seeds) -> Result<Option<Gain>, StudyError> {
         let changed = [given, &change.sets].concat();
         let both = self.with(given)?.zip(self.with(&changed)?);
         Ok(both.map(|(before, after)| Gain {
@@ -155,7 +158,12 @@ impl<'a> OfOutages<'a> {
 }
 
 impl Gauge for OfOutages<'_> {
-    fn gain(&self, change: &Change, given: &[Set], on: Seeds) -> Result<Option<Gain>, StudyError> {
+    fn gain(
+        &self,
+        change: &Proposal,
+        given: &[Set],
+        on: Seeds,
+    ) -> Result<Option<Gain>, StudyError> {
         let classes = self.classes.for_change(change);
         let before = self.minutes(given, &classes, on.numbers(1))?;
         let after = self.minutes(&[given, &change.sets].concat(), &classes, on.numbers(1))?;
@@ -188,7 +196,12 @@ impl<'a> OfEpisode<'a> {
 }
 
 impl Gauge for OfEpisode<'_> {
-    fn gain(&self, change: &Change, given: &[Set], on: Seeds) -> Result<Option<Gain>, StudyError> {
+    fn gain(
+        &self,
+        change: &Proposal,
+        given: &[Set],
+        on: Seeds,
+    ) -> Result<Option<Gain>, StudyError> {
         let lost = |changes: &[Set]| {
             kept(&self.kept, key(changes, on.numbers(2).start), || {
                 let episode = (self.run)(changes, on.numbers(2))?;

@@ -7,8 +7,9 @@ use crate::record::Verdict;
 use crate::search::assumptions::{Assumed, Ranges};
 use crate::search::bottleneck::resources;
 use crate::search::capacity::{
-    Bottleneck, Capacity, CapacityPlan, LoadRecord, Outcome, Resource, capacity, ranges,
+    Bottleneck, Capacity, CapacityPlan, Limit, LoadRecord, Outcome, Resource, capacity, ranges,
 };
+use crate::search::rounded;
 use model::{Loaded, Model, Set};
 
 /// The width of the interval of a capacity, as a share of it.
@@ -91,19 +92,38 @@ pub(super) fn over_assumptions(
     ranges(&assumed, &plan, &found, setup.bench.progress)
 }
 
-/// The capacity with changes, which is likely to be this multiple of the peak; `None` if they are not valid.
+/// The [`bounds`] of the capacity with changes, which is likely to be this multiple of the peak; all 0 if no load meets the
+/// objectives, and `None` if the changes are not valid.
+///
+/// Where no load is met with certainty, the search has looked downwards, and has left wide gaps above. They are closed by
+/// the means.
 pub(super) fn with(
     setup: &Setup<'_>,
     likely: f64,
     changes: &[Set],
-) -> Result<Option<Capacity>, StudyError> {
-    let model = setup.model(&conditions(setup, likely, changes));
-    let found = model.map(|model| search(setup, &model, &plan(WITH_CHANGES, 0)));
-    found.transpose()
+) -> Result<Option<[f64; 3]>, StudyError> {
+    let sets = conditions(setup, likely, changes);
+    let Some(model) = setup.model(&sets) else {
+        return Ok(None);
+    };
+    let found = search(setup, &model, &plan(WITH_CHANGES, 0))?;
+    let [mut low, mut estimate, mut high] = bounds(&found).unwrap_or_default();
+    while found.cases[0].low.is_none() && high > low * (1.0 + 2.0 * WITHIN) {
+        let load = rounded((low * high).sqrt());
+        let model =
+            setup.valid(&[&sets[..], &[Set::new("run.load", format!("{load}/s"))]].concat())?;
+        let holds = setup
+            .bench
+            .judge(&setup.bench.screen(model, 0..WITH_CHANGES)?)
+            .holds();
+        *if holds { &mut low } else { &mut high } = load;
+        estimate = f64::midpoint(low, high);
+    }
+    Ok(Some([low, estimate, high]))
 }
 
 /// Autoscalers have had time to reach their maximum.
-fn conditions(setup: &Setup<'_>, likely: f64, changes: &[Set]) -> Vec<Set> {
+pub(super) fn conditions(setup: &Setup<'_>, likely: f64, changes: &[Set]) -> Vec<Set> {
     let most = setup.model(changes).map(|model| scaled_out(&model));
     let timed = setup.timed(likely.clamp(1.0 / FURTHEST, FURTHEST));
     [changes, &timed, &most.unwrap_or_default()].concat()
@@ -154,6 +174,9 @@ fn fixed(model: &Model, used: &Bottleneck) -> Option<String> {
         .position(|it| it.name == used.service)?;
     let why = match used.resource {
         _ if used.node.is_some() => "instances share them, so only more or larger nodes help",
+        _ if used.limit == Some(Limit::Contention) && model.services[at].instances == 1 => {
+            "requests slow each other down"
+        }
         Resource::Locks => "transactions wait for the same keys",
         Resource::Partition if used.share.is_some() => "one partition gets most messages",
         Resource::Partition => "a partition has one consumer at a time",

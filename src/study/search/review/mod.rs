@@ -1,10 +1,9 @@
 //! A capacity review: whether a model holds, how far its load can grow, what will hurt it, and what to change.
 //!
 //! All parts share one `setup`. `loads`, `headroom` and `risks` ask the searches of `size`, `capacity` and `weakest`;
-//! `dependencies` and `overload` have runs of their own. Then `recommend` picks `changes` by what these have found,
-//! `choice` tries and confirms them with the `gauges`, and `patch` writes them down. `gaps` says what is left open.
+//! `dependencies` and `overload` have runs of their own. Then `recommend` has a `proposal` sought for each concern, or
+//! takes the `safeguards`; `choice` measures and confirms them with the `gauges`. `gaps` says what is left open.
 
-mod changes;
 mod choice;
 mod dependencies;
 mod episode;
@@ -14,10 +13,11 @@ mod growth;
 mod headroom;
 mod loads;
 mod overload;
-mod patch;
+mod proposal;
 mod recommend;
 mod record;
 mod risks;
+mod safeguards;
 mod setup;
 
 pub use dependencies::SLOWER;
@@ -30,6 +30,7 @@ use crate::measure::explain::explain;
 use crate::measure::objectives::{Verdict, objectives_of};
 use crate::search::advice::ModelFile;
 use crate::search::assumptions::{Assumed, Ranges, of_run};
+use crate::search::cure::Suspects;
 use crate::search::losses::moves_at_once;
 use crate::trials::progress::Progress;
 use crate::trials::run::{Options, run};
@@ -76,6 +77,7 @@ pub fn review(
 ) -> Result<Review, StudyError> {
     let setup = Setup::new(template, loaded, file, plan.effort.unwrap_or(1.0), progress)?;
     let calm = setup.calm(&[], 4)?;
+    let run = setup.bench.record(&calm.model, Some(1))?;
     let mut record = Review {
         model: loaded.model.name.clone(),
         growth: plan.growth.as_ref().map(|(_, text)| text.clone()),
@@ -83,12 +85,13 @@ pub fn review(
         has_objectives: !setup.is_derived,
         workloads: workloads(&calm),
         nodes: nodes(&calm),
+        system: run.topology.clone(),
         warnings: Vec::from_iter(moves_at_once(loaded)),
         assumptions: Ranges::untried(&[Assumed::new(template, file.sets, loaded)]),
         seed: loaded.model.run.seed,
         ..Review::default()
     };
-    match fill(&mut record, &setup, loaded, plan) {
+    match fill(&mut record, &setup, loaded, plan, Suspects::of(&run)) {
         Ok(()) => record.outcome = outcome(&record),
         Err(StudyError::Stopped) => record.concerns = concerns(&record),
         Err(error) => return Err(error),
@@ -107,6 +110,7 @@ fn fill(
     setup: &Setup<'_>,
     own: &Loaded,
     plan: &ReviewPlan,
+    suspects: Suspects,
 ) -> Result<(), StudyError> {
     let growth = plan.growth.as_ref().map(|it| it.0);
     setup.begin(Part::Loads);
@@ -147,6 +151,7 @@ fn fill(
         surge,
         repeats_own,
         as_assumed,
+        suspects,
     }
     .fill(record)?;
     setup.begin(Part::End);

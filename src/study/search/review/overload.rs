@@ -49,7 +49,7 @@ impl Surge {
         factors.map(surge).collect()
     }
 
-    fn sets(self, setup: &Setup<'_>, changes: &[Set]) -> Vec<Set> {
+    pub(super) fn sets(self, setup: &Setup<'_>, changes: &[Set]) -> Vec<Set> {
         let (at, lasts) = (time(self.from_s), time(self.lasts_s));
         let mut each = setup.model.workloads.iter().map(|Workload { name, .. }| {
             format!("{{at: {at}, for: {lasts}, surge: {{workload: {name}, factor: {SURGE}}}}}")
@@ -101,7 +101,7 @@ impl Surge {
             lasts_s: self.lasts_s,
             watched_s: AFTER * self.lasts_s,
             goodput: answered[from..to].iter().sum::<f64>() / (to - from).max(1) as f64,
-            lost: courses.iter().map(|it| it.lost).sum::<f64>() / count,
+            lost: episode.lost(),
             replications: REPLICATIONS,
             recovered: recoveries.len() as u32,
             recovery_s: recoveries.into_iter().max().map(Duration::as_secs_f64),

@@ -1,37 +1,37 @@
 //! The recommendations: which changes are tried against which concern, and what all confirmed ones do together.
 
-use super::changes::{Change, Changes, short};
 use super::choice::{Choice, Chosen};
-use super::episode::{Episode, episode};
+use super::episode::episode;
 use super::gauges::{OfCapacity, OfEpisode, OfOutages};
 use super::overload::Surge;
-use super::patch::{advice, merged};
+use super::proposal::{Proposal, Quest, advice, merged};
 use super::risks::Classes;
+use super::safeguards::Safeguards;
 use super::setup::{Part, Setup};
-use super::{Case, Concern, Headroom, Recommendation, Review, Together, loads};
+use super::{Case, Concern, Headroom, Recommendation, Review, Together, headroom, loads};
 use crate::StudyError;
+use crate::measure::explain::Price;
 use crate::search::capacity::Bottleneck;
 use crate::search::catalogue::Kind;
-use crate::search::price;
+use crate::search::cure::{Hardware, Suspects};
 use crate::search::size::Trial;
-use crate::trials::quantity::significant;
+use crate::trials::bench::SEARCHING;
+
 use clock::Instant;
-use itertools::chain;
+
 use model::{Assumption, Loaded, Model, Set};
 use std::ops::Range;
 
 /// A change aims at a capacity of this many times the load of the last row.
 const RESERVE: f64 = 1.2;
-/// If no more is needed: what fills within this factor of the bottleneck is enlarged with it.
+/// And at least at this many times today's.
 const CLOSE: f64 = 1.5;
-/// A resource is short from this share on. If no load meets the objectives, it is multiplied by the second number.
+/// A resource is short from this share on.
 const BUSY: f64 = 0.7;
-const MUCH_MORE: f64 = 4.0;
-/// An overload that loses fewer requests needs no change.
-const MIN_LOST: f64 = 0.02;
-/// A timeout is this many times the slowest p99 of a workload, and requests may wait for the second factor of it.
-const TIMEOUT: f64 = 3.0;
-const WAIT: f64 = 0.5;
+/// An overload that loses fewer requests needs no change, and nor does any other run that loses less than the second share.
+const MIN_LOST: (f64, f64) = (0.02, 0.001);
+/// More degraded answers than today count as lost, from this share on.
+const DEGRADED: f64 = 0.01;
 /// The most dependencies for which a fallback is tried.
 const MAX_FALLBACKS: usize = 2;
 /// The most assumptions at whose ends a gain is checked.
@@ -46,6 +46,8 @@ pub(super) struct Adviser<'a> {
     /// Whether the model as it is written is short enough to be run often.
     pub(super) repeats_own: bool,
     pub(super) as_assumed: bool,
+    /// Of a calm run: it tells which workers are hardware.
+    pub(super) suspects: Suspects,
 }
 
 impl<'a> Adviser<'a> {
@@ -61,10 +63,10 @@ impl<'a> Adviser<'a> {
             limited.map(|it| OfCapacity::new(self.setup, &it.capacity, 1.5 * it.factor()));
         let searched = self.search(record, &mut choice, capacity.as_ref(), outages.as_ref());
         let mut chosen = choice.chosen;
-        in_turns(&mut chosen, &record.concerns);
+        in_order(&mut chosen, record);
         record.not_recommended = choice.rejected;
         record.recommendations = chosen.iter().map(|it| self.recommendation(it)).collect();
-        let all = merged(&chosen);
+        let all = merged(self.setup, chosen.iter().map(|it| &it.change));
         record.advice = advice(self.setup.file, &all);
         searched?;
         self.setup.begin(Part::Together);
@@ -75,10 +77,10 @@ impl<'a> Adviser<'a> {
         }
         let is_valid = !all.is_empty() && self.setup.model(&all).is_some();
         if let Some(peak) = record.peak().filter(|_| is_valid) {
-            let (instances, nodes, cost) = self.price(&all);
+            let price = self.price(&all);
             // A fallback would pass off a starved service as more capacity.
             chosen.retain(|it| !it.change.is_fallback());
-            let whole = merged(&chosen);
+            let whole = merged(self.setup, chosen.iter().map(|it| &it.change));
             let capacity = capacity.map_or(Ok(None), |it| it.with(&whole))?;
             record.together = Some(Together {
                 peak: loads::row(self.setup, self.own, (peak.level, 1.0), &all)?,
@@ -87,9 +89,10 @@ impl<'a> Adviser<'a> {
                 overload: self
                     .surge
                     .map_or(Ok(None), |it| it.overload(self.setup, &all))?,
-                instances,
-                nodes,
-                cost,
+                instances: price.instances,
+                nodes: price.nodes,
+                cores: price.cores,
+                cost: price.cost,
             });
         }
         Ok(())
@@ -102,16 +105,17 @@ impl<'a> Adviser<'a> {
         capacity: Option<&OfCapacity<'_>>,
         outages: Option<&OfOutages<'_>>,
     ) -> Result<(), StudyError> {
-        let (setup, changes) = (self.setup, Changes::of(self.own));
+        let setup = self.setup;
         if let Some((headroom, gauge)) = record.headroom.as_ref().zip(capacity) {
-            let proposed = self.for_capacity(record, headroom);
+            let proposed = self.for_capacity(record, headroom)?;
             choice.among(Concern::Capacity, proposed, gauge)?;
         }
         setup.begin(Part::AgainstOverload);
         let lost = record.overloads.last().map_or(0.0, |it| it.lost);
-        if let Some(surge) = self.surge.filter(|_| lost >= MIN_LOST) {
+        if let Some(surge) = self.surge.filter(|_| lost >= MIN_LOST.0) {
             let run = |sets: &[Set], numbers: Range<u32>| surge.run(setup, sets, numbers);
-            let proposed = run(&[], 0..1)?.map_or(Vec::new(), |it| self.for_overload(record, &it));
+            let model = |sets: &[Set]| setup.model(&surge.sets(setup, sets));
+            let proposed = self.against_losses(&model, MIN_LOST.0, false)?;
             choice.among(Concern::Overload, proposed, &OfEpisode::new(&run))?;
         }
         setup.begin(Part::AgainstOutages);
@@ -125,94 +129,106 @@ impl<'a> Adviser<'a> {
                 .map(|it| episode(setup, it, Instant::ZERO, numbers))
                 .transpose()
         };
-        let all = Vec::from_iter(self.own.model.services.iter().map(|it| &*it.name));
-        if record.concerns.contains(&Concern::OwnFaults) && self.repeats_own {
-            let run = |sets: &[Set], numbers: Range<u32>| run(setup.bench.model(sets), numbers);
-            let mut proposed = Vec::new();
-            if let Some(seen) = run(&[], 0..1)? {
-                proposed = self.for_overload(record, &seen);
-                let short = Vec::from_iter(seen.bottleneck.iter().map(|it| (it, 2.0)));
-                let others = [
-                    changes.larger(&short),
-                    changes.more(&short),
-                    changes.health_checks(),
-                    changes.second_instances(&all),
-                    changes.pre_stop(),
-                ];
-                proposed.extend(others.into_iter().flatten());
-            }
+        let has_losses =
+            record.concerns.contains(&Concern::OwnFaults) || record.calm_loss().is_some();
+        if has_losses && self.repeats_own {
+            let model = |sets: &[Set]| setup.bench.model(sets);
+            let run = |sets: &[Set], numbers: Range<u32>| run(model(sets), numbers);
+            let proposed = self.against_losses(&model, MIN_LOST.1, true)?;
             choice.among(Concern::OwnFaults, proposed, &OfEpisode::new(&run))?;
         }
         if record.concerns.contains(&Concern::Deployments) {
-            let deploying = |sets: &[Set]| loads::deploying(setup, self.own, 1.0, sets);
-            let run = |sets: &[Set], numbers| run(setup.model(&deploying(sets)), numbers);
-            let proposed = [
-                changes.pre_stop(),
-                changes.health_checks(),
-                changes.second_instances(&all),
-            ];
-            let proposed = proposed.into_iter().flatten().collect();
+            let model = |sets: &[Set]| setup.model(&loads::deploying(setup, self.own, 1.0, sets));
+            let run = |sets: &[Set], numbers| run(model(sets), numbers);
+            let proposed = self.against_losses(&model, MIN_LOST.1, true)?;
             choice.among(Concern::Deployments, proposed, &OfEpisode::new(&run))?;
         }
         Ok(())
     }
 
-    /// Twice the bottleneck, or as much as the last row needs: in larger instances, or in more.
-    fn for_capacity(&self, record: &Review, headroom: &Headroom) -> Vec<Change> {
-        let needed = RESERVE * record.highest_load();
-        let short = match (&headroom.capacity.cases[0].bottleneck, headroom.limit()) {
-            _ if headroom.is_open() => Vec::new(),
-            (Some(first), Some(limit)) => {
-                short(first, &headroom.fills, (needed / limit).max(CLOSE))
-            }
-            (_, None) => {
-                let full = record.peak().and_then(|row| full(&row.cells[0].trial));
-                Vec::from_iter(full.map(|it| (it, MUCH_MORE)))
-            }
-            _ => Vec::new(),
+    /// What meets the objectives at the load that the last row needs, or else at the peak.
+    fn for_capacity(
+        &self,
+        record: &Review,
+        headroom: &Headroom,
+    ) -> Result<Vec<Proposal>, StudyError> {
+        let (setup, peak) = (self.setup, headroom.capacity.own_load);
+        let wanted = |limit: f64| (RESERVE * record.highest_load()).max(CLOSE * limit);
+        let factor = headroom.limit().map_or(1.0, |limit| wanted(limit) / peak);
+        let model = |sets: &[Set]| {
+            setup.model(
+                &[
+                    setup.at(factor, sets),
+                    headroom::conditions(setup, factor, sets),
+                ]
+                .concat(),
+            )
         };
-        let changes = Changes::of(self.own);
-        chain(changes.larger(&short), changes.more(&short)).collect()
-    }
-
-    fn for_overload(&self, record: &Review, seen: &Episode) -> Vec<Change> {
-        let changes = Changes::of(self.own);
-        let most = seen.retries.first().map_or(1.0, |it| it.attempts);
-        let often = seen
-            .retries
-            .partition_point(|it| it.attempts - 1.0 >= (most - 1.0) / 2.0);
-        let mut proposed = changes.fewer_retries(&seen.retries[..often]);
-        if let Some(full) = &seen.bottleneck {
-            proposed.extend(changes.shedding(&full.service, seen.served, WAIT * slowest_s(record)));
+        let harm = |model| {
+            Ok(setup
+                .bench
+                .judge(&setup.bench.screen(model, SEARCHING..SEARCHING + 1)?)
+                .harm())
+        };
+        Quest {
+            model: &model,
+            harm: &harm,
+            may_grow: true,
         }
-        proposed
+        .proposals(setup, self.own)
     }
 
-    fn for_outages(&self, record: &Review, classes: &Classes) -> Vec<Change> {
-        let changes = Changes::of(self.own);
-        let hurt = classes.services(self.own, |kind| kind != Kind::BadPush);
-        let pushed = classes.services(self.own, |kind| kind == Kind::BadPush);
+    /// What lowers the share of requests that fail or are late, down to one that is `small`.
+    fn against_losses(
+        &self,
+        model: &(dyn Fn(&[Set]) -> Option<Model> + Sync),
+        small: f64,
+        may_grow: bool,
+    ) -> Result<Vec<Proposal>, StudyError> {
+        let run = |model| episode(self.setup, model, Instant::ZERO, SEARCHING..SEARCHING + 1);
+        let today = model(&[])
+            .map(run)
+            .transpose()?
+            .map_or(0.0, |it| it.degraded);
+        let harm = |model| {
+            let found = run(model)?;
+            let degraded = (found.degraded - today - DEGRADED).max(0.0);
+            Ok((found.lost() - small).max(0.0) + degraded + f64::from(found.harm.is_some()))
+        };
+        Quest {
+            model,
+            harm: &harm,
+            may_grow,
+        }
+        .proposals(self.setup, self.own)
+    }
+
+    fn for_outages(&self, record: &Review, classes: &Classes) -> Vec<Proposal> {
+        let (setup, own) = (self.setup, self.own);
+        let safeguards = Safeguards { setup, own };
+        let hurt = classes.services(own, |kind| kind != Kind::BadPush);
+        let pushed = classes.services(own, |kind| kind == Kind::BadPush);
         // What is left after a loss may be too little.
         let cells = record.peak().into_iter().flat_map(|row| &row.cells);
         let losses = cells.filter(|it| matches!(it.case, Case::Instance | Case::Node | Case::Zone));
         let missed = losses.filter(|it| !it.trial.holds && it.trial.lost.is_empty());
-        let short = Vec::from_iter(missed.filter_map(|it| Some((full(&it.trial)?, 1.5))));
-        let proposed = [
-            changes.health_checks(),
-            changes.second_instances(&hurt),
-            changes.more(&short),
-            changes.rollback(&pushed),
-            changes.timeouts(&hurt, significant(TIMEOUT * slowest_s(record), 1)),
-        ];
+        let short = Vec::from_iter(missed.filter_map(|it| full(&it.trial)));
         // What fills first does the main work.
         let first = record.headroom.as_ref().and_then(|it| it.fills.first());
         let is_minor = |name: &&&str| first.is_none_or(|it| it.used.service != **name);
         let fallbacks = hurt
             .iter()
             .filter(is_minor)
-            .filter_map(|it| changes.fallback(it));
-        let proposed = chain(proposed.into_iter().flatten(), changes.avoidance(&hurt));
-        proposed.chain(fallbacks.take(MAX_FALLBACKS)).collect()
+            .filter_map(|it| safeguards.fallback(it));
+        let mut all = safeguards.common(&hurt);
+        all.extend(
+            safeguards
+                .more(&short)
+                .into_iter()
+                .chain(safeguards.rollback(&pushed)),
+        );
+        all.extend(fallbacks.take(MAX_FALLBACKS));
+        all
     }
 
     /// The assumed values that change the capacity most, and then the alternatives.
@@ -227,7 +243,7 @@ impl<'a> Adviser<'a> {
 
     fn recommendation(&self, chosen: &Chosen) -> Recommendation {
         let (change, gain) = (&chosen.change, &chosen.gain);
-        let (instances, nodes, cost) = self.price(&change.sets);
+        let price = self.price(&change.sets);
         Recommendation {
             against: chosen.against,
             change: change.words.clone(),
@@ -235,40 +251,21 @@ impl<'a> Adviser<'a> {
             before: gain.before,
             after: gain.after,
             gain: gain.estimate(),
-            instances,
-            nodes,
-            cost,
+            instances: price.instances,
+            nodes: price.nodes,
+            cores: price.cores,
+            cost: price.cost,
             drawback: change.drawback.clone(),
             overload: None,
             not_if: chosen.not_if.clone(),
         }
     }
 
-    /// The instances and the nodes that changes add, and what they cost. The price of a larger node is not known.
-    fn price(&self, changes: &[Set]) -> (u32, u32, Option<f64>) {
-        let own = &self.own.model;
-        let changed = self.setup.model(changes).unwrap_or_else(|| own.clone());
-        let (mut instances, mut nodes, mut cost) = (0, 0, Some(0.0));
-        for (at, (before, after)) in own.services.iter().zip(&changed.services).enumerate() {
-            let added = after.max_instances().saturating_sub(before.max_instances());
-            let added = added.max(after.instances.saturating_sub(before.instances));
-            let each = price(self.own, before).or(own.needs_room(at).then_some(0.0));
-            if added > 0 {
-                instances += added;
-                cost = cost.and_then(|sum| Some(sum + each? * f64::from(added)));
-            }
-        }
-        for (at, (before, after)) in own.zones.iter().zip(&changed.zones).enumerate() {
-            let added = after
-                .nodes
-                .unwrap_or(0)
-                .saturating_sub(before.nodes.unwrap_or(0));
-            nodes += added;
-            let size = Some(own.node_size(at)).filter(|size| *size == changed.node_size(at));
-            let each = size.and_then(|it| it.price.or((added == 0).then_some(0.0)));
-            cost = cost.and_then(|sum| Some(sum + each? * f64::from(added)));
-        }
-        (instances, nodes, cost)
+    fn price(&self, changes: &[Set]) -> Price {
+        let changed = self.setup.model(changes);
+        changed
+            .map(|it| Hardware::between(self.own, &it, &self.suspects).price)
+            .unwrap_or_default()
     }
 }
 
@@ -277,20 +274,36 @@ fn full(trial: &Trial) -> Option<&Bottleneck> {
     trial.bottleneck.as_ref().filter(|it| it.busy >= BUSY)
 }
 
-/// The highest p99 of a workload at the peak.
-fn slowest_s(record: &Review) -> f64 {
-    let times = record.workloads.iter().filter_map(|it| it.p99);
-    times.fold(1.0, f64::max) / 1e3
-}
-
-/// The best change against each concern comes before the second best of any; `concerns` come before what is fine.
-fn in_turns(chosen: &mut Vec<Chosen>, concerns: &[Concern]) {
-    let turn = |at: usize| {
-        let before = chosen[..at].iter();
-        before.filter(|it| it.against == chosen[at].against).count()
-    };
-    let turns = Vec::from_iter((0..chosen.len()).map(turn));
-    let mut all = Vec::from_iter(turns.into_iter().zip(chosen.drain(..)));
-    all.sort_by_key(|(turn, it)| (*turn, !concerns.contains(&it.against), it.against));
+/// First what today's load needs with everything up, then the fewest changes that bring the bad minutes within the
+/// budget, then the best change against each other concern. What is for no concern comes last.
+fn in_order(chosen: &mut Vec<Chosen>, record: &Review) {
+    let risks = record.risks.as_ref();
+    let mut over = risks
+        .and_then(|it| Some(it.bad_minutes_per_year - it.budget_minutes_per_year?))
+        .unwrap_or(0.0);
+    let misses = record.peak().is_some_and(|row| !row.cells[0].trial.holds);
+    let mut ranks = Vec::new();
+    for (at, one) in chosen.iter().enumerate() {
+        let turn = chosen[..at]
+            .iter()
+            .filter(|it| it.against == one.against)
+            .count();
+        let is_needed = one.against == Concern::Outages && over > 0.0;
+        over -= if is_needed {
+            one.gain.before - one.gain.after
+        } else {
+            0.0
+        };
+        let urgency = match one.against {
+            Concern::Capacity if misses && turn == 0 => 0,
+            Concern::OwnFaults if record.calm_loss().is_some() && turn == 0 => 0,
+            _ if is_needed => 1,
+            concern if record.concerns.contains(&concern) => 2,
+            _ => 3,
+        };
+        ranks.push((urgency, turn, one.against));
+    }
+    let mut all = Vec::from_iter(ranks.into_iter().zip(chosen.drain(..)));
+    all.sort_by_key(|(rank, _)| *rank);
     chosen.extend(all.into_iter().map(|(_, it)| it));
 }

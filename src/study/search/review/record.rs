@@ -1,9 +1,9 @@
 //! What a review has found. Loads are requests per second, and shares 0..=1.
 
 use crate::measure::objectives::{Objective, ObjectiveVerdict};
-use crate::record::Estimate;
 use crate::record::keywords::keywords;
 use crate::record::unit::Unit;
+use crate::record::{Estimate, Topology};
 use crate::search::advice::Advice;
 use crate::search::assumptions::Ranges;
 use crate::search::capacity::{Bottleneck, Capacity};
@@ -41,7 +41,8 @@ keywords! {
         Outages = "outages",
         /// The system does not come back after an overload.
         Overload = "overload",
-        /// The objectives are missed under the model's own faults, deployments and pushes.
+        /// The objectives are missed under the model's own faults, deployments and pushes. Also what a change is for that
+/// helps against failures with everything up.
         OwnFaults = "own_faults",
         /// They are missed while the services are deployed.
         Deployments = "deployments",
@@ -121,6 +122,9 @@ pub struct Review {
     /// The nodes with `cores` or `memory`, by zone; absent without any.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub nodes: Vec<NodesAtPeak>,
+    /// Its parts, and who calls whom.
+    #[serde(default)]
+    pub system: Topology,
     /// What depends on the values that the model assumes; null if it assumes none.
     pub assumptions: Option<Ranges>,
     /// How well the model agrees with traces; null if none were given.
@@ -165,6 +169,17 @@ impl Review {
     pub fn peak(&self) -> Option<&LoadRow> {
         let mut rows = self.loads.iter();
         rows.find(|row| matches!(row.level, Level::Today | Level::Peak))
+    }
+
+    /// The workload that loses the largest share of its requests with everything up, if that is more than a few in a
+    /// thousand; with that share.
+    pub fn calm_loss(&self) -> Option<(&str, f64)> {
+        let each = self
+            .workloads
+            .iter()
+            .filter_map(|it| Some((&*it.name, 1.0 - it.availability?)));
+        each.filter(|(_, lost)| *lost >= 0.005)
+            .max_by(|a, b| a.1.total_cmp(&b.1))
     }
 
     /// The highest load of the table that is to be expected.
@@ -442,6 +457,9 @@ pub struct Recommendation {
     /// The same for nodes.
     #[serde(default)]
     pub nodes: u32,
+    /// The cores that instances and nodes get beyond their size today.
+    #[serde(default)]
+    pub cores: f64,
     /// What they cost; null if one has no `price`.
     pub cost: Option<f64>,
     /// What else it takes.
@@ -501,6 +519,9 @@ pub struct Together {
     /// The same for nodes.
     #[serde(default)]
     pub nodes: u32,
+    /// The cores that instances and nodes get beyond their size today.
+    #[serde(default)]
+    pub cores: f64,
     /// What they cost; null if one has no `price`.
     pub cost: Option<f64>,
 }

@@ -1,6 +1,6 @@
 //! What single faults cost in a year, as `weakest` ranks them, and which of them a change is tried on.
 
-use super::changes::{Change, Kind as Does};
+use super::proposal::{Kind as Does, Proposal};
 use super::setup::Setup;
 use crate::StudyError;
 use crate::search::catalogue::{Entry, Kind, Scope, catalogue};
@@ -63,7 +63,7 @@ impl Class {
     }
 
     /// Whether a change may make these faults cost less, or more.
-    fn feels(&self, change: &Change) -> bool {
+    fn feels(&self, change: &Proposal) -> bool {
         match change.kind {
             Does::Rollback => self.kind == Kind::BadPush,
             Does::Timeout => matches!(self.kind, Kind::Silent | Kind::Slow),
@@ -90,7 +90,7 @@ impl Classes {
     }
 
     /// Those on which a change is tried.
-    pub(super) fn for_change(&self, change: &Change) -> Vec<Class> {
+    pub(super) fn for_change(&self, change: &Proposal) -> Vec<Class> {
         let felt = self.0.iter().filter(|(class, _)| class.feels(change));
         let mut left = MOST * felt.clone().map(|(_, minutes)| minutes).sum::<f64>();
         let most = felt.take(MAX_CLASSES).take_while(|(_, minutes)| {

@@ -16,7 +16,7 @@ use crate::trials::quantity::{significant, written};
 use crate::trials::variant::Variant;
 use clock::Duration;
 use model::{Dimension, Loaded, Model, ScaleMetric, Set, Source, Template};
-use std::cell::Cell;
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
 /// A run is measured for about this many events, within these seconds; longer only if the model's own run is.
 const EVENTS: f64 = 300_000.0;
@@ -70,7 +70,7 @@ pub(super) struct Setup<'a> {
     /// Multiplies the length of the runs.
     pub(super) effort: f64,
     /// The number of parts that have begun.
-    parts: Cell<usize>,
+    parts: AtomicUsize,
 }
 
 impl<'a> Setup<'a> {
@@ -203,7 +203,10 @@ impl<'a> Setup<'a> {
     pub(super) fn begin(&self, part: Part) {
         let once = Duration::from_secs_f64(self.warmup_s + self.seconds(2.0));
         let time = |runs: &[u64]| once.saturating_mul(runs.iter().sum());
-        let (done, next) = (self.parts.replace(part as usize + 1), part as usize + 1);
+        let (done, next) = (
+            self.parts.swap(part as usize + 1, Relaxed),
+            part as usize + 1,
+        );
         if done == 0 {
             self.bench.progress.expect(time(&USUAL_RUNS));
         }

@@ -2,7 +2,7 @@
 //!
 //! `dials` are the numbers, and `search` decides which to try. The `tester` tests them under the same `conditions`, in
 //! all cases. `containers` has other requests and limits, which may save `nodes`.
-//! If no number is enough, `remedy` tries other changes; `assumed` tries other assumed values.
+//! If no number is enough, `remedy` searches for a cure; `assumed` tries other assumed values.
 
 mod assumed;
 mod conditions;
@@ -327,25 +327,23 @@ impl Sizing<'_> {
     /// `None` if no change brings the objectives closer.
     fn remedy(&self, closest: &Point, tested: &Tested) -> Result<Option<Remedy>, StudyError> {
         let numbers = sets(self.dials, closest);
-        let (kept, holds) =
-            remedy::remedies(self.tester, &self.loaded.sources, &numbers, tested.clone())?;
-        let (changes, all): (Vec<String>, Vec<Vec<Set>>) = kept.into_iter().unzip();
-        let (mut all, mut values) = (all.concat(), Vec::new());
-        if holds {
-            let mut search = Search::new(self.tester, self.dials, all.clone());
-            let best = search.solve()?;
-            if search.result(&best).is_some_and(|it| it.trial.holds) {
-                all.extend(sets(self.dials, &best));
-                values.extend(
-                    self.dials
-                        .iter()
-                        .zip(best)
-                        .map(|(dial, count)| dial.text(count)),
-                );
-            }
+        let Some(change) = remedy::remedy(self.tester, &numbers, tested)? else {
+            return Ok(None);
+        };
+        let (mut all, mut values) = (change.folded(&self.tester.bench), Vec::new());
+        let mut search = Search::new(self.tester, self.dials, all.clone());
+        let best = search.solve()?;
+        if search.result(&best).is_some_and(|it| it.trial.holds) {
+            all.extend(sets(self.dials, &best));
+            values.extend(
+                self.dials
+                    .iter()
+                    .zip(best)
+                    .map(|(dial, count)| dial.text(count)),
+            );
         }
-        Ok((!changes.is_empty()).then(|| Remedy {
-            changes,
+        Ok(Some(Remedy {
+            changes: change.clauses(),
             helps: !values.is_empty(),
             advice: self.advice(&all),
             values,

@@ -158,11 +158,22 @@ pub struct Trial {
     pub bottleneck: Option<Bottleneck>,
     /// The services that have no instance left.
     pub lost: Vec<String>,
+    /// The replicated services that have no majority left.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub no_majority: Vec<String>,
     /// The services whose callers still send to instances that are down.
     pub unaware: Vec<String>,
     /// The services with an instance that fits on no node at the start.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub no_room: Vec<String>,
+}
+
+impl Trial {
+    /// Whether requests fail because callers still send to a lost instance: more instances would only make its share smaller.
+    pub fn would_dilute(&self) -> bool {
+        let worst = self.objectives.first();
+        !self.holds && !self.unaware.is_empty() && worst.is_some_and(|it| it.objective.is_least())
+    }
 }
 
 /// Changes that were tried because no number is enough.

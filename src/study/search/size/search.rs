@@ -21,7 +21,7 @@ const MOST_AMPLE: u32 = 128;
 const RUNG: f64 = 1.4;
 const TOP: f64 = 16.0;
 /// A shortfall is smaller if it falls to this share; a margin is wider by this much.
-pub(super) const SMALLER: f64 = 0.9;
+const SMALLER: f64 = 0.9;
 const WIDER: f64 = 0.01;
 /// A number with which a margin is below this is too low, whatever the others are.
 const HOPELESS: f64 = -20.0;
@@ -144,7 +144,8 @@ impl<'a> Search<'a> {
             let Some(tested) = self.result(&point).cloned() else {
                 return Ok(point);
             };
-            let helps = !holds && tested.shortfall < SMALLER * before;
+            let helps =
+                !holds && tested.shortfall < SMALLER * before && !tested.trial.would_dilute();
             let more = self.point(|at, dial| match dial.kind {
                 _ if busy(&tested.demand, &dial.kind)
                     .is_some_and(|it| 2.0 * it > point[at].into()) =>

@@ -54,6 +54,8 @@ pub(crate) struct Tested {
     pub(crate) seconds: f64,
     /// How far all objectives together are from being met.
     pub(crate) shortfall: f64,
+    /// The same, but 0 only if they hold.
+    pub(super) harm: f64,
     pub(crate) demand: Demand,
 }
 
@@ -130,7 +132,13 @@ impl Tester<'_> {
             cases.push((case.without, bench.variant(case.model, first)?.lasting()));
         }
         let mut decided = Vec::<Judgement>::new();
-        while decided.len() < cases.len() && decided.iter().all(Judgement::holds) {
+        // An outage is worse than degraded answers, so a review looks further for one.
+        let answers = |it: &Judgement| {
+            it.only(|it| it.one.objective.objective != "degraded")
+                .holds()
+        };
+        let goes_on = |it: &Judgement| it.holds() || effort == Effort::Thorough && answers(it);
+        while decided.len() < cases.len() && decided.iter().all(goes_on) {
             let (at, is_quick) = (decided.len(), effort == Effort::Quick);
             let count = if is_quick && at > 0 { 1 } else { 2 };
             if at == 1 {
@@ -146,7 +154,7 @@ impl Tester<'_> {
                     || is_quick && is_far(judgement, &requests, done)
             })?);
         }
-        let order = |it: &&Judgement| (it.holds(), it.margin());
+        let order = |it: &&Judgement| (answers(it), it.holds(), it.margin());
         let worst = (decided.iter())
             .position_min_by(|a, b| order(a).partial_cmp(&order(b)).unwrap_or(Equal));
         let worst = worst.expect("the whole system is a case");
@@ -191,11 +199,15 @@ fn tested(
     variant: &Variant<'_>,
 ) -> Result<Tested, StudyError> {
     let (model, metrics, runs) = (&*variant.model, variant.metrics(), &variant.runs);
-    let lost = without.map(|loss| gone(model, loss)).transpose()?;
+    let [lost, no_majority] = without
+        .map(|loss| gone(model, loss))
+        .transpose()?
+        .unwrap_or_default();
     Ok(Tested {
         margin: judgement.margin(),
         seconds: variant.measured_seconds() * runs.len() as f64,
         shortfall: judgement.shortfall(),
+        harm: judgement.harm(),
         demand: Demand::of(variant),
         trial: Trial {
             holds: judgement.holds(),
@@ -206,7 +218,8 @@ fn tested(
             objectives: judgement.shown(),
             cut: variant.cut(),
             bottleneck: bottleneck(model, metrics, runs),
-            lost: lost.unwrap_or_default(),
+            lost,
+            no_majority,
             unaware: unaware(runs, metrics),
             no_room: no_room(model),
         },

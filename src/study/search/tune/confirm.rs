@@ -1,7 +1,8 @@
 //! From the settings that were tried to an answer.
 //!
 //! The best of many settings is partly the luckiest, and tends to sit on an objective. So the finalists get more
-//! replications, and are then tested in their order on replications that the search has not seen.
+//! replications, and are then tested in their order on replications that the search has not seen. Of those that are
+//! equally good, the one nearest to today's wins: it is the least risk.
 
 use super::field::Field;
 use super::space::Point;
@@ -15,6 +16,8 @@ use std::iter::zip;
 /// The finalists among the settings that hold, and among those that may.
 const FINALISTS: usize = 6;
 const DOUBTFUL: usize = 3;
+/// So many settings that are as good as the best, and nearer to today's, are tested as well.
+const NEAREST: usize = 3;
 /// Finalists that turn out worse are replaced so often.
 const ROUNDS: usize = 4;
 /// With a smaller margin, the first replications are not trusted: they may all lack a rare slow spell.
@@ -42,7 +45,7 @@ impl Confirmed<'_> {
 pub(super) fn confirm<'a>(search: &mut Field<'a>) -> Result<Confirmed<'a>, StudyError> {
     let (finalists, today) = (race(search)?, &search.problem.today);
     let (mut field, mut open) = (search.fresh(), finalists.clone());
-    let (best, front) = loop {
+    let (mut best, front) = loop {
         let next = search.unbeaten(&open);
         decide(&mut field, &next)?;
         field.prolong(&next)?;
@@ -68,13 +71,25 @@ pub(super) fn confirm<'a>(search: &mut Field<'a>) -> Result<Confirmed<'a>, Study
         let is_close = differences.iter().all(|it| it.verdict == Standing::Tie);
         *point != best && is_close && field.judgement(point).holds()
     };
-    let mut ties = finalists;
+    let distance = |point: &Point| search.problem.distance(point);
+    let mut near = search.select(Judgement::holds);
+    near.retain(|point| !finalists.contains(point) && is_tie(search, point));
+    near.sort_by(|a, b| distance(a).total_cmp(&distance(b)));
+    let mut ties = [&finalists, &near[..near.len().min(NEAREST)]].concat();
     ties.retain(|point| field.holds(&best) && is_tie(search, point));
     decide(&mut field, &ties)?;
     let is_as_sure = |point: &Point| sureness(&field, point) >= sureness(&field, &best);
     ties.retain(|point| is_tie(&field, point) && is_as_sure(point));
     let is_unsure = |it: &Point| field.holds(it) && !is_as_sure(it) && beats(&field, it, &best);
     let unsure = Vec::from_iter(holding.into_iter().filter(is_unsure));
+
+    let nearest = ties
+        .iter_mut()
+        .min_by(|a, b| distance(a).total_cmp(&distance(b)));
+    if let Some(nearest) = nearest.filter(|it| distance(it) < distance(&best)) {
+        std::mem::swap(nearest, &mut best);
+        compare(&mut field, &best, today)?;
+    }
 
     let is_change = is_better(&field, &best, today);
     let answer = if is_change { &best } else { today };

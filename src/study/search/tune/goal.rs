@@ -17,6 +17,8 @@ pub(super) const COST: &str = "cost";
 const CONFIDENCE: f64 = 0.99;
 /// A measured difference does not matter below this share of the value; of a share near 100 %, of what it lacks.
 const NEGLIGIBLE: f64 = 0.002;
+/// Users do not notice a smaller share of a time.
+const UNNOTICED: f64 = 0.03;
 
 /// The value of a goal in the replications of one model: a constant, plus metrics by their positions, with factors.
 pub(super) struct Formula {
@@ -93,6 +95,7 @@ impl Goal {
         let negligible = match self.unit {
             _ if own.is_exact && other.is_exact => 1e-12 * base,
             Unit::Ratio => NEGLIGIBLE * base.min(1.0 - base),
+            Unit::Milliseconds => UNNOTICED * base,
             _ => NEGLIGIBLE * base,
         };
         let verdict = match mean.zip(interval) {

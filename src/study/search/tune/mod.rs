@@ -22,12 +22,13 @@ pub use record::{
 use crate::StudyError;
 use crate::measure::objectives::Objective;
 use crate::search::advice::{Advice, ModelFile};
+use crate::search::cure::{CommonCases, places_of, slower};
 use crate::trials::progress::Progress;
 use clock::Duration;
 use confirm::Confirmed;
 use field::Field;
 use guard::Guard;
-use model::{Experiment, Loaded, Template};
+use model::{Experiment, Loaded, Set, Template};
 use problem::Problem;
 use space::{Choice, Point};
 
@@ -133,11 +134,38 @@ fn solve(search: &mut Field<'_>, record: &mut Tune) -> Result<(), StudyError> {
     let confirmed = confirm::confirm(search)?;
     describe(&confirmed, record);
     let problem = search.problem;
+    if confirmed.outcome == TuneOutcome::Found {
+        record
+            .warnings
+            .extend(side_effects(problem, &problem.stated(&confirmed.answer))?);
+    }
     let assumptions = problem.loaded.sources.assumptions().iter();
     let assumptions = Vec::from_iter(assumptions.filter(|it| !problem.is_chosen(it.path())));
     let untried = assumed::depends(&confirmed, &assumptions, &mut record.depends)?;
     record.warnings.extend(untried);
     Ok(())
+}
+
+/// What the winner does that today's setting does not: under the common faults, and with slower work.
+fn side_effects(problem: &Problem<'_>, sets: &[Set]) -> Result<Vec<String>, StudyError> {
+    let (bench, loaded) = (&problem.bench, problem.loaded);
+    let worse = CommonCases::new(bench, loaded).worst(sets, &places_of(&loaded.model, sets))?;
+    let mut all = Vec::from_iter(worse.map(|it| format!("with this setting, {}", it.words)));
+    if let Some(model) = bench.model(&[sets, &[slower(loaded)]].concat()) {
+        let judgement = bench.judge(&bench.screen(model, 0..4)?);
+        let missed = judgement
+            .shown()
+            .into_iter()
+            .next()
+            .filter(|_| !judgement.holds());
+        all.extend(missed.map(|it| {
+            format!(
+                "with this setting, `{}` is missed if work takes 20 % longer",
+                it.objective.metric()
+            )
+        }));
+    }
+    Ok(all)
 }
 
 fn describe(confirmed: &Confirmed<'_>, record: &mut Tune) {

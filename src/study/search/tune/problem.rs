@@ -133,6 +133,26 @@ impl<'a> Problem<'a> {
         chosen.any(|chosen| has(chosen, path) || has(path, chosen))
     }
 
+    /// How far a setting is from today's: 1 for each value that differs, and a tenth more for each doubling of it.
+    pub(super) fn distance(&self, point: &Point) -> f64 {
+        let each = self
+            .stated(point)
+            .into_iter()
+            .filter(|set| !self.is_today(set))
+            .map(|set| {
+                let today = self
+                    .loaded
+                    .sources
+                    .value(&set.path)
+                    .and_then(|it| number(&it));
+                let ratio = today
+                    .zip(number(&set.value))
+                    .map(|(today, new)| libm::log2(new / today).abs());
+                1.0 + ratio.filter(|it| it.is_finite()).unwrap_or(1.0) / 10.0
+            });
+        each.sum()
+    }
+
     /// Whether the model has this value already, as it is written or as a default.
     pub(super) fn is_today(&self, set: &Set) -> bool {
         let today = self.loaded.sources.value(&set.path);

@@ -41,6 +41,8 @@ pub enum ResultKind {
     Weakest,
     /// From `stormglass review`.
     Review,
+    /// From `stormglass explain`.
+    Explanation,
 }
 
 /// The result of a command in a folder.
@@ -56,7 +58,7 @@ pub(crate) struct ResultFiles {
 }
 
 impl ResultKind {
-    pub(crate) const ALL: [Self; 11] = [
+    pub(crate) const ALL: [Self; 12] = [
         Self::Run,
         Self::Sweep,
         Self::Comparison,
@@ -68,6 +70,7 @@ impl ResultKind {
         Self::Tune,
         Self::Weakest,
         Self::Review,
+        Self::Explanation,
     ];
 
     /// The file that determines this kind of result.
@@ -89,6 +92,7 @@ impl ResultKind {
             Self::Tune => "tune",
             Self::Weakest => "weakest",
             Self::Review => "review",
+            Self::Explanation => "explain",
         }
     }
 
@@ -137,6 +141,7 @@ impl ResultKind {
             Self::Tune => &["tune.json", "tune.csv", "tune.svg", "tune.png"],
             Self::Weakest => &["weakest.json", "weakest.csv"],
             Self::Review => &["review.json", "review.html", "recommendations.csv"],
+            Self::Explanation => &["explanation.json"],
         }
     }
 

@@ -25,7 +25,6 @@ workloads: {clients: {target: s.connect, policy: client, batch: {size: 400, at: 
     );
     let tried = burst.path.last().unwrap().note.as_deref();
     assert_eq!(tried, Some("each call tried 17.0 times"));
-    assert!(keys(&burst.roots[0].advice).contains(&"policies.client.retry"));
 }
 
 /// The load is twice the capacity, and callers have no timeout. The newest requests do not count as failed yet.
@@ -52,7 +51,6 @@ faults: [{at: 20s, for: 5s, loss: {to: s, ratio: 100%}}]
     );
     let burst = rooted(&it, RootKind::Fault, "to s loss 100%", 1.0);
     assert_eq!((burst.to_s, burst.end.recovered), (25.0, true));
-    assert_eq!(keys(&burst.roots[0].advice), ["workloads.u.policy"]);
 }
 
 /// One request every 7 s, so that most windows have none; the service never comes back.
@@ -108,7 +106,6 @@ fn instances_that_cannot_start_are_named_and_are_no_capacity() {
         assert_eq!(Vec::from_iter(exhausted), ["db"]);
         // 20/s × 20 ms on 4 × 8 workers is 1.25 %.
         assert!(record.services["app"].mean("utilization_peak") < Some(0.03));
-        assert!(keys(&finding.advice).contains(&"services.app.startup.retry"));
     }
 }
 

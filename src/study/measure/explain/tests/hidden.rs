@@ -38,7 +38,6 @@ fn one_key_fills_one_partition() {
         };
         assert_eq!(finding.kind, FindingKind::HotPartition);
         assert!(finding.words.contains("of 8 gets 100 % of the messages"));
-        assert_eq!(finding.advice[0].key, "queues.events.sharing");
     }
 }
 
@@ -58,33 +57,31 @@ fn the_busiest_partition_has_the_share_of_the_hottest_key() {
 
 #[test]
 fn other_backlogs_have_other_causes() {
-    for (queue, workers, load, key) in [
-        ("sharing: exclusive", 4, FAST, "queues.events.partitions"),
+    for (queue, workers, load, why) in [
+        ("sharing: exclusive", 4, FAST, "at most 1 at a time"),
         (
             "prefetch: 1",
             4,
             "arrivals: {deterministic: {rate: 220/s}}",
-            "queues.events.prefetch",
+            "`prefetch` leaves workers",
         ),
         (
             "partitions: 8",
             1,
             "arrivals: {deterministic: {rate: 220/s}}",
-            "services.consumer.instances",
+            "consumer has too little capacity",
         ),
         (
             "partitions: 4, sharing: exclusive, poison: 0.1%, redelivery: 1s",
             4,
             FAST,
-            "queues.events.max_deliveries",
+            "block their partitions",
         ),
     ] {
         let (_, it) = events(queue, workers, load);
         let finding = &it.findings[0];
-        assert_eq!(
-            (finding.kind, &*finding.advice[0].key),
-            (FindingKind::Backlog, key)
-        );
+        assert_eq!(finding.kind, FindingKind::Backlog);
+        assert!(finding.words.contains(why), "{finding:?}");
     }
     let (_, it) = events("partitions: 8, sharing: exclusive", 4, FAST);
     assert_eq!(it.findings, []);
@@ -108,14 +105,12 @@ workloads: {{u: {{target: s.e, policy: p, keys: {{count: 1}}, {FAST}}}}}
         close(service, "busiest_instance.utilization", 1.0, 0.001);
         close(service, "busiest_instance.exhausted", 1.0, 0.01);
         close(service, "utilization_up", 0.25, 0.001);
-        let burst = rooted(
+        rooted(
             &it,
             RootKind::HotInstance,
             "one instance of s is overloaded",
             1.0,
         );
-        let keys = keys(&burst.roots[0].advice);
-        assert!(keys[0] == "services.s.balancer" && !keys.contains(&"services.s.instances"));
         assert!(
             it.findings[0]
                 .words
@@ -160,10 +155,6 @@ faults: [{{at: 5s, for: 1ms, crash: {{instance: app-4}}}}]
             finding.words.starts_with("app-4 ran out of workers"),
             "{finding:?}"
         );
-        assert_eq!(
-            keys(&finding.advice),
-            ["services.app.balancer", "services.app.warm_up"]
-        );
     }
 }
 
@@ -185,8 +176,7 @@ services:
 workloads: {u: {target: shop.get, policy: client, arrivals: {poisson: {rate: 300/s}}}}
 ",
     );
-    let burst = rooted(&it, RootKind::Capacity, "too little capacity at shop", 1.0);
-    assert_eq!(burst.roots[0].advice[0].key, "services.shop.startup");
+    rooted(&it, RootKind::Capacity, "too little capacity at shop", 1.0);
 }
 
 /// Every call times out from 20 s on, and each halves the limit, until it is at its minimum.

@@ -4,7 +4,7 @@ use super::*;
 use crate::record::{Entry, RunRecord};
 use crate::{Options, Progress, run};
 
-mod advice;
+mod causes;
 mod ends;
 mod hidden;
 mod overload;
@@ -13,7 +13,7 @@ mod overload;
 fn explained(rest: &str) -> (RunRecord, Explanation) {
     let (record, explanation) = explained_with(rest, &[]);
     adds_up(&record, &explanation);
-    ends_at_keys(rest, &explanation);
+
     (record, explanation)
 }
 
@@ -32,27 +32,6 @@ fn read(rest: &str, sets: &[&str]) -> Result<model::Model, String> {
     loaded
         .map(|it| it.model)
         .map_err(|report| report.render(200, false))
-}
-
-/// The main root of every burst has advice, as has every finding, and the model language knows all of their keys.
-fn ends_at_keys(rest: &str, it: &Explanation) {
-    let roots = it.bursts.iter().map(|burst| &burst.roots[0]);
-    let roots = roots.map(|root| (&root.label, &root.advice));
-    for (problem, advice) in roots.chain(it.findings.iter().map(|it| (&it.words, &it.advice))) {
-        assert!(!advice.is_empty(), "no advice for {problem}");
-        for Advice { key, .. } in advice {
-            // No key takes this value: the error must be about it, and not about the path.
-            let error = read(rest, &[&format!("{key}=[[[7]]]")])
-                .err()
-                .unwrap_or_default();
-            let is_unknown = ["unknown", "has no", "has only"].map(|words| error.contains(words));
-            assert_eq!(is_unknown, [false; 3], "{key}: {error}");
-        }
-    }
-}
-
-fn keys(advice: &[Advice]) -> Vec<&str> {
-    advice.iter().map(|one| one.key.as_str()).collect()
 }
 
 /// Every failed request is in exactly one burst or in the background, in one chain, and has one root.

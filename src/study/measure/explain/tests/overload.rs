@@ -159,7 +159,6 @@ workloads: {users: {target: s.e, policy: p, arrivals: {poisson: {rate: 80/s}}}}
         "one instance of s is overloaded",
         1.0,
     );
-    assert_eq!(burst.roots[0].advice[0].key, "services.s.balancer");
     let words = &it.findings[0].words;
     assert!(
         words.ends_with("is 100 %, that of all instances 50 %"),

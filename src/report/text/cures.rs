@@ -1,0 +1,186 @@
+//! The cures at the end of an explanation, for the terminal.
+
+use super::explain::entry;
+use crate::File;
+use crate::html::capital;
+use crate::page::Page;
+use crate::size::{PATCH, metric};
+use crate::style::Tone;
+use crate::units::{amount, bound, count, figure, figure_within, plural};
+use study::explain::{Cure, CureOutcome, CureSearch, CuredFigure, Explanation, NoHelp, Price};
+use study::objectives::{Harm, Objective, Verdict};
+use study::record::Estimate;
+
+/// More figures of a cure are only in the JSON.
+const MAX_FIGURES: usize = 3;
+
+pub(super) fn write(cures: &[Cure], search: &CureSearch, page: &mut Page) {
+    page.heading("What to change");
+    let (tone, text) = match search.outcome {
+        CureOutcome::Found => (Tone::Plain, ""),
+        CureOutcome::NotNeeded if search.has_objectives => {
+            (Tone::Good, "Nothing: the objectives hold")
+        }
+        CureOutcome::NotNeeded => (
+            Tone::Good,
+            "Nothing: at least 99.9 % of the requests are answered",
+        ),
+        CureOutcome::NotEnough => (
+            Tone::Warning,
+            "No change was found that meets the objectives with full answers",
+        ),
+        CureOutcome::NothingHelps => (Tone::Bad, "No change was found that helps"),
+        _ => (Tone::Warning, "The search was stopped"),
+    };
+    if search.outcome == CureOutcome::NotNeeded {
+        let replications = plural(search.replications.into(), "replication");
+        return page.paragraph(tone, 2, &format!("{text}, on average over {replications}."));
+    }
+    if !text.is_empty() {
+        page.paragraph(tone, 2, &format!("{text}."));
+    }
+    if !search.has_objectives {
+        let text = "The model has no objectives, so the aim is an availability of 99.9 %; set your own with `slo`.";
+        page.paragraph(Tone::Faint, 2, text);
+    }
+    for (at, one) in cures.iter().enumerate() {
+        if at > 0 {
+            page.blank();
+        }
+        cure(at + 1, one, page);
+    }
+    if !search.no_help.is_empty() {
+        page.heading("What does not help");
+        for one in &search.no_help {
+            page.item(Tone::Plain, 2, &format!("· {}", no_help(one)));
+        }
+    }
+    page.blank();
+    let untried = match search.untried {
+        0 => String::new(),
+        more => format!("; {} less likely ones were not", count(more.into())),
+    };
+    let (tried, runs) = (
+        count(search.tried.into()),
+        plural(search.runs.into(), "run"),
+    );
+    page.paragraph(
+        Tone::Faint,
+        0,
+        &format!("{tried} changes were tried in {runs}{untried}."),
+    );
+    page.warnings(&search.warnings);
+}
+
+fn cure(number: usize, cure: &Cure, page: &mut Page) {
+    let tone = if cure.is_sure && !cure.hides {
+        Tone::Good
+    } else {
+        Tone::Warning
+    };
+    page.item(tone, 2, &format!("{number}. {}.", capital(&cure.change)));
+    let verdict = match (cure.holds, cure.is_sure, cure.holds_slower) {
+        (false, ..) => "closer, but not enough",
+        (_, false, _) => "the objectives hold on average, but not with 95 % confidence",
+        (.., true) => "meets all objectives, also if work takes 20 % longer",
+        (.., false) => "meets all objectives, but not if work takes 20 % longer",
+    };
+    entry("result", verdict, Tone::Plain, page);
+    let is_open = |it: &&CuredFigure| it.was != Verdict::Met || it.verdict != Verdict::Met;
+    let mut open = Vec::from_iter(cure.figures.iter().filter(is_open));
+    open.sort_by_key(|it| (it.verdict.strength(), it.was.strength()));
+    for one in open.into_iter().take(MAX_FIGURES) {
+        entry(
+            "",
+            &change(&one.objective, [one.before, one.after]),
+            Tone::Plain,
+            page,
+        );
+    }
+    entry("price", &price(&cure.price), Tone::Plain, page);
+    let not_if = cure
+        .not_if
+        .iter()
+        .map(|it| format!("not enough with `{it}`"));
+    for (at, text) in cure.drawbacks.iter().cloned().chain(not_if).enumerate() {
+        entry(if at == 0 { "but" } else { "" }, &text, Tone::Warning, page);
+    }
+    // One line, so that it can be copied.
+    if let Some(command) = &cure.advice.command {
+        page.line(Tone::Faint, 2, &page.style.printable(command));
+    }
+}
+
+/// `shoppers availability 96.6 ± 0.1 % → 99.56 ± 0.02 % (target ≥ 99 %)`.
+fn change(objective: &Objective, values: [Estimate; 2]) -> String {
+    let (unit, target) = (objective.unit, objective.target);
+    if objective.harm() == Some(Harm::Growth) {
+        let [before, after] = values.map(|it| {
+            if it.mean > Some(target) {
+                "grows"
+            } else {
+                "is stable"
+            }
+        });
+        return format!("the backlog of {} {before} → {after}", objective.workload);
+    }
+    let [before, after] = values.map(|it| match (it.mean.unwrap_or(f64::NAN), it.half_width()) {
+        (mean, Some(half)) if half > 0.0 => figure_within(mean, half, unit, Some(target)),
+        (mean, _) => figure(mean, unit, Some(target)),
+    });
+    let bound = bound(objective.is_least(), target, unit, objective.period_s);
+    format!("{} {before} → {after} (target {bound})", metric(objective))
+}
+
+fn no_help(it: &NoHelp) -> String {
+    let [before, after] = [it.before, it.after]
+        .map(|value| figure(value.unwrap_or(f64::NAN), it.objective.unit, None));
+    if before == after || it.objective.harm() == Some(Harm::Growth) {
+        return it.change.clone();
+    }
+    format!(
+        "{}: {} {before} → {after}",
+        it.change,
+        metric(&it.objective)
+    )
+}
+
+/// `2 more instances and 8 more cores, at a cost of 140`.
+pub(crate) fn price(it: &Price) -> String {
+    let more = |count: f64, one: &str, many: &str| {
+        (count > 0.0).then(|| {
+            format!(
+                "{} more {}",
+                amount(count),
+                if count == 1.0 { one } else { many }
+            )
+        })
+    };
+    let parts = [
+        more(it.nodes.into(), "node", "nodes"),
+        more(it.instances.into(), "instance", "instances"),
+        more(it.cores, "core", "cores"),
+        more(it.memory_mib, "MiB", "MiB"),
+    ];
+    let parts = Vec::from_iter(parts.into_iter().flatten());
+    let cost = it
+        .cost
+        .filter(|it| *it > 0.0)
+        .map(|it| format!(", at a cost of {}", amount(it)));
+    match parts.join(" and ") {
+        none if none.is_empty() => "no hardware".to_owned(),
+        all => format!("{all}{}", cost.unwrap_or_default()),
+    }
+}
+
+/// The patch of each cure: `model.patch`, `model-2.patch`, `model-3.patch`.
+pub fn cure_files(it: &Explanation) -> Vec<File> {
+    let files = it.cures.iter().zip(1..).filter_map(|(cure, number)| {
+        let name = match number {
+            1 => PATCH.to_owned(),
+            _ => PATCH.replace('.', &format!("-{number}.")),
+        };
+        Some(File::new(&name, cure.advice.patch.clone()?.into_bytes()))
+    });
+    files.collect()
+}

@@ -1,0 +1,131 @@
+//! The changes that were tried against what an explanation shows.
+
+use crate::measure::objectives::{Objective, Verdict};
+use crate::record::Estimate;
+use crate::record::advice::{Advice, Settings};
+use crate::record::keywords::keywords;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// A change of the model that has helped on seeds which the search for it has not seen.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Cure {
+    /// In one sentence.
+    pub change: String,
+    /// Its values, and how to apply them.
+    #[serde(flatten)]
+    pub advice: Advice,
+    /// Whether all objectives hold with it, on average. If not, it only comes closer.
+    pub holds: bool,
+    /// Whether they hold with 95 % confidence.
+    #[serde(rename = "sure")]
+    pub is_sure: bool,
+    /// Whether they also hold if all work takes 20 % longer.
+    pub holds_slower: bool,
+    /// Whether it turns failures into degraded answers, as a fallback does.
+    pub hides: bool,
+    /// The objectives, without and with it.
+    pub figures: Vec<CuredFigure>,
+    /// The replications with it.
+    pub replications: u32,
+    /// The hardware that it adds.
+    pub price: Price,
+    /// What else it costs, and the common case in which it does most harm, if any.
+    pub drawbacks: Vec<String>,
+    /// The assumed values with which the objectives are missed all the same, as `PATH=VALUE`.
+    pub not_if: Vec<String>,
+}
+
+/// An objective, without and with a cure.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct CuredFigure {
+    /// The objective.
+    #[serde(flatten)]
+    pub objective: Objective,
+    /// Its value today.
+    pub before: Estimate,
+    /// Its value with the cure.
+    pub after: Estimate,
+    /// Its verdict today.
+    pub was: Verdict,
+    /// Its verdict with the cure.
+    pub verdict: Verdict,
+}
+
+/// Hardware that is added.
+#[derive(Clone, Copy, PartialEq, Debug, Default, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Price {
+    /// Instances; with an autoscaler, at its maximum.
+    pub instances: u32,
+    /// Nodes.
+    pub nodes: u32,
+    /// Cores that instances and nodes get beyond their size today. Workers that mostly compute count as cores.
+    pub cores: f64,
+    /// The same of memory, in MiB.
+    pub memory_mib: f64,
+    /// What all of it costs, with larger machines in proportion to their cores; null if a `price` is missing.
+    pub cost: Option<f64>,
+}
+
+keywords! {
+    /// What a search for cures has found.
+    #[derive(Default)]
+    #[non_exhaustive]
+    CureOutcome {
+        /// The objectives hold as it is.
+        NotNeeded = "not_needed",
+        /// They hold with the first cure.
+        Found = "found",
+        /// Changes only come closer, or hide failures.
+        NotEnough = "not_enough",
+        /// No change helps.
+        NothingHelps = "nothing_helps",
+        /// It was stopped.
+        #[default]
+        Unfinished = "unfinished",
+    }
+}
+
+/// How cures were sought.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct CureSearch {
+    /// What was found.
+    pub outcome: CureOutcome,
+    /// Whether the model has objectives. If not, cures aim at an availability of 99.9 %.
+    pub has_objectives: bool,
+    /// The replications of the model as it is.
+    pub replications: u32,
+    /// Obvious changes that do not help.
+    pub no_help: Vec<NoHelp>,
+    /// The number of changes that were run.
+    pub tried: u32,
+    /// The number of single changes that were not, as the work is limited.
+    pub untried: u32,
+    /// The number of replications in all.
+    pub runs: u32,
+    /// What else readers should know.
+    pub warnings: Vec<String>,
+    /// Broken invariants of the simulation.
+    pub violations: u64,
+}
+
+/// A change that did not help on the seeds of the search.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct NoHelp {
+    /// In one sentence.
+    pub change: String,
+    /// Its values by their paths.
+    pub settings: Settings,
+    /// The objective that is missed by most today.
+    #[serde(flatten)]
+    pub objective: Objective,
+    /// Its value on those seeds.
+    pub before: Option<f64>,
+    /// The same with the change.
+    pub after: Option<f64>,
+}

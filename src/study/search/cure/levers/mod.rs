@@ -1,0 +1,260 @@
+//! Everything that can be changed in a model: its `settings`, and the `mechanisms` that it lacks or can lose.
+
+mod mechanisms;
+mod settings;
+
+use super::change::{Change, Drawback, Lever, Motion};
+use super::suspects::Suspects;
+use crate::measure::topology::steps;
+use itertools::Itertools;
+use model::{Loaded, Model, Set, Step};
+use serde_json::Value;
+use std::sync::Arc;
+
+/// The keys that are also changed at several owners at once, because a request needs all of them.
+const ALONG_A_PATH: [&str; 11] = [
+    "abandoned",
+    "balancer",
+    "discovery",
+    "instances",
+    "outlier_ejection",
+    "redundancy",
+    "retry",
+    "rollback",
+    "shutdown.pre_stop",
+    "timeout",
+    "zones",
+];
+const REPLICA: &str = "a service that keeps data needs replicas or shards for that";
+/// Numbers are changed together only at places with this share of the highest weight.
+const SUSPECT: f64 = 0.4;
+
+/// Levers that are moved together; most are one.
+pub(super) fn candidates(loaded: &Loaded, suspects: &Suspects) -> Vec<Vec<Arc<Lever>>> {
+    let all = Vec::from_iter(all(loaded).map(Arc::new));
+    let kind = |it: &Arc<Lever>| match it.motion {
+        Motion::Scale => (it.key.clone(), String::new()),
+        _ => (it.key.clone(), it.words.clone()),
+    };
+    let shared = all.iter().filter(|it| ALONG_A_PATH.contains(&&*it.key));
+    let mut bundles = Vec::new();
+    for (_, group) in &shared.cloned().sorted_by_key(kind).chunk_by(kind) {
+        let mut group = Vec::from_iter(group);
+        let most = group
+            .iter()
+            .map(|it| suspects.weight(it))
+            .fold(0.0, f64::max);
+        group.retain(|it| it.motion != Motion::Scale || suspects.weight(it) >= SUSPECT * most);
+        group.sort_by(|a, b| suspects.weight(b).total_cmp(&suspects.weight(a)));
+        bundles.extend((group.len() > 1).then_some(group));
+    }
+    all.into_iter().map(|it| vec![it]).chain(bundles).collect()
+}
+
+/// Moves all wanted levers by a factor.
+pub(crate) fn moved(loaded: &Loaded, factor: f64, is_wanted: impl Fn(&Lever) -> bool) -> Change {
+    let wanted = all(loaded).filter(is_wanted).map(Arc::new);
+    Change(
+        wanted
+            .map(|lever| super::change::Step { lever, factor })
+            .collect(),
+    )
+}
+
+/// The services and queues at which these sets act.
+pub(crate) fn places_of(model: &Model, sets: &[Set]) -> Vec<String> {
+    let is_set = |it: &Owner| {
+        sets.iter()
+            .any(|set| format!("{}.", set.path).starts_with(&format!("{}.", it.path)))
+    };
+    Owner::all(model)
+        .into_iter()
+        .filter(is_set)
+        .flat_map(|it| it.places)
+        .collect()
+}
+
+fn all(loaded: &Loaded) -> impl Iterator<Item = Lever> {
+    settings::levers(loaded)
+        .into_iter()
+        .chain(mechanisms::levers(loaded))
+}
+
+/// A service, a policy or another named part of a model.
+#[derive(Clone)]
+struct Owner {
+    path: String,
+    name: String,
+    /// What stands before its name in a sentence.
+    kind: &'static str,
+    places: Vec<String>,
+}
+
+impl Owner {
+    /// The parts that a cure may change: not the load, the faults or the network, and no third party.
+    fn all(model: &Model) -> Vec<Self> {
+        let service = |at: usize| model.services[at].name.clone();
+        let own = (0..model.services.len()).filter(|at| !model.is_external(*at));
+        let mut all = Vec::from_iter(own.map(|at| Self::service(&service(at))));
+        let mut add = |section: &str, kind, name: &str, places| {
+            all.push(Self::new(format!("{section}.{name}"), kind, name, places));
+        };
+        for (at, policy) in model.policies.iter().enumerate() {
+            add("policies", "policy ", &policy.name, called_with(model, at));
+        }
+        for queue in &model.queues {
+            let consumers = queue.consumers.iter().map(|it| service(it.service));
+            add(
+                "queues",
+                "queue ",
+                &queue.name,
+                consumers.chain([queue.name.clone()]).collect(),
+            );
+        }
+        for workload in &model.workloads {
+            add(
+                "workloads",
+                "workload ",
+                &workload.name,
+                vec![service(workload.target.service)],
+            );
+        }
+        for (at, zone) in model.zones.iter().enumerate() {
+            let inside = (0..model.services.len()).filter(|it| model.zones_of(*it).contains(&at));
+            add("zones", "zone ", &zone.name, inside.map(service).collect());
+        }
+        for store in &model.stores {
+            add("stores", "store ", &store.name, vec![service(store.owner)]);
+        }
+        for (at, deployment) in model.deployments.iter().enumerate() {
+            let (path, name) = (format!("deployments.{at}"), service(deployment.service));
+            all.push(Self::new(
+                path,
+                "the deployment of ",
+                &name,
+                vec![name.clone()],
+            ));
+        }
+        let pushes = model.config.iter().flat_map(|it| &it.pushes);
+        for at in 0..pushes.filter(|it| it.fault.is_none()).count() {
+            let path = format!("config.pushes.{at}");
+            all.push(Self::new(path.clone(), "", &path, Vec::new()));
+        }
+        all
+    }
+
+    fn new(path: String, kind: &'static str, name: &str, places: Vec<String>) -> Self {
+        let name = name.to_owned();
+        Self {
+            path,
+            name,
+            kind,
+            places,
+        }
+    }
+
+    fn service(name: &str) -> Self {
+        Self::new(format!("services.{name}"), "", name, vec![name.to_owned()])
+    }
+
+    /// A lever that gives keys of this owner these values. It has amounts if they do.
+    fn lever(&self, key: &str, words: String, values: &[(&str, &str)]) -> Lever {
+        let set = |(key, value): &(&str, &str)| Set::new(format!("{}.{key}", self.path), *value);
+        let has_amount = values.iter().any(|(_, it)| it.contains(char::is_control));
+        Lever {
+            key: key.to_owned(),
+            owner: self.name.clone(),
+            words,
+            sets: values.iter().map(set).collect(),
+            motion: if has_amount {
+                Motion::Add
+            } else {
+                Motion::Switch
+            },
+            places: self.places.clone(),
+            prior: 0.7,
+            drawback: None,
+        }
+    }
+}
+
+impl Lever {
+    fn tried_at(self, prior: f64) -> Self {
+        Self { prior, ..self }
+    }
+
+    fn scaling(self) -> Self {
+        let motion = Motion::Scale;
+        Self { motion, ..self }
+    }
+
+    fn but(self, drawback: impl Into<Option<Drawback>>) -> Self {
+        let drawback = drawback.into();
+        Self { drawback, ..self }
+    }
+}
+
+/// Whether a service is a database whose instances do not replicate: it has a store, or `contention`.
+fn keeps_data(model: &Model, name: &str) -> bool {
+    let mut services = model.services.iter().enumerate();
+    services.any(|(at, it)| {
+        let has_data =
+            it.contention.is_some() || model.stores.iter().any(|store| store.owner == at);
+        it.name == name && it.instances == 1 && has_data
+    })
+}
+
+/// The services that are called with a policy.
+fn called_with(model: &Model, policy: usize) -> Vec<String> {
+    let workloads = model.workloads.iter().map(|it| (it.target, it.policy));
+    let calls = model
+        .services
+        .iter()
+        .flat_map(steps)
+        .filter_map(|step| match step {
+            Step::Call { target, policy, .. } => Some((*target, *policy)),
+            _ => None,
+        });
+    let own = workloads.chain(calls).filter(|(_, it)| *it == Some(policy));
+    let services = own.map(|(target, _)| target.service).unique();
+    services.map(|at| model.services[at].name.clone()).collect()
+}
+
+/// A call or a workload, as it is written.
+pub(crate) struct CallPath {
+    pub(crate) path: String,
+    pub(crate) target: String,
+    has_policy: bool,
+}
+
+/// Those of all workloads, and of all services but third parties.
+pub(crate) fn call_paths(loaded: &Loaded) -> Vec<CallPath> {
+    fn within(value: &Value, path: &str, found: &mut Vec<CallPath>) {
+        let target = value
+            .get("call")
+            .or(value.get("target"))
+            .and_then(Value::as_str);
+        found.extend(target.map(|target| CallPath {
+            path: path.to_owned(),
+            target: target.to_owned(),
+            has_policy: value.get("policy").is_some(),
+        }));
+        for (key, inner) in value.as_object().into_iter().flatten() {
+            within(inner, &format!("{path}.{key}"), found);
+        }
+        for (at, inner) in value.as_array().into_iter().flatten().enumerate() {
+            within(inner, &format!("{path}.{at}"), found);
+        }
+    }
+    let mut found = Vec::new();
+    for Owner { path, .. } in Owner::all(&loaded.model) {
+        if path.starts_with("services.") || path.starts_with("workloads.") {
+            within(
+                &loaded.sources.json(&path).unwrap_or_default(),
+                &path,
+                &mut found,
+            );
+        }
+    }
+    found
+}

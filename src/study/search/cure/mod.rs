@@ -1,0 +1,22 @@
+//! The one search for what to change in a model. No rule says when a change helps: all are tried.
+//!
+//! `levers` lists what can be changed, and `suspects` orders that by where a run has had trouble. A `change` is some
+//! levers, each moved by a factor. `search` tries them by any measure of harm, and ranks them by their `price`.
+//! `objectives` is the measure and the confirmation for a model as it is written.
+
+mod amount;
+mod change;
+mod levers;
+mod objectives;
+mod price;
+mod search;
+mod side_effects;
+mod suspects;
+
+pub(crate) use change::{Change, Lever, listed};
+pub(crate) use levers::{call_paths, moved, places_of};
+pub use objectives::{CurePlan, cure};
+pub(crate) use price::Hardware;
+pub(crate) use search::{Budget, Outcome, Search};
+pub(crate) use side_effects::{CommonCases, slower};
+pub(crate) use suspects::Suspects;

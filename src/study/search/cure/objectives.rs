@@ -1,0 +1,478 @@
+//! The cures of a model that misses its objectives as it is written: searched on a seed that fails, and confirmed on
+//! fresh ones.
+
+use super::change::{Change, Drawback, Motion};
+use super::price::{self, DRAWBACK, Hardware};
+use super::search::{Budget, Found, Outcome, Search};
+use super::side_effects::{CommonCases, slower};
+use super::suspects::Suspects;
+use crate::StudyError;
+use crate::measure::explain::{Cure, CureOutcome, CureSearch, CuredFigure, NoHelp};
+use crate::measure::objectives::{Judged, Judgement, Objective, objectives_of};
+use crate::measure::wanted::Wanted;
+use crate::record::RunRecord;
+use crate::search::advice::{Advice, ModelFile};
+use crate::search::assumptions::try_ends;
+use crate::trials::bench::{Bench, SEARCHING};
+use crate::trials::progress::Progress;
+use crate::trials::quantity::{significant, written};
+use crate::trials::variant::Variant;
+use clock::Duration;
+use itertools::Itertools;
+use model::{Dimension, Loaded, Set, Template};
+
+const BUDGET: Budget = Budget {
+    usual: 75_000_000,
+    most: 700_000_000,
+};
+/// The events of one try, of a confirmation, of other assumed values, and of a run that is also made longer.
+const OF_A_TRY: u64 = 60_000;
+const OF_A_CONFIRMATION: u64 = 8_000_000;
+const OF_ASSUMPTIONS: u64 = 10_000_000;
+const SHORT: u64 = 500_000;
+/// A changed model may take so many times today's events, and the second number more.
+const EXPLODES: (u64, u64) = (8, 300_000);
+const MOST_CURES: usize = 3;
+/// A cure with so much more burden than the first is not shown.
+const FAR_WORSE: f64 = 4.5;
+/// A model without objectives is held to this availability.
+const AVAILABLE: f64 = 0.999;
+/// A share without an objective may get worse by this much.
+const LEEWAY: f64 = 0.01;
+/// Without an objective for it, users wait longer if the p99 rises by this factor and these milliseconds.
+const LONGER: (f64, f64) = (2.0, 500.0);
+/// What people raise or add first.
+const OBVIOUS: [&str; 6] = [
+    "instances",
+    "workers",
+    "attempts",
+    "retry",
+    "timeout",
+    "size",
+];
+
+/// The settings of a search for cures.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct CurePlan {
+    /// Does not try other values than the assumed ones.
+    pub as_assumed: bool,
+}
+
+/// Searches for cures of the model that a template has `loaded` with the sets of `file`, and of which `run` is a run.
+///
+/// The result is the same for any number of threads. If `progress` requests a stop, it has the cures that were confirmed.
+///
+/// # Errors
+/// Only those of any run.
+pub fn cure(
+    template: &Template,
+    loaded: &Loaded,
+    file: ModelFile<'_>,
+    run: &RunRecord,
+    plan: &CurePlan,
+    progress: &Progress,
+) -> Result<(Vec<Cure>, CureSearch), StudyError> {
+    let bench = Bench::new(template, file.sets, None, progress);
+    let events = (run.events / u64::from(run.replications.max(1))).max(1);
+    let mut found = (Vec::new(), CureSearch::default());
+    match fill(&mut found, bench.clone(), (loaded, file), run, events, plan) {
+        Err(StudyError::Stopped) => found.1.outcome = CureOutcome::Unfinished,
+        other => other?,
+    }
+    progress.reserve_at_most(Duration::ZERO);
+    (found.1.runs, found.1.violations) = (bench.runs(), bench.violations());
+    Ok(found)
+}
+
+/// After an error, the cures are those that were confirmed until then.
+fn fill(
+    (cures, record): &mut (Vec<Cure>, CureSearch),
+    mut bench: Bench<'_>,
+    (loaded, file): (&Loaded, ModelFile<'_>),
+    run: &RunRecord,
+    events: u64,
+    plan: &CurePlan,
+) -> Result<(), StudyError> {
+    let most = (OF_A_CONFIRMATION / events).clamp(4, 32) as u32;
+    let mut today = bench.variant(loaded.model.clone(), 0)?;
+    bench.run([&mut today], 4, None)?;
+    bench.guards = guards(&today);
+    let judgement = bench.confirm(&mut today, (4, most), |_, _| false)?;
+    record.replications = today.runs.len() as u32;
+    record.has_objectives = !objectives_of(&loaded.model).is_empty();
+    let Some(worst) = judgement
+        .shown()
+        .into_iter()
+        .next()
+        .filter(|_| !judgement.holds())
+    else {
+        record.outcome = CureOutcome::NotNeeded;
+        return Ok(());
+    };
+    let uncapped = bench.clone();
+    bench.options.limits.events = EXPLODES.0 * events + EXPLODES.1;
+    bench.options.limits.steps_at_one_instant = bench.options.limits.events;
+    let trial = Trial {
+        bench: &bench,
+        uncapped: &uncapped,
+        loaded,
+        today,
+        judgement,
+        most,
+        is_short: events < SHORT,
+    };
+    let (seeds, metric) = (
+        trial.failing_seeds((OF_A_TRY / events).clamp(1, 4) as u32)?,
+        worst.objective.metric(),
+    );
+    let measure = |sets: &[Set]| {
+        let variant = trial.run(sets, seeds.clone())?;
+        Ok(variant.map(|it| Outcome {
+            harm: bench.judge(&it).harm(),
+            burden: trial
+                .side_effects(&it)
+                .iter()
+                .map(|(burden, _)| burden)
+                .sum(),
+            figure: it.mean(&metric),
+        }))
+    };
+    let suspects = Suspects::of(run);
+    let mut search = Search::new((&bench, loaded), &suspects, &measure, BUDGET);
+    let found = search.run();
+    (record.tried, record.untried) = (search.count() as u32, search.untried as u32);
+    let found = found?;
+    if let Some(today) = measure(&[])? {
+        record.no_help = no_help(&search.singles, &found, today, &worst.objective);
+    }
+    let (mut cases, mut ranked) = (
+        CommonCases::new(&uncapped, loaded),
+        Vec::<(f64, Cure)>::new(),
+    );
+    for next in &found {
+        let holds = ranked.iter().filter(|(_, it)| it.holds).count();
+        let is_late = holds >= MOST_CURES && ranked[0].0 <= next.burden
+            || holds > 0 && ranked[0].0 + FAR_WORSE < next.burden;
+        // Of those that are not enough, only the best is shown, and what hides failures only beside that.
+        let is_wanted = if next.change.hides() {
+            holds == 0
+        } else {
+            next.holds() || ranked.is_empty()
+        };
+        if is_late || !is_wanted {
+            continue;
+        }
+        let Some((change, mut cure)) = trial.confirmed(next)? else {
+            continue;
+        };
+        let worse = cases.of_change(&change)?;
+        let is_unprotected = change.drawbacks().contains(&Drawback::Unprotected);
+        if worse
+            .as_ref()
+            .is_some_and(|it| it.is_calm || is_unprotected)
+        {
+            continue;
+        }
+        let sets = change.sets();
+        let doubts = worse.iter().count() + usize::from(!cure.is_sure);
+        let last = f64::from(!cure.holds) + 2.0 * f64::from(change.hides());
+        cure.drawbacks.extend(worse.map(|it| it.words));
+        cure.advice = Advice::new(file, &change.folded(&bench), |_| true);
+        cure.price = bench
+            .model(&sets)
+            .map(|it| Hardware::between(loaded, &it, &suspects).price)
+            .unwrap_or_default();
+        if cure.holds {
+            cure.not_if = trial.not_if(&sets, plan, &mut record.warnings)?;
+        }
+        ranked.push((next.burden + DRAWBACK * doubts as f64 + 1e3 * last, cure));
+        ranked.sort_by(|a, b| a.0.total_cmp(&b.0));
+        let shown = ranked
+            .iter()
+            .filter(|(_, it)| it.holds || !ranked[0].1.holds);
+        *cures = shown.take(MOST_CURES).map(|(_, it)| it.clone()).collect();
+    }
+    record.warnings.dedup();
+    record.outcome = match cures.first() {
+        Some(first) if first.holds && !first.hides => CureOutcome::Found,
+        Some(_) => CureOutcome::NotEnough,
+        None => CureOutcome::NothingHelps,
+    };
+    Ok(())
+}
+
+/// Limits for the shares that have no objective. What fails today may be degraded instead, and so may some
+/// answers that only just come in time.
+fn guards(today: &Variant<'_>) -> Vec<Objective> {
+    let (model, mut all) = (&today.model, Vec::new());
+    let has_objectives = !objectives_of(model).is_empty();
+    for (at, workload) in model.workloads.iter().enumerate() {
+        let (name, slo) = (&workload.name, model.slo.of_workload(at));
+        let mean = |figure: &str| today.mean(&format!("{name}.{figure}")).unwrap_or(0.0);
+        let least = if has_objectives {
+            mean("availability") - LEEWAY
+        } else {
+            AVAILABLE
+        };
+        // A workload of a lower priority is there to be shed.
+        let is_first = model
+            .workloads
+            .iter()
+            .all(|it| it.priority >= workload.priority);
+        let is_shared = has_objectives && slo.latency.is_empty() && slo.degraded.is_none();
+        if slo.availability.is_none() && least > 0.0 && is_first && !is_shared {
+            all.push(Objective::share(
+                name,
+                "availability",
+                significant(least, 3),
+            ));
+        }
+        let most = mean("degraded") + 1.5 * (1.0 - mean("availability")) + LEEWAY;
+        if slo.degraded.is_none() && most < 1.0 {
+            all.push(Objective::share(name, "degraded", significant(most, 3)));
+        }
+    }
+    all
+}
+
+/// Obvious changes that leave nearly all of the harm, each at its best amount.
+fn no_help(
+    singles: &[Found],
+    helpful: &[Found],
+    today: Outcome,
+    objective: &Objective,
+) -> Vec<NoHelp> {
+    let is_obvious = |it: &&Found| match &it.change.0[..] {
+        [step] => {
+            let is_more = step.factor > 1.0
+                || step.lever.motion != Motion::Scale
+                    && step.lever.is_plain()
+                    && step.lever.sets[0].value != "null";
+            is_more && OBVIOUS.contains(&step.lever.key.rsplit('.').next().unwrap_or_default())
+        }
+        _ => false,
+    };
+    let obvious = Vec::from_iter(singles.iter().filter(is_obvious));
+    let is_useless = |it: &&&Found| {
+        let mut same = obvious
+            .iter()
+            .copied()
+            .chain(helpful)
+            .filter(|other| other.change.includes(&it.change));
+        same.all(|other| other.outcome.harm > 0.9 * today.harm)
+    };
+    let useless = obvious
+        .iter()
+        .filter(is_useless)
+        .unique_by(|it| it.change.0[0].lever.key.clone());
+    let shown = useless.take(MOST_CURES).map(|it| NoHelp {
+        change: it.change.words(),
+        settings: crate::search::advice::settings(&it.change.sets()),
+        objective: objective.clone(),
+        before: today.figure,
+        after: it.outcome.figure,
+    });
+    shown.collect()
+}
+
+/// Today's model on fresh seeds, to hold changes against.
+struct Trial<'a> {
+    /// It ends runs that explode; the second one is for runs of other lengths.
+    bench: &'a Bench<'a>,
+    uncapped: &'a Bench<'a>,
+    loaded: &'a Loaded,
+    today: Variant<'a>,
+    judgement: Judgement,
+    /// The most replications of a confirmation.
+    most: u32,
+    is_short: bool,
+}
+
+impl<'a> Trial<'a> {
+    fn run(
+        &self,
+        sets: &[Set],
+        numbers: std::ops::Range<u32>,
+    ) -> Result<Option<Variant<'a>>, StudyError> {
+        let Some(model) = self.bench.model(sets) else {
+            return Ok(None);
+        };
+        let scaled = model.services.iter().filter(|it| it.autoscale.is_some());
+        let names = Vec::from_iter(scaled.map(|it| format!("services.{}.instances.mean", it.name)));
+        let wanted = Wanted::USERS.and(names.iter().map(String::as_str));
+        let mut variant = self.bench.variant_of(model, numbers.start, wanted)?;
+        self.bench.run([&mut variant], numbers.len() as u32, None)?;
+        Ok(Some(variant))
+    }
+
+    /// Replications of the search that show at least half of the harm: so many, or more if failures are rare.
+    fn failing_seeds(&self, mut count: u32) -> Result<std::ops::Range<u32>, StudyError> {
+        loop {
+            for block in 0..4 {
+                let seeds = SEARCHING + block * count..SEARCHING + (block + 1) * count;
+                let variant = self.run(&[], seeds.clone())?;
+                let is_bad = variant
+                    .is_some_and(|it| self.bench.judge(&it).harm() >= self.judgement.harm() / 2.0);
+                if is_bad || count >= self.most {
+                    return Ok(seeds);
+                }
+            }
+            count *= 4;
+        }
+    }
+
+    /// What a changed model does that no objective limits; each with its burden.
+    fn side_effects(&self, changed: &Variant<'_>) -> Vec<(f64, String)> {
+        let (model, mut all) = (&self.loaded.model, Vec::new());
+        let both = |metric: String| self.today.mean(&metric).zip(changed.mean(&metric));
+        for (at, workload) in model.workloads.iter().enumerate() {
+            let (name, slo) = (&workload.name, model.slo.of_workload(at));
+            if let Some((old, new)) = both(format!("{name}.latency.p99"))
+                && new > (LONGER.0 * old).max(old + LONGER.1)
+                && slo.latency.is_empty()
+            {
+                let burden = DRAWBACK / 2.0 + libm::log2(new / old.max(LONGER.1)) / 2.0;
+                let [old, new] = [old, new].map(|it| written(Dimension::Duration, it, 2));
+                all.push((
+                    burden,
+                    format!("`{name}` waits longer: a p99 of {new} instead of {old}"),
+                ));
+            }
+            if let Some((old, new)) = both(format!("{name}.degraded"))
+                && new > old + LEEWAY
+                && slo.degraded.is_none()
+            {
+                let [old, new] = [old, new].map(|it| significant(100.0 * it, 2));
+                all.push((
+                    DRAWBACK,
+                    format!("{new} % of the answers of `{name}` are degraded instead of {old} %"),
+                ));
+            }
+        }
+        let services = model.services.iter().zip(&changed.model.services);
+        for (before, after) in
+            services.filter(|(before, after)| before.max_instances() == after.max_instances())
+        {
+            if let Some((old, new)) = both(format!("services.{}.instances.mean", before.name))
+                && new > old + 0.5
+                && before.instances == after.instances
+            {
+                let words = format!(
+                    "`{}` has {new:.1} instances on average instead of {old:.1}",
+                    before.name
+                );
+                all.push((price::of_hardware(new - old), words));
+            }
+        }
+        all
+    }
+
+    /// The first amount of a change that holds on fresh seeds; the next one if only that also holds with slower work.
+    /// `None` if it does not even help there.
+    fn confirmed(&self, found: &Found) -> Result<Option<(Change, Cure)>, StudyError> {
+        let spares = found.spares.iter().filter(|_| found.holds());
+        let (mut best, mut held) = (None::<(Change, Cure)>, 0);
+        for change in std::iter::once(&found.change).chain(spares) {
+            let Some(cure) = self.tested(change)? else {
+                continue;
+            };
+            let level = |it: &Cure| (it.holds, it.is_sure, it.holds_slower);
+            held += usize::from(cure.is_sure);
+            if best
+                .as_ref()
+                .is_none_or(|(_, best)| level(&cure) > level(best))
+            {
+                best = Some((change.clone(), cure));
+            }
+            if held >= 2
+                || best
+                    .as_ref()
+                    .is_some_and(|(_, it)| it.is_sure && it.holds_slower)
+            {
+                break;
+            }
+        }
+        Ok(best)
+    }
+
+    fn tested(&self, change: &Change) -> Result<Option<Cure>, StudyError> {
+        let (bench, sets) = (self.bench, change.sets());
+        let Some(mut variant) = self.run(&sets, 0..4)? else {
+            return Ok(None);
+        };
+        let judgement = bench.confirm(&mut variant, (4, self.most), |_, _| false)?;
+        if judgement.harm() > 0.9 * self.judgement.harm() {
+            return Ok(None);
+        }
+        let longer = if self.is_short {
+            self.uncapped.prolong(&variant, &judgement)?
+        } else {
+            None
+        };
+        let holds = judgement.holds() && longer.is_none_or(|(_, it)| it.holds());
+        let slowed = [&sets[..], &[slower(self.loaded)]].concat();
+        let slowed = if holds {
+            self.run(&slowed, 0..2)?
+        } else {
+            None
+        };
+        let figure = |(before, after): (&Judged, &Judged)| {
+            let is_shown = !before.is_implied || before.is_shown() || after.is_shown();
+            is_shown.then(|| CuredFigure {
+                objective: after.one.objective.clone(),
+                before: before.one.value,
+                after: after.one.value,
+                was: before.one.verdict,
+                verdict: after.one.verdict,
+            })
+        };
+        let pairs = judgement.each.iter().filter_map(|after| {
+            let mut before = self.judgement.each.iter();
+            Some((
+                before.find(|it| it.one.objective == after.one.objective)?,
+                after,
+            ))
+        });
+        let measured = self
+            .side_effects(&variant)
+            .into_iter()
+            .map(|(_, words)| words);
+        Ok(Some(Cure {
+            change: change.words(),
+            holds,
+            is_sure: holds && judgement.is_met(),
+            holds_slower: slowed.is_some_and(|it| bench.judge(&it).holds()),
+            hides: change.hides(),
+            figures: pairs.filter_map(figure).collect(),
+            replications: variant.runs.len() as u32,
+            drawbacks: change
+                .drawback_words()
+                .into_iter()
+                .chain(measured)
+                .collect(),
+            ..Cure::default()
+        }))
+    }
+
+    /// The assumed values with which a cure misses the objectives.
+    fn not_if(
+        &self,
+        sets: &[Set],
+        plan: &CurePlan,
+        warnings: &mut Vec<String>,
+    ) -> Result<Vec<String>, StudyError> {
+        let all = self.loaded.sources.assumptions().iter();
+        let open = Vec::from_iter(all.filter(|it| sets.iter().all(|set| set.path != it.path())));
+        let mut found = Vec::new();
+        let budget = (!plan.as_assumed).then_some(OF_ASSUMPTIONS);
+        warnings.extend(try_ends(self.bench, &open, budget, |end| {
+            let variant = self.run(&[&end.sets(), sets].concat(), 0..2)?;
+            if variant.is_some_and(|it| !self.bench.judge(&it).holds()) {
+                found.push(Set::new(end.path(), end.value).to_string());
+            }
+            Ok(())
+        })?);
+        Ok(found)
+    }
+}

@@ -1,0 +1,122 @@
+//! What a change costs. A search exploits whatever is free, so all that makes a machine larger has a price.
+
+use super::change::{Change, Drawback, Motion};
+use super::suspects::Suspects;
+use crate::measure::explain::Price;
+use crate::measure::topology::steps;
+use crate::search::price;
+use itertools::Itertools;
+use model::{Loaded, Model, Scheduling, Service, Step};
+
+/// Burdens are points on one scale. Any hardware costs 1, and each doubling of it 1 more.
+pub(super) const DRAWBACK: f64 = 2.5;
+const REPEATS: f64 = 0.8;
+const LAST_RESORT: f64 = 6.0;
+const FURTHER_CLAUSE: f64 = 0.5;
+const NEW_MECHANISM: f64 = 0.15;
+/// Times the square of the doublings of an amount.
+const FAR: f64 = 0.05;
+/// Larger instances are a little cheaper than more of them. Memory, and room that an autoscaler may not use, count half.
+const LARGER: f64 = 0.9;
+const HALF: f64 = 0.5;
+const MIB: f64 = 1_048_576.0;
+
+/// What a changed model needs beyond today's.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Hardware {
+    pub(crate) price: Price,
+    /// All of it, in instances and nodes of today's sizes.
+    pub(super) size: f64,
+}
+
+impl Hardware {
+    pub(crate) fn between(today: &Loaded, new: &Model, suspects: &Suspects) -> Self {
+        let (old, mut it) = (&today.model, Self::default());
+        it.price.cost = Some(0.0);
+        for (at, (before, after)) in old.services.iter().zip(&new.services).enumerate() {
+            let more = |of: fn(&Service) -> u32| of(after).saturating_sub(of(before));
+            let always = more(Service::initial_instances);
+            let added = always.max(more(Service::max_instances));
+            let count = f64::from(after.initial_instances().max(1));
+            it.price.instances += added;
+            it.size += f64::from(always) + HALF * f64::from(added - always);
+            // On a node with cores, the node is what is paid for.
+            let is_priced = !old.shares_cores(at) && has_cores(before, suspects);
+            let cores = (after.cores() - before.cores()).max(0.0) * f64::from(is_priced);
+            let growth = cores / before.cores();
+            it.price.cores += count * cores;
+            it.size += LARGER * count * growth;
+            if let Some((before, after)) = before.memory.zip(after.memory) {
+                let more = after.limit.saturating_sub(before.limit) as f64;
+                it.price.memory_mib += count * more / MIB;
+                it.size += HALF * count * more / before.limit as f64;
+            }
+            let each = price(today, before).or(old.needs_room(at).then_some(0.0));
+            it.charge(f64::from(added) + count * growth, each);
+        }
+        for (at, zone) in new.zones.iter().enumerate() {
+            let before = old.zones.get(at).and_then(|it| it.nodes).unwrap_or(0);
+            let count = zone.nodes.unwrap_or(0);
+            let added = count.saturating_sub(before);
+            let [was, is] = [
+                old.node_size(at.min(old.zones.len() - 1)),
+                new.node_size(at),
+            ];
+            let cores = was.cores.zip(is.cores).map(|(was, is)| (is - was).max(0.0));
+            let memory = was.memory.zip(is.memory);
+            let memory = memory.map_or(0.0, |(was, is)| is.saturating_sub(was) as f64);
+            let growth = cores.zip(was.cores).map_or(0.0, |(more, was)| more / was)
+                + HALF * memory / was.memory.unwrap_or(1) as f64;
+            it.price.nodes += added;
+            it.price.cores += f64::from(count) * cores.unwrap_or(0.0);
+            it.price.memory_mib += f64::from(count) * memory / MIB;
+            it.size += f64::from(added) + LARGER * f64::from(count) * growth;
+            it.charge(f64::from(added) + f64::from(count) * growth, is.price);
+        }
+        it
+    }
+
+    /// A larger machine costs in proportion.
+    fn charge(&mut self, count: f64, each: Option<f64>) {
+        if count > 0.0 {
+            let sum = self.price.cost.zip(each);
+            self.price.cost = sum.map(|(sum, each)| sum + count * each);
+        }
+    }
+}
+
+/// Whether a service has `cores`, or workers that stand for cores because they mostly compute.
+fn has_cores(service: &Service, suspects: &Suspects) -> bool {
+    let computes = steps(service).any(|step| matches!(step, Step::Compute(_)));
+    service.scheduling != Scheduling::Fcfs || computes && suspects.computes(&service.name)
+}
+
+/// Of so many instances or nodes.
+pub(super) fn of_hardware(size: f64) -> f64 {
+    if size > 0.0 {
+        1.0 + libm::log2(1.0 + size)
+    } else {
+        0.0
+    }
+}
+
+/// Of a change apart from its hardware: its drawbacks, and its size.
+pub(super) fn of_change(change: &Change) -> f64 {
+    let drawbacks = change.drawbacks().map(|it| match it {
+        Drawback::Repeats => REPEATS,
+        Drawback::Effort(_) => DRAWBACK,
+        Drawback::Unprotected | Drawback::Hides => LAST_RESORT,
+    });
+    // The same step at several owners counts once.
+    let steps = change
+        .0
+        .iter()
+        .unique_by(|step| &step.lever.key)
+        .map(|step| {
+            let is_new = step.lever.motion != Motion::Scale;
+            FAR * libm::log2(step.factor).powi(2)
+                + NEW_MECHANISM * (f64::from(is_new) + 1.0 - step.lever.prior)
+        });
+    let clauses = change.clauses().len().saturating_sub(1) as f64;
+    drawbacks.chain(steps).sum::<f64>() + FURTHER_CLAUSE * clauses
+}

@@ -1,0 +1,167 @@
+//! What a cure does beside curing: in calm, under the common faults, and with slower work.
+
+use super::change::Change;
+use crate::StudyError;
+use crate::measure::objectives::Harm;
+use crate::measure::wanted::Wanted;
+use crate::search::catalogue::{Entry, Level, Stage, Way, surging};
+use crate::trials::bench::Bench;
+use crate::trials::evaluate::fill;
+use crate::trials::quantity::number;
+use itertools::Itertools;
+use model::{Loaded, Place, Set};
+
+use std::collections::BTreeMap;
+
+/// A real processor drifts by so much within an hour.
+const SLOWER: f64 = 1.2;
+/// The faults at so many of the services that a change concerns are tried.
+const SERVICES: usize = 2;
+/// A change is worse if it loses this share of the answers more: in calm, and under a fault.
+const WORSE: (f64, f64) = (0.005, 0.05);
+const REPLICATIONS: u32 = 2;
+
+/// The change with which all work takes a fifth longer.
+pub(crate) fn slower(loaded: &Loaded) -> Set {
+    let today = loaded.sources.value("run.work").and_then(|it| number(&it));
+    Set::new("run.work", (SLOWER * today.unwrap_or(1.0)).to_string())
+}
+
+/// A case in which users lose more with a change than without it.
+pub(crate) struct Worse {
+    pub(crate) is_calm: bool,
+    pub(crate) words: String,
+}
+
+/// What users lose in a case: the share of requests that get no full answer, and the share of wrong orders and lost
+/// messages.
+type Loss = Option<[f64; 2]>;
+
+/// The common cases of one model, and what has been measured in them.
+pub(crate) struct CommonCases<'a> {
+    bench: &'a Bench<'a>,
+    today: &'a Loaded,
+    stage: Stage,
+    losses: BTreeMap<Vec<(String, String)>, Loss>,
+}
+
+impl<'a> CommonCases<'a> {
+    pub(crate) fn new(bench: &'a Bench<'a>, today: &'a Loaded) -> Self {
+        let (stage, losses) = (Stage::of(today, Level::Mean), BTreeMap::new());
+        Self {
+            bench,
+            today,
+            stage,
+            losses,
+        }
+    }
+
+    pub(super) fn of_change(&mut self, change: &Change) -> Result<Option<Worse>, StudyError> {
+        let places = Vec::from_iter(change.levers().flat_map(|it| it.places.clone()));
+        self.worst(&change.sets(), &places)
+    }
+
+    /// The case that suffers most from these sets, if any does. They act at these services.
+    pub(crate) fn worst(
+        &mut self,
+        sets: &[Set],
+        services: &[String],
+    ) -> Result<Option<Worse>, StudyError> {
+        let (model, bench) = (&self.today.model, self.bench);
+        let surges = Some(surging(model)).filter(|it| !it.is_empty());
+        let mut entries = vec![None];
+        entries.extend(surges.map(|all| Some(Entry::surge(model, &all, 2.0))));
+        let own = services
+            .iter()
+            .filter_map(|name| model.services.iter().position(|it| it.name == *name));
+        for at in own.unique().take(SERVICES) {
+            entries.push(Some(Entry::at(model, Place::Service(at), Way::Slow(5.0))));
+            let lost = (model.services[at].instances > 1)
+                .then(|| Entry::at(model, Place::Instance(at, 0), Way::Silent));
+            entries.extend(lost.map(Some));
+        }
+        let keys = |entry: &Option<Entry>| {
+            let staged = self.stage.passing(
+                entry.as_ref(),
+                self.stage.onset,
+                self.stage.brief(model, entry.as_ref()),
+            );
+            [&[][..], sets].map(|own| {
+                Vec::from_iter(
+                    own.iter()
+                        .chain(&staged)
+                        .map(|it| (it.path.clone(), it.value.clone())),
+                )
+            })
+        };
+        let keys = Vec::from_iter(entries.iter().map(keys));
+        fill(
+            &mut self.losses,
+            keys.as_flattened(),
+            bench.progress,
+            |key| {
+                loss(
+                    bench,
+                    &Vec::from_iter(key.iter().map(|(path, value)| Set::new(path, value))),
+                )
+            },
+        )?;
+        let worse = entries.iter().zip(&keys).filter_map(|(entry, [old, new])| {
+            let (old, new) = self.losses[old].zip(self.losses[new])?;
+            let least = if entry.is_none() { WORSE.0 } else { WORSE.1 };
+            let when = entry.as_ref().map_or("without any fault".to_owned(), |it| {
+                format!("under `{}`", it.label())
+            });
+            let (what, old, new) = match [new[0] - old[0], new[1] - old[1]] {
+                [_, more] if more > WORSE.0 => ("orders or messages are lost", old[1], new[1]),
+                [more, _] if more > least => ("requests get no full answer", old[0], new[0]),
+                _ => return None,
+            };
+            let words = format!(
+                "{when}, {:.1} % of the {what} instead of {:.1} %",
+                100.0 * new,
+                100.0 * old
+            );
+            Some((
+                new - old,
+                Worse {
+                    is_calm: entry.is_none(),
+                    words,
+                },
+            ))
+        });
+        let order = |a: &(f64, Worse), b: &(f64, Worse)| {
+            a.1.is_calm.cmp(&b.1.is_calm).then(a.0.total_cmp(&b.0))
+        };
+        Ok(worse.max_by(order).map(|(_, it)| it))
+    }
+}
+
+fn loss(bench: &Bench<'_>, sets: &[Set]) -> Result<Loss, StudyError> {
+    let Some(model) = bench.model(sets) else {
+        return Ok(None);
+    };
+    let mut variant = bench.variant_of(model, 0, Wanted::USERS)?;
+    bench.run([&mut variant], REPLICATIONS, None)?;
+    let (mut issued, mut full) = (0.0, 0.0);
+    // What is shed on purpose, so that others get through, is not counted.
+    let workloads = &variant.model.workloads;
+    let first = workloads.iter().map(|it| it.priority).min();
+    for workload in workloads.iter().filter(|it| Some(it.priority) == first) {
+        let mean = |figure: &str| {
+            variant
+                .mean(&format!("{}.{figure}", workload.name))
+                .unwrap_or(0.0)
+        };
+        issued += mean("issued");
+        full += mean("issued") * (mean("availability") - mean("degraded") / 2.0);
+    }
+    let harms = variant
+        .metrics()
+        .iter()
+        .filter(|it| matches!(it.harm(), Some((_, Harm::Wrong | Harm::Lost))));
+    let harm = harms
+        .filter_map(|it| variant.mean(&it.name))
+        .fold(0.0, f64::max);
+    Ok((issued > 0.0).then(|| [1.0 - full / issued, harm]))
+}
