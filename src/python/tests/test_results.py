@@ -62,11 +62,28 @@ def test_a_notebook_shows_verdicts_and_charts_but_no_markup_of_the_model(shop: M
     assert run.charts["latency"].png.startswith(b"\x89PNG")
 
 
+def test_a_cure_can_be_applied() -> None:
+    slow = Model.from_dict(
+        {
+            "run": {"duration": "10s"},
+            "slo": {"availability": "99%"},
+            "policies": {"hasty": [{"timeout": "20ms"}]},
+            "services": {"api": {"workers": 9, "endpoints": {"get": [{"compute": "30ms"}]}}},
+            "workloads": {
+                "u": {"target": "api.get", "policy": "hasty", "closed": {"users": 2}},
+            },
+        }
+    )
+    settings = slow.explain().cures[0]["settings"]
+    assert list(settings) == ["policies.hasty.timeout"]
+    assert slow.with_(settings).run()["u.availability"].mean == 1
+
+
 def test_the_command_reads_a_saved_run(shop: Model, command: Command) -> None:
     run = shop.run()
     assert run.save() == Path("output/shop")
-    explained = command("explain", "output/shop", "--format", "json").stdout
-    assert json.loads(explained) == run.explain().data == shop.explain().data
+    explained = command("explain", "output/shop", "--no-cures", "--format", "json").stdout
+    assert json.loads(explained) == run.explain().data == shop.explain(no_cures=True).data
     assert "<title>Monday" in run.report("Monday")
 
 

@@ -31,11 +31,11 @@ ONLY_OF_THE_COMMAND = {"replay", "scenarios", "synthetic", "validate"}
 ONLY_OF_THE_PAGE = {"complete", "edit", "outline", "view"}
 #: Arguments that are no keys of a request.
 OWN = {"self", "experiment", "new", "load", "threads", "progress", "client", "out"}
-#: Keys that have no argument: models stand for those of settings, and `explain` tries no ranges.
+#: Keys that have no argument: models stand for those of settings; `explain` has those of `run`.
 HIDDEN = {
     "compare": {"with", "settings"},
     "change": {"others", "with", "settings"},
-    "explain": {"as_assumed"},
+    "explain": {"run"},
 }
 
 
@@ -59,7 +59,7 @@ def by_question(command: Command, schema: str, union: str) -> dict[str, dict[str
 def test_arguments_and_defaults(command: Command, question: str) -> None:
     requests = by_question(command, "message", "Request")
     assert requests.keys() == QUESTIONS.keys() | ONLY_OF_THE_COMMAND | ONLY_OF_THE_PAGE
-    keys = requests["run" if question == "explain" else question]
+    keys = requests[question] | (requests["run"] if question == "explain" else {})
     expected = {
         key: it["default"] for key, it in keys.items() if key not in HIDDEN.get(question, ())
     }

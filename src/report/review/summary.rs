@@ -107,9 +107,9 @@ Some(_) => {
                 let causes = causes
                     .map(|causes| format!(" ({causes})"))
                     .unwrap_or_default();
-                format!("It misses them under the faults that the model describes{causes}.")
+                format!("It misses its objectives under the faults that the model describes{causes}.")
             }
-            Concern::Deployments => "It misses them while new versions are deployed.".to_owned(),
+            Concern::Deployments => "It misses its objectives while new versions are deployed.".to_owned(),
         })
     });
     let first = [fails_in_calm(record), depends].into_iter().flatten();

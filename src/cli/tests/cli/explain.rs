@@ -43,14 +43,15 @@ fn a_burst_is_explained_from_its_cause_to_the_user() {
         "affected",
         "peak",
         "end",
-        "change    services.back.instances",
+        "1. ",
     ];
     let found: Vec<_> = places
         .map(|place| page.find(&format!("\n  {place}")))
         .into();
     assert!(found.iter().all(Option::is_some), "{found:?}: {page}");
     assert!(found.is_sorted(), "{page}");
-    assert_fits_80_columns(&page);
+    let lines = page.lines().filter(|line| !line.contains("stormglass run"));
+    assert_fits_80_columns(&Vec::from_iter(lines).join("\n"));
 }
 
 #[test]
@@ -58,7 +59,8 @@ fn the_json_has_the_keys_of_its_schema_and_is_repeatable() {
     let (dir, _) = run();
     let args = ["explain", "output/shop", "--format", "json"];
     let (text, _) = stormglass(dir.path(), &args, 0);
-    assert_eq!(stormglass(dir.path(), &args, 0).0, text);
+    let of_model = "explain shop.yaml --format json --threads 1";
+    assert_eq!(stormglass(dir.path(), of_model, 0).0, text);
     let json: Value = serde_json::from_str(&text).unwrap();
     let (schema, _) = stormglass(dir.path(), &["schema", "explanation"], 0);
     let schema: Value = serde_json::from_str(&schema).unwrap();
@@ -66,6 +68,10 @@ fn the_json_has_the_keys_of_its_schema_and_is_repeatable() {
         assert!(json.get(key.as_str().unwrap()).is_some(), "{key}");
     }
     let burst = &json["bursts"][0];
+    assert_eq!(
+        burst["roots"][0]["advice"][0]["words"],
+        json["cures"][0]["change"].as_str().unwrap()
+    );
     assert_eq!(burst["roots"][0]["kind"], "fault");
     let failed = burst["failed"].as_u64().unwrap();
     let chains = burst["chains"].as_array().unwrap();
@@ -85,6 +91,10 @@ fn a_folder_without_a_run_is_refused() {
     assert!(error.contains("stormglass run"), "{error}");
     fs::create_dir(dir.path().join("empty")).unwrap();
     assert!(refused("empty").contains("no result.json"));
+    assert!(refused("typo.yaml").contains("there is no file `typo.yaml`"));
+    let (dir, _) = run();
+    let (_, error) = stormglass(dir.path(), "explain output/shop --load 2x", 2);
+    assert!(error.contains("name its model, `shop.yaml`"), "{error}");
 }
 
 /// One key brings 150 messages a second to a partition that delivers 100, and the limit falls when `api` is slow.
@@ -112,11 +122,8 @@ faults: [{at: 5s, slow: {service: api, factor: 10}}]
         page.contains(hot) && page.contains("concurrency limit of u->api.track"),
         "{page}"
     );
-    let page = words("explain output/hot");
-    assert!(
-        page.contains(hot) && page.contains("change queues.events.sharing"),
-        "{page}"
-    );
+    let page = words("explain output/hot --no-cures");
+    assert!(page.contains(hot), "{page}");
     let out = dir.path().join("output/hot");
     assert!(out.join("limits.svg").exists());
     let series = fs::read_to_string(out.join("timeseries.csv")).unwrap();

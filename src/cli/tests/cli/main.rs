@@ -10,6 +10,7 @@ mod browser;
 mod capacity;
 mod change;
 mod compare;
+mod cures;
 mod doubts;
 mod explain;
 mod fit;

@@ -304,3 +304,35 @@ fn what_cannot_be_tuned_is_refused() {
         assert!(error.contains(part), "{error}");
     }
 }
+
+/// Any timeout above 50 ms is as good as another, and only more workers change what users get.
+#[test]
+fn of_equal_settings_the_one_nearest_to_today_wins() {
+    let model = EVEN
+        .replace("instances: 8", "instances: 2")
+        .replace("target: api.get", "target: api.get, policy: p")
+        + "policies: {p: [{timeout: 2s}]}\n";
+    let space =
+        "vary: {policies.p.timeout: [60ms, 200ms, 2s, 9s], services.api.workers: [1, 2, 8]}";
+    let found = tune(&model, space, "--minimize users.latency.p95");
+    assert_eq!(
+        found["settings"],
+        json!({"policies.p.timeout": "2s", "services.api.workers": 2})
+    );
+}
+
+/// Three instances are 83 % busy, and eight carry twice the load.
+#[test]
+fn the_winner_is_tried_under_faults() {
+    let model = EVEN.replace("target: api.get", "target: api.get, policy: p")
+        + "policies: {p: [{timeout: 1s}]}\n";
+    let found = tune(&model, INSTANCES, FEWEST);
+    assert_eq!(found["settings"]["services.api.instances"], 3);
+    assert!(
+        found["warnings"]
+            .to_string()
+            .contains("requests get no full answer"),
+        "{}",
+        found["warnings"]
+    );
+}

@@ -274,3 +274,48 @@ c: {<<: *a, i: *i, m: {<<: *m}}
         }
     }
 }
+
+/// A set and its patch give the same model as the text that is written by hand.
+#[test]
+fn sets_add_and_remove() {
+    let text = |policies: &str, service: &str| {
+        format!(
+            "zones: {{a: {{}}}}\npolicies: {{{policies}}}\nservices: {{s: {{{service}endpoints: {{e: []}}}}}}\n\
+             workloads: {{u: {{target: s.e, policy: p, batch: {{size: 1}}}}}}\n"
+        )
+    };
+    let (policy, service) = ("p: [fallback, {timeout: 1s}]", "discovery: health_check, ");
+    let before = text(policy, service);
+    let retry = "p: [fallback, {retry: {attempts: 2}}, {timeout: 1s}]";
+    let second = text(&format!("{policy}, q: []"), service).replace("policy: p", "policy: q");
+    for (sets, after) in [
+        ("policies.p.retry={attempts: 2}", text(retry, service)),
+        ("policies.p.timeout=null", text("p: [fallback]", service)),
+        (
+            "policies.p.fallback=null",
+            text("p: [{timeout: 1s}]", service),
+        ),
+        ("services.s.discovery=null", text(policy, "")),
+        (
+            "services.s.discovery.health_check.healthy=5",
+            text(policy, "discovery: {health_check: {healthy: 5}}, "),
+        ),
+        (
+            "zones.b={nodes: 2}",
+            before.replace("a: {}", "a: {}, b: {nodes: 2}"),
+        ),
+        ("policies.q=[];workloads.u.policy=q", second),
+    ] {
+        let sets = Vec::from_iter(
+            sets.split(';')
+                .map(|set| set.parse::<Set>().expect("a set")),
+        );
+        let model = |text: &str, sets| read(text, "m.yaml", &(), sets).expect("a model").model;
+        assert_eq!(model(&before, &sets), model(&after, &[]), "{sets:?}");
+        let patched = stormglass_model::edited(&before, &sets).expect("a patch");
+        assert_eq!(model(&patched, &[]), model(&after, &[]), "{sets:?}");
+    }
+    let typo = read(&before, "m.yaml", &(), &[Set::new("policies.pp", "[]")]);
+    let report = typo.expect_err("nothing uses it").render(200, false);
+    assert!(report.contains("did you mean `p`?"), "{report}");
+}

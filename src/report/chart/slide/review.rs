@@ -56,7 +56,7 @@ pub(in crate::chart) fn decision(record: &Review) -> Result<Chart, Error> {
     };
     let (concerns, changes) = (summary::concerns(record), summary::changes(record));
     if !concerns.is_empty() {
-        right.item("What is wrong", &concerns[..concerns.len().min(2)]);
+        right.item("What is wrong", &concerns[..concerns.len().min(3)]);
     }
     for (at, (change, notes)) in changes.iter().enumerate() {
         right.item(&format!("{}. {}", at + 1, capital(change)), notes);
@@ -140,12 +140,16 @@ pub(in crate::chart) fn system(record: &Review) -> Option<Result<Chart, Error>> 
             }
         }
     }
-    for (part, at) in parts.iter().zip(&drawing.nodes) {
+    for ((number, part), at) in parts.iter().enumerate().zip(&drawing.nodes) {
         let mut own = record
             .dependencies
             .iter()
             .filter(|it| it.service == part.name && part.kind == NodeKind::Service);
-        let is_needed = own.any(|it| it.effects.iter().any(|effect| effect.failed >= 0.5));
+        let is_entry = links
+            .iter()
+            .any(|(from, to)| *to == number && parts[*from].kind == NodeKind::Workload);
+        let is_needed =
+            is_entry || own.any(|it| it.effects.iter().any(|effect| effect.failed >= 0.5));
         draw_part(
             &sheet,
             part,

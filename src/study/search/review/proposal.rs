@@ -104,9 +104,9 @@ impl Quest<'_> {
         };
         let [usual, most] = [WORK.0, WORK.1].map(|it| (it * setup.effort) as u64);
         let is_allowed = |it: &&Lever| {
-            it.is_plain()
-                && (self.may_grow
-                    || Kind::of(it) != Kind::Capacity && it.key != "redundancy" && it.key != "zone")
+            let grows = Kind::of(it) == Kind::Capacity || it.key == "redundancy";
+            // More zones are against outages, and not a way to get more nodes.
+            it.is_plain() && it.key != "zone" && (self.may_grow || !grows)
         };
         let allows = |levers: &[&Lever]| levers.iter().all(is_allowed);
         let mut search = Search::new(

@@ -190,6 +190,9 @@ impl Walk<'_> {
         };
         let drawback = match path {
             ["instances"] if self.keeps_data => Some(REPLICA),
+            ["quota", "period"] => {
+                Some("Kubernetes sets the period for a whole node, and Linux allows at most 1 s")
+            }
             ["threading"] => Some("the service must be rewritten"),
             ["startup"] => Some("the service must really start faster"),
             ["liveness", ..] if self.whole.get("startup").is_none() => {
@@ -221,7 +224,9 @@ impl Walk<'_> {
             (Some(text), Some(value)) if value > 0.0 && (is_known || is_written) => {
                 let marked = amount(match text.parse::<f64>() {
                     Ok(_) if type_of("Ratio") => format!("{}%", significant(100.0 * value, 6)),
-                    Ok(_) if type_of("number") && value < 2.0 => format!("{value:?}"),
+                    Ok(_) if type_of("number") && value < 2.0 && self.owner.kind != "zone " => {
+                        format!("{value:?}")
+                    }
                     _ => text.to_owned(),
                 });
                 levers
@@ -249,7 +254,10 @@ impl Walk<'_> {
         for other in words.filter(|it| Some(*it) != own && !is_one_sided(it)) {
             let lever = set_to(other);
             levers.push(match other {
-                "none" | "static" if is_written => lever.but(Drawback::Unprotected),
+                "none" | "static" => lever.but(Drawback::Unprotected),
+                "blue_green" => {
+                    lever.but(Drawback::Effort("it needs room for twice the instances"))
+                }
                 "kubernetes" | "gossip" | "lease" => lever
                     .tried_at(0.3)
                     .but(Drawback::Effort("it needs another system of discovery")),

@@ -1,0 +1,237 @@
+//! Failing models get their cause, and a cure that works. Those in `cures/` mislead a rule of thumb.
+
+use crate::harms::ask;
+use crate::support::{assert_fits_80_columns, folder, stormglass};
+use serde_json::{Value, json};
+use std::fs;
+
+macro_rules! model {
+    ($name:literal) => {
+        include_str!(concat!("cures/", $name, ".yaml"))
+    };
+}
+
+/// Meets its objectives: 20 requests a second keep one worker of `db` and one connection busy, for about 55 ms each.
+const HEALTHY: &str = "\
+run: {duration: 20s}
+slo: {availability: 99%, latency: {p99: 400ms}}
+policies:
+  query:
+    - timeout: 600ms   # per query
+services:
+  api:
+    workers: 32
+    pools: {db: {size: 8}}
+    endpoints: {get: [{hold: db, steps: [{call: db.get, policy: query}]}]}
+  db: {workers: 8, endpoints: {get: [{compute: {uniform: {low: 30ms, high: 80ms}}}]}}
+workloads: {u: {target: api.get, arrivals: {poisson: {rate: 40/s}}}}
+";
+
+/// The settings of the first cure, which must meet all objectives on another seed.
+fn cured(model: &str, changes: &str) -> Value {
+    let found = ask(model, "explain", changes, 0);
+    assert_eq!(found["search"]["outcome"], "found", "{:#}", found["cures"]);
+    let settings = &found["cures"][0]["settings"];
+    let mut args = format!("{changes}  --seed  77  --replications  4");
+    for (path, value) in settings.as_object().unwrap() {
+        args += &format!(
+            "  --set  {path}={}",
+            value.as_str().map_or(value.to_string(), str::to_owned)
+        );
+    }
+    let run = ask(model, "run", &args, 0);
+    let is_met = |it: &Value| it["met"] == true;
+    assert!(
+        run["slo"].as_array().unwrap().iter().all(is_met),
+        "{settings}"
+    );
+    settings.clone()
+}
+
+fn paths(settings: &Value) -> Vec<&str> {
+    settings
+        .as_object()
+        .unwrap()
+        .keys()
+        .map(String::as_str)
+        .collect()
+}
+
+#[test]
+fn a_healthy_model_gets_no_cure() {
+    let found = ask(HEALTHY, "explain", "", 0);
+    assert_eq!(
+        (&found["search"]["outcome"], &found["cures"]),
+        (&json!("not_needed"), &json!([]))
+    );
+}
+
+#[test]
+fn a_setting_that_breaks_a_healthy_model_is_found() {
+    for (path, value) in [
+        ("policies.query.timeout", "50ms"),
+        ("services.api.pools.db.size", "2"),
+    ] {
+        assert_eq!(
+            paths(&cured(HEALTHY, &format!("--set  {path}={value}"))),
+            [path]
+        );
+    }
+}
+
+#[test]
+fn two_settings_are_changed_if_neither_is_enough() {
+    let both = "--set  services.api.workers=2  --set  services.db.workers=2";
+    let settings = cured(HEALTHY, both);
+    let services = Vec::from_iter(
+        paths(&settings)
+            .into_iter()
+            .filter_map(|it| it.split('.').nth(1)),
+    );
+    assert_eq!(services, ["api", "db"]);
+}
+
+/// A pool of one is a lock, and the vendor is not ours.
+#[test]
+fn no_cure_widens_a_lock_or_changes_a_third_party() {
+    let found = ask(
+        HEALTHY,
+        "explain",
+        "--set  services.api.pools.db.size=1  --set  services.db.external=true",
+        0,
+    );
+    assert_eq!(
+        paths(&found["cures"][0]["settings"]),
+        ["services.api.instances"]
+    );
+    assert!(found["cures"][0]["price"]["instances"].as_u64() >= Some(2));
+    for cure in found["cures"].as_array().unwrap() {
+        let is_fixed = |path: &&str| path.ends_with("db.size") || path.starts_with("services.db");
+        assert!(!paths(&cure["settings"]).iter().any(is_fixed), "{cure}");
+    }
+}
+
+#[test]
+fn a_missing_mechanism_is_added_to_the_file_and_its_comments_stay() {
+    let flaky = HEALTHY.replace("get: [{compute", "get: [{fail: 5%}, {compute");
+    let dir = folder(&[("m.yaml", &flaky)]);
+    let (page, _) = stormglass(dir.path(), "explain m.yaml", 0);
+    assert!(
+        page.contains("1. Add a retry") && page.contains("no hardware"),
+        "{page}"
+    );
+    let lines = page.lines().filter(|line| !line.contains("stormglass run"));
+    assert_fits_80_columns(&Vec::from_iter(lines).join("\n"));
+    let patch = fs::read_to_string(dir.path().join("output/m-explain/model.patch")).unwrap();
+    let changed = Vec::from_iter(
+        patch
+            .lines()
+            .skip(2)
+            .filter(|line| line.starts_with(['+', '-'])),
+    );
+    assert!(
+        matches!(changed[..], [line] if line.starts_with("+    - retry: {attempts: 3")),
+        "{patch}"
+    );
+}
+
+#[test]
+fn what_is_free_comes_before_hardware() {
+    assert_eq!(
+        paths(&cured(model!("batch"), "--set  run.duration=6m")),
+        ["workloads.clocks.batch.jitter"]
+    );
+    assert_eq!(
+        paths(&cured(model!("herd"), "")),
+        ["services.hub.admission.concurrency_limit"]
+    );
+}
+
+#[test]
+fn a_timeout_is_shortened_so_that_a_fallback_works() {
+    let settings = cured(model!("fallback"), "");
+    assert_eq!(paths(&settings), ["policies.soft.timeout"]);
+    assert!(
+        settings["policies.soft.timeout"]
+            .as_str()
+            .unwrap()
+            .ends_with("ms")
+    );
+}
+
+#[test]
+fn causes_agree_with_the_figures() {
+    for (model, cause) in [
+        (model!("batch"), "a burst of clocks overloads api"),
+        (model!("spike"), "a burst of u overloads api"),
+        (
+            model!("deadlock"),
+            "deadlock of the connections of erp.db: 100 %",
+        ),
+        (model!("thrashing"), "contention at pg"),
+        (
+            model!("shard"),
+            "all instances in a shard of api are overloaded",
+        ),
+        (
+            model!("registry"),
+            "`self_preservation` keeps them in the registry",
+        ),
+        (model!("restarts"), "times, worst after api"),
+    ] {
+        let (page, _) = stormglass(
+            folder(&[("m.yaml", model)]).path(),
+            "explain m.yaml --no-cures",
+            0,
+        );
+        let words = Vec::from_iter(page.split_whitespace()).join(" ");
+        assert!(
+            words.contains(cause) && !words.contains("What to change"),
+            "{cause}: {page}"
+        );
+    }
+}
+
+#[test]
+fn a_bottleneck_is_named_although_workers_are_idle() {
+    let capacity = ask(model!("quota"), "capacity", "", 0);
+    let found = &capacity["cases"][0]["bottleneck"];
+    assert_eq!(
+        (&found["service"], &found["limit"]),
+        (&json!("vendor"), &json!("rate_limit"))
+    );
+    let size = ask(model!("batch"), "size", "", 0);
+    assert_eq!(size["today"]["bottleneck"]["limit"], "bursts");
+}
+
+#[test]
+fn size_does_not_dilute_a_lost_instance() {
+    let remedy = &ask(model!("dilution"), "size", "--survive  instance", 0)["remedy"];
+    assert_eq!(remedy["values"], json!(["2", "2"]));
+    assert!(
+        remedy["settings"]["services.db.discovery"]
+            .as_str()
+            .unwrap()
+            .contains("health_check")
+    );
+}
+
+/// 30 messages of 150 ms a second need 4.5 partitions.
+#[test]
+fn size_adds_partitions() {
+    let remedy = &ask(model!("partitions"), "size", "--set  run.duration=80s", 0)["remedy"];
+    assert_eq!(remedy["helps"], true);
+    assert!(remedy["settings"]["queues.events.partitions"].as_u64() >= Some(5));
+}
+
+#[test]
+fn size_adds_a_zone_for_a_majority() {
+    let size = ask(
+        model!("quorum"),
+        "size",
+        "--survive  zone  --set  run.duration=15s  --set  slo.availability=98%",
+        0,
+    );
+    assert_eq!(size["today"]["no_majority"], json!(["etcd"]));
+    assert_eq!(size["remedy"]["changes"], json!(["use three zones"]));
+}
