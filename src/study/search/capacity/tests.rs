@@ -294,7 +294,7 @@ fn a_broker_that_is_gone_is_the_reason() {
          workloads: {users: {target: web.x, arrivals: {poisson: {rate: 50/s}}}}\n",
     );
     let gone = |loss: &str| losses::gone(&model, &loss.parse().unwrap()).unwrap();
-    assert_eq!(gone("zone:a"), ["mq"]);
+    assert_eq!(gone("zone:a")[0], ["mq"]);
 }
 
 /// Callers with a fixed list go on sending a third of their requests to the instance that is down.

@@ -153,7 +153,7 @@ services: {s: {instances: 2, workers: 1, balancer: pick_first, endpoints: {e: [{
 workloads: {users: {target: s.e, policy: p, arrivals: {poisson: {rate: 80/s}}}}
 ",
     );
-    let burst = rooted(
+    rooted(
         &it,
         RootKind::HotInstance,
         "one instance of s is overloaded",
