@@ -141,9 +141,14 @@ fn what_is_free_comes_before_hardware() {
         paths(&cured(model!("batch"), "--set  run.duration=6m")),
         ["workloads.clocks.batch.jitter"]
     );
-    assert_eq!(
-        paths(&cured(model!("herd"), "")),
-        ["services.hub.admission.concurrency_limit"]
+    let cures = &ask(model!("herd"), "explain", "", 0)["cures"];
+    let is_free = |it: &Value| {
+        it["holds"] == true && it["price"]["cores"] == 0.0 && it["price"]["instances"] == 0
+    };
+    assert!(cures.as_array().unwrap().iter().all(is_free), "{cures}");
+    assert!(
+        cures.to_string().contains("services.hub.admission"),
+        "{cures}"
     );
 }
 

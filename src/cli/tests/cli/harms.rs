@@ -250,9 +250,12 @@ fn a_patch_has_the_advice_and_nothing_else() {
         "{patch}"
     );
     let crash = "--set  faults=[{at: 2s, for: 5s, crash: {service: api}}]";
-    assert_eq!(
-        ask(model!("alias"), "size", crash, 0)["remedy"],
-        Value::Null
+    // Only callers that wait for the end of the crash get through it.
+    let remedy = &ask(model!("alias"), "size", crash, 0)["remedy"];
+    let patch = remedy["patch"].as_str().unwrap();
+    assert!(
+        patch.contains("retry") && !patch.contains("faults"),
+        "{remedy}"
     );
 }
 

@@ -92,9 +92,9 @@ fn the_parts_have_the_figures_that_follow_from_the_model() {
     }
 }
 
-/// The real shop saturated at catalog's workers, and its retry kept it down.
+/// The real shop saturated at catalog's workers, and stayed down. Its checkouts also fail with everything up.
 #[test]
-fn the_imported_shop_needs_workers_and_fewer_retries() {
+fn the_imported_shop_needs_workers_and_a_way_out_of_overload() {
     let (dir, _) = imported("shop", "10/s");
     // Ranking all faults would take most of the time.
     let fewer = ["instance", "dependency", "surge", "bad_push"]
@@ -105,10 +105,13 @@ fn the_imported_shop_needs_workers_and_fewer_retries() {
     );
     let found: Value = serde_json::from_str(&stormglass(dir.path(), args, 0).0).unwrap();
     let first = &each(&found["recommendations"], "settings")[..3];
-    for path in [
-        "services.catalog.workers",
-        "policies.to-catalog.retry.budget",
-    ] {
+    assert_eq!(found["recommendations"][0]["against"], "own_faults");
+    let after = &found["together"]["overload"];
+    assert!(
+        after["recovered"].is_u64() && after["recovered"] == after["replications"],
+        "{after}"
+    );
+    for path in ["services.catalog.workers", "policies.to-catalog-2.retry"] {
         assert!(first.iter().any(|it| it.get(path).is_some()), "{first:?}");
     }
     assert_eq!(found["has_objectives"], false);

@@ -237,12 +237,7 @@ fn constraints_and_invalid_models_leave_settings_out() {
         each(&found["tried"], "services.api.instances"),
         json!([4, 5])
     );
-    assert!(
-        found["warnings"][0]
-            .as_str()
-            .unwrap()
-            .contains("invalid model (1)")
-    );
+    assert!(found["warnings"].to_string().contains("invalid model (1)"));
 }
 
 #[test]

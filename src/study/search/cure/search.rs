@@ -282,7 +282,16 @@ impl<'a> Search<'a> {
         };
         for (number, levers) in candidates(&loaded, self.suspects).into_iter().enumerate() {
             let mut sets = levers.iter().flat_map(|it| &it.sets);
-            let is_moved = sets.any(|set| moved.iter().any(|it| it.path == set.path));
+            // The amounts of what the base has added were searched with it.
+            let is_own = |set: &Set, known: &Set| {
+                levers[0].motion == Motion::Scale
+                    && set.path.starts_with(&format!("{}.", known.path))
+            };
+            let is_moved = sets.any(|set| {
+                moved
+                    .iter()
+                    .any(|it| it.path == set.path || is_own(set, it))
+            });
             if is_moved || !(self.allows)(&Vec::from_iter(levers.iter().map(|it| &**it))) {
                 continue;
             }
