@@ -116,7 +116,7 @@ pub(crate) struct Search<'a> {
     /// The most levers that are added one after the other.
     pub(crate) depth: usize,
     /// By their sets: with the hardware that they add.
-    tried: BTreeMap<Vec<(String, String)>, Option<(Outcome, f64)>>,
+    tried: BTreeMap<Key, Option<(Outcome, f64)>>,
     /// The work of the bench at the start.
     start: u64,
     /// All single changes that were tried, in that order.
@@ -125,7 +125,10 @@ pub(crate) struct Search<'a> {
     pub(crate) untried: usize,
 }
 
-fn key(change: &Change) -> Vec<(String, String)> {
+/// The paths and values that a change sets.
+type Key = Vec<(String, String)>;
+
+fn key(change: &Change) -> Key {
     change
         .sets()
         .into_iter()

@@ -10,6 +10,9 @@ use itertools::Itertools;
 use model::{Dimension, Discovery, Loaded, Model, Placement, Set, Step, Target};
 use serde_json::Value;
 
+/// Keys below an owner, each with its new value.
+type Values<'a> = &'a [(&'a str, &'a str)];
+
 /// A timeout begins at so many times the usual time of a call, and a hedge at the second number.
 const TIMEOUT: f64 = 10.0;
 const HEDGE: f64 = 3.0;
@@ -198,7 +201,7 @@ fn of_policy(model: &Model, owner: &Owner, value: &Value) -> Vec<Lever> {
     let pause = time(250.0);
     let backoff = format!("{{exponential: {{initial: {pause}}}}}");
 
-    let changes: [(&str, String, &[(&str, &str)]); 7] = [
+    let changes: [(&str, String, Values); 7] = [
         (
             "retry",
             "give the retry of @ a budget of 20 %".into(),
@@ -312,9 +315,10 @@ fn of_instances(model: &Model, at: usize, owner: &Owner, value: &Value) -> Vec<L
         all.push(lever(&words, &[&[("autoscale.max", &*most)], &both[..]].concat()).scaling());
     } else if service.instances == 1 && !service.has_leader() {
         let values = [("instances", "2"), ("discovery", HEALTH_CHECK)];
-        let mut second = match is_blind {
-            true => lever("run a second instance of @, with health checks", &values),
-            false => lever("run a second instance of @", &values[..1]).tried_at(0.5),
+        let mut second = if is_blind {
+            lever("run a second instance of @, with health checks", &values)
+        } else {
+            lever("run a second instance of @", &values[..1]).tried_at(0.5)
         };
         second.key = "redundancy".to_owned();
         all.push(second.but(keeps_data(model, &service.name).then_some(Drawback::Effort(REPLICA))));
