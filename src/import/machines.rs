@@ -16,6 +16,11 @@ const ELSEWHERE: &str = "elsewhere";
 const UNKNOWN: &str = "machines";
 const SEE_CORES: &str = "nproc on the machine, or its Node object";
 
+/// How far the speed of a processor drifts within an hour.
+const DRIFT: f64 = 0.2;
+/// The most by which a crowd that the traces do not show is taken to stretch their times.
+const STRETCH: f64 = 3.0;
+
 /// A machine, a set of its cores, or several machines that are alike.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Machine {
@@ -314,6 +319,32 @@ fn write_requests(service: &mut Service) {
     if let Some(origin) = origins.into_iter().next() {
         service.set("requests", format!("{{{}}}", texts.join(", ")), origin);
     }
+}
+
+/// `run.work` of a traced system. On one core, `n` requests at a time stretch each other `1 + n` times. A sample does not
+/// show whether they did.
+pub(crate) fn work(system: &System) -> Sourced<String> {
+    let is_open = system.is_sampled && system.machines.iter().any(|it| it.cores.is_none());
+    let own = system.services.iter().filter(|it| !it.is_third_party);
+    let at_a_time = own.map(|it| it.load.working).sum::<f64>() * system.rate();
+    let unstretched = 1.0 / (1.0 + at_a_time).min(STRETCH);
+    let (low, why) = if is_open && unstretched < 1.0 - DRIFT {
+        (
+            unstretched,
+            "shared cores may have stretched the traced times, which a sample does not show",
+        )
+    } else {
+        (
+            1.0 - DRIFT,
+            "a processor's speed drifts, and the traces show only one time",
+        )
+    };
+    let text = format!(
+        "{{assumed: 1, between: [{}, {}]}}",
+        digits(low),
+        digits(1.0 + DRIFT)
+    );
+    Sourced::new(text, Origin::assumed(why))
 }
 
 /// The fewest cores with which a machine does what the traces show, and runs what the files ask for.

@@ -77,6 +77,8 @@ pub(crate) struct System {
     pub(crate) workloads: Vec<Workload>,
     /// Measurements of some workloads in traces.
     pub(crate) measured: Vec<Measured>,
+    /// Whether the traces have only a part of all requests.
+    pub(crate) is_sampled: bool,
     pub(crate) queues: Vec<Queue>,
     /// Caller, callee, and the time of both directions together.
     pub(crate) links: Vec<(String, String, Sourced<Distribution>)>,

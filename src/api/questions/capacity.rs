@@ -64,8 +64,11 @@ impl Question for CapacityRequest {
         };
         let destination = Destination::new(format!("{}-capacity", loaded.model.name), &input.file);
         Ok(Job::new(input.warnings(), destination, move |progress| {
-            let mut record = study::capacity::capacity(&loaded.model, &plan, progress)
-                .map_err(|error| Error::located(error, &input.file, &loaded))?;
+            let located = |error| Error::located(error, &input.file, &loaded);
+            let mut record =
+                study::capacity::capacity(&loaded.model, &plan, progress).map_err(located)?;
+            study::capacity::relieve(&mut record, &input.template, &sets, progress)
+                .map_err(located)?;
             let assumed = [Assumed::new(&input.template, &sets, &loaded)];
             let search = || study::capacity::ranges(&assumed[0], &plan, &record, progress);
             record.assumptions = ranges(&assumed, self.as_assumed, progress, search);

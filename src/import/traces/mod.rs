@@ -93,6 +93,7 @@ impl Traces {
             .sum::<f64>()
             .max(1.0);
         traces.seen = traces.share_seen(rate);
+        system.is_sampled = traces.seen < 1.0;
         traces.add_workloads(outside, rate, system);
         traces
     }

@@ -198,8 +198,17 @@ impl Traces {
             service
                 .cores
                 .take_if(|cores| matches!(cores.origin, Origin::Assumed(_)));
+            let runtime = &service.runtime;
+            let is_loop =
+                runtime.is_event_loop() && runtime.threads.is_none() && service.cpu_used.is_none();
             service.cpu = match &service.cpu {
                 CpuShare::InTurn(_) | CpuShare::Throttled => continue,
+                // Its spans seldom overlap in calm traces, so they cannot show it.
+                CpuShare::Unknown { .. } if *error <= EXACT && *share >= 1.0 && is_loop => {
+                    CpuShare::InTurn(Origin::Default(
+                        "an event loop computes for one request at a time".into(),
+                    ))
+                }
                 _ if *error <= EXACT => {
                     CpuShare::Shared(Sourced::new(*share, Origin::Measured(guest.pieces)))
                 }

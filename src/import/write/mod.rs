@@ -6,6 +6,7 @@ use crate::concurrency::SEE_CPU;
 use crate::config::FlowMap;
 use crate::distribution::{Distribution, digits, duration};
 use crate::guess;
+use crate::machines;
 use crate::system::{Endpoint, Origin, Queue, Rate, Service, Sourced, Step, System, Workload};
 use policies::Policies;
 use std::collections::BTreeSet;
@@ -93,26 +94,17 @@ impl Writer<'_> {
         }
         self.line(0, ADVICE);
         self.line(0, format!("name: {name}"));
-        // Where services share known cores, the capacity follows the processor's speed.
-        let is_traced = !self.system.measured.is_empty();
-        let drifts = is_traced && self.system.machines.iter().any(|it| it.cores.is_some());
         match &self.system.length {
             Some((seconds, origin)) => {
                 let time = duration(seconds * 1e9);
                 self.known(0, format!("run: {{duration: {time}}}"), origin);
             }
-            None if drifts => {
+            None if !self.system.measured.is_empty() => {
                 self.line(0, "run:");
                 self.line(1, format!("duration: {}m", minutes(self.system)));
                 self.line(1, "warmup: 10s");
-                let why = Origin::assumed(
-                    "a processor's speed drifts, and the traces show only one time",
-                );
-                self.known(
-                    1,
-                    "work: {assumed: 1, between: [0.8, 1.2]}".to_owned(),
-                    &why,
-                );
+                let work = machines::work(self.system);
+                self.known(1, format!("work: {}", work.value), &work.origin);
             }
             None => {
                 let minutes = minutes(self.system);

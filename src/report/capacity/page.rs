@@ -92,11 +92,14 @@ pub(crate) fn answer(record: &Capacity, case: &Case) -> ((Tone, String), Vec<Str
         let load = load_between(knee.value, knee.low, knee.high);
         format!("knee at {load}: beyond it latency rises faster than throughput")
     });
+    let relief = case.bottleneck.as_ref().and_then(|it| it.relief.as_ref());
+    let relief = relief.map(|it| format!("enough for {}: {}", load(it.load), it.change));
     let causes = [
         limits,
         shortfall(record, case),
         degraded,
         busiest.map(super::bottleneck::words),
+        relief,
         lost,
         unaware,
     ];

@@ -1,5 +1,6 @@
 //! What is closest to its limit.
 
+use super::advice::Settings;
 use super::keywords::keywords;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -42,6 +43,21 @@ pub struct Bottleneck {
     /// What limits the service, if that is not the amount of the resource.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub limit: Option<Limit>,
+    /// Of a capacity: the change of one resource that carries a higher load; absent if none was found.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub relief: Option<Relief>,
+}
+
+/// A change that was tried above the capacity, and met the objectives there on fresh seeds.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Relief {
+    /// In one sentence.
+    pub change: String,
+    /// From path to value.
+    pub settings: Settings,
+    /// The load, in requests per second.
+    pub load: f64,
 }
 
 impl Bottleneck {
@@ -61,6 +77,7 @@ impl Bottleneck {
             transaction: None,
             node: None,
             limit: None,
+            relief: None,
         }
     }
 }

@@ -16,7 +16,7 @@ use clock::Duration;
 use model::Model;
 
 /// The curve extends to this multiple of the capacity.
-const BEYOND: f64 = 1.2;
+pub(super) const BEYOND: f64 = 1.2;
 
 /// With fewer requests in a run, a load cannot be judged.
 const MIN_REQUESTS: f64 = 100.0;

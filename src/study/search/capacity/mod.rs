@@ -10,14 +10,15 @@ mod confirm;
 mod crossing;
 mod curve;
 mod estimate;
-
 mod ranges;
 mod record;
+mod relief;
 mod runner;
 
-pub use crate::record::bottleneck::{Bottleneck, Limit, Resource};
+pub use crate::record::bottleneck::{Bottleneck, Limit, Relief, Resource};
 pub use ranges::ranges;
 pub use record::{Bounded, Capacity, Case, Latencies, LoadRecord, ObjectiveAtLoad, Outcome};
+pub use relief::relieve;
 
 use crate::StudyError;
 use crate::measure::objectives::{Criterion, Objective, Verdict, objectives_of};

@@ -8,6 +8,7 @@ use crate::search::assumptions::{Assumed, Ranges};
 use crate::search::bottleneck::resources;
 use crate::search::capacity::{
     Bottleneck, Capacity, CapacityPlan, Limit, LoadRecord, Outcome, Resource, capacity, ranges,
+    relieve,
 };
 use crate::search::rounded;
 use model::{Loaded, Model, Set};
@@ -38,7 +39,9 @@ pub(super) fn headroom(
         .map_or(FURTHEST, |first| CALM * first.full_at / peak);
     let sets = conditions(setup, likely, &[]);
     let most = ((setup.effort * f64::from(REPLICATIONS)) as u32).clamp(WITH_CHANGES, REPLICATIONS);
-    let capacity = search(setup, &setup.valid(&sets)?, &plan(most, POINTS))?;
+    let mut capacity = search(setup, &setup.valid(&sets)?, &plan(most, POINTS))?;
+    let (template, progress) = (setup.bench.template, setup.bench.progress);
+    relieve(&mut capacity, template, &setup.sets(&sets), progress)?;
     let limit = bounds(&capacity).map(|[_, estimate, _]| estimate);
     if let Some(factor) = limit.map(|limit| CALM * limit / peak)
         && factor < 1.0
