@@ -71,10 +71,16 @@ def measured_effect(before: Json, after: Json) -> str:
     return effects[0] if len(set(effects)) == 1 else f"unclear ({', then '.join(effects)})"
 
 
+def spreads_of(scenario: Json) -> list[float]:
+    """The range of each p50 and p95 over the repeats, as a share of its mean."""
+    each = (it[key] for it in scenario["requests"].values() for key in ("p50_ms", "p95_ms"))
+    return [(max(values) - min(values)) / mean(values) for values in each if all(values)]
+
+
 def score_scenarios(model: Model, measured: Json) -> None:
     scenarios = {scenario["name"]: scenario for scenario in measured["scenarios"]}
     predictions: dict[str, Prediction] = {}
-    errors, wrong, changes = [], [], []
+    errors, wrong, changes, spreads = [], [], [], []
     moderate: tuple[list[float], list[float]] = [], []
     for name, scenario in scenarios.items():
         change = scenario.get("change", {})
@@ -92,6 +98,7 @@ def score_scenarios(model: Model, measured: Json) -> None:
             changes.append(f"change {name}: predicted {simulated}; measured {real}")
         is_plain = not (change or scenario.get("slow") or scenario.get("crash"))
         if is_plain and scenario["rate"] <= 0.8 * measured["capacity"] + 1.5:  # Rates are rounded.
+            spreads += spreads_of(scenario)
             for request, figures in observed(scenario).items():
                 for index, each in enumerate(moderate):
                     if latency := figures[index]:
@@ -105,7 +112,8 @@ def score_scenarios(model: Model, measured: Json) -> None:
     p50, p95, both = (100 * statistics.median(e) for e in (*moderate, moderate[0] + moderate[1]))
     print(
         f"latency up to 80 % of the capacity: median error {both:.0f} % "
-        f"(p50 {p50:.0f} %, p95 {p95:.0f} %)"
+        f"(p50 {p50:.0f} %, p95 {p95:.0f} %); the measurement's repeats differ by "
+        f"{100 * statistics.median(spreads):.0f} %"
     )
 
 

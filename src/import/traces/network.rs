@@ -25,6 +25,8 @@ struct Transits {
     free: Vec<u64>,
     /// The whole times of the calls.
     calls: Vec<u64>,
+    /// Whether some shared the cores of a machine with other traces.
+    is_crowded: bool,
 }
 
 impl Traces {
@@ -32,7 +34,16 @@ impl Traces {
     pub(super) fn add_network(&self, work: &AllWork, system: &mut System) -> BTreeMap<Name, Quota> {
         let transits = self.transits(work);
         let quotas = self.add_quotas(&transits, system);
-        for ((from, to), Transits { rest, free, calls }) in transits {
+        for (
+            (from, to),
+            Transits {
+                mut rest,
+                free,
+                calls,
+                is_crowded,
+            },
+        ) in transits
+        {
             let [caller, callee] = [from, to].map(|name| self.naming.services[&name].clone());
             let [sides, other] = [from, to].map(|name| work.services.get(&name));
             // The handlers of a load generator are not in the model.
@@ -48,6 +59,11 @@ impl Traces {
                 let mut times = if free.len() >= FEW.min(rest.len()) {
                     free
                 } else {
+                    // Only the shortest have not waited for a core.
+                    if is_crowded {
+                        rest.sort_unstable();
+                        rest.truncate(FEW.max(rest.len() / 10));
+                    }
                     rest
                 };
                 note_long(&times, &caller, &callee, system);
@@ -89,13 +105,14 @@ impl Traces {
                     .services
                     .get(&from)
                     .is_some_and(|work| work.was_busy(caller, call.end, transit));
-                let is_late = is_late || !work.crowded.is_quiet(from, caller, call.start, call.end);
+                let is_crowded = !work.crowded.is_quiet(from, caller, call.start, call.end);
                 let transits = all.entry((from, to)).or_default();
+                transits.is_crowded |= is_crowded;
                 transits.calls.push(call.end - call.start);
                 transits.rest.push(transit.saturating_sub(held_back));
                 transits
                     .free
-                    .extend((held_back == 0 && !is_late).then_some(transit));
+                    .extend((held_back == 0 && !is_late && !is_crowded).then_some(transit));
             }
         }
         all

@@ -21,6 +21,10 @@ const EXACT: f64 = 0.2;
 /// More pieces take longer, and do not make the result better.
 const ENOUGH: usize = 30_000;
 const ROUNDS: usize = 4;
+/// Work outside of spans is taken to need no more than this share of a machine.
+const MOST_OUTSIDE: f64 = 0.25;
+/// A machine is calm with fewer requests in their own time for each core, on average.
+const CALM: f64 = 0.6;
 
 /// The own time of the services on one machine.
 struct Guests {
@@ -42,6 +46,9 @@ struct Guest {
     has_few_cores: bool,
 }
 
+/// A machine whose cores are known, and on which requests have met.
+pub(super) struct Shared(Guests, Guess);
+
 /// The shares that explain the times best with some number of cores.
 struct Fit {
     guess: Guess,
@@ -55,13 +62,13 @@ struct Fit {
 
 impl Traces {
     /// Replaces what each service lost by itself with what it lost on its machine, where the cores are known or show.
-    /// Returns these machines.
+    /// Returns the names of these machines, and those on which that made a difference.
     pub(super) fn share_machines(
         &self,
         pieces: &BTreeMap<Name, Pieces>,
         work: &mut AllWork,
         system: &mut System,
-    ) -> Vec<String> {
+    ) -> (Vec<String>, Vec<Shared>) {
         let mut machines: BTreeMap<String, Vec<(Name, Place)>> = BTreeMap::new();
         for (service, places) in pieces {
             for place in places.keys() {
@@ -75,7 +82,7 @@ impl Traces {
         }
         let usual = |part: &Part| median(part.intervals.iter().map(|it| it.end - it.start));
         let is_long = Vec::from_iter(self.parts.iter().map(|part| usual(part) >= SLICE));
-        let mut known = Vec::new();
+        let (mut known, mut shared) = (Vec::new(), Vec::new());
         for at in 0..system.machines.len() {
             let Some(places) = machines.get(&system.machines[at].name) else {
                 continue;
@@ -112,10 +119,34 @@ impl Traces {
             };
             known.extend(machine.cores.as_ref().map(|_| machine.name.clone()));
             if let Some(fit) = fit {
-                self.apply(&guests, &fit, work, system);
+                guests.set_lost(&fit.guess, work);
+                self.add_shares(&guests, &fit, system);
+                shared.push(Shared(guests, fit.guess));
             }
         }
-        known
+        (known, shared)
+    }
+
+    /// Work outside of spans has stretched the spans, too, and would count twice. So the times are replayed once more,
+    /// without the cores that it took. On a calm machine that is less than what no gap shows, such as the export of traces.
+    pub(super) fn share_with_outside_work(
+        &self,
+        Shared(guests, guess): Shared,
+        work: &mut AllWork,
+    ) {
+        let own = guests.services.iter().map(|it| it.time / 1e9).sum::<f64>();
+        if own / self.stats.seconds / self.seen < CALM * guess.cores {
+            return;
+        }
+        let outside = |(name, _): &(Name, Place)| {
+            let (work, processes) = (work.services.get(name)?, self.processes.get(name)?);
+            let each = (work.around + work.turn + work.unseen) as f64 / 1e9;
+            Some(each * processes.requests as f64 / processes.all.len() as f64)
+        };
+        let taken =
+            guests.places.iter().filter_map(outside).sum::<f64>() / self.stats.seconds / self.seen;
+        let cores = guess.cores - taken.min(MOST_OUTSIDE * guess.cores);
+        guests.set_lost(&Guess { cores, ..guess }, work);
     }
 
     fn guests(
@@ -179,14 +210,7 @@ impl Traces {
         }
     }
 
-    fn apply(&self, guests: &Guests, fit: &Fit, work: &mut AllWork, system: &mut System) {
-        let lost = guests.crowd.replay(&fit.guess).lost;
-        for ((name, place), lost) in guests.places.iter().zip(lost) {
-            work.services
-                .entry(*name)
-                .or_default()
-                .set_lost(*place, lost);
-        }
+    fn add_shares(&self, guests: &Guests, fit: &Fit, system: &mut System) {
         for ((guest, share), error) in guests
             .services
             .iter()
@@ -232,6 +256,15 @@ fn best(fits: impl Iterator<Item = Fit>) -> Option<Fit> {
 }
 
 impl Guests {
+    fn set_lost(&self, guess: &Guess, work: &mut AllWork) {
+        for ((name, place), lost) in self.places.iter().zip(self.crowd.replay(guess).lost) {
+            work.services
+                .entry(*name)
+                .or_default()
+                .set_lost(*place, lost);
+        }
+    }
+
     /// How surely work takes longer if it begins while other services work, beyond what a service does to itself. Parts
     /// of one trace are no evidence: a heavy request makes all of them long.
     fn slowdown(&self, sample: &Crowd, present: &[[u32; 3]], work: &AllWork) -> f64 {

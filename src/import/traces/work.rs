@@ -105,9 +105,12 @@ impl Traces {
                 all_pieces.insert(*name, pieces);
             }
         }
-        let machines = self.share_machines(&all_pieces, &mut all, system);
+        let (machines, shared) = self.share_machines(&all_pieces, &mut all, system);
         self.shorten_handovers(&mut all);
         self.add_outside_work(&machines, &mut all, system);
+        for machine in shared {
+            self.share_with_outside_work(machine, &mut all);
+        }
         for (name, work) in &all.services {
             let service = system.service(&self.naming.services[name]);
             self.add_load(*name, &parts[name], &all_pieces[name], work, service);

@@ -29,6 +29,12 @@ struct Figure<'a> {
 
 /// Latency and availability.
 pub(crate) fn pictures(record: &Capacity) -> Vec<Picture> {
+    let has_interval = record.cases.iter().any(|it| it.outcome == Outcome::Found);
+    let shaded = if has_interval {
+        " · shaded: interval of the capacity"
+    } else {
+        ""
+    };
     let picture = |name, plots: Vec<Plot>| Picture {
         name,
         of: None,
@@ -36,7 +42,7 @@ pub(crate) fn pictures(record: &Capacity) -> Vec<Picture> {
             [one, other] if one.title != other.title => "What limits the load".to_owned(),
             _ => plots[0].title.clone(),
         },
-        about: "ribbons: 95 % intervals · shaded: interval of the capacity".to_owned(),
+        about: format!("ribbons: 95 % intervals{shaded}"),
         source: record.model.clone(),
         body: Body::Column(plots),
     };

@@ -24,16 +24,33 @@ const FAR: f64 = 10.0;
 
 /// All charts, as slides have room for them.
 pub(crate) fn pictures(record: &Review) -> Vec<Picture> {
-    let curve = record
-        .headroom
-        .iter()
-        .flat_map(|it| super::of_capacity(&it.capacity));
-    let risks = record.risks.iter().filter(|it| !it.weaknesses.is_empty());
     let own = [objectives(record), headroom(record)].into_iter().flatten();
-    let mut all = Vec::from_iter(own.chain(curve));
+    let mut all = Vec::from_iter(own.chain(curves(record)));
     all.extend(dependencies(record, MAX_ROWS));
-    all.extend(risks.map(super::of_weakest).chain(overload(record)));
+    all.extend(risks(record).into_iter().chain(overload(record)));
     all
+}
+
+/// Latency and availability against load, with the capacity also where only the means give it.
+pub(crate) fn curves(record: &Review) -> Vec<Picture> {
+    record.headroom.as_ref().map_or(Vec::new(), |it| {
+        let mut capacity = it.capacity.clone();
+        capacity.cases[0].capacity = it.limit().filter(|_| !it.is_open());
+        super::of_capacity(&capacity)
+    })
+}
+
+/// The weakest points. Their total is on the first screen, and no more exact than its rates.
+pub(crate) fn risks(record: &Review) -> Option<Picture> {
+    let risks = record
+        .risks
+        .as_ref()
+        .filter(|it| !it.weaknesses.is_empty())?;
+    Some(Picture {
+        title: "The weakest points".to_owned(),
+        source: record.model.clone(),
+        ..super::of_weakest(risks)
+    })
 }
 
 fn picture(record: &Review, name: &'static str, title: &str, about: &str, body: Body) -> Picture {
@@ -59,7 +76,7 @@ pub(crate) fn objectives(record: &Review) -> Option<Picture> {
     });
     let maps = Maps {
         down: "load".to_owned(),
-        across: "case".to_owned(),
+        across: String::new(),
         rows: record
             .loads
             .iter()
@@ -121,26 +138,35 @@ pub(crate) fn headroom(record: &Review) -> Option<Picture> {
         .iter()
         .filter(|it| it.full_at <= FAR * first.full_at.max(peak));
     let fills = Vec::from_iter(near.take(MAX_ROWS));
-    let cells = fills.iter().map(|it| {
-        let date = it.months.map(|left| format!(", {}", months(left)));
+    let cell = |at: f64, left: Option<f64>, color| {
+        let date = left.map(|left| format!(", {}", months(left)));
         Some(Interval {
-            mean: it.full_at,
+            mean: at,
             low: 0.0,
-            high: it.full_at,
-            text: format!("{}{}", load(it.full_at), date.unwrap_or_default()),
-            color: if it.fixed.is_some() {
+            high: at,
+            text: format!("{}{}", load(at), date.unwrap_or_default()),
+            color,
+            is_hollow: false,
+        })
+    };
+    let limit = headroom.limit().filter(|_| !headroom.is_open());
+    let missed = limit.map(|it| cell(it, headroom.months, Color::Black));
+    let cells = missed.into_iter().chain(fills.iter().map(|it| {
+        cell(
+            it.full_at,
+            it.months,
+            if it.fixed.is_some() {
                 Color::Vermilion
             } else {
                 Color::Blue
             },
-            is_hollow: false,
-        })
-    });
+        )
+    }));
     let column = Column {
         name: "load at which it is full".to_owned(),
         axis: Axis::from_zero(
             ValueFormat::Rate,
-            fills.iter().map(|it| it.full_at).chain([peak]),
+            fills.iter().map(|it| it.full_at).chain([peak]).chain(limit),
         ),
         target: Some(peak),
         cells: cells.collect(),
@@ -150,9 +176,11 @@ pub(crate) fn headroom(record: &Review) -> Option<Picture> {
             .replace('`', "")
             .replacen("the ", "", 1)
     };
+    let missed = limit.map(|_| "capacity: objectives are missed".to_owned());
+    let rows = Vec::from_iter(missed.into_iter().chain(fills.iter().map(name)));
     let body = Body::Intervals(Intervals {
-        rows: fills.iter().map(name).collect(),
-        verdicts: vec![None; fills.len()],
+        verdicts: vec![None; rows.len()],
+        rows,
         columns: vec![column],
     });
     let about = format!(

@@ -4,7 +4,7 @@ use super::picture::{Body, Column, Interval, Intervals, Picture};
 use super::plot::{Axis, Color, ValueFormat};
 use crate::style::Tone;
 use crate::units::percent;
-use crate::weakest::{Group, few_digits, title};
+use crate::weakest::{Group, few_digits, plainly, title};
 use study::weakest::Weakest;
 
 const ROWS: usize = 10;
@@ -65,7 +65,10 @@ pub(crate) fn picture(record: &Weakest) -> Picture {
         ),
         source: String::new(),
         body: Body::Intervals(Intervals {
-            rows: rows.iter().map(|group| group.name()).collect(),
+            rows: rows
+                .iter()
+                .map(|group| group.counted(plainly(group.first())))
+                .collect(),
             verdicts: vec![None; rows.len()],
             columns: vec![minutes, loss],
         }),

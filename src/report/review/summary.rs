@@ -390,8 +390,11 @@ pub(crate) fn risks(record: &Review) -> Vec<Item> {
 }
 
 pub(crate) fn changes(record: &Review) -> Vec<Item> {
-    let (mut items, shown): (Vec<Item>, _) =
-        (Vec::new(), SHOWN.max(within_budget(record).unwrap_or(0)));
+    let enough = record.together.as_ref().and_then(|it| it.within_budget);
+    let (mut items, shown) = (
+        Vec::<Item>::new(),
+        enough.map_or(SHOWN, |(count, _)| SHOWN.max(count)),
+    );
     for one in &record.recommendations {
         if items.len() < shown && items.iter().all(|(known, _)| *known != one.change) {
             let price = price(
@@ -409,22 +412,6 @@ pub(crate) fn changes(record: &Review) -> Vec<Item> {
         }
     }
     items
-}
-
-/// How many of the first changes bring the bad minutes within the budget, if their gains add up.
-fn within_budget(record: &Review) -> Option<usize> {
-    let risks = record.risks.as_ref()?;
-    let mut over =
-        Some(risks.bad_minutes_per_year - risks.budget_minutes_per_year?).filter(|it| *it > 0.0)?;
-    let last = record.recommendations.iter().position(|it| {
-        over -= if it.against == Concern::Outages {
-            it.before - it.after
-        } else {
-            0.0
-        };
-        over <= 0.0
-    });
-    Some(last? + 1)
 }
 
 /// What all changes do together.
@@ -465,8 +452,22 @@ pub(crate) fn together(record: &Review) -> Option<String> {
     } else {
         ""
     };
+    let enough = all
+        .within_budget
+        .filter(|(count, _)| *count < record.recommendations.len());
+    let enough = enough.map_or(String::new(), |(count, left)| {
+        let first = if count == 1 {
+            "first change meets".to_owned()
+        } else {
+            format!("first {count} changes meet")
+        };
+        format!(
+            "The {first} the budget, with {} bad minutes a year. ",
+            minutes(left)
+        )
+    });
     Some(format!(
-        "With all {changes}: {}.{over}",
+        "{enough}With all {changes}: {}.{over}",
         listed(figures.into_iter().flatten(), usize::MAX, ", ")?
     ))
 }

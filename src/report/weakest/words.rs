@@ -4,7 +4,7 @@ use crate::capacity::bottleneck;
 use crate::size::measured;
 use crate::style::Tone;
 use crate::units::{NOTHING, count, listed, period, plural, seconds, significant, three_digits};
-use study::weakest::{Rate, Turn, Weakest, WeakestOutcome, Weakness};
+use study::weakest::{Kind, Part, Rate, Turn, Weakest, WeakestOutcome, Weakness};
 
 /// One risk that uses more of the error budget is too much, as in Google's risk analysis.
 const TOO_MUCH: f64 = 0.25;
@@ -19,9 +19,14 @@ impl<'a> Group<'a> {
     }
 
     pub(crate) fn name(self) -> String {
+        self.counted(self.first().name.clone())
+    }
+
+    /// Adds the number of mirror images to a name.
+    pub(crate) fn counted(self, name: String) -> String {
         match self.0.len() - 1 {
-            0 => self.first().name.clone(),
-            more => format!("{} (+{more})", self.first().name),
+            0 => name,
+            more => format!("{name} (+{more})"),
         }
     }
 
@@ -123,6 +128,27 @@ pub(crate) fn cause(weakness: &Weakness) -> Option<String> {
         .filter(|it| bottleneck::is_short(it));
     let why = (!weakness.why.is_empty()).then(|| weakness.why.join(" → "));
     why.or(short.map(bottleneck::words))
+}
+
+/// A weakness for those who do not know the catalogue: `zone b is down` for `zone b refusing`.
+pub(crate) fn plainly(weakness: &Weakness) -> String {
+    let part = |it: &Part| {
+        let kind = format!(" {}", it.kind.name().replace('_', " "));
+        let (place, rest) = it.name.rsplit_once(&kind)?;
+        Some(match it.kind {
+            Kind::Refusing => format!("{place} is down{rest}"),
+            Kind::Silent => format!("{place} does not answer{rest}"),
+            Kind::Slow => format!("{place} is slow{rest}"),
+            Kind::Failing => format!("{place} fails{rest}"),
+            Kind::BadPush => format!("a bad release of {place}"),
+            _ => return None,
+        })
+    };
+    let parts = weakness
+        .parts
+        .iter()
+        .map(|it| part(it).unwrap_or(it.name.clone()));
+    Vec::from_iter(parts).join(" + ")
 }
 
 pub(crate) fn few_digits(value: f64) -> String {

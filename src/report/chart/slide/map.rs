@@ -161,9 +161,39 @@ impl Sizes {
                 sheet.line(ends, stroke(TEXT, 4.0));
             }
         }
+        let seconds = maps.columns.iter().map(|it| self.lines(maps, it).1);
+        if seconds.clone().any(|it| !it.is_empty()) {
+            for (column, text) in seconds.enumerate() {
+                let at = (
+                    frame.at((column as f64 + 0.5, 0.0)).0,
+                    frame.place.bottom + 42.0,
+                );
+                sheet.text(
+                    at,
+                    &fit(text, self.label, self.cell.0 - GAP),
+                    &soft(HPos::Center),
+                );
+            }
+            return;
+        }
         let name = fit(&maps.across, self.label, room - self.names);
         let at = (frame.place.middle().0, frame.place.bottom + 50.0);
         sheet.text(at, &name, &soft(HPos::Center));
+    }
+
+    /// A few columns all get a label, as they may be names that have no order.
+    fn has_few(&self, maps: &Maps) -> bool {
+        maps.columns.len() <= 6 && self.cell.0 >= 60.0
+    }
+
+    /// The two lines of the name of a column. A long one is broken near its middle.
+    fn lines<'n>(&self, maps: &Maps, name: &'n str) -> (&'n str, &'n str) {
+        let is_long = self.has_few(maps) && fit(name, self.label, self.cell.0 - 12.0) != name;
+        let breaks = name.match_indices(['_', '-', ' ']).map(|(at, _)| at + 1);
+        let at = breaks
+            .filter(|_| is_long)
+            .min_by_key(|at| at.abs_diff(name.len() / 2));
+        name.split_at(at.unwrap_or(name.len()))
     }
 
     /// Draws the labels of rows and columns, as many as fit. A cell is a unit of each axis.
@@ -171,11 +201,18 @@ impl Sizes {
         let (wide, high) = self.cell;
         let every = |needed: f64, room: f64| (needed / room).ceil().max(1.0) as usize;
         let needed = widest(maps.columns.iter(), self.label).min(160.0) + 12.0;
-        // A few columns all get a label, as they may be names that have no order.
-        let is_few = maps.columns.len() <= 6 && wide >= 60.0;
-        let across = if is_few { 1 } else { every(needed, wide) };
+        let across = if self.has_few(maps) {
+            1
+        } else {
+            every(needed, wide)
+        };
+        let firsts = Vec::from_iter(
+            maps.columns
+                .iter()
+                .map(|it| self.lines(maps, it).0.to_owned()),
+        );
         let x = named(
-            maps.columns.iter(),
+            firsts.iter(),
             across,
             self.label,
             wide * across as f64 - 12.0,

@@ -2,7 +2,7 @@
 
 use super::list;
 use crate::chart::plot::ValueFormat::{Milliseconds, Rate, Share};
-use crate::chart::{self, review as charts};
+use crate::chart::review as charts;
 use crate::html::plot::Plots;
 use crate::html::table::{Cell, HtmlTable};
 use crate::html::{capital, command, picture, prose, verdict_mark};
@@ -10,7 +10,7 @@ use crate::review::summary::{events, total};
 use crate::review::words::{self, load, minutes, whole_percent};
 use crate::size::what;
 use crate::units::{bound, figure, listed, objective_name, percent, seconds, three_digits};
-use crate::weakest::{cause, frequency, origin};
+use crate::weakest::{cause, frequency, origin, plainly};
 use maud::{Markup, html};
 use study::objectives::Verdict;
 use study::review::{Measurements, Overload, Review, ReviewOutcome, SURGE};
@@ -157,11 +157,14 @@ pub(super) fn headroom(record: &Review, plots: &mut Plots) -> Markup {
     let ((_, mut answer), mut details) = crate::capacity::answer(capacity, case);
     if let Some(limit) = headroom.limit().filter(|_| case.low.is_none()) {
         answer = format!("about {}", load(limit));
-        details = Vec::from_iter(
-            case.bottleneck
-                .iter()
-                .map(crate::capacity::bottleneck::words),
-        );
+        let full = case.bottleneck.iter().zip(case.high);
+        details = Vec::from_iter(full.map(|(it, high)| {
+            format!(
+                "at {}, {}",
+                load(high),
+                crate::capacity::bottleneck::words(it)
+            )
+        }));
         details.push("that is by the means: the runs are too short to tell with 95 % confidence, and `capacity` makes longer ones".to_owned());
     }
     let date = headroom.months.zip(record.growth.as_ref());
@@ -188,7 +191,7 @@ pub(super) fn headroom(record: &Review, plots: &mut Plots) -> Markup {
         @if fixed.is_empty() {
             p { "Nothing that the model shows. But it does not know which services keep data that their instances cannot share." }
         } @else { (list(fixed)) }
-        (picture::draw(chart::of_capacity(capacity).first(), plots))
+        (picture::draw(charts::curves(record).first(), plots))
     }
 }
 
@@ -250,14 +253,14 @@ pub(super) fn risks(record: &Review, plots: &mut Plots) -> Markup {
         (table.draw("events"))
         @for (event, all) in events.iter().take(CAUSES) {
             @let worst = all[0];
-            h4 { (capital(event)) ": " (worst.name) }
+            h4 { (capital(event)) ": " (plainly(worst)) }
             p {
                 (percent(worst.loss)) " of the requests fail or are too slow while it lasts"
                 @if worst.recovery_s.is_none() { ", and the system does not recover by itself" } ". "
                 @if let Some(cause) = cause(worst) { "Why: " (prose(&cause)) "." }
             }
         }
-        @if !risks.weaknesses.is_empty() { (picture::draw([&chart::of_weakest(risks)], plots)) }
+        (picture::draw(&charts::risks(record), plots))
         @for it in risks.coverage.iter().filter(|it| it.tried < it.sets) {
             p.note { "Only the " (it.tried) " most likely of " (it.sets) " faults were tried, so the total is too low; a higher " code { "--effort" } " tries more." }
         }

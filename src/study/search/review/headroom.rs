@@ -71,10 +71,21 @@ pub(super) fn bounds(found: &Capacity) -> Option<[f64; 3]> {
             && point.verdict != Verdict::Missed
             && each.all(|(it, at)| at.value.mean.is_none_or(|mean| it.is_met_by(mean)))
     };
-    let low = case.loads.iter().rfind(meets).map(|point| point.load);
-    let low = low.or(case.low)?;
+    let last = case.loads.iter().rfind(meets);
+    let low = last.map(|point| point.load).or(case.low)?;
     let next = case.loads.iter().find(|point| point.load > low);
-    let between = next.map_or(low, |next| f64::midpoint(low, next.load));
+    // Where the first mean crosses its target.
+    let between = last.zip(next).map_or(low, |(last, next)| {
+        let each = found
+            .objectives
+            .iter()
+            .zip(last.objectives.iter().zip(&next.objectives));
+        let shares = each.filter_map(|(it, (last, next))| {
+            let (from, to) = last.value.mean.zip(next.value.mean)?;
+            (!it.is_met_by(to)).then(|| (it.target - from) / (to - from))
+        });
+        low + shares.reduce(f64::min).unwrap_or(0.5) * (next.load - low)
+    });
     let estimate = case.capacity.unwrap_or(between);
     Some([low.min(estimate), estimate, case.high.unwrap_or(estimate)])
 }

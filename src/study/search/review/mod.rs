@@ -142,6 +142,12 @@ fn fill(
     for surge in &surges {
         record.overloads.extend(surge.overload(setup, &[])?);
     }
+    if let Some(headroom) = &record.headroom {
+        record
+            .overloads
+            .iter_mut()
+            .for_each(|it| overload::blame(it, &headroom.fills));
+    }
     setup.begin(Part::AgainstCapacity);
     record.concerns = concerns(record);
     let (surge, as_assumed) = (surges.last().copied(), plan.as_assumed);

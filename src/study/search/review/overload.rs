@@ -1,9 +1,11 @@
 //! What is served while the load is twice as high, and whether the system comes back afterwards.
 
+use super::Fill;
 use super::episode::{Course, Episode, episode};
 use super::setup::{Setup, time};
 use super::{Headroom, Overload};
 use crate::StudyError;
+use crate::record::bottleneck::Bottleneck;
 use crate::trials::quantity::significant;
 use clock::{Duration, Instant};
 use itertools::Itertools;
@@ -113,5 +115,20 @@ impl Surge {
             retries: episode.retries,
             command: setup.command(&self.sets(setup, changes)),
         }))
+    }
+}
+
+/// In an overload, callers fill by waiting. Unless the surge alone would fill such a one, what fills first has given way.
+pub(super) fn blame(overload: &mut Overload, fills: &[Fill]) {
+    let mut full = fills
+        .iter()
+        .filter(|it| it.full_at <= SURGE * overload.load);
+    if let (Some(seen), Some(first)) = (&mut overload.bottleneck, full.clone().next())
+        && full.all(|it| it.used.service != seen.service)
+    {
+        *seen = Bottleneck {
+            busy: 1.0,
+            ..first.used.clone()
+        };
     }
 }

@@ -15,6 +15,7 @@ use crate::search::capacity::Bottleneck;
 use crate::search::catalogue::Kind;
 use crate::search::cure::{Hardware, Suspects};
 use crate::search::size::Trial;
+use crate::search::weakest::Weakest;
 use crate::trials::bench::SEARCHING;
 
 use clock::Instant;
@@ -78,6 +79,13 @@ impl<'a> Adviser<'a> {
         let is_valid = !all.is_empty() && self.setup.model(&all).is_some();
         if let Some(peak) = record.peak().filter(|_| is_valid) {
             let price = self.price(&all);
+            let minutes = outages.as_ref().map_or(Ok(None), |it| it.total(&all))?;
+            let within_budget = match (&outages, risks, minutes) {
+                (Some(gauge), Some(risks), Some(least)) => {
+                    self.within_budget(&chosen, gauge, risks, least)?
+                }
+                _ => None,
+            };
             // A fallback would pass off a starved service as more capacity.
             chosen.retain(|it| !it.change.is_fallback());
             let whole = merged(self.setup, chosen.iter().map(|it| &it.change));
@@ -85,7 +93,8 @@ impl<'a> Adviser<'a> {
             record.together = Some(Together {
                 peak: loads::row(self.setup, self.own, (peak.level, 1.0), &all)?,
                 capacity: capacity.map(|[_, estimate, _]| estimate),
-                bad_minutes_per_year: outages.map_or(Ok(None), |it| it.total(&all))?,
+                bad_minutes_per_year: minutes,
+                within_budget,
                 overload: self
                     .surge
                     .map_or(Ok(None), |it| it.overload(self.setup, &all))?,
@@ -96,6 +105,36 @@ impl<'a> Adviser<'a> {
             });
         }
         Ok(())
+    }
+
+    /// Measures the first changes together, from as many on as would nearly be enough if their gains added up. `least` are
+    /// the minutes with all.
+    fn within_budget(
+        &self,
+        chosen: &[Chosen],
+        gauge: &OfOutages<'_>,
+        today: &Weakest,
+        least: f64,
+    ) -> Result<Option<(usize, f64)>, StudyError> {
+        let mut left = today.bad_minutes_per_year;
+        let Some(budget) = today
+            .budget_minutes_per_year
+            .filter(|it| (least..left).contains(it))
+        else {
+            return Ok(None);
+        };
+        for (count, last) in (1..).zip(chosen) {
+            if last.against == Concern::Outages {
+                left -= last.gain.before - last.gain.after;
+            }
+            let sets = merged(self.setup, chosen[..count].iter().map(|it| &it.change));
+            if left <= 2.0 * budget
+                && let Some(minutes) = gauge.total(&sets)?.filter(|it| *it <= budget)
+            {
+                return Ok(Some((count, minutes)));
+            }
+        }
+        Ok(Some((chosen.len(), least)))
     }
 
     fn search(

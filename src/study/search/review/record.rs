@@ -512,6 +512,10 @@ pub struct Together {
     pub capacity: Option<f64>,
     /// The bad minutes a year.
     pub bad_minutes_per_year: Option<f64>,
+    /// The fewest first recommendations that were measured to keep them within the budget, and the minutes with those; absent
+    /// if today's are within it, or if all together are not.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub within_budget: Option<(usize, f64)>,
     /// The last of `overloads`.
     pub overload: Option<Overload>,
     /// The instances that are added.
