@@ -393,7 +393,7 @@ pub(crate) fn changes(record: &Review) -> Vec<Item> {
     let enough = record.together.as_ref().and_then(|it| it.within_budget);
     let (mut items, shown) = (
         Vec::<Item>::new(),
-        enough.map_or(SHOWN, |(count, _)| SHOWN.max(count)),
+        enough.map_or(SHOWN, |it| SHOWN.max(it.changes)),
     );
     for one in &record.recommendations {
         if items.len() < shown && items.iter().all(|(known, _)| *known != one.change) {
@@ -454,8 +454,9 @@ pub(crate) fn together(record: &Review) -> Option<String> {
     };
     let enough = all
         .within_budget
-        .filter(|(count, _)| *count < record.recommendations.len());
-    let enough = enough.map_or(String::new(), |(count, left)| {
+        .filter(|it| it.changes < record.recommendations.len());
+    let enough = enough.map_or(String::new(), |enough| {
+        let (count, left) = (enough.changes, enough.bad_minutes_per_year);
         let first = if count == 1 {
             "first change meets".to_owned()
         } else {

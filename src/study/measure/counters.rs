@@ -70,7 +70,7 @@ pub(crate) use counters;
 /// How many calls ended with each outcome, by the number of the outcome.
 pub(crate) type Ended = [u64; Outcome::ALL.len()];
 
-/// Those that were answered, including degraded answers.
+/// The calls that were answered, including degraded answers.
 pub(crate) fn succeeded(ended: &Ended) -> u64 {
     ended[Outcome::Success as usize] + ended[Outcome::Degraded as usize]
 }

@@ -60,7 +60,7 @@ impl Exhaustion {
         self.0.get(&(owner, resource)).map_or(0.0, |e| e.time)
     }
 
-    /// Those of services, the longest exhausted first.
+    /// The exhausted resources of services, the longest exhausted first.
     pub(crate) fn list(&self) -> Vec<Exhausted> {
         let of_services = self
             .0

@@ -43,9 +43,9 @@ pub(crate) enum Basis {
 /// A distribution of times that an objective can be about.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum Timed {
-    /// Of the workload at this position.
+    /// The latencies of the workload at this position.
     Latency(usize),
-    /// Of the message queue at this position.
+    /// The delays of the message queue at this position.
     Delay(usize),
 }
 
@@ -163,7 +163,7 @@ pub fn find_metric(metrics: &[Metric], word: &str) -> Option<usize> {
     position(word).or_else(|| position(&plain_name(word)))
 }
 
-/// The same, or the error for a name that the user has given.
+/// The position of a metric, or the error for a name that the user has given.
 pub(crate) fn require_metric(metrics: &[Metric], word: &str) -> Result<usize, StudyError> {
     find_metric(metrics, word).ok_or_else(|| StudyError::no_metric(word, metrics))
 }

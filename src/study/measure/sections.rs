@@ -25,7 +25,7 @@ pub(crate) struct Sectioned {
     /// The length of one of `coarse`.
     pub(crate) seconds: f64,
     pub(crate) coarse: Vec<Section>,
-    /// The same in shorter sections, a fixed number of which make one of `coarse`.
+    /// The run in shorter sections, a fixed number of which make one of `coarse`.
     pub(crate) finer: Vec<Section>,
 }
 

@@ -59,7 +59,7 @@ const OF_RESOURCES: [(&str, &[&str]); 5] = [
 ];
 
 impl Wanted {
-    /// Those of workloads and message queues, and all harms: what the judge reads.
+    /// The metrics of workloads and message queues, and all harms: what the judge reads.
     pub(crate) const USERS: Self = Self::of(Scope::Users);
     /// Also how busy services, nodes, pools and locks are.
     pub(crate) const RESOURCES: Self = Self::of(Scope::Resources);

@@ -45,7 +45,7 @@ pub(crate) struct Windows {
     pub(crate) queues: Vec<Vec<QueueTotals>>,
     /// By edge, then window.
     pub(crate) edges: Vec<Vec<EdgeWindow>>,
-    /// Of edges with a breaker, rising: open breakers × nanoseconds by window.
+    /// For each edge with a breaker, in order: open breakers × nanoseconds by window.
     pub(crate) breakers: Vec<(EdgeId, Vec<u128>)>,
     /// Concurrency limits by window.
     pub(crate) limits: BTreeMap<LimitOwner, Vec<LimitWindow>>,
@@ -57,7 +57,7 @@ pub(crate) struct WorkloadWindow {
     pub(crate) issued: u64,
     /// By the number of the outcome.
     pub(crate) ended: Ended,
-    /// Those issued in this window that count as unanswered at the end of the run.
+    /// The requests issued in this window that count as unanswered at the end of the run.
     pub(crate) unanswered: u64,
     /// Sums over replications of their [`QUANTILES`], in nanoseconds.
     pub(crate) quantiles: [u128; QUANTILES.len()],

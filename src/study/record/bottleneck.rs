@@ -43,7 +43,7 @@ pub struct Bottleneck {
     /// What limits the service, if that is not the amount of the resource.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub limit: Option<Limit>,
-    /// Of a capacity: the change of one resource that carries a higher load; absent if none was found.
+    /// For a capacity: the change of one resource that carries a higher load; absent if none was found.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub relief: Option<Relief>,
 }
@@ -103,7 +103,7 @@ pub enum Resource {
     Workers,
     /// The workers share them; with a `node`, all instances there do.
     Cores,
-    /// Those of one of its `pools`, or the slots of a `bulkhead` around its calls. With a `queue`: the slots of its
+    /// The connections of one of its `pools`, or the slots of a `bulkhead` around its calls. With a `queue`: the slots of its
     /// concurrency limit, and `busy` is the share of deliveries that it refused.
     Connections,
     /// The busiest partition of a queue that it consumes, which delivers one message at a time.

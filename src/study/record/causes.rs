@@ -13,7 +13,7 @@ pub struct Causes {
     pub chains: Vec<Vec<Cause>>,
     /// By window, then workload, kind of failure and chain.
     pub counts: Vec<CauseCount>,
-    /// The same for requests with a degraded answer that were issued after the warm-up.
+    /// The causes of requests with a degraded answer that were issued after the warm-up.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub degraded: Vec<CauseCount>,
     /// By workload: the number of requests that ended in each window, over all replications, and of those issued in

@@ -117,7 +117,7 @@ impl MetricRecord {
         }
     }
 
-    /// The same without the unit.
+    /// The figure without the unit.
     pub fn estimate(&self) -> Estimate {
         Estimate {
             mean: self.mean,

@@ -14,7 +14,7 @@ pub struct Exhausted {
     /// For connections: `caller->service.endpoint`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub call: Option<String>,
-    /// Of connections that the service holds for some of its steps: the name of the pool.
+    /// The name of the pool, for connections that the service holds during some of its steps.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pool: Option<String>,
     /// The share of the time after the warm-up during which it was exhausted.

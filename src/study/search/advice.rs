@@ -71,7 +71,7 @@ impl Advice {
     }
 }
 
-/// Of several sets of one path, only the last, in its place.
+/// Keeps only the last set of each path, in its place.
 pub(crate) fn latest<'s>(sets: impl DoubleEndedIterator<Item = &'s Set>) -> Vec<Set> {
     let mut kept = Vec::from_iter(sets.rev().unique_by(|set| &set.path).cloned());
     kept.reverse();

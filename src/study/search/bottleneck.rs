@@ -104,7 +104,7 @@ fn busiest_nodes(model: &Model, mean: &impl Fn(&str) -> Option<f64>) -> Vec<Bott
     found.collect()
 }
 
-/// Those of the services, and all others.
+/// The resources that may be the bottleneck: those of services, and all others.
 fn candidates(
     model: &Model,
     metrics: &[Metric],
@@ -158,7 +158,7 @@ pub(crate) fn bottleneck(
     node.filter(|it| it.busy >= ALL.min(own)).or(found)
 }
 
-/// The same without nodes.
+/// The bottleneck, without regard to nodes.
 fn of_services(
     model: &Model,
     metrics: &[Metric],

@@ -7,7 +7,7 @@ pub(crate) fn sha256(bytes: &[u8]) -> String {
     hex(&Sha256::digest(bytes))
 }
 
-/// The same of all that can be read.
+/// The SHA-256 of all that can be read.
 #[cfg(feature = "files")]
 pub(crate) fn sha256_of(from: &mut dyn std::io::Read) -> std::io::Result<String> {
     let (mut hash, mut piece) = (Sha256::new(), vec![0; 1 << 16]);

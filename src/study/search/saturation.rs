@@ -31,7 +31,7 @@ pub(crate) const NOTE: &str = "the model has no objectives, so this is the load 
                                points more often than at a low load, or take up to 20 times as long; set your own with \
                                `slo`";
 
-/// The same of other questions than the capacity.
+/// What questions other than the capacity say of these objectives.
 pub(crate) const JUDGED: &str = "the model has no objectives, so it only has to keep up: requests may fail 5 points more \
                                  often than at a low load, and take up to 20 times as long; set your own with `slo`";
 
@@ -76,7 +76,7 @@ pub(crate) fn derived(
     }))
 }
 
-/// The same as a change of the model.
+/// The derived objectives as a change of the model.
 ///
 /// # Errors
 /// [`StudyError::NoObjective`] if the model has none and answers nothing.

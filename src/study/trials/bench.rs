@@ -73,12 +73,12 @@ impl<'a> Bench<'a> {
         }
     }
 
-    /// The same with further changes.
+    /// This bench with further changes.
     pub(crate) fn with(&self, changes: &[Set]) -> Self {
         self.of(self.template, &[&self.sets, changes].concat())
     }
 
-    /// The same for another model.
+    /// A bench with these counts and options for another model.
     pub(crate) fn of(&self, template: &'a Template, sets: &[Set]) -> Self {
         Self {
             template,
@@ -93,7 +93,7 @@ impl<'a> Bench<'a> {
         model.filter(|model| check_memory(model).is_ok())
     }
 
-    /// The same with its sources.
+    /// The changed model with its sources.
     pub(crate) fn loaded(&self, changes: &[Set]) -> Option<Loaded> {
         self.template.loaded(&[&self.sets, changes].concat()).ok()
     }
@@ -103,7 +103,7 @@ impl<'a> Bench<'a> {
         self.variant_of(model, first, Wanted::RESOURCES)
     }
 
-    /// The same with other metrics than those that find a bottleneck.
+    /// Prepares a model with other metrics than those that find a bottleneck.
     pub(crate) fn variant_of(
         &self,
         model: Model,

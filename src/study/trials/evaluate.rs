@@ -38,7 +38,7 @@ pub(crate) fn evaluate<T: Send>(
     kept
 }
 
-/// Those of the points that a cache does not have, each once and in their order.
+/// The points that a cache does not have, each once and in their order.
 pub(crate) fn missing<K: Ord + Clone, V>(cache: &BTreeMap<K, V>, points: &[K]) -> Vec<K> {
     let mut seen = BTreeSet::new();
     let new = points.iter().filter(|point| !cache.contains_key(point));

@@ -92,7 +92,7 @@ impl Loss {
         self.at(model, Instant::ZERO)
     }
 
-    /// The same from a later time on.
+    /// The model with this loss from a later time on.
     pub(crate) fn at(&self, model: &Model, at: Instant) -> Result<Model, StudyError> {
         let mut left = model.clone();
         for place in self.places(model)? {

@@ -180,7 +180,7 @@ fn violations(replication: u32, ended: &Ended, world: &World, edges: &[String]) 
 }
 
 impl Violation {
-    /// Those that the world of a replication has found.
+    /// The violations that the world of a replication has found.
     pub(crate) fn all(ended: &Ended, replication: u32) -> impl Iterator<Item = Self> {
         ended.violations.iter().map(move |violation| Self {
             checker: violation.checker.to_owned(),

@@ -46,7 +46,7 @@ pub struct Variant<'a> {
     pub(crate) first: u32,
     /// From the first replication on, without a gap.
     pub(crate) runs: Vec<ReplicationResult>,
-    /// Of all replications that were run to their end, or into a limit.
+    /// The tally of all replications that were run to their end, or into a limit.
     pub(super) tally: Tally,
 }
 
@@ -67,7 +67,7 @@ impl<'a> Variant<'a> {
         Self::of(Cow::Borrowed(model), Wanted::ALL, options, progress)
     }
 
-    /// The same with only some metrics, and also for a model that nothing else keeps.
+    /// Prepares a model with only some metrics, and also for a model that nothing else keeps.
     pub(crate) fn of(
         model: Cow<'a, Model>,
         wanted: Wanted,
@@ -190,7 +190,7 @@ impl<'a> Variant<'a> {
             .compliance(&self.sample(), self.is_finished())
     }
 
-    /// The same for a search, with further implied objectives. A wrong verdict has at most this probability.
+    /// Judges the objectives for a search, with further implied objectives. A wrong verdict has at most this probability.
     pub(crate) fn judge(&self, guards: &[Objective], error: f64) -> Judgement {
         let objectives = self.objectives().and(guards, self.metrics());
         objectives.judge(&self.sample(), self.is_finished(), error)

@@ -46,7 +46,7 @@ impl Combined<'_> {
     }
 }
 
-/// Of several with the same label, the first one.
+/// Of several events with the same label, only the first is kept.
 fn events(model: &Model) -> BTreeMap<String, String> {
     let faults = model.faults.iter().enumerate();
     let faults = faults.map(|(n, fault)| (fault.kind.label(model), format!("faults.{n}")));

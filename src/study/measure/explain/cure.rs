@@ -64,7 +64,7 @@ pub struct Price {
     pub nodes: u32,
     /// Cores that instances and nodes get beyond their size today. Workers that mostly compute count as cores.
     pub cores: f64,
-    /// The same of memory, in MiB.
+    /// The memory that they get beyond their size today, in MiB.
     pub memory_mib: f64,
     /// What all of it costs, with larger machines in proportion to their cores; null if a `price` is missing.
     pub cost: Option<f64>,
@@ -126,6 +126,6 @@ pub struct NoHelp {
     pub objective: Objective,
     /// Its value on those seeds.
     pub before: Option<f64>,
-    /// The same with the change.
+    /// Its value with the change.
     pub after: Option<f64>,
 }

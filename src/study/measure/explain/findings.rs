@@ -13,7 +13,7 @@ const MIN_TIME: f64 = 0.01;
 /// An instance stands out, too, if it has this share of all waiting requests.
 const OF_QUEUE: f64 = 0.8;
 
-/// Those of nodes, of queues, of services, and of transactions.
+/// The findings about nodes, of queues, of services, and of transactions.
 pub(super) fn all(record: &RunRecord) -> Vec<Finding> {
     let queues = record.queues.keys();
     let mut found: Vec<Finding> = queues

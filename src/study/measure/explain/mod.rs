@@ -290,7 +290,7 @@ fn background(record: &RunRecord, ranges: &[Range<usize>], rows: &[&CauseCount])
     }
 }
 
-/// Of the requests that were issued after the warm-up, as the figures of the run.
+/// The degraded answers to requests that were issued after the warm-up, as the figures of the run.
 fn degraded(record: &RunRecord) -> Option<DegradedAnswers> {
     // Folders of older versions have rows for the warm-up.
     let first = (record.series.warmup_s / record.series.window_s) as usize;

@@ -103,7 +103,7 @@ pub struct Advice {
 pub struct DegradedAnswers {
     /// All requests that were issued after the warm-up.
     pub requests: u64,
-    /// Those with a degraded answer.
+    /// The requests with a degraded answer.
     pub degraded: u64,
     /// Why they were degraded, the most frequent root first. The `failed` of all roots add up to `degraded`.
     pub roots: Vec<Root>,

@@ -68,7 +68,7 @@ impl<S: 'static> Table<S> {
         self.sum_if(key, better, move |s| Some(count(s)))
     }
 
-    /// The same, if some replications may have no value.
+    /// A sum over replications, of which some replications may have no value.
     pub(super) fn sum_if(
         &mut self,
         key: &str,

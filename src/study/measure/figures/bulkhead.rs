@@ -70,7 +70,7 @@ impl BulkheadCounts {
 /// How many calls the bulkheads at an edge let through at once, or how many connections a pool has.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(crate) struct Slots {
-    /// Those of one instance.
+    /// The slots of one instance.
     each: f64,
     /// Instances, at most.
     callers: u32,
@@ -98,7 +98,7 @@ impl Slots {
         })
     }
 
-    /// Those of all pools of connections, in the order of the model.
+    /// The slots of all pools of connections, in the order of the model.
     pub(crate) fn of_pools(model: &Model) -> impl Iterator<Item = Self> {
         model.pools().map(|(number, pool)| {
             let service = &model.services[number];

@@ -18,7 +18,7 @@ pub(crate) struct ModelParts<'a> {
     pub(crate) has_busiest: Vec<bool>,
     /// Where concurrency limits are.
     pub(crate) limits: BTreeSet<LimitOwner>,
-    /// Those with `cores` or `memory`.
+    /// The nodes with `cores` or `memory`.
     pub(crate) nodes: Vec<(ZoneId, u32)>,
 }
 

@@ -29,7 +29,7 @@ counters! {
         queue: u128,
         /// Busy workers × nanoseconds.
         busy: u128,
-        /// The same without the work of start-up steps.
+        /// Busy workers × nanoseconds, without the work of start-up steps.
         serving: u128,
         /// Workers busy with requests that were given up or dropped × nanoseconds, after warm-up.
         wasted: u128,
@@ -128,11 +128,11 @@ pub(crate) struct Extremes {
 pub(crate) struct ServiceSize {
     /// Workers, or cores if workers share them.
     busy: WorkerCount,
-    /// The same of one instance.
+    /// The workers or cores of one instance.
     each: f64,
     /// Workers in any case.
     workers: WorkerCount,
-    /// That of one instance.
+    /// The memory of one instance.
     memory: Option<Memory>,
 }
 

@@ -71,7 +71,7 @@ impl Objectives {
         Self(all)
     }
 
-    /// The same with further implied objectives, which replace those of the same metrics.
+    /// Adds further implied objectives, which replace those of the same metrics.
     pub(crate) fn and(mut self, more: &[Objective], metrics: &[Metric]) -> Self {
         for objective in more {
             if let Some(at) = find_metric(metrics, &objective.metric()) {
@@ -86,7 +86,7 @@ impl Objectives {
         self.0.iter()
     }
 
-    /// Those that are shown, by their 95 % intervals; all are unclear if a replication did not finish.
+    /// Judges the objectives that are shown by their 95 % intervals; all are unclear if a replication did not finish.
     pub(super) fn shown(
         &self,
         sample: &Sample<'_>,

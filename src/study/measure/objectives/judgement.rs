@@ -37,7 +37,7 @@ impl Judged {
 }
 
 impl Judgement {
-    /// Of a setting that has not been run.
+    /// The judgement of a setting that has not been run.
     pub(crate) const NONE: Self = Self {
         verdict: Verdict::Unclear,
         each: Vec::new(),
@@ -54,7 +54,7 @@ impl Judgement {
         }
     }
 
-    /// The same of only some objectives.
+    /// The judgement of only some objectives.
     pub(crate) fn only(&self, counts: impl Fn(&Judged) -> bool) -> Self {
         let each = self.each.iter().filter(|it| counts(it)).cloned();
         Self::of(each.collect(), self.is_finished)
@@ -85,7 +85,7 @@ impl Judgement {
         each.sum::<f64>().abs()
     }
 
-    /// The same, but 0 only if they hold.
+    /// How far the objectives are from being met; 0 only if they hold.
     pub(crate) fn harm(&self) -> f64 {
         if self.holds() {
             0.0

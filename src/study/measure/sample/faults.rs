@@ -33,7 +33,7 @@ pub(crate) struct Recurring {
 }
 
 impl Recurring {
-    /// Those of a model, before any has struck.
+    /// The recurring faults of a model, before any has struck.
     pub(super) fn all(model: &Model) -> Vec<Self> {
         let startups = model.services.iter().map(|s| s.startup.mean_ns());
         let startup = startups.fold(0.0, f64::max);

@@ -148,7 +148,7 @@ impl<'a> Sample<'a> {
 }
 
 impl Spread {
-    /// Of Student's interval.
+    /// Half the width of Student's interval.
     fn half_width(&self, error: f64) -> f64 {
         student_t_quantile(1.0 - error, f64::from(self.parts - 1)) * self.error
     }

@@ -52,7 +52,7 @@ fn reached(model: &Model, workload: usize) -> BTreeSet<ServiceId> {
     reached
 }
 
-/// Of the workers of these services, and of all bulkheads and pools.
+/// Whether the workers of these services, or any bulkhead or pool, are nearly used up.
 fn is_near_a_limit<'s>(
     model: &Model,
     observed: &Observed,

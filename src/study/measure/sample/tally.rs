@@ -42,7 +42,7 @@ pub(crate) struct Tally {
 }
 
 impl Tally {
-    /// Of no replication.
+    /// An empty tally.
     pub(crate) fn new(model: &Model) -> Self {
         let is_steady = is_steady(model);
         Self {
@@ -62,7 +62,7 @@ impl Tally {
         }
     }
 
-    /// Of these replications; takes the distributions out of their pool.
+    /// The tally of these replications; takes the distributions out of their pool.
     pub(crate) fn of(
         model: &Model,
         metrics: &[Metric],

@@ -31,7 +31,7 @@ pub(crate) struct Measured {
 /// A figure at one point.
 #[derive(Clone, Default)]
 pub(crate) struct Reading {
-    /// Of all replications together.
+    /// The value of all replications together.
     pub(crate) value: Option<f64>,
     /// By replication; none if they tell nothing of its spread.
     pub(crate) each: Vec<Option<f64>>,
@@ -244,7 +244,7 @@ pub(super) fn least(
     }
 }
 
-/// Those of `rest` that are needed beside `kept`, which alone is not enough.
+/// The values of `rest` that are needed beside `kept`, which alone is not enough.
 fn needed(kept: &Point, rest: &[(usize, String)], holds: &mut dyn FnMut(&Point) -> bool) -> Point {
     if rest.len() <= 1 {
         return rest.to_vec();

@@ -34,7 +34,7 @@ use itertools::Itertools;
 use model::Model;
 use runner::{LoadRunner, guards};
 
-/// Of all intervals of a case together.
+/// The confidence of all intervals of a case together.
 const CONFIDENCE: f64 = 0.95;
 
 /// The settings of a search for the capacity.

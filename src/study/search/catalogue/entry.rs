@@ -270,7 +270,7 @@ impl Entry {
         matches!(self.scope, Some(Scope::Node | Scope::Zone))
     }
 
-    /// The same with its size at another [level](Size::at).
+    /// This entry with its size at another [level](Size::at).
     pub(crate) fn resized(&self, level: f64) -> Self {
         let size = self.size.map(|size| size.at(level));
         Self {

@@ -115,7 +115,7 @@ impl Stage {
         }
     }
 
-    /// The same, but shorter if these entries are noticed sooner than a silent instance.
+    /// A shorter stage, if these entries are noticed sooner than a silent instance.
     pub(crate) fn fitted(&self, entries: &[&Entry]) -> Self {
         let may_be_silent = |entry: &&Entry| matches!(entry.kind, Kind::Silent | Kind::Own);
         let shorter = self.shorter.filter(|_| !entries.iter().any(may_be_silent));
@@ -132,7 +132,7 @@ impl Stage {
         self.sets_for(entries, None, self.end)
     }
 
-    /// The same for a run of any `duration`, in which all faults end after a `length`, if they do not pass before.
+    /// The changes for a run of any `duration`, in which all faults end after a `length`, if they do not pass before.
     pub(crate) fn sets_for(
         &self,
         entries: &[&Entry],

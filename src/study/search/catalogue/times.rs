@@ -21,7 +21,7 @@ pub(super) struct Times {
     pub(super) lead_in: Duration,
     /// The time to react, and the measured time after it.
     pub(super) usual: (Duration, Duration),
-    /// The same if an instance is silent.
+    /// These two times if an instance is silent.
     pub(super) silent: (Duration, Duration),
     pub(super) starting: Duration,
     pub(super) awaited: Duration,

@@ -83,7 +83,7 @@ pub(super) fn cases(versions: &[Version<'_>; 2], scenarios: &[Scenario]) -> Vec<
 /// The same fault for both models. The old one stays calm while a service fails that it does not have.
 type Fault = [Option<Entry>; 2];
 
-/// Those of each service, and all that `weakest` would try in the new model. `before` has the old services.
+/// The faults of each service, and all that `weakest` would try in the new model. `before` has the old services.
 fn faults(versions: &[Version<'_>; 2], before: &[Option<ServiceId>]) -> Vec<Fault> {
     let [old, new] = versions.each_ref().map(|it| &it.loaded.model);
     let (used, mut entries) = (dependencies(new), Vec::new());

@@ -116,7 +116,7 @@ fn workloads(model: &Model) -> Vec<&str> {
 struct Judge<'a> {
     both: &'a [Variant<'a>; 2],
     rules: Rules,
-    /// Of the new model.
+    /// The objectives of the new model.
     objectives: Vec<Objective>,
     figures: Vec<ChangedFigure>,
     left_out: Vec<String>,

@@ -138,7 +138,7 @@ pub fn change(
 struct Study<'a> {
     versions: [Version<'a>; 2],
     plan: &'a ChangePlan,
-    /// Of both versions; they share their counts.
+    /// A bench for each version; they share their counts.
     benches: [Bench<'a>; 2],
     error: f64,
     tried: Vec<Tried<'a>>,

@@ -13,7 +13,7 @@ keywords! {
     ChangeOutcome {
         /// Certainly worse, and on average by more than the tolerance.
         Worse = "worse",
-        /// The same in the other direction.
+        /// Certainly better, and on average by more than the tolerance.
         Better = "better",
         /// The runs do not show whether it stays within the tolerance.
         Unclear = "unclear",

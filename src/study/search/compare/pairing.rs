@@ -110,7 +110,7 @@ fn is_inner_call(setting: &Setting, name: &str) -> bool {
     is_inner && name.ends_with(ATTEMPTS)
 }
 
-/// Of the optional pairings, keeps the harms that occur, and the calls that either side repeats most, if it does at all.
+/// Drops the optional pairings except the harms that occur, and the calls that either side repeats most, if it does at all.
 pub(super) fn keep_repeated(pairings: &mut Vec<Pairing>, done: &[&[ReplicationResult]]) {
     let attempts = |pairing: &Pairing| {
         let sides = [(0, pairing.here), (pairing.of, pairing.there)];

@@ -13,7 +13,7 @@ const AROUND: [f64; 9] = [0.0625, 0.125, 0.25, 0.5, 1.0, 2.0, 4.0, 8.0, 16.0];
 /// A further amount is better only if it leaves less than this share of the harm.
 const BETTER: f64 = 0.95;
 
-/// The same change with other amounts, in order.
+/// One change with several amounts, in order.
 pub(super) struct Ladder {
     pub(super) rungs: Vec<Change>,
     /// The factor of each, or its inverse if that is larger.

@@ -166,7 +166,7 @@ impl Change {
         self.drawbacks().map(|it| it.words().to_owned()).collect()
     }
 
-    /// The same sets for a model, of which none lies within another: those would have no patch.
+    /// Its sets, merged so that none lies within another: those would have no patch.
     pub(crate) fn folded(&self, bench: &Bench<'_>) -> Vec<Set> {
         let (all, mut sets) = (self.sets(), self.sets());
         let changed = bench.loaded(&all);

@@ -91,7 +91,7 @@ fn has_cores(service: &Service, suspects: &Suspects) -> bool {
     service.scheduling != Scheduling::Fcfs || computes && suspects.computes(&service.name)
 }
 
-/// Of so many instances or nodes.
+/// The burden of so many instances or nodes.
 pub(super) fn of_hardware(size: f64) -> f64 {
     if size > 0.0 {
         1.0 + libm::log2(1.0 + size)
@@ -100,7 +100,7 @@ pub(super) fn of_hardware(size: f64) -> f64 {
     }
 }
 
-/// Of a change apart from its hardware: its drawbacks, and its size.
+/// The burden of a change apart from its hardware: its drawbacks, and its size.
 pub(super) fn of_change(change: &Change) -> f64 {
     let drawbacks = change.drawbacks().map(|it| match it {
         Drawback::Repeats => REPEATS,

@@ -52,7 +52,7 @@ pub(crate) struct Budget {
 pub(crate) struct Outcome {
     /// 0 if all is well.
     pub(crate) harm: f64,
-    /// Of side effects that were measured.
+    /// The burden of side effects that were measured.
     pub(crate) burden: f64,
     /// What is shown of a change that does not help.
     pub(crate) figure: Option<f64>,
@@ -77,7 +77,7 @@ pub(crate) struct Found {
     pub(crate) outcome: Outcome,
     /// Its price, its drawbacks and its size.
     pub(crate) burden: f64,
-    /// The same with other amounts, in case it fails on fresh seeds.
+    /// The change with other amounts, in case it fails on fresh seeds.
     pub(crate) spares: Vec<Change>,
 }
 

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The weight of a place at which nothing was seen.
 const LEAST: f64 = 0.05;
-/// Of a place on the way to the end of a chain, and of a service that is always busy.
+/// The suspicion of a place on the way to the end of a chain, and of a service that is always busy.
 const ON_THE_WAY: f64 = 0.4;
 const BUSY: f64 = 0.8;
 /// Workers are hardware if they compute for this share of the time in which they hold a request.

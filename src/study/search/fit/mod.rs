@@ -70,7 +70,7 @@ pub struct FittedValue {
     /// For a value with alternatives instead of a range: all of them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub choices: Vec<String>,
-    /// Those of them that agree with the data.
+    /// The alternatives that agree with the data.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub possible: Vec<String>,
 }

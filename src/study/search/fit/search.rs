@@ -56,7 +56,7 @@ pub(super) struct Search<'a> {
     best: Point,
     /// The lower and the upper end of each value, where the data limit it.
     ends: Vec<[Option<String>; 2]>,
-    /// Of each value with choices: those that the data allow.
+    /// For each value with choices, the choices that the data allow.
     possible: Vec<Vec<String>>,
     /// The disagreement that chance explains, beyond that of the best point.
     chance: f64,

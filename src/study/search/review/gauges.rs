@@ -1,6 +1,6 @@
 //! How the gain of a change is measured: in capacity, in bad minutes, or in lost requests.
 
-use super::choice::{Gain, Gauge, Seeds};
+use super::chooser::{Gain, Gauge, Seeds};
 use super::episode::Episode;
 use super::headroom;
 use super::proposal::Proposal;
@@ -126,7 +126,7 @@ impl<'a> OfOutages<'a> {
         Ok(minutes.map(|it| others + it[0]))
     }
 
-    /// Of some classes together, by replication.
+    /// The bad minutes of some classes together, by replication.
     fn minutes(
         &self,
         changes: &[Set],
@@ -212,7 +212,7 @@ impl Gauge for OfEpisode<'_> {
     }
 }
 
-/// Of a loss in replications with the same requests. A single one has no bounds.
+/// How much a loss falls, from replications with the same requests. A single one has no bounds.
 fn paired(before: Option<Vec<f64>>, after: Option<Vec<f64>>) -> Option<Gain> {
     let (before, after) = before.zip(after)?;
     let gains: Summary = before.iter().zip(&after).map(|(a, b)| a - b).collect();

@@ -4,7 +4,7 @@
 //! `dependencies` and `overload` have runs of their own. Then `recommend` has a `proposal` sought for each concern, or
 //! takes the `safeguards`; `choice` measures and confirms them with the `gauges`. `gaps` says what is left open.
 
-mod choice;
+mod chooser;
 mod dependencies;
 mod episode;
 mod gaps;

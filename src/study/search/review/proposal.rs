@@ -21,7 +21,7 @@ pub(super) struct Proposal {
     pub(super) sets: Vec<Set>,
     /// What it costs besides hardware.
     pub(super) drawback: Option<String>,
-    /// Of the proposals of one kind, only the best is recommended.
+    /// Only the best proposal of each kind is recommended.
     pub(super) kind: Kind,
 }
 

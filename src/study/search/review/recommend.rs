@@ -1,6 +1,6 @@
 //! The recommendations: which changes are tried against which concern, and what all confirmed ones do together.
 
-use super::choice::{Choice, Chosen};
+use super::chooser::{Chooser, Chosen};
 use super::episode::episode;
 use super::gauges::{OfCapacity, OfEpisode, OfOutages};
 use super::overload::Surge;
@@ -8,7 +8,9 @@ use super::proposal::{Proposal, Quest, advice, merged};
 use super::risks::Classes;
 use super::safeguards::Safeguards;
 use super::setup::{Part, Setup};
-use super::{Case, Concern, Headroom, Recommendation, Review, Together, headroom, loads};
+use super::{
+    Case, Concern, Headroom, Recommendation, Review, Together, WithinBudget, headroom, loads,
+};
 use crate::StudyError;
 use crate::measure::explain::Price;
 use crate::search::capacity::Bottleneck;
@@ -47,14 +49,14 @@ pub(super) struct Adviser<'a> {
     /// Whether the model as it is written is short enough to be run often.
     pub(super) repeats_own: bool,
     pub(super) as_assumed: bool,
-    /// Of a calm run: it tells which workers are hardware.
+    /// The suspects of a calm run, which tell which workers are hardware.
     pub(super) suspects: Suspects,
 }
 
 impl<'a> Adviser<'a> {
     /// After an error, the record has what was confirmed until then.
     pub(super) fn fill(&self, record: &mut Review) -> Result<(), StudyError> {
-        let mut choice = Choice::new(self.setup, self.doubts(record))?;
+        let mut chooser = Chooser::new(self.setup, self.doubts(record))?;
         // Outages are measured at the peak, so the objectives must hold there.
         let holds = record.peak().is_some_and(|row| row.cells[0].trial.holds);
         let risks = record.risks.as_ref().filter(|_| holds);
@@ -62,10 +64,10 @@ impl<'a> Adviser<'a> {
         let limited = record.headroom.as_ref().filter(|it| !it.is_open());
         let capacity =
             limited.map(|it| OfCapacity::new(self.setup, &it.capacity, 1.5 * it.factor()));
-        let searched = self.search(record, &mut choice, capacity.as_ref(), outages.as_ref());
-        let mut chosen = choice.chosen;
+        let searched = self.search(record, &mut chooser, capacity.as_ref(), outages.as_ref());
+        let mut chosen = chooser.chosen;
         in_order(&mut chosen, record);
-        record.not_recommended = choice.rejected;
+        record.not_recommended = chooser.rejected;
         record.recommendations = chosen.iter().map(|it| self.recommendation(it)).collect();
         let all = merged(self.setup, chosen.iter().map(|it| &it.change));
         record.advice = advice(self.setup.file, &all);
@@ -115,7 +117,11 @@ impl<'a> Adviser<'a> {
         gauge: &OfOutages<'_>,
         today: &Weakest,
         least: f64,
-    ) -> Result<Option<(usize, f64)>, StudyError> {
+    ) -> Result<Option<WithinBudget>, StudyError> {
+        let within = |changes, bad_minutes_per_year| WithinBudget {
+            changes,
+            bad_minutes_per_year,
+        };
         let mut left = today.bad_minutes_per_year;
         let Some(budget) = today
             .budget_minutes_per_year
@@ -131,23 +137,23 @@ impl<'a> Adviser<'a> {
             if left <= 2.0 * budget
                 && let Some(minutes) = gauge.total(&sets)?.filter(|it| *it <= budget)
             {
-                return Ok(Some((count, minutes)));
+                return Ok(Some(within(count, minutes)));
             }
         }
-        Ok(Some((chosen.len(), least)))
+        Ok(Some(within(chosen.len(), least)))
     }
 
     fn search(
         &self,
         record: &Review,
-        choice: &mut Choice<'_>,
+        chooser: &mut Chooser<'_>,
         capacity: Option<&OfCapacity<'_>>,
         outages: Option<&OfOutages<'_>>,
     ) -> Result<(), StudyError> {
         let setup = self.setup;
         if let Some((headroom, gauge)) = record.headroom.as_ref().zip(capacity) {
             let proposed = self.for_capacity(record, headroom)?;
-            choice.among(Concern::Capacity, proposed, gauge)?;
+            chooser.among(Concern::Capacity, proposed, gauge)?;
         }
         setup.begin(Part::AgainstOverload);
         let lost = record.overloads.last().map_or(0.0, |it| it.lost);
@@ -155,12 +161,12 @@ impl<'a> Adviser<'a> {
             let run = |sets: &[Set], numbers: Range<u32>| surge.run(setup, sets, numbers);
             let model = |sets: &[Set]| setup.model(&surge.sets(setup, sets));
             let proposed = self.against_losses(&model, MIN_LOST.0, false)?;
-            choice.among(Concern::Overload, proposed, &OfEpisode::new(&run))?;
+            chooser.among(Concern::Overload, proposed, &OfEpisode::new(&run))?;
         }
         setup.begin(Part::AgainstOutages);
         if let Some(gauge) = outages {
             let proposed = self.for_outages(record, &gauge.classes);
-            choice.among(Concern::Outages, proposed, gauge)?;
+            chooser.among(Concern::Outages, proposed, gauge)?;
         }
         setup.begin(Part::AgainstOthers);
         let run = |model: Option<Model>, numbers| {
@@ -174,13 +180,13 @@ impl<'a> Adviser<'a> {
             let model = |sets: &[Set]| setup.bench.model(sets);
             let run = |sets: &[Set], numbers: Range<u32>| run(model(sets), numbers);
             let proposed = self.against_losses(&model, MIN_LOST.1, true)?;
-            choice.among(Concern::OwnFaults, proposed, &OfEpisode::new(&run))?;
+            chooser.among(Concern::OwnFaults, proposed, &OfEpisode::new(&run))?;
         }
         if record.concerns.contains(&Concern::Deployments) {
             let model = |sets: &[Set]| setup.model(&loads::deploying(setup, self.own, 1.0, sets));
             let run = |sets: &[Set], numbers| run(model(sets), numbers);
             let proposed = self.against_losses(&model, MIN_LOST.1, true)?;
-            choice.among(Concern::Deployments, proposed, &OfEpisode::new(&run))?;
+            chooser.among(Concern::Deployments, proposed, &OfEpisode::new(&run))?;
         }
         Ok(())
     }

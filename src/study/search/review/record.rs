@@ -52,7 +52,7 @@ keywords! {
 keywords! {
     /// A load at which the objectives are tested.
     Level {
-        /// That of the model, which does not vary.
+        /// The load of the model, which does not vary.
         Today = "today",
         /// The mean of a load that varies.
         Mean = "mean",
@@ -205,7 +205,7 @@ pub struct NodesAtPeak {
     pub price: Option<f64>,
     /// The share of their cores that is busy.
     pub utilization: Option<f64>,
-    /// The same of the busiest one.
+    /// The busy share of the busiest node.
     pub busiest: Option<f64>,
 }
 
@@ -229,7 +229,7 @@ pub struct WorkloadAtPeak {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct Measurements {
-    /// Those that can be judged.
+    /// The figures that can be judged.
     pub figures: Vec<MeasuredFigure>,
     /// The median of their relative errors.
     pub median_error: Option<f64>,
@@ -277,7 +277,7 @@ pub struct MeasuredFigure {
 pub struct LoadRow {
     /// Which load it is.
     pub level: Level,
-    /// Of all workloads with a rate; null if there is none.
+    /// The load of all workloads with a rate; null if there is none.
     pub load: Option<f64>,
     /// The cases that the model has, with everything up first.
     pub cells: Vec<Cell>,
@@ -398,7 +398,7 @@ pub struct Overload {
     pub harm: Option<ObjectiveVerdict>,
     /// The number of replications.
     pub replications: u32,
-    /// Those in which the system came back.
+    /// The replications in which the system came back.
     pub recovered: u32,
     /// The longest time that this took.
     pub recovery_s: Option<f64>,
@@ -448,13 +448,13 @@ pub struct Recommendation {
     pub advice: Advice,
     /// Without it: the capacity, the bad minutes a year, or for other concerns the share of requests that fail or are late.
     pub before: f64,
-    /// The same with it.
+    /// That figure with it.
     pub after: f64,
     /// The improvement, with its 95 % interval.
     pub gain: Estimate,
     /// The instances that it adds; with an autoscaler, to its maximum.
     pub instances: u32,
-    /// The same for nodes.
+    /// The nodes that it adds.
     #[serde(default)]
     pub nodes: u32,
     /// The cores that instances and nodes get beyond their size today.
@@ -482,7 +482,7 @@ pub struct NotRecommended {
     pub why: Rejection,
     /// The figure of a recommendation without it, on the seeds of the search.
     pub before: f64,
-    /// The same with it.
+    /// That figure with it.
     pub after: f64,
 }
 
@@ -512,15 +512,14 @@ pub struct Together {
     pub capacity: Option<f64>,
     /// The bad minutes a year.
     pub bad_minutes_per_year: Option<f64>,
-    /// The fewest first recommendations that were measured to keep them within the budget, and the minutes with those; absent
-    /// if today's are within it, or if all together are not.
+    /// Absent if today's bad minutes are within the budget, or if those with all recommendations are not.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub within_budget: Option<(usize, f64)>,
+    pub within_budget: Option<WithinBudget>,
     /// The last of `overloads`.
     pub overload: Option<Overload>,
     /// The instances that are added.
     pub instances: u32,
-    /// The same for nodes.
+    /// The nodes that are added.
     #[serde(default)]
     pub nodes: u32,
     /// The cores that instances and nodes get beyond their size today.
@@ -538,4 +537,14 @@ pub struct Command {
     pub purpose: String,
     /// The line.
     pub line: String,
+}
+
+/// The fewest first recommendations that were measured to meet the budget of bad minutes.
+#[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct WithinBudget {
+    /// How many they are.
+    pub changes: usize,
+    /// The bad minutes a year with them.
+    pub bad_minutes_per_year: f64,
 }

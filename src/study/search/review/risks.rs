@@ -47,7 +47,7 @@ pub(super) struct Class {
     kind: Kind,
     scope: Option<Scope>,
     service: Option<ServiceId>,
-    /// Of one of the model's own faults.
+    /// The name, if it is one of the model's own faults.
     name: Option<String>,
 }
 
@@ -89,7 +89,7 @@ impl Classes {
         Self(all)
     }
 
-    /// Those on which a change is tried.
+    /// The classes on which a change is tried.
     pub(super) fn for_change(&self, change: &Proposal) -> Vec<Class> {
         let felt = self.0.iter().filter(|(class, _)| class.feels(change));
         let mut left = MOST * felt.clone().map(|(_, minutes)| minutes).sum::<f64>();

@@ -132,7 +132,7 @@ impl<'a> Setup<'a> {
         self.bench.model(&[&self.steady, changes].concat())
     }
 
-    /// The same for changes that every model allows.
+    /// The steady model with changes that every model allows.
     pub(super) fn valid(&self, changes: &[Set]) -> Result<Model, StudyError> {
         self.model(changes).ok_or_else(|| StudyError::NoReview {
             why: format!("the model is not valid in `{}`", self.command(changes)),

@@ -1,6 +1,6 @@
 //! The assumed values with which the answer would be another.
 
-use super::dials::{Dial, Point, sets};
+use super::knobs::{Point, SizedKnob, sets};
 use super::search::Search;
 use super::tester::{Effort, Tester};
 use super::{SizeOutcome, Turn};
@@ -16,12 +16,12 @@ const MAX_SIZED: usize = 3;
 /// Adds the turns of the answer `best`, which `held` or not. Returns the warning about assumptions that were not tried.
 pub(super) fn turns(
     tester: &Tester<'_>,
-    dials: &[Dial],
+    knobs: &[SizedKnob],
     (best, held): (&Point, bool),
     (assumptions, as_assumed): (&[&Assumption], bool),
     turns: &mut Vec<Turn>,
 ) -> Result<Option<String>, StudyError> {
-    let numbers = sets(dials, best);
+    let numbers = sets(knobs, best);
     let differs = |assumed: Vec<Set>, effort| {
         let tested = tester.test(&[assumed, numbers.clone()].concat(), effort, &[])?;
         Ok(tested.is_some_and(|tested| tested.trial.holds != held))
@@ -33,11 +33,11 @@ pub(super) fn turns(
         }
         let (mut outcome, mut other) = (SizeOutcome::Unfinished, Vec::new());
         if turns.len() < MAX_SIZED {
-            let mut search = Search::new(tester, dials, end.sets());
+            let mut search = Search::new(tester, knobs, end.sets());
             let point = search.solve()?;
             outcome = SizeOutcome::NoNumberIsEnough;
             if search.result(&point).is_some_and(|it| it.trial.holds) {
-                (outcome, other) = (SizeOutcome::Found, sets(dials, &point));
+                (outcome, other) = (SizeOutcome::Found, sets(knobs, &point));
                 other.retain(|set| !held || !numbers.contains(set));
             }
         }

@@ -67,7 +67,7 @@ impl Conditions {
         model
     }
 
-    /// The same for a quick test: a load that is held is measured for half as long.
+    /// The model for a quick test: a load that is held is measured for half as long.
     pub(super) fn apply_quickly(&self, model: Model) -> Model {
         let mut model = self.apply(model);
         let saved = self.peak.unwrap_or_default().mul_f64(0.5);

@@ -1,6 +1,6 @@
 //! The CPU requests and limits of instances. They change only where that saves nodes, or makes the objectives hold.
 
-use super::dials::{Dial, Kind};
+use super::knobs::{Kind, SizedKnob};
 use super::tester::Demand;
 use super::{Container, Cores};
 use crate::trials::quantity::number;
@@ -45,16 +45,16 @@ pub(super) fn node_cores(model: &Model, service: ServiceId) -> Option<f64> {
         .reduce(f64::min)
 }
 
-/// The same dials with requests that fit the use, and then also with higher limits where these throttle. An autoscaler's
+/// Other knobs: with requests that fit the use, and then also with higher limits where these throttle. An autoscaler's
 /// target depends on the request, so those services keep theirs. `cores` without a `quota` may stand for a single thread.
 pub(super) fn alternatives(
     loaded: &Loaded,
-    dials: &[Dial],
+    knobs: &[SizedKnob],
     ample: &Demand,
     now: &Demand,
-) -> Vec<Vec<Dial>> {
+) -> Vec<Vec<SizedKnob>> {
     let model = &loaded.model;
-    let (mut fitted, mut raised) = (dials.to_vec(), dials.to_vec());
+    let (mut fitted, mut raised) = (knobs.to_vec(), knobs.to_vec());
     for (fitted, raised) in fitted.iter_mut().zip(&mut raised) {
         let Kind::Instances(at) = fitted.kind else {
             continue;

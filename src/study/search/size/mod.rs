@@ -1,13 +1,13 @@
 //! The fewest instances and nodes, or the cheapest, with which a model meets its objectives, also while any one place is lost.
 //!
-//! `dials` are the numbers, and `search` decides which to try. The `tester` tests them under the same `conditions`, in
+//! `knobs` are the numbers, and `search` decides which to try. The `tester` tests them under the same `conditions`, in
 //! all cases. `containers` has other requests and limits, which may save `nodes`.
 //! If no number is enough, `remedy` searches for a cure; `assumed` tries other assumed values.
 
 mod assumed;
 mod conditions;
 mod containers;
-mod dials;
+mod knobs;
 mod nodes;
 mod record;
 mod remedy;
@@ -15,7 +15,7 @@ mod search;
 mod tester;
 
 pub use crate::search::catalogue::Survive;
-pub use dials::Varied;
+pub use knobs::Varied;
 pub use record::{
     Container, Cores, Fewer, Remedy, Size, SizeOutcome, SizedValue, Totals, Trial, Turn,
 };
@@ -31,7 +31,7 @@ use crate::trials::load::Load;
 use crate::trials::progress::Progress;
 use clock::Duration;
 use conditions::Conditions;
-use dials::{Dial, Kind, Point, sets};
+use knobs::{Kind, Point, SizedKnob, sets};
 use model::{Assumption, Loaded, Set, Template};
 use search::Search;
 use tester::Tested;
@@ -79,7 +79,7 @@ pub fn size(
         Bench::new(template, file.sets, plan.seed, progress),
         Vec::new(),
     );
-    let dials = dials::dials(loaded, &plan.vary, &bench, &mut warnings)?;
+    let knobs = knobs::knobs(loaded, &plan.vary, &bench, &mut warnings)?;
     if let Some(objectives) = saturation::derived_set(model, &bench)? {
         bench.sets.push(objectives);
         warnings.push(saturation::JUDGED.to_owned());
@@ -94,7 +94,7 @@ pub fn size(
         warnings.extend(losses::moves_at_once(loaded));
     }
     let duration = conditions.apply(model.clone()).run.duration;
-    progress.reserve(duration.saturating_mul(USUAL_RUNS * dials.len() as u64));
+    progress.reserve(duration.saturating_mul(USUAL_RUNS * knobs.len() as u64));
     let held_at = conditions.peak.and_then(|_| Load::of(model, None).ok());
     let tester = Tester {
         bench,
@@ -128,7 +128,7 @@ pub fn size(
     };
     let sizing = Sizing {
         tester: &tester,
-        dials: &dials,
+        knobs: &knobs,
         loaded,
         file,
     };
@@ -179,7 +179,7 @@ fn too_large() -> StudyError {
 /// Turns searches into a record.
 struct Sizing<'a> {
     tester: &'a Tester<'a>,
-    dials: &'a [Dial],
+    knobs: &'a [SizedKnob],
     loaded: &'a Loaded,
     file: ModelFile<'a>,
 }
@@ -187,16 +187,16 @@ struct Sizing<'a> {
 impl Sizing<'_> {
     /// After an error, the record has what was found until then.
     fn fill(&self, record: &mut Size, plan: &SizePlan) -> Result<(), StudyError> {
-        let mut search = Search::new(self.tester, self.dials, Vec::new());
+        let mut search = Search::new(self.tester, self.knobs, Vec::new());
         let solved = search.solve();
         let shown = solved.as_ref().ok().cloned().or_else(|| search.cheapest());
         self.describe(record, &search, shown.as_ref());
         let mut best = solved?;
         let now = search.result(&best).filter(|_| plan.vary.is_empty());
         let others = now.map(|now| {
-            containers::alternatives(self.loaded, self.dials, &search.demand, &now.demand)
+            containers::alternatives(self.loaded, self.knobs, &search.demand, &now.demand)
         });
-        let (others, mut dials) = (others.unwrap_or_default(), self.dials);
+        let (others, mut knobs) = (others.unwrap_or_default(), self.knobs);
         for other in &others {
             if !may_save_a_node(record) {
                 break;
@@ -204,11 +204,11 @@ impl Sizing<'_> {
             let mut rival = Search::new(self.tester, other, Vec::new());
             let point = rival.solve()?;
             if rival.cost_of_nodes(&point) < search.cost_of_nodes(&best) {
-                (search, best, dials) = (rival, point, other);
-                Sizing { dials, ..*self }.describe(record, &search, Some(&best));
+                (search, best, knobs) = (rival, point, other);
+                Sizing { knobs, ..*self }.describe(record, &search, Some(&best));
             }
         }
-        Sizing { dials, ..*self }.conclude(record, &search, &best, plan.as_assumed)
+        Sizing { knobs, ..*self }.conclude(record, &search, &best, plan.as_assumed)
     }
 
     /// Adds the advice or a remedy, and what the answer depends on.
@@ -223,7 +223,7 @@ impl Sizing<'_> {
         let holds = tested.is_some_and(|tested| tested.trial.holds);
         if holds {
             record.outcome = SizeOutcome::Found;
-            record.advice = self.advice(&sets(self.dials, best));
+            record.advice = self.advice(&sets(self.knobs, best));
         } else {
             let remedy = search
                 .closest()
@@ -231,13 +231,13 @@ impl Sizing<'_> {
             record.remedy = remedy.transpose()?.flatten();
             record.outcome = SizeOutcome::NoNumberIsEnough;
         }
-        let is_sized = |one: &&Assumption| self.dials.iter().any(|dial| dial.path == one.path());
+        let is_sized = |one: &&Assumption| self.knobs.iter().any(|knob| knob.path == one.path());
         let assumptions = self.loaded.sources.assumptions().iter();
         let assumptions = Vec::from_iter(assumptions.filter(|one| !is_sized(one)));
         let (answer, turns) = ((best, holds), &mut record.depends);
         let untried = assumed::turns(
             self.tester,
-            self.dials,
+            self.knobs,
             answer,
             (&assumptions, as_assumed),
             turns,
@@ -250,21 +250,21 @@ impl Sizing<'_> {
         let trial = |point: &Point| Some(search.result(point)?.trial.clone());
         record.best = best.and_then(trial);
         let holds = record.best.as_ref().is_some_and(|trial| trial.holds);
-        let value = |(at, dial): (usize, &Dial)| {
+        let value = |(at, knob): (usize, &SizedKnob)| {
             let fewer = best.filter(|_| holds).and_then(|best| {
                 let point = search.fewer(best, at)?;
-                let (value, trial) = (dial.text(point[at]), trial(&point)?);
+                let (value, trial) = (knob.text(point[at]), trial(&point)?);
                 Some(Fewer { value, trial })
             });
             SizedValue {
-                path: dial.path.clone(),
-                today: dial.today.clone(),
-                best: best.map(|best| dial.text(best[at])),
-                highest: search.highest(at).map(|count| dial.text(count)),
+                path: knob.path.clone(),
+                today: knob.today.clone(),
+                best: best.map(|best| knob.text(best[at])),
+                highest: search.highest(at).map(|count| knob.text(count)),
                 fewer,
             }
         };
-        record.values = self.dials.iter().enumerate().map(value).collect();
+        record.values = self.knobs.iter().enumerate().map(value).collect();
         let mut fewer = record.values.iter().filter_map(|it| it.fewer.as_ref());
         if let Some(rare) = fewer.find_map(|it| rare_failure(&it.trial))
             && let Some(best) = record.best.as_mut().filter(|it| it.verdict == Verdict::Met)
@@ -276,35 +276,35 @@ impl Sizing<'_> {
             ));
         }
         if let Some(best) = best.filter(|_| holds) {
-            let (model, has_nodes) = (&self.loaded.model, !search.node_dials().is_empty());
+            let (model, has_nodes) = (&self.loaded.model, !search.node_knobs().is_empty());
             let of_nodes = |of: &dyn Fn(usize) -> Option<f64>| {
-                self.totals(best, |dial| match dial.kind {
+                self.totals(best, |knob| match knob.kind {
                     Kind::Nodes(zone) => of(zone),
                     _ => Some(0.0),
                 })
             };
-            record.instances = self.totals(best, |dial| {
-                Some(f64::from(matches!(dial.kind, Kind::Instances(_))))
+            record.instances = self.totals(best, |knob| {
+                Some(f64::from(matches!(knob.kind, Kind::Instances(_))))
             });
             record.nodes = of_nodes(&|_| Some(1.0));
             record.cores = of_nodes(&|zone| model.node_size(zone).cores);
-            let is_free = |dial: &Dial| has_nodes && matches!(dial.kind, Kind::Instances(_));
-            record.cost = self.totals(best, |dial| dial.price.or(is_free(dial).then_some(0.0)));
-            let found = self.tester.bench.loaded(&sets(self.dials, best));
+            let is_free = |knob: &SizedKnob| has_nodes && matches!(knob.kind, Kind::Instances(_));
+            record.cost = self.totals(best, |knob| knob.price.or(is_free(knob).then_some(0.0)));
+            let found = self.tester.bench.loaded(&sets(self.knobs, best));
             if let Some((found, tested)) = found.zip(search.result(best)) {
                 record.containers = containers::describe(self.loaded, &found, &tested.demand);
             }
         }
     }
 
-    /// `None` unless all dials are about instances or nodes and have a weight, and the sum is above 0.
-    fn totals(&self, point: &Point, weight: impl Fn(&Dial) -> Option<f64>) -> Option<Totals> {
+    /// `None` unless all knobs are about instances or nodes and have a weight, and the sum is above 0.
+    fn totals(&self, point: &Point, weight: impl Fn(&SizedKnob) -> Option<f64>) -> Option<Totals> {
         let (mut today, mut best) = (0.0, 0.0);
-        for (dial, count) in self.dials.iter().zip(point) {
-            match dial.kind {
+        for (knob, count) in self.knobs.iter().zip(point) {
+            match knob.kind {
                 Kind::Instances(_) | Kind::Nodes(_) => {
-                    today += weight(dial)? * dial.today()?;
-                    best += weight(dial)? * f64::from(*count);
+                    today += weight(knob)? * knob.today()?;
+                    best += weight(knob)? * f64::from(*count);
                 }
                 Kind::Minimum { .. } => {}
                 Kind::Other => return None,
@@ -315,8 +315,8 @@ impl Sizing<'_> {
 
     fn advice(&self, sets: &[Set]) -> Advice {
         Advice::new(self.file, sets, |set| {
-            let dial = self.dials.iter().find(|dial| dial.path == set.path);
-            let today = dial.and_then(|dial| dial.today.clone());
+            let knob = self.knobs.iter().find(|knob| knob.path == set.path);
+            let today = knob.and_then(|knob| knob.today.clone());
             today
                 .or_else(|| self.loaded.sources.value(&set.path))
                 .as_ref()
@@ -326,20 +326,20 @@ impl Sizing<'_> {
 
     /// `None` if no change brings the objectives closer.
     fn remedy(&self, closest: &Point, tested: &Tested) -> Result<Option<Remedy>, StudyError> {
-        let numbers = sets(self.dials, closest);
+        let numbers = sets(self.knobs, closest);
         let Some(change) = remedy::remedy(self.tester, &numbers, tested)? else {
             return Ok(None);
         };
         let (mut all, mut values) = (change.folded(&self.tester.bench), Vec::new());
-        let mut search = Search::new(self.tester, self.dials, all.clone());
+        let mut search = Search::new(self.tester, self.knobs, all.clone());
         let best = search.solve()?;
         if search.result(&best).is_some_and(|it| it.trial.holds) {
-            all.extend(sets(self.dials, &best));
+            all.extend(sets(self.knobs, &best));
             values.extend(
-                self.dials
+                self.knobs
                     .iter()
                     .zip(best)
-                    .map(|(dial, count)| dial.text(count)),
+                    .map(|(knob, count)| knob.text(count)),
             );
         }
         Ok(Some(Remedy {

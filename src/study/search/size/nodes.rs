@@ -1,6 +1,6 @@
 //! The steps of the search that concern nodes: room for all instances, and fewer nodes for the same work.
 
-use super::dials::{Kind, Point};
+use super::knobs::{Kind, Point};
 use super::search::{Found, Search, with};
 use itertools::Itertools;
 
@@ -10,18 +10,18 @@ const LARGE_STEP: f64 = 0.75;
 const HEAVY: f64 = 0.1;
 
 impl Search<'_> {
-    /// The dials that are nodes.
-    pub(super) fn node_dials(&self) -> Vec<usize> {
-        let is_nodes = |at: &usize| matches!(self.dials[*at].kind, Kind::Nodes(_));
-        (0..self.dials.len()).filter(is_nodes).collect()
+    /// The knobs that are nodes.
+    pub(super) fn node_knobs(&self) -> Vec<usize> {
+        let is_nodes = |at: &usize| matches!(self.knobs[*at].kind, Kind::Nodes(_));
+        (0..self.knobs.len()).filter(is_nodes).collect()
     }
 
     /// What the nodes of a point cost; infinite if it does not hold.
     pub(super) fn cost_of_nodes(&self, point: &Point) -> f64 {
         let each = self
-            .node_dials()
+            .node_knobs()
             .into_iter()
-            .map(|at| self.dials[at].weight * f64::from(point[at]));
+            .map(|at| self.knobs[at].weight * f64::from(point[at]));
         let holds = self.result(point).is_some_and(|it| it.trial.holds);
         if holds { each.sum() } else { f64::INFINITY }
     }
@@ -31,9 +31,9 @@ impl Search<'_> {
         (self.model(point)).is_some_and(|model| model.placed().waiting.is_empty())
     }
 
-    /// The same point with enough nodes for its instances; as it is, if more nodes give them no room.
+    /// The point with enough nodes for its instances; as it is, if more nodes give them no room.
     pub(super) fn roomy(&self, point: Point) -> Point {
-        let (nodes, mut more) = (self.node_dials(), point.clone());
+        let (nodes, mut more) = (self.node_knobs(), point.clone());
         while !nodes.is_empty() && !self.fits(&more) {
             let grown =
                 |at: usize| more[at] + more[at].div_ceil(8) * u32::from(nodes.contains(&at));
@@ -48,10 +48,10 @@ impl Search<'_> {
 
     /// From a point that holds, takes away nodes for as long as some numbers of instances hold on the rest.
     pub(super) fn shed_nodes(&mut self, mut best: Point) -> Found<Point> {
-        let mut nodes = self.node_dials();
+        let mut nodes = self.node_knobs();
         'shed: loop {
             // The most expensive go first, and equal zones stay about equal.
-            let rank = |at: &usize| (self.dials[*at].weight.to_bits(), best[*at]);
+            let rank = |at: &usize| (self.knobs[*at].weight.to_bits(), best[*at]);
             nodes.sort_by_key(|at| std::cmp::Reverse(rank(at)));
             let share = |at| if nodes.contains(&at) { LARGE_STEP } else { 1.0 };
             let large = self.point(|at, _| (f64::from(best[at]) * share(at)).ceil() as u32);
@@ -74,7 +74,7 @@ impl Search<'_> {
     /// The instances to try on the nodes of a point: its own, more and fewer that load all nodes alike, and one fewer of
     /// each service that lacks room. None if the work needs more than these nodes.
     fn arrangements(&self, point: Point) -> Vec<Point> {
-        let nodes = self.node_dials();
+        let nodes = self.node_knobs();
         let count: u32 = nodes.iter().map(|at| point[*at]).sum();
         let Some(model) = self.model(&point) else {
             return Vec::new();
@@ -87,7 +87,7 @@ impl Search<'_> {
             return Vec::new();
         }
         let even = |round: &dyn Fn(u32) -> u32| {
-            self.point(|at, dial| match dial.kind {
+            self.point(|at, knob| match knob.kind {
                 Kind::Instances(of)
                     if self.demand.cores.get(of) > Some(&(HEAVY * cores / f64::from(count))) =>
                 {
@@ -102,10 +102,10 @@ impl Search<'_> {
         let mut fitted = point.clone();
         for (service, _) in model.placed().waiting {
             let at = self
-                .dials
+                .knobs
                 .iter()
                 .position(|it| it.kind == Kind::Instances(service));
-            if let Some(at) = at.filter(|at| fitted[*at] > self.dials[*at].low) {
+            if let Some(at) = at.filter(|at| fitted[*at] > self.knobs[*at].low) {
                 fitted = with(&fitted, at, fitted[at] - 1);
             }
         }

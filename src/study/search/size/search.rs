@@ -6,7 +6,7 @@
 //!    a wider margin at the same cost: services share their objectives. Nodes have [steps of their own](super::nodes).
 //! 4. The result, and one fewer of each number, are tested on fresh replications. A surprise sends the search back.
 
-use super::dials::{Dial, Kind, Point, sets, valid};
+use super::knobs::{Kind, Point, SizedKnob, sets, valid};
 use super::tester::{Demand, Effort, Tested, Tester};
 use crate::StudyError;
 use crate::measure::objectives::Verdict;
@@ -25,7 +25,7 @@ const SMALLER: f64 = 0.9;
 const WIDER: f64 = 0.01;
 /// A number with which a margin is below this is too low, whatever the others are.
 const HOPELESS: f64 = -20.0;
-/// The number of dials that give in trades, and of those that take.
+/// The number of knobs that give in trades, and of those that take.
 const TRADERS: usize = 4;
 /// After so many surprises, no quick test that holds is believed.
 const MISLED: usize = 3;
@@ -34,7 +34,7 @@ pub(super) type Found<T> = Result<T, StudyError>;
 
 pub(super) struct Search<'a> {
     tester: &'a Tester<'a>,
-    pub(super) dials: &'a [Dial],
+    pub(super) knobs: &'a [SizedKnob],
     /// Other changes of the model.
     changes: Vec<Set>,
     /// `None` if the model is not valid there.
@@ -42,22 +42,22 @@ pub(super) struct Search<'a> {
     confirmed: BTreeSet<Point>,
     /// The points that held by a quick test, and not by a thorough one. Quick tests of lower ones would mislead, too.
     surprises: Vec<Point>,
-    /// By dial: lower counts were hopeless, and only the last step tries them again.
+    /// By knob: lower counts were hopeless, and only the last step tries them again.
     floors: Point,
     /// With ample instances.
     pub(super) demand: Demand,
 }
 
 impl<'a> Search<'a> {
-    pub(super) fn new(tester: &'a Tester<'a>, dials: &'a [Dial], changes: Vec<Set>) -> Self {
+    pub(super) fn new(tester: &'a Tester<'a>, knobs: &'a [SizedKnob], changes: Vec<Set>) -> Self {
         Self {
             tester,
-            dials,
+            knobs,
             changes,
             tried: BTreeMap::new(),
             confirmed: BTreeSet::new(),
             surprises: Vec::new(),
-            floors: dials.iter().map(|dial| dial.low).collect(),
+            floors: knobs.iter().map(|knob| knob.low).collect(),
             demand: Demand::default(),
         }
     }
@@ -76,21 +76,21 @@ impl<'a> Search<'a> {
                 if let Some(fewer) = self.fewer(&best, at)
                     && self.confirm(&fewer)?
                 {
-                    self.floors[at] = self.dials[at].low;
+                    self.floors[at] = self.knobs[at].low;
                     best = self.improve(fewer)?;
                     continue 'search;
                 }
             }
-            return Ok(valid(self.dials, &best));
+            return Ok(valid(self.knobs, &best));
         }
     }
 
     pub(super) fn result(&self, point: &Point) -> Option<&Tested> {
-        self.tried.get(&valid(self.dials, point))?.as_ref()
+        self.tried.get(&valid(self.knobs, point))?.as_ref()
     }
 
     pub(super) fn fewer(&self, point: &Point, at: usize) -> Option<Point> {
-        (point[at] > self.dials[at].low).then(|| with(point, at, point[at] - 1))
+        (point[at] > self.knobs[at].low).then(|| with(point, at, point[at] - 1))
     }
 
     /// The cheapest point that has held so far.
@@ -129,13 +129,13 @@ impl<'a> Search<'a> {
 
     /// A point with more instances than are of any use. Other numbers are at their highest.
     fn ample(&mut self) -> Found<Point> {
-        let first = |dial: &Dial| match dial.kind {
-            Kind::Instances(_) => (2 * dial.today().unwrap_or(1.0) as u32).max(AMPLE),
-            Kind::Nodes(_) => 2 * dial.today().unwrap_or(1.0) as u32,
-            _ => dial.high,
+        let first = |knob: &SizedKnob| match knob.kind {
+            Kind::Instances(_) => (2 * knob.today().unwrap_or(1.0) as u32).max(AMPLE),
+            Kind::Nodes(_) => 2 * knob.today().unwrap_or(1.0) as u32,
+            _ => knob.high,
         };
-        let mut point = self.roomy(self.point(|_, dial| first(dial)));
-        if (self.dials.iter()).all(|dial| dial.kind == Kind::Other) {
+        let mut point = self.roomy(self.point(|_, knob| first(knob)));
+        if (self.knobs.iter()).all(|knob| knob.kind == Kind::Other) {
             return Ok(point);
         }
         let mut before = f64::INFINITY;
@@ -146,8 +146,8 @@ impl<'a> Search<'a> {
             };
             let helps =
                 !holds && tested.shortfall < SMALLER * before && !tested.trial.would_dilute();
-            let more = self.point(|at, dial| match dial.kind {
-                _ if busy(&tested.demand, &dial.kind)
+            let more = self.point(|at, knob| match knob.kind {
+                _ if busy(&tested.demand, &knob.kind)
                     .is_some_and(|it| 2.0 * it > point[at].into()) =>
                 {
                     4 * point[at]
@@ -168,15 +168,15 @@ impl<'a> Search<'a> {
 
     /// The first point of the ladder that holds, or the closest one.
     fn climb(&mut self, ample: Point) -> Found<Point> {
-        let top = |dial: &Dial| match dial.kind {
-            Kind::Other => f64::from(dial.high),
+        let top = |knob: &SizedKnob| match knob.kind {
+            Kind::Other => f64::from(knob.high),
             _ => TOP,
         };
-        let top = self.dials.iter().map(top).fold(0.0, f64::max);
+        let top = self.knobs.iter().map(top).fold(0.0, f64::max);
         let factors = std::iter::successors(Some(1.0), |factor| Some(factor * RUNG));
         let rungs = factors.take_while(|factor| *factor < top);
         let rungs = rungs.map(|factor| self.point(|at, _| self.rung(at, factor).min(ample[at])));
-        let today = self.point(|at, dial| match (&dial.kind, dial.today()) {
+        let today = self.point(|at, knob| match (&knob.kind, knob.today()) {
             (Kind::Minimum { .. }, _) | (_, None) => ample[at],
             (_, Some(today)) => today.round() as u32,
         });
@@ -198,21 +198,21 @@ impl<'a> Search<'a> {
         self.approach(closest)
     }
 
-    /// The count of a dial at a factor of its demand.
+    /// The count of a knob at a factor of its demand.
     fn rung(&self, at: usize, factor: f64) -> u32 {
-        let dial = &self.dials[at];
-        let needed = (busy(&self.demand, &dial.kind).unwrap_or(1.0) * factor) as u32 + 1;
-        match dial.kind {
+        let knob = &self.knobs[at];
+        let needed = (busy(&self.demand, &knob.kind).unwrap_or(1.0) * factor) as u32 + 1;
+        match knob.kind {
             Kind::Instances(_) => needed + u32::from(self.tester.survive.is_some()),
             Kind::Nodes(_) => needed,
-            Kind::Minimum { .. } => dial.high,
-            Kind::Other => (f64::from(dial.low.max(1)) * factor).round() as u32,
+            Kind::Minimum { .. } => knob.high,
+            Kind::Other => (f64::from(knob.low.max(1)) * factor).round() as u32,
         }
     }
 
     /// Moves the numbers that are not instances towards the objectives, which may hold only between two rungs.
     fn approach(&mut self, mut best: Point) -> Found<Point> {
-        let others = (0..best.len()).filter(|at| self.dials[*at].kind == Kind::Other);
+        let others = (0..best.len()).filter(|at| self.knobs[*at].kind == Kind::Other);
         let others = Vec::from_iter(others);
         for share in [0.5, 0.2, 0.1, 0.04, 0.01] {
             for (at, sign) in others.iter().flat_map(|at| [(*at, 1.0), (*at, -1.0)]) {
@@ -232,16 +232,16 @@ impl<'a> Search<'a> {
 
     /// From a point that holds. The minimums of autoscalers come last: until then they equal their maximums.
     fn improve(&mut self, mut best: Point) -> Found<Point> {
-        let nodes = self.node_dials();
+        let nodes = self.node_knobs();
         let mut order = Vec::from_iter((0..best.len()).filter(|at| !nodes.contains(at)));
-        order.sort_by(|a, b| self.dials[*b].weight.total_cmp(&self.dials[*a].weight));
+        order.sort_by(|a, b| self.knobs[*b].weight.total_cmp(&self.knobs[*a].weight));
         let (priced, minimums): (Vec<usize>, Vec<usize>) =
-            order.iter().partition(|at| self.dials[**at].weight > 0.0);
+            order.iter().partition(|at| self.knobs[**at].weight > 0.0);
         best = self.shed_nodes(best)?;
         loop {
             best = self.lower(best, &priced)?;
-            for dials in [&priced, &nodes] {
-                while let Some(better) = self.trade(&best, dials)? {
+            for knobs in [&priced, &nodes] {
+                while let Some(better) = self.trade(&best, knobs)? {
                     best = better;
                 }
             }
@@ -251,12 +251,12 @@ impl<'a> Search<'a> {
             }
             best = shed;
         }
-        self.lower(valid(self.dials, &best), &minimums)
+        self.lower(valid(self.knobs, &best), &minimums)
     }
 
-    /// Lowers these dials one after the other, in steps that grow while the objectives hold.
-    fn lower(&mut self, mut point: Point, dials: &[usize]) -> Found<Point> {
-        for &at in dials {
+    /// Lowers these knobs one after the other, in steps that grow while the objectives hold.
+    fn lower(&mut self, mut point: Point, knobs: &[usize]) -> Found<Point> {
+        for &at in knobs {
             let (mut step, mut lowest) = (1, self.floors[at]);
             while point[at] > lowest {
                 let count = point[at] - step.min((point[at] - lowest).div_ceil(2));
@@ -275,22 +275,22 @@ impl<'a> Search<'a> {
     }
 
     /// A better point with fewer of one number and more of another.
-    fn trade(&mut self, best: &Point, dials: &[usize]) -> Found<Option<Point>> {
+    fn trade(&mut self, best: &Point, knobs: &[usize]) -> Found<Option<Point>> {
         let spare =
             |at: &usize| best[*at].saturating_sub(self.rung(*at, 1.0).max(self.floors[*at]));
-        let mut givers = Vec::from_iter(dials.iter().copied().filter(|at| spare(at) > 0));
+        let mut givers = Vec::from_iter(knobs.iter().copied().filter(|at| spare(at) > 0));
         givers.sort_by_key(|at| std::cmp::Reverse(spare(at)));
         givers.truncate(TRADERS);
         let busy = |at: &usize| {
-            busy(&self.demand, &self.dials[*at].kind).map_or(1.0, |it| it / f64::from(best[*at]))
+            busy(&self.demand, &self.knobs[*at].kind).map_or(1.0, |it| it / f64::from(best[*at]))
         };
-        let mut takers = dials.to_vec();
+        let mut takers = knobs.to_vec();
         takers.sort_by(|a, b| busy(b).total_cmp(&busy(a)));
         takers.truncate(TRADERS);
         for &taker in &takers {
             for &giver in givers.iter().filter(|giver| **giver != taker) {
                 // What one and two steps of the giver pay for.
-                let ratio = self.dials[giver].weight / self.dials[taker].weight;
+                let ratio = self.knobs[giver].weight / self.knobs[taker].weight;
                 let twice = if ratio == 1.0 { 1.0 } else { 2.0 * ratio };
                 for more in BTreeSet::from([ratio, twice].map(|it| (it as u32).max(1))) {
                     let traded = self.point(|at, _| match at {
@@ -318,19 +318,19 @@ impl<'a> Search<'a> {
     }
 
     pub(super) fn cost(&self, point: &Point) -> f64 {
-        let each = self.dials.iter().zip(point);
-        each.map(|(dial, count)| dial.weight * f64::from(*count))
+        let each = self.knobs.iter().zip(point);
+        each.map(|(knob, count)| knob.weight * f64::from(*count))
             .sum()
     }
 
     /// The point with these counts, within the ranges.
-    pub(super) fn point(&self, count: impl Fn(usize, &Dial) -> u32) -> Point {
-        let within = |(at, dial): (usize, &Dial)| count(at, dial).clamp(dial.low, dial.high);
-        self.dials.iter().enumerate().map(within).collect()
+    pub(super) fn point(&self, count: impl Fn(usize, &SizedKnob) -> u32) -> Point {
+        let within = |(at, knob): (usize, &SizedKnob)| count(at, knob).clamp(knob.low, knob.high);
+        self.knobs.iter().enumerate().map(within).collect()
     }
 
     pub(super) fn holds(&mut self, point: &Point) -> Found<bool> {
-        let point = &valid(self.dials, point);
+        let point = &valid(self.knobs, point);
         if !self.tried.contains_key(point) {
             self.test(point, Effort::Quick)?;
         }
@@ -360,7 +360,7 @@ impl<'a> Search<'a> {
     /// Whether a point holds by a thorough test, which replaces the quick one. If it stays unclear, what the quick one
     /// has seen counts, too: a rare burst of failures may be in either.
     fn confirm(&mut self, point: &Point) -> Found<bool> {
-        if self.confirmed.insert(valid(self.dials, point)) {
+        if self.confirmed.insert(valid(self.knobs, point)) {
             let missed = self.result(point).filter(|it| !it.trial.holds).cloned();
             self.test(point, Effort::Long)?;
             if let (Some(quick), Some(thorough)) = (missed, self.result(point))
@@ -368,14 +368,14 @@ impl<'a> Search<'a> {
                 && thorough.trial.verdict == Verdict::Unclear
                 && quick.margin * quick.seconds + thorough.margin * thorough.seconds < 0.0
             {
-                self.tried.insert(valid(self.dials, point), Some(quick));
+                self.tried.insert(valid(self.knobs, point), Some(quick));
             }
         }
         self.holds(point)
     }
 
     fn sets(&self, point: &Point) -> Vec<Set> {
-        [self.changes.clone(), sets(self.dials, point)].concat()
+        [self.changes.clone(), sets(self.knobs, point)].concat()
     }
 
     /// `None` if it is not valid.
@@ -391,7 +391,7 @@ impl<'a> Search<'a> {
         if let Some(it) = tested.as_mut().filter(|it| !it.trial.no_room.is_empty()) {
             (it.trial.holds, it.trial.verdict) = (false, Verdict::Missed);
         }
-        self.tried.insert(valid(self.dials, point), tested);
+        self.tried.insert(valid(self.knobs, point), tested);
         Ok(())
     }
 }
@@ -402,7 +402,7 @@ pub(super) fn with(point: &Point, at: usize, count: u32) -> Point {
     point
 }
 
-/// The instances or nodes that the work keeps busy; `None` for other dials, and while that is not known.
+/// The instances or nodes that the work keeps busy; `None` for other knobs, and while that is not known.
 fn busy(demand: &Demand, kind: &Kind) -> Option<f64> {
     match *kind {
         Kind::Instances(service) => demand.instances.get(service).copied(),

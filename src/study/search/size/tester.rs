@@ -54,7 +54,7 @@ pub(crate) struct Tested {
     pub(crate) seconds: f64,
     /// How far all objectives together are from being met.
     pub(crate) shortfall: f64,
-    /// The same, but 0 only if they hold.
+    /// That distance, but 0 only if they hold.
     pub(super) harm: f64,
     pub(crate) demand: Demand,
 }

@@ -28,7 +28,7 @@ const LAST: u64 = 10;
 /// Deviations above this many standard deviations are not chance: a replication has hundreds of windows, and
 /// there are many replications, of which hardly one may be wrong.
 const CHANCE: f64 = 4.0;
-/// The same as a probability: the logarithm of one in this many.
+/// That threshold as a probability: the logarithm of one in this many.
 const ODDS: f64 = 10.0;
 
 /// The counts of a window, from the end of the trigger on.

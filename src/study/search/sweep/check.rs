@@ -155,9 +155,9 @@ pub(super) struct Checker<'a> {
     experiment: &'a Experiment,
     template: &'a Template,
     points: &'a [Vec<String>],
-    /// Of the axes that concern the whole model.
+    /// The group of axes that concern the whole model.
     global: Group,
-    /// Of each policy or service with axes of its own.
+    /// A group for each policy or service with axes of its own.
     own: Vec<Group>,
     /// By combination of `whole`: the parts of its first cell, and by group and combination what that changes.
     known: Vec<Option<Changes>>,

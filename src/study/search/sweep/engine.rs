@@ -207,7 +207,7 @@ fn half_width(observed: &MetricRecord, until: &Until) -> Option<HalfWidth> {
     })
 }
 
-/// Those that do not follow from the values of the replications alone.
+/// The estimates that do not follow from the values of the replications alone.
 fn estimates(variant: &Variant<'_>) -> BTreeMap<usize, Estimate> {
     let (metrics, sample) = (variant.metrics(), variant.sample());
     let is_special = |at: &usize| variant.runs.len() > 1 && metrics[*at].basis() != Basis::Other;

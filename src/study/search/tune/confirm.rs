@@ -122,7 +122,7 @@ fn race(field: &mut Field<'_>) -> Result<Vec<Point>, StudyError> {
     Ok(finalists(field, |point| field.replications(point) >= count))
 }
 
-/// Of the wanted settings: the best that hold, that may hold, and that surely do; or else those that miss least.
+/// The best wanted settings that hold, that may hold, and that surely do; or else those that miss least.
 fn finalists(field: &Field<'_>, is_wanted: impl Fn(&Point) -> bool) -> Vec<Point> {
     let leading = |is_kind: fn(&Judgement) -> bool, count: usize| {
         let (mut rest, mut taken) = (field.select(is_kind), Vec::new());

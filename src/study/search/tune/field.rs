@@ -82,7 +82,7 @@ impl<'a> Field<'a> {
         Ok(Some(field))
     }
 
-    /// The same with replications that the search has not seen, and without settings.
+    /// An empty field with replications that the search has not seen, and without settings.
     pub(super) fn fresh(&self) -> Self {
         Self {
             assumed: self.assumed.clone(),
@@ -217,7 +217,7 @@ impl<'a> Field<'a> {
         }
         let margins = judged.iter().map(|it| it.only(Judged::is_shown).margin());
         let worst = margins.position_min_by(f64::total_cmp).unwrap_or(0);
-        let labels = problem.space.choices.iter().zip(problem.values(point));
+        let labels = problem.space.knobs.iter().zip(problem.values(point));
         let labels = labels.map(|(it, value)| Some(it.axis.label(&value?).to_owned()));
         let tested = Tested {
             settings: settings(&problem.stated(point)),
@@ -248,7 +248,7 @@ impl<'a> Field<'a> {
         self.found[point].tested.replications
     }
 
-    /// Of the objectives that count.
+    /// The judgement of the objectives that count.
     pub(super) fn judgement(&self, point: &Point) -> &Judgement {
         let found = &self.found[point];
         if self.is_relaxed {
@@ -277,7 +277,7 @@ impl<'a> Field<'a> {
         all
     }
 
-    /// Those for which no other is as good in all goals, by the first goal. With one goal, that is a single one.
+    /// The settings for which no other is as good in all goals, by the first goal. With one goal, that is a single one.
     pub(super) fn unbeaten(&self, points: &[Point]) -> Vec<Point> {
         let mut sorted = points.to_vec();
         sorted.sort_by(|a, b| self.order(a, b));

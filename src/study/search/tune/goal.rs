@@ -13,7 +13,7 @@ use stats::Paired;
 
 /// The name of the goal that adds up prices.
 pub(super) const COST: &str = "cost";
-/// Of a difference. It is looked at several times, and advice to change a setting should seldom be due to chance.
+/// The confidence of a difference. It is looked at several times, and advice to change a setting should seldom be due to chance.
 const CONFIDENCE: f64 = 0.99;
 /// A measured difference does not matter below this share of the value; of a share near 100 %, of what it lacks.
 const NEGLIGIBLE: f64 = 0.002;
@@ -44,8 +44,8 @@ impl Goal {
         loaded: &Loaded,
         metrics: &[Metric],
     ) -> Result<Self, StudyError> {
-        let choice = space.choices.iter().find(|it| it.axis.path == name);
-        let (name, unit) = match (choice.map(|it| it.kind), find_metric(metrics, name)) {
+        let knob = space.knobs.iter().find(|it| it.axis.path == name);
+        let (name, unit) = match (knob.map(|it| it.kind), find_metric(metrics, name)) {
             (Some(ValueType::Text | ValueType::Boolean), _) => {
                 return Err(refused(format!(
                     "`{name}` cannot be a goal: its values are not numbers of one kind"
@@ -63,7 +63,7 @@ impl Goal {
                 )));
             }
             (None, None) => {
-                let paths = space.choices.iter().map(|it| &*it.axis.path);
+                let paths = space.knobs.iter().map(|it| &*it.axis.path);
                 let known = paths
                     .chain([COST])
                     .chain(metrics.iter().map(|it| &*it.name));

@@ -23,7 +23,7 @@ pub(super) fn has_budget(model: &Model) -> bool {
 #[derive(Clone)]
 pub(super) struct Guard {
     pub(super) objective: Objective,
-    /// Of the workload, today.
+    /// The availability of the workload today.
     availability: f64,
 }
 

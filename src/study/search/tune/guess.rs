@@ -51,7 +51,7 @@ impl Kernel {
 }
 
 impl Guesser {
-    /// Of so many settings, with the covariance of any two.
+    /// A guesser for so many settings, with the covariance of any two.
     pub(super) fn new(count: usize, covariance: impl Fn(usize, usize) -> f64) -> Self {
         let mut guesser = Self(Vec::new());
         for at in 0..count {

@@ -30,7 +30,7 @@ use field::Field;
 use guard::Guard;
 use model::{Experiment, Loaded, Set, Template};
 use problem::Problem;
-use space::{Choice, Point};
+use space::{Point, TunedKnob};
 
 /// The settings that the progress expects to get all their replications, in the search or after it.
 const USUAL_FINALISTS: u32 = 20;
@@ -194,14 +194,14 @@ fn describe(confirmed: &Confirmed<'_>, record: &mut Tune) {
 }
 
 fn paths(problem: &Problem<'_>, best: &Point) -> Vec<TunedPath> {
-    let path = |choice: &Choice<'_>| TunedPath {
-        path: choice.axis.path.clone(),
-        bound: choice.bound(best),
+    let path = |knob: &TunedKnob<'_>| TunedPath {
+        path: knob.axis.path.clone(),
+        bound: knob.bound(best),
     };
-    problem.space.choices.iter().map(path).collect()
+    problem.space.knobs.iter().map(path).collect()
 }
 
-/// Of the guards of all cases, the loosest of each metric.
+/// The loosest guard of each metric, over all cases.
 fn loosest(guards: &[Vec<Guard>]) -> Vec<Objective> {
     let mut kept: Vec<Objective> = Vec::new();
     for guard in guards.iter().flatten().map(|it| &it.objective) {

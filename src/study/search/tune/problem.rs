@@ -1,7 +1,7 @@
 //! What stays the same while settings are tried: the model, the space, the goals, and the cases.
 
 use super::goal::{COST, Formula, prices};
-use super::space::{Choice, Point, Space};
+use super::space::{Point, Space, TunedKnob};
 use super::{Goal, TunePlan, refused};
 use crate::StudyError;
 use crate::measure::metrics::Metric;
@@ -129,7 +129,7 @@ impl<'a> Problem<'a> {
     /// Whether a setting changes the value at this path, or a part of it.
     pub(super) fn is_chosen(&self, path: &str) -> bool {
         let has = |outer: &str, inner: &str| format!("{inner}.").starts_with(&format!("{outer}."));
-        let mut chosen = self.space.choices.iter().map(|choice| &choice.axis.path);
+        let mut chosen = self.space.knobs.iter().map(|knob| &knob.axis.path);
         chosen.any(|chosen| has(chosen, path) || has(path, chosen))
     }
 
@@ -167,17 +167,17 @@ impl<'a> Problem<'a> {
 
     /// The values of a point; for the empty one, those that the model states.
     pub(super) fn values(&self, point: &Point) -> Vec<Option<String>> {
-        let value = |choice: &Choice<'_>| match choice.value(point) {
+        let value = |knob: &TunedKnob<'_>| match knob.value(point) {
             Some(value) => Some(value.to_owned()),
-            None => self.loaded.sources.value(&choice.axis.path),
+            None => self.loaded.sources.value(&knob.axis.path),
         };
-        self.space.choices.iter().map(value).collect()
+        self.space.knobs.iter().map(value).collect()
     }
 
-    /// The same as changes of the model.
+    /// The values of a point as changes of the model.
     pub(super) fn stated(&self, point: &Point) -> Vec<Set> {
-        let all = self.space.choices.iter().zip(self.values(point));
-        all.filter_map(|(choice, value)| Some(Set::new(&choice.axis.path, value?)))
+        let all = self.space.knobs.iter().zip(self.values(point));
+        all.filter_map(|(knob, value)| Some(Set::new(&knob.axis.path, value?)))
             .collect()
     }
 
@@ -224,10 +224,10 @@ impl<'a> Problem<'a> {
     /// other; settings with such are only left out.
     fn check_texts(&self, valid: &Point) -> Result<(), StudyError> {
         let others = [self.file.sets, &self.space.sets(valid)].concat();
-        let choices = self.space.choices.iter();
-        for choice in choices.filter(|it| it.kind == ValueType::Text) {
-            for value in &choice.values {
-                let set = [Set::new(&choice.axis.path, value)];
+        let knobs = self.space.knobs.iter();
+        for knob in knobs.filter(|it| it.kind == ValueType::Text) {
+            for value in &knob.values {
+                let set = [Set::new(&knob.axis.path, value)];
                 let with = |sets: &[Set]| self.bench.template.with(&[sets, &set].concat());
                 let model = with(self.file.sets).or_else(|_| with(&others));
                 model.map_err(StudyError::InvalidModel)?;
@@ -245,8 +245,8 @@ impl<'a> Problem<'a> {
         metrics: &[Metric],
     ) -> Vec<Formula> {
         let formula = |Goal { name, .. }: &Goal| {
-            let mut choices = self.space.choices.iter();
-            if let Some(at) = choices.position(|it| it.axis.path == *name) {
+            let mut knobs = self.space.knobs.iter();
+            if let Some(at) = knobs.position(|it| it.axis.path == *name) {
                 Formula::constant(self.values(point)[at].as_deref().and_then(number))
             } else if name == COST {
                 let loaded = self.bench.template.loaded(&self.sets(case, assumed, point));

@@ -21,8 +21,8 @@ pub(super) type Point = Vec<usize>;
 
 pub(super) struct Space<'a> {
     experiment: &'a Experiment,
-    pub(super) choices: Vec<Choice<'a>>,
-    /// One for each choice; a zip has a single one.
+    pub(super) knobs: Vec<TunedKnob<'a>>,
+    /// One for each knob; a zip has a single one.
     pub(super) dimensions: Vec<Dimension>,
     /// The values of the other axes, in each of their combinations.
     pub(super) conditions: Vec<Vec<Set>>,
@@ -30,7 +30,7 @@ pub(super) struct Space<'a> {
 }
 
 /// An axis of which one value is chosen.
-pub(super) struct Choice<'a> {
+pub(super) struct TunedKnob<'a> {
     pub(super) axis: &'a Axis,
     /// Numbers rise, except in a zip.
     pub(super) values: Vec<String>,
@@ -49,12 +49,12 @@ impl<'a> Space<'a> {
     /// A path that is a goal is always chosen, and so are all if there is no other choice.
     pub(super) fn of(experiment: &'a Experiment, goals: &[&str]) -> Result<Self, StudyError> {
         let is_given = |axis: &&Axis| is_condition(&axis.path) && !goals.contains(&&*axis.path);
-        let has_choice = !experiment.vary.iter().all(|axis| is_given(&axis));
+        let has_knob = !experiment.vary.iter().all(|axis| is_given(&axis));
         let axes = experiment.vary.iter();
-        let (given, chosen): (Vec<_>, Vec<_>) = axes.partition(|axis| has_choice && is_given(axis));
+        let (given, chosen): (Vec<_>, Vec<_>) = axes.partition(|axis| has_knob && is_given(axis));
         let is_zip = experiment.sampling == Sampling::Zip;
         let is_sampled = !is_zip && experiment.sampling != Sampling::Grid;
-        let (mut choices, mut dimensions) = (Vec::new(), Vec::new());
+        let (mut knobs, mut dimensions) = (Vec::new(), Vec::new());
         for axis in chosen {
             let mut values = Vec::from_iter((0..axis.len()).map(|at| axis.value(at)));
             let kind = ValueType::of(values.iter().map(String::as_str));
@@ -74,7 +74,7 @@ impl<'a> Space<'a> {
                 dimensions.push(Dimension { len, is_ordered });
             }
             let dimension = dimensions.len() - 1;
-            choices.push(Choice {
+            knobs.push(TunedKnob {
                 axis,
                 values,
                 kind,
@@ -84,7 +84,7 @@ impl<'a> Space<'a> {
         let conditions = conditions(experiment, &given)?;
         Ok(Self {
             experiment,
-            choices,
+            knobs,
             dimensions,
             conditions,
             is_sampled,
@@ -97,10 +97,10 @@ impl<'a> Space<'a> {
         lens.try_fold(1, usize::checked_mul)
     }
 
-    /// The same, unless ranges are sampled.
+    /// The number of points, unless ranges are sampled.
     pub(super) fn size(&self) -> Option<u64> {
-        let is_listed = |choice: &Choice<'_>| choice.values.len() <= choice.axis.len();
-        let is_listed = !self.is_sampled || self.choices.iter().all(is_listed);
+        let is_listed = |knob: &TunedKnob<'_>| knob.values.len() <= knob.axis.len();
+        let is_listed = !self.is_sampled || self.knobs.iter().all(is_listed);
         Some(self.count().filter(|_| is_listed)? as u64)
     }
 
@@ -133,8 +133,8 @@ impl<'a> Space<'a> {
 
     /// The changes that give a model the values of a point.
     pub(super) fn sets(&self, point: &Point) -> Vec<Set> {
-        let set = |choice: &Choice<'_>| Some(Set::new(&choice.axis.path, choice.value(point)?));
-        self.choices.iter().filter_map(set).collect()
+        let set = |knob: &TunedKnob<'_>| Some(Set::new(&knob.axis.path, knob.value(point)?));
+        self.knobs.iter().filter_map(set).collect()
     }
 
     /// Whether the constraints hold under all conditions.
@@ -156,7 +156,7 @@ impl<'a> Space<'a> {
     /// The point all of whose values are wanted, if there is one.
     pub(super) fn find(&self, is_wanted: impl Fn(&Set) -> bool) -> Option<Point> {
         let position = |(of, dimension): (usize, &Dimension)| {
-            let own = || self.choices.iter().filter(|choice| choice.dimension == of);
+            let own = || self.knobs.iter().filter(|knob| knob.dimension == of);
             (0..dimension.len)
                 .find(|at| own().all(|it| is_wanted(&Set::new(&it.axis.path, &it.values[*at]))))
         };
@@ -195,7 +195,7 @@ impl<'a> Space<'a> {
     }
 }
 
-impl Choice<'_> {
+impl TunedKnob<'_> {
     /// `None` for the empty point.
     pub(super) fn value(&self, point: &Point) -> Option<&str> {
         Some(&self.values[*point.get(self.dimension)?])

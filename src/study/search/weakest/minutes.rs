@@ -15,7 +15,7 @@ const FREQUENT: f64 = 0.002;
 #[derive(Clone, Copy)]
 pub(super) struct Odds {
     pub(super) per_year: f64,
-    /// Of all time.
+    /// Its share of all time.
     pub(super) share: f64,
 }
 
@@ -103,7 +103,7 @@ impl<'a> Ledger<'a> {
         self.subject().allowed.map(|share| share * YEAR / 60.0)
     }
 
-    /// Those with everything up.
+    /// The bad minutes with everything up.
     pub(super) fn calm(&self) -> f64 {
         self.subject().calm * YEAR / 60.0
     }
@@ -123,7 +123,7 @@ impl<'a> Ledger<'a> {
         finding.map_or(Vec::new(), |finding| finding.courses.of(self.subject))
     }
 
-    /// Of several faults, only what they add to the cost of each.
+    /// The bad minutes of a set; for several faults, only what they add to the cost of each.
     pub(super) fn minutes(&self, set: &[usize]) -> Minutes {
         let (odds, unshared) = (self.odds(set), self.unshared(set));
         let lasts = |at: &usize| self.entries[*at].passes.is_none();
@@ -166,7 +166,7 @@ impl<'a> Ledger<'a> {
         share
     }
 
-    /// Of all weaknesses, of all other single faults, and with everything up.
+    /// The bad minutes of all weaknesses, of all other single faults, and with everything up.
     pub(super) fn total(&self) -> Minutes {
         let weaknesses = self.weaknesses.iter().map(|set| self.minutes(set));
         let all = weaknesses.chain(self.search.tolerated().map(|at| self.minutes(&[at])));

@@ -40,9 +40,9 @@ pub struct Weakest {
     /// The workload or queue that uses most of its own budget. The total, its uncertainty and the budget are its.
     #[serde(default)]
     pub workload: String,
-    /// Of all weaknesses, all tolerated faults, and with everything up.
+    /// The bad minutes of all weaknesses, all tolerated faults, and with everything up.
     pub bad_minutes_per_year: f64,
-    /// The same for each workload and queue that has a budget, the worst first.
+    /// The bad minutes of each workload and queue that has a budget, the worst first.
     #[serde(default)]
     pub budgets: Vec<Budget>,
     /// The bad minutes that the objectives allow; null without an objective for availability or latency.
@@ -76,7 +76,7 @@ pub struct Weakest {
     pub patch: Option<String>,
     /// The seconds that callers and autoscalers get to react to a fault.
     pub reaction_s: f64,
-    /// The same if an instance is silent.
+    /// The seconds to react if an instance is silent.
     pub reaction_to_silence_s: f64,
     /// The seconds after that in which the objectives are judged, at least.
     pub measured_s: f64,
@@ -141,11 +141,11 @@ pub struct Budget {
     pub workload: String,
     /// In all.
     pub bad_minutes_per_year: f64,
-    /// Those of them with everything up.
+    /// The bad minutes with everything up.
     pub calm_minutes_per_year: f64,
-    /// Those that its objectives allow.
+    /// The bad minutes that its objectives allow.
     pub budget_minutes_per_year: Option<f64>,
-    /// Those of each single fault.
+    /// The bad minutes of each single fault.
     #[serde(skip)]
     pub(crate) by_name: BTreeMap<String, f64>,
 }
@@ -279,7 +279,7 @@ pub struct Coverage {
     pub faults: u32,
     /// The number of such sets of which no part is known to hurt.
     pub sets: u64,
-    /// Those that were run, or a mirror image of them.
+    /// How many of these sets were run, themselves or as a symmetric set.
     pub tried: u64,
 }
 

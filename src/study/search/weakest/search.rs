@@ -42,7 +42,7 @@ pub(super) struct Finding {
     /// `None` if these faults cannot happen together.
     pub(super) judged: Option<Tested>,
     is_confirmed: bool,
-    /// Of single faults, and of sets that hurt.
+    /// The courses of single faults, and of sets that hurt.
     pub(super) courses: Courses,
 }
 

@@ -53,7 +53,7 @@ pub(crate) struct ResultFiles {
     pub(crate) from: Vec<String>,
     /// The names of its files.
     pub(crate) names: Vec<String>,
-    /// Those that are unchanged.
+    /// The files that are unchanged.
     pub(crate) intact: Vec<String>,
 }
 

@@ -59,7 +59,7 @@ fn usual_ms(model: &Model, target: Target, depth: u32) -> f64 {
     sum
 }
 
-/// That of the slowest endpoint of these services; at least a millisecond.
+/// The mean time of the slowest endpoint of these services; at least a millisecond.
 fn slowest_ms(model: &Model, names: &[String]) -> f64 {
     let services = model
         .services
@@ -445,7 +445,7 @@ fn of_admission(model: &Model, at: usize, owner: &Owner, value: &Value) -> Vec<L
     all
 }
 
-/// Of a deployment or a push.
+/// The levers of a deployment or a push.
 fn of_release(owner: &Owner, value: &Value) -> Vec<Lever> {
     let (name, over) = (format!("{}{OWNERS}", owner.kind), time(5e3));
     let mut all = Vec::new();

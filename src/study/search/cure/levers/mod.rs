@@ -227,7 +227,7 @@ pub(crate) struct CallPath {
     has_policy: bool,
 }
 
-/// Those of all workloads, and of all services but third parties.
+/// The calls of all workloads, and of all services but third parties.
 pub(crate) fn call_paths(loaded: &Loaded) -> Vec<CallPath> {
     fn within(value: &Value, path: &str, found: &mut Vec<CallPath>) {
         let target = value

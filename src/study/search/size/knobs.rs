@@ -20,7 +20,7 @@ const NEGLIGIBLE: f64 = 1e-4;
 const TIMES_TODAY: f64 = 16.0;
 const STEPS: f64 = 1024.0;
 
-/// A count for each dial.
+/// A count for each knob.
 pub(super) type Point = Vec<u32>;
 
 /// A number to size instead of the instances: `PATH`, or `PATH=LOWEST..HIGHEST`.
@@ -49,14 +49,14 @@ impl FromStr for Varied {
 
 /// A number that is sized.
 #[derive(Clone, Debug)]
-pub(super) struct Dial {
+pub(super) struct SizedKnob {
     pub(super) path: String,
     pub(super) kind: Kind,
     pub(super) low: u32,
     pub(super) high: u32,
     /// As the model writes it.
     pub(super) today: Option<String>,
-    /// Of one step, if the model has prices.
+    /// The price of one step, if the model has prices.
     pub(super) price: Option<f64>,
     /// What a step adds to the sum that the search makes small.
     pub(super) weight: f64,
@@ -70,7 +70,7 @@ pub(super) struct Dial {
 pub(super) enum Kind {
     /// The instances of the service at this position, or the maximum of its autoscaler.
     Instances(usize),
-    /// The minimum of the autoscaler whose maximum is the next dial. A run starts with it, by the path `start`.
+    /// The minimum of the autoscaler whose maximum is the next knob. A run starts with it, by the path `start`.
     Minimum {
         start: String,
     },
@@ -79,7 +79,7 @@ pub(super) enum Kind {
     Other,
 }
 
-impl Dial {
+impl SizedKnob {
     pub(super) fn text(&self, count: u32) -> String {
         written(self.step.0, self.step.1 * f64::from(count), 9)
     }
@@ -150,15 +150,15 @@ impl Dial {
     }
 }
 
-/// The dials of what is varied; if nothing is, those of all services that are neither external nor replicated, and of
+/// The knobs of what is varied; if nothing is, those of all services that are neither external nor replicated, and of
 /// all nodes with a size.
-pub(super) fn dials(
+pub(super) fn knobs(
     loaded: &Loaded,
     varied: &[Varied],
     bench: &Bench<'_>,
     warnings: &mut Vec<String>,
-) -> Result<Vec<Dial>, StudyError> {
-    let (mut dials, mut others) = (Vec::new(), Vec::from_iter(varied));
+) -> Result<Vec<SizedKnob>, StudyError> {
+    let (mut knobs, mut others) = (Vec::new(), Vec::from_iter(varied));
     others.sort_by_key(|one| &one.path);
     others.dedup_by_key(|one| &one.path);
     for (at, service) in loaded.model.services.iter().enumerate() {
@@ -169,14 +169,19 @@ pub(super) fn dials(
         if named.is_none() && !(varied.is_empty() && is_free) {
             continue;
         }
-        let mut dial = Dial::counting(path("instances"), Kind::Instances(at), service.instances);
+        let mut knob =
+            SizedKnob::counting(path("instances"), Kind::Instances(at), service.instances);
         if let Some(scale) = &service.autoscale {
-            let minimum = Kind::Minimum { start: dial.path };
-            dials.push(Dial::counting(path("autoscale.min"), minimum, scale.min));
-            dial = Dial::counting(path("autoscale.max"), dial.kind, scale.max);
+            let minimum = Kind::Minimum { start: knob.path };
+            knobs.push(SizedKnob::counting(
+                path("autoscale.min"),
+                minimum,
+                scale.min,
+            ));
+            knob = SizedKnob::counting(path("autoscale.max"), knob.kind, scale.max);
         }
-        dial.price = price(loaded, service);
-        dials.push(dial.within(named));
+        knob.price = price(loaded, service);
+        knobs.push(knob.within(named));
     }
     for (at, zone) in loaded.model.zones.iter().enumerate() {
         let (path, size) = (
@@ -188,59 +193,59 @@ pub(super) fn dials(
             .position(|one| one.path == path && size.is_limited());
         let named = named.map(|position| others.remove(position));
         if named.is_some() || varied.is_empty() && size.is_limited() {
-            let dial = Dial::counting(path, Kind::Nodes(at), zone.nodes.unwrap_or(1));
+            let knob = SizedKnob::counting(path, Kind::Nodes(at), zone.nodes.unwrap_or(1));
             let (high, weight) = (MAX_NODES, size.cores.unwrap_or(1.0));
-            dials.push(
-                Dial {
+            knobs.push(
+                SizedKnob {
                     high,
                     weight,
                     price: size.price,
-                    ..dial
+                    ..knob
                 }
                 .within(named),
             );
         }
     }
-    warnings.extend(weigh(&mut dials));
+    warnings.extend(weigh(&mut knobs));
     for one in others {
-        dials.push(Dial::other(one, loaded, bench)?);
+        knobs.push(SizedKnob::other(one, loaded, bench)?);
     }
-    if dials.is_empty() {
+    if knobs.is_empty() {
         let why = "all services are external or replicated; name the numbers to vary".to_owned();
         return Err(StudyError::NoSize { why });
     }
-    Ok(dials)
+    Ok(knobs)
 }
 
 /// Sets the weights of instances, and of nodes, which have their cores as weights before. Says if a price is missing.
-fn weigh(dials: &mut [Dial]) -> Option<String> {
-    let is_nodes = |dial: &Dial| matches!(dial.kind, Kind::Nodes(_));
+fn weigh(knobs: &mut [SizedKnob]) -> Option<String> {
+    let is_nodes = |knob: &SizedKnob| matches!(knob.kind, Kind::Nodes(_));
     let nodes = Vec::from_iter(
-        dials
+        knobs
             .iter()
             .filter(|it| is_nodes(it))
             .map(|it| (it.price, it.weight)),
     );
     let warning = match nodes.iter().filter(|it| it.0.is_none()).count() {
-        _ if nodes.is_empty() => fill_prices(dials),
+        _ if nodes.is_empty() => fill_prices(knobs),
         0 => None,
-        _ if dials.iter().all(|it| it.price.is_none()) => None,
+        _ if knobs.iter().all(|it| it.price.is_none()) => None,
         some => Some(format!(
             "nodes without a `price` ({some} zones) count by their cores, and there is no total cost"
         )),
     };
-    let dearest = dials.iter().filter_map(|it| it.price).fold(1.0, f64::max);
+    let dearest = knobs.iter().filter_map(|it| it.price).fold(1.0, f64::max);
     let per_core = nodes
         .iter()
         .filter_map(|(price, cores)| Some((*price)? / cores));
     let per_core = per_core.reduce(f64::max).unwrap_or(dearest / NEGLIGIBLE);
     let of_node = |(price, cores): (Option<f64>, f64)| price.unwrap_or(cores * per_core);
     let cheapest = nodes.into_iter().map(of_node).reduce(f64::min);
-    for dial in dials {
-        dial.weight = match dial.kind {
-            Kind::Nodes(_) => of_node((dial.price, dial.weight)),
+    for knob in knobs {
+        knob.weight = match knob.kind {
+            Kind::Nodes(_) => of_node((knob.price, knob.weight)),
             Kind::Minimum { .. } => 0.0,
-            _ => dial
+            _ => knob
                 .price
                 .unwrap_or(cheapest.map_or(1.0, |node| NEGLIGIBLE * node)),
         };
@@ -249,13 +254,13 @@ fn weigh(dials: &mut [Dial]) -> Option<String> {
 }
 
 /// If only some services have a price, gives the others their mean, and says so.
-fn fill_prices(dials: &mut [Dial]) -> Option<String> {
-    let prices = Vec::from_iter(dials.iter().filter_map(|dial| dial.price));
+fn fill_prices(knobs: &mut [SizedKnob]) -> Option<String> {
+    let prices = Vec::from_iter(knobs.iter().filter_map(|knob| knob.price));
     let mean = prices.iter().copied().reduce(|a, b| a + b)? / prices.len() as f64;
     let mut missing = 0;
-    for dial in dials {
-        if dial.price.is_none() && matches!(dial.kind, Kind::Instances(_)) {
-            dial.price = Some(mean);
+    for knob in knobs {
+        if knob.price.is_none() && matches!(knob.kind, Kind::Instances(_)) {
+            knob.price = Some(mean);
             missing += 1;
         }
     }
@@ -264,28 +269,28 @@ fn fill_prices(dials: &mut [Dial]) -> Option<String> {
     })
 }
 
-/// The same point with no minimum of an autoscaler above its maximum.
-pub(super) fn valid(dials: &[Dial], point: &Point) -> Point {
-    let count = |(at, dial): (usize, &Dial)| match dial.kind {
+/// Corrects a point so that no autoscaler's minimum is above its maximum.
+pub(super) fn valid(knobs: &[SizedKnob], point: &Point) -> Point {
+    let count = |(at, knob): (usize, &SizedKnob)| match knob.kind {
         Kind::Minimum { .. } => point[at].min(point[at + 1]),
         _ => point[at],
     };
-    dials.iter().enumerate().map(count).collect()
+    knobs.iter().enumerate().map(count).collect()
 }
 
 /// The changes that give a model the numbers of a point.
-pub(super) fn sets(dials: &[Dial], point: &Point) -> Vec<Set> {
+pub(super) fn sets(knobs: &[SizedKnob], point: &Point) -> Vec<Set> {
     let mut sets = Vec::new();
-    for (dial, count) in dials.iter().zip(valid(dials, point)) {
-        if let Kind::Minimum { start } = &dial.kind {
-            sets.push(Set::new(start, dial.text(count)));
+    for (knob, count) in knobs.iter().zip(valid(knobs, point)) {
+        if let Kind::Minimum { start } = &knob.kind {
+            sets.push(Set::new(start, knob.text(count)));
         }
-        sets.push(Set::new(&dial.path, dial.text(count)));
+        sets.push(Set::new(&knob.path, knob.text(count)));
         sets.extend(
-            dial.request
+            knob.request
                 .iter()
                 .map(|it| it.of(count))
-                .chain(dial.limit.clone()),
+                .chain(knob.limit.clone()),
         );
     }
     sets

@@ -1,7 +1,7 @@
 //! Chooses among the changes against one concern: each is tried alone, and the best of each kind is confirmed on fresh
 //! seeds.
 
-use super::proposal::{Kind, Proposal};
+use super::proposal::{Kind, Proposal, merged};
 use super::setup::Setup;
 use super::{Concern, NotRecommended, Rejection};
 use crate::StudyError;
@@ -14,7 +14,7 @@ use model::{Assumption, Set};
 const MIN_GAIN: f64 = 0.05;
 /// And by this share of what the best change gains.
 const OF_BEST: f64 = 0.15;
-/// Of one kind, the change that was proposed first is chosen if it has this share of the best gain.
+/// Among changes of one kind, the one that was proposed first is chosen if it has this share of the best gain.
 const NEARLY: f64 = 0.75;
 /// A change is harmful if this share of a workload's requests fails because of it, with everything up.
 const HARM: f64 = 0.002;
@@ -29,9 +29,9 @@ pub(super) trait Gauge {
 /// The replications on which a change is measured.
 #[derive(Clone, Copy)]
 pub(super) enum Seeds {
-    /// Those of the search.
+    /// The seeds of the search.
     Search,
-    /// Others, which confirm it.
+    /// Other seeds, which confirm a change.
     Fresh,
 }
 
@@ -71,7 +71,7 @@ pub(super) struct Chosen {
 }
 
 /// Tries changes, and keeps what it has found.
-pub(super) struct Choice<'a> {
+pub(super) struct Chooser<'a> {
     setup: &'a Setup<'a>,
     /// The objectives at the peak, with everything up.
     calm: Judgement,
@@ -81,7 +81,7 @@ pub(super) struct Choice<'a> {
     pub(super) rejected: Vec<NotRecommended>,
 }
 
-impl<'a> Choice<'a> {
+impl<'a> Chooser<'a> {
     pub(super) fn new(
         setup: &'a Setup<'a>,
         doubts: Vec<&'a Assumption>,
@@ -117,14 +117,15 @@ impl<'a> Choice<'a> {
         let (first, others): (Vec<_>, Vec<_>) = looked.iter().partition(is_good);
         let (start, mut taken) = (self.chosen.len(), Vec::new());
         for (change, gain, seen) in first.into_iter().chain(others) {
-            let why = if *gain <= (MIN_GAIN * seen.before).max(OF_BEST * largest) {
+            let least = MIN_GAIN * seen.before;
+            let why = if *gain <= least.max(OF_BEST * largest) {
                 Rejection::NoGain
             } else if self.chosen.iter().any(|it| it.change.is_like(change)) {
                 taken.push(change.kind);
                 Rejection::Duplicate
             } else if self.is_harmful(change)? {
                 Rejection::Harmful
-            } else if taken.contains(&change.kind) {
+            } else if taken.contains(&change.kind) || !self.adds(against, change, gauge, least)? {
                 Rejection::Alternative
             } else if let Some(confirmed) = gauge.gain(change, &[], Seeds::Fresh)?
                 && confirmed.low > 0.0
@@ -156,6 +157,24 @@ impl<'a> Choice<'a> {
                 .then(gain(b).total_cmp(&gain(a)))
         });
         Ok(())
+    }
+
+    /// Whether a change still gains the `least` on top of those that were chosen against the same concern. Safeguards
+    /// against outages each have their own faults, and fewer retries remove a cause, so these always count.
+    fn adds(
+        &self,
+        against: Concern,
+        change: &Proposal,
+        gauge: &dyn Gauge,
+        least: f64,
+    ) -> Result<bool, StudyError> {
+        let chosen = self.chosen.iter().filter(|it| it.against == against);
+        let given = merged(self.setup, chosen.map(|it| &it.change));
+        if given.is_empty() || against == Concern::Outages || change.kind == Kind::Retries {
+            return Ok(true);
+        }
+        let gain = gauge.gain(change, &given, Seeds::Search)?;
+        Ok(gain.is_some_and(|it| it.improvement(against) > least))
     }
 
     fn is_harmful(&self, change: &Proposal) -> Result<bool, StudyError> {
