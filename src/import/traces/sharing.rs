@@ -140,7 +140,7 @@ impl Traces {
         }
         let outside = |(name, _): &(Name, Place)| {
             let (work, processes) = (work.services.get(name)?, self.processes.get(name)?);
-            let each = (work.around + work.turn + work.unseen) as f64 / 1e9;
+            let each = (work.around + work.turn) as f64 / 1e9;
             Some(each * processes.requests as f64 / processes.all.len() as f64)
         };
         let taken =

@@ -52,6 +52,9 @@ pub struct HealthCheck {
     pub endpoint: Option<usize>,
 }
 
+/// The threshold of a checked model is a number.
+impl Eq for HealthCheck {}
+
 /// Leases at a registry, after Eureka.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Lease {

@@ -1,6 +1,6 @@
 //! Failing models get their cause, and a cure that works. Those in `cures/` mislead a rule of thumb.
 
-use crate::harms::ask;
+use crate::harms::{ask, assert_near};
 use crate::support::{assert_fits_80_columns, folder, stormglass};
 use serde_json::{Value, json};
 use std::fs;
@@ -239,4 +239,15 @@ fn size_adds_a_zone_for_a_majority() {
     );
     assert_eq!(size["today"]["no_majority"], json!(["etcd"]));
     assert_eq!(size["remedy"]["changes"], json!(["use three zones"]));
+}
+
+#[test]
+fn capacity_names_the_limit_that_utilization_does_not_show() {
+    let paced = "--set  policies.query=[{rate_limit: {token_bucket: {rate: 50/s, burst: 50}}}]";
+    let case = &ask(HEALTHY, "capacity", paced, 0)["cases"][0];
+    assert_near(&case["capacity"], 50.0, 0.1);
+    assert_eq!(
+        paths(&case["bottleneck"]["relief"]["settings"]),
+        ["policies.query.rate_limit.token_bucket.rate"]
+    );
 }

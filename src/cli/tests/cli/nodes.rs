@@ -27,6 +27,43 @@ fn the_node_is_the_bottleneck_when_the_work_of_all_fills_it() {
     let capacity = ask(MODEL, "capacity", "", 0);
     assert_near(&capacity["cases"][0]["capacity"], 50.0, 0.04);
     assert_eq!(capacity["cases"][0]["bottleneck"]["node"], "a-1");
+    let relief = &capacity["cases"][0]["bottleneck"]["relief"]["settings"];
+    assert!(relief.to_string().starts_with(r#"{"zones.a."#), "{relief}");
+}
+
+#[test]
+fn size_lowers_requests_that_keep_nodes_idle() {
+    // Four instances that ask for 1.5 cores each fill four nodes, and all together use 0.4 cores.
+    let args = "--set  zones.a={nodes: 4, cores: 2, price: 60}  --set  services.web.instances=2  \
+        --set  services.render.instances=2  --set  services.web.requests.cpu=1.5  --set  services.render.requests.cpu=1.5";
+    let size = ask(MODEL, "size", args, 0);
+    assert_eq!(size["nodes"]["best"], 1.0, "{size:#}");
+    for (service, used) in [("web", 0.16), ("render", 0.24)] {
+        let request = size["settings"][format!("services.{service}.requests.cpu")].as_f64();
+        assert!(
+            request.is_some_and(|it| (used..2.0 * used).contains(&it)),
+            "{size:#}"
+        );
+    }
+}
+
+#[test]
+fn size_raises_a_limit_that_throttles_a_single_request() {
+    // A quarter of a core is 25 ms in each 100 ms, so 40 ms of work wait for the next period.
+    let model = "
+run: {duration: 40s, warmup: 5s}
+slo: {latency: {p99: 80ms}}
+zones: {a: {nodes: 1, cores: 2}}
+services:
+  web: {workers: 50, cores: 0.25, quota: {}, requests: {cpu: 0.25}, endpoints: {page: [{compute: 40ms}]}}
+workloads: {users: {target: web.page, arrivals: {deterministic: {rate: 3/s}}}}
+";
+    let size = ask(model, "size", "", 0);
+    assert_eq!(size["outcome"], "found");
+    assert!(
+        size["settings"]["services.web.cores"].as_f64() >= Some(0.4),
+        "{size:#}"
+    );
 }
 
 #[test]

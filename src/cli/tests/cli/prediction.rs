@@ -93,3 +93,14 @@ fn a_model_that_fails_where_the_traces_do_not_is_not_valid() {
         "{page}"
     );
 }
+
+/// Calm traces seldom show that the requests of Express wait for each other.
+#[test]
+fn an_event_loop_on_a_shared_core_computes_for_one_request_at_a_time() {
+    let (dir, _) = imported("forum", "7.9/s");
+    let model = std::fs::read_to_string(dir.path().join("model.yaml")).unwrap();
+    assert!(
+        model.contains("workers: 1  # default: an event loop"),
+        "{model}"
+    );
+}

@@ -114,6 +114,7 @@ fn the_work_is_the_same_in_calm_and_in_busy_traces() {
         let work = work(&model, "render");
         assert!((work / (WORK[1] + WORK[2]) - 1.0).abs() < 0.1, "{model}");
         has(&part(&model, "web"), &["&web-unseen {assumed: 1ms"]);
+        has(&model, &["work: {assumed: 1, between: [0.8, 1.2]}"]);
     }
 }
 
