@@ -1,4 +1,4 @@
-"""Measures the figures of docs/python.md and docs/scale.md: python benches/python_costs.py
+"""Measures the figures of docs/python.md and docs/sweeps.md: python benches/python_costs.py
 
 Needs the installed package with Dask, and two idle cores. It takes about three minutes. Arguments
 replace the simulated times of the sweeps' cells, which are `1s 3m`.

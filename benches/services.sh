@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Measures how loading, memory and the cost of an event grow with the number of services and of instances, and writes the
-# tables for docs/performance.md. Needs GNU time.
+# Measures how loading, memory and the cost of an event grow with the number of services and of instances, for the
+# figures in docs/performance.md. Needs GNU time.
 #
 #   benches/services.sh [PROGRAM]                            # target/release/stormglass unless stated otherwise
 set -euo pipefail

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures the share of CPU time outside the event loop in commands that make many short runs, and writes the table for
+# Measures the share of CPU time outside the event loop in commands that make many short runs, for
 # docs/performance.md. Needs perf.
 #
 #   benches/trials.sh [PROGRAM]                              # target/release/stormglass unless stated otherwise

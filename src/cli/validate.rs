@@ -6,7 +6,7 @@ use crate::{terminal, work};
 use api::{Project, ValidateRequest};
 use std::path::PathBuf;
 
-/// What stands above the figures in docs/validation.md, which is the output of this command.
+/// The text above the figures in Markdown. Its links are relative to `docs/`.
 const INTRODUCTION: &str = "\
 # Validation
 
