@@ -12,7 +12,7 @@ use std::path::PathBuf;
 
 /// Declares a type for some requests, and one for their results.
 macro_rules! questions {
-    ($vis:vis $requests:ident, $results:ident; $($name:ident($request:ty),)*) => {
+    ($vis:vis $requests:ident, $results:ident; $($name:ident($request:ty) $(=> $_module:ident::$_record:ident $_shown:tt)?,)*) => {
         /// Any request. Its JSON has one key, the name of the question: `{"run": {"seed": 2}}`.
         #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
         #[serde(rename_all = "snake_case")]
@@ -42,6 +42,10 @@ macro_rules! questions {
                 match self { $(Self::$name(result) => Render::page(&**result, style),)* }
             }
 
+            fn markdown(&self) -> Option<String> {
+                match self { $(Self::$name(result) => Render::markdown(&**result),)* }
+            }
+
             fn files(&self) -> Result<Vec<File>, Error> {
                 match self { $(Self::$name(result) => Render::files(&**result),)* }
             }
@@ -53,32 +57,7 @@ macro_rules! questions {
     };
 }
 
-questions! {
-    pub Request, AnyResult;
-    Check(CheckRequest),
-    Run(RunRequest),
-    Replay(ReplayRequest),
-    Scenarios(ScenariosRequest),
-    Explain(ExplainRequest),
-    Trace(TraceRequest),
-    Compare(CompareRequest),
-    Change(ChangeRequest),
-    Sweep(SweepRequest),
-    Capacity(CapacityRequest),
-    Size(SizeRequest),
-    Tune(TuneRequest),
-    Weakest(WeakestRequest),
-    Review(ReviewRequest),
-    Stability(StabilityRequest),
-    Fit(FitRequest),
-    Validate(ValidateRequest),
-    Import(ImportRequest),
-    Synthetic(SyntheticRequest),
-    Outline(OutlineRequest),
-    Edit(EditRequest),
-    Complete(CompleteRequest),
-    View(ViewRequest),
-}
+with_questions!(questions, pub Request, AnyResult;);
 
 questions! {
     PageRequest, PageResult;

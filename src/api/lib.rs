@@ -16,6 +16,7 @@ mod project;
 mod question;
 mod questions;
 mod render;
+mod request;
 mod values;
 
 pub use error::{Diagnostic, Error, ErrorKind};

@@ -139,23 +139,3 @@ impl<R> Answer<R> {
         }
     }
 }
-
-/// Declares a request: its keys, and after `=` their defaults where those are not the type's own.
-macro_rules! request {
-    ($(#[$about:meta])* $name:ident { $($(#[$help:meta])* $key:ident: $type:ty $(= $default:expr)?,)* }) => {
-        $(#[$about])*
-        #[derive(Clone, Debug, serde::Serialize, serde::Deserialize, schemars::JsonSchema)]
-        #[serde(default, deny_unknown_fields)]
-        #[non_exhaustive]
-        pub struct $name { $($(#[$help])* pub $key: $type,)* }
-
-        impl Default for $name {
-            fn default() -> Self {
-                Self { $($key: request!(@default $($default)?),)* }
-            }
-        }
-    };
-    (@default) => { Default::default() };
-    (@default $default:expr) => { $default };
-}
-pub(crate) use request;

@@ -1,28 +1,26 @@
 //! Results for people: a page of text, tables and charts, and an HTML report.
 
+use crate::questions::with_questions;
 use crate::{Error, File, Style};
 use report::About;
 use study::Replay;
-use study::capacity::Capacity;
-use study::change::Change;
-use study::compare::Comparison;
 use study::explain::Explanation;
 use study::folder::SavedResult;
-use study::review::Review;
-use study::size::Size;
-use study::stability::Stability;
 use study::trace::record::Traces;
-use study::tune::Tune;
-use study::weakest::Weakest;
 
 /// A result that can be shown.
 pub trait Render {
     /// A summary as text: what the command prints.
     fn page(&self, style: &Style) -> String;
 
-    /// The summary as Markdown, for a pull request; `None` if this kind of result has none.
+    /// The summary as Markdown, for a pull request; by default the page as a block of code. Every result of this crate
+    /// has one.
     fn markdown(&self) -> Option<String> {
-        None
+        let page = self.page(&Style::default());
+        // No run of backticks in users' text may end the block.
+        let longest = page.split(|c| c != '`').map(str::len).max();
+        let fence = "`".repeat(longest.unwrap_or(0).max(2) + 1);
+        Some(format!("{fence}text\n{}\n{fence}\n", page.trim_end()))
     }
 
     /// Its tables (CSV, Parquet) and charts (SVG, PNG).
@@ -46,8 +44,10 @@ pub(crate) fn html(result: &SavedResult, title: Option<&str>, manifest: Option<S
 
 /// The results of searches, which have a page, files and a report.
 macro_rules! searches {
-    ($($result:ident: $page:ident, $files:ident, $html:ident $(, $markdown:ident)?;)*) => {$(
-        impl Render for $result {
+    ($($name:ident($request:ty) $(=> $module:ident::$record:ident
+        [$page:ident, $files:ident, $html:ident $(, $markdown:ident)?])?,
+    )*) => {$($(
+        impl Render for study::$module::$record {
             fn page(&self, style: &Style) -> String {
                 report::$page(self, style)
             }
@@ -65,19 +65,10 @@ macro_rules! searches {
                 Some(report::$html(self, &About { title, manifest }))
             }
         }
-    )*};
+    )?)*};
 }
 
-searches! {
-    Comparison: compare_page, compare_files, compare_html, compare_markdown;
-    Change: change_page, change_files, change_html, change_markdown;
-    Capacity: capacity_page, capacity_files, capacity_html;
-    Stability: stability_page, stability_files, stability_html;
-    Size: size_page, size_files, size_html;
-    Tune: tune_page, tune_files, tune_html;
-    Weakest: weakest_page, weakest_files, weakest_html;
-    Review: review_page, review_files, review_html;
-}
+with_questions!(searches);
 
 impl Render for Traces {
     fn page(&self, style: &Style) -> String {

@@ -9,12 +9,26 @@ use serde::Serialize;
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
-/// New values for the model.
+/// New values for the model, by their paths.
 #[derive(clap::Args, Clone, Debug)]
-pub(crate) struct Values {
-    /// Change a value of the model, such as `policies.browser.timeout=2s`; can be repeated.
+pub(crate) struct Sets {
+    /// Change a value of the model, such as `policies.browser.timeout=2s`.
     #[arg(long = "set", value_name = "PATH=VALUE")]
     pub(crate) sets: Vec<Set>,
+}
+
+impl Sets {
+    /// The project of a file, with these changes.
+    pub(crate) fn project(&self, file: &Path) -> Project {
+        Project::open(file).with_sets(self.sets.clone())
+    }
+}
+
+/// New values for the model, and its load.
+#[derive(clap::Args, Clone, Debug)]
+pub(crate) struct Values {
+    #[command(flatten)]
+    pub(crate) by_path: Sets,
 
     /// Scale all workloads: by a factor, such as `3x`, or to a total rate, such as `300/s`.
     #[arg(long, value_name = "LOAD", value_parser = load)]
@@ -24,7 +38,8 @@ pub(crate) struct Values {
 impl Values {
     /// All of them as sets; `--load` wins over `--set`.
     pub(crate) fn sets(&self) -> Vec<Set> {
-        self.sets.iter().chain(&self.load).cloned().collect()
+        let sets = self.by_path.sets.iter();
+        sets.chain(&self.load).cloned().collect()
     }
 
     /// The project of a file, with these changes.
@@ -73,7 +88,7 @@ pub(crate) struct Threads {
 /// Where a result goes.
 #[derive(clap::Args, Clone, Debug)]
 pub(crate) struct Output {
-    /// What to print; with `json`, files are written only with `--out`.
+    /// What to print; with `json` and `markdown`, files are written only with `--out`.
     #[arg(long, value_enum, default_value_t = Format::Text)]
     pub(crate) format: Format,
 
@@ -89,6 +104,8 @@ pub(crate) enum Format {
     Text,
     /// One JSON object; see `stormglass schema`.
     Json,
+    /// A summary for a pull request or a wiki.
+    Markdown,
 }
 
 impl Format {
@@ -97,6 +114,7 @@ impl Format {
         match self {
             Self::Text => terminal::print(&result.page(&terminal::style())),
             Self::Json => terminal::print_json(&study::to_json(result)),
+            Self::Markdown => terminal::print(&result.markdown().unwrap_or_default()),
         }
     }
 }

@@ -61,7 +61,7 @@ pub(crate) fn check(args: CheckArgs) -> Result<Exit, Exit> {
         warn(&answer.warnings);
         mistakes += &draw(&found.errors);
         if found.valid {
-            Format::Text.print(&found);
+            args.format.print(&found);
         }
         if args.strict {
             mistakes += &draw(&found.warnings);

@@ -1,27 +1,26 @@
-//! The commands of the command line. The options of each are in its own file.
+//! The commands of the command line. A search has its options in its request; every other command in its own file.
 
-use crate::capacity::CapacityArgs;
-use crate::check::CheckArgs;
-use crate::compare::CompareArgs;
-use crate::explain::ExplainArgs;
-use crate::fit::FitArgs;
-use crate::import::ImportArgs;
-use crate::merge::MergeArgs;
-use crate::new::NewArgs;
-use crate::report::ReportArgs;
-use crate::review::ReviewArgs;
-use crate::run::RunArgs;
-use crate::size::SizeArgs;
-use crate::stability::StabilityArgs;
-use crate::sweep::SweepArgs;
-use crate::trace::TraceArgs;
-use crate::tune::TuneArgs;
-use crate::ui::UiArgs;
-use crate::validate::ValidateArgs;
-use crate::weakest::WeakestArgs;
-use clap::{Parser, Subcommand, ValueEnum};
+use crate::args::{Sets, Values};
+use crate::exit::Exit;
+use crate::search::{Search, file};
+use crate::{check, compare, explain, fit, import, manual, merge, new, report, run, schema};
+use crate::{sweep, trace, ui, validate};
+use clap::{ArgGroup, Parser, Subcommand};
 use clap_complete::Shell;
 use std::path::PathBuf;
+
+/// The commands on the first page of the help. Those that are not named here come last, under "Other".
+pub(crate) const GROUPS: [(&str, &[&str]); 6] = [
+    (
+        "Start here: new or import, then run, ui and review",
+        &["new", "import", "run", "ui", "review"],
+    ),
+    ("What happens, and why?", &["explain", "trace", "report"]),
+    ("Which setting is better?", &["compare", "tune", "sweep"]),
+    ("How much is needed?", &["capacity", "size"]),
+    ("What breaks first?", &["weakest", "stability"]),
+    ("Is the model right?", &["check", "validate", "fit"]),
+];
 
 /// Simulate a cluster of microservices, and see how it behaves when parts of it fail.
 #[derive(Parser, Debug)]
@@ -33,6 +32,8 @@ use std::path::PathBuf;
 Examples:
   stormglass new shop
   stormglass run shop/model.yaml
+  stormglass ui shop/model.yaml
+  stormglass review shop/model.yaml
 
 Exit codes: 0 success, 1 stormglass or the machine failed, 2 bad input, 3 the objectives are not met \
 under `--fail-on` or a change is a regression, 4 the requested precision was not reached, 130 interrupted, 143 terminated."
@@ -48,99 +49,147 @@ pub(crate) enum Command {
     /// Create a commented model and an experiment to start from.
     ///
     /// Or, with `--like`, a synthetic model of up to 10,000 services.
-    New(NewArgs),
+    New(new::NewArgs),
     /// Build a model from your traces and configuration.
     ///
     /// Reads Kubernetes, Istio, Compose, Envoy, Jaeger and other files. Lists what they leave open, so that you can add
     /// it.
-    Import(ImportArgs),
+    Import(import::ImportArgs),
     /// Simulate a model, and show whether it meets its objectives.
     ///
     /// Prints how many requests failed and why, how long the others took, and how busy each service was. Writes
     /// tables, charts and the result as JSON.
-    Run(RunArgs),
+    Run(run::RunArgs),
     /// Find mistakes in model files without running them.
     ///
     /// Prints each mistake with its location and a fix. Warns about settings that are valid but probably unintended.
-    Check(CheckArgs),
+    Check(check::CheckArgs),
     /// Explain why requests failed, and find changes that help.
     ///
     /// Prints, for each burst of failures, its cause and how it spread from there to the users.
-    Explain(ExplainArgs),
+    Explain(explain::ExplainArgs),
     /// Turn a result into a single HTML page.
     ///
     /// The page has the verdicts, charts and tables, and works offline.
-    Report(ReportArgs),
+    Report(report::ReportArgs),
     /// Open a model in the browser, and try changes there.
     ///
     /// Shows how a failure spreads, and answers each change at once. The page is served on this machine only.
-    Ui(UiArgs),
+    Ui(ui::UiArgs),
     /// Follow single requests: the slowest, and some that failed.
     ///
     /// Prints where the time of each request went. Writes the traces for Jaeger and other viewers.
-    Trace(TraceArgs),
+    Trace(trace::TraceArgs),
     /// Compare models or settings, and tell real differences from chance.
     ///
     /// All settings get the same requests. Prints each difference with its confidence interval. With
     /// `--under-faults`, gives a verdict on one change, for a pull request.
-    Compare(CompareArgs),
+    Compare(compare::CompareArgs),
     /// Run a model with many combinations of settings.
     ///
     /// An experiment file names the settings. Writes a table with the figures of every combination. After an
     /// interruption, the same command continues.
-    Sweep(SweepArgs),
+    Sweep(sweep::SweepArgs),
     /// Combine the shards of a sweep that ran on several machines.
     ///
     /// The tables are the same as from one machine.
-    Merge(MergeArgs),
+    Merge(merge::MergeArgs),
     /// Find the highest load at which a model meets its objectives.
     ///
     /// Also shows how latency grows with the load, and how much capacity remains without a node or a zone.
-    Capacity(CapacityArgs),
+    #[command(mut_arg(
+        "file",
+        file(
+            "FILE",
+            "The model file; without objectives under `slo`, its capacity is where it saturates"
+        )
+    ))]
+    #[command(after_help = "\
+Examples:
+  stormglass capacity shop.yaml
+  stormglass capacity shop.yaml --workload shoppers --without node:a-1 --without zone:a
+  stormglass capacity shop.yaml --set policies.pay.retry.attempts=1 --within 1%")]
+    Capacity(Search<api::CapacityRequest>),
     /// Find the fewest instances with which a model meets its objectives.
     ///
     /// Also while any one instance, node or zone is lost. Prints why one fewer fails, and writes a patch of the model.
     /// If no number is enough, prints the cause and a remedy.
-    Size(SizeArgs),
+    #[command(mut_arg("file", file("FILE", "The model file, with objectives under `slo`")))]
+    #[command(after_help = "\
+Examples:
+  stormglass size shop.yaml --load 2x
+  stormglass size shop.yaml --survive zone
+  stormglass size shop.yaml --vary services.db.workers")]
+    Size(Search<api::SizeRequest>),
     /// Find the best setting of an experiment that meets the objectives.
     ///
     /// Tries a part of its combinations, in all scenarios of the model. Prints the difference to today's setting on fresh
     /// seeds, and writes a patch of the model. With two goals, prints their front.
-    Tune(TuneArgs),
+    #[command(mut_arg(
+        "file",
+        file(
+            "EXPERIMENT",
+            "The experiment file, whose `vary` is the space of settings"
+        )
+    ))]
+    #[command(group = ArgGroup::new("goal").args(["minimize", "maximize"]).required(true).multiple(true))]
+    #[command(after_help = "\
+Examples:
+  stormglass tune timeouts.yaml --maximize users.availability
+  stormglass tune machines.yaml --minimize cost
+  stormglass tune machines.yaml --minimize cost --minimize users.latency.p99    # the front")]
+    Tune(Search<api::TuneRequest>),
     /// Find the smallest sets of faults that hurt, and rank them.
     ///
     /// Tries the faults that the model implies, alone and together. Prints the sets that break an objective with their
     /// causes and their bad minutes a year, and writes them as scenarios.
-    Weakest(WeakestArgs),
+    #[command(mut_arg("file", file("FILE", "The model file, with objectives under `slo`")))]
+    #[command(after_help = "\
+Examples:
+  stormglass weakest shop.yaml
+  stormglass weakest shop.yaml --kinds refusing --places instance,zone
+  stormglass weakest shop.yaml --kinds surge,slow --load 2x
+  stormglass weakest shop.yaml --set 'failure_rates.instance.refusing={mtbf: 90d, mttr: 1h}'")]
+    Weakest(Search<api::WeakestRequest>),
     /// Write a capacity review: headroom, risks, and the changes that help.
     ///
     /// Prints a summary. Writes one HTML file for a meeting, its charts as slides, and a patch of the model. Each change
     /// that it recommends was tried, and is given with its gain and its price.
-    Review(ReviewArgs),
+    #[command(after_help = "\
+Examples:
+  stormglass review shop.yaml --growth 5%/month
+  stormglass review shop.yaml --against traces.json")]
+    Review(Search<api::ReviewRequest>),
     /// Find the load above which the system does not recover from a fault.
     ///
     /// Runs the faults of the model at increasing loads. Prints the loads at which the system recovers
     /// by itself, and how long that takes.
-    Stability(StabilityArgs),
+    #[command(mut_arg("file", file("FILE", "The model file, with faults that end")))]
+    #[command(after_help = "\
+Examples:
+  stormglass stability shop.yaml
+  stormglass stability shop.yaml --loads 100/s,200/s,300/s --trigger 1s,10s,60s
+  stormglass stability shop.yaml --for-each policies.browser.retry.attempts=1,2,3")]
+    Stability(Search<api::StabilityRequest, Sets>),
     /// Compare simulated figures with known ones.
     ///
     /// Uses exact results of queueing theory and measurements of real servers, or traces of your own system. Prints
     /// each figure with its error, and fails when an error is too large.
-    Validate(ValidateArgs),
+    Validate(validate::ValidateArgs),
     /// Find unknown values of a model from measured figures.
     ///
     /// Searches for values, such as a pool size or the network latency, with which the model matches traces or a table
     /// of figures. Prints the best values with their confidence intervals, and how well they predict figures that were
     /// not used for fitting.
-    Fit(FitArgs),
+    Fit(fit::FitArgs),
     /// Print the JSON Schema of models, experiments or results.
     ///
     /// Editors use it to complete and check model files.
     #[command(after_help = "Examples:\n  stormglass schema > model.schema.json")]
     Schema {
         /// The format to describe.
-        #[arg(value_enum, default_value_t = SchemaOf::Model)]
-        of: SchemaOf,
+        #[arg(value_parser = schema::names(), default_value = "model")]
+        of: String,
     },
     /// Print a script that completes commands and options in a shell.
     #[command(after_help = "Examples:\n  stormglass completions bash > \
@@ -159,47 +208,32 @@ pub(crate) enum Command {
     },
 }
 
-/// What has a schema.
-#[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum SchemaOf {
-    /// Model files.
-    Model,
-    /// Experiment files.
-    Experiment,
-    /// Output of `run --format json`.
-    Results,
-    /// Output of `compare --format json`.
-    Comparison,
-    /// Output of `compare --under-faults --format json`.
-    Change,
-    /// Output of `capacity --format json`.
-    Capacity,
-    /// Output of `size --format json`.
-    Size,
-    /// Output of `tune --format json`.
-    Tune,
-    /// Output of `weakest --format json`.
-    Weakest,
-    /// Output of `review --format json`.
-    Review,
-    /// Output of `stability --format json`.
-    Stability,
-    /// Output of `trace --format json`.
-    Trace,
-    /// Output of `fit --format json`.
-    Fit,
-    /// Output of `explain --format json`.
-    Explanation,
-    /// Output of `sweep --dry-run --format json`.
-    Plan,
-    /// The `manifest.json` of a sweep.
-    Manifest,
-    /// Output of `check --format json`.
-    Check,
-    /// Output of `validate --format json`.
-    Validation,
-    /// A JSON message to the library, with all requests.
-    Message,
-    /// The library's reply to it.
-    Reply,
+impl Command {
+    /// Does what the command says.
+    pub(crate) fn run(self) -> Result<Exit, Exit> {
+        match self {
+            Self::New(args) => new::new(args),
+            Self::Import(args) => import::import(args),
+            Self::Run(args) => run::run(args),
+            Self::Check(args) => check::check(args),
+            Self::Explain(args) => explain::explain(args),
+            Self::Report(args) => report::report(args),
+            Self::Ui(args) => ui::ui(&args),
+            Self::Trace(args) => trace::trace(args),
+            Self::Compare(args) => compare::compare(&args),
+            Self::Sweep(args) => sweep::sweep(args),
+            Self::Merge(args) => merge::merge(args),
+            Self::Capacity(search) => search.run(Values::project),
+            Self::Size(search) => search.run(Values::project),
+            Self::Tune(search) => search.run(Values::experiment),
+            Self::Weakest(search) => search.run(Values::project),
+            Self::Review(search) => search.run(Values::project),
+            Self::Stability(search) => search.run(Sets::project),
+            Self::Validate(args) => validate::validate(&args),
+            Self::Fit(args) => fit::fit(args),
+            Self::Schema { of } => schema::print(&of),
+            Self::Completions { shell } => manual::completions(shell),
+            Self::Man { out } => manual::man(out.as_deref()),
+        }
+    }
 }

@@ -1,10 +1,9 @@
 //! `stormglass compare`: several settings under the same random numbers, and what differs.
 
-use crate::args::{Assumptions, Changes, Format, Output, Threads, input_file, number};
+use crate::args::{Assumptions, Changes, Output, Threads, input_file, number};
 use crate::exit::Exit;
-use crate::terminal;
 use api::disk::Saved;
-use api::{Answer, ChangeRequest, CompareRequest, Question, Render, Variant, Written, limits};
+use api::{Answer, ChangeRequest, CompareRequest, Question, Variant, Written, limits};
 use clap::{ArgGroup, ValueEnum};
 use std::path::PathBuf;
 use study::change::ChangeOutcome;
@@ -25,8 +24,7 @@ pub(crate) struct CompareArgs {
     #[arg(required = true, value_name = "FILE", value_parser = input_file())]
     files: Vec<PathBuf>,
 
-    /// Compare the first model with a changed copy of itself; `;` separates several changes; can be
-    /// repeated.
+    /// Compare the first model with a changed copy of itself; `;` separates several changes.
     #[arg(long = "with", value_name = "[NAME:] PATH=VALUE")]
     with: Vec<Written<Variant>>,
 
@@ -47,8 +45,8 @@ pub(crate) struct CompareArgs {
     #[arg(long, value_name = "N", value_parser = number(limits::REPLICATIONS_FOR_INTERVAL))]
     replications: Option<u32>,
 
-    /// What to compare, such as `shoppers.latency.p99`; can be repeated [default: availability, p50,
-    /// p99 and throughput of every workload, attempts per call, and the p99 delay of every message queue].
+    /// What to compare, such as `shoppers.latency.p99`; by default availability, p50, p99 and throughput of every
+    /// workload, attempts per call, and the p99 delay of every message queue.
     #[arg(long = "metric", value_name = "METRIC")]
     metrics: Vec<String>,
 
@@ -71,24 +69,8 @@ pub(crate) struct CompareArgs {
     #[command(flatten)]
     threads: Threads,
 
-    /// What to print; with `json` and `markdown`, files are written only with `--out`.
-    #[arg(long, value_enum, default_value_t = Printed::Text)]
-    format: Printed,
-
-    /// Output folder [default: a folder in `output`, named after the models].
-    #[arg(long, value_name = "DIR")]
-    out: Option<PathBuf>,
-}
-
-/// What is printed.
-#[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
-enum Printed {
-    /// A summary for the terminal.
-    Text,
-    /// One JSON object; see `stormglass schema`.
-    Json,
-    /// A few lines for a pull request.
-    Markdown,
+    #[command(flatten)]
+    output: Output,
 }
 
 /// The correction for several tests.
@@ -150,15 +132,6 @@ fn answer<Q: Question<Result: Saved + Send + 'static>>(
     args: &CompareArgs,
     request: Q,
 ) -> Result<Answer<Q::Result>, Exit> {
-    let format = match args.format {
-        Printed::Text => Format::Text,
-        Printed::Json | Printed::Markdown => Format::Json,
-    };
-    let print = |result: &Q::Result| match result.markdown() {
-        Some(text) if args.format == Printed::Markdown => terminal::print_data(&text),
-        _ => format.print(result),
-    };
     let project = args.changes.values.project(&args.files[0]);
-    let out = args.out.clone();
-    Output { format, out }.answer(&project, request, args.threads.threads, print)
+    args.output.answer(&project, request, args.threads.threads)
 }

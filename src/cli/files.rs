@@ -19,29 +19,27 @@ impl Output {
         request: Q,
         threads: Option<u16>,
     ) -> Result<Exit, Exit> {
-        let print = |result: &Q::Result| self.format.print(result);
-        Ok(Exit::after(&self.answer(project, request, threads, print)?))
+        Ok(Exit::after(&self.answer(project, request, threads)?))
     }
 
-    /// The same for a command that prints the result itself, or whose exit code depends on it.
+    /// The same for a command whose exit code depends on it.
     pub(crate) fn answer<Q: Question<Result: Saved + Send + 'static>>(
         &self,
         project: &Project,
         request: Q,
         threads: Option<u16>,
-        print: impl FnOnce(&Q::Result),
     ) -> Result<Answer<Q::Result>, Exit> {
         let job = work::prepare(project, request)?;
         let out_dir = self.open(&job)?;
         let answer = work::answer(job, threads)?;
-        print(&answer.result);
+        self.format.print(&answer.result);
         if let Some(out_dir) = &out_dir {
             save(&answer.result, answer.result.files()?, out_dir, self.format)?;
         }
         Ok(answer)
     }
 
-    /// With JSON, files are written only with `--out`.
+    /// With JSON and Markdown, files are written only with `--out`.
     pub(crate) fn has_folder(&self) -> bool {
         self.format == Format::Text || self.out.is_some()
     }

@@ -1,11 +1,10 @@
 //! `stormglass fit`: finds unknown values of a model from measured figures.
 
-use crate::args::{Format, Threads, Values, input_file, number, with_stdin};
+use crate::args::{Format, Threads, Values, input_file, with_stdin};
 use crate::exit::Exit;
 use crate::{terminal, work};
-use api::{FitRequest, FitResult, Written, limits};
+use api::{FitRequest, FitResult};
 use std::path::PathBuf;
-use study::fit::Unknown;
 
 /// Options of `fit`.
 #[derive(clap::Args, Debug)]
@@ -22,21 +21,11 @@ pub(crate) struct FitArgs {
     #[arg(value_name = "MODEL", value_parser = input_file())]
     model: PathBuf,
 
-    /// What was measured: traces in any format that `import` reads, or a CSV file with figures.
-    #[arg(long = "to", value_name = "FILE", num_args = 1.., required = true)]
-    to: Vec<PathBuf>,
-
-    /// A value to find, and its possible range; can be repeated up to 6 times [default: the model's assumptions].
-    #[arg(long = "unknown", value_name = "PATH=LOWEST..HIGHEST")]
-    unknowns: Vec<Written<Unknown>>,
+    #[command(flatten)]
+    request: FitRequest,
 
     #[command(flatten)]
     values: Values,
-
-    /// Replications per candidate model.
-    #[arg(long, value_name = "N", default_value_t = FitRequest::default().replications,
-          value_parser = number(limits::FIT_REPLICATIONS))]
-    replications: u32,
 
     #[command(flatten)]
     threads: Threads,
@@ -48,13 +37,9 @@ pub(crate) struct FitArgs {
 
 /// Finds the values, and prints them with the figures.
 pub(crate) fn fit(args: FitArgs) -> Result<Exit, Exit> {
-    let has_unknowns = !args.unknowns.is_empty();
-    let mut request = FitRequest::default();
-    request.to = args.to;
-    request.unknowns = args.unknowns;
-    request.replications = args.replications;
+    let has_unknowns = !args.request.unknowns.is_empty();
     let project = with_stdin(args.values.project(&args.model));
-    let result = work::ask(&project, request, args.threads.threads)?.result;
+    let result = work::ask(&project, args.request, args.threads.threads)?.result;
     let FitResult { fit, assumed, .. } = &result;
     if !has_unknowns && fit.found.len() < *assumed {
         terminal::eprint(&format!(
@@ -63,8 +48,8 @@ pub(crate) fn fit(args: FitArgs) -> Result<Exit, Exit> {
         ));
     }
     match args.format {
-        Format::Text => Format::Text.print(&result),
         Format::Json => terminal::print_json(&study::to_json(fit)),
+        format => format.print(&result),
     }
     if fit.stopped.is_some() {
         return Ok(Exit::Interrupted(None));

@@ -1,27 +1,11 @@
-//! The first page of the help, which lists the commands by the question that they answer.
+//! The command line with its help: the first page, which lists the commands in groups, and the wording of options.
 
-use crate::commands::Args;
-use clap::{Command, CommandFactory};
+use crate::commands::{Args, GROUPS};
+use clap::{Arg, ArgAction, Command, CommandFactory};
 
-/// Commands that are not named here come last.
-const GROUPS: [(&str, &[&str]); 6] = [
-    ("Describe a system", &["new", "import", "check", "fit"]),
-    (
-        "What happens, and why?",
-        &["run", "ui", "explain", "trace", "report"],
-    ),
-    (
-        "Which setting is better?",
-        &["compare", "tune", "sweep", "merge"],
-    ),
-    ("How much is needed?", &["capacity", "size", "review"]),
-    ("What breaks first?", &["weakest", "stability"]),
-    ("Are the figures right?", &["validate"]),
-];
-
-/// The command line with that page.
+/// The command line.
 pub(crate) fn command() -> Command {
-    let program = Args::command();
+    let program = Args::command().mut_subcommands(|command| command.mut_args(worded));
     let is_named = |name: &&str| GROUPS.iter().any(|(_, names)| names.contains(name));
     let all = || program.get_subcommands().map(Command::get_name);
     let others = Vec::from_iter(all().filter(|name| !is_named(name)));
@@ -39,4 +23,20 @@ pub(crate) fn command() -> Command {
     }
     page += &format!("\n{header}Options{header:#}\n{{options}}{{after-help}}");
     program.help_template(page)
+}
+
+/// Ends the help of a flag with whether it can be repeated, and with its default. The comment of a request's key has that
+/// after "; by default".
+fn worded(flag: Arg) -> Arg {
+    let help = flag.get_help().map(ToString::to_string).unwrap_or_default();
+    let (what, default) = match help.split_once("; by default ") {
+        Some((what, default)) => (what, format!(" [default: {default}]")),
+        None => (&*help, String::new()),
+    };
+    let takes_one = flag.get_num_args().is_none() && flag.get_value_delimiter().is_none();
+    let repeated = match flag.get_action() {
+        ArgAction::Append if takes_one => "; can be repeated",
+        _ => "",
+    };
+    flag.help(format!("{what}{repeated}{default}"))
 }

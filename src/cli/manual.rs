@@ -1,10 +1,8 @@
 //! `stormglass completions` and `stormglass man`: the command line described for shells and for `man`. Both are made
 //! from the declarations of the arguments.
 
-use crate::commands::Args;
 use crate::exit::Exit;
-use crate::terminal;
-use clap::CommandFactory;
+use crate::{help, terminal};
 use clap_complete::Shell;
 use clap_mangen::Man;
 use std::io;
@@ -14,7 +12,7 @@ use study::CommentSyntax;
 /// Prints the script for a shell.
 pub(crate) fn completions(shell: Shell) -> Result<Exit, Exit> {
     let mut script = Vec::new();
-    clap_complete::generate(shell, &mut Args::command(), "stormglass", &mut script);
+    clap_complete::generate(shell, &mut help::command(), "stormglass", &mut script);
     terminal::print_data(&String::from_utf8_lossy(&script));
     Ok(Exit::Done)
 }
@@ -37,7 +35,7 @@ pub(crate) fn man(out: Option<&Path>) -> Result<Exit, Exit> {
 /// Names and texts; the page of the program itself is the first.
 fn pages() -> io::Result<Vec<(String, Vec<u8>)>> {
     // `help` needs no page.
-    let mut program = Args::command().disable_help_subcommand(true);
+    let mut program = help::command().disable_help_subcommand(true);
     program.build();
     let commands = program.get_subcommands().cloned();
     let all = [program.clone()].into_iter().chain(commands);

@@ -1,5 +1,6 @@
 //! `stormglass merge`: combines the shards of a sweep.
 
+use crate::args::Format;
 use crate::exit::Exit;
 use crate::files::open;
 use crate::sweep::finish;
@@ -28,5 +29,5 @@ pub(crate) fn merge(args: MergeArgs) -> Result<Exit, Exit> {
     let (answer, destination) = api::disk::merge(&args.folders).map_err(Exit::bad_input)?;
     let out_dir = open::<SweepResult>(&destination, Some(&args.out))?;
     answer.result.keep_cells(&args.out)?;
-    finish(&answer, &out_dir)
+    finish(&answer, &out_dir, Format::Text)
 }

@@ -123,6 +123,7 @@ pub(crate) fn run(args: RunArgs) -> Result<Exit, Exit> {
             &terminal::style(),
         )),
         Format::Json => terminal::stream_json(|to| study::write_json(record, to)),
+        Format::Markdown => Format::Markdown.print(&answer.result),
     }
     let exit = verdict(args.fail_on, &answer);
     if let Some(out_dir) = &out_dir {

@@ -51,8 +51,8 @@ pub(crate) struct SweepArgs {
     #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["dry_run", "shard"])]
     dask: Option<String>,
 
-    /// What `--dry-run` prints; `json` is a plan for schedulers.
-    #[arg(long, value_enum, default_value_t = Format::Text, requires = "dry_run")]
+    /// What to print; `json` is a plan for schedulers, and needs `--dry-run`.
+    #[arg(long, value_enum, default_value_t = Format::Text, requires_if("json", "dry_run"))]
     format: Format,
 
     /// Number of tasks in that plan [default: one for each cell, at most 1000].
@@ -68,7 +68,11 @@ pub(crate) fn sweep(mut args: SweepArgs) -> Result<Exit, Exit> {
         .changes
         .seed
         .map(|seed| Set::new("run.seed", seed.to_string()));
-    args.changes.values.sets.extend(seed);
+    args.changes.values.by_path.sets.extend(seed);
+    if args.format == Format::Markdown && (args.dry_run || args.shard.is_some()) {
+        let why = "`--format markdown` is for the result of a whole sweep; leave out `--dry-run` and `--shard`";
+        return Err(Exit::bad_input(why));
+    }
     let shard = args.shard.map(|shard| shard.resolve()).transpose();
     let shard = shard.map_err(Exit::bad_input)?;
     let dask = args.dask.as_deref().map(Dask::at).transpose()?;
@@ -100,7 +104,8 @@ pub(crate) fn sweep(mut args: SweepArgs) -> Result<Exit, Exit> {
         }
         planned.run(|_| true, &store, progress)
     })?;
-    let exit = work::pool(args.threads.threads)?.install(|| finish(&answer, &out_dir))?;
+    let pool = work::pool(args.threads.threads)?;
+    let exit = pool.install(|| finish(&answer, &out_dir, args.format))?;
     Ok(if answer.stopped {
         Exit::Interrupted(None)
     } else {
@@ -158,10 +163,14 @@ fn run_cells(
 }
 
 /// Prints and saves the results of all cells.
-pub(crate) fn finish(answer: &Answer<SweepResult>, out_dir: &OutDir) -> Result<Exit, Exit> {
+pub(crate) fn finish(
+    answer: &Answer<SweepResult>,
+    out_dir: &OutDir,
+    format: Format,
+) -> Result<Exit, Exit> {
     let result = &answer.result;
-    let ((), files) = rayon::join(|| Format::Text.print(result), || result.files());
-    save(result, files?, out_dir, Format::Text)?;
+    let ((), files) = rayon::join(|| format.print(result), || result.files());
+    save(result, files?, out_dir, format)?;
     Ok(Exit::after(answer))
 }
 

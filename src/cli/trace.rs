@@ -1,8 +1,8 @@
 //! `stormglass trace`: single requests of one replication, step by step.
 
-use crate::args::{Changes, Output, input_file, number};
+use crate::args::{Output, Values, input_file};
 use crate::exit::Exit;
-use api::{TraceRequest, limits};
+use api::TraceRequest;
 use std::path::PathBuf;
 
 /// Options of `trace`.
@@ -17,26 +17,11 @@ pub(crate) struct TraceArgs {
     #[arg(value_parser = input_file())]
     file: PathBuf,
 
-    /// Number of slowest successful requests to show.
-    #[arg(long, value_name = "N", default_value_t = TraceRequest::default().slowest,
-          value_parser = number(limits::TRACES))]
-    slowest: u32,
-
-    /// Number of failed requests to show, sampled across kinds of failure and time.
-    #[arg(long, value_name = "N", default_value_t = TraceRequest::default().failed,
-          value_parser = number(limits::TRACES))]
-    failed: u32,
-
-    /// Only requests of this workload.
-    #[arg(long, value_name = "NAME")]
-    workload: Option<String>,
+    #[command(flatten)]
+    request: TraceRequest,
 
     #[command(flatten)]
-    changes: Changes,
-
-    /// The replication to follow, counted from 0.
-    #[arg(long, value_name = "N", default_value_t = TraceRequest::default().replication)]
-    replication: u32,
+    values: Values,
 
     #[command(flatten)]
     output: Output,
@@ -44,12 +29,6 @@ pub(crate) struct TraceArgs {
 
 /// Reads the model, follows the requests, prints and saves their traces.
 pub(crate) fn trace(args: TraceArgs) -> Result<Exit, Exit> {
-    let mut request = TraceRequest::default();
-    request.slowest = args.slowest;
-    request.failed = args.failed;
-    request.workload = args.workload;
-    request.seed = args.changes.seed;
-    request.replication = args.replication;
-    let project = args.changes.values.project(&args.file);
-    args.output.deliver(&project, request, Some(1))
+    let project = args.values.project(&args.file);
+    args.output.deliver(&project, args.request, Some(1))
 }

@@ -45,19 +45,8 @@ pub(crate) struct ValidateArgs {
     values: Values,
 
     /// How to print the result.
-    #[arg(long, value_enum, default_value_t = Page::Text)]
-    format: Page,
-}
-
-/// The form of a page.
-#[derive(clap::ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
-enum Page {
-    /// For the terminal.
-    Text,
-    /// With the sources, for documentation.
-    Markdown,
-    /// One JSON object; see `stormglass schema`.
-    Json,
+    #[arg(long, value_enum, default_value_t = Format::Text)]
+    format: Format,
 }
 
 /// Compares, shows, and fails when a figure is out.
@@ -75,14 +64,10 @@ pub(crate) fn validate(args: &ValidateArgs) -> Result<Exit, Exit> {
     request.against.clone_from(&args.against);
     let answer = work::ask(&project, request, None)?;
     let found = &answer.result;
-    match args.format {
-        Page::Text => Format::Text.print(found),
-        Page::Json => Format::Json.print(found),
-        Page::Markdown => {
-            let intro = args.model.as_ref().map_or(INTRODUCTION, |_| "");
-            terminal::print_data(&format!("{intro}{}", found.markdown()));
-        }
+    if args.format == Format::Markdown && args.model.is_none() {
+        terminal::print(INTRODUCTION);
     }
+    args.format.print(found);
     match found.disagreeing() {
         out if out == 0 || answer.stopped => Ok(Exit::after(&answer)),
         out => Err(Exit::Failed(format!(

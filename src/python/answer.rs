@@ -2,10 +2,9 @@
 
 use crate::policy::Policies;
 use crate::task::Task;
-use api::disk::Saved;
-use api::{AnyResult, Destination, Error, ErrorKind, Style};
+use api::{AnyResult, Destination, Error, Style};
 use pyo3::prelude::*;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
 
 /// An answer of `api`.
@@ -74,30 +73,7 @@ impl Answer {
 
     fn save(&self, out: Option<PathBuf>) -> PyResult<Task> {
         let to = self.destination.clone();
-        self.make(move |result| {
-            let out = out.as_deref();
-            match result {
-                AnyResult::Run(it) => save(&**it, &to, out),
-                AnyResult::Compare(it) | AnyResult::Scenarios(it) => save(&**it, &to, out),
-                AnyResult::Capacity(it) => save(&**it, &to, out),
-                AnyResult::Stability(it) => save(&**it, &to, out),
-                AnyResult::Size(it) => save(&**it, &to, out),
-                AnyResult::Tune(it) => save(&**it, &to, out),
-                AnyResult::Change(it) => save(&**it, &to, out),
-                AnyResult::Weakest(it) => save(&**it, &to, out),
-                AnyResult::Review(it) => save(&**it, &to, out),
-                AnyResult::Explain(it) => save(&**it, &to, out),
-                AnyResult::Trace(it) => save(&**it, &to, out),
-                AnyResult::Sweep(it) => {
-                    let folder = save(&**it, &to, out)?;
-                    it.keep_cells(&folder).map(|()| folder)
-                }
-                _ => Err(Error::new(
-                    ErrorKind::Input,
-                    "this kind of result has no folder",
-                )),
-            }
-        })
+        self.make(move |result| result.save(&to, out.as_deref()))
     }
 
     fn explain(&self) -> Option<Self> {
@@ -111,9 +87,4 @@ impl Answer {
             ..*self
         })
     }
-}
-
-fn save<R: Saved>(result: &R, to: &Destination, out: Option<&Path>) -> Result<PathBuf, Error> {
-    let out_dir = to.open::<R>(out)?;
-    Ok(result.save(result.files()?, &out_dir)?.folder)
 }

@@ -1,20 +1,13 @@
 //! The folders of results: choosing one, saving to it, and reading it.
 
-use crate::{Answer, Destination, Error, File, PlannedSweep};
+use crate::questions::with_questions;
+use crate::{Answer, AnyResult, Destination, Error, File, PlannedSweep};
 use crate::{Progress, Render, RunResult, Set, SweepResult};
 use serde::Serialize;
 use std::path::{Path, PathBuf};
-use study::capacity::Capacity;
-use study::change::Change;
-use study::compare::Comparison;
 use study::explain::Explanation;
 use study::folder::{SavedResult, read, read_record, read_result, results};
-use study::review::Review;
-use study::size::Size;
-use study::stability::Stability;
 use study::sweep::{Cell, CellStore, Outline};
-use study::tune::Tune;
-use study::weakest::Weakest;
 use study::{Contents, OutDir, PlannedOutput, ResultKind, WrittenFiles};
 
 /// The most tasks of a plan for schedulers, unless their number is given.
@@ -44,26 +37,62 @@ pub trait Saved: Render + Serialize + Sized {
     }
 }
 
-/// The results that are one JSON file, and whose kind has the name of their type.
-macro_rules! saved_as_json {
-    ($($result:ident),*) => {$(
-        impl Saved for $result {
-            const KIND: ResultKind = ResultKind::$result;
+/// A kind of result, and the function that gives its JSON Schema.
+pub type ResultSchema = (ResultKind, fn() -> String);
+
+/// The results of searches, each of which is one JSON file.
+macro_rules! searches {
+    ($($name:ident($request:ty) $(=> $module:ident::$record:ident $_shown:tt)?,)*) => {
+        $($(impl Saved for study::$module::$record {
+            const KIND: ResultKind = ResultKind::$record;
+        })?)*
+
+        /// The schemas of the results of searches.
+        pub const SEARCH_SCHEMAS: &[ResultSchema] =
+            &[$($((ResultKind::$record, study::schema_of::<study::$module::$record>),)?)*];
+
+        /// `None` if the kind is not that of a search.
+        fn read_search(folder: &Path, kind: ResultKind) -> Result<Option<Box<dyn Render>>, Error> {
+            Ok(match kind {
+                $($(ResultKind::$record => Some(Box::new(read_record::<study::$module::$record>(folder, kind)?)),)?)*
+                _ => None,
+            })
         }
-    )*};
+
+        fn save_search(result: &AnyResult, to: &Destination, out: Option<&Path>) -> Result<PathBuf, Error> {
+            match result {
+                $($(AnyResult::$name(record) => to.save::<study::$module::$record>(record, out),)?)*
+                _ => Err(Error::input("this kind of result has no folder")),
+            }
+        }
+    };
 }
 
-saved_as_json!(
-    Comparison,
-    Change,
-    Capacity,
-    Stability,
-    Size,
-    Tune,
-    Review,
-    Weakest,
-    Explanation
-);
+with_questions!(searches);
+
+impl AnyResult {
+    /// Writes its folder as the command does, and gives its path: `out`, or a free one in `output`.
+    ///
+    /// # Errors
+    /// This kind of result has no folder, or it cannot be written.
+    pub fn save(&self, to: &Destination, out: Option<&Path>) -> Result<PathBuf, Error> {
+        match self {
+            Self::Run(run) => to.save(&**run, out),
+            Self::Scenarios(comparison) => to.save(&**comparison, out),
+            Self::Explain(explanation) => to.save(&**explanation, out),
+            Self::Trace(traces) => to.save(&**traces, out),
+            Self::Sweep(sweep) => {
+                let folder = to.save(&**sweep, out)?;
+                sweep.keep_cells(&folder).map(|()| folder)
+            }
+            _ => save_search(self, to, out),
+        }
+    }
+}
+
+impl Saved for Explanation {
+    const KIND: ResultKind = ResultKind::Explanation;
+}
 
 impl Saved for study::trace::record::Traces {
     const KIND: ResultKind = ResultKind::Traces;
@@ -112,6 +141,11 @@ impl Destination {
         out.map_or_else(|| free().folder().to_owned(), Path::to_owned)
     }
 
+    fn save<R: Saved>(&self, result: &R, out: Option<&Path>) -> Result<PathBuf, Error> {
+        let out_dir = self.open::<R>(out)?;
+        Ok(result.save(result.files()?, &out_dir)?.folder)
+    }
+
     fn planned(&self, kind: ResultKind) -> PlannedOutput {
         let (from, model) = (self.from.clone(), self.model.clone());
         PlannedOutput { kind, from, model }
@@ -131,22 +165,19 @@ impl Destination {
 /// # Errors
 /// It has none, or a broken one.
 pub fn report(folder: &Path, title: Option<&str>) -> Result<String, Error> {
-    let report = match results(folder).first() {
-        Some(&Change::KIND) => read_record::<Change>(folder, Change::KIND)?.report(title),
-        Some(&Size::KIND) => read_record::<Size>(folder, Size::KIND)?.report(title),
-        Some(&Tune::KIND) => read_record::<Tune>(folder, Tune::KIND)?.report(title),
-        Some(&Weakest::KIND) => read_record::<Weakest>(folder, Weakest::KIND)?.report(title),
-        Some(&Explanation::KIND) => {
-            let why = "an explanation has no report; name the model, or the folder of its run";
-            return Err(Error::input(why));
-        }
-        Some(&Review::KIND) => read_record::<Review>(folder, Review::KIND)?.report(title),
-        _ => {
-            let manifest = std::fs::read_to_string(folder.join("manifest.json")).ok();
-            Some(crate::render::html(&read(folder)?, title, manifest))
-        }
-    };
-    report.ok_or_else(|| Error::bug("this result has no report"))
+    let kind = results(folder).first().copied();
+    if kind == Some(Explanation::KIND) {
+        let why = "an explanation has no report; name the model, or the folder of its run";
+        return Err(Error::input(why));
+    }
+    if let Some(kind) = kind
+        && let Some(search) = read_search(folder, kind)?
+    {
+        let report = search.report(title);
+        return report.ok_or_else(|| Error::bug("this result has no report"));
+    }
+    let manifest = std::fs::read_to_string(folder.join("manifest.json")).ok();
+    Ok(crate::render::html(&read(folder)?, title, manifest))
 }
 
 /// Reads the run in a folder.

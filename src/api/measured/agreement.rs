@@ -51,6 +51,10 @@ impl Render for Agreement {
     fn page(&self, style: &Style) -> String {
         self.with_undecided(report::validation::page(&self.figures, style))
     }
+
+    fn markdown(&self) -> Option<String> {
+        Some(self.markdown())
+    }
 }
 
 impl Agreement {

@@ -1,7 +1,7 @@
 //! The highest load at which a model meets its objectives.
 
 use crate::project::ranges;
-use crate::question::request;
+use crate::request::request;
 use crate::values::values;
 use crate::{Answer, Destination, Error, Job, Project, Question, Set, Share, Written, limits};
 use study::Loss;
@@ -17,25 +17,33 @@ pub(super) const OWN_FAULTS: &str =
 
 request! {
     /// Finds the highest load at which the model meets its objectives; without objectives, where it saturates.
-    CapacityRequest {
+    CapacityRequest with flags {
         /// The one workload whose load grows; by default all that have a rate, in proportion.
+        #[arg(value_name = "NAME")]
         workload: Option<String>,
-        /// The random seed; by default the model's.
+        /// Random seed; by default the model's.
+        #[arg(value_name = "N")]
         seed: Option<u64>,
-        /// Places without which the capacity is found, too: `node:a-1`, `zone:a`, or several joined by commas.
+        /// Also find the capacity without this part: `node:a-1`, `zone:a`, `instance:pay-1`, `service:mail`, or several
+        /// joined by commas.
+        #[arg(value_name = "PLACE")]
         without: Vec<Written<Loss>>,
-        /// Leaves out the model's own faults.
+        /// Leave out the model's own faults.
         calm: bool,
-        /// The width of the interval around the capacity, as a share of it. Only a width that is given here can make
-        /// the answer imprecise.
+        /// Width of the interval around the capacity, as a share of it, such as `1%`. If that is not reached, the answer is
+        /// imprecise (exit code 4); by default 2%, and never imprecise.
+        #[arg(value_name = "SHARE")]
         within: Option<Written<Share>>,
-        /// The initial number of replications per load.
+        /// Initial number of replications per load.
+        #[range(limits::REPLICATIONS_FOR_INTERVAL)]
         replications: u32 = 8,
-        /// The maximum number of replications per load.
+        /// Maximum number of replications per load.
+        #[range(limits::REPLICATIONS_FOR_INTERVAL)]
         max_replications: u32 = 64,
-        /// The number of extra loads for the latency curve.
+        /// Number of extra loads for the latency curve.
+        #[range(limits::CURVE_POINTS)]
         points: u32 = 12,
-        /// Does not try the ranges of assumed values.
+        /// Only run the model with its assumed values, and do not try their ranges.
         as_assumed: bool,
     }
 }
@@ -44,10 +52,7 @@ impl Question for CapacityRequest {
     type Result = Capacity;
 
     fn prepare(self, project: &Project) -> Result<Job<Capacity>, Error> {
-        let enough = limits::REPLICATIONS_FOR_INTERVAL;
-        limits::check("replications", self.replications, enough.clone())?;
-        limits::check("max_replications", self.max_replications, enough)?;
-        limits::check("points", self.points, limits::CURVE_POINTS)?;
+        self.check_ranges()?;
         let input = project.input()?;
         let sets = project.sets_and(self.calm.then(|| Set::new("faults", "[]")));
         let loaded = input.model(&sets)?;

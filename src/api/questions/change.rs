@@ -2,7 +2,7 @@
 
 use super::compare::{OwnSetting, check_names, destination, inputs, wanted};
 use crate::project::Input;
-use crate::question::request;
+use crate::request::request;
 use crate::values::values;
 use crate::{Answer, Error, Job, Project, Question, Variant, Written, limits};
 use std::path::PathBuf;

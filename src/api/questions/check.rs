@@ -1,7 +1,7 @@
 //! The mistakes of a model, what is probably unintended in it, and what it assumes.
 
 use crate::error::diagnostics;
-use crate::question::request;
+use crate::request::request;
 use crate::{Answer, Diagnostic, Error, Job, Project, Question, Render, Style};
 use model::{Model, Part, Place};
 use schemars::JsonSchema;

@@ -1,7 +1,7 @@
 //! Several settings under the same random numbers, and what differs.
 
 use crate::project::{Input, ranges};
-use crate::question::request;
+use crate::request::request;
 use crate::values::values;
 use crate::{Answer, Destination, Error, ErrorKind, Job, Project, Question};
 use crate::{Set, Variant, Written, limits};

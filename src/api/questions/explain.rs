@@ -1,7 +1,7 @@
 //! Why the requests of a run failed, and the changes that help.
 
 use crate::project::Input;
-use crate::question::request;
+use crate::request::request;
 use crate::{
     Answer, Destination, Error, Job, Progress, Project, Question, RunRequest, RunResult, Set,
 };

@@ -1,4 +1,4 @@
-//! The questions, each with its request. `json.rs` lists them.
+//! The questions, each with its request, and their one list.
 
 mod batches;
 mod capacity;
@@ -47,3 +47,39 @@ pub use tune::TuneRequest;
 pub use validate::ValidateRequest;
 pub use view::{ViewRequest, ViewResult};
 pub use weakest::WeakestRequest;
+
+/// Gives the list of all questions to another macro.
+///
+/// After `=>`, a search has its record in `study`, and the functions of `report` that show it. The record has a
+/// `ResultKind` of its name. From that follow `Render`, `Saved`, the report of its folder, and its schema.
+macro_rules! with_questions {
+    ($then:ident $(, $($first:tt)*)?) => {
+        $then! {
+            $($($first)*)?
+            Check(CheckRequest),
+            Run(RunRequest),
+            Replay(ReplayRequest),
+            Scenarios(ScenariosRequest),
+            Explain(ExplainRequest),
+            Trace(TraceRequest),
+            Compare(CompareRequest) => compare::Comparison [compare_page, compare_files, compare_html, compare_markdown],
+            Change(ChangeRequest) => change::Change [change_page, change_files, change_html, change_markdown],
+            Sweep(SweepRequest),
+            Capacity(CapacityRequest) => capacity::Capacity [capacity_page, capacity_files, capacity_html],
+            Size(SizeRequest) => size::Size [size_page, size_files, size_html],
+            Tune(TuneRequest) => tune::Tune [tune_page, tune_files, tune_html],
+            Weakest(WeakestRequest) => weakest::Weakest [weakest_page, weakest_files, weakest_html],
+            Review(ReviewRequest) => review::Review [review_page, review_files, review_html],
+            Stability(StabilityRequest) => stability::Stability [stability_page, stability_files, stability_html],
+            Fit(FitRequest),
+            Validate(ValidateRequest),
+            Import(ImportRequest),
+            Synthetic(SyntheticRequest),
+            Outline(OutlineRequest),
+            Edit(EditRequest),
+            Complete(CompleteRequest),
+            View(ViewRequest),
+        }
+    };
+}
+pub(crate) use with_questions;

@@ -1,7 +1,7 @@
 //! A capacity review of a model.
 
 use crate::measured::traced;
-use crate::question::request;
+use crate::request::request;
 use crate::{Agreement, Answer, Destination, Error, Job, Project, Question, Set, Written};
 use std::path::PathBuf;
 use study::advice::ModelFile;
@@ -11,16 +11,20 @@ const MAX_EFFORT: f64 = 100.0;
 
 request! {
     /// Reviews a model: whether it holds, its headroom, its risks, and the changes that help.
-    ReviewRequest {
-        /// How fast the load grows, such as `5%/month`.
+    ReviewRequest with flags {
+        /// How fast the load grows: a share per `week`, `month`, `quarter` or `year`, such as `5%/month`.
+        #[arg(value_name = "SHARE/PERIOD", allow_hyphen_values = true)]
         growth: Option<Written<Growth>>,
-        /// Traces of the real system, with which the model is compared.
+        /// Traces of the real system, to show how well the model agrees with it.
+        #[arg(value_name = "TRACES", num_args = 1..)]
         against: Vec<PathBuf>,
-        /// Multiplies the length of the runs; 1 by default.
+        /// Multiplies the length of the runs; by default 1.
+        #[arg(value_name = "FACTOR")]
         effort: Option<f64>,
-        /// The random seed; by default the model's.
+        /// Random seed; by default the model's.
+        #[arg(value_name = "N")]
         seed: Option<u64>,
-        /// Does not try the ranges of assumed values.
+        /// Only run the model with its assumed values, and do not try their ranges.
         as_assumed: bool,
     }
 }
@@ -29,6 +33,7 @@ impl Question for ReviewRequest {
     type Result = Review;
 
     fn prepare(self, project: &Project) -> Result<Job<Review>, Error> {
+        self.check_ranges()?;
         if let Some(effort) = self.effort.filter(|it| !(*it > 0.0 && *it <= MAX_EFFORT)) {
             let why = format!("must be above 0 and at most {MAX_EFFORT}, not {effort}");
             return Err(Error::input(why).of_key("effort"));

@@ -3,8 +3,8 @@
 use super::scenarios;
 use crate::error::diagnostics;
 use crate::project::{Input, ranges};
-use crate::question::request;
 use crate::render::html;
+use crate::request::request;
 use crate::{Answer, Destination, Error, File, Job, Project, Question, Render, Style, limits};
 use model::{Loaded, Model, Set};
 use schemars::JsonSchema;

@@ -2,7 +2,7 @@
 
 use super::{CompareRequest, RunRequest};
 use crate::project::Input;
-use crate::question::request;
+use crate::request::request;
 use crate::{Error, ErrorKind, Job, Project, Question, Set, Variant};
 use itertools::Itertools;
 use model::Scenario;

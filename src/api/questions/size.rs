@@ -1,6 +1,6 @@
 //! The fewest instances with which a model meets its objectives.
 
-use crate::question::request;
+use crate::request::request;
 use crate::values::values;
 use crate::{Answer, Destination, Error, Job, Project, Question, Set, Written, limits};
 use study::advice::ModelFile;
@@ -8,20 +8,25 @@ use study::size::{Size, SizePlan, Survive, Varied};
 
 request! {
     /// Finds the fewest instances, or with prices the cheapest, with which the model meets its objectives.
-    SizeRequest {
-        /// The objectives must also hold while any one such place is lost.
+    SizeRequest with flags {
+        /// The objectives must also hold while any one `instance`, `node` or `zone` is lost.
+        #[arg(value_name = "PLACE")]
         survive: Option<Survive>,
-        /// Numbers to size instead of the instances of all services: `PATH`, or `PATH=LOWEST..HIGHEST`.
+        /// Size this number instead of the instances of all services, such as `services.db.workers` or
+        /// `services.db.workers=4..200`.
+        #[arg(value_name = "PATH")]
         vary: Vec<Written<Varied>>,
-        /// The random seed; by default the model's.
+        /// Random seed; by default the model's.
+        #[arg(value_name = "N")]
         seed: Option<u64>,
-        /// Leaves out the model's own faults.
+        /// Leave out the model's own faults.
         calm: bool,
-        /// Runs a long load that varies as it is, and does not hold it at its peak.
+        /// Run a long load that varies as it is, and do not hold it at its peak.
         whole_run: bool,
-        /// The maximum number of replications of each case.
+        /// Maximum number of replications of each case.
+        #[range(limits::REPLICATIONS_FOR_INTERVAL)]
         max_replications: u32 = 32,
-        /// Does not try the ranges of assumed values.
+        /// Only run the model with its assumed values, and do not try their ranges.
         as_assumed: bool,
     }
 }
@@ -30,8 +35,7 @@ impl Question for SizeRequest {
     type Result = Size;
 
     fn prepare(self, project: &Project) -> Result<Job<Size>, Error> {
-        let enough = limits::REPLICATIONS_FOR_INTERVAL;
-        limits::check("max_replications", self.max_replications, enough)?;
+        self.check_ranges()?;
         let input = project.input()?;
         let sets = project.sets_and(self.calm.then(|| Set::new("faults", "[]")));
         let loaded = input.model(&sets)?;

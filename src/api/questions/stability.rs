@@ -1,6 +1,6 @@
 //! The load above which a system does not recover from a fault.
 
-use crate::question::request;
+use crate::request::request;
 use crate::{Answer, Destination, Error, Job, Project, Question, Set, limits};
 use crate::{PositiveDuration, Share, StabilityLoad, Vary, Written};
 use study::Load;
@@ -8,24 +8,34 @@ use study::stability::{Stability, StabilityPlan};
 
 request! {
     /// Runs the faults of the model at increasing loads, and finds the load above which it does not recover.
-    StabilityRequest {
+    StabilityRequest with flags {
         /// The one workload whose load is varied and whose recovery is measured; by default all that have a rate.
+        #[arg(value_name = "NAME")]
         workload: Option<String>,
-        /// The random seed; by default the model's.
+        /// Random seed; by default the model's.
+        #[arg(value_name = "N")]
         seed: Option<u64>,
         /// The loads to try, such as `100/s` or `2x`; by default evenly up to the capacity.
+        #[arg(long = "load", visible_alias = "loads", value_name = "LOAD,…", value_delimiter = ',')]
         loads: Vec<Written<StabilityLoad>>,
-        /// The number of loads to try, without `loads`.
+        /// Number of loads to try, unless the loads are given.
+        #[arg(conflicts_with = "loads")]
+        #[range(limits::STABILITY_POINTS)]
         points: u32 = 10,
         /// How long the faults last, such as `10s`; by default as in the model.
+        #[arg(long = "trigger", value_name = "DURATION,…", value_delimiter = ',')]
         triggers: Vec<Written<PositiveDuration>>,
-        /// Repeats everything for each value of a setting: `PATH=VALUE,VALUE`.
+        /// Repeat everything for each value of a setting, such as `services.db.workers=4,8`.
+        #[arg(visible_alias = "for-each", value_name = "PATH=VALUE,…")]
         vary: Option<Written<Vary>>,
-        /// The number of replications for each load and trigger.
+        /// Number of replications for each load and trigger.
+        #[range(limits::REPLICATIONS)]
         replications: u32 = 4,
-        /// The minimum share of requests that a healthy system answers.
+        /// Minimum share of requests that a healthy system answers.
+        #[arg(value_name = "SHARE")]
         healthy: Written<Share> = Written::known("90%"),
-        /// The width of the interval around the boundary, as a share of the load.
+        /// Width of the interval around the boundary, as a share of the load.
+        #[arg(value_name = "SHARE")]
         within: Written<Share> = Written::known("5%"),
     }
 }
@@ -34,8 +44,7 @@ impl Question for StabilityRequest {
     type Result = Stability;
 
     fn prepare(self, project: &Project) -> Result<Job<Stability>, Error> {
-        limits::check("points", self.points, limits::STABILITY_POINTS)?;
-        limits::check("replications", self.replications, limits::REPLICATIONS)?;
+        self.check_ranges()?;
         let input = project.input()?;
         let changes = match self.vary.as_deref() {
             Some(Vary { path, values }) => {

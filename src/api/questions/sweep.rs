@@ -1,8 +1,8 @@
 //! Every combination of an experiment.
 
 use crate::error::diagnostics;
-use crate::question::request;
 use crate::render::html;
+use crate::request::request;
 use crate::{Answer, Destination, Diagnostic, Error, ErrorKind, File, Job};
 use crate::{Progress, Project, Question, Render, Set, Style};
 use schemars::JsonSchema;

@@ -1,23 +1,28 @@
 //! Single requests of one replication, step by step.
 
-use crate::question::request;
+use crate::request::request;
 use crate::{Answer, Destination, Error, Job, Project, Question, Set, limits};
 use study::trace::TraceOptions;
 use study::trace::record::Traces;
 
 request! {
     /// Follows single requests: the slowest, and some that failed.
-    TraceRequest {
-        /// The number of slowest successful requests.
+    TraceRequest with flags {
+        /// Number of slowest successful requests to show.
+        #[range(limits::TRACES)]
         slowest: u32 = 5,
-        /// The number of failed requests, sampled across kinds of failure and time.
+        /// Number of failed requests to show, sampled across kinds of failure and time.
+        #[range(limits::TRACES)]
         failed: u32 = 5,
         /// Only requests of this workload.
+        #[arg(value_name = "NAME")]
         workload: Option<String>,
-        /// The random seed; by default the model's.
+        /// Random seed; by default the model's.
+        #[arg(value_name = "N")]
         seed: Option<u64>,
-        /// The replication, counted from 0.
-        replication: u32,
+        /// The replication to follow, counted from 0.
+        #[arg(value_name = "N")]
+        replication: u32 = 0,
     }
 }
 
@@ -25,8 +30,7 @@ impl Question for TraceRequest {
     type Result = Traces;
 
     fn prepare(self, project: &Project) -> Result<Job<Traces>, Error> {
-        limits::check("slowest", self.slowest, limits::TRACES)?;
-        limits::check("failed", self.failed, limits::TRACES)?;
+        self.check_ranges()?;
         let input = project.input()?;
         let seed = self.seed.map(|n| Set::new("run.seed", n.to_string()));
         let loaded = input.model(&project.sets_and(seed))?;

@@ -1,26 +1,32 @@
 //! The best setting of an experiment's space that meets the objectives.
 
-use crate::question::request;
+use crate::request::request;
 use crate::{Answer, Destination, Error, Job, Project, Question, limits};
 use study::StudyError;
 use study::advice::ModelFile;
 use study::tune::{Tune, TunePlan};
 
 request! {
-    /// Finds the best setting that meets the objectives, of the experiment that is the project's main file. Two goals give
-    /// the front.
-    TuneRequest {
-        /// Goals to make small: metrics, varied paths, or `cost`.
+    /// Finds the best setting of an experiment that meets the objectives.
+    ///
+    /// The experiment is the project's main file.
+    TuneRequest with flags {
+        /// Make this small: a metric, a varied path, or `cost`. Two goals give the front.
+        #[arg(value_name = "GOAL")]
         minimize: Vec<String>,
-        /// Goals to make large.
+        /// Make this large.
+        #[arg(value_name = "GOAL")]
         maximize: Vec<String>,
-        /// The number of settings to try.
+        /// Number of settings to try.
+        #[range(limits::SETTINGS)]
         settings: u32 = 60,
-        /// The random seed; by default the model's.
+        /// Random seed; by default the model's.
+        #[arg(value_name = "N")]
         seed: Option<u64>,
-        /// The maximum number of replications of a setting in each case.
+        /// Maximum number of replications of a setting in each case.
+        #[range(limits::REPLICATIONS_FOR_INTERVAL)]
         max_replications: u32 = 64,
-        /// Does not try the ranges of assumed values.
+        /// Only run the model with its assumed values, and do not try their ranges.
         as_assumed: bool,
     }
 }
@@ -29,9 +35,7 @@ impl Question for TuneRequest {
     type Result = Tune;
 
     fn prepare(self, project: &Project) -> Result<Job<Tune>, Error> {
-        limits::check("settings", self.settings, limits::SETTINGS)?;
-        let enough = limits::REPLICATIONS_FOR_INTERVAL;
-        limits::check("max_replications", self.max_replications, enough)?;
+        self.check_ranges()?;
         let mut plan = TunePlan::default();
         let small = self.minimize.into_iter().map(|name| (name, false));
         let large = self.maximize.into_iter().map(|name| (name, true));

@@ -1,7 +1,7 @@
 //! Simulated figures beside what theory, real servers or a user's own traces say.
 
 use crate::measured::traced;
-use crate::question::request;
+use crate::request::request;
 use crate::values::split_outside_brackets;
 use crate::{Agreement, Answer, Error, ErrorKind, Job, Project, Question};
 use model::{Model, Set};

@@ -1,7 +1,7 @@
 //! A run as an interactive page shows it.
 
 use super::outline::check_size;
-use crate::question::request;
+use crate::request::request;
 use crate::{Answer, Error, Job, Project, Question, Render, Style, limits};
 use report::view::{Snapshot, View};
 use schemars::JsonSchema;

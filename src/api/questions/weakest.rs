@@ -1,28 +1,43 @@
 //! The smallest sets of faults that hurt.
 
 use super::scenarios;
-use crate::question::request;
+use crate::request::request;
 use crate::{Answer, Destination, Error, Job, Project, Question, limits};
 use study::advice::ModelFile;
 use study::weakest::{Kind, Scope, Weakest, WeakestPlan};
 
 request! {
     /// Finds the smallest sets of faults that break an objective, and ranks them by bad minutes a year.
-    WeakestRequest {
-        /// Only these kinds of faults; by default all.
+    WeakestRequest with flags {
+        /// Only these kinds of faults: `refusing` (a crash), `silent`, `paused`, `slow`, `failing`, `surge`, `failover`,
+        /// `restart`, `bad_push`, or the model's `own`; by default all.
+        #[arg(value_name = "KIND,…", value_delimiter = ',')]
         kinds: Vec<Kind>,
-        /// Only these kinds of places; by default all.
+        /// Only these places: `instance`, `node`, `zone`, `dependency` (a whole service), `part` (a service in one zone);
+        /// by default all.
+        #[arg(value_name = "PLACE,…", value_delimiter = ',')]
         places: Vec<Scope>,
         /// The largest number of faults in a set.
+        #[range(limits::FAULTS_IN_A_SET)]
         max_faults: u32 = WeakestPlan::default().max_faults,
         /// Multiplies the work that the search may do.
+        #[arg(value_name = "FACTOR", value_parser = factor)]
         effort: f64 = WeakestPlan::default().effort,
-        /// One of the model's `scenarios`.
+        /// Search one of the model's `scenarios`.
+        #[arg(value_name = "NAME")]
         scenario: Option<String>,
-        /// The random seed; by default the model's.
+        /// Random seed; by default the model's.
+        #[arg(value_name = "N")]
         seed: Option<u64>,
-        /// Does not try the ranges of assumed values.
+        /// Only run the model with its assumed values, and do not try their ranges.
         as_assumed: bool,
+    }
+}
+
+fn factor(text: &str) -> Result<f64, String> {
+    match text.parse::<f64>() {
+        Ok(factor) if factor > 0.0 && factor.is_finite() => Ok(factor),
+        _ => Err(format!("must be a number above 0, not {text}")),
     }
 }
 
@@ -30,11 +45,8 @@ impl Question for WeakestRequest {
     type Result = Weakest;
 
     fn prepare(self, project: &Project) -> Result<Job<Weakest>, Error> {
-        limits::check("max_faults", self.max_faults, limits::FAULTS_IN_A_SET)?;
-        if !(self.effort > 0.0 && self.effort.is_finite()) {
-            let why = format!("must be a number above 0, not {}", self.effort);
-            return Err(Error::input(why).of_key("effort"));
-        }
+        self.check_ranges()?;
+        factor(&self.effort.to_string()).map_err(|why| Error::input(why).of_key("effort"))?;
         let input = project.input()?;
         let mut sets = project.sets_and(None);
         if let Some(name) = &self.scenario {

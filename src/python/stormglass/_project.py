@@ -18,6 +18,7 @@ Changes = Mapping[str, object]
 Duration = str | timedelta
 Texts = str | Iterable[str]
 Ranges = Texts | Mapping[str, tuple[object, object]]
+Vary = str | Mapping[str, Iterable[object]]
 Policies = Mapping[str, type[Policy]]
 
 
@@ -59,6 +60,9 @@ class Project:
     def changed(self, changes: Mapping[str, object], policies: Policies | None = None) -> Project:
         sets = tuple((path, _yaml.text(value)) for path, value in changes.items())
         return replace(self, sets=self.sets + sets, policies={**self.policies, **(policies or {})})
+
+    def at(self, load: str | None) -> Project:
+        return self if load is None else self.changed({"run.load": load})
 
     def beside(self, other: Project) -> tuple[Project, str]:
         """This one with the main file and the policies of another, and the name of that file."""

@@ -66,6 +66,16 @@ def ranges(values: object) -> list[str]:
     return texts(values)
 
 
+def varied(vary: object) -> object:
+    """One path with several values: `{path: [1, 2]}` becomes `PATH=1,2`."""
+    if not isinstance(vary, Mapping):
+        return vary
+    if len(vary) != 1:
+        raise ValueError(f"`vary` takes one path, not {len(vary)}")
+    [(path, values)] = vary.items()
+    return f"{path}={','.join(texts(values))}"
+
+
 def thread_count(threads: int | None, has_policies: bool) -> int:
     """Threads that call Python would only wait for each other."""
     if threads is None:

@@ -14,12 +14,15 @@ from typing import TYPE_CHECKING
 from . import _yaml
 from ._progress import Progress, shown
 from ._project import AnyPath, Changes, File, Policies, Project, Texts
-from ._work import request, texts, wait, warn
+from ._searches import tune
+from ._work import texts, wait, warn
 from .model import Model
-from .results import Sweep, Tune
+from .results import Sweep
 
 if TYPE_CHECKING:
     from distributed import Client
+
+__all__ = ["Experiment", "sweep", "tune"]
 
 
 class Experiment:
@@ -126,41 +129,6 @@ def sweep(
                 show(finished / len(batches))
     answer, folder = wait(planned.run(count), progress if client is None else False, "sweep")
     return Sweep(warn(answer, stacklevel=2), folder)
-
-
-def tune(
-    experiment: Experiment | AnyPath,
-    *,
-    minimize: Texts = (),
-    maximize: Texts = (),
-    settings: int = 60,
-    max_replications: int = 64,
-    seed: int | None = None,
-    as_assumed: bool = False,
-    threads: int | None = None,
-    progress: Progress = None,
-) -> Tune:
-    """Finds the best setting of an experiment that meets the objectives of its model.
-
-    Two goals give the front. The last four arguments are those of `Model`.
-
-    Args:
-        experiment: An experiment, or the path of its file.
-        minimize: Goals to make small: metrics, varied paths, or `"cost"`.
-        maximize: Goals to make large.
-        settings: The number of settings to try.
-        max_replications: The maximum number of runs of a setting in each case.
-    """
-    asked = request(
-        "tune",
-        minimize=texts(minimize),
-        maximize=texts(maximize),
-        settings=settings,
-        max_replications=max_replications,
-        seed=seed,
-        as_assumed=as_assumed,
-    )
-    return Tune(_project_of(experiment).ask(asked, threads, progress))
 
 
 def _project_of(experiment: Experiment | AnyPath) -> Project:

@@ -12,15 +12,7 @@ from ._progress import Progress
 from ._project import AnyPath, Changes, Duration, File, Policies, Project, Texts
 from ._searches import Searches
 from ._work import optional, request, texts, wait
-from .results import (
-    Change,
-    Check,
-    Comparison,
-    Explanation,
-    Import,
-    Run,
-    Traces,
-)
+from .results import Change, Check, Comparison, Explanation, Import, Run
 
 
 class Model(Searches):
@@ -175,7 +167,7 @@ class Model(Searches):
             split=split,
             as_assumed=as_assumed,
         )
-        return Run(self._at(load).ask(asked, threads, progress))
+        return Run(self._project.at(load).ask(asked, threads, progress))
 
     def explain(
         self,
@@ -208,35 +200,7 @@ class Model(Searches):
             as_assumed=as_assumed,
         )
         asked = request("explain", **run, no_cures=no_cures)
-        return Explanation(self._at(load).ask(asked, threads, progress))
-
-    def trace(
-        self,
-        *,
-        slowest: int = 5,
-        failed: int = 5,
-        workload: str | None = None,
-        seed: int | None = None,
-        replication: int = 0,
-        progress: Progress = None,
-    ) -> Traces:
-        """Follows single requests.
-
-        Args:
-            slowest: The number of slowest successful requests.
-            failed: The number of failed requests, sampled across kinds of failure and time.
-            workload: Only requests of this workload.
-            replication: The replication, counted from 0.
-        """
-        asked = request(
-            "trace",
-            slowest=slowest,
-            failed=failed,
-            workload=workload,
-            seed=seed,
-            replication=replication,
-        )
-        return Traces(self._project.ask(asked, 1, progress))
+        return Explanation(self._project.at(load).ask(asked, threads, progress))
 
     def compare(
         self,
@@ -315,7 +279,7 @@ class Model(Searches):
         if not isinstance(others, Mapping):
             is_list = isinstance(others, Iterable) and not isinstance(others, str)
             others = {_letter(at): it for at, it in enumerate(others if is_list else [others], 1)}
-        project = self._at(load)
+        project = self._project.at(load)
         settings: list[dict[str, object]] = []
         for name, other in others.items():
             if not isinstance(other, Model | Mapping):
@@ -323,7 +287,7 @@ class Model(Searches):
                     f"the setting `{name}` is {other!r}; "
                     "compare with models, or with {name: {path: value}}"
                 )
-            own = (other if isinstance(other, Model) else self.with_(other))._at(load)
+            own = (other if isinstance(other, Model) else self.with_(other))._project.at(load)
             project, file = project.beside(own)
             settings.append({"name": str(name), "file": file, "set": own.written_sets()})
         return project, settings

@@ -9,6 +9,7 @@ from conftest import Command
 
 import stormglass
 from stormglass import Model
+from stormglass._searches import Searches
 
 QUESTIONS = {
     "check": (Model.check, stormglass.Check),
@@ -58,7 +59,8 @@ def by_question(command: Command, schema: str, union: str) -> dict[str, dict[str
 @pytest.mark.parametrize("question", QUESTIONS)
 def test_arguments_and_defaults(command: Command, question: str) -> None:
     requests = by_question(command, "message", "Request")
-    assert requests.keys() == QUESTIONS.keys() | ONLY_OF_THE_COMMAND | ONLY_OF_THE_PAGE
+    generated = requests.keys() & vars(Searches)
+    assert requests.keys() == QUESTIONS.keys() | generated | ONLY_OF_THE_COMMAND | ONLY_OF_THE_PAGE
     keys = requests[question] | (requests["run"] if question == "explain" else {})
     expected = {
         key: it["default"] for key, it in keys.items() if key not in HIDDEN.get(question, ())

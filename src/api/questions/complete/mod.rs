@@ -2,7 +2,7 @@
 
 mod cursor;
 
-use crate::question::request;
+use crate::request::request;
 use crate::{Answer, Error, Job, Project, Question, Render, Style};
 use cursor::{Cursor, Level};
 use itertools::Itertools;

@@ -5,7 +5,7 @@ mod policy;
 pub(super) use model::Document;
 pub(super) use policy::{Policies, Setting};
 
-use crate::question::request;
+use crate::request::request;
 use crate::{Answer, Error, Job, Project, Question, Render, Set, Style};
 use model::Template;
 use schemars::JsonSchema;

@@ -4,7 +4,7 @@ mod table;
 
 use crate::measured::{Quantile, Traced, traced};
 use crate::project::Input;
-use crate::question::request;
+use crate::request::request;
 use crate::values::values;
 use crate::{Answer, Error, ErrorKind, Job, Project, Question};
 use crate::{Render, Style, Written, limits};
@@ -19,12 +19,16 @@ use table::table;
 
 request! {
     /// Searches for values with which the model matches what was measured.
-    FitRequest {
-        /// What was measured: files of traces, or CSV files with figures.
+    FitRequest with flags {
+        /// What was measured: traces in any format that `import` reads, or a CSV file with figures.
+        #[arg(value_name = "FILE", num_args = 1.., required = true)]
         to: Vec<PathBuf>,
-        /// Up to 6 values to find, as `PATH=LOWEST..HIGHEST`; by default the model's assumptions.
+        /// A value to find, and its possible range, such as `services.db.workers=1..64`. Up to 6 values; by default the
+        /// model's assumptions.
+        #[arg(long = "unknown", value_name = "PATH=LOWEST..HIGHEST")]
         unknowns: Vec<Written<Unknown>>,
-        /// The replications of each model that is tried.
+        /// Replications per candidate model.
+        #[range(limits::FIT_REPLICATIONS)]
         replications: u32 = 4,
     }
 }
@@ -62,7 +66,7 @@ impl Question for FitRequest {
     type Result = FitResult;
 
     fn prepare(self, project: &Project) -> Result<Job<FitResult>, Error> {
-        limits::check("replications", self.replications, limits::FIT_REPLICATIONS)?;
+        self.check_ranges()?;
         if self.to.is_empty() {
             return Err(Error::input("name a file of traces or of figures").of_key("to"));
         }

@@ -6,7 +6,7 @@ mod rivals;
 pub use check::SelfCheck;
 
 use crate::project::unreadable;
-use crate::question::request;
+use crate::request::request;
 use crate::{Answer, Destination, Error, ErrorKind, Job, Project, Question};
 use crate::{Rate, Render, Style, Written, limits};
 use import::{Imported, Importer, Options, Source, Unreadable};

@@ -5,7 +5,7 @@ mod controls;
 use super::edit::{Document, Setting};
 use crate::error::diagnostics;
 use crate::project::Input;
-use crate::question::request;
+use crate::request::request;
 use crate::{Answer, Diagnostic, Error, ErrorKind, Job, Project, Question, Render, Set, Style};
 use controls::{Action, Control, Controls};
 use model::{LoadLevel, Loaded, Model, Occurrence, PolicyId, Source, Step, Target};

@@ -3,7 +3,7 @@
 mod alibaba;
 mod yaml;
 
-use crate::question::request;
+use crate::request::request;
 use crate::{Answer, Error, Job, Project, Question, Render, Style, limits};
 use schemars::JsonSchema;
 use serde::Serialize;

@@ -24,6 +24,7 @@ mod interrupted;
 mod load;
 #[cfg(unix)]
 mod manual;
+mod markdown;
 mod nodes;
 #[cfg(unix)]
 mod packages;

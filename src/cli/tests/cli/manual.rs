@@ -1,6 +1,6 @@
 //! `stormglass completions` and `stormglass man`, as the programs that read them see them.
 
-use crate::support::{folder, names};
+use crate::support::{commands, folder, names};
 use std::fs;
 use std::path::Path;
 use std::process::{Output, Stdio};
@@ -9,19 +9,6 @@ fn stormglass(args: &[&str]) -> String {
     let (out, errors) = crate::support::stormglass(Path::new("."), args, 0);
     assert_eq!(errors, "");
     out
-}
-
-/// The commands that the help lists, but for `help` itself.
-fn commands() -> Vec<String> {
-    let help = stormglass(&["--help"]);
-    let (list, _) = help.split_once("\nOptions\n").unwrap();
-    let names = list.lines().filter_map(|line| {
-        let name = line.strip_prefix("  ")?.split(' ').next()?;
-        (!name.is_empty() && name != "help").then(|| name.to_owned())
-    });
-    let names: Vec<String> = names.collect();
-    assert!(names.len() > 8, "{names:?}");
-    names
 }
 
 /// Runs a program; `None` where it is not installed.
@@ -68,7 +55,10 @@ fn bash_completes_commands_options_and_values() {
         complete("stormglass run --rep"),
         ["--replications", "--replication"]
     );
-    assert_eq!(complete("stormglass run --format ''"), ["text", "json"]);
+    assert_eq!(
+        complete("stormglass run --format ''"),
+        ["text", "json", "markdown"]
+    );
     assert_eq!(complete("stormglass completions pow"), ["powershell"]);
 }
 

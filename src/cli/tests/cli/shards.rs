@@ -166,6 +166,7 @@ fn wrong_shards_are_refused() {
         (&["--shard", "auto/3"], "neither SLURM_ARRAY_TASK_ID"),
         (&["--shard", "1/3", "--dry-run"], "cannot be used with"),
         (&["--format", "json"], "--dry-run"),
+        (&["--format", "markdown", "--dry-run"], "a whole sweep"),
     ] {
         let args = [&["sweep", "e.yaml"], args].concat();
         let printed = stormglass(dir.path(), &args, &[], &[2]);

@@ -81,6 +81,20 @@ pub(crate) fn stormglass(
     finish(command(dir, args), code)
 }
 
+/// The commands that the help lists, but for `help` itself.
+pub(crate) fn commands() -> Vec<String> {
+    let (help, errors) = stormglass(Path::new("."), "--help", 0);
+    assert_eq!(errors, "");
+    let (list, _) = help.split_once("\nOptions\n").unwrap();
+    let names = list.lines().filter_map(|line| {
+        let name = line.strip_prefix("  ")?.split(' ').next()?;
+        (!name.is_empty() && name != "help").then(|| name.to_owned())
+    });
+    let names: Vec<String> = names.collect();
+    assert!(names.len() >= 22, "{names:?}");
+    names
+}
+
 pub(crate) fn text(bytes: Vec<u8>) -> String {
     String::from_utf8(bytes).unwrap()
 }

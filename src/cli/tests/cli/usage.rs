@@ -1,6 +1,6 @@
 //! The basics of the program: its help, the page and the files of a run, `check`, `schema`, `new`, exit codes.
 
-use crate::support::{command, folder, names, stormglass, text};
+use crate::support::{command, commands, folder, names, stormglass, text};
 use std::fs;
 use std::path::Path;
 use tempfile::TempDir;
@@ -57,31 +57,7 @@ const FILES: [&str; 20] = [
 
 #[test]
 fn help() {
-    for command in [
-        "",
-        "import",
-        "run",
-        "check",
-        "sweep",
-        "merge",
-        "review",
-        "compare",
-        "capacity",
-        "size",
-        "tune",
-        "weakest",
-        "stability",
-        "validate",
-        "fit",
-        "trace",
-        "explain",
-        "report",
-        "ui",
-        "schema",
-        "new",
-        "completions",
-        "man",
-    ] {
+    for command in commands().into_iter().chain([String::new()]) {
         let (help, _) = stormglass(Path::new("."), &format!("{command} --help"), 0);
         insta::assert_snapshot!(format!("help_{command}"), help);
         let example = format!("\n  stormglass {command}");
