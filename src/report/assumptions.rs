@@ -1,10 +1,10 @@
 //! How a result depends on the assumptions of its model, in words: for the terminal and for reports.
 
 use crate::compare::sentences::{Amount, metric};
-use crate::page::Page;
+use crate::document::{Document, Media, Role};
 use crate::style::{Style, Tone};
 use crate::units::{NOTHING, figure, listed, load, plural};
-use maud::{Markup, html};
+use maud::Markup;
 use study::assumptions::{AssumedValue, Dependence, FigureRange, Ranges, Subject, Threshold};
 use study::capacity::{Capacity, Case};
 use study::compare::{Comparison, Difference};
@@ -28,7 +28,7 @@ pub fn ranking(ranges: &Ranges, most: usize, style: &Style) -> String {
     if lines.is_empty() {
         lines.push((Tone::Plain, 0, summary(ranges)));
     }
-    Page::write(style, |page| items(&lines, page))
+    Document::write(|doc| items(&lines, doc)).page(style)
 }
 
 /// Whether the verdict on a difference depends on assumptions.
@@ -54,7 +54,7 @@ pub(crate) fn of_capacity(record: &Capacity, case: &Case) -> Option<String> {
 }
 
 /// The section on assumptions; a single line if none matters.
-pub(crate) fn write(ranges: Option<&Ranges>, page: &mut Page) {
+pub(crate) fn write(ranges: Option<&Ranges>, doc: &mut Document) {
     let Some(ranges) = ranges else { return };
     let lines = lines(ranges);
     if lines.is_empty() {
@@ -62,35 +62,25 @@ pub(crate) fn write(ranges: Option<&Ranges>, page: &mut Page) {
             .incomplete
             .as_ref()
             .map_or(Tone::Faint, |_| Tone::Warning);
-        return page.item(tone, 2, &format!("· {}", summary(ranges)));
+        return doc.text(Role::Note, tone, 2, &format!("· {}", summary(ranges)));
     }
-    page.heading("Assumptions");
-    items(&lines, page);
-    page.item(Tone::Faint, 2, &summary(ranges));
+    let name = "Assumptions";
+    doc.only(Media::SUMMARY, |doc| doc.heading(name));
+    doc.only(Media::HTML, |doc| {
+        doc.verdict((Tone::Plain, name.to_owned()), &[])
+    });
+    items(&lines, doc);
+    doc.note(&summary(ranges));
 }
 
-/// The same for a report.
+/// The section on assumptions for a report that has its own layout.
 pub(crate) fn draw(ranges: Option<&Ranges>) -> Markup {
-    let Some(ranges) = ranges else {
-        return html! {};
-    };
-    let lines = lines(ranges);
-    html! {
-        @if !lines.is_empty() {
-            div.verdict {
-                strong { "Assumptions" }
-                ul { @for block in lines.chunk_by(|_, next| next.1 > 0) {
-                    li { (block[0].2) ul { @for (.., text) in &block[1..] { li { (text) } } } }
-                } }
-            }
-        }
-        p.about { (summary(ranges)) }
-    }
+    Document::write(|doc| write(ranges, doc)).markup()
 }
 
-fn items(lines: &[Line], page: &mut Page) {
+fn items(lines: &[Line], doc: &mut Document) {
     for (tone, depth, text) in lines {
-        page.item(*tone, 2 + 2 * depth, text);
+        doc.item(*tone, 2 + 2 * depth, text);
     }
 }
 

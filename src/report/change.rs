@@ -1,85 +1,87 @@
-//! The verdict on a change in words: as a page for the terminal, as Markdown for a pull request, and as files.
+//! The verdict on a change in words: as a document, and as files.
 
 use crate::chart::{self, Chart};
 use crate::columns::DataTable;
 use crate::compare::sentences::{Amount, metric};
-use crate::page::Page;
+use crate::document::{Document, Media, Table};
 use crate::style::{Style, Tone};
 use crate::units::{figure, listed, plural};
-use crate::{Error, File, markdown};
+use crate::{About, Error, File};
 use study::change::{Change, ChangeCase, ChangeOutcome, ChangedFigure};
 
 /// The most cases of each outcome that a summary shows.
 const SHOWN: usize = 4;
 
-/// The verdict, and the cases that differ.
+/// [`change_document`] in a few lines of Markdown.
+pub fn change_markdown(record: &Change) -> String {
+    change_document(record).markdown()
+}
+
+/// [`change_document`] for the terminal.
 pub fn change_page(record: &Change, style: &Style) -> String {
-    Page::write(style, |page| {
-        page.heading(&title(record));
-        let verdict = tone(record.outcome);
-        page.item(
-            verdict,
-            2,
-            &format!("{} {}", verdict.sign(), headline(record)),
-        );
-        for (at, (case, one)) in differing(record).enumerate() {
-            if at == 0 {
-                page.blank();
-            }
+    change_document(record).page(style)
+}
+
+/// [`change_document`] as a report.
+pub fn change_html(record: &Change, about: &About) -> String {
+    change_document(record).html(about)
+}
+
+/// The verdict, and the cases that differ.
+pub fn change_document(record: &Change) -> Document {
+    Document::write(|doc| {
+        doc.is_comment = true;
+        doc.title(&title(record));
+        doc.verdict((tone(record.outcome), headline(record)), &[]);
+        doc.only(Media::HTML, |doc| doc.items(2, &depends(record)));
+        doc.html_section("cases", "Cases");
+        doc.pictures(vec![chart::of_change(record)]);
+        doc.html_section("figures", "Figures");
+        figures(record, doc);
+        doc.only(Media::SUMMARY, |doc| doc.items(2, &depends(record)));
+        if let Some(worst) = record
+            .cases
+            .first()
+            .filter(|it| it.outcome == ChangeOutcome::Worse)
+        {
+            doc.html_section("worst", "To see the worst case");
+            doc.only(Media::TERMINAL, |doc| doc.heading("To see it"));
+            doc.command(&worst.command);
+        }
+        doc.facts(&facts(record));
+        doc.violations(record.violations);
+        doc.warnings(&warnings(record));
+    })
+}
+
+/// A table, which is too wide for a terminal: there each row is a sentence.
+fn figures(record: &Change, doc: &mut Document) {
+    let deciding = Vec::from_iter(differing(record));
+    let table = Table::of(all_figures(record))
+        .id("all")
+        .column("case", |(case, _)| case.name.clone())
+        .column("verdict", |(_, one)| one.outcome.name().to_owned())
+        .column("figure", |(_, one)| name_of(one))
+        .column("before", |(_, one)| values(one).0)
+        .column("after", |(_, one)| values(one).1)
+        .column("difference", |(_, one)| difference(one))
+        .summary_rows(|_, (_, one)| deciding.iter().any(|(_, it)| std::ptr::eq(*it, one)));
+    doc.only(Media::WIDE, |doc| table.write(doc));
+    doc.only(Media::TERMINAL, |doc| {
+        if !deciding.is_empty() {
+            doc.gap();
+        }
+        for (case, one) in deciding {
             let (tone, (old, new)) = (tone(case.outcome), values(one));
             let (name, outcome) = (&case.name, case.outcome.name());
             let figure = format!("{} {old} → {new} ({})", name_of(one), difference(one));
-            page.item(
+            doc.item(
                 tone,
                 2,
                 &format!("{} {name}: {outcome}, {figure}", tone.sign()),
             );
         }
-        for line in depends(record) {
-            page.item(Tone::Plain, 2, &line);
-        }
-        if let Some(command) = command(record) {
-            page.heading("To see it");
-            // One line, so that it can be copied.
-            page.line(Tone::Plain, 2, &style.printable(command));
-        }
-        page.blank();
-        page.paragraph(Tone::Faint, 0, &facts(record));
-        page.warnings(&warnings(record));
-    })
-}
-
-/// The same in a few lines of Markdown.
-pub fn change_markdown(record: &Change) -> String {
-    let sign = tone(record.outcome).sign();
-    let [title, headline] = [title(record), headline(record)].map(|it| markdown::text(&it));
-    let mut parts = vec![format!("**{sign} {title}: {headline}**")];
-    let rows = differing(record).map(|(case, one)| {
-        let ((old, new), outcome) = (values(one), case.outcome.name().to_owned());
-        let cells = [
-            case.name.clone(),
-            outcome,
-            name_of(one),
-            old,
-            new,
-            difference(one),
-        ];
-        format!("\n| {} |", cells.map(|it| markdown::text(&it)).join(" | "))
     });
-    let rows = String::from_iter(rows);
-    if !rows.is_empty() {
-        let head = "| case | verdict | figure | before | after | difference |";
-        parts.push(format!(
-            "{head}\n| --- | --- | --- | ---: | ---: | ---: |{rows}"
-        ));
-    }
-    let notes = depends(record).chain(warnings(record));
-    let notes =
-        Vec::from_iter(notes.map(|it| format!("- {}", markdown::text(&it.replace('`', "")))));
-    parts.extend((!notes.is_empty()).then(|| notes.join("\n")));
-    parts.push(markdown::text(&facts(record)));
-    parts.extend(command(record).map(markdown::command));
-    parts.join("\n\n") + "\n"
 }
 
 /// The Markdown, the table and the chart.
@@ -103,7 +105,7 @@ pub fn change_files(record: &Change) -> Result<Vec<File>, Error> {
     Ok(files)
 }
 
-pub(crate) fn all_figures(record: &Change) -> Vec<(&ChangeCase, &ChangedFigure)> {
+fn all_figures(record: &Change) -> Vec<(&ChangeCase, &ChangedFigure)> {
     let cases = record.cases.iter();
     Vec::from_iter(cases.flat_map(|case| case.figures.iter().map(move |one| (case, one))))
 }
@@ -141,7 +143,7 @@ pub(crate) fn headline(record: &Change) -> String {
     }
 }
 
-pub(crate) const fn tone(outcome: ChangeOutcome) -> Tone {
+const fn tone(outcome: ChangeOutcome) -> Tone {
     match outcome {
         ChangeOutcome::Worse => Tone::Bad,
         ChangeOutcome::Better | ChangeOutcome::Same => Tone::Good,
@@ -149,7 +151,7 @@ pub(crate) const fn tone(outcome: ChangeOutcome) -> Tone {
     }
 }
 
-pub(crate) fn name_of(one: &ChangedFigure) -> String {
+fn name_of(one: &ChangedFigure) -> String {
     match one.metric.strip_suffix(".full_answers") {
         Some(workload) => format!("full answers of {workload}"),
         None if one.metric == "orders.lost" => {
@@ -160,7 +162,7 @@ pub(crate) fn name_of(one: &ChangedFigure) -> String {
 }
 
 /// Before and after.
-pub(crate) fn values(one: &ChangedFigure) -> (String, String) {
+fn values(one: &ChangedFigure) -> (String, String) {
     let shown = |value| figure(value, one.unit, None);
     (shown(one.old), shown(one.new))
 }
@@ -169,26 +171,18 @@ pub(crate) fn difference(one: &ChangedFigure) -> String {
     Amount::of(one.unit, one.new - one.old, Some(one.half_width)).signed()
 }
 
-pub(crate) fn depends(record: &Change) -> impl Iterator<Item = String> {
-    record.depends.iter().take(SHOWN).map(|it| {
-        let (case, outcome) = (&it.case, it.outcome.name());
+fn depends(record: &Change) -> Vec<String> {
+    let lines = record.depends.iter().take(SHOWN).map(|other| {
+        let (path, case, outcome) = (&other.path, &other.case, other.outcome.name());
         format!(
-            "if the assumed `{}` is {}, {case} is {outcome}",
-            it.path, it.value
+            "if the assumed `{path}` is {}, {case} is {outcome}",
+            other.value
         )
-    })
+    });
+    lines.collect()
 }
 
-/// That of the worst case.
-pub(crate) fn command(record: &Change) -> Option<&str> {
-    let worst = record
-        .cases
-        .first()
-        .filter(|it| it.outcome == ChangeOutcome::Worse);
-    worst.map(|case| &*case.command)
-}
-
-pub(crate) fn facts(record: &Change) -> String {
+fn facts(record: &Change) -> String {
     let runs = plural(record.runs.into(), "run");
     format!(
         "{runs}, in pairs with the same requests · seed {}",
@@ -196,7 +190,7 @@ pub(crate) fn facts(record: &Change) -> String {
     )
 }
 
-pub(crate) fn warnings(record: &Change) -> Vec<String> {
+fn warnings(record: &Change) -> Vec<String> {
     let names = listed(record.not_run.iter().cloned(), 2, ", ");
     let is_stopped = record.warnings.iter().any(|it| it.starts_with("stopped"));
     let why = if is_stopped {

@@ -1,34 +1,39 @@
 //! The page of `fit`: the values that were found, how sure they are, and the figures with them.
 
-use crate::page::Page;
-use crate::style::Style;
-use crate::table::Table;
+use crate::document::{Document, Role, Table};
+use crate::style::{Style, Tone};
 use crate::validation;
 use study::fit::{Fit, FittedValue};
 
-/// The whole page.
+/// [`document`] for the terminal.
 pub fn page(fit: &Fit, style: &Style) -> String {
+    document(fit).page(style)
+}
+
+/// The values, and how the figures agree with them.
+pub fn document(fit: &Fit) -> Document {
     let values = match fit.found.len() {
         1 => "one value".to_owned(),
         n => format!("{n} values"),
     };
-    let mut text = format!("found {values} after trying {} models\n\n", fit.tried);
-    if fit.stopped.is_some() {
-        text = "stopped: these are the best values so far, without intervals\n\n".to_owned();
-    } else if !fit.fits {
-        text = format!(
-            "no value fits: these are the least wrong of {} models\n\n",
-            fit.tried
-        );
-    }
+    let title = match (&fit.stopped, fit.tried) {
+        (Some(_), _) => "stopped: these are the best values so far, without intervals".to_owned(),
+        (_, tried) if fit.fits => format!("found {values} after trying {tried} models"),
+        (_, tried) => format!("no value fits: these are the least wrong of {tried} models"),
+    };
     let table = Table::of(&fit.found)
         .column("value", |found| found.path.clone())
         .column("best", |found| found.best.clone())
         .column("95 % interval", |found| {
             (fit.stopped.is_none() && fit.fits).then(|| interval(found))
         });
-    text += &Page::write(style, |page| table.write(page));
-    text + "\n" + &validation::page(&fit.comparisons, style)
+    Document::write(|doc| {
+        doc.text(Role::Title, Tone::Plain, 0, &title);
+        doc.gap();
+        table.write(doc);
+        doc.gap();
+        validation::write(&fit.comparisons, doc);
+    })
 }
 
 fn interval(found: &FittedValue) -> String {

@@ -1,4 +1,5 @@
-//! Results in readable form: pages for the terminal, CSV for spreadsheets and notebooks, charts for slides.
+//! Results in readable form: a [`Document`] for the terminal, Markdown and HTML, CSV for spreadsheets and notebooks,
+//! charts for slides.
 //!
 //! Everything here turns a record of `study` into text or bytes. It neither reads nor writes files and does not
 //! print, and the same record gives the same bytes.
@@ -12,12 +13,12 @@ mod columns;
 mod compare;
 pub mod csv_files;
 mod csv_writer;
+mod document;
 pub mod fit;
 #[cfg(test)]
 mod fixture;
 mod html;
 mod interval;
-mod markdown;
 mod page;
 mod parquet_table;
 mod review;
@@ -27,7 +28,6 @@ mod sparkline;
 mod stability;
 mod style;
 mod sweep;
-mod table;
 pub mod text;
 mod trace;
 mod tune;
@@ -35,19 +35,19 @@ mod units;
 pub mod validation;
 mod weakest;
 
-pub use capacity::{capacity_files, capacity_page};
-pub use change::{change_files, change_markdown, change_page};
-pub use compare::{compare_files, compare_markdown, compare_page};
-pub use html::{About, change_html, html, review_html, size_html, tune_html, view, weakest_html};
-pub use html::{capacity_html, compare_html, stability_html};
-pub use review::{review_files, review_page};
-pub use size::{size_files, size_page};
-pub use stability::{stability_files, stability_page};
+pub use capacity::{capacity_document, capacity_files, capacity_html, capacity_page};
+pub use change::{change_document, change_files, change_html, change_markdown, change_page};
+pub use compare::{compare_document, compare_files, compare_html, compare_markdown, compare_page};
+pub use document::Document;
+pub use html::{About, html, review_html, view};
+pub use review::{review_document, review_files, review_page};
+pub use size::{size_document, size_files, size_html, size_page};
+pub use stability::{stability_document, stability_files, stability_html, stability_page};
 pub use style::Style;
-pub use sweep::{sweep_files, sweep_page};
-pub use trace::{trace_files, trace_page};
-pub use tune::{tune_files, tune_page};
-pub use weakest::{weakest_files, weakest_page};
+pub use sweep::{sweep_document, sweep_files, sweep_page};
+pub use trace::{trace_document, trace_files, trace_page};
+pub use tune::{tune_document, tune_files, tune_html, tune_page};
+pub use weakest::{weakest_document, weakest_files, weakest_html, weakest_page};
 
 use crate::chart::Chart;
 use study::record::RunRecord;

@@ -6,7 +6,7 @@ use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 pub(crate) struct Page {
     pub(crate) style: Style,
-    text: String,
+    pub(crate) text: String,
 }
 
 impl Page {
@@ -46,37 +46,16 @@ impl Page {
         }
     }
 
-    pub(crate) fn heading(&mut self, text: &str) {
-        if !self.text.is_empty() {
-            self.blank();
-        }
-        self.paragraph(Tone::Heading, 0, text);
-    }
-
-    pub(crate) fn warning(&mut self, text: &str) {
-        self.item(Tone::Warning, 0, &format!("! {text}"));
-    }
-
-    /// Adds warnings as a block of their own.
-    pub(crate) fn warnings<'a>(&mut self, texts: impl IntoIterator<Item = &'a String>) {
-        for (at, text) in texts.into_iter().enumerate() {
-            if at == 0 {
-                self.blank();
-            }
-            self.warning(text);
-        }
-    }
-
     /// Says how many of all things are not shown, if any.
     pub(crate) fn more(&mut self, all: usize, shown: usize, what: &str) {
         if all > shown {
-            self.item(
-                Tone::Faint,
-                2,
-                &format!("… and {} more {what}", all - shown),
-            );
+            self.item(Tone::Faint, 2, &more(all - shown, what));
         }
     }
+}
+
+pub(crate) fn more(count: usize, what: &str) -> String {
+    format!("… and {count} more {what}")
 }
 
 /// What is not separated from the number before it.

@@ -1,67 +1,83 @@
-//! The fewest instances in words, as a page for the terminal, and as files.
+//! The fewest instances in words, as a document, and as files.
 
 use crate::capacity::bottleneck;
 use crate::chart::{self, Chart};
 use crate::columns::{Cells, DataTable};
-use crate::page::Page;
+use crate::document::{Document, Table};
 use crate::style::{Style, Tone};
-use crate::table::Table;
 use crate::units::{
     NOTHING, amount, bound, figure, listed, load, objective_name, plural, seconds, three_digits,
 };
-use crate::{Error, File};
+use crate::{About, Error, File};
 use study::advice::Advice;
 use study::objectives::{Harm, Objective, ObjectiveVerdict, Verdict};
-use study::size::{Container, Cores, Remedy, Size, SizeOutcome, SizedValue, Trial, Turn};
+use study::size::{Cores, Remedy, Size, SizeOutcome, SizedValue, Trial, Turn};
 
 /// The name of the patch in a result folder.
 pub(crate) const PATCH: &str = "model.patch";
 
-/// The answer, why fewer fail, and how to apply it.
+/// [`size_document`] for the terminal.
 pub fn size_page(record: &Size, style: &Style) -> String {
-    Page::write(style, |page| {
-        page.heading(&title(record));
-        let (tone, headline) = headline(record);
-        page.item(tone, 2, &format!("{} {headline}", tone.sign()));
-        for line in details(record) {
-            page.item(Tone::Plain, 4, &line);
-        }
-        page.blank();
-        let rows = record.values.iter().enumerate();
-        let mut table = Table::of(rows)
+    size_document(record).page(style)
+}
+
+/// [`size_document`] as a report.
+pub fn size_html(record: &Size, about: &About) -> String {
+    size_document(record).html(about)
+}
+
+/// The answer, why fewer fail, and how to apply it.
+pub fn size_document(record: &Size) -> Document {
+    Document::write(|doc| {
+        doc.title(&title(record));
+        doc.verdict(headline(record), &details(record));
+        doc.html_section("objectives", "Objectives");
+        doc.pictures(vec![chart::of_size(record)]);
+        doc.html_section("numbers", "Numbers");
+        doc.gap();
+        let mut table = Table::of(record.values.iter().enumerate())
+            .id("values")
             .column("", |(_, value)| name(&value.path))
+            .about("number")
             .column("today", |(_, value)| value.today.clone())
             .column(best_heading(record), |(_, value)| value.best.clone())
             .notes(|(_, value)| fewer(value));
         if let Some(remedy) = record.remedy.as_ref().filter(|remedy| remedy.helps) {
             table = table.column("with remedy", |(at, _)| remedy.values.get(at).cloned());
         }
-        table.write(page);
-        Table::of(containers(record))
-            .column("", |it| it.service.clone())
-            .column("uses", |it| three_digits(it.used))
-            .column("request", |it| changed(it.request))
-            .column("limit", |it| changed(it.limit))
-            .section("Cores of each instance", page);
-        if let Some(command) = &advice(record).command {
-            page.heading("To try it");
-            // One line, so that it can be copied.
-            page.line(Tone::Plain, 2, &style.printable(command));
+        table.write(doc);
+        if has_requests_or_limits(record) {
+            doc.section("cores", "Cores of each instance");
+            Table::of(&record.containers)
+                .id("containers")
+                .column("", |it| it.service.clone())
+                .about("service")
+                .column("uses", |it| three_digits(it.used))
+                .column("request", |it| changed(it.request))
+                .column("limit", |it| changed(it.limit))
+                .write(doc);
         }
-        page.blank();
-        page.paragraph(Tone::Faint, 0, &facts(record));
-        page.warnings(&warnings(record));
+        to_try(advice(record), doc);
+        doc.facts(&facts(record));
+        doc.violations(record.violations);
+        doc.warnings(&warnings(record));
     })
 }
 
-/// The services that share nodes, if any has a request or a limit.
-pub(crate) fn containers(record: &Size) -> &[Container] {
-    let mut all = record.containers.iter();
-    if all.any(|it| it.request.best.or(it.limit.best).is_some()) {
-        &record.containers
-    } else {
-        &[]
+/// The command and the patch, if anything changes.
+pub(crate) fn to_try(advice: &Advice, doc: &mut Document) {
+    if let Some(command) = &advice.command {
+        doc.section("advice", "To try it");
+        doc.command(command);
+        if let Some(patch) = &advice.patch {
+            doc.file(PATCH, patch);
+        }
     }
+}
+
+fn has_requests_or_limits(record: &Size) -> bool {
+    let mut all = record.containers.iter();
+    all.any(|it| it.request.best.or(it.limit.best).is_some())
 }
 
 /// `0.5`, or `0.3 (today 0.5)`.
@@ -188,7 +204,7 @@ fn numbers(record: &Size) -> String {
 }
 
 /// What the numbers do, what else helps, what the answer depends on, and what today's numbers do.
-pub(crate) fn details(record: &Size) -> Vec<String> {
+fn details(record: &Size) -> Vec<String> {
     let mut lines = Vec::new();
     if let Some(best) = &record.best {
         let about = if best.holds {
@@ -275,7 +291,7 @@ fn turn(turn: &Turn) -> String {
 }
 
 /// Why the next lower value fails.
-pub(crate) fn fewer(value: &SizedValue) -> Option<String> {
+fn fewer(value: &SizedValue) -> Option<String> {
     let fewer = value.fewer.as_ref().filter(|fewer| !fewer.trial.holds)?;
     Some(format!("with {}: {}", fewer.value, what(&fewer.trial)))
 }
@@ -372,7 +388,7 @@ pub(crate) fn trials(record: &Size) -> Vec<(String, &Trial)> {
     today.into_iter().chain(best).chain(fewer).collect()
 }
 
-pub(crate) fn facts(record: &Size) -> String {
+fn facts(record: &Size) -> String {
     let peak = record
         .held_at
         .map(|rate| format!(", held at the peak of {}", load(rate)));
@@ -385,7 +401,7 @@ pub(crate) fn facts(record: &Size) -> String {
     )
 }
 
-pub(crate) fn warnings(record: &Size) -> Vec<String> {
+fn warnings(record: &Size) -> Vec<String> {
     let patch = missing_patch(advice(record));
     record.warnings.iter().cloned().chain(patch).collect()
 }

@@ -1,27 +1,44 @@
-//! Simulated figures beside known ones: a page for the terminal, and one for the documentation.
+//! Simulated figures beside known ones.
 
+use crate::document::{Cell, Document, Media, Table};
 use crate::page::Page;
 use crate::style::{Style, Tone};
-use crate::table::Table;
 use crate::units::{NOTHING, figure};
 use study::validation::{CheckedFigure, median_error};
 
-/// A table for each group, and the number of figures that agree.
+/// [`document`] for the terminal.
 pub fn page(comparisons: &[CheckedFigure], style: &Style) -> String {
+    document(comparisons).page(style)
+}
+
+/// [`document`] as Markdown, with the sources.
+pub fn markdown(comparisons: &[CheckedFigure]) -> String {
+    document(comparisons).markdown()
+}
+
+/// The number of figures that agree, and a table for each group.
+pub fn document(comparisons: &[CheckedFigure]) -> Document {
+    Document::write(|doc| write(comparisons, doc))
+}
+
+pub(crate) fn write(comparisons: &[CheckedFigure], doc: &mut Document) {
     let mark = |c: &CheckedFigure| mark(c.agrees());
-    Page::write(style, |page| {
-        page.line(Tone::Plain, 0, &headline(comparisons));
-        for group in groups(comparisons) {
-            Table::of(group)
-                .column("figure", |c| c.known.what.clone())
-                .column("expected", |c| cells(c)[0].clone())
-                // The space is better used for the name than for an interval.
-                .column("simulated", |c| Some(figure(c.simulated?, c.unit, None)))
-                .column("error", |c| (cells(c)[2].clone(), mark(c).1))
-                .column("", mark)
-                .section(title(&group[0].known.group), page);
-        }
-    })
+    doc.paragraph(Tone::Plain, 0, &headline(comparisons));
+    for group in groups(comparisons) {
+        Table::of(group)
+            .column("figure", |c| c.known.what.clone())
+            .column("expected", |c| cells(c)[0].clone())
+            .column("simulated", |c| {
+                let shown = |value| figure(value, c.unit, None);
+                let half = c.simulated.and(c.half).filter(|half| *half > 0.0);
+                Cell::from(c.simulated.map(shown)).within(half.map(shown))
+            })
+            .column("error", |c| (cells(c)[2].clone(), mark(c).1))
+            .column("", mark)
+            .about("agrees")
+            .column_in(Media::WIDE, "source", |c| c.known.source.clone())
+            .section(title(&group[0].known.group), doc);
+    }
 }
 
 /// A few lines: how many figures agree with traces, and the first that do not. `undecided` others cannot be judged.
@@ -59,37 +76,6 @@ pub fn summary(comparisons: &[CheckedFigure], undecided: usize, style: &Style) -
             );
         }
     })
-}
-
-/// The same as Markdown, with the sources.
-pub fn markdown(comparisons: &[CheckedFigure]) -> String {
-    let mut text = format!("{}\n", headline(comparisons));
-    for group in groups(comparisons) {
-        text += &format!("\n## {}\n", title(&group[0].known.group));
-        text += "| figure | expected | simulated | error | agrees | source |\n| --- | ---: | ---: | ---: | --- | --- |\n";
-        for comparison in group {
-            let [expected, simulated, error] = cells(comparison);
-            let mark = if comparison.agrees() {
-                "✓"
-            } else {
-                "**✗**"
-            };
-            let known = &comparison.known;
-            let cells = [
-                &known.what,
-                &expected,
-                &simulated,
-                &error,
-                mark,
-                &known.source,
-            ];
-            text += &format!(
-                "| {} |\n",
-                cells.map(|cell| cell.replace('|', "\\|")).join(" | ")
-            );
-        }
-    }
-    text
 }
 
 fn mark(agrees: bool) -> (&'static str, Tone) {

@@ -3,10 +3,8 @@
 pub(crate) mod bottleneck;
 mod page;
 
-pub use page::capacity_page;
-pub(crate) use page::{
-    FARTHEST, answer, imprecision, is_overloaded, misses_at_any_load, name, objective_text, runs,
-};
+pub(crate) use page::{FARTHEST, answer, is_overloaded, misses_at_any_load, name};
+pub use page::{capacity_document, capacity_html, capacity_page};
 
 use crate::chart::Chart;
 use crate::columns::{Cells, DataTable};

@@ -1,66 +1,85 @@
-//! The page of a capacity: the answer for the system as it is and for each loss, then the curves.
+//! The document of a capacity: the answer for the system as it is and for each loss, then the curves.
 
-use crate::Style;
+use crate::chart::plot::ValueFormat;
 use crate::compare::sentences::Amount;
-use crate::page::Page;
+use crate::document::{Cell, Document, Media, Role, Table};
+use crate::html::capital;
 use crate::style::{Tone, verdict_mark};
-use crate::table::Table;
 use crate::units::{
     self, availability, bound, figure, joined, load, load_between, load_so_far, milliseconds,
-    objective_name, percent, seconds, three_digits,
+    objective_name, percent, rate, seconds, three_digits,
 };
+use crate::{About, Style, chart};
 use study::Unit;
-use study::capacity::{Capacity, Case, Outcome};
+use study::capacity::{Capacity, Case, LoadRecord, Outcome};
 use study::objectives::{Objective, Verdict};
 use study::record::Estimate;
 
-/// Loads above this multiple of the capacity are only in the files.
+/// Loads above this multiple of the capacity are not in a summary.
 pub(crate) const FARTHEST: f64 = 1.25;
 /// A smaller share of degraded answers is only in the table.
 const MIN_DEGRADED: f64 = 0.01;
-/// The largest number of warnings on the page.
+/// The largest number of warnings in a summary.
 const MAX_WARNINGS: usize = 5;
 /// The largest number of limits that get columns of their own, and that a sentence names.
 const MAX_COLUMNS: usize = 2;
 const MAX_NAMED: usize = 4;
 
-/// The page: the answers first, then the curve behind each, then how they were measured.
+/// [`capacity_document`] for the terminal.
 pub fn capacity_page(record: &Capacity, style: &Style) -> String {
-    Page::write(style, |page| {
-        let title = format!("Capacity of {} for {}", record.model, record.grown());
+    capacity_document(record).page(style)
+}
+
+/// [`capacity_document`] as a report.
+pub fn capacity_html(record: &Capacity, about: &About) -> String {
+    capacity_document(record).html(about)
+}
+
+/// The answers first, then the curve behind each, then how they were measured.
+pub fn capacity_document(record: &Capacity) -> Document {
+    Document::write(|doc| {
+        doc.title(&format!(
+            "Capacity of {} for {}",
+            record.model,
+            record.grown()
+        ));
         for case in &record.cases {
-            match case.without.as_str() {
-                "" => page.item(Tone::Heading, 0, &title),
-                lost => page.heading(&format!("Without {lost}")),
-            }
+            let media = Media::in_summary_if(!case.without.is_empty());
+            doc.only(media, |doc| doc.heading(&capital(&name(case))));
             let ((tone, headline), details) = answer(record, case);
             let is_warning = tone == Tone::Warning && case.outcome != Outcome::Unfinished;
             let sign = if is_warning { "!" } else { tone.sign() };
-            page.item(tone, 2, &format!("{sign} {headline}"));
-            details
-                .iter()
-                .for_each(|text| page.item(Tone::Plain, 4, text));
+            doc.text(Role::Verdict(sign), tone, 2, &headline);
+            doc.items(4, &details);
         }
-        crate::assumptions::write(record.assumptions.as_ref(), page);
-        let warnings = &record.warnings;
-        page.warnings(&record.stopped);
-        page.warnings(warnings.iter().take(MAX_WARNINGS));
-        page.more(warnings.len(), MAX_WARNINGS, "warnings in capacity.json");
-        for case in record.cases.iter().filter(|case| !misses_at_any_load(case)) {
-            match case.without.as_str() {
-                "" => page.heading("Latency against load"),
-                lost => page.heading(&format!("Latency against load without {lost}")),
-            }
-            if let Some(largest) = record.mix.first() {
-                let (name, share) = (&largest.workload, percent(largest.share));
-                let text =
-                    format!("the figures are those of `{name}`, which is {share} of the load");
-                page.item(Tone::Faint, 2, &text);
-            }
-            curve(record, case, page);
+        crate::assumptions::write(record.assumptions.as_ref(), doc);
+        doc.violations(record.violations);
+        doc.warnings(record.stopped.as_slice());
+        let (shown, others) = record
+            .warnings
+            .split_at(MAX_WARNINGS.min(record.warnings.len()));
+        doc.warnings(shown);
+        doc.only(Media::HTML, |doc| doc.warnings(others));
+        doc.more(others.len(), 0, "warnings in capacity.json");
+        doc.html_section("curve", "Latency against load");
+        doc.pictures(chart::of_capacity(record));
+        doc.html_section("loads", "All loads");
+        for (at, case) in record.cases.iter().enumerate() {
+            doc.only(Media::in_summary_if(!misses_at_any_load(case)), |doc| {
+                match case.without.as_str() {
+                    "" => doc.heading("Latency against load"),
+                    lost => doc.heading(&format!("Latency against load without {lost}")),
+                }
+                if let Some(largest) = record.mix.first() {
+                    let (name, share) = (&largest.workload, percent(largest.share));
+                    doc.note(&format!(
+                        "the figures are those of `{name}`, which is {share} of the load"
+                    ));
+                }
+                curve(record, case).id(&format!("loads-{at}")).write(doc);
+            });
         }
-        page.blank();
-        method(record, page);
+        method(record, doc);
     })
 }
 
@@ -238,22 +257,27 @@ fn degraded_at(case: &Case, load: f64) -> Option<String> {
     share.map(percent)
 }
 
-fn curve(record: &Capacity, case: &Case, page: &mut Page) {
+fn curve<'a>(record: &Capacity, case: &'a Case) -> Table<&'a LoadRecord> {
     let far = case.capacity.map_or(f64::INFINITY, |load| load * FARTHEST);
-    let mut table = Table::of(case.loads.iter().filter(|point| point.load <= far))
-        .column("load", |point| load(point.load))
+    let share = |format, value| Cell::estimate(format, ValueFormat::Share, value);
+    let is_degraded = case.loads.iter().any(|it| it.degraded.mean > Some(0.0));
+    let mut table = Table::of(&case.loads)
+        .summary_rows(|_, point| point.load <= far)
+        .column("load", |point| Cell::number(load, point.load))
+        .detail("throughput", |point| {
+            Cell::estimate(rate, ValueFormat::Rate, point.throughput)
+        })
+        .about("succeeded per second")
+        .detail("mean", |point| latency(point.latency_ms.mean))
+        .about("latency")
         .column("p50", |point| latency(point.latency_ms.p50))
         .column("p99", |point| latency(point.latency_ms.p99))
-        .column("available", |point| {
-            point.availability.mean.map(availability)
-        });
-    if case
-        .loads
-        .iter()
-        .any(|point| point.degraded.mean > Some(0.0))
-    {
-        table = table.column("degraded", |point| point.degraded.mean.map(percent));
-    }
+        .column("available", |point| share(availability, point.availability))
+        .about("succeeded ÷ ended")
+        .column_in(Media::in_summary_if(is_degraded), "degraded", |point| {
+            share(percent, point.degraded)
+        })
+        .about("share of degraded answers");
     // What limits the load is a column, whatever it is.
     let usual = ["latency.p50", "latency.p99", "availability", "degraded"];
     let is_own = |objective: &Objective| objective.workload == record.workload;
@@ -277,15 +301,23 @@ fn curve(record: &Capacity, case: &Case, page: &mut Page) {
     );
     for (at, heading, unit) in limits.iter().take(MAX_COLUMNS) {
         optional.push(heading);
-        table = table.column(heading, |point| match (point.objectives.get(*at)?, unit) {
-            (found, Unit::Ratio) => found.value.mean.map(percent),
-            (found, _) => latency(found.value),
+        table = table.column(heading, |point| {
+            let found = point.objectives.get(*at).map(|it| it.value);
+            match unit {
+                Unit::Ratio => share(percent, found.unwrap_or_default()),
+                _ => latency(found.unwrap_or_default()),
+            }
+        });
+    }
+    for (at, objective) in record.objectives.iter().enumerate() {
+        table = table.detail(&objective_text(record, objective), |point| {
+            verdict_mark(point.objectives.get(at).map(|found| found.verdict))
         });
     }
     table
         .column("objectives", |point| verdict_mark(Some(point.verdict)))
         .column("runs", |point| {
-            (point.replications.to_string(), Tone::Faint)
+            Cell::count(point.replications).toned(Tone::Faint)
         })
         .notes(|point| {
             let missed = (record.objectives.iter().zip(&point.objectives))
@@ -293,20 +325,19 @@ fn curve(record: &Capacity, case: &Case, page: &mut Page) {
                 .map(|(objective, _)| objective);
             point.cut.clone().or(listed(record, missed))
         })
-        .narrowed(&optional, &page.style)
-        .write(page);
+        .optional(&optional)
 }
 
 /// A latency with the half-width of its interval.
-fn latency(value: Estimate) -> Option<String> {
-    Some(match value.half_width().filter(|half| *half > 0.0) {
-        None => milliseconds(value.mean?),
+fn latency(value: Estimate) -> Cell {
+    let half = value.half_width().filter(|half| *half > 0.0);
+    let text = value.mean.map(|mean| match half {
+        None => milliseconds(mean),
         // Rounded to so wide an interval, the value would have no digit left.
-        Some(half) if half > value.mean? => {
-            format!("{} ± {}", milliseconds(value.mean?), milliseconds(half))
-        }
-        half => Amount::of(Unit::Milliseconds, value.mean?, half).size(),
-    })
+        Some(half) if half > mean => format!("{} ± {}", milliseconds(mean), milliseconds(half)),
+        half => Amount::of(Unit::Milliseconds, mean, half).size(),
+    });
+    Cell::from(text).sorted_by(value.mean)
 }
 
 /// `p99 ≤ 150 ms`, `robots: availability ≥ 99.9 % over 30 days`.
@@ -335,28 +366,38 @@ fn measured(record: &Capacity, objective: &Objective) -> String {
 }
 
 /// How the figures were measured, and how certain they are.
-fn method(record: &Capacity, page: &mut Page) {
+fn method(record: &Capacity, doc: &mut Document) {
     let (runs, time, seed) = (runs(record), seconds(record.simulated_s), record.seed);
     let text = format!(
         "{runs} replications of {time} simulated time, all loads with the same random numbers · seed {seed}"
     );
-    page.item(Tone::Plain, 2, &text);
-    let text = format!(
+    let confidence = format!(
         "with {} confidence, the objectives are met at the lower end of each capacity's interval and missed at the \
          upper end; ± are 95 % intervals of single figures",
         percent(record.confidence)
     );
-    page.item(Tone::Faint, 2, &text);
-    page.item(Tone::Faint, 2, &imprecision(record).unwrap_or_default());
+    doc.method(&text, &[confidence]);
+    let imprecision = imprecision(record);
+    doc.only(Media::SUMMARY, |doc| {
+        doc.note(imprecision.as_deref().unwrap_or_default())
+    });
+    doc.only(Media::HTML, |doc| {
+        let objectives = listed(record, &record.objectives).unwrap_or_default();
+        doc.facts(&format!(
+            "own load {} · objectives {objectives}",
+            load(record.own_load)
+        ));
+        doc.warnings(imprecision.as_slice());
+    });
 }
 
 /// The number of replications of all loads.
-pub(crate) fn runs(record: &Capacity) -> u64 {
+fn runs(record: &Capacity) -> u64 {
     let loads = record.cases.iter().flat_map(|case| &case.loads);
     loads.map(|point| u64::from(point.replications)).sum()
 }
 
-pub(crate) fn imprecision(record: &Capacity) -> Option<String> {
+fn imprecision(record: &Capacity) -> Option<String> {
     let is_found = |case: &Case| case.outcome == Outcome::Found;
     let text = format!(
         "an interval is wider than {} of its load: more replications or longer runs narrow it \

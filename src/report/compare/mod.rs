@@ -3,10 +3,8 @@
 mod page;
 pub(crate) mod sentences;
 
-pub(crate) use page::{
-    by_importance, changes, differences, mark, method, open_objectives, warnings,
-};
-pub use page::{compare_markdown, compare_page};
+pub(crate) use page::changes;
+pub use page::{compare_document, compare_html, compare_markdown, compare_page};
 
 use crate::columns::DataTable;
 use crate::{Error, File, chart};

@@ -1,84 +1,129 @@
-//! The page of a comparison: the changes of each setting, the verdicts, then the figures.
+//! The document of a comparison: the changes of each setting, the verdicts, then the figures.
 
 use super::sentences::{
     is_doubtful, is_significant, metric, p_value, repeated_call, several, signed, verdict,
 };
-use crate::page::Page;
+use crate::document::{Cell, Document, Media, Table};
 use crate::style::{Tone, verdict_mark};
-use crate::table::Table;
-use crate::units::{NOTHING, bound, figure, plural, three_digits};
-use crate::{Style, markdown};
+use crate::units::{NOTHING, bound, figure, plural, seconds, three_digits};
+use crate::{About, Style, chart};
 use study::compare::{Comparison, Difference, SettingRecord, Verdict};
 use study::objectives::{self, ObjectiveVerdict};
 
-/// With more settings than this, the page has their verdicts only; the figures are in the files.
+/// With more settings than this, a summary has their verdicts only; the figures are in the files.
 const MAX_TABLES: usize = 6;
+/// The number of differences in all verdicts together that HTML does not fold.
+const UNFOLDED: usize = 6;
 
-/// The page: verdicts first, then the figures, then how they were measured.
+/// [`compare_document`] as Markdown.
+pub fn compare_markdown(record: &Comparison) -> String {
+    compare_document(record).markdown()
+}
+
+/// [`compare_document`] for the terminal.
 pub fn compare_page(record: &Comparison, style: &Style) -> String {
-    let (first, rest) = (&record.settings[0], &record.settings[1..]);
-    Page::write(style, |page| {
+    compare_document(record).page(style)
+}
+
+/// [`compare_document`] as a report.
+pub fn compare_html(record: &Comparison, about: &About) -> String {
+    compare_document(record).html(about)
+}
+
+/// Verdicts first, then the figures, then how they were measured.
+pub fn compare_document(record: &Comparison) -> Document {
+    Document::write(|doc| {
+        let Some((first, rest)) = record.settings.split_first() else {
+            return doc.title("Comparison");
+        };
+        doc.is_comment = true;
+        let against = |name: &str| format!("{name} against {}", first.name);
+        let names = Vec::from_iter(rest.iter().map(|setting| &*setting.name));
+        doc.only(Media::HTML, |doc| doc.title(&against(&names.join(", "))));
         for setting in rest {
-            page.heading(&format!("{} against {}", setting.name, first.name));
-            let changes = changes(setting, first);
-            for change in changes.iter().filter(|change| **change != setting.name) {
-                page.item(Tone::Faint, 2, change);
-            }
-            for d in by_importance(record, setting) {
-                let (sign, _, tone) = mark(record, d);
-                let words = verdict(record, d, several(record));
-                page.item(tone, 2, &format!("{sign} {words}"));
-            }
+            doc.heading(&against(&setting.name));
+            verdicts(record, setting, doc);
         }
-        crate::assumptions::write(record.assumptions.as_ref(), page);
-        page.warnings(&record.stopped);
-        page.warnings(&warnings(record));
-        objectives(record, page);
-        for setting in rest.iter().take(MAX_TABLES) {
-            page.blank();
-            figures(record, setting, page);
+        crate::assumptions::write(record.assumptions.as_ref(), doc);
+        doc.violations(record.violations);
+        doc.warnings(record.stopped.as_slice());
+        doc.warnings(&warnings(record));
+        doc.html_section("differences", "Differences");
+        doc.pictures(vec![chart::of_comparison(record)]);
+        settings(record, doc);
+        doc.html_section("figures", "Figures");
+        for (at, setting) in rest.iter().enumerate() {
+            doc.only(Media::HTML, |doc| doc.heading(&against(&setting.name)));
+            doc.only(Media::in_summary_if(at < MAX_TABLES), |doc| {
+                doc.gap();
+                figures(record, setting)
+                    .id(&format!("differences-{at}"))
+                    .write(doc);
+            });
         }
-        page.more(rest.len(), MAX_TABLES, "settings in differences.csv");
-        if record
-            .differences
-            .iter()
-            .any(|d| repeated_call(&d.metric).is_some())
-        {
-            page.item(Tone::Faint, 2, "caller->callee: attempts per call");
+        doc.more(rest.len(), MAX_TABLES, "settings in differences.csv");
+        if (record.differences.iter()).any(|d| repeated_call(&d.metric).is_some()) {
+            doc.note("caller->callee: attempts per call");
         }
-        page.blank();
-        let (runs, seed) = (
-            plural(record.replications.into(), "replication"),
-            record.seed,
-        );
-        let text =
+        let runs = plural(record.replications.into(), "replication");
+        let seed = record.seed;
+        let facts =
             format!("{runs} of each, in pairs with the same arrivals and demands · seed {seed}");
-        page.item(Tone::Plain, 2, &text);
-        for text in method(record) {
-            page.item(Tone::Faint, 2, &text);
-        }
+        doc.method(&facts, &method(record));
     })
 }
 
-/// The verdicts alone, as Markdown.
-pub fn compare_markdown(record: &Comparison) -> String {
-    let (first, rest) = (&record.settings[0], &record.settings[1..]);
-    let item = |text: String| format!("- {}\n", markdown::text(&text));
-    let mut parts = Vec::new();
-    for setting in rest {
-        let title = markdown::text(&format!("{} against {}", setting.name, first.name));
-        let verdicts = by_importance(record, setting).into_iter().map(|d| {
-            let words = verdict(record, d, several(record));
-            item(format!("{} {words}", mark(record, d).0))
-        });
-        parts.push(format!("**{title}**\n\n{}", String::from_iter(verdicts)));
+/// What a setting changes, and a sentence for each difference.
+fn verdicts(record: &Comparison, setting: &SettingRecord, doc: &mut Document) {
+    let all = by_importance(record, setting);
+    doc.only(Media::HTML, |doc| {
+        doc.verdict(overall(record, setting, &all), &[])
+    });
+    for change in changes(setting, &record.settings[0]) {
+        if change != setting.name {
+            doc.item(Tone::Faint, 2, change);
+        }
     }
-    let warnings = record.stopped.iter().cloned().chain(warnings(record));
-    parts.extend(warnings.map(|text| markdown::text(&text.replace('`', "")) + "\n"));
-    parts.join("\n")
+    let significant = all.iter().filter(|d| is_significant(d)).count();
+    let unfolded = significant.min((UNFOLDED / (record.settings.len() - 1)).max(1));
+    for (at, d) in all.iter().enumerate() {
+        if at == unfolded {
+            doc.fold(all.len() - at);
+        }
+        let (sign, _, tone) = mark(record, d);
+        doc.item(
+            tone,
+            2,
+            &format!("{sign} {}", verdict(record, d, several(record))),
+        );
+    }
 }
 
-pub(crate) fn warnings(record: &Comparison) -> Vec<String> {
+/// The differences of a setting in a few words.
+fn overall(record: &Comparison, setting: &SettingRecord, all: &[&Difference]) -> (Tone, String) {
+    let any = |verdict| (all.iter()).any(|d| d.verdict == verdict && !is_doubtful(record, d));
+    let (tone, words) = match (any(Verdict::Better), any(Verdict::Worse)) {
+        (true, false) => (Tone::Good, "better"),
+        (false, true) => (Tone::Bad, "worse"),
+        (true, true) => (Tone::Plain, "better in some ways, worse in others"),
+        _ if all.iter().any(|d| is_significant(d)) => {
+            (Tone::Plain, "different, but not clearly better or worse")
+        }
+        _ => (Tone::Plain, "no significant difference"),
+    };
+    match setting.objectives.as_ref().map(|of| of.verdict) {
+        Some(objectives::Verdict::Missed) if tone == Tone::Good => (
+            Tone::Warning,
+            format!("{words}, but it misses an objective"),
+        ),
+        Some(objectives::Verdict::Missed) => {
+            (Tone::Bad, format!("{words}; it misses an objective"))
+        }
+        _ => (tone, words.to_owned()),
+    }
+}
+
+fn warnings(record: &Comparison) -> Vec<String> {
     let missing = record.missing.iter();
     let missing = missing.map(|text| format!("{text}: not compared"));
     let wide = "the interval is still wider than requested at the maximum number of replications";
@@ -86,14 +131,14 @@ pub(crate) fn warnings(record: &Comparison) -> Vec<String> {
     missing.chain(record.warnings.clone()).chain(wide).collect()
 }
 
-pub(crate) fn differences<'r>(record: &'r Comparison, of: &SettingRecord) -> Vec<&'r Difference> {
+fn differences<'r>(record: &'r Comparison, of: &SettingRecord) -> Vec<&'r Difference> {
     let all = record.differences.iter();
     all.filter(|d| d.setting == of.name).collect()
 }
 
 /// The differences that get a sentence; significant ones first. Beside other metrics, attempts per call get one only if
 /// they differ.
-pub(crate) fn by_importance<'r>(record: &'r Comparison, of: &SettingRecord) -> Vec<&'r Difference> {
+fn by_importance<'r>(record: &'r Comparison, of: &SettingRecord) -> Vec<&'r Difference> {
     let mut sorted = differences(record, of);
     if sorted.iter().any(|d| repeated_call(&d.metric).is_none()) {
         sorted.retain(|d| is_significant(d) || repeated_call(&d.metric).is_none());
@@ -108,7 +153,7 @@ pub(crate) fn by_importance<'r>(record: &'r Comparison, of: &SettingRecord) -> V
 }
 
 /// The sign of a difference, its word, and their colour.
-pub(crate) fn mark(record: &Comparison, d: &Difference) -> (&'static str, &'static str, Tone) {
+fn mark(record: &Comparison, d: &Difference) -> (&'static str, &'static str, Tone) {
     match d.verdict {
         _ if crate::assumptions::depends(record, d) => ("?", "depends", Tone::Warning),
         Verdict::Better if is_doubtful(record, d) => ("!", "in part", Tone::Warning),
@@ -129,22 +174,28 @@ pub(crate) fn changes<'r>(setting: &'r SettingRecord, first: &SettingRecord) -> 
     file.into_iter().chain(own).map(String::as_str).collect()
 }
 
-/// Which settings meet the objectives of their models; nothing if no model has objectives.
-fn objectives(record: &Comparison, page: &mut Page) {
+/// Which settings meet the objectives of their models; only in HTML if no model has objectives.
+fn settings(record: &Comparison, doc: &mut Document) {
     let verdict = |setting: &SettingRecord| Some(setting.objectives.as_ref()?.verdict);
-    if record.settings.iter().any(|s| verdict(s).is_some()) {
-        page.blank();
-        Table::of(&record.settings)
-            .column("setting", |setting| setting.name.clone())
-            .column("objectives", |setting| verdict_mark(verdict(setting)))
-            .notes(|setting| [open_lines(setting).join("\n")])
-            .write(page);
-    }
-}
-
-/// The objectives that a setting misses, then those that are unclear.
-pub(crate) fn open_objectives(setting: &SettingRecord) -> String {
-    open_lines(setting).join(". ")
+    let table = Table::of(&record.settings)
+        .id("settings-table")
+        .column("setting", |it| it.name.clone())
+        .detail("model", |it| it.model.clone())
+        .detail("file", |it| it.file.clone())
+        .detail("changes", |it| it.set.join("; "))
+        .column("objectives", |it| verdict_mark(verdict(it)))
+        .detail("duration", |it| Cell::number(seconds, it.simulated_s))
+        .detail("warm-up", |it| Cell::number(seconds, it.warmup_s))
+        .detail("events", |it| Cell::count(it.events))
+        .about("over all replications")
+        .detail("fingerprint", |it| it.fingerprint.clone())
+        .notes(|it| [open_lines(it).join("\n")]);
+    let has_objectives = record.settings.iter().any(|it| verdict(it).is_some());
+    doc.html_section("settings", "Settings");
+    doc.only(Media::in_summary_if(has_objectives), |doc| {
+        doc.gap();
+        table.write(doc);
+    });
 }
 
 /// `missed: p99 450 ms, wanted ≤ 400 ms`; then a line for each unclear objective, with what would settle it.
@@ -178,39 +229,44 @@ fn wanted(judged: &ObjectiveVerdict) -> String {
     )
 }
 
-/// The widest table that fits; the files have all columns.
-fn figures(record: &Comparison, setting: &SettingRecord, page: &mut Page) {
+/// A narrow terminal has shorter headings, and fewer columns.
+fn figures<'r>(record: &'r Comparison, setting: &SettingRecord) -> Table<&'r Difference> {
     let (first, several) = (&record.settings[0], several(record));
     let table = |baseline: &str, own: &str, difference: &str| {
         Table::of(differences(record, setting))
             .column("metric", |d| {
                 repeated_call(&d.metric).map_or_else(|| metric(&d.metric, several), str::to_owned)
             })
-            .column(baseline, |d| Some(value(d, d.baseline?, first)))
-            .column(own, |d| Some(value(d, d.value?, setting)))
-            .column(difference, |d| (signed(d), mark(record, d).2))
-            .column("p", |d| d.p_adjusted.map(p_value))
+            .column(baseline, |d| value(d, d.baseline, first))
+            .column(own, |d| value(d, d.value, setting))
+            .column(difference, |d| {
+                Cell::from((signed(d), mark(record, d).2)).sorted_by(d.mean)
+            })
+            .column("p", |d| Cell::number(p_value, d.p_adjusted))
+            .about("adjusted for multiple comparisons")
     };
     let heading = format!("{} - {}", setting.name, first.name);
     let heading = heading.chars().nth(24).map_or(&*heading, |_| "difference");
-    let wide = table(&first.name, &setting.name, heading)
-        .column("paired", |d| Some(three_digits(d.variance_ratio?) + "×"));
-    let narrow = table("first", "this", "difference").narrowed(&["this", "first"], &page.style);
-    if wide.fits(&page.style) { wide } else { narrow }.write(page);
+    table(&first.name, &setting.name, heading)
+        .column("paired", |d| {
+            Cell::number(|ratio| three_digits(ratio) + "×", d.variance_ratio)
+        })
+        .about("reduction of the variance")
+        .detail("verdict", |d| {
+            let (sign, word, tone) = mark(record, d);
+            (format!("{sign} {word}"), tone)
+        })
+        .or(table("first", "this", "difference").optional(&["this", "first"]))
 }
 
 /// The value with enough digits to see on which side of an objective it is.
-fn value(d: &Difference, value: f64, setting: &SettingRecord) -> String {
-    let compliance = setting.objectives.as_ref();
-    figure(
-        value,
-        d.unit,
-        compliance.and_then(|of| of.target(&d.metric)),
-    )
+fn value(d: &Difference, value: Option<f64>, setting: &SettingRecord) -> Cell {
+    let target = (setting.objectives.as_ref()).and_then(|of| of.target(&d.metric));
+    Cell::from(value.map(|value| figure(value, d.unit, target))).sorted_by(value)
 }
 
 /// How certain the figures are.
-pub(crate) fn method(record: &Comparison) -> [String; 2] {
+fn method(record: &Comparison) -> [String; 2] {
     let tests = match record.family {
         0 => "nothing could be tested".to_owned(),
         1 => "one difference was tested, at 95 %; ± is its interval".to_owned(),

@@ -4,37 +4,24 @@
 //! them in elements, and `script` in the data for the script. No files are read or written here, and the same
 //! record gives the same bytes.
 
-mod capacity;
-mod change;
-mod compare;
 pub(crate) mod layered;
-mod picture;
-mod plot;
+pub(crate) mod picture;
+pub(crate) mod plot;
 mod review;
 mod run;
 mod script;
-mod shell;
-mod size;
-mod source;
-mod stability;
+pub(crate) mod shell;
+pub(crate) mod source;
 mod sweep;
-mod table;
+pub(crate) mod table;
 mod topology;
-mod tune;
 pub mod view;
-mod weakest;
 
-pub use capacity::capacity_html;
-pub use change::change_html;
-pub use compare::compare_html;
 pub use review::review_html;
-pub use size::size_html;
-pub use stability::stability_html;
-pub use tune::tune_html;
-pub use weakest::weakest_html;
 
 use crate::chart::plot::value_format;
 use crate::units::count;
+use crate::{capacity_html, compare_html, stability_html};
 use maud::{Markup, html as markup};
 use shell::Section;
 use study::folder::SavedResult;
@@ -61,12 +48,12 @@ pub fn html(found: &SavedResult, about: &About) -> String {
 }
 
 impl About {
-    fn title(&self, usual: &str) -> String {
+    pub(crate) fn title(&self, usual: &str) -> String {
         self.title.clone().unwrap_or_else(|| usual.to_owned())
     }
 
     /// The section that says where the figures come from.
-    fn sources(&self, model: Option<&str>) -> Option<Section> {
+    pub(crate) fn sources(&self, model: Option<&str>) -> Option<Section> {
         if self.manifest.is_none() && model.is_none() {
             return None;
         }
@@ -79,7 +66,7 @@ impl About {
 }
 
 /// A command that reproduces the figures.
-fn command(text: &str) -> Markup {
+pub(crate) fn command(text: &str) -> Markup {
     markup! { div.facts { span { code { (text) } " " (source::copied(text)) } } }
 }
 
@@ -92,13 +79,18 @@ fn verdict_mark(verdict: Option<Verdict>) -> Markup {
 /// The number of broken invariants, if there are any, and warnings.
 fn notes<'a>(violations: u64, warnings: impl IntoIterator<Item = &'a String>) -> Markup {
     markup! {
-        @if violations > 0 { p.note.bad { (count(violations)) " broken invariants: this is a bug in stormglass." } }
+        @if let Some(text) = broken_invariants(violations) { p.note.bad { (text) } }
         @for warning in warnings { p.note { (prose(warning)) } }
     }
 }
 
+pub(crate) fn broken_invariants(violations: u64) -> Option<String> {
+    let number = (violations > 0).then(|| count(violations))?;
+    Some(number + " broken invariants: this is a bug in stormglass.")
+}
+
 /// A sentence of the terminal, with what it has in backquotes as code.
-fn prose(text: &str) -> Markup {
+pub(crate) fn prose(text: &str) -> Markup {
     let parts = Vec::from_iter(text.split('`'));
     markup! { @if parts.len() % 2 == 0 { (text) } @else {
         @for (at, part) in parts.iter().enumerate() { @if at % 2 == 1 { code { (part) } } @else { (part) } }

@@ -15,7 +15,7 @@ const TIGHT: usize = 12;
 const BLACK: Rgb = Rgb(0, 0, 0);
 
 /// Draws charts below each other. Strips that several of them have, such as the load, are drawn once.
-pub(super) fn draw<'a>(
+pub(crate) fn draw<'a>(
     pictures: impl IntoIterator<Item = &'a Picture>,
     plots: &mut Plots,
 ) -> Markup {

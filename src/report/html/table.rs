@@ -1,6 +1,7 @@
 //! Tables that can be sorted: each cell shows a figure in readable form, and has the exact value for sorting.
 
 use super::value_format::ValueFormat;
+use crate::style::Tone;
 use maud::{Markup, Render, html};
 use study::record::Estimate;
 
@@ -61,10 +62,14 @@ impl Cell {
         Self::labelled(shown, value.mean)
     }
 
+    pub(crate) fn toned(self, tone: Tone) -> Self {
+        let class = tone.class();
+        Self { class, ..self }
+    }
+
     /// The cell, marked as bad if `bad` is set.
     pub(crate) fn bad_if(self, bad: bool) -> Self {
-        let class = if bad { "bad" } else { self.class };
-        Self { class, ..self }
+        if bad { self.toned(Tone::Bad) } else { self }
     }
 }
 

@@ -1,35 +1,37 @@
-//! A capacity review as a page for the terminal, and as files. `summary` words its first screen, and `words` the rest.
+//! A capacity review as a document, and as files. `summary` words its first screen, and `words` the rest.
 
 pub(crate) mod summary;
 pub(crate) mod words;
 
 use crate::chart::{self, Chart};
 use crate::columns::DataTable;
-use crate::page::Page;
+use crate::document::{Document, Role, Table};
 use crate::style::{Style, Tone, verdict_mark};
-use crate::table::Table;
 use crate::{About, Error, File, review_html};
 use study::review::Review;
 
-/// The first screen, the objectives by load and case, and how to try the changes.
+/// [`review_document`] for the terminal.
 pub fn review_page(record: &Review, style: &Style) -> String {
-    Page::write(style, |page| {
-        page.heading(&summary::title(record));
-        let (tone, headline) = summary::headline(record);
-        page.item(tone, 2, &format!("{} {headline}", tone.sign()));
-        for line in summary::concerns(record) {
-            page.item(Tone::Plain, 4, &line);
-        }
-        page.warnings(&record.warnings);
-        page.blank();
+    review_document(record).page(style)
+}
+
+/// The first screen, the objectives by load and case, and how to try the changes.
+pub fn review_document(record: &Review) -> Document {
+    Document::write(|doc| {
+        doc.title(&summary::title(record));
+        doc.verdict(summary::headline(record), &summary::concerns(record));
+        doc.warnings(&record.warnings);
+        doc.gap();
         for tile in summary::tiles(record) {
             let line = format!("{}: {}; {}", tile.name, tile.value, tile.notes.join("; "));
-            page.item(tile.tone, 2, &format!("{} {line}", tile.tone.sign()));
+            doc.item(tile.tone, 2, &format!("{} {line}", tile.tone.sign()));
         }
         if let Some(nodes) = words::nodes(record) {
-            page.item(Tone::Plain, 4, &format!("It runs on {nodes}."));
+            doc.item(Tone::Plain, 4, &format!("It runs on {nodes}."));
         }
-        let mut table = Table::of(&record.loads).column("", |row| words::level(record, row));
+        let mut table = Table::of(&record.loads)
+            .column("", |row| words::level(record, row))
+            .about("load");
         for (at, cell) in record
             .loads
             .iter()
@@ -40,25 +42,24 @@ pub fn review_page(record: &Review, style: &Style) -> String {
                 verdict_mark(row.cells.get(at).map(|it| it.trial.verdict))
             });
         }
-        table.section("Objectives", page);
+        table.section("Objectives", doc);
         for (heading, items) in [
             ("Largest risks", summary::risks(record)),
             ("First changes", summary::changes(record)),
         ] {
             for (at, (what, notes)) in items.iter().enumerate() {
                 if at == 0 {
-                    page.heading(heading);
+                    doc.heading(heading);
                 }
-                page.item(Tone::Plain, 2, &format!("{}. {what}", at + 1));
-                page.item(Tone::Faint, 5, &notes.join("; "));
+                doc.text(Role::Numbered(at + 1), Tone::Plain, 2, what);
+                doc.item(Tone::Faint, 5, &notes.join("; "));
             }
         }
         if let Some(line) = summary::together(record) {
-            page.item(Tone::Plain, 2, &line);
+            doc.text(Role::Note, Tone::Plain, 2, &line);
         }
-        page.blank();
-        page.paragraph(Tone::Faint, 0, &words::facts(record));
-        page.warnings(&summary::lacks(record));
+        doc.facts(&words::facts(record));
+        doc.warnings(summary::lacks(record).as_slice());
     })
 }
 

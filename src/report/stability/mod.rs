@@ -2,8 +2,8 @@
 
 mod page;
 
-pub use page::stability_page;
-pub(crate) use page::{answer, health, named, outcome, own_state};
+pub(crate) use page::{named, outcome, own_state};
+pub use page::{stability_document, stability_html, stability_page};
 
 use crate::columns::{Cells, DataTable};
 use crate::{Error, File, chart};
@@ -36,7 +36,7 @@ fn tables(record: &Stability) -> Result<Vec<File>, Error> {
 }
 
 /// Each load under each trigger of each setting.
-pub(crate) fn cells(record: &Stability) -> Vec<(&SettingRecord, &TriggerRecord, &Cell)> {
+fn cells(record: &Stability) -> Vec<(&SettingRecord, &TriggerRecord, &Cell)> {
     (record.settings.iter())
         .flat_map(|s| s.triggers.iter().map(move |t| (s, t)))
         .flat_map(|(s, t)| t.cells.iter().map(move |cell| (s, t, cell)))

@@ -1,43 +1,70 @@
-//! The page of a stability: the boundaries first, then the map, a row for each load.
+//! The document of a stability: the boundaries first, then the map, a row for each load.
 
-use crate::Style;
-use crate::page::Page;
+use super::cells;
+use crate::chart::plot::ValueFormat;
+use crate::document::{Cell, Document, Media, Role, Table};
 use crate::style::Tone;
-use crate::table::Table;
 use crate::units::{
     NOTHING, load, load_between, load_so_far, milliseconds, percent, plural, seconds,
 };
-use study::stability::{Boundary, Cell, Outcome, SettingRecord, Stability, State};
+use crate::{About, Style, chart};
+use study::stability::{self, Boundary, Outcome, SettingRecord, Stability, State, TriggerRecord};
 
 /// A smaller share of degraded answers is only in the files.
 const MIN_DEGRADED: f64 = 0.01;
 
-/// The page: the stable loads, then the outcome of every trigger, then how it was measured.
+/// [`stability_document`] for the terminal.
 pub fn stability_page(record: &Stability, style: &Style) -> String {
-    Page::write(style, |page| {
-        let title = format!("Stability of {} under {}", record.model, record.grown());
-        page.item(Tone::Heading, 0, &title);
+    stability_document(record).page(style)
+}
+
+/// [`stability_document`] as a report.
+pub fn stability_html(record: &Stability, about: &About) -> String {
+    stability_document(record).html(about)
+}
+
+/// The stable loads, then the outcome of every trigger, then how it was measured.
+pub fn stability_document(record: &Stability) -> Document {
+    Document::write(|doc| {
+        doc.title(&format!(
+            "Stability of {} under {}",
+            record.model,
+            record.grown()
+        ));
         let (trigger, time) = (record.trigger.join(" and "), seconds(record.begins_s));
-        page.item(Tone::Plain, 2, &format!("trigger: {trigger} at {time}"));
+        doc.text(
+            Role::Facts,
+            Tone::Plain,
+            2,
+            &format!("trigger: {trigger} at {time}"),
+        );
         for setting in &record.settings {
-            page.blank();
-            page.item(
-                Tone::Heading,
-                2,
-                &named(record, setting).unwrap_or_default(),
-            );
-            for (tone, text) in answer(record, setting) {
-                page.item(tone, 2, &text);
-            }
+            verdict(record, setting, doc);
         }
-        page.warnings(&record.stopped);
-        page.warnings(&record.warnings);
+        doc.violations(record.violations);
+        doc.warnings(record.stopped.as_slice());
+        doc.warnings(&record.warnings);
+        doc.html_section("map", "Map");
+        doc.pictures(vec![chart::of_stability(record)]);
         for setting in record.settings.iter().filter(|s| !s.triggers.is_empty()) {
-            map(record, setting, page);
+            doc.only(Media::SUMMARY, |doc| map(record, setting, doc));
         }
-        page.blank();
-        method(record, page);
+        method(record, doc);
+        doc.only(Media::HTML, |doc| all_cells(record, doc));
     })
+}
+
+/// The boundaries, and the state of the model's own load, which is the headline in HTML.
+fn verdict(record: &Stability, setting: &SettingRecord, doc: &mut Document) {
+    match named(record, setting) {
+        Some(name) => doc.text(Role::Heading, Tone::Heading, 2, &name),
+        None => doc.gap(),
+    }
+    let [hidden, capacity, own_load] = answer(record, setting);
+    doc.only(Media::HTML, |doc| doc.verdict(own_load.clone(), &[]));
+    doc.item(hidden.0, 2, &hidden.1);
+    doc.item(capacity.0, 2, &capacity.1);
+    doc.only(Media::SUMMARY, |doc| doc.item(own_load.0, 2, &own_load.1));
 }
 
 /// The varied path with its value; `None` if nothing is varied.
@@ -72,7 +99,7 @@ fn is_open(record: &Stability, boundary: Boundary) -> bool {
 }
 
 /// The boundaries in words, and then what they mean for the model's own load.
-pub(crate) fn answer(record: &Stability, setting: &SettingRecord) -> [(Tone, String); 3] {
+fn answer(record: &Stability, setting: &SettingRecord) -> [(Tone, String); 3] {
     let (text, tone) = own_state(record, setting);
     let unfinished = |boundary: Boundary| load_so_far(boundary.low, boundary.high);
     let hidden = if is_open(record, setting.hidden_capacity) {
@@ -132,26 +159,54 @@ fn words(boundary: Boundary) -> String {
     }
 }
 
-fn map(record: &Stability, setting: &SettingRecord, page: &mut Page) {
+fn map(record: &Stability, setting: &SettingRecord, doc: &mut Document) {
     match named(record, setting) {
-        Some(name) => page.heading(&format!("Time to recover, {name}")),
-        None => page.heading("Time to recover"),
+        Some(name) => doc.heading(&format!("Time to recover, {name}")),
+        None => doc.heading("Time to recover"),
     }
-    let table = Table::of(0..record.loads.len().min(setting.states.len()))
+    let mut table = Table::of(0..record.loads.len().min(setting.states.len()))
         .column("load", |at| load(record.loads[at]))
         .column("state", |at| shown(setting.states[at]))
         .notes(|at| {
             let share = degraded(setting, |load| load == record.loads[at])?;
             Some(format!("{share} of the answers are degraded at the end"))
         });
-    let (shown, table) = table.widened(&setting.triggers, &page.style, |table, trigger| {
-        table.column(&format!("after {}", seconds(trigger.lasts_s)), |at| {
+    let heading = |trigger: &TriggerRecord| format!("after {}", seconds(trigger.lasts_s));
+    for trigger in &setting.triggers {
+        table = table.column(&heading(trigger), |at| {
             let mut cells = trigger.cells.iter().filter(|cell| !cell.searched);
             cells.nth(at).map_or((NOTHING.into(), Tone::Plain), outcome)
+        });
+    }
+    let later = Vec::from_iter(setting.triggers.iter().skip(1).rev().map(heading));
+    table
+        .optional(&later)
+        .counting("triggers in stability.csv")
+        .write(doc);
+}
+
+fn all_cells(record: &Stability, doc: &mut Document) {
+    doc.section("places", "All cells");
+    let mut table = Table::of(cells(record)).id("places-table");
+    if record.vary.is_some() {
+        table = table.column("setting", |(setting, ..)| setting.setting.clone());
+    }
+    let purpose = |searched| if searched { "the boundary" } else { "the map" };
+    table
+        .column("trigger", |(_, it, _)| Cell::number(seconds, it.lasts_s))
+        .column("load", |(.., it)| Cell::number(load, it.load))
+        .column("outcome", |(.., it)| it.outcome.name().to_owned())
+        .column("recovered", |(.., it)| Cell::count(it.recovered))
+        .column("runs", |(.., it)| Cell::count(it.replications))
+        .column("time to recover", |(.., cell)| {
+            Cell::estimate(seconds, ValueFormat::Seconds, cell.time_to_recover_s)
         })
-    });
-    table.write(page);
-    page.more(setting.triggers.len(), shown, "triggers in stability.csv");
+        .about("mean of recovered runs")
+        .column("longest", |(.., it)| Cell::number(seconds, it.longest_s))
+        .column("degraded", |(.., it)| Cell::number(percent, it.degraded))
+        .about("share of answers at the end")
+        .column("tested for", |(.., it)| purpose(it.searched).to_owned())
+        .write(doc);
 }
 
 fn shown(state: State) -> (String, Tone) {
@@ -164,7 +219,7 @@ fn shown(state: State) -> (String, Tone) {
 }
 
 /// The outcome of a trigger.
-pub(crate) fn outcome(cell: &Cell) -> (String, Tone) {
+pub(crate) fn outcome(cell: &stability::Cell) -> (String, Tone) {
     let time = cell.time_to_recover_s.mean.map(seconds);
     match cell.outcome {
         Outcome::Recovers => (time.unwrap_or(NOTHING.into()), Tone::Good),
@@ -178,24 +233,23 @@ pub(crate) fn outcome(cell: &Cell) -> (String, Tone) {
 }
 
 /// How the figures were measured, and how certain they are.
-fn method(record: &Stability, page: &mut Page) {
+fn method(record: &Stability, doc: &mut Document) {
     let runs = plural(record.replications.into(), "replication");
     let (time, seed) = (seconds(record.simulated_s), record.seed);
     let text = format!("{runs} of {time} for each cell · seed {seed}");
-    page.item(Tone::Plain, 2, &text);
-    page.item(Tone::Faint, 2, &health(record));
+    doc.method(&text, &[health(record)]);
     if record.settings.iter().any(|s| !s.triggers.is_empty()) {
         // The bound of Clopper and Pearson if all n runs recovered: 1 - 0.05^(1/n).
         let most = percent(1.0 - 0.05f64.powf(1.0 / f64::from(record.replications.max(1))));
         let text = format!(
             "where all replications recovered, the probability of not recovering is at most {most} (95 % confidence)"
         );
-        page.item(Tone::Faint, 2, &text);
+        doc.note(&text);
     }
 }
 
 /// What it means to recover.
-pub(crate) fn health(record: &Stability) -> String {
+fn health(record: &Stability) -> String {
     let slow = record.slowest_ms.map(milliseconds);
     let slow = slow.map_or_else(String::new, |most| format!(", half of them within {most}"));
     let (share, window) = (percent(record.healthy), seconds(record.window_s));

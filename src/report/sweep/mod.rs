@@ -13,8 +13,8 @@ mod values;
 pub(crate) use advice::Advice;
 pub(crate) use choice::by_interest;
 pub(crate) use names::{Names, ending};
-pub use page::sweep_page;
 pub(crate) use page::warnings;
+pub use page::{sweep_document, sweep_page};
 pub(crate) use ranking::{Ranking, objectives};
 pub use tables::sweep_files;
 

@@ -5,10 +5,9 @@
 use super::choice::by_interest;
 use super::{Advice, Names, Ranking, objectives};
 use crate::Style;
-use crate::page::Page;
+use crate::document::{Document, Role, Table, WIDE};
 use crate::shorten::distinct;
 use crate::style::{Tone, verdict_mark};
-use crate::table::Table;
 use crate::units::{NOTHING, figure, figure_within, plural};
 use std::collections::BTreeSet;
 use study::objectives::Verdict;
@@ -23,12 +22,28 @@ const IN_A_PARAGRAPH: usize = 4;
 const MAX_ROWS: usize = 60;
 /// Intervals are left out if they make more tables than this necessary.
 const FEW_TABLES: usize = 2;
+/// The width of a table in Markdown, in letters, if the experiment names no metrics.
+const TABLE_WIDTH: usize = 160;
 /// Settings are shortened to the first of these lengths with which a metric fits beside them.
 const LETTERS: [usize; 6] = [48, 36, 24, 16, 10, 6];
 
 /// The page of a sweep.
 pub fn sweep_page(outline: &Outline, record: &SweepRecord, style: &Style) -> String {
-    Page::write(style, |page| {
+    layout(outline, record, style).page(style)
+}
+
+/// What [`sweep_page`] shows, as a document. All metrics that the experiment names are in one table.
+pub fn sweep_document(outline: &Outline, record: &SweepRecord) -> Document {
+    let width = match outline.metrics.len() {
+        0 => TABLE_WIDTH,
+        _ => usize::MAX,
+    };
+    layout(outline, record, &Style { width, ..WIDE })
+}
+
+/// The style decides how many metrics a table has.
+fn layout(outline: &Outline, record: &SweepRecord, style: &Style) -> Document {
+    Document::write(|doc| {
         let cells = plural(record.results.len() as u64, "cell");
         let ranking = Ranking::of(outline, record);
         let order = if ranking.is_ranked() {
@@ -42,15 +57,11 @@ pub fn sweep_page(outline: &Outline, record: &SweepRecord, style: &Style) -> Str
             outline.name,
             runs.unwrap_or_default()
         );
-        page.paragraph(Tone::Plain, 0, &title);
+        doc.text(Role::Title, Tone::Plain, 0, &title);
         if let Some(advice) = Advice::of(outline, record, &ranking) {
-            let sign = advice.tone.sign();
-            page.item(advice.tone, 2, &format!("{sign} {}", advice.headline));
-            for text in &advice.details {
-                page.item(Tone::Plain, 4, text);
-            }
+            doc.verdict((advice.tone, advice.headline), &advice.details);
         }
-        let (names, rows, style) = (Names::of(outline), ranking.order(), page.style);
+        let (names, rows, style) = (Names::of(outline), ranking.order(), *style);
         Tables {
             outline,
             record,
@@ -59,19 +70,19 @@ pub fn sweep_page(outline: &Outline, record: &SweepRecord, style: &Style) -> Str
             style,
             has_intervals: true,
         }
-        .write(page);
+        .write(doc);
         let any = |is: fn(&CellResult) -> bool| record.results.iter().any(is);
         if any(|result| result.within.iter().flatten().flatten().next().is_some()) {
             let note = "± within the one replication of a cell, from batch means";
-            page.item(Tone::Faint, 0, note);
+            doc.text(Role::Note, Tone::Faint, 0, note);
         }
         if any(|result| result.compliance.as_ref().is_some_and(|of| !of.sure)) {
             let note =
                 "objectives without an interval are judged by the value of a single replication";
-            page.item(Tone::Faint, 0, note);
+            doc.text(Role::Note, Tone::Faint, 0, note);
         }
         for text in warnings(outline, record, MAX_WARNINGS) {
-            page.warning(&text);
+            doc.warning(&text);
         }
     })
 }
@@ -105,7 +116,7 @@ struct Tables<'a> {
 }
 
 impl Tables<'_> {
-    fn write(mut self, page: &mut Page) {
+    fn write(mut self, doc: &mut Document) {
         let (outline, record) = (self.outline, self.record);
         // All metrics, and how many of them are worth more than one table.
         let (order, wanted) = if outline.metrics.is_empty() {
@@ -124,18 +135,14 @@ impl Tables<'_> {
             }
         }
         for table in tables {
-            page.blank();
-            table.write(page);
+            doc.gap();
+            table.write(doc);
         }
         if !self.has_intervals {
-            page.item(
-                Tone::Faint,
-                2,
-                "means; their intervals are in sweep.csv, or on a wider terminal",
-            );
+            doc.note("means; their intervals are in sweep.csv, or on a wider terminal");
         }
         if shown < order.len() {
-            page.item(Tone::Faint, 2, &left_out(outline, record, &order[shown..]));
+            doc.note(&left_out(outline, record, &order[shown..]));
         }
     }
 

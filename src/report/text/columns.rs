@@ -1,7 +1,7 @@
 //! Columns and notes of the page's tables: figures selected by their keys, each written in its unit.
 
+use crate::document::Table;
 use crate::style::Tone;
-use crate::table::Table;
 use crate::units::{NOTHING, count, figure, seconds};
 use std::cmp::Reverse;
 use study::figures::{ComponentKind, kind};

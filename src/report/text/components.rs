@@ -1,7 +1,7 @@
 //! The page's table for each kind of component. A table without rows is left out.
 
 use super::columns::{Named, counts, failures, table};
-use crate::page::Page;
+use crate::document::Document;
 use crate::units::{count, milliseconds, percent, three_digits};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -18,7 +18,7 @@ const MAX_SERVICES: usize = 50;
 /// A smaller share of waiting for a core is not mentioned.
 const MIN_WAIT: f64 = 0.05;
 
-pub(super) fn services(all: &Entries, page: &mut Page) {
+pub(super) fn services(all: &Entries, doc: &mut Document) {
     let columns = [
         ("utilization", "utilization"),
         ("peak", "utilization_peak"),
@@ -68,8 +68,8 @@ pub(super) fn services(all: &Entries, page: &mut Page) {
         .flatten();
         Vec::from_iter(own.chain(counts(row.1, &starts)))
     };
-    table.notes(notes).section("Services", page);
-    page.more(all.len(), MAX_SERVICES, "in summary.csv");
+    table.notes(notes).section("Services", doc);
+    doc.more(all.len(), MAX_SERVICES, "in summary.csv");
 }
 
 /// `busiest: web-3 at 98 %`.
@@ -90,7 +90,7 @@ fn core_wait(service: &Entry) -> Option<String> {
     })
 }
 
-pub(super) fn nodes(all: &Entries, page: &mut Page) {
+pub(super) fn nodes(all: &Entries, doc: &mut Document) {
     let columns = [
         ("cores", "cores"),
         ("busy", "utilization"),
@@ -110,8 +110,8 @@ pub(super) fn nodes(all: &Entries, page: &mut Page) {
     };
     table(("nodes", "node"), rows, &columns)
         .notes(largest)
-        .section("Nodes", page);
-    page.more(all, MAX_CALLS, "in summary.csv");
+        .section("Nodes", doc);
+    doc.more(all, MAX_CALLS, "in summary.csv");
 }
 
 /// `batches of 5.2 on average, 40 % of them full`.
@@ -133,7 +133,7 @@ fn busiest_partition(queue: &Entry) -> Option<String> {
     ))
 }
 
-pub(super) fn calls(all: &Entries, page: &mut Page) {
+pub(super) fn calls(all: &Entries, doc: &mut Document) {
     let columns = [
         ("calls", "calls"),
         ("attempts", "attempts"),
@@ -148,11 +148,11 @@ pub(super) fn calls(all: &Entries, page: &mut Page) {
     let dead = [("sent to dead instances", "sent_to_dead")];
     table(("calls", "call"), rows, &columns)
         .notes(|(_, call)| failures(call).into_iter().chain(counts(call, &dead)))
-        .section("Calls that failed, were retried or degraded", page);
-    page.more(all, MAX_CALLS, "in summary.csv");
+        .section("Calls that failed, were retried or degraded", doc);
+    doc.more(all, MAX_CALLS, "in summary.csv");
 }
 
-pub(super) fn bulkheads(calls: &Entries, page: &mut Page) {
+pub(super) fn bulkheads(calls: &Entries, doc: &mut Document) {
     let columns = [
         ("slots", "bulkhead.places"),
         ("in use", "bulkhead.utilization"),
@@ -164,11 +164,11 @@ pub(super) fn bulkheads(calls: &Entries, page: &mut Page) {
     let has_one = |(_, call): &Named<'_>| call.get("bulkhead.places").is_some();
     let trouble = |call: &Entry| ["bulkhead.refused", "bulkhead.waited"].map(|key| call.count(key));
     let (rows, all) = worst(calls.iter().filter(has_one), trouble);
-    table(("calls", "call"), rows, &columns).section("Bulkheads and connection pools", page);
-    page.more(all, MAX_CALLS, "in summary.csv");
+    table(("calls", "call"), rows, &columns).section("Bulkheads and connection pools", doc);
+    doc.more(all, MAX_CALLS, "in summary.csv");
 }
 
-pub(super) fn pools(all: &Entries, page: &mut Page) {
+pub(super) fn pools(all: &Entries, doc: &mut Document) {
     let columns = [
         ("size", "size"),
         ("in use", "utilization"),
@@ -178,8 +178,8 @@ pub(super) fn pools(all: &Entries, page: &mut Page) {
         ("refused", "refused"),
     ];
     let (rows, all) = worst(all, |pool| ["refused", "waited"].map(|key| pool.count(key)));
-    table(("pools", "pool"), rows, &columns).section("Connection pools", page);
-    page.more(all, MAX_CALLS, "in summary.csv");
+    table(("pools", "pool"), rows, &columns).section("Connection pools", doc);
+    doc.more(all, MAX_CALLS, "in summary.csv");
 }
 
 /// The rows with most trouble, and the number of all rows.
@@ -192,7 +192,7 @@ fn worst<'a>(
     (rows.iter().take(MAX_CALLS).copied().collect(), rows.len())
 }
 
-pub(super) fn stores(all: &Entries, page: &mut Page) {
+pub(super) fn stores(all: &Entries, doc: &mut Document) {
     let columns = [
         ("replica reads", "reads"),
         ("stale", "stale_reads"),
@@ -200,10 +200,10 @@ pub(super) fn stores(all: &Entries, page: &mut Page) {
         ("mean lag", "staleness_ms.mean"),
         ("max", "staleness_ms.max"),
     ];
-    table(("stores", "store"), all, &columns).section("Stores", page);
+    table(("stores", "store"), all, &columns).section("Stores", doc);
 }
 
-pub(super) fn discovery(all: &Entries, page: &mut Page) {
+pub(super) fn discovery(all: &Entries, doc: &mut Document) {
     let columns = [
         ("by", "kind"),
         ("known", "known"),
@@ -213,10 +213,10 @@ pub(super) fn discovery(all: &Entries, page: &mut Page) {
         ("wrongly", "false_positives"),
         ("messages", "messages"),
     ];
-    table(("discovery", "service"), all, &columns).section("Discovery", page);
+    table(("discovery", "service"), all, &columns).section("Discovery", doc);
 }
 
-pub(super) fn queues(all: &Entries, page: &mut Page) {
+pub(super) fn queues(all: &Entries, doc: &mut Document) {
     let columns = [
         ("published", "published"),
         ("acknowledged", "acknowledged"),
@@ -249,10 +249,10 @@ pub(super) fn queues(all: &Entries, page: &mut Page) {
                 .flatten()
                 .chain(counts(q, &problems))
         })
-        .section("Queues", page);
+        .section("Queues", doc);
 }
 
-pub(super) fn queue_workloads(all: &Entries, page: &mut Page) {
+pub(super) fn queue_workloads(all: &Entries, doc: &mut Document) {
     let columns = [
         ("acknowledged", "acknowledged"),
         ("lost", "lost"),
@@ -262,11 +262,11 @@ pub(super) fn queue_workloads(all: &Entries, page: &mut Page) {
     ];
     let (rows, all) = worst(all, |it| ["lost", "in_queue"].map(|key| it.count(key)));
     table(("queue_workloads", "queue.workload"), rows, &columns)
-        .section("Messages by workload", page);
-    page.more(all, MAX_CALLS, "in queues.csv");
+        .section("Messages by workload", doc);
+    doc.more(all, MAX_CALLS, "in queues.csv");
 }
 
-pub(super) fn transactions(all: &Entries, page: &mut Page) {
+pub(super) fn transactions(all: &Entries, doc: &mut Document) {
     let columns = [
         ("committed", "committed"),
         ("aborted", "aborted"),
@@ -293,10 +293,10 @@ pub(super) fn transactions(all: &Entries, page: &mut Page) {
         ];
         costs.into_iter().chain(counts(t, &problems))
     });
-    table.section("Transactions", page);
+    table.section("Transactions", doc);
 }
 
-pub(super) fn groups(all: &Entries, page: &mut Page) {
+pub(super) fn groups(all: &Entries, doc: &mut Document) {
     let columns = [
         ("elections", "elections"),
         ("split", "split_votes"),
@@ -333,7 +333,7 @@ pub(super) fn groups(all: &Entries, page: &mut Page) {
         }
         notes
     });
-    table.section("Replicated services", page);
+    table.section("Replicated services", doc);
 }
 
 #[cfg(test)]
@@ -371,7 +371,7 @@ mod tests {
                 ),
             ),
         ]);
-        let page = Page::write(&Style::default(), |page| super::discovery(&services, page));
+        let page = Document::write(|doc| super::discovery(&services, doc)).page(&Style::default());
         let wide = page.lines().filter(|line| line.chars().count() > 80);
         assert_eq!(wide.collect::<Vec<_>>(), Vec::<&str>::new());
         for word in ["health check", "1,204", "3.55 min", "4.48 min", "11.4"] {
@@ -388,7 +388,7 @@ mod tests {
                 ("leaderless_ms.count", Value::Count(3)),
             ]);
             let groups = BTreeMap::from([("db".to_owned(), group)]);
-            let out = Page::write(&Style::default(), |page| super::groups(&groups, page));
+            let out = Document::write(|doc| super::groups(&groups, doc)).page(&Style::default());
             out.split_whitespace().collect::<Vec<_>>().join(" ")
         };
         let says = "`pre_vote: true` may shorten elections";
@@ -422,7 +422,7 @@ mod tests {
         ]);
         let queues = BTreeMap::from([("shipments".to_owned(), record)]);
         let style = Style::default();
-        let out = Page::write(&style, |page| super::queues(&queues, page));
+        let out = Document::write(|doc| super::queues(&queues, doc)).page(&style);
         assert!(out.lines().all(|line| line.chars().count() <= 80), "{out}");
         let notes = "redelivered: 96,589 · duplicates: 12";
         assert!(out.contains(notes), "{out}");

@@ -1,9 +1,8 @@
-//! The cures at the end of an explanation, for the terminal.
+//! The cures at the end of an explanation.
 
-use super::explain::entry;
 use crate::File;
+use crate::document::{Document, Role};
 use crate::html::capital;
-use crate::page::Page;
 use crate::size::{PATCH, metric};
 use crate::style::Tone;
 use crate::units::{amount, bound, count, figure, figure_within, plural};
@@ -14,8 +13,8 @@ use study::record::Estimate;
 /// More figures of a cure are only in the JSON.
 const MAX_FIGURES: usize = 3;
 
-pub(super) fn write(cures: &[Cure], search: &CureSearch, page: &mut Page) {
-    page.heading("What to change");
+pub(super) fn write(cures: &[Cure], search: &CureSearch, doc: &mut Document) {
+    doc.heading("What to change");
     let (tone, text) = match search.outcome {
         CureOutcome::Found => (Tone::Plain, ""),
         CureOutcome::NotNeeded if search.has_objectives => {
@@ -34,28 +33,27 @@ pub(super) fn write(cures: &[Cure], search: &CureSearch, page: &mut Page) {
     };
     if search.outcome == CureOutcome::NotNeeded {
         let replications = plural(search.replications.into(), "replication");
-        return page.paragraph(tone, 2, &format!("{text}, on average over {replications}."));
+        return doc.paragraph(tone, 2, &format!("{text}, on average over {replications}."));
     }
     if !text.is_empty() {
-        page.paragraph(tone, 2, &format!("{text}."));
+        doc.paragraph(tone, 2, &format!("{text}."));
     }
     if !search.has_objectives {
         let text = "The model has no objectives, so the aim is an availability of 99.9 %; set your own with `slo`.";
-        page.paragraph(Tone::Faint, 2, text);
+        doc.paragraph(Tone::Faint, 2, text);
     }
     for (at, one) in cures.iter().enumerate() {
         if at > 0 {
-            page.blank();
+            doc.gap();
         }
-        cure(at + 1, one, page);
+        cure(at + 1, one, doc);
     }
     if !search.no_help.is_empty() {
-        page.heading("What does not help");
+        doc.heading("What does not help");
         for one in &search.no_help {
-            page.item(Tone::Plain, 2, &format!("· {}", no_help(one)));
+            doc.item(Tone::Plain, 2, &format!("· {}", no_help(one)));
         }
     }
-    page.blank();
     let untried = match search.untried {
         0 => String::new(),
         more => format!("; {} less likely ones were not", count(more.into())),
@@ -64,50 +62,49 @@ pub(super) fn write(cures: &[Cure], search: &CureSearch, page: &mut Page) {
         count(search.tried.into()),
         plural(search.runs.into(), "run"),
     );
-    page.paragraph(
-        Tone::Faint,
-        0,
-        &format!("{tried} changes were tried in {runs}{untried}."),
-    );
-    page.warnings(&search.warnings);
+    doc.facts(&format!("{tried} changes were tried in {runs}{untried}."));
+    doc.warnings(&search.warnings);
 }
 
-fn cure(number: usize, cure: &Cure, page: &mut Page) {
+fn cure(number: usize, cure: &Cure, doc: &mut Document) {
     let tone = if cure.is_sure && !cure.hides {
         Tone::Good
     } else {
         Tone::Warning
     };
-    page.item(tone, 2, &format!("{number}. {}.", capital(&cure.change)));
+    doc.text(
+        Role::Numbered(number),
+        tone,
+        2,
+        &(capital(&cure.change) + "."),
+    );
     let verdict = match (cure.holds, cure.is_sure, cure.holds_slower) {
         (false, ..) => "closer, but not enough",
         (_, false, _) => "the objectives hold on average, but not with 95 % confidence",
         (.., true) => "meets all objectives, also if work takes 20 % longer",
         (.., false) => "meets all objectives, but not if work takes 20 % longer",
     };
-    entry("result", verdict, Tone::Plain, page);
+    doc.entry("result", Tone::Plain, verdict);
     let is_open = |it: &&CuredFigure| it.was != Verdict::Met || it.verdict != Verdict::Met;
     let mut open = Vec::from_iter(cure.figures.iter().filter(is_open));
     open.sort_by_key(|it| (it.verdict.strength(), it.was.strength()));
     for one in open.into_iter().take(MAX_FIGURES) {
-        entry(
+        doc.entry(
             "",
-            &change(&one.objective, [one.before, one.after]),
             Tone::Plain,
-            page,
+            &change(&one.objective, [one.before, one.after]),
         );
     }
-    entry("price", &price(&cure.price), Tone::Plain, page);
+    doc.entry("price", Tone::Plain, &price(&cure.price));
     let not_if = cure
         .not_if
         .iter()
         .map(|it| format!("not enough with `{it}`"));
     for (at, text) in cure.drawbacks.iter().cloned().chain(not_if).enumerate() {
-        entry(if at == 0 { "but" } else { "" }, &text, Tone::Warning, page);
+        doc.entry(if at == 0 { "but" } else { "" }, Tone::Warning, &text);
     }
-    // One line, so that it can be copied.
     if let Some(command) = &cure.advice.command {
-        page.line(Tone::Faint, 2, &page.style.printable(command));
+        doc.text(Role::Command, Tone::Faint, 2, command);
     }
 }
 

@@ -2,13 +2,13 @@
 //! wrong: how long the rollback took, and what it cost.
 
 use super::columns::{counts, table};
-use crate::page::Page;
+use crate::document::Document;
 use crate::style::Tone;
 use crate::units::{NOTHING, clock, count, seconds};
 use study::record::Entry;
 
 /// The tables of the changes; nothing if there are none.
-pub(super) fn write(deployments: &[Entry], page: &mut Page) {
+pub(super) fn write(deployments: &[Entry], doc: &mut Document) {
     let labels: Vec<String> = deployments.iter().map(Entry::label).collect();
     let (kind, rows) = (
         ("deployments", "deployment"),
@@ -32,7 +32,7 @@ pub(super) fn write(deployments: &[Entry], page: &mut Page) {
             failed(d.count("failed_requests"))
         })
         .notes(|(_, d)| counts(d, &notes))
-        .section("Deployments", page);
+        .section("Deployments", doc);
     let columns = [
         ("alarms", "detected"),
         ("false", "false_alarms"),
@@ -42,7 +42,7 @@ pub(super) fn write(deployments: &[Entry], page: &mut Page) {
         ("verify", "verify_s"),
     ];
     let alarmed = rows.filter(|(_, d)| d.count("detected") > 0);
-    table(kind, alarmed, &columns).section("Alarms and rollbacks", page);
+    table(kind, alarmed, &columns).section("Alarms and rollbacks", doc);
 }
 
 /// How long it took until all instances had the change, or why that is not known.
@@ -70,7 +70,7 @@ mod tests {
 
     fn page<const N: usize>(figures: [(&'static str, Value); N]) -> String {
         let change = Entry::from_iter(figures);
-        Page::write(&Style::default(), |page| write(&[change], page))
+        Document::write(|doc| write(&[change], doc)).page(&Style::default())
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! Resources that were used up, one line for each below the services: workers, cores, connections, queues.
 
-use crate::page::Page;
+use crate::document::Document;
 use crate::style::Tone;
 use crate::units::{percent, seconds};
 use study::record::{Exhausted, Resource, RunRecord};
@@ -10,10 +10,10 @@ const MAX_LINES: usize = 6;
 /// Resources that were used up for a smaller share of the time are only in the files.
 const MIN_TIME: f64 = 0.01;
 
-pub(super) fn write(record: &RunRecord, page: &mut Page) {
+pub(super) fn write(record: &RunRecord, doc: &mut Document) {
     let long = record.exhausted.iter().filter(|e| e.time >= MIN_TIME);
     for exhausted in long.take(MAX_LINES) {
-        page.item(Tone::Warning, 2, &format!("! {}", words(exhausted, record)));
+        doc.item(Tone::Warning, 2, &format!("! {}", words(exhausted, record)));
     }
 }
 

@@ -1,16 +1,13 @@
-//! Why requests failed, for the terminal: each burst of failures with its root and the path to the user.
+//! Why requests failed: each burst of failures with its root and the path to the user.
 //! [`study::explain`] finds the explanation.
 
-use crate::page::Page;
+use crate::document::{Document, Role};
 use crate::style::{Style, Tone};
 use crate::units::{clock, count, percent, seconds};
 
 use study::explain::{Burst, DegradedAnswers, Explanation, Finding, FindingKind};
-use study::explain::{PathStep, Peak, Root};
-use unicode_width::UnicodeWidthStr;
+use study::explain::{Peak, Root};
 
-/// The column in which texts begin.
-const INDENT: usize = 10;
 /// If there are more bursts than this, the page of a run has a single line for the others.
 const MAX_LINES: usize = 4;
 /// If there are more chains than this, the others are only counted.
@@ -22,29 +19,34 @@ const MIN_STEADY: f64 = 0.01;
 /// If there are more roots than this, the others are only in the JSON.
 const MAX_ROOTS: usize = 4;
 
-/// The complete explanation.
+/// [`explanation_document`] for the terminal.
 pub fn explanation(it: &Explanation, style: &Style) -> String {
+    explanation_document(it).page(style)
+}
+
+/// The complete explanation.
+pub fn explanation_document(it: &Explanation) -> Document {
     let bursts = match it.bursts.len() {
         0 => "no burst of failures".to_owned(),
         1 => "one burst of failures".to_owned(),
         n => format!("{n} bursts of failures"),
     };
-    Page::write(style, |page| {
-        page.line(Tone::Heading, 0, &format!("{}: {bursts}", it.model));
+    Document::write(|doc| {
+        doc.title(&format!("{}: {bursts}", it.model));
         let is_doubt = |one: &&Finding| one.kind == FindingKind::Doubt;
         let (doubts, findings): (Vec<_>, Vec<_>) = it.findings.iter().partition(is_doubt);
-        doubts.iter().for_each(|one| page.warning(&one.words));
-        it.bursts.iter().for_each(|one| burst(one, page));
+        doubts.iter().for_each(|one| doc.warning(&one.words));
+        it.bursts.iter().for_each(|one| burst(one, doc));
         for one in findings {
-            page.heading(&one.at);
-            entry("problem", &one.words, Tone::Bad, page);
+            doc.heading(&one.at);
+            doc.entry("problem", Tone::Bad, &one.words);
         }
-        page.blank();
+        doc.gap();
         for (tone, text) in remarks(it) {
-            page.paragraph(tone, 2, &text);
+            doc.paragraph(tone, 2, &text);
         }
         if let Some(search) = &it.search {
-            super::cures::write(&it.cures, search, page);
+            super::cures::write(&it.cures, search, doc);
         }
     })
 }
@@ -92,14 +94,14 @@ pub(crate) fn title(burst: &Burst) -> String {
 }
 
 /// One line for each burst and for each finding, in the page of a run.
-pub(super) fn write(it: &Explanation, folder: Option<&str>, page: &mut Page) {
+pub(super) fn write(it: &Explanation, folder: Option<&str>, doc: &mut Document) {
     let (failed, all) = (it.background.failed, it.background.requests);
     let is_steady = ratio(failed, all) >= MIN_STEADY;
     match (it.bursts.is_empty() && !is_steady, &it.degraded) {
-        (false, _) => page.heading("Why requests failed"),
-        (true, Some(_)) => page.heading("Why answers were degraded"),
+        (false, _) => doc.heading("Why requests failed"),
+        (true, Some(_)) => doc.heading("Why answers were degraded"),
         (true, None) if it.findings.is_empty() => return,
-        (true, None) => page.heading("What is wrong"),
+        (true, None) => doc.heading("What is wrong"),
     }
     for burst in it.bursts.iter().take(MAX_LINES) {
         let time = span(burst.from_s, burst.to_s);
@@ -110,20 +112,20 @@ pub(super) fn write(it: &Explanation, folder: Option<&str>, page: &mut Page) {
         } else {
             ""
         };
-        page.paragraph(
+        doc.paragraph(
             Tone::Plain,
             2,
             &format!("{time} {causes}: {failures}{warmup}"),
         );
     }
     if is_steady {
-        page.paragraph(Tone::Plain, 2, &background(it));
+        doc.paragraph(Tone::Plain, 2, &background(it));
     }
     if let Some(answers) = &it.degraded {
-        page.paragraph(Tone::Plain, 2, &degraded(answers));
+        doc.paragraph(Tone::Plain, 2, &degraded(answers));
     }
     for finding in it.findings.iter().take(MAX_LINES) {
-        page.item(Tone::Warning, 2, &format!("! {}", finding.words));
+        doc.item(Tone::Warning, 2, &format!("! {}", finding.words));
     }
     let counts = [it.bursts.len(), it.findings.len()];
     let more = match counts
@@ -138,77 +140,48 @@ pub(super) fn write(it: &Explanation, folder: Option<&str>, page: &mut Page) {
     let command = format!("stormglass explain {}", folder.unwrap_or("DIR"));
     if command.matches(' ').count() == 2 {
         let text = format!("{more}{command} shows the causes, and what to change");
-        return page.paragraph(Tone::Faint, 2, &text);
+        return doc.paragraph(Tone::Faint, 2, &text);
     }
     // The command must not be wrapped within a name that contains spaces, as users copy it.
     let text = format!("{more}to see the causes and what to change, run");
-    page.paragraph(Tone::Faint, 2, &text);
-    page.line(Tone::Faint, 2, &command);
+    doc.paragraph(Tone::Faint, 2, &text);
+    doc.text(Role::Command, Tone::Faint, 2, &command);
 }
 
-fn burst(burst: &Burst, page: &mut Page) {
-    page.heading(&title(burst));
+fn burst(burst: &Burst, doc: &mut Document) {
+    doc.heading(&title(burst));
     for (at, root) in burst.roots.iter().take(MAX_ROOTS).enumerate() {
         let (name, tone) = [("cause", Tone::Bad), ("also", Tone::Plain)][at.min(1)];
-        entry(name, &origin(root, burst.failed), tone, page);
+        doc.entry(name, tone, &origin(root, burst.failed));
     }
     if let Some(after) = burst.root_to_user_s {
-        entry("onset", &onset(after), Tone::Plain, page);
+        doc.entry("onset", Tone::Plain, &onset(after));
     }
     if let Some(root) = burst.roots.first() {
-        entry("path", &root.label, Tone::Plain, page);
-        burst.path.iter().for_each(|one| step(one, page));
+        doc.entry("path", Tone::Plain, &root.label);
+        for step in &burst.path {
+            let role = Role::Step(count(step.failed), step.note.clone().unwrap_or_default());
+            doc.text(role, Tone::Plain, 2, &step.words);
+        }
     }
     let affected = burst.impact.iter().map(|hit| {
         let (worst, since) = (percent(hit.worst), clock(hit.from_s));
         format!("{} {worst} ({since})", hit.name)
     });
     let affected = Vec::from_iter(affected).join(", ");
-    entry("affected", &affected, Tone::Plain, page);
-    entry("peak", &worst(&burst.peak), Tone::Plain, page);
-    entry("end", &ended(burst), Tone::Plain, page);
+    doc.entry("affected", Tone::Plain, &affected);
+    doc.entry("peak", Tone::Plain, &worst(&burst.peak));
+    doc.entry("end", Tone::Plain, &ended(burst));
     let several = burst.workloads.len() > 1;
     let (chains, rest) = burst.chains.split_at(MAX_CHAINS.min(burst.chains.len()));
     for (at, chain) in chains.iter().enumerate() {
         let workload = if several { &chain.workload } else { "" };
         let text = format!("{} × {workload} {}", count(chain.failed), chain.words);
-        entry(
-            if at == 0 { "chains" } else { "" },
-            &text,
-            Tone::Plain,
-            page,
-        );
+        doc.entry(if at == 0 { "chains" } else { "" }, Tone::Plain, &text);
     }
     if let rest @ 1.. = rest.iter().map(|chain| chain.failed).sum::<u64>() {
         let text = format!("{} for other reasons: --format json lists all", count(rest));
-        entry("", &text, Tone::Faint, page);
-    }
-}
-
-/// A step on the path from the cause to the user, with its count at the right.
-fn step(step: &PathStep, page: &mut Page) {
-    let (arrow, number) = (page.style.printable("→ "), count(step.failed));
-    let indent = 2 + INDENT + arrow.width();
-    let taken = indent + 2 + number.width();
-    for (at, line) in page.wrapped(taken, &step.words).iter().enumerate() {
-        let gap = " ".repeat((page.style.columns() + 2).saturating_sub(taken + line.width()));
-        let first = format!("{arrow}{line}{gap}{number}");
-        match at {
-            0 => page.line(Tone::Plain, 2 + INDENT, &first),
-            _ => page.line(Tone::Plain, indent, line),
-        }
-    }
-    for line in page.wrapped(taken, step.note.as_deref().unwrap_or_default()) {
-        page.line(Tone::Faint, indent, &line);
-    }
-}
-
-/// A name at the left, and text beside it; nothing if the text is empty.
-pub(super) fn entry(name: &str, text: &str, tone: Tone, page: &mut Page) {
-    for (at, line) in page.wrapped(INDENT + 2, text).iter().enumerate() {
-        let name = if at == 0 { name } else { "" };
-        let name = page.style.paint(Tone::Faint, &format!("{name:INDENT$}"));
-        page.line(Tone::Plain, 2, &(name + &page.style.paint(tone, line)));
+        doc.entry("", Tone::Faint, &text);
     }
 }
 

@@ -13,14 +13,15 @@ mod timeline;
 pub(crate) mod verdict;
 mod workloads;
 
+use crate::document::{Document, WIDE};
 use crate::page::Page;
 use crate::style::{Style, Tone};
 use crate::units::{count, plural, seconds};
 use study::record::{RunRecord, Violation, Withheld};
 
 pub use cures::cure_files;
-pub use explain::explanation;
-pub use replay::replay;
+pub use explain::{explanation, explanation_document};
+pub use replay::{replay, replay_document};
 
 /// If there are more broken invariants than this, the others are only counted.
 const MAX_VIOLATIONS: usize = 5;
@@ -33,28 +34,43 @@ pub fn page(record: &RunRecord, style: &Style) -> String {
 
 /// [`page`] for a run whose files are written to a folder, which is shown as a shell accepts it.
 pub fn page_in(record: &RunRecord, folder: Option<&str>, style: &Style) -> String {
-    Page::write(style, |page| {
-        verdict::write(record, page);
-        warnings(record, page);
-        crate::assumptions::write(record.assumptions.as_ref(), page);
-        explain::write(&study::explain::explain(record), folder, page);
-        workloads::write(record, page);
-        timeline::write(record, page);
-        components::services(&record.services, page);
-        exhausted::write(record, page);
-        components::nodes(&record.nodes, page);
-        components::stores(&record.stores, page);
-        orders::write(record.orders.as_ref(), page);
-        components::queues(&record.queues, page);
-        components::queue_workloads(&record.queue_workloads, page);
-        components::transactions(&record.transactions, page);
-        components::groups(&record.groups, page);
-        deployments::write(&record.deployments, page);
-        components::calls(&record.calls, page);
-        components::bulkheads(&record.calls, page);
-        components::pools(&record.pools, page);
-        components::discovery(&record.discovery, page);
-        facts(record, page);
+    layout(record, folder, style).page(style)
+}
+
+/// What [`page`] shows, as a document.
+pub fn document(record: &RunRecord) -> Document {
+    document_in(record, None)
+}
+
+/// What [`page_in`] shows, as a document.
+pub fn document_in(record: &RunRecord, folder: Option<&str>) -> Document {
+    layout(record, folder, &WIDE)
+}
+
+/// The style is for the sparklines, and for the length of names in the verdict.
+fn layout(record: &RunRecord, folder: Option<&str>, style: &Style) -> Document {
+    Document::write(|doc| {
+        verdict::write(record, style, doc);
+        warnings(record, doc);
+        crate::assumptions::write(record.assumptions.as_ref(), doc);
+        explain::write(&study::explain::explain(record), folder, doc);
+        workloads::write(record, doc);
+        timeline::write(record, style, doc);
+        components::services(&record.services, doc);
+        exhausted::write(record, doc);
+        components::nodes(&record.nodes, doc);
+        components::stores(&record.stores, doc);
+        orders::write(record.orders.as_ref(), doc);
+        components::queues(&record.queues, doc);
+        components::queue_workloads(&record.queue_workloads, doc);
+        components::transactions(&record.transactions, doc);
+        components::groups(&record.groups, doc);
+        deployments::write(&record.deployments, doc);
+        components::calls(&record.calls, doc);
+        components::bulkheads(&record.calls, doc);
+        components::pools(&record.pools, doc);
+        components::discovery(&record.discovery, doc);
+        facts(record, doc);
     })
 }
 
@@ -86,21 +102,21 @@ pub fn files(folder: &str, names: &[String], style: &Style) -> String {
     })
 }
 
-fn warnings(record: &RunRecord, page: &mut Page) {
+fn warnings(record: &RunRecord, doc: &mut Document) {
     if let Some(reason) = &record.stopped {
-        page.warning(&format!(
+        doc.warning(&format!(
             "cut short: {reason}; the results below are partial"
         ));
     }
     let broken = &record.violations;
     for one in broken.iter().take(MAX_VIOLATIONS) {
-        page.item(Tone::Bad, 0, &violation(one));
+        doc.item(Tone::Bad, 0, &violation(one));
     }
-    page.more(broken.len(), MAX_VIOLATIONS, "broken invariants");
-    record.warnings.iter().for_each(|text| page.warning(text));
+    doc.more(broken.len(), MAX_VIOLATIONS, "broken invariants");
+    record.warnings.iter().for_each(|text| doc.warning(text));
     for (name, workload) in &record.workloads {
         if workload.count("issued") == 0 {
-            page.warning(&format!("{name} issued no request after the warm-up"));
+            doc.warning(&format!("{name} issued no request after the warm-up"));
         }
     }
 }
@@ -116,8 +132,8 @@ pub(crate) fn violation(violation: &Violation) -> String {
     )
 }
 
-fn facts(record: &RunRecord, page: &mut Page) {
-    page.heading("Run");
+fn facts(record: &RunRecord, doc: &mut Document) {
+    doc.heading("Run");
     let times = plural(record.replications.into(), "replication");
     let warmup = if record.warmup_s > 0.0 {
         format!(" (warm-up {})", seconds(record.warmup_s))
@@ -133,7 +149,7 @@ fn facts(record: &RunRecord, page: &mut Page) {
         seconds(record.wall_s),
         record.fingerprint,
     );
-    page.paragraph(Tone::Plain, 2, &text);
+    doc.paragraph(Tone::Plain, 2, &text);
     let text = match &record.within_run {
         _ if record.replications > 1 => {
             "± is half of the 95 % interval over replications; an objective is unclear when the \
@@ -148,7 +164,7 @@ fn facts(record: &RunRecord, page: &mut Page) {
         ),
         None => return,
     };
-    page.paragraph(Tone::Faint, 2, &text);
+    doc.paragraph(Tone::Faint, 2, &text);
     let is_withheld = |why| {
         record
             .metrics
@@ -156,14 +172,14 @@ fn facts(record: &RunRecord, page: &mut Page) {
             .any(|metric| metric.withheld == Some(why))
     };
     if is_withheld(Withheld::FewRequests) {
-        page.paragraph(
+        doc.paragraph(
             Tone::Faint,
             2,
             "a percentile has no ± if too few requests are above it",
         );
     }
     if is_withheld(Withheld::RareFault) {
-        page.paragraph(
+        doc.paragraph(
             Tone::Faint,
             2,
             "a figure has no ± if a fault that changes it struck too seldom",

@@ -1,8 +1,7 @@
 //! The page's table of orders: the states in which they ended, the best first.
 
-use crate::page::Page;
+use crate::document::{Document, Table};
 use crate::style::Tone;
-use crate::table::Table;
 use crate::units::{count, percent};
 use study::record::Entry;
 
@@ -46,7 +45,7 @@ pub(crate) fn wrong(orders: &Entry) -> Option<String> {
 }
 
 /// A row for each state in which orders ended.
-pub(super) fn write(orders: Option<&Entry>, page: &mut Page) {
+pub(super) fn write(orders: Option<&Entry>, doc: &mut Document) {
     let Some(orders) = orders else {
         return;
     };
@@ -58,7 +57,8 @@ pub(super) fn write(orders: Option<&Entry>, page: &mut Page) {
         })
         .column("share", |(state, ..)| share(state))
         .column("", |(.., meaning)| meaning.to_string())
-        .section("Orders", page);
+        .about("meaning")
+        .section("Orders", doc);
 }
 
 #[cfg(test)]
@@ -78,7 +78,7 @@ mod tests {
             ("lost", 7.into()),
             ("stuck", 0.into()),
         ]);
-        let page = Page::write(&Style::default(), |page| write(Some(&orders), page));
+        let page = Document::write(|doc| write(Some(&orders), doc)).page(&Style::default());
         assert!(
             page.lines().all(|line| line.chars().count() <= 80),
             "{page}"

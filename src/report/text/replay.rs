@@ -1,13 +1,18 @@
 //! The page of a replay: the events that led to a point of one replication.
 
 use super::violation;
-use crate::page::Page;
+use crate::document::Document;
 use crate::style::{Style, Tone};
 use crate::units::count;
 use study::Replay;
 
-/// The events that led to a point of one replication.
+/// [`replay_document`] for the terminal.
 pub fn replay(replay: &Replay, style: &Style) -> String {
+    replay_document(replay).page(style)
+}
+
+/// The events that led to a point of one replication.
+pub fn replay_document(replay: &Replay) -> Document {
     let title = format!(
         "{} · seed {}, replication {} · after event {} at {:.9} s",
         replay.model,
@@ -16,24 +21,24 @@ pub fn replay(replay: &Replay, style: &Style) -> String {
         count(replay.event),
         replay.at_s,
     );
-    Page::write(style, |page| {
-        page.item(Tone::Heading, 0, &title);
+    Document::write(|doc| {
+        doc.title(&title);
         if replay.ended_before {
-            page.warning("the run ended before the requested event");
+            doc.warning("the run ended before the requested event");
         }
-        page.heading("What happened last");
+        doc.heading("What happened last");
         if replay.facts.is_empty() {
-            page.line(Tone::Plain, 2, "nothing");
+            doc.paragraph(Tone::Plain, 2, "nothing");
         }
         for (at, what) in &replay.facts {
-            page.item(Tone::Plain, 0, &format!("{at:.9} s {what}"));
+            doc.item(Tone::Plain, 0, &format!("{at:.9} s {what}"));
         }
-        page.heading("Invariants");
+        doc.heading("Invariants");
         for found in &replay.violations {
-            page.item(Tone::Bad, 0, &violation(found));
+            doc.item(Tone::Bad, 0, &violation(found));
         }
         if replay.violations.is_empty() {
-            page.line(Tone::Plain, 2, "none was broken so far");
+            doc.paragraph(Tone::Plain, 2, "none was broken so far");
         }
     })
 }

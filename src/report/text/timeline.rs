@@ -2,6 +2,7 @@
 //! queue, concurrency limits that change, and where the faults were.
 
 use crate::availability;
+use crate::document::Document;
 use crate::page::Page;
 use crate::shorten::shorten;
 use crate::sparkline::{Fold, fold, line, mark};
@@ -73,15 +74,20 @@ impl Layout {
     }
 }
 
-pub(super) fn write(record: &RunRecord, page: &mut Page) {
+pub(super) fn write(record: &RunRecord, style: &Style, doc: &mut Document) {
     let series = &record.series;
     let windows = series.workloads.values().map(|w| w.goodput.len()).max();
     let Some(windows) = windows.filter(|n| *n > 1 && series.window_s > 0.0) else {
         return;
     };
+    doc.heading("Over time");
+    doc.drawing(style, |page| draw(record, windows, page));
+}
+
+fn draw(record: &RunRecord, windows: usize, page: &mut Page) {
+    let series = &record.series;
     let total = windows as f64 * series.window_s;
     let layout = Layout::of(&page.style, windows);
-    page.heading("Over time");
     let ruler = format!(
         "0 s {:>1$}",
         seconds(total),

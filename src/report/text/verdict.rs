@@ -2,20 +2,19 @@
 
 use super::orders;
 use crate::assumptions::DEPENDS;
-use crate::page::Page;
+use crate::document::{Document, Role};
 use crate::shorten::distinct;
-use crate::style::{Tone, verdict_mark};
+use crate::style::{Style, Tone, verdict_mark};
 use crate::units::{self, count, figure, percent, seconds, three_digits};
 use std::collections::BTreeMap;
 use study::Unit;
 use study::objectives::Verdict;
 use study::record::{Budget, Entry, Harm, ObjectiveRecord, RunRecord};
-use unicode_width::UnicodeWidthStr;
 
 /// If more objectives than this are met, or unclear, the others are only counted.
 const MAX_LINES: usize = 8;
 
-pub(super) fn write(record: &RunRecord, page: &mut Page) {
+pub(super) fn write(record: &RunRecord, style: &Style, doc: &mut Document) {
     let (idle, judged): (Vec<&ObjectiveRecord>, Vec<&ObjectiveRecord>) =
         stated(record).partition(|o| is_without_data(record, o));
     let with = |verdict| Vec::from_iter(judged.iter().copied().filter(|o| o.verdict() == verdict));
@@ -23,11 +22,11 @@ pub(super) fn write(record: &RunRecord, page: &mut Page) {
     let (words, tone) = headline(record);
     let sign = tone.sign();
     let headline = format!("{sign} {}: {words}{}", record.model, caveat(record));
-    page.paragraph(tone, 0, &headline);
+    doc.text(Role::Title, tone, 0, &headline);
     for (objective, text) in harms(record) {
         let tone = mark(objective).1;
-        page.item(tone, 2, &format!("{} {text}", tone.sign()));
-        page.paragraph(
+        doc.item(tone, 2, &format!("{} {text}", tone.sign()));
+        doc.paragraph(
             Tone::Faint,
             4,
             objective.doubt.as_deref().unwrap_or_default(),
@@ -41,10 +40,10 @@ pub(super) fn write(record: &RunRecord, page: &mut Page) {
     ]
     .concat();
     let names: Vec<String> = shown.iter().map(|o| o.workload.clone()).collect();
-    let names = distinct(&names, page.style.columns() / 2, &page.style);
+    let names = distinct(&names, style.columns() / 2, style);
     let width = if unclear.is_empty() { 9 } else { 10 };
     for (at, (objective, name)) in shown.iter().zip(names).enumerate() {
-        line(objective, &name, width, page);
+        line(objective, &name, width, doc);
         // Lines with the same reason share it, below the last of them.
         let is_last = shown
             .get(at + 1)
@@ -54,21 +53,21 @@ pub(super) fn write(record: &RunRecord, page: &mut Page) {
             .as_ref()
             .filter(|_| is_last && record.stopped.is_none())
         {
-            page.paragraph(Tone::Faint, 4, doubt);
+            doc.paragraph(Tone::Faint, 4, doubt);
         }
     }
     if !idle.is_empty() {
         let mut names: Vec<&str> = idle.iter().map(|o| &*o.workload).collect();
         names.dedup();
         let text = format!("· no requests to judge: {}", names.join(", "));
-        page.item(Tone::Plain, 2, &text);
+        doc.item(Tone::Plain, 2, &text);
     }
-    degraded(record, page);
+    degraded(record, doc);
     if let Some(text) = allowed_wrong_orders(record) {
-        page.item(Tone::Warning, 2, &format!("! {text}"));
+        doc.item(Tone::Warning, 2, &format!("! {text}"));
     }
-    page.more(unclear.len(), MAX_LINES, "unclear");
-    page.more(met.len(), MAX_LINES, "met");
+    doc.more(unclear.len(), MAX_LINES, "unclear");
+    doc.more(met.len(), MAX_LINES, "met");
 }
 
 /// The objectives that the model states.
@@ -183,19 +182,13 @@ pub(crate) fn is_without_data(record: &RunRecord, objective: &ObjectiveRecord) -
         && workload.is_some_and(|workload| workload.count("issued") == 0)
 }
 
-fn line(objective: &ObjectiveRecord, workload: &str, width: usize, page: &mut Page) {
+fn line(objective: &ObjectiveRecord, workload: &str, width: usize, doc: &mut Document) {
     let (mark, tone) = mark(objective);
     let [name, measured, target] = [name, measured, target].map(|words| words(objective));
     let text = format!("{workload} {name} {measured} (target {target})");
-    let mark = page.style.printable(&format!("{mark:width$}"));
-    for (at, line) in page.wrapped(2 + mark.width(), &text).iter().enumerate() {
-        match at {
-            0 => page.line(Tone::Plain, 2, &(page.style.paint(tone, &mark) + line)),
-            _ => page.line(Tone::Plain, 4, line),
-        }
-    }
+    doc.text(Role::Marked(format!("{mark:width$}")), tone, 2, &text);
     if let Some(budget) = &objective.budget {
-        page.paragraph(Tone::Faint, 4, &spent(budget));
+        doc.paragraph(Tone::Faint, 4, &spent(budget));
     }
 }
 
@@ -255,7 +248,7 @@ pub(crate) fn spent(budget: &Budget) -> String {
 }
 
 /// Workloads with degraded answers, unless an objective above mentions them.
-fn degraded(record: &RunRecord, page: &mut Page) {
+fn degraded(record: &RunRecord, doc: &mut Document) {
     for (name, workload) in &record.workloads {
         let is_shown = |o: &ObjectiveRecord| o.workload == *name && o.unit() == Unit::Ratio;
         let degraded = workload.count("degraded");
@@ -265,6 +258,6 @@ fn degraded(record: &RunRecord, page: &mut Page) {
         let ended = workload.count("succeeded") + workload.failed();
         let share = degraded as f64 / ended as f64;
         let text = format!("! {name}: {} of the answers are degraded", percent(share));
-        page.item(Tone::Warning, 2, &text);
+        doc.item(Tone::Warning, 2, &text);
     }
 }

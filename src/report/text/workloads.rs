@@ -1,13 +1,13 @@
 //! The page's tables of workloads: their requests, and their latency.
 
 use super::columns::{counts, failures, table};
+use crate::document::Document;
 use crate::interval::with_interval;
-use crate::page::Page;
 use crate::units::{NOTHING, count, figure, percent};
 use study::Unit;
 use study::record::{Entry, Estimate, RunRecord};
 
-pub(super) fn write(record: &RunRecord, page: &mut Page) {
+pub(super) fn write(record: &RunRecord, doc: &mut Document) {
     if record.workloads.is_empty() {
         return;
     }
@@ -23,8 +23,8 @@ pub(super) fn write(record: &RunRecord, page: &mut Page) {
             }
             failures(w).into_iter().chain(in_flight).chain(hurt_keys(w))
         })
-        .section("Workloads", page);
-    page.blank();
+        .section("Workloads", doc);
+    doc.gap();
 
     let columns = [
         ("throughput", "throughput", Unit::PerSecond),
@@ -41,7 +41,7 @@ pub(super) fn write(record: &RunRecord, page: &mut Page) {
         full = full.column(heading, |(name, _)| of(name).concat());
     }
     // Intervals are shown if there is room; the files always have them.
-    if full.fits(&page.style) { full } else { short }.write(page);
+    full.or(short).write(doc);
 }
 
 /// `keys hurt: 46 %, down: 3.6 %`.

@@ -10,7 +10,7 @@ mod rows;
 mod summary;
 
 use crate::File;
-pub use page::trace_page;
+pub use page::{trace_document, trace_page};
 use study::trace::record::Traces;
 
 /// The traces in the two formats that other tools read.

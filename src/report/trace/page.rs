@@ -4,6 +4,7 @@
 use super::bars::{TimeAxis, letter};
 use super::rows::{Activity, Row, folded, rows};
 use super::summary::{chosen_from, headline, ms, where_it_went};
+use crate::document::{Document, WIDE};
 use crate::page::Page;
 use crate::shorten::shorten;
 use crate::style::{Style, Tone};
@@ -19,24 +20,30 @@ const LABEL_SHARE: usize = 40;
 
 /// The page: how the requests were chosen, then each request.
 pub fn trace_page(traces: &Traces, style: &Style) -> String {
-    Page::write(style, |page| write(traces, page))
+    Document::write(|doc| write(traces, style, doc)).page(style)
 }
 
-fn write(traces: &Traces, page: &mut Page) {
+/// What [`trace_page`] shows, as a document.
+pub fn trace_document(traces: &Traces) -> Document {
+    Document::write(|doc| write(traces, &WIDE, doc))
+}
+
+/// The style is for the waterfalls.
+fn write(traces: &Traces, style: &Style, doc: &mut Document) {
     let title = format!(
         "{} · seed {}, replication {} · fingerprint {}",
         traces.model, traces.seed, traces.replication, traces.fingerprint
     );
-    page.paragraph(Tone::Heading, 0, &title);
+    doc.title(&title);
     if let Some(stopped) = &traces.stopped {
-        page.paragraph(Tone::Warning, 0, &format!("! {stopped}"));
+        doc.warning(stopped);
     }
     for line in chosen_from(traces) {
-        page.paragraph(Tone::Plain, INDENT, &line);
+        doc.paragraph(Tone::Plain, INDENT, &line);
     }
     if traces.traces.is_empty() {
         let none = "there is no request to show: none ended after warm-up, or none was requested";
-        page.paragraph(Tone::Warning, INDENT, none);
+        doc.paragraph(Tone::Warning, INDENT, none);
         return;
     }
     let (mut slowest, mut failed) = (0, 0);
@@ -46,15 +53,16 @@ fn write(traces: &Traces, page: &mut Page) {
             Chosen::Failed => &mut failed,
         };
         *rank += 1;
-        page.blank();
-        page.paragraph(Tone::Heading, 0, &headline(trace, *rank));
-        page.paragraph(Tone::Plain, INDENT, &where_it_went(trace));
-        waterfall(trace, page);
+        doc.heading(&headline(trace, *rank));
+        doc.paragraph(Tone::Plain, INDENT, &where_it_went(trace));
+        doc.drawing(style, |page| waterfall(trace, page));
     }
-    page.blank();
-    for line in legend(traces, &page.style) {
-        page.line(Tone::Faint, INDENT, &line);
-    }
+    doc.gap();
+    doc.drawing(style, |page| {
+        for line in legend(traces, style) {
+            page.line(Tone::Faint, INDENT, &line);
+        }
+    });
 }
 
 fn waterfall(trace: &Trace, page: &mut Page) {

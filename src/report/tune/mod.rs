@@ -1,70 +1,91 @@
-//! The best setting as a page for the terminal, and as files.
+//! The best setting as a document, and as files.
 
 pub(crate) mod words;
 
 use crate::chart::{self, Chart};
 use crate::columns::{Cells, DataTable};
-use crate::page::Page;
-use crate::size::patch_file;
-use crate::style::{Style, Tone};
-use crate::table::Table;
-use crate::{Error, File};
+use crate::document::{Cell, Document, Media, Table};
+use crate::size::{patch_file, to_try};
+use crate::style::{Style, verdict_mark};
+use crate::{About, Error, File};
 use study::tune::{Tested, Tune};
 use words::{advice, best_heading, details, facts, headline, names, title, value, warnings};
 
-/// The answer, its difference to today's setting, and how to apply it.
+/// [`tune_document`] for the terminal.
 pub fn tune_page(record: &Tune, style: &Style) -> String {
-    Page::write(style, |page| {
-        page.heading(&title(record));
-        let (tone, headline) = headline(record);
-        page.item(tone, 2, &format!("{} {headline}", tone.sign()));
-        for line in details(record) {
-            page.item(Tone::Plain, 4, &line);
-        }
-        page.blank();
+    tune_document(record).page(style)
+}
+
+/// [`tune_document`] as a report.
+pub fn tune_html(record: &Tune, about: &About) -> String {
+    tune_document(record).html(about)
+}
+
+/// The answer, its difference to today's setting, the front, and how to apply it.
+pub fn tune_document(record: &Tune) -> Document {
+    Document::write(|doc| {
+        doc.title(&title(record));
+        doc.verdict(headline(record), &details(record));
+        doc.html_section("goals", "Goals");
+        doc.pictures(chart::of_tune(record));
+        doc.html_section("setting", "Setting");
+        doc.gap();
         let best = |at: usize| record.best.as_ref()?.labels[at].clone();
         Table::of(record.paths.iter().enumerate())
+            .id("values")
             .column("", |(_, it)| it.path.clone())
+            .about("path")
             .column("today", |(at, _)| record.today.labels[at].clone())
             .column(best_heading(record), |(at, _)| best(at))
-            .write(page);
-        front(record).section("Front", page);
-        if let Some(command) = &advice(record).command {
-            page.heading("To try it");
-            // One line, so that it can be copied.
-            page.line(Tone::Plain, 2, &style.printable(command));
+            .detail("bound of the space", |(_, it)| {
+                it.bound.map(|bound| bound.name().to_owned())
+            })
+            .write(doc);
+        if !record.front.is_empty() {
+            doc.section("front", "Front");
+            table(record, &record.front, "balanced")
+                .id("of-front")
+                .write(doc);
         }
-        page.blank();
-        page.paragraph(Tone::Faint, 0, &facts(record));
-        page.warnings(&warnings(record));
+        to_try(advice(record), doc);
+        doc.only(Media::HTML, |doc| {
+            doc.section("tried", "Tried");
+            doc.note("The figures of the search, which favour the luckiest settings.");
+            table(record, &record.tried, best_heading(record))
+                .id("of-search")
+                .write(doc);
+        });
+        doc.facts(&facts(record));
+        doc.violations(record.violations);
+        doc.warnings(&warnings(record));
     })
 }
 
-/// Only the paths that differ have a column.
-fn front(record: &Tune) -> Table<(usize, &Tested)> {
-    let name = |(at, it): (usize, &Tested)| {
-        if record
-            .best
-            .as_ref()
-            .is_some_and(|best| best.settings == it.settings)
-        {
-            "balanced".to_owned()
-        } else {
-            (at + 1).to_string()
-        }
+/// A numbered row for each setting; the best one has a name. A summary has only the paths that differ.
+fn table<'a>(record: &Tune, settings: &'a [Tested], best: &str) -> Table<(usize, &'a Tested)> {
+    let name = |(at, tested): (usize, &Tested)| match &record.best {
+        Some(it) if it.settings == tested.settings => best.to_owned(),
+        _ => (at + 1).to_string(),
     };
     let heading = |name: &str| name.replace('.', ".\n");
-    let mut table = Table::of(record.front.iter().enumerate()).column("", name);
+    let mut table = Table::of(settings.iter().enumerate())
+        .column("", name)
+        .about("setting");
     for (at, goal) in record.goals.iter().enumerate() {
-        table = table.column(&heading(&goal.name), |(_, it)| value(record, it, at));
+        table = table.column(&heading(&goal.name), |(_, tested)| {
+            Cell::from(value(record, tested, at)).sorted_by(tested.goals[at].mean)
+        });
     }
     for (at, name) in names(record).iter().enumerate() {
-        let mut labels = record.front.iter().map(|it| &it.labels[at]);
-        if labels.any(|label| *label != record.front[0].labels[at]) {
-            table = table.column(&heading(name), |(_, it)| it.labels[at].clone());
-        }
+        let differs = settings
+            .iter()
+            .any(|it| it.labels[at] != settings[0].labels[at]);
+        let media = Media::in_summary_if(differs);
+        table = table.column_in(media, &heading(name), |(_, it)| it.labels[at].clone());
     }
     table
+        .detail("objectives", |(_, it)| verdict_mark(Some(it.verdict)))
+        .detail("replications", |(_, it)| Cell::count(it.replications))
 }
 
 /// The patch, the tables and the charts.

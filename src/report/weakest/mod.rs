@@ -1,4 +1,4 @@
-//! The smallest sets of faults that hurt, as a page for the terminal and as files.
+//! The smallest sets of faults that hurt, as a document and as files.
 
 mod words;
 
@@ -6,62 +6,115 @@ pub(crate) use words::*;
 
 use crate::chart::{self, Chart};
 use crate::columns::{Cells, DataTable};
-use crate::page::Page;
-use crate::style::{Style, Tone};
-use crate::table::Table;
+use crate::document::{Cell, Document, Media, Table};
+use crate::style::Style;
 use crate::units::percent;
-use crate::{Error, File};
+use crate::{About, Error, File};
 use study::weakest::{Weakest, WeakestOutcome};
 
-/// The number of rows on the page, and of those with details.
+/// The number of rows in a summary, and of those with details.
 const ROWS: usize = 15;
 const DETAILED: usize = 5;
 
-/// The ranking, the causes of the worst, and how sure it is.
+/// [`weakest_document`] for the terminal.
 pub fn weakest_page(record: &Weakest, style: &Style) -> String {
-    Page::write(style, |page| {
-        page.heading(&title(record));
-        let (tone, headline) = headline(record);
-        page.item(tone, 2, &format!("{} {headline}", tone.sign()));
-        let groups = record.groups();
+    weakest_document(record).page(style)
+}
+
+/// [`weakest_document`] as a report.
+pub fn weakest_html(record: &Weakest, about: &About) -> String {
+    weakest_document(record).html(about)
+}
+
+/// The ranking, the causes of the worst, and how sure it is.
+pub fn weakest_document(record: &Weakest) -> Document {
+    let groups = record.groups();
+    let groups = Vec::from_iter(groups.iter().map(|group| Group(group)));
+    Document::write(|doc| {
+        doc.title(&title(record));
+        doc.verdict(headline(record), &[]);
         if !groups.is_empty() {
-            page.blank();
-            Table::of(groups.iter().take(ROWS).map(|group| Group(group)))
-                .column("", |group| group.name())
-                .column("loss", |group| percent(group.first().loss))
-                .column("times\na year", |group| few_digits(group.times_per_year()))
-                .column("bad min\na year", |group| few_digits(group.minutes()))
-                .column("of the\nbudget", |group| {
-                    (group.share_in_words(), group.tone())
-                })
-                .with_whole_names()
-                .narrowed(&["times\na year", "loss"], style)
-                .write(page);
-            page.more(groups.len(), ROWS, "in the report and the CSV file");
-        }
-        for group in groups.iter().take(DETAILED).map(|group| Group(group)) {
-            page.heading(&group.name());
-            for line in group.details(record) {
-                page.item(Tone::Plain, 2, &line);
-            }
+            ranking(record, &groups, doc);
+            causes(record, &groups, doc);
         }
         if record.outcome != WeakestOutcome::MissedWithoutFaults {
+            doc.html_section("limits", "Limits");
             for (heading, lines) in sections(record) {
-                page.heading(heading);
-                for line in lines {
-                    page.item(Tone::Plain, 2, &line);
-                }
+                doc.heading(heading);
+                doc.items(2, &lines);
             }
         }
-        if let Some(scenario) = groups.first().and_then(|group| group[0].scenario.as_ref()) {
-            page.heading("To run the first; scenarios.yaml has all");
-            // One line, so that it can be copied.
-            page.line(Tone::Plain, 2, &style.printable(&scenario.command));
+        if let Some(scenario) = groups.first().and_then(|it| it.first().scenario.as_ref()) {
+            doc.only(Media::SUMMARY, |doc| {
+                doc.heading("To run the first; scenarios.yaml has all");
+                doc.command(&scenario.command);
+            });
         }
-        page.blank();
-        page.paragraph(Tone::Faint, 0, &facts(record));
-        page.warnings(&record.warnings);
+        doc.only(Media::HTML, |doc| inputs(record, doc));
+        doc.facts(&facts(record));
+        doc.violations(record.violations);
+        doc.warnings(&record.warnings);
     })
+}
+
+fn ranking(record: &Weakest, groups: &[Group<'_>], doc: &mut Document) {
+    doc.html_section("ranking", "Ranking");
+    doc.pictures(vec![chart::of_weakest(record)]);
+    doc.gap();
+    Table::of(groups.iter().copied())
+        .id("weaknesses")
+        .column("", Group::name)
+        .about("faults")
+        .column("loss", |it| Cell::number(percent, it.first().loss))
+        .about("requests that fail or are too slow while it lasts")
+        .column("times\na year", |it| {
+            Cell::number(few_digits, it.times_per_year())
+        })
+        .about("with its mirror images")
+        .column("bad min\na year", |it| {
+            Cell::number(few_digits, it.minutes())
+        })
+        .about("minutes of complete outage that cost as much")
+        .column("of the\nbudget", |group| {
+            Cell::from((group.share_in_words(), group.tone())).sorted_by(Some(group.minutes()))
+        })
+        .about("marked above a quarter")
+        .summary_rows(|at, _| at < ROWS)
+        .with_whole_names()
+        .optional(&["times\na year", "loss"])
+        .write(doc);
+    doc.more(groups.len(), ROWS, "in the report and the CSV file");
+}
+
+fn causes(record: &Weakest, groups: &[Group<'_>], doc: &mut Document) {
+    doc.html_section("causes", "Causes");
+    for (at, group) in groups.iter().enumerate() {
+        if at == DETAILED {
+            doc.fold(groups.len() - at);
+        }
+        doc.only(Media::in_summary_if(at < DETAILED), |doc| {
+            doc.heading(&group.name());
+            doc.items(2, &group.details(record));
+        });
+        if let Some(scenario) = &group.first().scenario {
+            doc.only(Media::HTML, |doc| doc.command(&scenario.command));
+        }
+    }
+}
+
+/// The rates of failure, and the scenarios.
+fn inputs(record: &Weakest, doc: &mut Document) {
+    doc.section("rates", "Rates");
+    Table::of(&record.rates)
+        .id("rates-table")
+        .column("key", |rate| rate.key.clone())
+        .column("happens", frequency)
+        .column("from", origin)
+        .write(doc);
+    if let Some(text) = &record.scenarios {
+        doc.section("scenarios", "Scenarios");
+        doc.file("scenarios.yaml", text);
+    }
 }
 
 /// The scenarios, the patch that adds them, the table and the chart.

@@ -1,4 +1,4 @@
-//! The weakest points in words, for the terminal and for HTML.
+//! The weakest points in words.
 
 use crate::capacity::bottleneck;
 use crate::size::measured;

@@ -1,159 +1,66 @@
-//! Tables for the terminal. If a table is too wide, names are shortened; if that is not enough, each row
-//! becomes a paragraph.
+//! A table on the terminal. If it is too wide, names are shortened and optional columns left out; if that is not
+//! enough, each row becomes a paragraph.
 
+use super::Media;
+use super::table::{Cell, Grid};
 use crate::page::Page;
 use crate::shorten::{clean, distinct, shorten};
 use crate::style::{Style, Tone};
-use crate::units::NOTHING;
 use unicode_width::UnicodeWidthStr;
 
 /// Between two columns.
 const GAP: &str = "  ";
 /// Names are not shortened below this length.
 const MIN_NAME: usize = 8;
-
 /// The number of spaces before every line.
 const INDENT: usize = 2;
 
-/// A table with a row for each `R`. Its first column has names; the others have figures, aligned right.
-#[derive(Clone)]
-pub(crate) struct Table<R> {
-    rows: Vec<R>,
-    grid: Grid,
-    /// Names are not shortened below this width to make the table fit.
-    least_name: usize,
-}
-
-#[derive(Clone, Default)]
-struct Grid {
-    /// Each with its heading, which may have several lines.
-    columns: Vec<(String, Vec<Cell>)>,
-    /// A remark below each row; it may be empty, or have several lines.
-    notes: Vec<String>,
-}
-
-#[derive(Clone)]
-pub(crate) struct Cell(String, Tone);
-
-impl<T: Into<String>> From<(T, Tone)> for Cell {
-    fn from((text, tone): (T, Tone)) -> Self {
-        Self(text.into(), tone)
-    }
-}
-
-impl From<String> for Cell {
-    fn from(text: String) -> Self {
-        Self(text, Tone::Plain)
-    }
-}
-
-impl From<Option<String>> for Cell {
-    fn from(text: Option<String>) -> Self {
-        text.unwrap_or_else(|| NOTHING.into()).into()
-    }
-}
-
-impl<R: Copy> Table<R> {
-    /// A table without columns.
-    pub(crate) fn of(rows: impl IntoIterator<Item = R>) -> Self {
-        let (rows, grid) = (rows.into_iter().collect(), Grid::default());
-        Self {
-            rows,
-            grid,
-            least_name: MIN_NAME,
-        }
-        .notes(|_| None)
-    }
-
-    pub(crate) fn column<C: Into<Cell>>(mut self, heading: &str, cell: impl Fn(R) -> C) -> Self {
-        let cells = self.rows.iter().map(|row| cell(*row).into()).collect();
-        self.grid.columns.push((heading.to_owned(), cells));
-        self
-    }
-
-    /// The same table, which fits only if its names do.
-    pub(crate) fn with_whole_names(self) -> Self {
-        Self {
-            least_name: usize::MAX,
-            ..self
-        }
-    }
-
-    /// Sets the remarks below each row.
-    pub(crate) fn notes<N: IntoIterator<Item = String>>(mut self, of: impl Fn(R) -> N) -> Self {
-        let note = |row: &R| Vec::from_iter(of(*row)).join(" · ");
-        self.grid.notes = self.rows.iter().map(note).collect();
-        self
-    }
-
-    /// Removes the columns with these headings, one after the other, until the table fits.
-    pub(crate) fn narrowed(mut self, headings: &[&str], style: &Style) -> Self {
-        for heading in headings {
-            if !self.fits(style) {
-                self.grid.columns.retain(|(own, _)| own != heading);
-            }
-        }
-        self
-    }
-
-    /// Adds a column for the first item, and for the next ones while the table fits. Also returns their number.
-    pub(crate) fn widened<T>(
-        mut self,
-        items: &[T],
-        style: &Style,
-        add: impl Fn(Self, &T) -> Self,
-    ) -> (usize, Self) {
-        for (added, item) in items.iter().enumerate() {
-            self = add(self, item);
-            if added > 0 && !self.fits(style) {
-                self.grid.columns.pop();
-                return (added, self);
-            }
-        }
-        (items.len(), self)
-    }
-
-    /// Whether the table fits if names are shortened as far as possible.
-    pub(crate) fn fits(&self, style: &Style) -> bool {
-        self.fits_with(self.least_name, style)
-    }
-
-    /// Whether the table fits if names are shortened to this width.
-    pub(crate) fn fits_with(&self, name: usize, style: &Style) -> bool {
-        let widths = self.grid.widths(style);
-        INDENT + widths[0].min(name) + figures(&widths) <= style.columns()
-    }
-
-    /// Adds the lines of the table, none wider than the page.
-    pub(crate) fn write(&self, page: &mut Page) {
-        if self.fits(&page.style) {
-            self.grid.lines(page)
-        } else {
-            self.grid.paragraphs(page)
-        }
-    }
-
-    /// Adds the table under a heading, unless it has no rows.
-    pub(crate) fn section(&self, heading: &str, page: &mut Page) {
-        if !self.rows.is_empty() {
-            page.heading(heading);
-            self.write(page);
-        }
-    }
-}
-
 impl Grid {
+    /// Adds the lines of the table, none wider than the page.
+    pub(super) fn write(&self, page: &mut Page) {
+        let (mut grid, style) = (self.part(Media::TERMINAL), page.style);
+        if let Some(narrow) = self.narrow.as_ref().filter(|_| !grid.fits(&style)) {
+            return narrow.write(page);
+        }
+        let all = grid.columns.len();
+        for heading in &self.optional {
+            let last = grid.columns.iter().rposition(|it| it.heading == *heading);
+            if let Some(at) = last.filter(|_| !grid.fits(&style)) {
+                grid.columns.remove(at);
+            }
+        }
+        if grid.fits(&style) {
+            grid.lines(page);
+        } else {
+            grid.paragraphs(page);
+        }
+        if let Some(what) = self.left_out {
+            page.more(all, grid.columns.len(), what);
+        }
+    }
+
+    /// Whether the table fits if names are shortened as far as they may be.
+    pub(super) fn fits(&self, style: &Style) -> bool {
+        let widths = self.widths(style);
+        let name = if self.has_whole_names {
+            widths[0]
+        } else {
+            widths[0].min(MIN_NAME)
+        };
+        INDENT + name + figures(&widths) <= style.columns()
+    }
+
     fn lines(&self, page: &mut Page) {
         let mut widths = self.widths(&page.style);
         widths[0] = widths[0].min(page.style.columns() - INDENT - figures(&widths));
-        let headings = self.columns.iter().map(|(heading, _)| heading.lines());
+        let headings = self.columns.iter().map(|column| column.heading.lines());
         for below in (0..headings.clone().map(Iterator::count).max().unwrap_or(0)).rev() {
             let parts = headings.clone().map(|lines| lines.rev().nth(below));
             let cells = parts.map(|part| (part.unwrap_or_default(), Tone::Faint).into());
             line(&widths, cells, page);
         }
         for (row, name) in self.names(widths[0], &page.style).into_iter().enumerate() {
-            let figures = self.columns[1..].iter().map(|(_, all)| all[row].clone());
+            let figures = self.columns[1..].iter().map(|it| it.cells[row].clone());
             line(&widths, [name].into_iter().chain(figures), page);
             self.note(row, page);
         }
@@ -163,14 +70,15 @@ impl Grid {
     fn paragraphs(&self, page: &mut Page) {
         let style = page.style;
         let room = style.columns() - INDENT - 2;
-        for (row, Cell(name, tone)) in self.names(room + 2, &style).iter().enumerate() {
-            page.line(*tone, INDENT, name);
+        for (row, name) in self.names(room + 2, &style).iter().enumerate() {
+            page.line(name.tone, INDENT, &name.text);
             let (mut parts, mut used) = (Vec::new(), 0);
-            for (heading, cells) in &self.columns[1..] {
+            for column in &self.columns[1..] {
+                let cell = &column.cells[row];
                 // The figure gets up to half of the line, or more if the heading is short.
-                let heading = style.printable(&heading.replace('\n', ""));
+                let heading = style.printable(&column.in_one_line());
                 let most = room.saturating_sub(heading.width() + 1).max(room / 2);
-                let figure = shorten(&style.printable(&cells[row].0), most, &style);
+                let figure = shorten(&style.printable(&cell.text), most, &style);
                 let heading = shorten(&heading, room - 1 - figure.width(), &style);
                 let width = heading.width() + 1 + figure.width();
                 if used > 0 && used + width > room {
@@ -178,7 +86,7 @@ impl Grid {
                     (parts, used) = (Vec::new(), 0);
                 }
                 let heading = style.paint(Tone::Faint, &heading);
-                parts.push(format!("{heading} {}", style.paint(cells[row].1, &figure)));
+                parts.push(format!("{heading} {}", style.paint(cell.tone, &figure)));
                 used += width + GAP.len();
             }
             page.line(Tone::Plain, INDENT + 2, &parts.join(GAP));
@@ -187,22 +95,29 @@ impl Grid {
     }
 
     fn note(&self, row: usize, page: &mut Page) {
-        for text in self.notes[row].lines() {
+        for text in self.rows[row].note.lines() {
             page.paragraph(Tone::Faint, INDENT + 2, text);
         }
     }
 
     /// The names of all rows, with at most this width.
     fn names(&self, width: usize, style: &Style) -> Vec<Cell> {
-        let (_, cells) = &self.columns[0];
-        let names: Vec<_> = cells.iter().map(|cell| style.printable(&cell.0)).collect();
+        let cells = &self.columns[0].cells;
+        let names: Vec<_> = cells
+            .iter()
+            .map(|cell| style.printable(&cell.text))
+            .collect();
         let names = distinct(&names, width, style).into_iter().zip(cells);
-        names.map(|(name, cell)| Cell(name, cell.1)).collect()
+        names.map(|(name, cell)| (name, cell.tone).into()).collect()
     }
 
     fn widths(&self, style: &Style) -> Vec<usize> {
-        let widths = self.columns.iter().map(|(heading, cells)| {
-            let texts = cells.iter().map(|cell| &*cell.0).chain(heading.lines());
+        let widths = self.columns.iter().map(|column| {
+            let texts = column
+                .cells
+                .iter()
+                .map(|cell| &*cell.text)
+                .chain(column.heading.lines());
             let widths = texts.map(|text| clean(&style.printable(text)).width());
             widths.max().unwrap_or(0)
         });
@@ -217,7 +132,13 @@ fn figures(widths: &[usize]) -> usize {
 
 fn line(widths: &[usize], cells: impl Iterator<Item = Cell>, page: &mut Page) {
     let (mut text, style) = (String::new(), page.style);
-    for (column, Cell(cell, tone)) in cells.enumerate() {
+    for (
+        column,
+        Cell {
+            text: cell, tone, ..
+        },
+    ) in cells.enumerate()
+    {
         let cell = shorten(&style.printable(&cell), widths[column], &style);
         let padding = " ".repeat(widths[column].saturating_sub(cell.width()));
         text += &match column {
@@ -231,6 +152,7 @@ fn line(widths: &[usize], cells: impl Iterator<Item = Cell>, page: &mut Page) {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::document::{Document, Table};
     use crate::page::wrap;
     use proptest::prelude::*;
 
@@ -239,7 +161,7 @@ mod tests {
         for (at, heading) in headings.iter().enumerate() {
             table = table.column(heading, |row| row[at].to_owned());
         }
-        Page::write(style, |page| table.write(page))
+        Document::write(|doc| table.write(doc)).page(style)
     }
 
     #[test]
