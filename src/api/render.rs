@@ -16,11 +16,7 @@ pub trait Render {
     /// The summary as Markdown, for a pull request; by default the page as a block of code. Every result of this crate
     /// has one.
     fn markdown(&self) -> Option<String> {
-        let page = self.page(&Style::default());
-        // No run of backticks in users' text may end the block.
-        let longest = page.split(|c| c != '`').map(str::len).max();
-        let fence = "`".repeat(longest.unwrap_or(0).max(2) + 1);
-        Some(format!("{fence}text\n{}\n{fence}\n", page.trim_end()))
+        Some(code_block("text", &self.page(&Style::default())))
     }
 
     /// Its tables (CSV, Parquet) and charts (SVG, PNG).
@@ -37,6 +33,13 @@ pub trait Render {
     }
 }
 
+/// A block of code in Markdown, which no backticks in the text can end.
+pub(crate) fn code_block(language: &str, text: &str) -> String {
+    let longest = text.split(|letter| letter != '`').map(str::len).max();
+    let fence = "`".repeat(longest.unwrap_or(0).max(2) + 1);
+    format!("{fence}{language}\n{}\n{fence}\n", text.trim_end())
+}
+
 pub(crate) fn html(result: &SavedResult, title: Option<&str>, manifest: Option<String>) -> String {
     let title = title.map(str::to_owned);
     report::html(result, &About { title, manifest })
@@ -45,16 +48,16 @@ pub(crate) fn html(result: &SavedResult, title: Option<&str>, manifest: Option<S
 /// The results of searches, which have a page, files and a report.
 macro_rules! searches {
     ($($name:ident($request:ty) $(=> $module:ident::$record:ident
-        [$page:ident, $files:ident, $html:ident $(, $markdown:ident)?])?,
+        [$page:ident, $document:ident, $files:ident, $html:ident])?,
     )*) => {$($(
         impl Render for study::$module::$record {
             fn page(&self, style: &Style) -> String {
                 report::$page(self, style)
             }
 
-            $(fn markdown(&self) -> Option<String> {
-                Some(report::$markdown(self))
-            })?
+            fn markdown(&self) -> Option<String> {
+                Some(report::$document(self).markdown())
+            }
 
             fn files(&self) -> Result<Vec<File>, Error> {
                 Ok(report::$files(self)?)
@@ -75,6 +78,10 @@ impl Render for Traces {
         report::trace_page(self, style)
     }
 
+    fn markdown(&self) -> Option<String> {
+        Some(report::trace_document(self).markdown())
+    }
+
     fn files(&self) -> Result<Vec<File>, Error> {
         Ok(report::trace_files(self))
     }
@@ -85,6 +92,10 @@ impl Render for Explanation {
         report::text::explanation(self, style)
     }
 
+    fn markdown(&self) -> Option<String> {
+        Some(report::text::explanation_document(self).markdown())
+    }
+
     fn files(&self) -> Result<Vec<File>, Error> {
         Ok(report::text::cure_files(self))
     }
@@ -93,5 +104,9 @@ impl Render for Explanation {
 impl Render for Replay {
     fn page(&self, style: &Style) -> String {
         report::text::replay(self, style)
+    }
+
+    fn markdown(&self) -> Option<String> {
+        Some(report::text::replay_document(self).markdown())
     }
 }

@@ -95,6 +95,10 @@ impl Render for RunResult {
         report::text::page(self.record(), style)
     }
 
+    fn markdown(&self) -> Option<String> {
+        Some(report::text::document(self.record()).markdown())
+    }
+
     fn files(&self) -> Result<Vec<File>, Error> {
         Ok(report::files(self.record())?)
     }

@@ -209,6 +209,10 @@ impl Render for SweepResult {
         report::sweep_page(self.outline(), self.record(), style)
     }
 
+    fn markdown(&self) -> Option<String> {
+        Some(report::sweep_document(self.outline(), self.record()).markdown())
+    }
+
     fn files(&self) -> Result<Vec<File>, Error> {
         Ok(report::sweep_files(self.outline(), self.record())?)
     }

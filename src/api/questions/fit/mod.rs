@@ -4,6 +4,7 @@ mod table;
 
 use crate::measured::{Quantile, Traced, traced};
 use crate::project::Input;
+use crate::render::code_block;
 use crate::request::request;
 use crate::values::values;
 use crate::{Answer, Error, ErrorKind, Job, Project, Question};
@@ -49,16 +50,28 @@ pub struct FitResult {
     command: String,
 }
 
+impl FitResult {
+    /// What follows the figures. `next` lays out the command that runs the model with the values.
+    fn ending(&self, next: fn(&str) -> String) -> String {
+        if !self.fit.fits {
+            String::new()
+        } else if self.set.is_empty() {
+            "\nthe figures determine none of these values: leave them, or measure under more load\n"
+                .to_owned()
+        } else {
+            next(&self.command)
+        }
+    }
+}
+
 impl Render for FitResult {
     fn page(&self, style: &Style) -> String {
-        let page = report::fit::page(&self.fit, style);
-        if !self.fit.fits {
-            page
-        } else if self.set.is_empty() {
-            page + "\nthe figures determine none of these values: leave them, or measure under more load\n"
-        } else {
-            format!("{page}\nnext: {}\n", self.command)
-        }
+        report::fit::page(&self.fit, style) + &self.ending(|command| format!("\nnext: {command}\n"))
+    }
+
+    fn markdown(&self) -> Option<String> {
+        let next = self.ending(|command| format!("\n{}", code_block("sh", command)));
+        Some(report::fit::document(&self.fit).markdown() + &next)
     }
 }
 

@@ -33,7 +33,7 @@ const QUESTIONS: [&str; 15] = [
     "review m.yaml --effort 0.1",
     "stability m.yaml --loads 1x --for-each services.db.workers=2,3 --replications 1",
     "fit m.yaml --to measured.csv --unknown services.db.endpoints.get.0.compute=10ms..100ms",
-    "validate m.yaml --against traces.json",
+    "validate m.yaml --against traces.json --set faults=[]",
 ];
 
 /// Traces of the model without its fault.
@@ -74,16 +74,19 @@ fn every_question_answers_in_markdown() {
         ("traces.json", &traces()),
     ]);
     for question in QUESTIONS {
-        let calm = if question.starts_with("validate") {
-            "--set faults=[]"
-        } else {
-            ""
-        };
-        let line = format!("{question} {calm} --format markdown");
+        let line = format!("{question} --format markdown");
         let (text, _) = stormglass(dir.path(), &line, 0);
-        let marks = ["# ", "## ", "**", "```"];
-        let is_markdown = marks.iter().any(|it| text.starts_with(it));
-        assert!(is_markdown, "{question}:\n{text}");
+        let is_markup = |line: &&str| {
+            ["# ", "## ", "**", "| "]
+                .iter()
+                .any(|it| line.starts_with(it))
+        };
+        // `check` has only a few plain lines.
+        let is_block = question.starts_with("check") && text.starts_with("```text\n");
+        assert!(
+            is_block || prose(&text).iter().any(is_markup),
+            "{question}:\n{text}"
+        );
         for line in prose(&text) {
             assert!(!line.contains("<b>"), "{question}:\n{text}");
         }
