@@ -309,13 +309,13 @@ fn curve<'a>(record: &Capacity, case: &'a Case) -> Table<&'a LoadRecord> {
             }
         });
     }
+    table = table.column("objectives", |point| verdict_mark(Some(point.verdict)));
     for (at, objective) in record.objectives.iter().enumerate() {
         table = table.detail(&objective_text(record, objective), |point| {
             verdict_mark(point.objectives.get(at).map(|found| found.verdict))
         });
     }
     table
-        .column("objectives", |point| verdict_mark(Some(point.verdict)))
         .column("runs", |point| {
             Cell::count(point.replications).toned(Tone::Faint)
         })

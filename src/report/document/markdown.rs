@@ -53,6 +53,7 @@ impl Writer {
             }
             Role::Title => self.block(&format!("# {}", inline(&text.words))),
             Role::Section(_) | Role::Heading => self.block(&format!("## {}", inline(&text.words))),
+            Role::Verdict("·") => self.block(&format!("**{}**", inline(&text.words))),
             Role::Verdict(sign) => self.block(&format!("**{sign} {}**", inline(&text.words))),
             Role::Paragraph if is_below_item => self.item(indent, "-", &words),
             Role::Paragraph | Role::Note | Role::Facts => self.block(&words),

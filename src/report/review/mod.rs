@@ -5,7 +5,7 @@ pub(crate) mod words;
 
 use crate::chart::{self, Chart};
 use crate::columns::DataTable;
-use crate::document::{Document, Role, Table};
+use crate::document::{Document, Media, Role, Table};
 use crate::style::{Style, Tone, verdict_mark};
 use crate::{About, Error, File, review_html};
 use study::review::Review;
@@ -22,6 +22,7 @@ pub fn review_document(record: &Review) -> Document {
         doc.verdict(summary::headline(record), &summary::concerns(record));
         doc.warnings(&record.warnings);
         doc.gap();
+        doc.only(Media::MARKDOWN, |doc| doc.heading("Main figures"));
         for tile in summary::tiles(record) {
             let line = format!("{}: {}; {}", tile.name, tile.value, tile.notes.join("; "));
             doc.item(tile.tone, 2, &format!("{} {line}", tile.tone.sign()));

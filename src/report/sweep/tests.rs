@@ -2,7 +2,7 @@
 //! p99 is 21 ms ± 2.5 there and 1.7 times as long for each step.
 
 use super::fixture::{Axis, breakers, grid, judged, swept};
-use super::{Advice, Ranking, sweep_page};
+use super::{Advice, Ranking, sweep_document, sweep_page};
 use crate::Style;
 use study::sweep::{Outline, SweepRecord, ValueType};
 
@@ -138,4 +138,15 @@ fn advice_says_what_it_does_not_know() {
         "it fails 2.1 % of the requests of users, which no objective limits",
     ];
     assert_eq!(details, expected);
+}
+
+#[test]
+fn markdown_has_the_metrics_in_one_table() {
+    let (outline, record) = breakers();
+    let markdown = sweep_document(&outline, &record).markdown();
+    assert_eq!(markdown.matches("\n| --- |").count(), 1, "{markdown}");
+    for figure in &record.figures {
+        let heading = format!("| {} |", figure.name);
+        assert!(markdown.contains(&heading), "no {heading:?} in\n{markdown}");
+    }
 }
