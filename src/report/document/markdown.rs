@@ -58,6 +58,10 @@ impl Writer {
             Role::Paragraph if is_below_item => self.item(indent, "-", &words),
             Role::Paragraph | Role::Note | Role::Facts => self.block(&words),
             Role::Warning => self.block(&format!("> **Warning:** {}", inline(&text.words))),
+            // A fence takes two more lines, but indented code would become a part of a list.
+            Role::Command if self.is_comment && self.open.is_empty() => {
+                self.block(&format!("    {}", clean(&text.words)));
+            }
             Role::Command => self.block(&fenced("sh", &clean(&text.words))),
             Role::Item => self.item(indent, "-", &words),
             Role::Numbered(number) => self.item(indent, &format!("{number}."), &words),

@@ -22,7 +22,7 @@ pub struct Document {
     blocks: Vec<(Media, Block)>,
     /// Where the next block is shown.
     media: Media,
-    /// Whether its Markdown is a comment on a pull request: bold lines in place of headings, the verdict in the first.
+    /// Whether its Markdown is a short comment on a pull request, with bold lines in place of headings.
     pub(crate) is_comment: bool,
 }
 
