@@ -64,7 +64,7 @@ fn a_workload_of_one_model_is_named() {
     let args = "compare old.yaml new.yaml --under-faults --format markdown";
     let (text, _) = stormglass(dir.path(), args, 0);
     assert!(
-        text.contains("robots is not judged: only the old model"),
+        text.contains("`robots` is not judged: only the old model"),
         "{text}"
     );
 }
