@@ -1,28 +1,22 @@
 //! Results for people: a page of text, tables and charts, and an HTML report.
 
+use crate::questions::with_questions;
 use crate::{Error, File, Style};
 use report::About;
 use study::Replay;
-use study::capacity::Capacity;
-use study::change::Change;
-use study::compare::Comparison;
 use study::explain::Explanation;
 use study::folder::SavedResult;
-use study::review::Review;
-use study::size::Size;
-use study::stability::Stability;
 use study::trace::record::Traces;
-use study::tune::Tune;
-use study::weakest::Weakest;
 
 /// A result that can be shown.
 pub trait Render {
     /// A summary as text: what the command prints.
     fn page(&self, style: &Style) -> String;
 
-    /// The summary as Markdown, for a pull request; `None` if this kind of result has none.
+    /// The summary as Markdown, for a pull request; by default the page as a block of code. Every result of this crate
+    /// has one.
     fn markdown(&self) -> Option<String> {
-        None
+        Some(code_block("text", &self.page(&Style::default())))
     }
 
     /// Its tables (CSV, Parquet) and charts (SVG, PNG).
@@ -39,6 +33,13 @@ pub trait Render {
     }
 }
 
+/// A block of code in Markdown, which no backticks in the text can end.
+pub(crate) fn code_block(language: &str, text: &str) -> String {
+    let longest = text.split(|letter| letter != '`').map(str::len).max();
+    let fence = "`".repeat(longest.unwrap_or(0).max(2) + 1);
+    format!("{fence}{language}\n{}\n{fence}\n", text.trim_end())
+}
+
 pub(crate) fn html(result: &SavedResult, title: Option<&str>, manifest: Option<String>) -> String {
     let title = title.map(str::to_owned);
     report::html(result, &About { title, manifest })
@@ -46,15 +47,17 @@ pub(crate) fn html(result: &SavedResult, title: Option<&str>, manifest: Option<S
 
 /// The results of searches, which have a page, files and a report.
 macro_rules! searches {
-    ($($result:ident: $page:ident, $files:ident, $html:ident $(, $markdown:ident)?;)*) => {$(
-        impl Render for $result {
+    ($($name:ident($request:ty) $(=> $module:ident::$record:ident
+        [$page:ident, $document:ident, $files:ident, $html:ident])?,
+    )*) => {$($(
+        impl Render for study::$module::$record {
             fn page(&self, style: &Style) -> String {
                 report::$page(self, style)
             }
 
-            $(fn markdown(&self) -> Option<String> {
-                Some(report::$markdown(self))
-            })?
+            fn markdown(&self) -> Option<String> {
+                Some(report::$document(self).markdown())
+            }
 
             fn files(&self) -> Result<Vec<File>, Error> {
                 Ok(report::$files(self)?)
@@ -65,23 +68,18 @@ macro_rules! searches {
                 Some(report::$html(self, &About { title, manifest }))
             }
         }
-    )*};
+    )?)*};
 }
 
-searches! {
-    Comparison: compare_page, compare_files, compare_html, compare_markdown;
-    Change: change_page, change_files, change_html, change_markdown;
-    Capacity: capacity_page, capacity_files, capacity_html;
-    Stability: stability_page, stability_files, stability_html;
-    Size: size_page, size_files, size_html;
-    Tune: tune_page, tune_files, tune_html;
-    Weakest: weakest_page, weakest_files, weakest_html;
-    Review: review_page, review_files, review_html;
-}
+with_questions!(searches);
 
 impl Render for Traces {
     fn page(&self, style: &Style) -> String {
         report::trace_page(self, style)
+    }
+
+    fn markdown(&self) -> Option<String> {
+        Some(report::trace_document(self).markdown())
     }
 
     fn files(&self) -> Result<Vec<File>, Error> {
@@ -94,6 +92,10 @@ impl Render for Explanation {
         report::text::explanation(self, style)
     }
 
+    fn markdown(&self) -> Option<String> {
+        Some(report::text::explanation_document(self).markdown())
+    }
+
     fn files(&self) -> Result<Vec<File>, Error> {
         Ok(report::text::cure_files(self))
     }
@@ -102,5 +104,9 @@ impl Render for Explanation {
 impl Render for Replay {
     fn page(&self, style: &Style) -> String {
         report::text::replay(self, style)
+    }
+
+    fn markdown(&self) -> Option<String> {
+        Some(report::text::replay_document(self).markdown())
     }
 }

@@ -3,8 +3,8 @@
 use super::scenarios;
 use crate::error::diagnostics;
 use crate::project::{Input, ranges};
-use crate::question::request;
 use crate::render::html;
+use crate::request::request;
 use crate::{Answer, Destination, Error, File, Job, Project, Question, Render, Style, limits};
 use model::{Loaded, Model, Set};
 use schemars::JsonSchema;
@@ -93,6 +93,10 @@ impl RunResult {
 impl Render for RunResult {
     fn page(&self, style: &Style) -> String {
         report::text::page(self.record(), style)
+    }
+
+    fn markdown(&self) -> Option<String> {
+        Some(report::text::document(self.record()).markdown())
     }
 
     fn files(&self) -> Result<Vec<File>, Error> {

@@ -1,8 +1,8 @@
 //! Every combination of an experiment.
 
 use crate::error::diagnostics;
-use crate::question::request;
 use crate::render::html;
+use crate::request::request;
 use crate::{Answer, Destination, Diagnostic, Error, ErrorKind, File, Job};
 use crate::{Progress, Project, Question, Render, Set, Style};
 use schemars::JsonSchema;
@@ -207,6 +207,10 @@ impl SweepResult {
 impl Render for SweepResult {
     fn page(&self, style: &Style) -> String {
         report::sweep_page(self.outline(), self.record(), style)
+    }
+
+    fn markdown(&self) -> Option<String> {
+        Some(report::sweep_document(self.outline(), self.record()).markdown())
     }
 
     fn files(&self) -> Result<Vec<File>, Error> {

@@ -4,7 +4,8 @@ mod table;
 
 use crate::measured::{Quantile, Traced, traced};
 use crate::project::Input;
-use crate::question::request;
+use crate::render::code_block;
+use crate::request::request;
 use crate::values::values;
 use crate::{Answer, Error, ErrorKind, Job, Project, Question};
 use crate::{Render, Style, Written, limits};
@@ -19,12 +20,16 @@ use table::table;
 
 request! {
     /// Searches for values with which the model matches what was measured.
-    FitRequest {
-        /// What was measured: files of traces, or CSV files with figures.
+    FitRequest with flags {
+        /// What was measured: traces in any format that `import` reads, or a CSV file with figures.
+        #[arg(value_name = "FILE", num_args = 1.., required = true)]
         to: Vec<PathBuf>,
-        /// Up to 6 values to find, as `PATH=LOWEST..HIGHEST`; by default the model's assumptions.
+        /// A value to find, and its possible range, such as `services.db.workers=1..64`. Up to 6 values; by default the
+        /// model's assumptions.
+        #[arg(long = "unknown", value_name = "PATH=LOWEST..HIGHEST")]
         unknowns: Vec<Written<Unknown>>,
-        /// The replications of each model that is tried.
+        /// Replications per candidate model.
+        #[range(limits::FIT_REPLICATIONS)]
         replications: u32 = 4,
     }
 }
@@ -45,16 +50,28 @@ pub struct FitResult {
     command: String,
 }
 
+impl FitResult {
+    /// What follows the figures. `next` lays out the command that runs the model with the values.
+    fn ending(&self, next: fn(&str) -> String) -> String {
+        if !self.fit.fits {
+            String::new()
+        } else if self.set.is_empty() {
+            "\nthe figures determine none of these values: leave them, or measure under more load\n"
+                .to_owned()
+        } else {
+            next(&self.command)
+        }
+    }
+}
+
 impl Render for FitResult {
     fn page(&self, style: &Style) -> String {
-        let page = report::fit::page(&self.fit, style);
-        if !self.fit.fits {
-            page
-        } else if self.set.is_empty() {
-            page + "\nthe figures determine none of these values: leave them, or measure under more load\n"
-        } else {
-            format!("{page}\nnext: {}\n", self.command)
-        }
+        report::fit::page(&self.fit, style) + &self.ending(|command| format!("\nnext: {command}\n"))
+    }
+
+    fn markdown(&self) -> Option<String> {
+        let next = self.ending(|command| format!("\n{}", code_block("sh", command)));
+        Some(report::fit::document(&self.fit).markdown() + &next)
     }
 }
 
@@ -62,7 +79,7 @@ impl Question for FitRequest {
     type Result = FitResult;
 
     fn prepare(self, project: &Project) -> Result<Job<FitResult>, Error> {
-        limits::check("replications", self.replications, limits::FIT_REPLICATIONS)?;
+        self.check_ranges()?;
         if self.to.is_empty() {
             return Err(Error::input("name a file of traces or of figures").of_key("to"));
         }
