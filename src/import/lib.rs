@@ -1,36 +1,27 @@
 //! Creates a model of an existing system from traces, manifests and configuration files.
 //!
-//! Readers (`traces`, and one file for each format of configuration) fill a `System`, in which every
-//! value has its origin. `complete` guesses what is missing and marks the guesses, and `write` creates the text
-//! of the model. Nothing is simulated here but single servers that a CPU limit throttles (`traces::quota`).
+//! Each layer uses only those before it, which `tests/layers.rs` checks:
+//! 1. `notation`: how names and values are written.
+//! 2. `system`: what is known of a system; every value has its origin.
+//! 3. `traces` and `config` fill it. Neither uses the other.
+//! 4. `complete` guesses what is missing, and marks the guesses.
+//! 5. `write` creates the text of the model.
+//!
+//! Nothing is simulated here but single servers that a CPU limit throttles (`traces::quota`).
 
-mod autoscaler;
-mod brokers;
 mod complete;
-mod concurrency;
 mod config;
-mod contradictions;
-mod cycles;
-mod distribution;
-mod guess;
-mod http_check;
 mod input;
-mod machines;
-mod names;
-mod pools;
-mod proxied;
-mod routes;
-mod runtime;
-mod settings;
-mod splits;
+mod notation;
 mod system;
 mod traces;
 mod write;
 
-pub use system::{Measured, Note};
+pub use system::{Measured, Note, Unreadable};
 
 use config::{Configuration, NOTHING_KNOWN, ParseError};
 use input::Content;
+use notation::names;
 use std::io::{self, BufRead};
 use system::System;
 use traces::{Spans, Traces};
@@ -81,32 +72,10 @@ pub struct Imported {
     pub measured: Vec<Measured>,
 }
 
-/// A file that cannot be read.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Unreadable {
-    /// The file.
-    pub name: String,
-    /// Counted from 1; 0 for the whole file.
-    pub line: usize,
-    /// What is wrong, and what to do.
-    pub message: String,
-}
-
 /// Follows after a file was refused as unknown.
 const FORMATS: &str = ". Supported formats: traces (OTLP, Jaeger, Zipkin, Tempo), Kubernetes, Gateway API, Istio, Compose, Envoy, \
                        HAProxy, nginx, gRPC's service config, Resilience4j, Polly and Prometheus range queries. Of a \
                        Helm chart, import the output of `helm template`";
-
-impl std::fmt::Display for Unreadable {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self.line {
-            0 => write!(f, "{}: {}", self.name, self.message),
-            line => write!(f, "{}:{line}: {}", self.name, self.message),
-        }
-    }
-}
-
-impl std::error::Error for Unreadable {}
 
 /// Creates one model from files that describe the same system.
 ///
@@ -223,8 +192,7 @@ fn model_of(sources: Vec<Source<'_>>, importer: &Importer<'_>) -> Result<Importe
     if system.services.is_empty() && system.settings.is_empty() {
         return Err(unknown.unwrap_or_else(|| no_service(&made_of, &system)));
     }
-    complete::complete(options, &mut system);
-    contradictions::check(&mut system);
+    complete::complete(options.rate, options.workers, &mut system);
     let mut origins = system
         .workloads
         .iter()

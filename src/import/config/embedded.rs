@@ -1,7 +1,7 @@
 //! Configuration files inside of others: the values of a ConfigMap, and those of `configs` in Compose files.
 
-use super::tree::Node;
-use super::{Configuration, formats, yaml};
+use super::document::{Node, yaml};
+use super::{Configuration, formats};
 
 impl Configuration {
     /// Adds the settings of callers and proxies that are values in a document.

@@ -1,61 +1,14 @@
 //! The formats of settings of callers and proxies, and how each is recognised.
 
-use super::files::Files;
-use super::proxies::Proxy;
-use super::tree::Node;
-use super::unread::harmless;
+use super::document::Node;
+use super::document::unread::harmless;
+use super::files::Format;
 use super::{dotnet, envoy, grpc, haproxy, nginx, prometheus, servers, spring};
-use crate::system::System;
 
-/// A format of settings of callers or proxies.
-pub(super) struct Format {
-    pub(super) name: &'static str,
-    pub(super) read: Read,
-    pub(super) proxy: Option<Describe>,
-    /// Whether a document may hold for a profile only.
-    pub(super) has_profiles: bool,
-    /// Its keys that have no effect on behaviour.
-    pub(super) harmless: &'static str,
-}
-
-/// Adds the content of a document to the system.
-type Read = fn(usize, &Node, &Files, &mut System);
-/// What can be read from a proxy's configuration before any service is known.
-type Describe = fn(usize, &Node) -> Proxy;
-
-impl Format {
-    const fn caller(name: &'static str, read: Read) -> Self {
-        Self {
-            name,
-            read,
-            proxy: None,
-            has_profiles: false,
-            harmless: "",
-        }
-    }
-
-    const fn proxy(name: &'static str, read: Read, describe: Describe) -> Self {
-        Self {
-            proxy: Some(describe),
-            ..Self::caller(name, read)
-        }
-    }
-
-    /// The settings of a server, which are read together with its command line.
-    pub(super) const fn server(name: &'static str) -> Self {
-        Self::caller(name, |_, _, _, _| {}).dismissing(harmless::SERVERS)
-    }
-
-    const fn dismissing(self, harmless: &'static str) -> Self {
-        Self { harmless, ..self }
-    }
-
-    const fn spring(name: &'static str) -> Self {
-        Self {
-            has_profiles: true,
-            harmless: harmless::SPRING,
-            ..Self::caller(name, spring::add)
-        }
+const fn of_spring(name: &'static str) -> Format {
+    Format {
+        has_profiles: true,
+        ..Format::caller(name, spring::add).dismissing(harmless::SPRING)
     }
 }
 
@@ -64,8 +17,8 @@ static ENVOY: Format =
 static HAPROXY: Format = Format::proxy("HAProxy", haproxy::add, haproxy::describe);
 static NGINX: Format = Format::proxy("nginx", nginx::add, nginx::describe);
 static GRPC: Format = Format::caller("gRPC's service config", grpc::add);
-static RESILIENCE4J: Format = Format::spring("Resilience4j");
-static SPRING: Format = Format::spring("Spring");
+static RESILIENCE4J: Format = of_spring("Resilience4j");
+static SPRING: Format = of_spring("Spring");
 pub(super) static PROMETHEUS: Format =
     Format::caller("Prometheus", prometheus::add).dismissing("*");
 pub(super) static DOTNET: Format = Format::caller(".NET", dotnet::add).dismissing(harmless::DOTNET);

@@ -1,10 +1,9 @@
 //! gRPC's service config (grpc-proto `service_config.proto`): timeouts, retries and hedges by method.
 
+use super::document::Node;
 use super::files::Files;
-use super::notation::{self, FlowMap};
-use super::tree::Node;
-use crate::settings::{CallSettings, Slot};
-use crate::system::{Origin, System};
+use crate::notation::{self, FlowMap, names};
+use crate::system::{CallSettings, Origin, Slot, System};
 
 /// gRPC treats more attempts as five.
 const MAX_ATTEMPTS: u32 = 5;
@@ -48,7 +47,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
             let method = name.get("method").text();
             let method = method
                 .filter(|method| !method.is_empty())
-                .map(crate::names::endpoint);
+                .map(names::endpoint);
             let to = if full.is_empty() {
                 let to = files.configured_service(file, system);
                 let text = format!(
@@ -59,7 +58,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
             } else {
                 let short = full.rsplit('.').next().unwrap_or(full);
                 let similar = files.similar(short);
-                similar.unwrap_or_else(|| crate::names::service(short))
+                similar.unwrap_or_else(|| names::service(short))
             };
             if let Some(method) = &method {
                 system.endpoint(&to, method);

@@ -1,6 +1,6 @@
 //! The memory limit of a service. No file says how much of it a request takes.
 
-use crate::config::tree::Node;
+use super::document::Node;
 use crate::system::System;
 
 /// Gives a service the limit that `node` states, unless it has one.

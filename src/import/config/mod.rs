@@ -1,53 +1,38 @@
 //! Reads the configuration of other tools: which services run with how many instances, and what callers do
-//! about failures. Each format has a file here, and is recognised by the content.
+//! about failures. Each format has a reader here, and is recognised by the content.
+//!
+//! Readers build on `document` and `files`, and only on those readers that `tests/layers.rs` lists before them.
 
-mod addresses;
 mod compose;
-mod csv;
+mod document;
 mod dotnet;
 mod embedded;
 mod envoy;
 mod files;
 mod formats;
-mod gateway_api;
 mod grpc;
 mod haproxy;
-mod hosts;
-mod ingress;
-mod istio;
 mod kubernetes;
 mod memory;
 mod mesh;
 mod nginx;
-mod notation;
 mod prometheus;
 mod proxies;
 mod recognition;
 mod resilience4j;
-mod roles;
 mod servers;
 mod spring;
 mod templates;
 mod traced;
-mod tree;
-mod units;
-mod unread;
-mod variables;
-mod words;
-mod yaml;
 
-pub(crate) use notation::{FlowMap, one_of};
-pub(crate) use prometheus::apply as apply_rates;
+pub(crate) use document::ParseError;
 pub(crate) use recognition::{NOTHING_KNOWN, is_settings_file};
-pub(crate) use roles::{is_called_at_startup, is_load_generator};
-pub(crate) use tree::ParseError;
 
-use crate::Unreadable;
-use crate::system::System;
-use files::Files;
-use formats::Format;
+use crate::notation::names;
+use crate::system::{System, Unreadable};
+use document::{Node, unread};
+use files::{Caller, Files};
 use std::collections::BTreeSet;
-use tree::Node;
 
 /// The content of all configuration, kept until all files are read, as they refer to each other.
 #[derive(Default)]
@@ -66,16 +51,6 @@ pub(crate) struct Configuration {
     foreign: Vec<String>,
 }
 
-/// Reads a file that another one refers to. Fails with the reason, or without one if there is no such file.
-pub(crate) type Open<'a> = &'a dyn Fn(&str) -> Result<String, Option<String>>;
-
-/// Settings of a caller or a proxy.
-struct Caller {
-    file: usize,
-    document: Node,
-    format: &'static Format,
-}
-
 impl Configuration {
     /// For the objects of these namespaces; for all if there is none.
     pub(crate) fn new(namespaces: &[String]) -> Self {
@@ -92,7 +67,7 @@ impl Configuration {
     /// Reads the files that others refer to, and returns their names. Refuses files that are not what a cluster gets.
     pub(crate) fn resolve(
         &mut self,
-        open: Open<'_>,
+        open: compose::Open<'_>,
         system: &mut System,
     ) -> Result<Vec<String>, Unreadable> {
         // The last one of a folder is more likely to be an overlay than a base.
@@ -126,7 +101,15 @@ impl Configuration {
             .into_iter()
             .filter(|name| !self.files.is_chosen(Some(name)));
         system.note_list(&Vec::from_iter(others), "other namespaces: left out");
-        self.load_compose(open, system);
+        let mut compose = std::mem::take(&mut self.compose);
+        let mut add_file = |document: &Node, text: &str| {
+            let file = self.files.add(document.file());
+            self.add_embedded(file, document, text);
+            file
+        };
+        let dot_envs = compose.load(open, &mut add_file, system);
+        self.files.variables.extend(dot_envs);
+        self.compose = compose;
         Ok(std::mem::take(&mut self.compose.opened))
     }
 
@@ -148,10 +131,15 @@ impl Configuration {
         self.compose.finish(&mut self.files, system);
         self.files.find_readers();
         // What a proxy calls is in its own configuration; what others call may be known from Compose only.
-        let (proxies, others): (Vec<Caller>, Vec<Caller>) =
+        let (proxies, mut others): (Vec<Caller>, Vec<Caller>) =
             (self.callers.into_iter()).partition(|caller| caller.format.proxy.is_some());
         read_all(nginx::join(proxies, &self.files), &self.files, system);
         self.compose.add_dependencies(&self.files, system);
+        let is_dotnet = |caller: &&mut Caller| caller.format.name == formats::DOTNET.name;
+        for caller in others.iter_mut().filter(is_dotnet) {
+            let service = self.files.configured_service(caller.file, system);
+            servers::Overrides::of(&service, &self.files).apply(&mut caller.document);
+        }
         let others = self.files.applications(others, system);
         servers::add(&others, &self.files, system);
         read_all(others, &self.files, system);
@@ -161,7 +149,7 @@ impl Configuration {
         objects.note_left_out(system);
         unread::note_all(system);
         for text in &self.foreign {
-            system.original(&crate::names::service(text), text);
+            system.original(&names::service(text), text);
         }
     }
 }
@@ -180,9 +168,4 @@ fn read_all(callers: Vec<Caller>, files: &Files, system: &mut System) {
         caller.document.dismiss(caller.format.harmless);
         unread::note_unread(&caller.document, system);
     }
-}
-
-/// Nanoseconds of a duration that has a unit.
-pub(crate) fn nanos(text: &str) -> Option<f64> {
-    units::nanos(text, f64::NAN).filter(|nanos| nanos.is_finite())
 }

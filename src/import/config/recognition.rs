@@ -1,10 +1,9 @@
 //! Finds the format of a file of configuration, and keeps its content for the reader of that format.
 
-use super::files::file_name;
-use super::formats::{self, Format};
-use super::tree::{Node, ParseError};
-use super::words::Words;
-use super::{Caller, Configuration, compose, csv, mesh, templates, variables, yaml};
+use super::document::{Node, ParseError, csv, variables, yaml};
+use super::files::{Caller, Format, file_name};
+use super::{Configuration, compose, formats, mesh, templates};
+use crate::notation::Words;
 
 /// Why a file without any known content is refused.
 pub(crate) const NOTHING_KNOWN: &str = "nothing in it is recognised";

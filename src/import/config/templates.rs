@@ -1,8 +1,8 @@
 //! Files of Helm and Kustomize, from which manifests are made. They are refused with the command that renders them.
 
+use super::document::{Node, ParseError};
 use super::files::file_name;
-use super::tree::{Node, ParseError};
-use super::words::Words;
+use crate::notation::Words;
 
 /// Refuses a template of Helm. `documents` are those of its text, if that is YAML: in rendered manifests, the files in
 /// ConfigMaps may be templates of other programs.

@@ -1,9 +1,8 @@
 //! Finds the service of the traces that runs in a container, which often has another name.
 
-use super::roles;
-use super::tree::Node;
-use crate::names;
-use crate::system::System;
+use super::document::Node;
+use crate::notation::names;
+use crate::system::{System, roles};
 use std::collections::BTreeMap;
 
 /// The services of traces, by the names that containers may have.

@@ -5,10 +5,8 @@ use super::handler::Retries;
 use super::requests::{EndpointId, Target};
 use super::span::Name;
 use super::statistics::median;
-use crate::distribution::{digits, duration};
-use crate::guess;
-use crate::settings::{CallSettings, Slot};
-use crate::system::{Origin, System};
+use crate::notation::{digits, duration, guess};
+use crate::system::{CallSettings, Origin, Slot, System};
 use std::collections::BTreeMap;
 
 /// The attempts of one service's calls to an endpoint.

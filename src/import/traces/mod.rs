@@ -11,6 +11,7 @@ mod crowd;
 mod failures;
 mod fields;
 mod handler;
+mod holding;
 mod irregular;
 mod naming;
 mod network;

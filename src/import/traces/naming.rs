@@ -3,7 +3,7 @@
 use super::requests::{EndpointId, Requests, Target};
 use super::span::{Name, Names};
 use super::statistics::Statistics;
-use crate::names::{self, UsedNames};
+use crate::notation::names::{self, UsedNames};
 use std::collections::BTreeMap;
 
 pub(super) struct Naming {

@@ -6,9 +6,8 @@ use super::requests::Target;
 use super::span::Name;
 use super::statistics::median;
 use super::work::AllWork;
-use crate::concurrency::CpuShare;
-use crate::distribution::{Distribution, digits, duration};
-use crate::system::{Origin, Sourced, System};
+use crate::notation::{Distribution, digits, duration};
+use crate::system::{CpuShare, Origin, Sourced, System};
 use std::collections::BTreeMap;
 
 /// With fewer calls, their times are no distribution.

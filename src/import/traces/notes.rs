@@ -4,6 +4,7 @@ use super::Traces;
 use super::requests::{Endpoint, Requests, Target};
 use super::span::{Name, Names};
 use super::statistics::Statistics;
+use crate::notation::names;
 use crate::system::System;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -36,8 +37,8 @@ fn left_out(requests: &Requests, names: &Names, system: &mut System) {
         ),
     ] {
         for ((service, operation), count) in traces.iter() {
-            let service = crate::names::service(names.text(*service));
-            let operation = crate::names::endpoint(names.text(*operation));
+            let service = names::service(names.text(*service));
+            let operation = names::endpoint(names.text(*operation));
             system.note(format!("{service}.{operation} ({count})"), text);
         }
     }
@@ -157,7 +158,7 @@ fn after_hosts(
     let mut all: BTreeSet<&str> = BTreeSet::new();
     for (_, endpoint) in stats.endpoints(requests) {
         let operation = names.text(endpoint.operation);
-        if operation.contains(':') && crate::names::endpoint(operation) == "request" {
+        if operation.contains(':') && names::endpoint(operation) == "request" {
             all.insert(&services[&endpoint.service]);
         }
     }

@@ -7,9 +7,9 @@ use super::software::add_software;
 use super::span::Name;
 use super::steps::StepBuilder;
 use super::workloads::{Arrivals, arrivals, measured};
-use crate::config::is_load_generator;
-use crate::runtime::Runtime;
-use crate::system::{Endpoint, Queue, Step, System};
+use crate::notation::names;
+use crate::system::roles::is_load_generator;
+use crate::system::{Endpoint, Queue, Runtime, Step, System};
 use std::collections::{BTreeMap, BTreeSet};
 
 impl Traces {
@@ -41,7 +41,7 @@ impl Traces {
                 system
                     .service(service)
                     .aliases
-                    .push(crate::names::service(names.text(*alias)));
+                    .push(names::service(names.text(*alias)));
             }
         }
         for [from, to, host] in &self.requests.hosts {
@@ -49,7 +49,7 @@ impl Traces {
             if let (Some(from), Some(to)) = (services.get(from), services.get(to)) {
                 system
                     .hosts_called
-                    .push([from.clone(), to.clone(), crate::names::service(host)]);
+                    .push([from.clone(), to.clone(), names::service(host)]);
             }
         }
         outside
@@ -231,7 +231,7 @@ impl Traces {
                 .iter()
                 .map(|one| (one.name.clone(), 1))
                 .collect();
-            let name = crate::names::unused(&self.naming.queues[&queue], &mut taken);
+            let name = names::unused(&self.naming.queues[&queue], &mut taken);
             for id in ids.iter().filter(|id| requests.is_only_for_one_queue(**id)) {
                 let name = &self.naming.endpoints[*id as usize];
                 service.endpoints.retain(|one| one.name != *name);

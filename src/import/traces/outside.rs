@@ -7,7 +7,7 @@ use super::requests::{Request, Target};
 use super::span::{Name, Place};
 use super::statistics::{median, quantile};
 use super::work::AllWork;
-use crate::distribution::Distribution;
+use crate::notation::Distribution;
 use crate::system::{Origin, Sourced, Step, System};
 use std::collections::BTreeMap;
 

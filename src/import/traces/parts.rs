@@ -5,7 +5,7 @@ use super::requests::Requests;
 use super::span::Name;
 use super::statistics::median;
 use super::variant::Interval;
-use crate::distribution::Distribution;
+use crate::notation::Distribution;
 use crate::system::{Origin, Sourced, Step};
 
 /// A shorter wait for a connection is not worth a step.

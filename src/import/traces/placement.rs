@@ -2,7 +2,7 @@
 
 use super::Traces;
 use super::span::{Name, Place};
-use crate::machines::Kind;
+use crate::system::machines::Kind;
 use crate::system::{Origin, System};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -4,8 +4,7 @@ use super::Traces;
 use super::occupancy::{AtLevel, Integral, Occupancy, Stay};
 use super::requests::Call;
 use super::span::{Name, Place};
-use crate::runtime::Pool;
-use crate::system::{Origin, Sourced, System};
+use crate::system::{Origin, Pool, Sourced, System};
 use std::collections::BTreeMap;
 
 /// By service, store and process: the time in which the pool had no free connection.

@@ -4,9 +4,7 @@ use super::occupancy::{AtLevel, Occupancy, Stay};
 use super::requests::{Request, Requests};
 use super::span::{CLOCK, Name, Place, is_whole_tick};
 use super::statistics::Statistics;
-use crate::concurrency::CALLERS_LIMIT;
-use crate::runtime::Runtime;
-use crate::system::{Origin, Sourced};
+use crate::system::{CALLERS_LIMIT, Origin, Runtime, Sourced};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// An instance: its host, and its port, as a host may have several.

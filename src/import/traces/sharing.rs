@@ -8,8 +8,7 @@ use super::parts::Part;
 use super::span::{Name, Place};
 use super::statistics::median;
 use super::work::{AllWork, Pieces, Work};
-use crate::concurrency::CpuShare;
-use crate::system::{Origin, Sourced, System};
+use crate::system::{CpuShare, Origin, Sourced, System};
 use std::collections::BTreeMap;
 
 /// The numbers of cores that are tried. With more, traces seldom show a crowd.

@@ -3,8 +3,7 @@
 
 use super::requests::Requests;
 use super::span::{Name, SpanKind, Spans};
-use crate::runtime::{Pool, Runtime};
-use crate::system::{Origin, Sourced};
+use crate::system::{Origin, Pool, Runtime, Sourced};
 
 /// Values of `telemetry.sdk.language`: whether handlers block, if that is the same in all servers, and whether a
 /// process computes on one core.

@@ -1,14 +1,14 @@
 //! Derives the steps of endpoints from the recorded handlers.
 
 use super::handler::Handler;
+use super::holding;
 use super::naming::Naming;
 use super::parts::{Part, Spent};
 use super::requests::{EndpointId, Requests, Target};
 use super::span::Name;
 use super::statistics::Statistics;
 use super::variant::{Interval, Stage, Variant};
-use crate::names::{self, UsedNames};
-use crate::pools;
+use crate::notation::names::{self, UsedNames};
 use crate::system::{Endpoint, Origin, Sourced, Step};
 use std::collections::BTreeMap;
 
@@ -120,7 +120,7 @@ impl StepBuilder<'_> {
             if first.between.is_empty() {
                 once.append(&mut body);
             }
-            steps.extend(repeat(&first.times, once, pools::closed(body)));
+            steps.extend(repeat(&first.times, once, holding::closed(body)));
             rest = behind;
         }
         steps.push(after);
@@ -132,7 +132,7 @@ impl StepBuilder<'_> {
                     .map(|at| (at, self.requests.all[at as usize].failed)),
             ),
         );
-        pools::closed(steps)
+        holding::closed(steps)
     }
 
     /// Lets the parts of these stages, from `first` on, prefer to join the one with which a connection is held.
@@ -216,7 +216,7 @@ impl StepBuilder<'_> {
             } else {
                 once
             };
-            steps.extend([wait, pools::opened(&self.naming.services[&store])]);
+            steps.extend([wait, holding::opened(&self.naming.services[&store])]);
             steps.push(self.time(Spent::Held, stage.held.clone()));
         }
         body.append(&mut branches[0]);
@@ -328,7 +328,7 @@ fn repeat(times: &BTreeMap<u32, u32>, once: Vec<Step>, body: Vec<Step>) -> Vec<S
             .sum();
         (
             weight as u32,
-            pools::closed(with((rounds / weight).round() as u32)),
+            holding::closed(with((rounds / weight).round() as u32)),
         )
     });
     vec![Step::Choose(never.into_iter().chain(ways).collect())]

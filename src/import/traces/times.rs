@@ -7,7 +7,7 @@ use super::quota::Quota;
 use super::span::Name;
 use super::variant::Interval;
 use super::work::{AllWork, Work};
-use crate::distribution::Distribution;
+use crate::notation::Distribution;
 use crate::system::{Origin, Sourced, Step, System};
 use std::collections::BTreeMap;
 

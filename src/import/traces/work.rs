@@ -12,8 +12,7 @@ use super::software::add_software;
 use super::span::{CLOCK, Name, Place};
 use super::statistics::quantile;
 use super::variant::Interval;
-use crate::concurrency::CpuShare;
-use crate::system::{Origin, Service, Sourced, System};
+use crate::system::{CpuShare, Origin, Service, Sourced, System};
 use std::collections::BTreeMap;
 
 /// What requests did to each other at one service.

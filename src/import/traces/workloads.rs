@@ -3,7 +3,7 @@
 use super::Traces;
 use super::parts::unweighted;
 use super::requests::{EndpointId, Requests};
-use crate::names::UsedNames;
+use crate::notation::names::{self, UsedNames};
 use crate::system::{Measured, Origin, Rate, Sourced, System, Workload};
 use std::collections::BTreeMap;
 
@@ -110,7 +110,7 @@ impl Traces {
                 endpoint.clone()
             };
             system.workloads.push(Workload {
-                name: crate::names::unused(&name, &mut names),
+                name: names::unused(&name, &mut names),
                 service,
                 endpoint,
                 rate: Sourced::new(Rate::Constant(rate * weight / self.weight), origin.clone()),

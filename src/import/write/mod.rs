@@ -2,11 +2,8 @@
 
 mod policies;
 
-use crate::concurrency::SEE_CPU;
-use crate::config::FlowMap;
-use crate::distribution::{Distribution, digits, duration};
-use crate::guess;
-use crate::machines;
+use crate::complete::{self, SEE_CPU};
+use crate::notation::{Distribution, FlowMap, digits, duration, guess};
 use crate::system::{Endpoint, Origin, Queue, Rate, Service, Sourced, Step, System, Workload};
 use policies::Policies;
 use std::collections::BTreeSet;
@@ -103,7 +100,7 @@ impl Writer<'_> {
                 self.line(0, "run:");
                 self.line(1, format!("duration: {}m", minutes(self.system)));
                 self.line(1, "warmup: 10s");
-                let work = machines::work(self.system);
+                let work = complete::work(self.system);
                 self.known(1, format!("work: {}", work.value), &work.origin);
             }
             None => {

@@ -1,7 +1,6 @@
 //! Turns the settings of calls into named policies.
 
-use crate::settings::{CallSettings, Slot};
-use crate::system::{Sourced, System};
+use crate::system::{CallSettings, Slot, Sourced, System};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The policies of all calls, without duplicates.

@@ -1,10 +1,10 @@
 //! Who depends on whom, where no address says it: the order of starts, links, labels, and what services share.
 
 use super::{ComposeServices, Service, hosts};
+use crate::config::document::Value;
 use crate::config::files::Files;
-use crate::config::roles::is_called_at_startup;
-use crate::config::tree::Value;
 use crate::system::System;
+use crate::system::roles::is_called_at_startup;
 use std::collections::BTreeMap;
 
 impl ComposeServices {

@@ -1,9 +1,9 @@
 //! The names, addresses and ports by which a Compose service is reached.
 
 use super::{Service, environment};
+use crate::config::document::Node;
 use crate::config::files::Files;
-use crate::config::tree::Node;
-use crate::config::words::Words;
+use crate::notation::Words;
 
 /// The names that only one service can have.
 pub(super) fn names(service: &Service) -> Vec<String> {

@@ -2,9 +2,9 @@
 //! of their own.
 
 use super::{Service, environment, hosts, image};
-use crate::config::addresses::{addresses, is_own_address};
-use crate::config::files::{Files, is_socket};
-use crate::config::hosts::local_port;
+use crate::config::files::addresses::{addresses, is_own_address};
+use crate::config::files::{Files, is_socket, local_port};
+use crate::notation::names;
 use crate::system::System;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -40,7 +40,7 @@ pub(super) fn names(
         let own = Vec::from_iter(members.iter().map(|at| &*services[*at].name));
         let is_free = |name: &str| places.get(name).is_none_or(|at| members.contains(at));
         let found = members.iter().find_map(|at| traced[*at].clone());
-        let name = found.unwrap_or_else(|| crate::names::service(common_name(&own, pool, is_free)));
+        let name = found.unwrap_or_else(|| names::service(common_name(&own, pool, is_free)));
         let why = match pool {
             Some(_) => "a proxy balances requests among them",
             None if hosts::traefik_service(&services[members[0]]).is_some() => {

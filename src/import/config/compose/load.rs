@@ -2,13 +2,12 @@
 //! followed, files merged, and `env_file` read.
 
 use super::paths::{parent, resolved};
-use super::{Document, Service, join};
+use super::{ComposeServices, Document, Service, join};
+use crate::config::document::unread::add_unread;
+use crate::config::document::variables::{self, Variables, interpolated, known};
+use crate::config::document::{Node, Value, yaml};
 use crate::config::files::file_name;
-use crate::config::tree::{Node, Value};
-use crate::config::unread::add_unread;
-use crate::config::variables::{self, Variables, interpolated, known};
-use crate::config::words::Words;
-use crate::config::{Configuration, Open, yaml};
+use crate::notation::Words;
 use crate::system::System;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -18,8 +17,17 @@ const MAX_DEPTH: usize = 50;
 /// The keys of a file that are read, or have no effect.
 const KEYS: Words = Words("services include name version networks volumes configs secrets");
 
+/// Reads a file that another one refers to. Fails with the reason, or without one if there is no such file.
+pub(crate) type Open<'a> = &'a dyn Fn(&str) -> Result<String, Option<String>>;
+
+/// Adds a file that another one refers to, by its document and its text, and returns its number.
+pub(super) type AddFile<'a> = &'a mut dyn FnMut(&Node, &str) -> usize;
+
 pub(super) struct Loader<'a> {
-    pub(super) configuration: &'a mut Configuration,
+    pub(super) compose: &'a mut ComposeServices,
+    pub(super) add_file: AddFile<'a>,
+    /// The `.env` files that were read, with their paths.
+    pub(super) dot_envs: Vec<(String, Variables)>,
     pub(super) open: Open<'a>,
     pub(super) system: &'a mut System,
     /// The Compose files that were read, by path.
@@ -94,7 +102,7 @@ impl Loader<'_> {
                     services.merge(service);
                 }
             }
-            self.configuration.compose.add_configs(&document);
+            self.compose.add_configs(&document);
             for (key, value) in document.node.entries() {
                 if !KEYS.has(key) && !key.starts_with("x-") {
                     add_unread(key, value, self.system);
@@ -255,20 +263,18 @@ impl Loader<'_> {
             String::new()
         });
         let variables = variables::read(&text, &|name| known(outer, name));
-        let all = &mut self.configuration.files.variables;
-        all.push((path.to_owned(), variables.clone()));
+        self.dot_envs.push((path.to_owned(), variables.clone()));
         variables
     }
 
     /// The text of a file, or why it cannot be read; no reason if it is not there.
     pub(super) fn text(&mut self, path: &str) -> Result<String, Option<String>> {
-        let compose = &mut self.configuration.compose;
-        if let Some(file) = compose.texts.get(path) {
+        if let Some(file) = self.compose.texts.get(path) {
             return Ok(file.clone());
         }
         let text = (self.open)(path)?;
-        compose.texts.insert(path.to_owned(), text.clone());
-        compose.opened.push(path.to_owned());
+        self.compose.texts.insert(path.to_owned(), text.clone());
+        self.compose.opened.push(path.to_owned());
         Ok(text)
     }
 
@@ -301,8 +307,7 @@ impl Loader<'_> {
             }
         };
         node.set_file(&full);
-        let file = self.configuration.files.add(&full);
-        self.configuration.add_embedded(file, &node, &text);
+        let file = (self.add_file)(&node, &text);
         self.documents.insert(full.clone(), Document { file, node });
         Some(full)
     }

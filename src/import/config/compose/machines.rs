@@ -1,9 +1,10 @@
 //! The machine of a Compose file, and the sets of its cores to which `cpuset` ties containers.
 
 use super::Service;
-use crate::config::tree::Node;
-use crate::config::{memory, units};
-use crate::machines::Kind;
+use crate::config::document::Node;
+use crate::config::memory;
+use crate::notation::units;
+use crate::system::machines::Kind;
 use crate::system::{Origin, Sourced, System};
 use std::collections::BTreeSet;
 

@@ -11,14 +11,14 @@ mod paths;
 mod projects;
 mod resources;
 
-use super::files::{Files, file_name};
-use super::proxies::Container;
-use super::roles::{is_load_generator, is_monitoring, runs_once};
-use super::servers::Program;
+pub(super) use load::Open;
+
+use super::document::Node;
+use super::document::unread::note_unread;
+use super::files::{Container, Files, Program, file_name};
 use super::traced::{Identity, Traced, reported_name};
-use super::tree::Node;
-use super::unread::note_unread;
 use crate::system::System;
+use crate::system::roles::{is_load_generator, is_monitoring, runs_once};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A service in a file.
@@ -198,7 +198,7 @@ impl ComposeServices {
             }
             let ports = hosts::published(&service.node).into_iter();
             let variables = environment(&service.node, files).into_iter();
-            files.add_container(Container {
+            files.containers.push(Container {
                 service: model_name.clone(),
                 image: image(&service.node).unwrap_or_default(),
                 ports: ports.map(|(_, inside)| inside).collect(),
@@ -251,7 +251,9 @@ impl ComposeServices {
 
     pub(crate) fn note_unread(&self, system: &mut System) {
         for service in &self.services {
-            service.node.dismiss(super::unread::harmless::COMPOSE);
+            service
+                .node
+                .dismiss(super::document::unread::harmless::COMPOSE);
             note_unread(&service.node, system);
         }
     }

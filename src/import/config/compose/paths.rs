@@ -1,6 +1,6 @@
 //! Which files a Compose service mounts, or is built from.
 
-use crate::config::tree::{Node, Value};
+use crate::config::document::{Node, Value};
 
 /// Whether a part of a service names this file, or a folder that it is in.
 pub(super) fn mentions(node: &Node, file: &str, base: &str) -> bool {

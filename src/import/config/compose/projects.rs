@@ -1,26 +1,33 @@
 //! Which of the imported Compose files make a project, and which are only parts of others.
 
-use super::load::{Loader, Services, default_place};
+use super::ComposeServices;
+use super::load::{AddFile, Loader, Open, Services, default_place};
 use super::paths::{parent, resolved};
+use crate::config::document::Node;
+use crate::config::document::variables::{self, Variables, interpolated, known};
 use crate::config::files::file_name;
-use crate::config::tree::Node;
-use crate::config::variables::{self, Variables, interpolated, known};
-use crate::config::{Configuration, Open};
 use crate::system::System;
 use std::collections::{BTreeMap, BTreeSet};
 
-impl Configuration {
-    /// Loads the services of all Compose files. Those of one folder are one project.
-    pub(crate) fn load_compose(&mut self, open: Open<'_>, system: &mut System) {
+impl ComposeServices {
+    /// Loads the services of all Compose files. Those of one folder are one project. Returns the `.env` files.
+    pub(crate) fn load(
+        &mut self,
+        open: Open<'_>,
+        add_file: AddFile<'_>,
+        system: &mut System,
+    ) -> Vec<(String, Variables)> {
         let mut loader = Loader {
             documents: BTreeMap::new(),
             included: BTreeSet::new(),
-            configuration: self,
+            dot_envs: Vec::new(),
+            compose: self,
+            add_file,
             open,
             system,
         };
         let mut paths = Vec::new();
-        for mut document in std::mem::take(&mut loader.configuration.compose.documents) {
+        for mut document in std::mem::take(&mut loader.compose.documents) {
             let path = resolved(document.node.file(), "");
             match loader.documents.get(&path) {
                 // Several documents in one file are merged.
@@ -60,7 +67,8 @@ impl Configuration {
                 }
             }
         }
-        self.compose.services = services.all;
+        loader.compose.services = services.all;
+        loader.dot_envs
     }
 }
 
@@ -77,7 +85,7 @@ impl Loader<'_> {
         let used: BTreeSet<&str> = paths.map(file_name).collect();
         let folders: BTreeSet<&str> = self.documents.keys().map(|path| parent(path)).collect();
         let is_default = |path: &str| file_name(path) == ".env" && folders.contains(parent(path));
-        let compose = &self.configuration.compose;
+        let compose = &self.compose;
         let given = compose.texts.iter().filter(|(path, _)| {
             !compose.found.contains(*path) && !used.contains(file_name(path)) && !is_default(path)
         });
@@ -129,7 +137,7 @@ impl Loader<'_> {
             .split([':', ';'])
             .map(|path| resolved(path, &main))
             .collect();
-        let found = &self.configuration.compose.found;
+        let found = &self.compose.found;
         paths.retain(|path| {
             let is_read = !found.contains(path) || default_place(path).is_some() || listed.contains(path);
             if !is_read {

@@ -1,10 +1,10 @@
 //! What Compose services run with: replicas, CPU, health checks, and how others find them.
 
 use super::{ComposeServices, Service, hosts, machines};
+use crate::config::document::Node;
 use crate::config::files::Files;
-use crate::config::roles::{add_role, is_backing_service, is_called_at_startup};
-use crate::config::tree::Node;
-use crate::config::units;
+use crate::notation::{guess, units};
+use crate::system::roles::{add_role, is_backing_service, is_called_at_startup};
 use crate::system::{Origin, Sourced, System};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -78,7 +78,7 @@ impl ComposeServices {
                 let origin = Origin::assumed(
                     "Docker's DNS drops a stopped container, but callers may keep its address",
                 );
-                known.set("discovery", crate::guess::or("static", RUNNING), origin);
+                known.set("discovery", guess::or("static", RUNNING), origin);
                 let text = "is reached through Docker's DNS, which drops a stopped container, but not an unhealthy one. \
                             Callers that keep addresses or connections spread requests less evenly than the model";
                 system.note(name, text);

@@ -6,13 +6,12 @@ mod ocelot;
 mod policies;
 mod yarp;
 
-use super::addresses::{addresses, is_own_address, names_address, with_port};
+use super::document::Node;
 use super::files::Files;
-use super::roles::is_monitoring;
-use super::tree::Node;
-use crate::routes::Route;
-use crate::settings::{CallSettings, Slot};
-use crate::system::{Origin, System};
+use super::files::addresses::{addresses, is_own_address, names_address, with_port};
+use crate::notation::names;
+use crate::system::roles::is_monitoring;
+use crate::system::{CallSettings, Origin, Route, Slot, System};
 use policies::{add_layers, is_policy, span};
 
 /// Sections about logs, sign-in and the server itself.
@@ -236,7 +235,7 @@ fn address(
                 .cloned();
             same.or_else(|| files.similar(&name)).unwrap_or(name)
         }
-        None => crate::names::service(host.split(':').next().unwrap_or_default()),
+        None => names::service(host.split(':').next().unwrap_or_default()),
     };
     if !is_monitoring(&to, None) && to != from {
         system.add_call(from, &to, value.origin());
@@ -266,7 +265,7 @@ fn named_after(section: &str, key: &str) -> String {
     match (short, section) {
         ("" | "Default", "ConnectionStrings") => "database".into(),
         ("", section) => client(section),
-        (short, _) => crate::names::service(short),
+        (short, _) => names::service(short),
     }
 }
 
@@ -311,5 +310,5 @@ fn client(section: &str) -> String {
         .iter()
         .find_map(|end| section.strip_suffix(end))
         .filter(|short| !short.is_empty());
-    crate::names::service(short.unwrap_or(section))
+    names::service(short.unwrap_or(section))
 }

@@ -1,12 +1,12 @@
 //! The routes of Ocelot (25).
 
-use super::super::files::Files;
-use super::super::notation::{self, FlowMap};
-use super::super::tree::Node;
 use super::Routes;
-use crate::routes::{Paths, Route, prefix_of};
-use crate::settings::{CallSettings, Slot};
-use crate::system::System;
+use crate::config::document::Node;
+use crate::config::files::Files;
+use crate::notation::guess::one_of;
+use crate::notation::{self, FlowMap};
+use crate::system::routes::prefix_of;
+use crate::system::{CallSettings, Paths, Route, Slot, System};
 
 /// The times of `QoSOptions` are milliseconds.
 const MILLIS: f64 = 1e6;
@@ -148,12 +148,12 @@ fn breaker(options: Options, calls: f64) -> String {
         .filter(|ratio| *ratio > 0.0 && *ratio <= 1.0);
     let window = match (ratio, span(&["SamplingDuration"])) {
         (Some(_), Some(time)) => format!("{{time: {time}}}"),
-        (Some(_), None) => notation::one_of(
+        (Some(_), None) => one_of(
             "{time: 10s}",
             "{time: 30s}",
             "10s with AddQualityOfService(), 30s with AddPolly()",
         ),
-        (None, time) => notation::one_of(
+        (None, time) => one_of(
             FlowMap::new("consecutive", calls),
             FlowMap::new("time", time.as_deref().unwrap_or("30s")),
             "AddQualityOfService() counts failures in a row, AddPolly() their share",

@@ -1,12 +1,9 @@
 //! Sections with policies: options of the standard handler, or an application's own, whose names tell what they mean and
 //! in which unit: `Retry: {Delay: '00:00:02'}`, `RetryDelayInSeconds: 2`.
 
-use super::super::notation::{self, FlowMap};
-use super::super::tree::Node;
-use super::super::units;
-use crate::distribution::duration;
-use crate::settings::{CallSettings, Slot};
-use crate::system::System;
+use crate::config::document::Node;
+use crate::notation::{self, FlowMap, duration, units};
+use crate::system::{CallSettings, Slot, System};
 
 /// The kinds of policies, with words in the names of their settings.
 const KINDS: [(&str, &[&str]); 5] = [

@@ -1,12 +1,11 @@
 //! The routes and clusters of YARP (2.3).
 
-use super::super::files::{Files, authority};
-use super::super::notation;
-use super::super::tree::Node;
 use super::Routes;
-use crate::routes::{Paths, Route, prefix_of};
-use crate::settings::{CallSettings, Slot};
-use crate::system::{Origin, Service, System};
+use crate::config::document::Node;
+use crate::config::files::{Files, authority};
+use crate::notation;
+use crate::system::routes::prefix_of;
+use crate::system::{CallSettings, Origin, Paths, Route, Service, Slot, System};
 
 const YARP: &str = "YARP 2.3";
 

@@ -2,14 +2,12 @@
 
 use super::policy::{self, Limits, Policy, Protocol, Thresholds};
 use super::{by_default, ejection, time};
-use crate::config::files::Files;
-use crate::config::hosts::local_port;
-use crate::config::mesh::routes::Layers;
-use crate::config::notation::{self, Balancer, FlowMap};
-use crate::config::roles::is_monitoring;
-use crate::config::tree::Node;
-use crate::http_check::HttpCheck;
-use crate::system::{Sourced, System};
+use crate::config::document::Node;
+use crate::config::files::{Files, local_port};
+use crate::config::proxies::routes::Layers;
+use crate::notation::{self, Balancer, FlowMap};
+use crate::system::roles::is_monitoring;
+use crate::system::{HttpCheck, Sourced, System};
 
 pub(super) struct Cluster<'a> {
     node: &'a Node,

@@ -1,9 +1,8 @@
 //! Envoy's outlier detection (`outlier_detection.proto`), which Istio's is a part of.
 
 use super::time;
-use crate::config::notation::FlowMap;
-use crate::config::tree::Node;
-use crate::distribution::digits;
+use crate::config::document::Node;
+use crate::notation::{FlowMap, digits};
 use crate::system::System;
 
 /// The failures in a row that eject an instance, by their kind; 0 for a kind that does not eject.

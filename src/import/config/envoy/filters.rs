@@ -1,12 +1,9 @@
 //! Envoy's HTTP filters: services that are asked first, faults, and local rate limits.
 
 use super::{Reader, by_default, nanos, other_condition, path, time, virtual_hosts};
-use crate::config::notation::{self, FlowMap};
-use crate::config::tree::Node;
-use crate::distribution::digits;
-use crate::routes::Paths;
-use crate::settings::{CallSettings, Slot};
-use crate::system::{Sourced, System};
+use crate::config::document::Node;
+use crate::notation::{self, FlowMap, digits};
+use crate::system::{CallSettings, Paths, Slot, Sourced, System};
 
 /// The settings of a filter, in API v3 or v2.
 pub(super) fn settings(filter: &Node) -> &Node {

@@ -5,14 +5,11 @@ pub(super) mod ejection;
 mod filters;
 pub(super) mod policy;
 
-use super::files::Files;
-use super::mesh::routes::{self, Route, Target};
-use super::proxies::Proxy;
-use super::tree::{Node, Value};
-use crate::distribution::duration;
-use crate::routes::Paths;
-use crate::settings::CallSettings;
-use crate::system::{Origin, Sourced, System};
+use super::document::{Node, Value};
+use super::files::{Files, Proxy};
+use super::proxies::routes::{self, Route, Target};
+use crate::notation::{duration, names, units};
+use crate::system::{CallSettings, Origin, Paths, Sourced, System};
 use clusters::{Cluster, socket_addresses};
 use policy::{Conditions, Policy, Retry};
 
@@ -74,7 +71,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
     let known = files
         .reader(file)
         .or(own.and_then(|name| files.service(name)));
-    let from = (known.map(str::to_owned).or(own.map(crate::names::service)))
+    let from = (known.map(str::to_owned).or(own.map(names::service)))
         .unwrap_or_else(|| files.configured_service(file, system));
     let resources = document.get("static_resources");
     let clusters = resources.get("clusters").items().iter();
@@ -304,7 +301,7 @@ fn retries(policy: &Node, system: &mut System) -> Option<Retry> {
 /// A protobuf `Duration`: `1.5s`, or a map of `seconds` and `nanos`.
 fn nanos(node: &Node) -> Option<f64> {
     if node.entries().is_empty() {
-        return node.parsed(|text| super::units::nanos(text, 1e9));
+        return node.parsed(|text| units::nanos(text, 1e9));
     }
     let [seconds, nanos] = ["seconds", "nanos"].map(|key| node.get(key).number().unwrap_or(0.0));
     Some((seconds * 1e9 + nanos).max(0.0))

@@ -1,11 +1,9 @@
 //! What Envoy does for a call: timeouts, retries and limits. Istio configures the same with other words.
 
-use crate::config::mesh::routes::Layers;
-use crate::config::notation::{self, FlowMap, MAX_COUNT};
-use crate::config::tree::Node;
-use crate::distribution::{digits, duration};
-use crate::settings::Slot;
-use crate::system::{Origin, Sourced, System};
+use crate::config::document::Node;
+use crate::config::proxies::routes::Layers;
+use crate::notation::{self, FlowMap, MAX_COUNT, digits, duration};
+use crate::system::{Origin, Slot, Sourced, System};
 
 /// What a route sets.
 #[derive(Clone, Default)]

@@ -3,14 +3,10 @@
 use super::servers::{self, Line};
 use super::{MILLIS, SOFTWARE, Section};
 use crate::config::files::Files;
-use crate::config::notation::{self, FlowMap, MAX_COUNT};
 use crate::config::proxies::directives::{Directive, Scope, unread};
 use crate::config::proxies::group::{self, Group, Method};
-use crate::distribution::duration;
-use crate::http_check::HttpCheck;
-use crate::routes::{Paths, Route};
-use crate::settings::{CallSettings, Slot};
-use crate::system::{Origin, Sourced, System};
+use crate::notation::{self, FlowMap, MAX_COUNT, duration};
+use crate::system::{CallSettings, HttpCheck, Origin, Paths, Route, Slot, Sourced, System};
 use std::collections::BTreeSet;
 
 /// Adds the service behind a backend, and returns how requests are passed on to it; `None` without servers.

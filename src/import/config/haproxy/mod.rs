@@ -4,12 +4,10 @@ mod backend;
 mod routes;
 mod servers;
 
-use super::files::{Files, is_socket};
-use super::proxies::Proxy;
+use super::document::{Node, Value};
+use super::files::{Files, Proxy, is_socket};
 use super::proxies::directives::{Directive, Scope};
-use super::tree::{Node, Value};
-use crate::routes::Route;
-use crate::system::{Origin, Sourced, System};
+use crate::system::{Origin, Route, Sourced, System};
 
 const SOFTWARE: &str = "HAProxy 3.5";
 /// Numbers without a unit are milliseconds.
@@ -163,7 +161,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
 fn connections<'a>(sections: &'a [Section<'a>], system: &mut System) -> Option<Sourced<u32>> {
     let mut limit = |scope: Scope<'a>| {
         let (most, directive) = scope.number("maxconn", system)?;
-        (most > 0).then(|| Sourced::new(most.min(super::notation::MAX_COUNT), directive.origin()))
+        (most > 0).then(|| Sourced::new(most.min(crate::notation::MAX_COUNT), directive.origin()))
     };
     let (mut global, mut frontends) = (None, Vec::new());
     for (at, section) in sections.iter().enumerate() {

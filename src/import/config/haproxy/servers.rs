@@ -1,11 +1,11 @@
 //! The servers of a backend of HAProxy, with their options.
 
 use super::MILLIS;
+use crate::config::document::Node;
 use crate::config::files::Files;
 use crate::config::proxies::directives::{Directive, Scope, unread, valid};
 use crate::config::proxies::group::Server;
-use crate::config::tree::Node;
-use crate::config::units;
+use crate::notation::units;
 use crate::system::System;
 
 /// Active health checks.

@@ -2,14 +2,10 @@
 
 use super::objects::Object;
 use super::{DEFAULTS, Objects, Workload, keda, pods};
-use crate::autoscaler::{Autoscaler, Backlog, Zero};
+use crate::config::document::Node;
 use crate::config::files::Files;
-use crate::config::notation::{FlowMap, percent};
-use crate::config::tree::Node;
-use crate::config::units;
-use crate::distribution::digits;
-use crate::guess;
-use crate::system::{Origin, Sourced, System};
+use crate::notation::{FlowMap, digits, guess, names, percent, units};
+use crate::system::{Autoscaler, Backlog, Origin, Sourced, System, Zero};
 use std::collections::BTreeMap;
 
 /// The CPU request of a pod whose request is unknown, in cores: a guess, and its range.
@@ -148,7 +144,7 @@ impl<'a> Scaler<'a> {
         }
         let autoscaler = self.autoscaler(None, objects, system);
         let known = files.service(named).map(str::to_owned);
-        let service = system.service(&known.unwrap_or_else(|| crate::names::service(named)));
+        let service = system.service(&known.unwrap_or_else(|| names::service(named)));
         service.autoscaler = autoscaler;
         service.instances = Some(self.within(service.instances.take()));
     }

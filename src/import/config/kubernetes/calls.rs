@@ -4,8 +4,8 @@ use super::objects::Objects;
 use super::pods::{containers, is_sidecar, keeps_running, spec};
 use super::variables::arguments;
 use super::{Manifests, Workload};
+use crate::config::document::Node;
 use crate::config::files::Files;
-use crate::config::tree::Node;
 use crate::system::System;
 use std::collections::BTreeMap;
 

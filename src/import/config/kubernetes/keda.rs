@@ -2,9 +2,8 @@
 
 use super::autoscale::{Scaler, Target, note_other};
 use super::objects::Object;
-use crate::autoscaler::{Backlog, Zero};
-use crate::config::tree::Node;
-use crate::system::System;
+use crate::config::document::Node;
+use crate::system::{Backlog, System, Zero};
 
 pub(super) fn scaler<'a>(object: &'a Object, system: &mut System) -> Scaler<'a> {
     let (node, spec) = (&object.node, object.node.get("spec"));

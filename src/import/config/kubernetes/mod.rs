@@ -13,12 +13,12 @@ mod services;
 mod variables;
 mod workload;
 
-pub(super) use objects::Objects;
+pub(super) use objects::{Objects, ROUTES};
 
+use super::document::Node;
 use super::files::Files;
-use super::roles::is_load_generator;
-use super::tree::Node;
 use crate::system::System;
+use crate::system::roles::is_load_generator;
 use std::collections::BTreeMap;
 use std::ops::Range;
 use workload::{WORKLOADS, Workload};

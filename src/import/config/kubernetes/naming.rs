@@ -4,10 +4,10 @@ use super::objects::Objects;
 use super::pods::{image, main_container, pod};
 use super::{Workload, labels};
 use crate::config::files::Files;
-use crate::config::roles::{is_load_generator, is_monitoring};
 use crate::config::traced::{Identity, Traced, reported_name};
-use crate::names;
+use crate::notation::names;
 use crate::system::System;
+use crate::system::roles::{is_load_generator, is_monitoring};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Gives each workload the names of the Services that select it.

@@ -1,9 +1,10 @@
 //! The nodes of a cluster, and the pods that say on which they run.
 
 use super::{Objects, Workload};
-use crate::config::tree::Node;
-use crate::config::{memory, units};
-use crate::machines::Kind;
+use crate::config::document::Node;
+use crate::config::memory;
+use crate::notation::units;
+use crate::system::machines::Kind;
 use crate::system::{Sourced, System};
 
 pub(super) fn add(workloads: &[Workload<'_>], objects: &Objects, system: &mut System) {

@@ -1,12 +1,12 @@
 //! Notes about what manifests leave open, and what of them a model cannot have.
 
-use super::objects::{Object, Objects};
+use super::objects::{Object, Objects, ROUTES};
 use super::pods::{containers, limit, main_container, spec};
 use super::{WORKLOADS, Workload};
-use crate::config::tree::Node;
-use crate::config::unread::{harmless, note_unread};
-use crate::config::words::Words;
-use crate::config::{addresses, mesh};
+use crate::config::document::Node;
+use crate::config::document::unread::{harmless, note_unread};
+use crate::config::files::addresses;
+use crate::notation::Words;
 use crate::system::System;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,6 +16,9 @@ const HARMLESS_KINDS: Words = Words(
      StorageClass NetworkPolicy CustomResourceDefinition Certificate ClusterIssuer Issuer ServiceMonitor ResourceQuota \
      Gateway",
 );
+
+/// The kinds of Ingresses and of Istio that `mesh` reads.
+const RULES: Words = Words("Ingress VirtualService DestinationRule ServiceEntry IstioOperator");
 
 impl Objects {
     /// Notes the objects and the keys that no reader took, once all have read them.
@@ -30,7 +33,7 @@ impl Objects {
                     harmless::SERVICES
                 }
                 kind if WORKLOADS.contains(&kind) => harmless::WORKLOADS,
-                kind if mesh::is_rule(kind) => harmless::ROUTES,
+                kind if RULES.has(kind) || ROUTES.contains(&kind) => harmless::ROUTES,
                 kind => {
                     if !note_object(object, system) {
                         *others.entry(kind).or_default() += 1;

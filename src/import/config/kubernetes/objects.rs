@@ -1,10 +1,12 @@
 //! The objects of all manifests as a cluster would have them: each once, and in a namespace.
 
+use crate::config::document::Node;
 use crate::config::files::Files;
-use crate::config::gateway_api::ROUTES;
-use crate::config::tree::Node;
 use crate::system::System;
 use std::collections::{BTreeMap, BTreeSet};
+
+/// The kinds of route in Gateway API.
+pub(crate) const ROUTES: [&str; 5] = ["HTTPRoute", "GRPCRoute", "TCPRoute", "TLSRoute", "UDPRoute"];
 
 pub(super) struct Object {
     /// Empty if no file names one.

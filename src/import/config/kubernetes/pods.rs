@@ -2,10 +2,9 @@
 
 use super::Workload;
 use super::objects::Objects;
-use crate::config::roles::is_monitoring;
-use crate::config::tree::Node;
-use crate::config::units;
-use crate::config::words::Words;
+use crate::config::document::Node;
+use crate::notation::{Words, units};
+use crate::system::roles::is_monitoring;
 
 /// The template of an object's pods, or the pod that it is itself.
 pub(super) fn pod(object: &Node) -> &Node {

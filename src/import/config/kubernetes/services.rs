@@ -3,10 +3,8 @@
 use super::autoscale::Scaler;
 use super::pods::{self, containers, image, main_container, probe, shutdown, startup};
 use super::{DEFAULTS, Objects, Workload, variables};
-use crate::config::files::{Files, Version};
-use crate::config::proxies::Container;
-use crate::config::roles::add_role;
-use crate::config::servers::Program;
+use crate::config::files::{Container, Files, Program, Version};
+use crate::system::roles::add_role;
 use crate::system::{Origin, Sourced, System};
 use std::collections::BTreeMap;
 
@@ -143,7 +141,7 @@ impl Workload<'_> {
             let variables = objects.variables(self, container).into_iter();
             let ports = container.get("ports").items().iter();
             let ports = ports.filter_map(|port| port.get("containerPort").text());
-            files.add_container(Container {
+            files.containers.push(Container {
                 service: self.service.clone(),
                 image: container.get("image").str().to_owned(),
                 ports: ports.map(str::to_owned).collect(),

@@ -4,8 +4,8 @@ use super::autoscale::Scaler;
 use super::labels;
 use super::objects::{Object, Objects};
 use super::pods::pod;
+use crate::config::document::Node;
 use crate::config::files::Files;
-use crate::config::tree::Node;
 use crate::system::System;
 use std::collections::BTreeSet;
 

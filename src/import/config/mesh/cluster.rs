@@ -1,10 +1,11 @@
 //! What routing needs to know of a cluster: the ports of Services, which pods have a sidecar, and who calls whom.
 
-use super::routes::Labels;
+use crate::config::document::Node;
 use crate::config::envoy::policy::Protocol;
 use crate::config::files::Files;
 use crate::config::kubernetes::{self, Objects};
-use crate::config::tree::Node;
+use crate::config::proxies::routes::Labels;
+use crate::notation::names;
 use crate::system::System;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -79,7 +80,7 @@ impl<'a> Cluster<'a> {
             return Some(service.to_owned());
         }
         if !self.has_services {
-            let name = crate::names::service(name.split('.').next().unwrap_or(name));
+            let name = names::service(name.split('.').next().unwrap_or(name));
             system.service(&name).entry = true;
             return Some(name);
         }

@@ -3,18 +3,19 @@
 //! Each reader turns its objects into [`Route`]s. A gateway is no service of the model: its policy is that of the
 //! workloads, and a sidecar's that of the calls of its pod.
 
-pub(super) mod cluster;
-pub(super) mod routes;
+mod cluster;
+mod gateway_api;
+mod ingress;
+mod istio;
 mod split;
 
+use super::document::Node;
 use super::files::Files;
-use super::istio::{self, Istio};
 use super::kubernetes::Objects;
-use super::tree::Node;
-use super::{gateway_api, ingress};
+use super::proxies::routes::{self, Route};
 use crate::system::System;
 use cluster::{Cluster, namespace};
-use routes::Route;
+use istio::Istio;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The caller in the settings of workloads.
@@ -27,11 +28,6 @@ pub(super) struct Routes<'a> {
     pub(super) outside: Vec<Route<'a>>,
     /// Those of sidecars, by the service that is called.
     pub(super) inside: BTreeMap<String, Vec<Route<'a>>>,
-}
-
-/// Whether objects of this kind are read here.
-pub(super) fn is_rule(kind: &str) -> bool {
-    kind == "Ingress" || istio::KINDS.contains(&kind) || gateway_api::ROUTES.contains(&kind)
 }
 
 /// Whether an object has settings for the routes of other namespaces than its own.

@@ -1,10 +1,9 @@
 //! Routes that divide their requests by weight: among the versions of a service, or among services.
 
-use super::routes::{Route, Target};
 use crate::config::files::{Files, Version};
-use crate::config::notation::Balancer;
-use crate::splits::Split;
-use crate::system::{Origin, Sourced, System};
+use crate::config::proxies::routes::{Route, Target};
+use crate::notation::Balancer;
+use crate::system::{Origin, Sourced, Split, System};
 
 /// The services of a route, each with the sum of its weights.
 pub(super) fn shares<'a>(route: &'a Route<'_>) -> Vec<(&'a str, u32)> {

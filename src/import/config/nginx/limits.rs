@@ -1,12 +1,9 @@
 //! What nginx refuses before it passes a request on: `limit_req`, `limit_conn` and `max_conns`.
 
-use crate::config::notation::{FlowMap, MAX_COUNT};
 use crate::config::proxies::directives::{Directive, Scope, unread, valid};
 use crate::config::proxies::group::Group;
-use crate::config::words::Words;
-use crate::distribution::digits;
-use crate::settings::{CallSettings, Slot};
-use crate::system::System;
+use crate::notation::{FlowMap, MAX_COUNT, Words, digits};
+use crate::system::{CallSettings, Slot, System};
 
 pub(super) fn add(
     scope: &Scope<'_>,

@@ -11,14 +11,11 @@ pub(super) use includes::join;
 pub(super) use pass::outcomes;
 pub(super) use syntax::{is_typical, parse};
 
-use super::files::Files;
-use super::notation::MAX_COUNT;
-use super::proxies::Proxy;
+use super::document::Node;
+use super::files::{Files, Proxy};
 use super::proxies::directives::{Directive, Scope};
-use super::tree::Node;
-use super::words::Words;
-use crate::routes::Paths;
-use crate::system::{Origin, Sourced, System};
+use crate::notation::{MAX_COUNT, Words};
+use crate::system::{Origin, Paths, Sourced, System};
 use pass::Pass;
 
 /// Numbers without a unit are seconds.

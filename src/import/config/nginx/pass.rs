@@ -3,12 +3,9 @@
 use super::upstream::Upstream;
 use super::{Block, SECONDS, by_default, limits};
 use crate::config::files::{Files, authority, is_socket};
-use crate::config::notation::{FlowMap, outcome_list};
 use crate::config::proxies::directives::{Directive, Scope, unread};
-use crate::distribution::duration;
-use crate::routes::{Paths, Route};
-use crate::settings::{CallSettings, Slot};
-use crate::system::{Sourced, System};
+use crate::notation::{FlowMap, duration, names, outcome_list};
+use crate::system::{CallSettings, Paths, Route, Slot, Sourced, System};
 
 /// What the preset `nginx` retries, and counts against a server.
 const USUAL: &str = "[unavailable, timeout]";
@@ -185,7 +182,7 @@ fn service(address: &str, host: &str, files: &Files) -> String {
         if name == "localhost" || !name.contains(char::is_alphabetic) {
             files.of_servers(&[host], host)
         } else {
-            crate::names::service(name)
+            names::service(name)
         }
     })
 }

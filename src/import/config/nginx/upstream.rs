@@ -1,12 +1,11 @@
 //! The servers to which nginx passes requests: how it picks one, and when it leaves one out.
 
 use super::{Block, SECONDS, by_default};
+use crate::config::document::Node;
 use crate::config::files::Files;
-use crate::config::notation::{FlowMap, MAX_COUNT};
 use crate::config::proxies::directives::{Directive, unread, valid};
 use crate::config::proxies::group::{self, Group, Method, Server};
-use crate::config::tree::Node;
-use crate::config::units;
+use crate::notation::{FlowMap, MAX_COUNT, units};
 use crate::system::{Sourced, System};
 
 const PLAIN: Server = Server {

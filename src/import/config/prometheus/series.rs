@@ -1,9 +1,10 @@
 //! One series of an answer: what it measures, of which service, and its values.
 
-use super::super::files::{Files, file_name};
-use super::super::roles::is_monitoring;
-use super::super::tree::Node;
+use crate::config::document::Node;
+use crate::config::files::{Files, file_name};
+use crate::notation::names;
 use crate::system::System;
+use crate::system::roles::is_monitoring;
 
 /// Labels that only metrics of requests have.
 const OF_REQUESTS: [&str; 10] = [
@@ -150,7 +151,7 @@ impl<'a> Series<'a> {
         if files.hosts.is_empty() {
             return self
                 .own_name()
-                .map(|name| crate::names::service(crate::names::host(name)));
+                .map(|name| names::service(names::host(name)));
         }
         let namespace = self
             .label("destination_service_namespace")

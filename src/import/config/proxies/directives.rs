@@ -1,9 +1,8 @@
 //! Settings that are lists of words, as HAProxy and nginx have them. Each knows whether a reader has taken it.
 
-use crate::config::tree::Node;
-use crate::config::units;
-use crate::config::unread::{add_unread, harmless, malformed};
-use crate::config::words::Words;
+use crate::config::document::Node;
+use crate::config::document::unread::{add_unread, harmless, malformed};
+use crate::notation::{Words, units};
 use crate::system::{Origin, System};
 use std::cell::Cell;
 

@@ -1,7 +1,8 @@
 //! A group of servers behind a proxy, as the instances of a service and its balancer.
 
-use crate::config::notation::{Balancer, MAX_COUNT, one_of};
-use crate::config::tree::Node;
+use crate::config::document::Node;
+use crate::notation::guess::{self, one_of};
+use crate::notation::{Balancer, MAX_COUNT};
 use crate::system::{Origin, Sourced, System};
 
 #[derive(Clone, Copy)]
@@ -128,8 +129,7 @@ impl Group<'_> {
             let text = "balances connections, not requests. Clients are assumed to open one for each request; if \
                         they keep them, raise `lifetime` and set `connections`";
             system.note_at(self.node, text);
-            let lifetime =
-                crate::guess::between("1ms", "1ms", "1h", "how long clients keep a connection");
+            let lifetime = guess::between("1ms", "1ms", "1h", "how long clients keep a connection");
             return format!("{{per_connection: {{balancer: {balancer}, lifetime: {lifetime}}}}}");
         }
         let each = self.limit_of_each();

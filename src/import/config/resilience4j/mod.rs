@@ -4,10 +4,10 @@ mod outcomes;
 
 pub(super) use outcomes::Outcomes;
 
-use super::notation::{self, FlowMap};
-use super::tree::Node;
-use crate::settings::{CallSettings, Slot};
-use crate::system::{Origin, System};
+use super::document::Node;
+use crate::notation::guess::one_of;
+use crate::notation::{self, FlowMap, units};
+use crate::system::{CallSettings, Origin, Slot, System};
 
 /// Numbers without a unit are milliseconds.
 pub(super) const MILLIS: f64 = 1e6;
@@ -198,7 +198,7 @@ impl Instance<'_> {
             // A class of the application is most likely thrown for an answer with an error.
             let likely = named.with(Outcomes::ERROR).within(possible);
             let see = format!("the classes in {key}");
-            return Some(Some(notation::one_of(likely, possible, &see)));
+            return Some(Some(one_of(likely, possible, &see)));
         }
         if named == Outcomes::NONE {
             system.note_at(
@@ -264,16 +264,15 @@ impl Instance<'_> {
         system: &mut System,
     ) -> Option<String> {
         let size = self.get("slidingWindowSize").count();
-        let window =
-            if super::units::is_same_name(self.get("slidingWindowType").str(), "TIME_BASED") {
-                let seconds = size.unwrap_or(100);
-                Some(format!(
-                    "{{time: {seconds}s, buckets: {}}}",
-                    seconds.min(1000)
-                ))
-            } else {
-                size.map(|size| format!("{{count: {size}}}"))
-            };
+        let window = if units::is_same_name(self.get("slidingWindowType").str(), "TIME_BASED") {
+            let seconds = size.unwrap_or(100);
+            Some(format!(
+                "{{time: {seconds}s, buckets: {}}}",
+                seconds.min(1000)
+            ))
+        } else {
+            size.map(|size| format!("{{count: {size}}}"))
+        };
         let slow = self.get("slowCallDurationThreshold").positive(MILLIS);
         let rate = self.get("slowCallRateThreshold").percent();
         let slow_call = (slow.is_some() || rate.is_some()).then(|| {

@@ -1,6 +1,7 @@
 //! The outcomes of a model for Java's exceptions and HTTP's status codes.
 
-use super::super::tree::Node;
+use crate::config::document::Node;
+use crate::notation::units;
 use std::fmt::{self, Display};
 
 /// A set of failures.
@@ -96,7 +97,7 @@ impl Outcomes {
     }
 
     fn of_status(status: &str) -> Self {
-        match &*super::super::units::letters(status) {
+        match &*units::letters(status) {
             "500" | "502" | "504" | "internalservererror" | "badgateway" | "gatewaytimeout" => {
                 Self::ERROR
             }

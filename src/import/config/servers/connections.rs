@@ -1,16 +1,14 @@
 //! What the parameters of a connection string say: the size of its pool, the wait for it, and the timeout of statements.
 
-use super::super::addresses::addresses;
-use super::super::files::Files;
-use super::super::tree::Node;
-use super::super::units::{letters, nanos, positive};
 use super::names::is_in;
 use super::settings::Settings;
 use super::texts;
-use crate::distribution::duration;
-use crate::runtime::Pool;
-use crate::settings::{CallSettings, Slot};
-use crate::system::{Origin, Sourced, System};
+use crate::config::document::Node;
+use crate::config::files::Files;
+use crate::config::files::addresses::addresses;
+use crate::notation::duration;
+use crate::notation::units::{letters, nanos, positive};
+use crate::system::{CallSettings, Origin, Pool, Slot, Sourced, System};
 
 /// Names of parameters, without punctuation: ADO.NET and MongoDB, Prisma and mysql2, pgx, Rails, Ecto.
 const SIZES: &str = "maximumpoolsize maxpoolsize connectionlimit poolmaxconns pool poolsize";

@@ -1,15 +1,13 @@
 //! Variables that an application reads itself, and whose names say what they are by convention: `DB_POOL_SIZE`,
 //! `CATALOG_TIMEOUT_MS`, `WORKERS`.
 
-use super::super::notation::{FlowMap, attempts, one_of};
-use super::super::units::nanos;
 use super::Images;
 use super::names::{BEHAVIOUR, DATABASES, Kind, Naming, STORES, Target, Variable, is_in, words};
 use super::settings::Settings;
-use crate::distribution::duration;
-use crate::runtime::{Pool, Runtime};
-use crate::settings::{CallSettings, Slot};
-use crate::system::{Origin, Sourced, System};
+use crate::notation::guess::one_of;
+use crate::notation::units::nanos;
+use crate::notation::{FlowMap, attempts, duration};
+use crate::system::{CallSettings, Origin, Pool, Runtime, Slot, Sourced, System};
 
 struct Reader<'a> {
     settings: &'a Settings<'a>,

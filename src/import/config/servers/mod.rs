@@ -7,7 +7,6 @@ mod conventions;
 mod names;
 mod overrides;
 mod pools;
-mod program;
 mod server;
 mod settings;
 mod table;
@@ -17,12 +16,10 @@ mod texts;
 
 pub(super) use connections::add as add_connection;
 pub(super) use overrides::Overrides;
-pub(super) use program::Program;
 pub(super) use texts::parse;
 
-use super::Caller;
-use super::files::Files;
-use super::tree::Node;
+use super::document::Node;
+use super::files::{Caller, Files, Program, application};
 use crate::system::{Sourced, System};
 use settings::Settings;
 use std::collections::{BTreeMap, BTreeSet};
@@ -66,9 +63,9 @@ fn add_program(
 ) {
     // Timeouts for all calls need to know them.
     for file in own.iter().filter(|file| file.format.has_profiles) {
-        super::spring::add_addresses(&program.service, "", &file.document, files, system);
+        application::add_addresses(&program.service, "", &file.document, files, system);
     }
-    let built = program.with_dockerfile(&own);
+    let built = texts::with_dockerfile(program, &own);
     let settings = Settings::new(&built, own, files);
     let server = server::find(&settings);
     match server.clone() {
@@ -122,7 +119,12 @@ fn owners(
     system: &mut System,
 ) -> Vec<String> {
     if caller.format.has_profiles {
-        return Vec::from_iter(files.application(caller.file, &caller.document, system));
+        return Vec::from_iter(application::service(
+            caller.file,
+            &caller.document,
+            files,
+            system,
+        ));
     }
     if !texts::is_of_server(caller.format) {
         return Vec::new();

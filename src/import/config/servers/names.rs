@@ -1,8 +1,9 @@
 //! What the name of a variable says: which kind of setting it is, about whom, and in which unit.
 
-use super::super::addresses::addresses;
-use super::super::tree::Node;
 use super::settings::Settings;
+use crate::config::document::Node;
+use crate::config::files::addresses::addresses;
+use crate::notation::names;
 use crate::system::Origin;
 
 #[derive(Clone, Copy, PartialEq)]
@@ -303,7 +304,7 @@ impl<'a> Naming<'a> {
                 .find_map(|(host, _)| self.settings.files.service(host));
             let outside = || {
                 let (host, _) = hosts.iter().find(|(_, is_url)| *is_url)?;
-                host.split(':').next().map(crate::names::service)
+                host.split(':').next().map(names::service)
             };
             known.map(str::to_owned).or_else(outside)
         })

@@ -1,9 +1,9 @@
 //! What the container of a Spring or .NET application sets over its files.
 
-use super::super::files::Files;
-use super::super::tree::{Node, Value};
-use super::super::units::letters;
 use super::settings::Settings;
+use crate::config::document::{Node, Value};
+use crate::config::files::Files;
+use crate::notation::units::letters;
 
 /// Options and variables, by their names without punctuation; the first of a name counts.
 pub(crate) struct Overrides<'a> {
@@ -57,25 +57,5 @@ impl<'a> Overrides<'a> {
             .map(|(name, value)| (name, *value));
         let found = options.chain(variables).find(|(name, _)| **name == path);
         found.map(|(_, value)| value)
-    }
-}
-
-impl Node {
-    /// Visits all texts, each with its path.
-    pub(crate) fn visit_texts(&mut self, path: &str, each: &mut dyn FnMut(&str, &mut Self)) {
-        match &mut self.value {
-            Value::Map(entries) => {
-                for (key, value) in entries {
-                    value.visit_texts(format!("{path}.{key}").trim_start_matches('.'), each);
-                }
-            }
-            Value::List(items) => {
-                for (at, item) in items.iter_mut().enumerate() {
-                    item.visit_texts(&format!("{path}.{at}"), each);
-                }
-            }
-            Value::Text(_) => each(path, self),
-            Value::Null => {}
-        }
     }
 }

@@ -3,8 +3,7 @@
 use super::server::Names;
 use super::settings::Settings;
 use super::texts;
-use crate::runtime::Pool;
-use crate::system::{Origin, Sourced, System};
+use crate::system::{Origin, Pool, Sourced, System};
 
 struct Library {
     name: &'static str,

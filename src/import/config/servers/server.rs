@@ -1,11 +1,10 @@
 //! A kind of server: whether a program runs it, and what its settings make of it.
 
-use super::super::tree::Node;
 use super::settings::Settings;
 use super::table::{NODE, SERVERS, TOMCAT};
 use super::texts;
-use crate::runtime::Runtime;
-use crate::system::{Origin, Sourced, System};
+use crate::config::document::Node;
+use crate::system::{Origin, Runtime, Sourced, System};
 
 pub(super) struct Server {
     /// With the version whose defaults these are.

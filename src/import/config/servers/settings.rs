@@ -1,13 +1,11 @@
 //! The settings of a program by name, from its options, its files and its variables.
 
-use super::super::Caller;
-use super::super::files::{Files, file_name};
-use super::super::tree::{Node, Value};
-use super::super::units::{letters, nanos};
-use super::super::unread::{harmless, note_unread};
 use super::names::is_in;
-use super::program::Program;
 use super::{command, server, texts};
+use crate::config::document::unread::{harmless, note_unread};
+use crate::config::document::{Node, Value};
+use crate::config::files::{Caller, Files, Program, file_name};
+use crate::notation::units::{letters, nanos};
 use crate::system::{Sourced, System};
 
 /// Variables whose values are further options.

@@ -1,8 +1,8 @@
 //! The settings files of servers, and Dockerfiles. Each is recognised by its content, and becomes a flat map.
 
-use super::super::formats::Format;
-use super::super::tree::{Node, Value};
 use super::command;
+use crate::config::document::{Node, Value};
+use crate::config::files::{Caller, Format, Program};
 
 pub(super) const DOCKERFILE: &str = "Dockerfile";
 pub(super) const PYTHON: &str = "gunicorn";
@@ -73,6 +73,32 @@ pub(crate) fn parse(text: &str) -> Option<(Node, &'static Format)> {
 
 pub(super) fn is_of_server(format: &Format) -> bool {
     FORMATS.iter().any(|(known, ..)| known.name == format.name)
+}
+
+/// A program with what its Dockerfile adds.
+pub(super) fn with_dockerfile(program: &Program, own: &[&Caller]) -> Program {
+    let mut program = program.clone();
+    let mut files = own.iter();
+    let Some(file) = files.find(|file| file.format.name == DOCKERFILE) else {
+        return program;
+    };
+    let document = &file.document;
+    document.children().for_each(Node::dismiss_all);
+    // An entry point of its own discards the command of the image.
+    if program.entrypoint.is_empty() {
+        program.entrypoint = document.get("ENTRYPOINT").items().to_vec();
+        if program.arguments.is_empty() {
+            program.arguments = document.get("CMD").items().to_vec();
+        }
+    }
+    program.image = document.get("FROM").str().to_owned();
+    for (name, value) in document.get("ENV").entries().iter().rev() {
+        if !program.variables.iter().any(|(known, _)| known == name) {
+            let value = value.with(value.value.clone());
+            program.variables.push((name.clone(), value));
+        }
+    }
+    program
 }
 
 fn is_from(line: &str) -> bool {

@@ -1,13 +1,12 @@
 //! The settings of an application as Spring Boot (3.5) puts them together: its documents for active profiles, the
 //! variables and options of its container over them, and placeholders replaced.
 
-use super::super::Caller;
-use super::super::files::{Files, file_name};
-use super::super::formats::DOTNET;
-use super::super::servers::Overrides;
-use super::super::tree::{Node, Value};
-use super::super::units::letters;
 use super::properties::merge;
+use crate::config::document::{Node, Value};
+use crate::config::files::application::{self, name};
+use crate::config::files::{Caller, Files, file_name};
+use crate::config::servers::Overrides;
+use crate::notation::units::letters;
 use crate::system::System;
 use std::collections::BTreeMap;
 
@@ -17,25 +16,14 @@ const OF_DEVELOPERS: [&str; 5] = ["dev", "development", "local", "test", "integr
 const MAX_PLACEHOLDERS: u32 = 64;
 
 impl Files {
-    /// Keeps the profiles that a container's variable turns on.
-    pub(in super::super) fn add_profiles(&mut self, variable: &str, value: &str) {
-        if variable == "SPRING_PROFILES_ACTIVE" {
-            self.profiles.extend(names(value));
-        }
-    }
-
     /// The same settings, with those of each Spring application in one document, and with what containers override.
-    pub(in super::super) fn applications(
+    pub(crate) fn applications(
         &mut self,
         callers: Vec<Caller>,
         system: &mut System,
     ) -> Vec<Caller> {
         let (spring, mut all): (Vec<Caller>, Vec<Caller>) =
             callers.into_iter().partition(|one| one.format.has_profiles);
-        for one in all.iter_mut().filter(|one| one.format.name == DOTNET.name) {
-            Overrides::of(&self.configured_service(one.file, system), self)
-                .apply(&mut one.document);
-        }
         let mut documents = Vec::new();
         for Caller {
             file,
@@ -61,7 +49,7 @@ impl Files {
                 name(&other.document).is_some() && self.belong_together(one.file, other.file)
             });
             let named = named.unwrap_or(one);
-            let service = self.application(named.file, &named.document, system);
+            let service = application::service(named.file, &named.document, self, system);
             match groups
                 .iter_mut()
                 .find(|(known, _)| service.is_some() && *known == service)
@@ -93,6 +81,13 @@ impl Files {
         all
     }
 
+    /// The profiles that the variables of containers turn on.
+    fn profiles_of_containers(&self) -> Vec<String> {
+        let variables = self.containers.iter().flat_map(|one| &one.variables);
+        let lists = variables.filter(|(name, _)| name == "SPRING_PROFILES_ACTIVE");
+        lists.flat_map(|(_, list)| names(list)).collect()
+    }
+
     /// The documents that are active, those for a profile over the others.
     fn joined(
         &self,
@@ -119,8 +114,9 @@ impl Files {
             )
         };
         let mut active = setting("spring.profiles.active");
-        if !overrides.has_container() && !self.profiles.is_empty() {
-            active.clone_from(&self.profiles);
+        let of_containers = self.profiles_of_containers();
+        if !overrides.has_container() && !of_containers.is_empty() {
+            active = of_containers;
         }
         let is_known = !active.is_empty();
         for profile in active.clone() {
@@ -171,31 +167,6 @@ impl Files {
         }
     }
 
-    /// The service whose settings a document has. Those in a ConfigMap that no pod mounts may be for all; its routes
-    /// are those of the gateway.
-    pub(in super::super) fn application(
-        &self,
-        file: usize,
-        document: &Node,
-        system: &System,
-    ) -> Option<String> {
-        if let Some(name) = name(document) {
-            let known = self.service(name);
-            return Some(known.map_or_else(|| crate::names::service(name), str::to_owned));
-        }
-        let stem = self.configured_service(file, system);
-        let is_known = system.services.iter().any(|service| service.name == stem);
-        if self.name_inside(file).is_none() || self.hosts.is_empty() || is_known {
-            // The profile is no part of the name.
-            let is_plain = !is_known && stem.starts_with("application-");
-            return Some(if is_plain { "application".into() } else { stem });
-        }
-        let has_routes = document.at("spring.cloud.gateway").exists();
-        let mut hosts = self.hosts.iter();
-        let found = hosts.find(|(host, _)| has_routes && host.contains("gateway"));
-        found.map(|(_, gateway)| gateway.clone())
-    }
-
     fn folder(&self, file: usize) -> &str {
         let path = &self.names[file];
         &path[..path.len() - file_name(path).len()]
@@ -226,11 +197,6 @@ impl Files {
             && self.name_inside(file).is_none()
             && self.settings.iter().any(is_beside)
     }
-}
-
-fn name(document: &Node) -> Option<&str> {
-    let name = document.at("spring.application.name").text();
-    name.filter(|name| !name.contains('$'))
 }
 
 fn names(list: &str) -> Vec<String> {

@@ -1,13 +1,12 @@
 //! The routes of Spring Cloud Gateway (5.0), with their filters.
 
-use super::super::files::authority;
-use super::super::notation::{self, FlowMap};
-use super::super::resilience4j::{MILLIS, Outcomes};
-use super::super::tree::{Node, Value};
 use super::{Application, nested};
-use crate::routes::{Paths, Route, prefix_of};
-use crate::settings::{CallSettings, Slot};
-use crate::system::{Origin, Sourced, System};
+use crate::config::document::{Node, Value};
+use crate::config::files::authority;
+use crate::config::resilience4j::{MILLIS, Outcomes};
+use crate::notation::{self, FlowMap};
+use crate::system::routes::prefix_of;
+use crate::system::{CallSettings, Origin, Paths, Route, Slot, Sourced, System};
 
 /// The arguments of filters in their short form, `Retry=3,BAD_GATEWAY,GET`.
 const SHORT: [(&str, &str); 5] = [
@@ -66,8 +65,7 @@ impl Application<'_> {
             if host.is_empty() || uri.starts_with("forward:") || uri.starts_with("no:") {
                 continue;
             }
-            let known = self.files.service(host);
-            let to = known.map_or_else(|| crate::names::service(host), str::to_owned);
+            let to = self.files.service_or_new(host);
             let mut filters = Filters {
                 settings: CallSettings::between(self.name, &to),
                 paths: paths(route),

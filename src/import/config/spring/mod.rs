@@ -6,16 +6,15 @@ mod properties;
 
 pub(crate) use properties::{nested, properties};
 
-use super::addresses::names_address;
-use super::files::Files;
+use super::document::Node;
+use super::files::{Files, application};
 use super::resilience4j::{MILLIS, Modules, Outcomes};
-use super::tree::Node;
-use super::units::letters;
-use crate::settings::{CallSettings, Slot};
-use crate::system::{Origin, System};
+use crate::notation::names;
+use crate::notation::units::letters;
+use crate::system::{CallSettings, Origin, Slot, System};
 
 pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut System) {
-    let Some(from) = files.application(file, document, system) else {
+    let Some(from) = application::service(file, document, files, system) else {
         let text = "no file says which service these settings belong to: they are left out";
         system.note_at(document, text);
         return document.dismiss_all();
@@ -66,7 +65,7 @@ impl Application<'_> {
                     "the target of `{name}` is unknown: a service of this name is a placeholder"
                 );
                 system.note_at(section, text);
-                crate::names::service(name)
+                names::service(name)
             });
             let mut settings = CallSettings::between(self.name, &to);
             self.modules.annotated(name, &mut settings, system);
@@ -94,7 +93,7 @@ impl Application<'_> {
                 .and_then(|url| self.files.service(url))
                 .map(str::to_owned);
             let to = known.or_else(|| self.files.similar(name));
-            let to = to.unwrap_or_else(|| crate::names::service(name));
+            let to = to.unwrap_or_else(|| names::service(name));
             system.add_call(self.name, &to, client.origin());
             let mut settings = CallSettings::between(self.name, &to);
             let time = client
@@ -174,38 +173,5 @@ impl Application<'_> {
                 limiter.origin(SOFTWARE),
             );
         }
-    }
-}
-
-/// Adds the calls to hosts in a section with this name, such as `spring.datasource.url` or an application's own.
-pub(super) fn add_addresses(
-    from: &str,
-    name: &str,
-    section: &Node,
-    files: &Files,
-    system: &mut System,
-) {
-    // These are read elsewhere, asked when the application starts, or about itself.
-    const OTHERS: &str = "resilience4j gateway openfeign feign eureka config discovery consul management logging \
-                              server security zipkin springdoc";
-    if OTHERS.split(' ').any(|other| other == name) {
-        return;
-    }
-    for (key, value) in section.entries() {
-        add_addresses(from, key, value, files, system);
-    }
-    for (key, value) in section
-        .entries()
-        .iter()
-        .filter(|(key, _)| names_address(key))
-    {
-        let Some(text) = value.text() else { continue };
-        // A host may have its port beside it.
-        let text = match (&**key, section.get("port").text()) {
-            ("host", Some(port)) if !text.contains(':') => format!("{text}:{port}"),
-            _ => text.to_owned(),
-        };
-        let text = files.expanded(&text);
-        files.add_calls_in(from, key, &text, value, system);
     }
 }

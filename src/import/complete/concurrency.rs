@@ -1,0 +1,305 @@
+//! Decides how many requests an instance serves at a time, and on how many cores, from what files state and traces show.
+//! What neither does is written as an assumption with its range.
+
+use super::machines;
+use crate::notation::{Distribution, digits, guess};
+use crate::system::{CALLERS_LIMIT, CpuShare, Origin, Service, Sourced, Step, System};
+
+/// The workers of a server that has no limit.
+const UNLIMITED: u32 = 10_000;
+/// Those of an unknown server: many, so that the guess seldom makes a queue.
+const MANY: u32 = 1_000;
+/// Those of an unknown pool of threads: Tomcat's default.
+const THREADS: u32 = 200;
+const SEE_CORES: &str = "the cores of its machine";
+const SEE_WORKERS: &str = "gunicorn --threads, server.tomcat.threads.max";
+pub(crate) const SEE_CPU: &str = "its CPU metrics, which import reads";
+
+/// Sets `cores`, `workers` and `threading` of all services. `workers` is the user's number for those that have none.
+pub(crate) fn add(workers: Option<u32>, system: &mut System) {
+    let rate = system.rate();
+    for service in &mut system.services {
+        let instances = service.instance_count();
+        let rate = rate / f64::from(instances);
+        let configured = std::mem::take(&mut service.keys);
+        add_unseen_work(service, rate);
+        add_cores(service, rate);
+        add_workers(service, rate, workers);
+        add_threading(service);
+        if let Some(Sourced { value, origin }) = service.autoscaler.clone() {
+            service.set("autoscale", value.written(), origin);
+        }
+        for (key, Sourced { value, origin }) in configured {
+            service.set(key, value, origin);
+        }
+    }
+}
+
+/// If metrics show more CPU time than the spans have, each request gets its part of the rest.
+fn add_unseen_work(service: &mut Service, rate: f64) {
+    let (Some(used), rate) = (
+        &service.cpu_used,
+        rate * f64::from(service.instance_count()),
+    ) else {
+        return;
+    };
+    let rest = used.value / rate - service.load.working;
+    let time = 1e9 * rest / service.load.requests;
+    if rest > 0.05 * service.load.working && time.is_finite() {
+        let step = Step::Compute(Sourced::new(
+            Distribution::Constant(time),
+            used.origin.clone(),
+        ));
+        for endpoint in &mut service.endpoints {
+            endpoint.steps.insert(0, step.clone());
+        }
+        service.load.working += rest;
+        service.load.serving += rest;
+    }
+}
+
+/// `rate` is that of all requests from outside, for each instance.
+fn add_cores(service: &mut Service, rate: f64) {
+    let working = service.load.working * rate;
+    // Without times, nothing is known that the one core of a process could limit.
+    let own = service
+        .runtime
+        .own_cores()
+        .filter(|_| working > 0.0)
+        .map(f64::from);
+    let limit = service
+        .cores
+        .clone()
+        .filter(|limit| own.is_none_or(|own| limit.value < own));
+    let threads = service.runtime.threads.as_ref();
+    let shares_a_process = threads.is_none_or(|threads| threads.value > 1)
+        && !matches!(service.cpu, CpuShare::InTurn(_));
+    let cores = match (limit, own) {
+        (Some(Sourced { value, origin }), _) => {
+            let text = match origin {
+                Origin::Assumed(_) => guess::between(
+                    digits(value),
+                    digits(value.min(1.0)),
+                    digits(4.0 * value),
+                    SEE_CORES,
+                ),
+                _ => digits(value),
+            };
+            // The limit of a container is enforced by throttling, unless requests were seen to share cores.
+            let is_shared = matches!(service.cpu, CpuShare::Shared(_)) && value >= 1.0;
+            let has_quota =
+                !matches!(origin, Origin::Assumed(_)) && !is_shared && !service.is_never_throttled;
+            service.set("cores", text, origin);
+            if has_quota {
+                service.set("quota", "{period: 100ms}", Origin::Default("Linux".into()));
+            }
+            value
+        }
+        // The cores of its machine limit it, and its processes.
+        (None, own) if service.placement.cores.is_some() => {
+            if own.is_some() && shares_a_process {
+                let (text, origin) = processes(service);
+                service.set("cores", text, origin);
+            }
+            own.unwrap_or(f64::INFINITY)
+        }
+        // An autoscaler needs to know the CPU, too.
+        (None, None) if service.autoscaler.is_some() => f64::INFINITY,
+        (None, own) => {
+            let most = own.unwrap_or(machines::LARGE);
+            let least = f64::from(service.load.too_few_cores + 1).max(working.ceil());
+            let has_few_workers = threads.is_some_and(|threads| {
+                let processes = service.runtime.processes.as_ref();
+                f64::from(threads.value) * f64::from(processes.map_or(1, |count| count.value))
+                    <= least
+            });
+            // Nothing is known about the machines of others, such as a payment provider.
+            let is_ours = service.load.has_spans || service.is_store;
+            if is_ours && working > 0.0 && least < most && !has_few_workers {
+                let text = guess::between(digits(most), digits(least), digits(most), SEE_CORES);
+                service.set("cores", text, Origin::assumed("no limit is stated"));
+            } else if own.is_some() && shares_a_process {
+                let (text, origin) = processes(service);
+                service.set("cores", text, origin);
+            } else if service.autoscaler.is_none() {
+                return;
+            }
+            most
+        }
+    };
+    if working > 0.0 {
+        let cores = cores.min(service.placement.cores.unwrap_or(cores));
+        add_share(service, cores, working);
+    }
+}
+
+/// The processes of an instance, each of which computes on one core.
+fn processes(service: &Service) -> (String, Origin) {
+    match &service.runtime.processes {
+        Some(Sourced { value, origin }) if !matches!(origin, Origin::Assumed(_)) => {
+            (value.to_string(), origin.clone())
+        }
+        _ if service.is_store => (
+            "1".into(),
+            Origin::Default("it computes in one thread".into()),
+        ),
+        known => {
+            let value = known.as_ref().map_or(1, |known| known.value);
+            let see = service.runtime.see.unwrap_or("the number of its processes");
+            (
+                guess::between(value, 1, value.max(8), see),
+                Origin::assumed("one for each process"),
+            )
+        }
+    }
+}
+
+/// Span time is not CPU time. `working` requests are in their own time at an instance, on average.
+fn add_share(service: &mut Service, cores: f64, working: f64) {
+    let percent = |share: f64| format!("{}%", digits(share.clamp(0.001, 1.0) * 100.0));
+    // The service has carried its load.
+    let possible = 0.95 * cores / working;
+    let instances = service.instance_count();
+    let used = service
+        .cpu_used
+        .clone()
+        .map(|used| Sourced::new(used.value / f64::from(instances) / working, used.origin));
+    let mut likely = service.cpu.likely(service.is_store).max(0.01);
+    // The traced times hold what the cores have cost already: at the traced load, the guess must add little.
+    let harmless =
+        cores / (working + 2.0 * working.sqrt()).max((service.load.long_work / 100e6).min(1.0));
+    let high = match (used, service.cpu.clone()) {
+        (Some(share), _) => return service.set("cpu_share", percent(share.value), share.origin),
+        (_, CpuShare::Shared(share)) if share.value * working < cores => {
+            return service.set("cpu_share", percent(share.value), share.origin);
+        }
+        (_, CpuShare::InTurn(_) | CpuShare::Throttled) => return,
+        (_, CpuShare::Likely(_)) => 1.0,
+        (_, CpuShare::Shared(_)) => {
+            likely = CpuShare::default().likely(service.is_store).min(harmless);
+            1.0
+        }
+        (_, CpuShare::Unknown { high, .. }) => {
+            likely = likely.min(harmless);
+            high
+        }
+    };
+    let high = high.min(possible);
+    let share = likely.min(high);
+    let text = guess::between(
+        percent(share),
+        percent(share.min(0.01)),
+        percent(high),
+        SEE_CPU,
+    );
+    service.set(
+        "cpu_share",
+        text,
+        Origin::assumed("span time is not CPU time"),
+    );
+}
+
+fn add_workers(service: &mut Service, rate: f64, given: Option<u32>) {
+    let runtime = &service.runtime;
+    let count = runtime
+        .processes
+        .as_ref()
+        .map_or(1, |processes| processes.value);
+    let is_guess = |known: &Option<Sourced<u32>>| {
+        known
+            .as_ref()
+            .is_some_and(|known| matches!(known.origin, Origin::Assumed(_)))
+    };
+    let threads = runtime.threads.clone().map(|threads| {
+        // The place that says most.
+        let processes = runtime
+            .processes
+            .clone()
+            .filter(|processes| processes.value > 1 && threads.value == 1);
+        Sourced::new(
+            threads.value.saturating_mul(count).min(1_000_000),
+            processes.map_or(threads.origin, |known| known.origin),
+        )
+    });
+    let least = service
+        .load
+        .peak
+        .saturating_mul(count)
+        .max((1.1 * service.load.serving * rate).ceil() as u32)
+        .clamp(1, UNLIMITED);
+    let see = runtime.see.unwrap_or(if service.is_store {
+        "max_connections"
+    } else {
+        SEE_WORKERS
+    });
+    let (text, origin) = match (threads, given, &service.cpu) {
+        (_, _, CpuShare::InTurn(origin)) => match processes(service) {
+            (text, Origin::Assumed(_)) => (text, Origin::assumed("one for each event loop")),
+            (text, _) => (text, origin.clone()),
+        },
+        (Some(threads), ..) if !is_guess(&runtime.threads) && !is_guess(&runtime.processes) => {
+            (threads.value.to_string(), threads.origin)
+        }
+        (_, Some(given), _) => (given.to_string(), Origin::Declared("--workers".into())),
+        (Some(threads), ..) => {
+            let value = threads.value.max(least);
+            let origin = match threads.origin {
+                Origin::Assumed(why) if why == CALLERS_LIMIT => Origin::Assumed(why),
+                _ => Origin::assumed("the files leave a part of it open"),
+            };
+            (
+                guess::between(
+                    value,
+                    least,
+                    value.saturating_mul(8).clamp(value, value.max(MANY)),
+                    see,
+                ),
+                origin,
+            )
+        }
+        _ if runtime.blocks.as_ref().is_some_and(|blocks| !blocks.value) => (
+            UNLIMITED.to_string(),
+            Origin::Default("no limit, as a request that waits needs no thread".into()),
+        ),
+        _ => {
+            let value = if runtime.has_threads() { THREADS } else { MANY }.max(4 * least);
+            (
+                guess::between(value, least, value.max(MANY), see),
+                Origin::assumed("no file states it"),
+            )
+        }
+    };
+    service.set("workers", text, origin);
+}
+
+fn add_threading(service: &mut Service) {
+    let is_in_turn = matches!(service.cpu, CpuShare::InTurn(_));
+    let (text, origin) = match service.runtime.blocks.clone() {
+        // It makes no difference without calls.
+        _ if service.calls().next().is_none() && !is_in_turn => return,
+        Some(Sourced { value, origin }) => {
+            let [text, other] = if value {
+                ["blocking", "async"]
+            } else {
+                ["async", "blocking"]
+            };
+            (
+                if matches!(origin, Origin::Assumed(_)) {
+                    guess::or(text, other)
+                } else {
+                    text.to_owned()
+                },
+                origin,
+            )
+        }
+        None if is_in_turn => (
+            "async".to_owned(),
+            Origin::assumed("it computes like an event loop"),
+        ),
+        None => (
+            guess::or("blocking", "async"),
+            Origin::assumed("nothing names its server"),
+        ),
+    };
+    service.set("threading", text, origin);
+}

@@ -1,0 +1,333 @@
+//! Which services share a machine, and how many cores it has. Each machine becomes a zone of the model. What neither
+//! files nor traces say is written as an assumption with its range.
+
+use crate::notation::{digits, guess, names};
+use crate::system::machines::{Kind, Machine, Placement, Zone};
+use crate::system::{Origin, Service, Sourced, System};
+
+/// The cores of a large machine.
+pub(crate) const LARGE: f64 = 64.0;
+/// Those of a usual host.
+const USUAL: f64 = 8.0;
+/// The zone of the services that run on none of the known machines.
+const ELSEWHERE: &str = "elsewhere";
+const SEE_CORES: &str = "nproc on the machine, or its Node object";
+
+/// How far the speed of a processor drifts within an hour.
+const DRIFT: f64 = 0.2;
+/// The most by which a crowd that the traces do not show is taken to stretch their times.
+const STRETCH: f64 = 3.0;
+
+/// Makes zones of the machines, and puts each service into its own.
+pub(crate) fn add(system: &mut System) {
+    for service in system
+        .services
+        .iter_mut()
+        .filter(|one| one.get("external").is_some())
+    {
+        (service.is_third_party, service.placement) = (true, Placement::default());
+    }
+    place_on_nodes(system);
+    let requests = |one: &Service| one.placement.cpu.is_some() || one.placement.memory.is_some();
+    if system.machines.is_empty() && system.services.iter().any(requests) {
+        system.place_anywhere();
+    }
+    let services = &system.services;
+    let is_used = |machine: &Machine| {
+        services
+            .iter()
+            .any(|one| one.placement.is_on(&machine.name))
+    };
+    system.machines.retain(is_used);
+    if system.machines.is_empty() {
+        let scheduled = system
+            .services
+            .iter()
+            .filter(|one| one.placement.is_scheduled);
+        let names = Vec::from_iter(scheduled.map(|service| service.name.clone()));
+        let text = "no file shows their nodes, so no instance takes CPU from another: add `nodes` to `kubectl get`";
+        system.note_list(&names, text);
+        return;
+    }
+    for machine in system.machines.clone() {
+        if let (Kind::Host, Some(cores)) = (&machine.kind, &machine.cores) {
+            fit_requests(&machine.name, cores.value, system);
+        }
+    }
+    add_zones(system);
+    let mut elsewhere = 0;
+    let is_off = |one: &Service| one.placement.machines.is_none() && !one.is_third_party;
+    let zones = system.zones.len() + usize::from(system.services.iter().any(is_off));
+    let mut taken = system
+        .zones
+        .iter()
+        .map(|zone| (zone.name.clone(), 0))
+        .collect();
+    let other = names::unused(ELSEWHERE, &mut taken);
+    for service in &mut system.services {
+        let Some(Sourced { value, origin }) = service.placement.machines.clone() else {
+            if service.get("external").is_some() {
+                continue;
+            } else if service.is_third_party {
+                service.set(
+                    "external",
+                    true,
+                    Origin::assumed("only its callers show it"),
+                );
+            } else {
+                elsewhere += service.instance_count();
+                service.set("zone", &other, Origin::assumed("nothing shows its machine"));
+            }
+            continue;
+        };
+        let all = system.machines.iter().zip(&system.zones);
+        let own = all.filter(|(machine, _)| value.contains(&machine.name));
+        match &*Vec::from_iter(own.map(|(_, zone)| &*zone.name)) {
+            own if own.len() == zones => {}
+            [only] => service.set("zone", only, origin),
+            own => service.set("zones", format!("[{}]", own.join(", ")), origin),
+        }
+    }
+    if elsewhere > 0 {
+        let origin = Origin::assumed("one for each instance, without a limit of cores");
+        let keys = vec![("nodes", Sourced::new(elsewhere.to_string(), origin))];
+        system.zones.push(Zone { name: other, keys });
+    }
+}
+
+/// Lets the pods whose nodes are unknown, or whose number changes, run on any. If that is so for all, nodes that are
+/// alike become one zone.
+fn place_on_nodes(system: &mut System) {
+    let is_node = |machine: &Machine| matches!(machine.kind, Kind::Node(_));
+    let (nodes, others): (Vec<_>, _) = system.machines.drain(..).partition(is_node);
+    system.machines = others;
+    let is_used =
+        |node: &Machine| (system.services.iter()).any(|one| one.placement.is_on(&node.name));
+    let are_told_apart = nodes.iter().any(is_used);
+    let mut pools: Vec<Machine> = Vec::new();
+    let mut taken = names::UsedNames::default();
+    for mut node in nodes {
+        let size = |one: &Machine| {
+            (
+                one.cores.as_ref().map(|cores| cores.value),
+                one.memory.clone(),
+            )
+        };
+        let is_alike = |pool: &&mut Machine| pool.kind == node.kind && size(pool) == size(&node);
+        if are_told_apart {
+            pools.push(node);
+        } else if let Some(pool) = pools.iter_mut().find(is_alike) {
+            pool.nodes += 1;
+        } else {
+            let Kind::Node(zone) = &node.kind else {
+                continue;
+            };
+            node.name = names::unused(zone.as_deref().unwrap_or("cluster"), &mut taken);
+            pools.push(node);
+        }
+    }
+    let all = Vec::from_iter(pools.iter().map(|pool| pool.name.clone()));
+    for service in system.services.iter_mut().filter(|_| !all.is_empty()) {
+        let placement = &mut service.placement;
+        if placement.is_scheduled && (placement.machines.is_none() || service.autoscaler.is_some())
+        {
+            let origin = Origin::Default("Kubernetes may take any node".into());
+            placement.machines = Some(Sourced::new(all.clone(), origin));
+        }
+    }
+    system.machines.extend(pools);
+}
+
+/// The services on a machine, each with the share of its instances that is there.
+fn guests<'a>(machine: &'a str, system: &'a System) -> impl Iterator<Item = (&'a Service, f64)> {
+    let here = system
+        .services
+        .iter()
+        .filter(|one| one.placement.is_on(machine));
+    here.map(|service| {
+        let machines = service.placement.machines.as_ref();
+        (
+            service,
+            1.0 / machines.map_or(1, |all| all.value.len()) as f64,
+        )
+    })
+}
+
+/// The cores that the instances on a machine request, with as many as autoscalers may start.
+fn requested(machine: &str, system: &System) -> f64 {
+    let of = |(service, share): (&Service, f64)| {
+        let most = service.autoscaler.as_ref().map_or(0, |it| it.value.max);
+        let instances = (f64::from(most.max(service.instance_count())) * share).ceil();
+        instances * service.placement.cpu.as_ref().map_or(0.0, |cpu| cpu.value)
+    };
+    guests(machine, system).map(of).sum()
+}
+
+/// A host refuses no container: there, requests are only weights. In the model they must fit.
+fn fit_requests(machine: &str, cores: f64, system: &mut System) {
+    if requested(machine, system) <= cores {
+        return;
+    }
+    for service in system
+        .services
+        .iter_mut()
+        .filter(|one| one.placement.is_on(machine))
+    {
+        let usual = Sourced::new(1.0, Origin::Default("the weight of a container".into()));
+        service.placement.cpu.get_or_insert(usual);
+    }
+    // With room for as many instances again.
+    let factor = cores / requested(machine, system) / 2.0;
+    for service in system
+        .services
+        .iter_mut()
+        .filter(|one| one.placement.is_on(machine))
+    {
+        (service.placement.cpu.iter_mut()).for_each(|cpu| cpu.value *= factor);
+    }
+    let text = "its containers request more CPU than it has: `requests` are scaled down, and keep their proportions";
+    system.note(machine, text);
+}
+
+/// Writes the requests of all services, once their `cores` are known: the model allows no request above them.
+pub(crate) fn add_requests(system: &mut System) {
+    let mut lowered = Vec::new();
+    for service in &mut system.services {
+        let most = service
+            .get("cores")
+            .and_then(|cores| guess::lowest(&cores.value));
+        if let (Some(cpu), Some(most)) = (&mut service.placement.cpu, most)
+            && cpu.value > most
+        {
+            cpu.value = most;
+            lowered.push(service.name.clone());
+        }
+        write_requests(service);
+    }
+    let text = "request more CPU than their main container can use: in the model, they request their `cores`";
+    system.note_list(&lowered, text);
+}
+
+fn write_requests(service: &mut Service) {
+    let Placement { cpu, memory, .. } = service.placement.clone();
+    let keys = [
+        cpu.map(|cpu| (format!("cpu: {}", digits(cpu.value.max(0.001))), cpu.origin)),
+        memory.map(|memory| (format!("memory: {}", memory.value), memory.origin)),
+    ];
+    let (texts, origins): (Vec<_>, Vec<_>) = keys.into_iter().flatten().unzip();
+    if let Some(origin) = origins.into_iter().next() {
+        service.set("requests", format!("{{{}}}", texts.join(", ")), origin);
+    }
+}
+
+/// `run.work` of a traced system. On one core, `n` requests at a time stretch each other `1 + n` times. A sample does not
+/// show whether they did.
+pub(crate) fn work(system: &System) -> Sourced<String> {
+    let is_open = system.is_sampled && system.machines.iter().any(|it| it.cores.is_none());
+    let own = system.services.iter().filter(|it| !it.is_third_party);
+    let at_a_time = own.map(|it| it.load.working).sum::<f64>() * system.rate();
+    let unstretched = 1.0 / (1.0 + at_a_time).min(STRETCH);
+    let (low, why) = if is_open && unstretched < 1.0 - DRIFT {
+        (
+            unstretched,
+            "shared cores may have stretched the traced times, which a sample does not show",
+        )
+    } else {
+        (
+            1.0 - DRIFT,
+            "a processor's speed drifts, and the traces show only one time",
+        )
+    };
+    let text = format!(
+        "{{assumed: 1, between: [{}, {}]}}",
+        digits(low),
+        digits(1.0 + DRIFT)
+    );
+    Sourced::new(text, Origin::assumed(why))
+}
+
+/// The fewest cores with which a machine does what the traces show, and runs what the files ask for.
+fn least_cores(machine: &Machine, system: &System) -> f64 {
+    let rate = system.rate();
+    let (mut working, mut limit) = (0.0, 0.0_f64);
+    for (service, share) in guests(&machine.name, system) {
+        working += service.load.working * rate * service.cpu.likely(service.is_store) * share;
+        let stated = service.cores.iter();
+        let stated = stated.filter(|cores| matches!(cores.origin, Origin::Declared(_)));
+        limit = stated.fold(limit, |most, cores| most.max(cores.value));
+    }
+    let all = [working / 0.95, limit, requested(&machine.name, system)];
+    let least = all
+        .into_iter()
+        .fold(f64::from(machine.too_few_cores + 1), f64::max);
+    least.ceil()
+}
+
+/// Adds a zone for each machine, in their order. Those whose cores nothing shows have one assumption in common.
+fn add_zones(system: &mut System) {
+    let open = Vec::from_iter(system.machines.iter().filter(|one| one.cores.is_none()));
+    let least = open.iter().map(|machine| least_cores(machine, system));
+    let least = least.fold(1.0, f64::max);
+    let mut anchor = (open.len() > 1).then_some("&cores ");
+    let (mut taken, mut is_written) = (names::UsedNames::default(), false);
+    for machine in system.machines.clone() {
+        let mut keys = Vec::new();
+        let instances: u32 = guests(&machine.name, system)
+            .map(|(one, _)| one.instance_count())
+            .sum();
+        let are_apart = machine.kind == Kind::Unknown && machine.cores.is_none();
+        if are_apart {
+            let text = guess::between(
+                instances,
+                1,
+                instances,
+                "k8s.node.name or host.name in the spans",
+            );
+            let origin = Origin::assumed("nothing shows which instances share a machine");
+            keys.push(("nodes", Sourced::new(text, origin)));
+        } else if let (2.., Some(cores)) = (machine.nodes, &machine.cores) {
+            keys.push((
+                "nodes",
+                Sourced::new(machine.nodes.to_string(), cores.origin.clone()),
+            ));
+        }
+        let range =
+            |value, low, high| guess::between(digits(value), digits(low), digits(high), SEE_CORES);
+        let (cores, text, origin) = match machine.cores.clone() {
+            Some(Sourced {
+                value,
+                origin: origin @ Origin::Assumed(_),
+            }) => {
+                let low = least_cores(&machine, system).max((value / 2.0).ceil());
+                (value, range(value, low.min(value), 2.0 * value), origin)
+            }
+            Some(Sourced { value, origin }) => (value, digits(value), origin),
+            None => {
+                let value = (4.0 * least).max(if are_apart { LARGE } else { USUAL });
+                let text = if std::mem::replace(&mut is_written, true) {
+                    "*cores".to_owned()
+                } else {
+                    anchor.take().unwrap_or_default().to_owned()
+                        + &range(value, least, value.max(LARGE))
+                };
+                (value, text, Origin::assumed("no file states them"))
+            }
+        };
+        keys.push(("cores", Sourced::new(text, origin.clone())));
+        keys.extend(
+            machine
+                .memory
+                .map(|memory| ("memory", Sourced::new(memory, origin))),
+        );
+        for service in system
+            .services
+            .iter_mut()
+            .filter(|one| one.placement.is_on(&machine.name))
+        {
+            let fewest = service.placement.cores.get_or_insert(cores);
+            *fewest = fewest.min(cores);
+        }
+        let name = names::unused(&names::service(&machine.name), &mut taken);
+        system.zones.push(Zone { name, keys });
+    }
+}

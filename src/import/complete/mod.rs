@@ -1,0 +1,255 @@
+//! Adds what a model needs and no file says: endpoints of services that were only configured, consumers, and
+//! workloads. Every guess is marked as one.
+
+mod backlogs;
+mod brokers;
+mod concurrency;
+mod contradictions;
+mod cycles;
+mod http_check;
+mod machines;
+mod pools;
+mod proxied;
+mod rates;
+mod splits;
+
+pub(crate) use concurrency::SEE_CPU;
+pub(crate) use machines::work;
+
+use crate::notation::Distribution;
+use crate::notation::names::{self, UsedNames};
+use crate::system::roles::is_called_at_startup;
+use crate::system::{Endpoint, Origin, Queue, Rate, Service, Sourced, Step, System, Workload};
+use std::collections::BTreeSet;
+
+/// The work of a request if nothing is known about it, at an instance with a whole core. One with less is taken to
+/// have less to do.
+const WORK_NS: f64 = 10e6;
+/// The requests per second at each entry if nothing is known about them.
+const RATE: f64 = 10.0;
+
+/// Completes a system so that it can run, and notes what contradicts itself. `rate` and `workers` are the user's.
+pub(crate) fn complete(rate: Option<f64>, workers: Option<u32>, system: &mut System) {
+    proxied::insert(system);
+    for at in 0..system.settings.len() {
+        // A time of zero is none, for all of them.
+        let layers = &mut system.settings[at].layers;
+        layers.retain(|(_, layer)| layer.value != "timeout: 0s");
+        let to = system.settings[at].to.clone();
+        system.service(&to);
+        for (_, layer) in system.settings[at].layers.clone() {
+            if let Origin::Assumed(why) = layer.origin {
+                system.note(
+                    format!("calls to {to}"),
+                    format!("`{}`: {why}", layer.value),
+                );
+            }
+        }
+    }
+    if system.workloads.is_empty() {
+        let text = "no trace shows how long requests take: each service is assumed to work 10 ms, or less if its \
+                    CPU limit is below a core; import traces for measured times";
+        system.note("times", text);
+    }
+    if system.settings.is_empty() {
+        let text = "no file configures failure handling: the model has no timeouts or retries";
+        system.note("policies", text);
+    }
+    let producers = brokers::add_queues(system);
+    configured_services(system);
+    brokers::publish(producers, system);
+    cycles::cut(system);
+    consumers(system);
+    backlogs::find_queues(system);
+    http_check::find_endpoints(system);
+    workloads(rate, system);
+    splits::apply(system);
+    rates::apply(system);
+    pools::add(system);
+    machines::add(system);
+    concurrency::add(workers, system);
+    machines::add_requests(system);
+    contradictions::check(system);
+}
+
+/// Adds an endpoint to services that no trace shows, with the calls that their configuration implies.
+fn configured_services(system: &mut System) {
+    let without_cycles = cycles::acyclic_links(system);
+    let unknown = |service: &Service| {
+        service
+            .endpoints
+            .iter()
+            .all(|endpoint| endpoint.steps.is_empty())
+    };
+    let silent: Vec<usize> = (0..system.services.len())
+        .filter(|at| unknown(&system.services[*at]))
+        .collect();
+    // All endpoints first, so that they can call each other.
+    for at in &silent {
+        let service = &mut system.services[*at];
+        let cores = (service.cores.as_ref()).map_or(1.0, |cores| cores.value.min(1.0));
+        let is_proxy = !service.routes.is_empty();
+        let work = if is_proxy { proxied::WORK_NS } else { WORK_NS };
+        let endpoints = &mut service.endpoints;
+        if endpoints.is_empty() {
+            endpoints.push(Endpoint {
+                name: "request".into(),
+                route: None,
+                steps: Vec::new(),
+            });
+        }
+        for endpoint in endpoints {
+            let compute = Distribution::Constant(work * cores);
+            let compute = Sourced::new(compute, Origin::assumed("no trace shows this service"));
+            endpoint.steps.push(Step::Compute(compute));
+        }
+    }
+    for at in silent {
+        let (mut links, mut routes, mut all_weighted) = (Vec::new(), Vec::new(), true);
+        for link in &without_cycles[at] {
+            let Some(endpoint) = system.service(link).endpoints.first() else {
+                continue;
+            };
+            let call = Step::Call {
+                service: link.clone(),
+                endpoint: endpoint.name.clone(),
+                optional: false,
+            };
+            let known = &system.services[at].routes;
+            match known.iter().find(|(to, _)| to == link) {
+                Some((_, Some(0))) => {}
+                Some((_, weight)) => {
+                    all_weighted &= weight.is_some();
+                    routes.push((weight.unwrap_or(1), vec![call]));
+                    let to = system.service(link).clone();
+                    let further = proxied::further_calls(&system.services[at].name, &to, system);
+                    routes.extend(further.into_iter().map(|call| (1, vec![call])));
+                }
+                None => links.push(call),
+            }
+        }
+        if routes.len() > 1 {
+            if !all_weighted {
+                let text = "sends each request on one of its routes; no file says how often each is taken, so all get the same share";
+                system.note(system.services[at].name.clone(), text);
+                routes.iter_mut().for_each(|(weight, _)| *weight = 1);
+            }
+            links.push(Step::Choose(routes));
+        } else {
+            links.extend(routes.into_iter().flat_map(|(_, calls)| calls));
+        }
+        for endpoint in &mut system.services[at].endpoints {
+            endpoint.steps.extend(links.iter().cloned());
+        }
+    }
+}
+
+/// Adds consumers to queues without one.
+fn consumers(system: &mut System) {
+    let without = |queue: &&mut Queue| queue.consumers.is_empty();
+    let mut made = Vec::new();
+    for queue in system.queues.iter_mut().filter(without) {
+        let service = format!("{}-consumer", queue.name);
+        queue.consumers.push((service.clone(), "request".into()));
+        made.push((queue.name.clone(), service));
+    }
+    for (queue, service) in made {
+        let compute = Sourced::new(
+            Distribution::Constant(WORK_NS),
+            Origin::assumed("no consumer was recorded"),
+        );
+        system.service(&service).endpoints.push(Endpoint {
+            name: "request".into(),
+            route: None,
+            steps: vec![Step::Compute(compute)],
+        });
+        system.note(
+            queue,
+            format!("no file shows its consumers: {service} is a placeholder"),
+        );
+    }
+}
+
+/// Without traces, adds workloads for services that nothing calls. They share `rate`, if the user has said it.
+fn workloads(rate: Option<f64>, system: &mut System) {
+    if !system.workloads.is_empty() {
+        return;
+    }
+    let mut called: BTreeSet<String> = BTreeSet::new();
+    for service in &system.services {
+        // A service that only calls itself is called from outside.
+        for (other, _) in service.calls().filter(|(other, _)| *other != service.name) {
+            called.insert(other.to_owned());
+        }
+    }
+    for (service, _) in system.queues.iter().flat_map(|queue| &queue.consumers) {
+        called.insert(service.clone());
+    }
+    // If some services are open to the outside, the workloads are for those. A service that calls others and is
+    // never called works by itself.
+    let (mut asked, mut idle) = (Vec::new(), Vec::new());
+    for service in &system.services {
+        if !called.contains(&service.name) && !service.endpoints.is_empty() && !service.is_broker {
+            if service.entry || !service.callees.is_empty() {
+                asked.push(service)
+            } else {
+                idle.push(service)
+            }
+        }
+    }
+    let users = std::mem::take(&mut system.users);
+    if asked.is_empty() {
+        std::mem::swap(&mut asked, &mut idle);
+    }
+    if asked.is_empty() {
+        // All call each other.
+        let mut services = system.services.iter();
+        asked.extend(services.find(|service| !service.endpoints.is_empty()));
+    }
+    let idle = idle.iter().map(|service| service.name.clone());
+    let (at_start, idle): (Vec<_>, Vec<_>) = idle.partition(|name| is_called_at_startup(name));
+    let mut workloads = Vec::new();
+    let mut taken = UsedNames::default();
+    let nothing_calls = called.is_empty() && asked.len() > 1;
+    let count: usize = asked.iter().map(|service| service.endpoints.len()).sum();
+    let each = match rate {
+        Some(rate) if count == 1 => {
+            Sourced::new(Rate::Constant(rate), Origin::Declared("--rate".into()))
+        }
+        Some(rate) => Sourced::new(
+            Rate::Constant(rate / count as f64),
+            Origin::assumed("an equal share of --rate"),
+        ),
+        None => Sourced::new(
+            Rate::Constant(RATE),
+            Origin::assumed("no file gives the request rate: see --rate"),
+        ),
+    };
+    for service in asked {
+        for endpoint in &service.endpoints {
+            let name = match service.endpoints.len() {
+                1 => format!("{}-users", service.name),
+                _ => endpoint.name.clone(),
+            };
+            workloads.push(Workload {
+                name: names::unused(&name, &mut taken),
+                users: users
+                    .iter()
+                    .find(|(asked, _)| *asked == service.name && rate.is_none())
+                    .map(|(_, users)| users.clone()),
+                service: service.name.clone(),
+                endpoint: endpoint.name.clone(),
+                rate: each.clone(),
+            });
+        }
+    }
+    system.workloads = workloads;
+    if nothing_calls {
+        let text = "no file shows the call graph: import traces to get it. Each service gets its own workload";
+        system.note("calls", text);
+    }
+    let text = "are called at startup, not per request: the calls are left out. Use `discovery` to model a registry";
+    system.note_list(&at_start, text);
+    let text = "no file shows their callers: import traces to find them";
+    system.note_list(&idle, text);
+}

@@ -1,0 +1,274 @@
+//! Tables of rates over time, as Grafana exports them: a column with the time, and one for each series, or a row for each
+//! series and time. They become what Prometheus answers.
+
+use super::tree::{Node, ParseError, Value};
+use model::CsvColumns;
+use std::collections::BTreeMap;
+
+/// The names of the column with the times.
+const TIMES: [&str; 5] = ["time", "timestamp", "date", "datetime", "_time"];
+/// What exports write where nothing was measured.
+const GAPS: [&str; 8] = ["", "-", "null", "nan", "n/a", "na", "undefined", "no data"];
+
+/// The times of a series in seconds, and its cells with their lines.
+type Series<'a> = (Vec<f64>, Vec<(u64, &'a str)>);
+
+/// Whether a file is such a table, whatever its name: its first line has several cells, and one of them names the times.
+pub(crate) fn begins_with_header(text: &str) -> bool {
+    let first = text.lines().next().unwrap_or_default();
+    let cells = first
+        .split([',', ';', '\t'])
+        .map(|cell| cell.trim_matches(['"', ' ']));
+    let is_time = |cell: &str| TIMES.iter().any(|time| time.eq_ignore_ascii_case(cell));
+    !first.starts_with(['#', '{', '[', '/'])
+        && cells.clone().count() > 1
+        && cells.take(2).any(is_time)
+}
+
+/// The series in a table.
+pub(crate) fn parse(text: &str) -> Result<Node, ParseError> {
+    let whole = |message| ParseError { line: 0, message };
+    let rows = model::csv_rows(text).map_err(whole)?;
+    let column = |cells: &[String], names: &[&str]| {
+        let is_named = |cell: &String| names.iter().any(|name| cell.eq_ignore_ascii_case(name));
+        cells.iter().position(is_named)
+    };
+    let header = rows
+        .iter()
+        .enumerate()
+        .find_map(|(at, (_, cells))| Some((at, column(cells, &TIMES)?)));
+    let why = "there is no `time` column: request rates need one; use `stormglass fit` for other measurements";
+    let (header, time) = header.ok_or_else(|| whole(why.into()))?;
+    let (names, rows) = (&rows[header].1, &rows[header + 1..]);
+    let is_too_long =
+        |cells: &[String]| cells.iter().skip(names.len()).any(|cell| !cell.is_empty());
+    if let Some((line, _)) = rows.iter().find(|(_, cells)| is_too_long(cells)) {
+        let message =
+            "this row has more cells than the header; numbers with a comma need quotes".into();
+        return Err(ParseError {
+            line: *line as usize,
+            message,
+        });
+    }
+    let columns = CsvColumns::new(text);
+    let times: Vec<_> = rows
+        .iter()
+        .map(|(line, cells)| (*line, cell(cells, time)))
+        .collect();
+    let times = columns.times(&times).map_err(whole)?;
+
+    let rows_of_series = column(names, &["series", "metric"]).zip(column(names, &["value"]));
+    // By name and column, as several columns may have one name.
+    let mut series: BTreeMap<(&str, usize), Series<'_>> = BTreeMap::new();
+    for ((line, cells), at) in rows.iter().zip(times) {
+        let named = match rows_of_series {
+            Some((name, value)) => vec![(cell(cells, name), value)],
+            None => names.iter().map(String::as_str).zip(0..).collect(),
+        };
+        // A column without a name has the numbers of the rows.
+        for (name, column) in named
+            .into_iter()
+            .filter(|&(name, column)| column != time && !name.is_empty())
+        {
+            let (times, values) = series.entry((name, column)).or_default();
+            times.push(at);
+            values.push((*line, cell(cells, column)));
+        }
+    }
+    let (mut found, mut warnings, mut before) = (Vec::new(), Vec::new(), "");
+    let mut warn =
+        |line: u64, text: String| warnings.push(Node::new(line as usize, Value::Text(text)));
+    for ((name, _), mut series) in series {
+        if std::mem::replace(&mut before, name) == name {
+            warn(
+                1,
+                format!("several columns are called `{name}`: they are added up"),
+            );
+        }
+        if let Some(line) = without_clock_change(&mut series)? {
+            warn(
+                line,
+                "an hour repeats here, as when clocks are set back: it is read as the next hour"
+                    .into(),
+            );
+        }
+        found.extend(answer(name, &series, columns)?);
+    }
+    let kind = Node::new(1, Value::Text("matrix".into()));
+    let found = Node::new(1, Value::List(found));
+    let data = map(1, [("resultType", kind), ("result", found)]);
+    let warnings = Node::new(1, Value::List(warnings));
+    Ok(map(1, [("data", data), ("warnings", warnings)]))
+}
+
+/// Moves the times after the end of daylight saving time by an hour, and returns the line at which that is. Refuses other
+/// times that have two values.
+fn without_clock_change((times, cells): &mut Series<'_>) -> Result<Option<u64>, ParseError> {
+    const HOUR: f64 = 3600.0;
+    let gaps: Vec<f64> = times.windows(2).map(|pair| pair[1] - pair[0]).collect();
+    let mut sorted: Vec<f64> = gaps.iter().copied().filter(|gap| *gap != 0.0).collect();
+    sorted.sort_by(f64::total_cmp);
+    // It is below zero if the newest row comes first.
+    let usual = sorted.get(sorted.len() / 2).copied().unwrap_or(0.0);
+    let hour = HOUR.copysign(usual);
+    let is_change =
+        |gap: &f64| usual != 0.0 && usual.abs() <= HOUR && (gap + hour - usual).abs() < 1.0;
+    let change = gaps.iter().position(is_change).map(|gap| gap + 1);
+    if let Some(first) = change {
+        times[first..].iter_mut().for_each(|time| *time += hour);
+    }
+    let mut seen = BTreeMap::new();
+    for (time, (line, cell)) in times.iter().zip(&*cells) {
+        if !cell.is_empty()
+            && seen
+                .insert(time.to_bits(), cell)
+                .is_some_and(|other| other != cell)
+        {
+            let message =
+                "this time has another value above: export the times with seconds, and in UTC"
+                    .into();
+            return Err(ParseError {
+                line: *line as usize,
+                message,
+            });
+        }
+    }
+    Ok(change.map(|first| cells[first].0))
+}
+
+fn map<const N: usize>(line: usize, entries: [(&str, Node); N]) -> Node {
+    let entries = entries.map(|(key, value)| (key.to_owned(), value));
+    Node::new(line, Value::Map(entries.into()))
+}
+
+fn cell(row: &[String], column: usize) -> &str {
+    row.get(column).map_or("", String::as_str)
+}
+
+/// A series as Prometheus writes it; `None` if it has no numbers.
+fn answer(
+    name: &str,
+    (times, cells): &Series<'_>,
+    columns: CsvColumns,
+) -> Result<Option<Node>, ParseError> {
+    let numbers = columns.numbers(cells).map_err(|why| ParseError {
+        line: 0,
+        message: format!("`{name}`: {why}"),
+    })?;
+    let Some((_, unit)) = numbers.iter().flatten().next() else {
+        return Ok(None);
+    };
+    let mut values = Vec::new();
+    for ((&at, &(line, cell)), number) in times.iter().zip(cells).zip(&numbers) {
+        let line = line as usize;
+        if let Some((number, unit)) = number {
+            let pair = [at, rate(*number, unit, name)]
+                .map(|number| Node::new(line, Value::Text(number.to_string())));
+            values.push(Node::new(line, Value::List(pair.into())));
+        } else if !GAPS.iter().any(|gap| gap.eq_ignore_ascii_case(cell)) {
+            let message = format!(
+                "the value of `{name}` is not a number: correct it, or leave the cell empty"
+            );
+            return Err(ParseError { line, message });
+        }
+    }
+    let line = values[0].line;
+    let numbers: Vec<f64> = numbers
+        .iter()
+        .flatten()
+        .map(|(number, _)| *number)
+        .collect();
+    let metric = metric(name, unit, &numbers);
+    let labels = Node::new(line, Value::Map(labels(name, metric, line)));
+    let values = Node::new(line, Value::List(values));
+    Ok(Some(map(line, [("metric", labels), ("values", values)])))
+}
+
+/// The name of a metric that says what a series with this name, unit and values measures.
+fn metric(name: &str, unit: &str, values: &[f64]) -> &'static str {
+    // Other figures than rates of requests have these in their names or units.
+    const OTHERS: [&str; 15] = [
+        "latency", "duration", "memory", "p50", "p90", "p95", "p99", "error", "throttl", "limit",
+        " ms", " s", " %", "byte", " mib",
+    ];
+    let own = name.split('{').next().unwrap_or_default().trim();
+    let is_named = !own.contains('(') && (own.ends_with("_total") || own.ends_with("_count"));
+    // A legend may have the name of a counter for its rate. A counter only falls when it begins anew.
+    let grows = |pair: &[f64]| pair[1] >= pair[0] || pair[1] < pair[0] / 2.0;
+    let is_huge = values.iter().all(|value| *value > 1e6);
+    let is_counter = !unit.contains('/')
+        && (is_named || is_huge)
+        && values.windows(2).any(|pair| pair[1] != pair[0])
+        && (values.windows(2).all(grows)
+            || values.windows(2).all(|pair| grows(&[pair[1], pair[0]])));
+    let lower = format!("{own} {unit}").to_ascii_lowercase();
+    let is_other = OTHERS.iter().any(|word| match word.strip_prefix(' ') {
+        Some(unit) => lower.ends_with(&format!(" {unit}")),
+        None => lower.contains(word) && !own.contains("_count"),
+    });
+    match (is_other, lower.contains("cpu"), is_counter) {
+        (false, true, true) => "cpu_seconds_total",
+        // Without a unit, a dashboard's CPU may be cores or per cent.
+        (false, true, false) if lower.contains("cores") || lower.contains("cpu_") => "cpu",
+        (false, false, true) => "requests_total",
+        (false, false, false) => "requests",
+        _ => "other",
+    }
+}
+
+/// The labels of a series with this name: `{service="web"}`, or a name alone.
+fn labels(name: &str, metric: &str, line: usize) -> Vec<(String, Node)> {
+    const ALL: [&str; 5] = ["value", "total", "requests", "rps", "all"];
+    let text = |text: &str| Node::new(line, Value::Text(text.to_owned()));
+    let mut labels = vec![("__name__".to_owned(), text(metric))];
+    let inside = name.split(['{', '}']).nth(1);
+    for part in inside.unwrap_or_default().split(',') {
+        if let Some((key, value)) = part.split_once('=') {
+            labels.push((key.trim().to_owned(), text(value.trim().trim_matches('"'))));
+        }
+    }
+    let first = name.split_whitespace().next().unwrap_or_default();
+    let is_query = first.contains('(') || first.ends_with("_total") || first.ends_with("_count");
+    if inside.is_none() && !is_query && !ALL.contains(&&*first.to_ascii_lowercase()) {
+        labels.push(("service".to_owned(), text(first)));
+    }
+    labels
+}
+
+/// The rate of a number with this text behind it, such as `K req/s`: requests per second. `name` is that of its series.
+fn rate(number: f64, unit: &str, name: &str) -> f64 {
+    const PREFIXES: [(&str, f64); 10] = [
+        ("Mil", 1e6),
+        ("Bil", 1e9),
+        ("K", 1e3),
+        ("k", 1e3),
+        ("M", 1e6),
+        ("G", 1e9),
+        ("m", 1e-3),
+        ("µ", 1e-6),
+        ("μ", 1e-6),
+        ("n", 1e-9),
+    ];
+    // `msg/s` has no prefix.
+    const UNITS: [&str; 9] = [" ", "/", "req", "rps", "rpm", "ops", "c/", "msg", "core"];
+    let is_unit = |rest: &str| rest.is_empty() || UNITS.iter().any(|unit| rest.starts_with(unit));
+    let prefix = PREFIXES
+        .iter()
+        .find(|(prefix, _)| unit.strip_prefix(prefix).is_some_and(is_unit));
+    let factor = prefix.map_or(1.0, |(_, factor)| *factor);
+    let words = format!("{unit} {name}")
+        .to_ascii_lowercase()
+        .replace(" per ", "/");
+    let seconds =
+        words
+            .split([' ', '(', ')', '[', ']'])
+            .find_map(|word| match word.rsplit('/').next()? {
+                "rpm" => Some(60.0),
+                _ if !word.contains('/') => None,
+                "m" | "min" | "minute" => Some(60.0),
+                "h" | "hr" | "hour" => Some(3600.0),
+                "d" | "day" => Some(86_400.0),
+                _ => None,
+            });
+    number * factor / seconds.unwrap_or(1.0)
+}

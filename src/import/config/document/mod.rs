@@ -1,0 +1,9 @@
+//! A file of configuration as a tree that knows the line of each value, and whether it was read.
+
+pub(super) mod csv;
+mod tree;
+pub(super) mod unread;
+pub(super) mod variables;
+pub(super) mod yaml;
+
+pub(crate) use tree::{Node, ParseError, Value};

@@ -1,0 +1,369 @@
+//! The content of a configuration file as a tree, in which every value has its file and line.
+
+use crate::notation::{MAX_COUNT, digits, units};
+use crate::system::{Origin, System};
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU8, Ordering};
+
+#[derive(Clone, PartialEq, Debug, Default)]
+pub(crate) struct Node {
+    /// Counted from 1.
+    pub(crate) line: usize,
+    /// The name of its file; empty for a value that is missing.
+    file: Option<Arc<str>>,
+    pub(crate) value: Value,
+    used: Usage,
+}
+
+/// What readers have done with a value. Those that none uses, or understands, are reported as left out.
+#[derive(Debug, Default)]
+struct Usage(AtomicU8);
+
+/// A reader has asked for the value, has tried to read it as a number or a time, and has succeeded in that.
+const ASKED: u8 = 1;
+const TRIED: u8 = 2;
+const UNDERSTOOD: u8 = 4;
+/// A reader knows that it has no effect, or has said itself what became of it.
+const DISMISSED: u8 = 8;
+
+impl Clone for Usage {
+    fn clone(&self) -> Self {
+        Self(AtomicU8::new(self.0.load(Ordering::Relaxed)))
+    }
+}
+
+impl PartialEq for Usage {
+    fn eq(&self, _: &Self) -> bool {
+        true
+    }
+}
+
+#[derive(Clone, PartialEq, Debug, Default)]
+pub(crate) enum Value {
+    #[default]
+    Null,
+    Text(String),
+    List(Vec<Node>),
+    Map(Vec<(String, Node)>),
+}
+
+/// Why a file cannot be read, and the line; 0 for the whole file.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) struct ParseError {
+    pub(crate) line: usize,
+    pub(crate) message: String,
+}
+
+impl ParseError {
+    pub(crate) fn of_file(why: impl ToString) -> Self {
+        let message = why.to_string();
+        Self { line: 0, message }
+    }
+}
+
+static NOTHING: Node = Node::new(0, Value::Null);
+
+impl Node {
+    pub(crate) const fn new(line: usize, value: Value) -> Self {
+        Self {
+            line,
+            file: None,
+            value,
+            used: Usage(AtomicU8::new(0)),
+        }
+    }
+
+    /// Another value at the same place.
+    pub(crate) fn with(&self, value: Value) -> Self {
+        Self {
+            file: self.file.clone(),
+            ..Self::new(self.line, value)
+        }
+    }
+
+    /// Records the file of this node and of those in it.
+    pub(crate) fn set_file(&mut self, name: &str) {
+        let name: Arc<str> = name.into();
+        self.walk_mut(&mut |node| node.file = Some(name.clone()));
+    }
+
+    pub(crate) fn file(&self) -> &str {
+        self.file.as_deref().unwrap_or_default()
+    }
+
+    /// File and line, for messages and comments.
+    pub(crate) fn location(&self) -> String {
+        format!("{}:{}", self.file(), self.line)
+    }
+
+    pub(crate) fn origin(&self) -> Origin {
+        Origin::Declared(self.location())
+    }
+
+    /// The items of a list, or the values of a map.
+    pub(crate) fn children(&self) -> impl Iterator<Item = &Self> {
+        let items = match &self.value {
+            Value::List(items) => &items[..],
+            _ => &[],
+        };
+        items
+            .iter()
+            .chain(self.entries().iter().map(|(_, value)| value))
+    }
+
+    /// Visits the entries of all maps in this node, at any depth and in the order of the file.
+    pub(crate) fn walk_entries<'a>(&'a self, visit: &mut dyn FnMut(&str, &'a Self)) {
+        for (at, child) in self.children().enumerate() {
+            if let Some((key, _)) = self.entries().get(at) {
+                visit(key, child);
+            }
+            child.walk_entries(visit);
+        }
+    }
+
+    /// All values with this key, at any depth.
+    pub(crate) fn find_all(&self, wanted: &str) -> Vec<&Self> {
+        let mut found = Vec::new();
+        self.walk_entries(&mut |key, value| found.extend((key == wanted).then_some(value)));
+        found
+    }
+
+    /// Visits this node and all that are in it.
+    pub(crate) fn walk_mut(&mut self, visit: &mut dyn FnMut(&mut Self)) {
+        visit(self);
+        match &mut self.value {
+            Value::List(items) => items.iter_mut().for_each(|item| item.walk_mut(visit)),
+            Value::Map(entries) => entries
+                .iter_mut()
+                .for_each(|(_, value)| value.walk_mut(visit)),
+            Value::Null | Value::Text(_) => {}
+        }
+    }
+
+    /// The value with this path of keys, joined by dots; an empty node if one of them is missing.
+    pub(crate) fn at(&self, path: &str) -> &Self {
+        path.split('.').fold(self, |node, key| node.get(key))
+    }
+
+    /// The value of a key.
+    pub(crate) fn get(&self, key: &str) -> &Self {
+        let found = self.entries().iter().find(|(known, _)| known == key);
+        found.map_or(&NOTHING, |(_, value)| value)
+    }
+
+    /// The value of a key in any spelling: `maxAttempts`, `max-attempts`.
+    pub(crate) fn named(&self, key: &str) -> &Self {
+        let mut entries = self.entries().iter();
+        let found = entries.find(|(known, _)| units::is_same_name(known, key));
+        found.map_or(&NOTHING, |(_, value)| value)
+    }
+
+    /// Says that its key was read. The keys in it are still to be read.
+    pub(crate) fn mark_read(&self) {
+        self.used.0.fetch_or(ASKED, Ordering::Relaxed);
+    }
+
+    pub(crate) fn exists(&self) -> bool {
+        self.mark_read();
+        self.value != Value::Null
+    }
+
+    pub(crate) fn text(&self) -> Option<&str> {
+        self.mark_read();
+        match &self.value {
+            Value::Text(text) => Some(text),
+            _ => None,
+        }
+    }
+
+    /// The text; empty for any other value.
+    pub(crate) fn str(&self) -> &str {
+        self.text().unwrap_or_default()
+    }
+
+    /// This node or, if it is missing, another one.
+    pub(crate) fn or<'a>(&'a self, other: &'a Self) -> &'a Self {
+        if self.exists() { self } else { other }
+    }
+
+    /// The texts in a list.
+    pub(crate) fn texts(&self) -> impl Iterator<Item = &str> {
+        self.items().iter().filter_map(Self::text)
+    }
+
+    /// Whether anything has asked for the text.
+    pub(crate) fn is_used(&self) -> bool {
+        self.used.0.load(Ordering::Relaxed) & ASKED != 0
+    }
+
+    /// The text, which does not count as read by this.
+    pub(crate) fn peek(&self) -> &str {
+        match &self.value {
+            Value::Text(text) => text,
+            _ => "",
+        }
+    }
+
+    /// Says that nothing in this node needs to be listed as left out.
+    pub(crate) fn dismiss_all(&self) {
+        self.used.0.fetch_or(DISMISSED, Ordering::Relaxed);
+    }
+
+    /// Dismisses the keys at any depth whose paths end like one of these, which spaces separate: `image ports.name
+    /// x-*`. Lists are no part of a path; case, `-` and `_` do not count; `*` ends a key that may go on.
+    pub(crate) fn dismiss(&self, paths: &str) {
+        let paths = paths
+            .split_whitespace()
+            .map(|path| path.rsplit('.').collect());
+        self.dismiss_below(&mut Vec::new(), &paths.collect::<Vec<_>>());
+    }
+
+    fn dismiss_below<'a>(&'a self, path: &mut Vec<&'a str>, ends: &[Vec<&str>]) {
+        let fits = |(wanted, key): (&&str, &&str)| match wanted.strip_suffix('*') {
+            Some(start) => key
+                .get(..start.len())
+                .is_some_and(|own| own.eq_ignore_ascii_case(start)),
+            None => units::is_same_name(wanted, key),
+        };
+        let is_end = |end: &Vec<&str>| {
+            end.len() <= path.len() && end.iter().zip(path.iter().rev()).all(fits)
+        };
+        if ends.iter().any(is_end) {
+            return self.dismiss_all();
+        }
+        for (at, child) in self.children().enumerate() {
+            let depth = path.len();
+            path.extend(self.entries().get(at).map(|(key, _)| &**key));
+            child.dismiss_below(path, ends);
+            path.truncate(depth);
+        }
+    }
+
+    pub(crate) fn is_dismissed(&self) -> bool {
+        self.used.0.load(Ordering::Relaxed) & DISMISSED != 0
+    }
+
+    /// Whether it had to be a number or a time, and is none.
+    pub(crate) fn is_malformed(&self) -> bool {
+        self.used.0.load(Ordering::Relaxed) & (TRIED | UNDERSTOOD) == TRIED
+    }
+
+    /// The text as a number or a time.
+    pub(crate) fn parsed<T>(&self, parse: impl FnOnce(&str) -> Option<T>) -> Option<T> {
+        let parsed = parse(self.text()?.trim());
+        let result = if parsed.is_some() { UNDERSTOOD } else { TRIED };
+        self.used.0.fetch_or(result, Ordering::Relaxed);
+        parsed
+    }
+
+    pub(crate) fn number(&self) -> Option<f64> {
+        self.parsed(|text| text.parse().ok().filter(|number: &f64| number.is_finite()))
+    }
+
+    pub(crate) fn integer(&self) -> Option<u32> {
+        self.parsed(|text| {
+            // Some programs write whole numbers as `4.0`.
+            let whole = text
+                .split_once('.')
+                .filter(|(_, rest)| rest.bytes().all(|b| b == b'0'));
+            whole.map_or(text, |(whole, _)| whole).parse().ok()
+        })
+    }
+
+    /// A number of things, of which there is one at least, and no more than any setting of a model takes.
+    pub(crate) fn count(&self) -> Option<u32> {
+        self.integer().map(|count| count.clamp(1, MAX_COUNT))
+    }
+
+    /// A percentage, as the model language writes it.
+    pub(crate) fn percent(&self) -> Option<String> {
+        let share = self.number()?.clamp(0.0, 100.0);
+        Some(format!("{}%", digits(share)))
+    }
+
+    /// A duration as the model language writes it. A number without a unit is one of `bare` nanoseconds.
+    pub(crate) fn duration(&self, bare: f64) -> Option<String> {
+        self.parsed(|text| units::duration(text, bare))
+    }
+
+    /// The same for what must last some time.
+    pub(crate) fn positive(&self, bare: f64) -> Option<String> {
+        self.duration(bare).filter(|span| span != "0s")
+    }
+
+    /// Adds all times below this node that have no unit.
+    pub(crate) fn bare_times<'a>(&'a self, found: &mut Vec<&'a Self>) {
+        const TIMES: [&str; 4] = ["duration", "timeout", "interval", "backoff"];
+        for (key, value) in self.entries() {
+            let key = key.to_ascii_lowercase();
+            let is_bare =
+                matches!(&value.value, Value::Text(text) if text.trim().parse::<f64>().is_ok());
+            if is_bare
+                && !key.ends_with("multiplier")
+                && TIMES.iter().any(|word| key.contains(word))
+            {
+                found.push(value);
+            }
+            value.bare_times(found);
+        }
+    }
+
+    pub(crate) fn is_true(&self) -> bool {
+        self.text()
+            .is_some_and(|text| text.eq_ignore_ascii_case("true"))
+    }
+
+    pub(crate) fn entries(&self) -> &[(String, Self)] {
+        match &self.value {
+            Value::Map(entries) => entries,
+            _ => &[],
+        }
+    }
+
+    /// The items of a list; a single value counts as a list of one.
+    pub(crate) fn items(&self) -> &[Self] {
+        match &self.value {
+            Value::List(items) => items,
+            Value::Null => &[],
+            _ => std::slice::from_ref(self),
+        }
+    }
+
+    pub(crate) fn size(&self) -> usize {
+        1 + self.children().map(Self::size).sum::<usize>()
+    }
+
+    /// Visits all texts, each with its path.
+    pub(crate) fn visit_texts(&mut self, path: &str, each: &mut dyn FnMut(&str, &mut Self)) {
+        match &mut self.value {
+            Value::Map(entries) => {
+                for (key, value) in entries {
+                    value.visit_texts(format!("{path}.{key}").trim_start_matches('.'), each);
+                }
+            }
+            Value::List(items) => {
+                for (at, item) in items.iter_mut().enumerate() {
+                    item.visit_texts(&format!("{path}.{at}"), each);
+                }
+            }
+            Value::Text(_) => each(path, self),
+            Value::Null => {}
+        }
+    }
+}
+
+impl System {
+    /// Adds a note about a value in a file.
+    pub(crate) fn note_at(&mut self, node: &Node, text: impl Into<String>) {
+        self.note(node.location(), text);
+    }
+
+    /// Says what became of a setting, if the file has it. Nothing in it is then listed as left out.
+    pub(crate) fn note_if_set(&mut self, node: &Node, text: impl Into<String>) {
+        if node.exists() {
+            node.dismiss_all();
+            self.note_at(node, text);
+        }
+    }
+}

@@ -1,0 +1,197 @@
+//! The files that were read, and the service to which each belongs.
+
+pub(super) mod addresses;
+pub(super) mod application;
+mod containers;
+mod format;
+mod hosts;
+mod program;
+mod variables;
+
+pub(super) use containers::{Container, Proxy};
+pub(super) use format::{Caller, Format};
+pub(super) use hosts::local_port;
+pub(super) use program::Program;
+
+use super::document::variables::Variables;
+use crate::notation::names;
+use crate::system::System;
+use hosts::Hosts;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The files, and the services behind the hosts in them.
+#[derive(Default)]
+pub(crate) struct Files {
+    pub(super) names: Vec<String>,
+    /// The files with settings of callers and proxies.
+    pub(super) settings: Vec<usize>,
+    /// The length of the path of the folder in which all files are; 0 for a single file.
+    common_folder: usize,
+    /// For a file inside of another: what it is called there.
+    inside: BTreeMap<usize, String>,
+    pub(super) hosts: Hosts,
+    /// By host name in Compose files: the number of addresses that Docker's DNS gives for it.
+    pub(super) dns: BTreeMap<String, u32>,
+    /// The services that manifests or Compose files describe, each with its namespace if a file names one.
+    pub(super) described: BTreeMap<String, Option<String>>,
+    /// The hosts of containers that are no part of the system.
+    pub(super) left_out: BTreeSet<String>,
+    /// The names under which users reach the system.
+    pub(super) public_hosts: BTreeSet<String>,
+    /// The namespaces that are imported; all if there is none.
+    pub(super) namespaces: Vec<String>,
+    /// By port of the machine on which the containers run: the service.
+    pub(super) published: BTreeMap<String, String>,
+    /// By service in manifests: its versions.
+    pub(super) versions: BTreeMap<String, Vec<Version>>,
+    /// By file: the service that reads it.
+    pub(super) readers: BTreeMap<usize, String>,
+    /// Files of variables, with their names.
+    pub(super) variables: Vec<(String, Variables)>,
+    pub(super) proxies: Vec<Proxy>,
+    pub(super) containers: Vec<Container>,
+    /// What the main container of each service runs.
+    pub(super) programs: Vec<Program>,
+}
+
+/// Pods with the same labels.
+pub(super) struct Version {
+    pub(super) labels: Vec<(String, String)>,
+    pub(super) instances: u32,
+}
+
+impl Files {
+    /// Adds a file, and returns its number.
+    pub(super) fn add(&mut self, name: &str) -> usize {
+        self.names.push(name.to_owned());
+        self.names.len() - 1
+    }
+
+    /// Adds a file that is a value in another one, where it has this name.
+    pub(super) fn add_inside(&mut self, file: usize, name: &str) -> usize {
+        let inside = self.add(&self.names[file].clone());
+        self.inside.insert(inside, name.to_owned());
+        inside
+    }
+
+    /// Whether objects of this namespace are imported. One without a namespace goes wherever it is applied.
+    pub(super) fn is_chosen(&self, namespace: Option<&str>) -> bool {
+        let chosen = &self.namespaces;
+        chosen.is_empty() || namespace.is_none_or(|name| chosen.iter().any(|one| one == name))
+    }
+
+    pub(super) fn versions_of(&self, service: &str) -> &[Version] {
+        self.versions.get(service).map_or(&[], Vec::as_slice)
+    }
+
+    /// Finds the folder in which all files are.
+    pub(super) fn find_common_folder(&mut self) {
+        let first = self.names.first().map_or("", |name| &**name);
+        let mut common = first.len();
+        for name in &self.names {
+            let same = first.bytes().zip(name.bytes()).take_while(|(a, b)| a == b);
+            common = common.min(same.count());
+        }
+        if self.names.iter().any(|name| name != first) {
+            let end = first.as_bytes()[..common]
+                .iter()
+                .rposition(|byte| matches!(byte, b'/' | b'\\'));
+            self.common_folder = end.map_or(0, |end| end + 1);
+        }
+    }
+
+    /// What a file is called that is a value in another one.
+    pub(super) fn name_inside(&self, file: usize) -> Option<&str> {
+        self.inside.get(&file).map(|name| &**name)
+    }
+
+    /// The service that is known to read a file.
+    pub(super) fn reader(&self, file: usize) -> Option<&str> {
+        if let Some(reader) = self.readers.get(&file) {
+            return Some(reader);
+        }
+        // A server of settings has a file for each service.
+        let path = &self.names[file];
+        let named = file_name(path)
+            .rsplit_once('.')
+            .and_then(|(name, _)| self.hosts.get(name));
+        if let Some(service) = named.filter(|_| !self.inside.contains_key(&file)) {
+            return Some(service);
+        }
+        // `frontend-proxy/envoy.yaml` is read by `frontend-proxy`; the folder of all files may have any name.
+        let inside = path.get(self.common_folder..).unwrap_or(path);
+        let folders = inside.rsplit(['/', '\\']).skip(1);
+        let mut found = folders.filter_map(|folder| self.hosts.get(folder));
+        found.next().map(|service| &**service)
+    }
+
+    /// The service that a file configures: the one that reads it, otherwise one with a similar name, otherwise one
+    /// with the name of the file.
+    pub(super) fn configured_service(&self, file: usize, system: &System) -> String {
+        if let Some(reader) = self.reader(file) {
+            return reader.to_owned();
+        }
+        let path = self.inside.get(&file).unwrap_or(&self.names[file]);
+        // `stock/src/main/resources/application.yml` is about `stock`.
+        const ANY: [&str; 3] = ["application", "appsettings", "bootstrap"];
+        const INSIDE: [&str; 6] = ["src", "main", "resources", "config", "conf", "wwwroot"];
+        let mut parts = path.rsplit(['/', '\\']);
+        let name = parts.next().unwrap_or(path);
+        let mut stem = name.split('.').next().unwrap_or(name);
+        if ANY.iter().any(|any| stem.starts_with(any)) {
+            stem = parts.find(|part| !INSIDE.contains(part)).unwrap_or(stem);
+        }
+        let letters = |text: &str| text.replace(['-', '_'], "").to_ascii_lowercase();
+        // `service-red-abort.yaml` is about `service_red`.
+        let begins = |host: &str| letters(stem).starts_with(&letters(host)) && host.len() > 2;
+        let services = system
+            .services
+            .iter()
+            .map(|service| (&service.name, &service.name));
+        let begun = self
+            .hosts
+            .iter()
+            .chain(services)
+            .filter(|(host, _)| begins(host));
+        // `order-service` is a part of `shop-order-service`.
+        let end = format!("-{stem}");
+        let longer = || self.hosts.iter().find(|(host, _)| host.ends_with(&end));
+        let found = begun.max_by_key(|(host, _)| host.len()).or_else(longer);
+        (found.map(|(_, service)| service.clone()))
+            .or_else(|| self.only_other(stem))
+            .unwrap_or_else(|| names::service(stem))
+    }
+
+    /// The only service with this word in its name for which no file is known: `front-envoy` reads `envoy.yaml`.
+    fn only_other(&self, word: &str) -> Option<String> {
+        let read = |service: &String| self.readers.values().any(|reader| reader == service);
+        let mut others = self.hosts.iter().filter(|(host, service)| {
+            host.split(['-', '_']).any(|part| part == word) && !read(service)
+        });
+        let (_, first) = others.next()?;
+        others
+            .all(|(_, service)| service == first)
+            .then(|| first.clone())
+    }
+}
+
+/// Whether an address is a file, as `/run/app.sock`, `unix:/run/app.sock` or HAProxy's `unix@/run/app.sock`.
+pub(super) fn is_socket(address: &str) -> bool {
+    ["/", "unix:", "unix@", "http://unix:"]
+        .iter()
+        .any(|start| address.starts_with(start))
+}
+
+/// The last part of a path.
+pub(super) fn file_name(path: &str) -> &str {
+    path.rsplit(['/', '\\']).next().unwrap_or(path)
+}
+
+/// The host and port of a URL, which may lack its scheme. All before its last `@` may be a password.
+pub(super) fn authority(url: &str) -> &str {
+    let rest = url.split_once("://").map_or(url, |(_, rest)| rest);
+    // A path such as `/@vite/client`.
+    let rest = rest.split("/@").next().unwrap_or_default();
+    let rest = rest.rsplit('@').next().unwrap_or_default();
+    rest.split(['/', '?', '#']).next().unwrap_or_default()
+}

@@ -1,0 +1,110 @@
+//! The retries of a VirtualService's route, and the faults that it injects.
+
+use super::by_default;
+use crate::config::document::Node;
+use crate::config::envoy::policy::{self, Conditions, Policy, Retry};
+use crate::config::envoy::time;
+use crate::config::proxies::routes::{Route, Target};
+use crate::notation;
+use crate::system::{Sourced, System};
+
+/// The policy for a route's `retries`. If the route `aborts` requests, those are not retried.
+pub(super) fn retries(node: &Node, aborts: bool, system: &mut System) -> Policy {
+    let mut policy = Policy::default();
+    if !node.exists() {
+        policy.retry = Some(Retry::preset("istio", by_default()));
+        return policy;
+    }
+    let (each, named) = (node.get("perTryTimeout"), node.get("retryOn"));
+    let Some(count) = node.get("attempts").integer().filter(|count| *count > 0) else {
+        let text = "without `attempts` nothing is retried, and Istio refuses `perTryTimeout` and `retryOn`";
+        system.note_if_set(each.or(named), text);
+        node.dismiss_all();
+        return policy;
+    };
+    policy.attempt_timeout = time(each);
+    let mut on = None;
+    if !named.str().is_empty() {
+        let all = named.str().split(',').map(str::trim);
+        let (codes, mut names): (Vec<_>, Vec<_>) =
+            all.partition(|word| word.parse::<u16>().is_ok());
+        if codes.contains(&"503") {
+            // The callee's sidecar answers that if its application is down.
+            names.push("connect-failure");
+        }
+        let mut conditions = Conditions::named(&names.join(","));
+        conditions.add_statuses(codes.into_iter());
+        if aborts {
+            conditions.without_errors();
+        }
+        on = conditions.outcomes(named, system);
+        if on.is_none() {
+            return policy;
+        }
+    }
+    let avoids = node.get("retryIgnorePreviousHosts");
+    policy.retry = Some(Retry {
+        retries: Some(count),
+        on,
+        backoff: policy::backoff(node.get("backoff"), None),
+        repicks: avoids
+            .exists()
+            .then(|| if avoids.is_true() { 5 } else { 0 }),
+        ..Retry::preset("istio", node.origin())
+    });
+    policy
+}
+
+/// What a route injects, in front of its timeouts and retries.
+pub(super) struct Fault<'a> {
+    node: &'a Node,
+    /// The time, and the percentage of requests.
+    pub(super) delay: Option<(String, f64)>,
+    /// The percentage of requests.
+    pub(super) aborted: f64,
+}
+
+impl<'a> Fault<'a> {
+    pub(super) fn read(node: &'a Node, system: &mut System) -> Self {
+        let (delay, abort) = (node.get("delay"), node.get("abort"));
+        let mut share = |fault: &Node| {
+            let share = fault
+                .at("percentage.value")
+                .or(fault.get("percent"))
+                .number();
+            if share.is_none() {
+                system.note_if_set(fault, "a fault without `percentage` hits no request");
+            }
+            share.unwrap_or(0.0)
+        };
+        let (delayed, aborted) = (share(delay), share(abort));
+        if aborted > 0.0 {
+            let text = "Istio fails these requests at the caller, and does not retry them; in the model the callee \
+                        fails them, and none of its errors is retried";
+            system.note_at(abort, text);
+        }
+        let time = time(delay.get("fixedDelay")).filter(|_| delayed > 0.0);
+        Self {
+            node,
+            delay: time.map(|time| (time.value, delayed)),
+            aborted,
+        }
+    }
+
+    /// The faults of the model, for each service of the route.
+    pub(super) fn of(&self, route: &Route<'_>) -> Vec<Sourced<String>> {
+        let mut faults = Vec::new();
+        for Target { service, .. } in &route.targets {
+            let delay = self.delay.clone();
+            let delay =
+                delay.and_then(|(time, share)| notation::delay_fault(service, Some(time), share));
+            for (key, fault) in [
+                ("delay", delay),
+                ("abort", notation::error_fault(service, self.aborted)),
+            ] {
+                faults.extend(fault.map(|fault| Sourced::new(fault, self.node.get(key).origin())));
+            }
+        }
+        faults
+    }
+}

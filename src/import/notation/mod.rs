@@ -1,0 +1,19 @@
+//! How names and values are written, by the model language and by other tools. Nothing here knows a system or a file.
+
+mod distribution;
+mod flow_map;
+pub(crate) mod guess;
+pub(crate) mod names;
+mod numbers;
+mod settings;
+pub(crate) mod units;
+mod words;
+
+pub(crate) use distribution::Distribution;
+pub(crate) use flow_map::FlowMap;
+pub(crate) use numbers::{digits, duration, percent};
+pub(crate) use settings::{
+    Balancer, MAX_COUNT, attempts, delay_fault, error_fault, exponential, health_check,
+    outcome_list, probes,
+};
+pub(crate) use words::Words;

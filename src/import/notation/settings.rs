@@ -1,0 +1,137 @@
+//! How the model language writes the settings that several tools have.
+
+use super::flow_map::FlowMap;
+use super::numbers::digits;
+use super::units::nanos;
+use std::fmt::{self, Display};
+
+/// The largest weight, limit or count that a model takes. As a limit, it stands for none.
+pub(crate) const MAX_COUNT: u32 = 1_000_000;
+
+impl FlowMap {
+    /// Adds the times of an outlier ejection. The longest is 300 s or, if that is more, the first (Envoy's
+    /// `max_ejection_time`).
+    pub(crate) fn with_ejection_times(self, base: Option<String>, max: Option<String>) -> Self {
+        const DEFAULT_NS: f64 = 300e9;
+        let is_long = |time: &String| nanos(time, 1e9).is_some_and(|time| time > DEFAULT_NS);
+        let max = max.or(base.clone().filter(is_long));
+        self.with_some("base_ejection_time", base)
+            .with_some("max_ejection_time", max)
+    }
+}
+
+/// A list of kinds of failure, each once; `None` without any.
+pub(crate) fn outcome_list<'a>(outcomes: impl Iterator<Item = &'a str>) -> Option<String> {
+    let mut distinct = Vec::new();
+    for outcome in outcomes {
+        if !distinct.contains(&outcome) {
+            distinct.push(outcome);
+        }
+    }
+    (!distinct.is_empty()).then(|| format!("[{}]", distinct.join(", ")))
+}
+
+/// The attempts of a call with so many retries, up to the most that a model allows.
+pub(crate) fn attempts(retries: u32) -> u32 {
+    retries.min(99) + 1
+}
+
+/// An exponential back-off. If its maximum is below the first delay, it is the delay.
+pub(crate) fn exponential(first: &str, factor: Option<f64>, max: Option<&str>) -> String {
+    let nanos = |text| nanos(text, 0.0).unwrap_or(0.0);
+    let max = max.filter(|max| nanos(max) > 0.0);
+    let first = max.filter(|max| nanos(max) < nanos(first)).unwrap_or(first);
+    let keys = FlowMap::new("initial", first).with_some("factor", factor);
+    FlowMap::new("exponential", keys.with_some("max", max)).to_string()
+}
+
+/// A kind of balancer, and its settings.
+pub(crate) struct Balancer<'a>(pub(crate) &'a str, pub(crate) String);
+
+impl<'a> Balancer<'a> {
+    pub(crate) fn plain(kind: &'a str) -> Self {
+        Self(kind, "{}".into())
+    }
+
+    /// Gives each instance its share.
+    pub(crate) fn weighted(weights: &[u32]) -> Self {
+        Self("weighted", format!("{weights:?}"))
+    }
+
+    /// Takes the least loaded of so many random instances, which may be the same.
+    pub(crate) fn least_of(choices: u32) -> Self {
+        let keys = FlowMap::new("choices", choices.min(100)).with("with_replacement", true);
+        Self("least_requests", keys.to_string())
+    }
+
+    /// The value of `balancer`, with a further key if that has a value.
+    pub(crate) fn with_some(self, key: &str, value: Option<impl Display>) -> String {
+        match value {
+            Some(value) => FlowMap::new(self.0, &self.1).with(key, value).to_string(),
+            None => self.to_string(),
+        }
+    }
+
+    /// The same for Envoy, in which new instances of two kinds may start slowly.
+    pub(crate) fn with_slow_start(self, time: Option<String>) -> String {
+        let time = time.filter(|_| matches!(self.0, "round_robin" | "least_requests"));
+        self.with_some("slow_start", time)
+    }
+}
+
+impl Display for Balancer<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.1 == "{}" && self.0 != "consistent_hash" {
+            f.write_str(self.0)
+        } else {
+            FlowMap::new(self.0, &self.1).fmt(f)
+        }
+    }
+}
+
+/// Active health checks.
+pub(crate) fn health_check(
+    interval: &str,
+    timeout: Option<&str>,
+    unhealthy: u32,
+    healthy: u32,
+) -> String {
+    let keys = probes(interval, timeout, unhealthy, healthy);
+    FlowMap::new("health_check", keys).to_string()
+}
+
+/// Their keys. A probe takes no longer than the pause to the next one.
+pub(crate) fn probes(
+    interval: &str,
+    timeout: Option<&str>,
+    unhealthy: u32,
+    healthy: u32,
+) -> FlowMap {
+    let nanos = |time: &str| nanos(time, 1e9).unwrap_or(f64::MAX);
+    let timeout =
+        timeout.map(|time| std::cmp::min_by(time, interval, |a, b| nanos(a).total_cmp(&nanos(b))));
+    FlowMap::new("interval", interval)
+        .with_some("timeout", timeout)
+        .with("unhealthy", unhealthy.max(1))
+        .with("healthy", healthy.max(1))
+}
+
+/// A fault that delays `share` per cent of the requests to a service; `None` if that is 0.
+pub(crate) fn delay_fault(service: &str, delay: Option<String>, share: f64) -> Option<String> {
+    let mut add = delay.filter(|_| share > 0.0)?;
+    if share < 100.0 {
+        let (share, rest) = (digits(share), digits(100.0 - share));
+        add = format!(
+            "{{mixture: [{{weight: {share}, value: {add}}}, {{weight: {rest}, value: 0s}}]}}"
+        );
+    }
+    Some(format!(
+        "{{at: 0s, latency: {{to: {service}, add: {add}}}}}"
+    ))
+}
+
+/// A fault that fails `share` per cent of the requests to a service; `None` if that is 0.
+pub(crate) fn error_fault(service: &str, share: f64) -> Option<String> {
+    let ratio = digits(share.min(100.0));
+    (share > 0.0).then(|| format!("{{at: 0s, errors: {{service: {service}, ratio: {ratio}%}}}}"))
+}

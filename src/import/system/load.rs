@@ -1,0 +1,65 @@
+//! What traces show of how busy a service is.
+
+use super::origin::{Origin, Sourced};
+use std::collections::BTreeMap;
+
+/// Why a limit that the spans of the first service show is no measurement.
+pub(crate) const CALLERS_LIMIT: &str =
+    "never more at a time, but that may be the limit of its callers' connections";
+
+/// How busy a service was in the traces.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub(crate) struct Load {
+    /// For each request from outside: the seconds that requests were at the service, and those that were its own time.
+    pub(crate) serving: f64,
+    pub(crate) working: f64,
+    /// The requests that came to it for each one from outside.
+    pub(crate) requests: f64,
+    /// The nanoseconds that 99 % of the stretches of own time stay below.
+    pub(crate) long_work: f64,
+    /// On so many cores, requests would have slowed each other down more, if all own time were CPU time.
+    pub(crate) too_few_cores: u32,
+    /// Whether the service recorded spans itself.
+    pub(crate) has_spans: bool,
+    /// The most requests that one process had at a time.
+    pub(crate) peak: u32,
+    /// By store: the most connections that one process held.
+    pub(crate) connections: BTreeMap<String, u32>,
+}
+
+/// How much of a service's own time needs a core.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) enum CpuShare {
+    /// The traces may make a share likely, and refute those above `high`.
+    Unknown { likely: Option<f64>, high: f64 },
+    /// The traces do not show it. The stretch of a shared machine was taken out of their times with this one.
+    Likely(f64),
+    /// Requests slowed each other down as with this share.
+    Shared(Sourced<f64>),
+    /// All of it, for one request after the other, as in an event loop.
+    InTurn(Origin),
+    /// All of it, and a CPU limit has stopped it.
+    Throttled,
+}
+
+impl Default for CpuShare {
+    fn default() -> Self {
+        Self::Unknown {
+            likely: None,
+            high: 1.0,
+        }
+    }
+}
+
+impl CpuShare {
+    /// The share, or its guess. A handler mostly computes between its calls; a store also waits for disks and locks.
+    pub(crate) fn likely(&self, is_store: bool) -> f64 {
+        match self {
+            Self::Unknown { likely, high } => likely
+                .unwrap_or(if is_store { 0.5 } else { 1.0 })
+                .min(*high),
+            Self::Likely(share) | Self::Shared(Sourced { value: share, .. }) => *share,
+            Self::InTurn(_) | Self::Throttled => 1.0,
+        }
+    }
+}

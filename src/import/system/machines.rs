@@ -1,0 +1,105 @@
+//! The machines of a system, and which services run on each.
+
+use super::System;
+use super::origin::{Origin, Sourced};
+
+/// What the model calls the machines if nothing shows them.
+const UNKNOWN: &str = "machines";
+
+/// A machine, a set of its cores, or several machines that are alike.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) struct Machine {
+    /// As the files and the spans call it.
+    pub(crate) name: String,
+    pub(crate) kind: Kind,
+    pub(crate) nodes: u32,
+    /// As stated, or as requests slow each other down.
+    pub(crate) cores: Option<Sourced<f64>>,
+    /// As the model language writes it.
+    pub(crate) memory: Option<String>,
+    /// On so many cores, requests would have slowed each other down more.
+    pub(crate) too_few_cores: u32,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) enum Kind {
+    /// It runs all that is put on it, whatever that requests.
+    Host,
+    /// A node of Kubernetes, with the zone that its labels name.
+    Node(Option<String>),
+    /// Nothing says where the services run: on one machine, or each on its own.
+    Unknown,
+}
+
+/// Where a service runs, and what it asks for there.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub(crate) struct Placement {
+    /// The names of its machines.
+    pub(crate) machines: Option<Sourced<Vec<String>>>,
+    /// Whether Kubernetes may put it on any node.
+    pub(crate) is_scheduled: bool,
+    /// The cores that each instance requests, and its memory as the model language writes it.
+    pub(crate) cpu: Option<Sourced<f64>>,
+    pub(crate) memory: Option<Sourced<String>>,
+    /// The cores of the smallest machine that it is on, as the model assumes them once it is complete.
+    pub(crate) cores: Option<f64>,
+}
+
+/// A zone of the model, with its keys in YAML.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) struct Zone {
+    pub(crate) name: String,
+    pub(crate) keys: Vec<(&'static str, Sourced<String>)>,
+}
+
+impl Placement {
+    pub(crate) fn is_on(&self, machine: &str) -> bool {
+        let mut names = self.machines.iter().flat_map(|known| &known.value);
+        names.any(|name| name == machine)
+    }
+
+    /// Adds a machine to those that it runs on.
+    pub(crate) fn add(&mut self, machine: &str, origin: Origin) {
+        if !self.is_on(machine) {
+            let known = self
+                .machines
+                .get_or_insert(Sourced::new(Vec::new(), origin));
+            known.value.push(machine.to_owned());
+        }
+    }
+}
+
+impl System {
+    /// The machine with this name, which is created if necessary.
+    pub(crate) fn machine(&mut self, name: &str, kind: Kind) -> &mut Machine {
+        let at = self.machines.iter().position(|known| known.name == name);
+        match at {
+            Some(at) => &mut self.machines[at],
+            None => self.machines.push_mut(Machine {
+                name: name.to_owned(),
+                kind,
+                nodes: 1,
+                cores: None,
+                memory: None,
+                too_few_cores: 0,
+            }),
+        }
+    }
+
+    /// Puts all services but third parties on machines of which nothing is known.
+    pub(crate) fn place_anywhere(&mut self) {
+        self.machine(UNKNOWN, Kind::Unknown);
+        for service in self.services.iter_mut().filter(|one| !one.is_third_party) {
+            service
+                .placement
+                .add(UNKNOWN, Origin::assumed("no machine is known"));
+        }
+    }
+
+    /// Notes that a pod of a service runs on this node.
+    pub(crate) fn place_pod(&mut self, service: &str, pod: &str, node: &str, origin: Origin) {
+        self.machine(node, Kind::Node(None));
+        self.pods.insert(pod.to_owned(), node.to_owned());
+        self.service(service).placement.add(node, origin);
+    }
+}

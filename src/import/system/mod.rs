@@ -1,0 +1,342 @@
+//! A system as known from files: each value with its origin. Readers fill it, and `write` turns it into a
+//! model.
+
+mod autoscaler;
+mod load;
+pub(crate) mod machines;
+mod notes;
+mod origin;
+pub(crate) mod roles;
+pub(crate) mod routes;
+mod runtime;
+mod settings;
+mod step;
+
+pub(crate) use autoscaler::{Autoscaler, Backlog, Zero};
+pub(crate) use load::{CALLERS_LIMIT, CpuShare, Load};
+pub use notes::{Note, Unreadable};
+pub(crate) use origin::{Origin, Sourced};
+pub(crate) use routes::{Paths, Route, Split};
+pub(crate) use runtime::{Pool, Runtime};
+pub(crate) use settings::{CallSettings, Slot};
+pub(crate) use step::{Endpoint, Step};
+
+use crate::notation::{Distribution, FlowMap};
+use machines::{Machine, Placement, Zone};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The content of all files.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub(crate) struct System {
+    /// A service keeps its name, and only `service` adds one.
+    pub(crate) services: Vec<Service>,
+    /// The position of each service.
+    places: BTreeMap<String, usize>,
+    pub(crate) machines: Vec<Machine>,
+    /// The node of each pod.
+    pub(crate) pods: BTreeMap<String, String>,
+    /// What the machines become once the system is complete.
+    pub(crate) zones: Vec<Zone>,
+    pub(crate) workloads: Vec<Workload>,
+    /// Measurements of some workloads in traces.
+    pub(crate) measured: Vec<Measured>,
+    /// Whether the traces have only a part of all requests.
+    pub(crate) is_sampled: bool,
+    pub(crate) queues: Vec<Queue>,
+    /// Caller, callee, and the time of both directions together.
+    pub(crate) links: Vec<(String, String, Sourced<Distribution>)>,
+    /// Settings of callers for calls to a service.
+    pub(crate) settings: Vec<CallSettings>,
+    /// What spans say about calls: the caller, the service that answered, and the host that was asked.
+    pub(crate) hosts_called: Vec<[String; 3]>,
+    pub(crate) faults: Vec<Sourced<String>>,
+    pub(crate) splits: Vec<Split>,
+    /// Services that load generators call, with the number of users.
+    pub(crate) users: Vec<(String, Sourced<u32>)>,
+    /// Rates from metrics, kept until all workloads are known.
+    pub(crate) recorded: Vec<Recorded>,
+    /// The duration of recorded rates in seconds.
+    pub(crate) length: Option<(f64, Origin)>,
+    pub(crate) notes: Vec<Note>,
+    /// Settings that no reader has asked for: the file and the key, with the lines.
+    pub(crate) unread: BTreeMap<(String, String), Vec<usize>>,
+    /// What services are called in the files, where a model cannot have that name.
+    pub(crate) originals: BTreeMap<String, String>,
+}
+
+/// Measurements of the requests of a workload.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Measured {
+    /// `SERVICE.ENDPOINT`, as the workload's `target`.
+    pub target: String,
+    /// The number of requests.
+    pub requests: usize,
+    /// The number of failed ones among them.
+    pub failed: usize,
+    /// For each successful request the milliseconds from its arrival at the service to the answer, in the order of
+    /// arrival.
+    pub latency_ms: Vec<f64>,
+}
+
+#[derive(Clone, PartialEq, Debug, Default)]
+pub(crate) struct Service {
+    pub(crate) name: String,
+    /// What traces call the Deployment, StatefulSet or container in which it runs.
+    pub(crate) aliases: Vec<String>,
+    pub(crate) instances: Option<Sourced<u32>>,
+    pub(crate) placement: Placement,
+    /// Whether it is no store, and neither has spans nor is in a file.
+    pub(crate) is_third_party: bool,
+    /// Its CPU limit, in cores.
+    pub(crate) cores: Option<Sourced<f64>>,
+    /// Whether that limit is no quota that stops it, but one of `GOMAXPROCS` or `cpuset`.
+    pub(crate) is_never_throttled: bool,
+    /// The CPU that all its instances used together while they were traced, in cores.
+    pub(crate) cpu_used: Option<Sourced<f64>>,
+    pub(crate) autoscaler: Option<Sourced<Autoscaler>>,
+    pub(crate) http_check: Option<Sourced<HttpCheck>>,
+    pub(crate) runtime: Runtime,
+    pub(crate) load: Load,
+    pub(crate) cpu: CpuShare,
+    /// Whether the spans of its callers say that it is a data store.
+    pub(crate) is_store: bool,
+    /// Whether its image is that of a message broker.
+    pub(crate) is_broker: bool,
+    /// Settings that are copied to the model: the key, and its value in YAML.
+    pub(crate) keys: Vec<(&'static str, Sourced<String>)>,
+    pub(crate) endpoints: Vec<Endpoint>,
+    /// Whether requests reach it from outside.
+    pub(crate) entry: bool,
+    /// Services that it calls according to configuration; used if no trace shows its handlers.
+    pub(crate) callees: Vec<Sourced<String>>,
+    /// Those of the callees to which it passes requests on, as a proxy: each request takes one. With the share of the
+    /// requests if a file says it.
+    pub(crate) routes: Vec<(String, Option<u32>)>,
+    /// The routes whose settings depend on the path of a request.
+    pub(crate) paths: Vec<Route>,
+}
+
+/// A health check that sends a request.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) struct HttpCheck {
+    /// Those of `health_check`.
+    pub(crate) keys: FlowMap,
+    pub(crate) path: String,
+}
+
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) struct Workload {
+    pub(crate) name: String,
+    pub(crate) service: String,
+    pub(crate) endpoint: String,
+    pub(crate) rate: Sourced<Rate>,
+    /// The number of users, each of which waits for its answer; replaces the rate.
+    pub(crate) users: Option<Sourced<u32>>,
+}
+
+/// Requests per second.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) enum Rate {
+    Constant(f64),
+    /// Its values, each with the second from which it applies, and the total number of seconds.
+    Profile(Vec<(f64, f64)>, f64),
+}
+
+impl Rate {
+    pub(crate) fn mean(&self) -> f64 {
+        match self {
+            Self::Constant(rate) => *rate,
+            Self::Profile(points, length) => {
+                let ends = points.iter().skip(1).map(|(at, _)| at).chain([length]);
+                let parts = points.iter().zip(ends);
+                parts
+                    .map(|((at, rate), end)| rate * (end - at))
+                    .sum::<f64>()
+                    / length
+            }
+        }
+    }
+
+    pub(crate) fn scaled(&self, factor: f64) -> Self {
+        match self {
+            Self::Constant(rate) => Self::Constant(rate * factor),
+            Self::Profile(points, length) => {
+                let points = points.iter().map(|(at, rate)| (*at, rate * factor));
+                Self::Profile(points.collect(), *length)
+            }
+        }
+    }
+}
+
+/// A rate that was recorded for one service, or for all together.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) struct Recorded {
+    pub(crate) service: Option<String>,
+    pub(crate) rate: Sourced<Rate>,
+}
+
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) struct Queue {
+    pub(crate) name: String,
+    /// The service and the endpoint of each.
+    pub(crate) consumers: Vec<(String, String)>,
+}
+
+impl Service {
+    /// Its instances, and at least one.
+    pub(crate) fn instance_count(&self) -> u32 {
+        self.instances
+            .as_ref()
+            .map_or(1, |count| count.value.max(1))
+    }
+
+    /// Sets the number of instances by a proxy's list of servers, unless another file gives it.
+    pub(crate) fn infer_instances(&mut self, servers: usize, origin: Origin) {
+        self.instances
+            .get_or_insert(Sourced::new(servers as u32, origin));
+    }
+
+    /// Whether traces show what it does. Holds until the system is completed.
+    pub(crate) fn is_traced(&self) -> bool {
+        let mut endpoints = self.endpoints.iter();
+        endpoints.any(|endpoint| !endpoint.steps.is_empty())
+    }
+
+    /// Service and endpoint of all its calls, in order.
+    pub(crate) fn calls(&self) -> impl Iterator<Item = (&str, &str)> {
+        let endpoints = self.endpoints.iter();
+        endpoints.flat_map(|endpoint| Step::calls(&endpoint.steps, |_| true))
+    }
+
+    /// The services that it calls by its traces or its configuration, each once.
+    pub(crate) fn all_callees(&self) -> Vec<String> {
+        let configured = self.callees.iter().map(|to| &*to.value);
+        let all = BTreeSet::from_iter(configured.chain(self.calls().map(|(to, _)| to)));
+        all.into_iter().map(str::to_owned).collect()
+    }
+
+    /// Whether it is a store to which applications keep a pool of connections, by its spans or its name.
+    pub(crate) fn is_database(&self) -> bool {
+        let has = |words: &[&str]| {
+            self.name
+                .split(['-', '_'])
+                .any(|word| words.iter().any(|known| word.ends_with(known)))
+        };
+        let is_named = has(&[
+            "db",
+            "database",
+            "sql",
+            "postgres",
+            "pg",
+            "pgbouncer",
+            "mongo",
+        ]);
+        (self.is_store || is_named) && !has(&["redis", "valkey", "memcached", "cache"])
+    }
+
+    /// The value of a key that is copied to the model.
+    pub(crate) fn get(&self, key: &str) -> Option<&Sourced<String>> {
+        let found = self.keys.iter().find(|(other, _)| *other == key);
+        found.map(|(_, value)| value)
+    }
+
+    /// The same if a file has set it.
+    pub(crate) fn declared(&self, key: &str) -> Option<&str> {
+        let known = self.get(key)?;
+        matches!(known.origin, Origin::Declared(_)).then_some(&known.value)
+    }
+
+    /// Sets a key that is copied to the model.
+    pub(crate) fn set(&mut self, key: &'static str, value: impl ToString, origin: Origin) {
+        let known = Sourced::new(value.to_string(), origin);
+        match self.keys.iter_mut().find(|(other, _)| *other == key) {
+            Some((_, old)) => *old = known,
+            None => self.keys.push((key, known)),
+        }
+    }
+}
+
+impl System {
+    /// The service with this name, which is created if necessary.
+    pub(crate) fn service(&mut self, name: &str) -> &mut Service {
+        let is_there = |at: &usize| self.services.get(*at).is_some_and(|one| one.name == name);
+        // Services may have been removed or sorted.
+        if self.places.len() != self.services.len() || !self.places.get(name).is_none_or(is_there) {
+            let names = self.services.iter().map(|service| service.name.clone());
+            self.places = names.zip(0..).collect();
+        }
+        let at = self.places.get(name).copied().unwrap_or_else(|| {
+            self.places.insert(name.to_owned(), self.services.len());
+            self.services.push(Service {
+                name: name.to_owned(),
+                ..Service::default()
+            });
+            self.services.len() - 1
+        });
+        &mut self.services[at]
+    }
+
+    pub(crate) fn find(&self, name: &str) -> Option<&Service> {
+        let known = self.places.get(name).and_then(|at| self.services.get(*at));
+        let is_it = |service: &&Service| service.name == name;
+        known
+            .filter(is_it)
+            .or_else(|| self.services.iter().find(is_it))
+    }
+
+    /// The requests per second of all workloads.
+    pub(crate) fn rate(&self) -> f64 {
+        let workloads = self.workloads.iter();
+        workloads.map(|workload| workload.rate.value.mean()).sum()
+    }
+
+    /// Notes that a service calls another one. Returns `false` if that was known.
+    pub(crate) fn add_call(&mut self, from: &str, to: &str, origin: Origin) -> bool {
+        self.service(to);
+        let service = self.service(from);
+        let new = from != to && !service.callees.iter().any(|link| link.value == to);
+        if new {
+            service.callees.push(Sourced::new(to.to_owned(), origin));
+        }
+        new
+    }
+
+    /// Notes that a service passes some of its requests on to another one.
+    pub(crate) fn route(&mut self, from: &str, to: &str, origin: Origin) {
+        self.weighted_route(from, to, None, origin);
+    }
+
+    /// The same with a share of the requests.
+    pub(crate) fn weighted_route(
+        &mut self,
+        from: &str,
+        to: &str,
+        weight: Option<u32>,
+        origin: Origin,
+    ) {
+        self.add_call(from, to, origin);
+        let routes = &mut self.service(from).routes;
+        if from != to && !routes.iter().any(|(known, _)| known == to) {
+            routes.push((to.to_owned(), weight));
+        }
+    }
+
+    /// Keeps the name that a service has in the files, if it has letters that a model's names cannot have.
+    pub(crate) fn original(&mut self, service: &str, text: &str) {
+        if !text.is_ascii() && !self.originals.contains_key(service) {
+            self.originals.insert(service.to_owned(), text.to_owned());
+        }
+    }
+
+    /// Adds an endpoint from configuration; an existing one is kept.
+    pub(crate) fn endpoint(&mut self, service: &str, name: &str) {
+        let endpoints = &mut self.service(service).endpoints;
+        if !endpoints.iter().any(|known| known.name == name) {
+            endpoints.push(Endpoint {
+                name: name.to_owned(),
+                route: None,
+                steps: Vec::new(),
+            });
+        }
+    }
+}

@@ -1,0 +1,89 @@
+//! What the user is told: notes about the model, and why a file is refused.
+
+use super::System;
+use crate::notation::names::shown;
+use std::borrow::Borrow;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Something that is missing in the model, or differs from the files.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub struct Note {
+    /// The file and the line, or the subject.
+    pub about: String,
+    /// What was done with it, and why.
+    pub text: String,
+}
+
+/// A file that cannot be read.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Unreadable {
+    /// The file.
+    pub name: String,
+    /// Counted from 1; 0 for the whole file.
+    pub line: usize,
+    /// What is wrong, and what to do.
+    pub message: String,
+}
+
+impl std::fmt::Display for Unreadable {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self.line {
+            0 => write!(f, "{}: {}", self.name, self.message),
+            line => write!(f, "{}:{line}: {}", self.name, self.message),
+        }
+    }
+}
+
+impl std::error::Error for Unreadable {}
+
+impl System {
+    /// The notes, with equal ones about several places joined.
+    pub(crate) fn joined_notes(&self) -> Vec<Note> {
+        const SHOWN: usize = 12;
+        let mut joined: Vec<(&str, Vec<&str>)> = Vec::new();
+        let (mut seen, mut places) = (BTreeSet::new(), BTreeMap::new());
+        for note in self.notes.iter().filter(|note| seen.insert(*note)) {
+            let place = *places.entry(&note.text).or_insert(joined.len());
+            match joined.get_mut(place) {
+                Some((_, places)) => places.push(&note.about),
+                None => joined.push((&note.text, vec![&note.about])),
+            }
+        }
+        let join = |(text, places): (&str, Vec<&str>)| {
+            let mut about = String::new();
+            let mut file = "";
+            for place in &places[..places.len().min(SHOWN)] {
+                let (own, line) = place.rsplit_once(':').unwrap_or((place, ""));
+                // For places in the same file, the line is enough.
+                let rest = if own == file && !line.is_empty() {
+                    line
+                } else {
+                    place
+                };
+                let joint = if about.is_empty() { "" } else { ", " };
+                about += &format!("{joint}{rest}");
+                file = own;
+            }
+            if places.len() > SHOWN {
+                about += &format!(" and {} others", places.len() - SHOWN);
+            }
+            let (about, text) = (shown(&about), shown(text));
+            Note { about, text }
+        };
+        joined.into_iter().map(join).collect()
+    }
+
+    /// Adds one note about all of these names, if there are any.
+    pub(crate) fn note_list(&mut self, names: &[impl Borrow<str>], text: impl Into<String>) {
+        if !names.is_empty() {
+            self.note(names.join(", "), text);
+        }
+    }
+
+    pub(crate) fn note(&mut self, about: impl Into<String>, text: impl Into<String>) {
+        self.notes.push(Note {
+            about: about.into(),
+            text: text.into(),
+        });
+    }
+}

@@ -1,0 +1,50 @@
+//! Where each value comes from.
+
+/// The origin of a value, which becomes a comment behind it in the model.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) enum Origin {
+    /// Measured in this many requests or calls.
+    Measured(usize),
+    /// Derived from the times of this many calls, some of which a CPU limit throttled.
+    Throttled(usize),
+    /// Measured between spans.
+    Outside,
+    /// Written in a file, at this place.
+    Declared(String),
+    /// What this software does where its settings, which were read, say nothing.
+    Default(String),
+    /// Found in no file; with the reason for this value.
+    Assumed(String),
+}
+
+impl Origin {
+    pub(crate) fn assumed(why: &str) -> Self {
+        Self::Assumed(why.into())
+    }
+
+    /// As the comment behind the value.
+    pub(crate) fn comment(&self) -> String {
+        match self {
+            Self::Measured(1) => "measured: 1 request".into(),
+            Self::Measured(requests) => format!("measured: {requests} requests"),
+            Self::Throttled(calls) => format!("measured: throttling of {calls} calls"),
+            Self::Outside => "measured: the work of a request outside of its span".into(),
+            Self::Declared(place) => format!("declared: {place}"),
+            Self::Default(software) => format!("default: {software}"),
+            Self::Assumed(why) => format!("assumed: {why}"),
+        }
+    }
+}
+
+/// A value and its origin.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) struct Sourced<T> {
+    pub(crate) value: T,
+    pub(crate) origin: Origin,
+}
+
+impl<T> Sourced<T> {
+    pub(crate) fn new(value: T, origin: Origin) -> Self {
+        Self { value, origin }
+    }
+}

@@ -1,0 +1,130 @@
+//! Recognises the role of a container by its name and its image: monitoring, load generators, brokers, data stores.
+
+use super::System;
+use crate::notation::Words;
+
+/// Words in names and images of monitoring tools, and of those that show operators what is in a store or a queue.
+const MONITORING: Words = Words(
+    "tempo mimir alloy sentry jaeger zipkin prometheus grafana kibana logstash fluentd filebeat opentelemetry otel \
+     otelcol kiali alertmanager promtail loki datadog newrelic cadvisor visualizer portainer swarmprom adminer pgadmin \
+     pgadmin4 phpmyadmin phpredisadmin redisinsight mongoexpress kafdrop akhq dozzle skywalking",
+);
+/// The same with two words.
+const MONITORING_PAIRS: Words =
+    Words("fluent-bit dd-agent mongo-express redis-commander redis-insight kafka-ui kafka-manager");
+/// An exporter of metrics has the name of what it observes; others export documents.
+const OBSERVED: Words = Words(
+    "node postgres mysql redis mongo kafka nginx haproxy rabbitmq elasticsearch blackbox statsd process jmx pgbouncer \
+     prom/",
+);
+const BROKERS: Words = Words("rabbitmq kafka nats activemq artemis pulsar redpanda mosquitto emqx");
+
+pub(crate) fn is_monitoring(name: &str, image: Option<&str>) -> bool {
+    // The makers of these tools also publish applications to try them on.
+    const SAMPLES: Words = Words("demo example hotrod quickpizza");
+    let is_tool = |text: &str| {
+        let text = text.to_ascii_lowercase();
+        let words: Vec<&str> = text.split(|c: char| !c.is_ascii_alphanumeric()).collect();
+        let sample = words.iter().rposition(|word| SAMPLES.has(word));
+        // A domain is no sample: `jaeger.example.com`.
+        let sample = sample.filter(|_| !text.contains(".example."));
+        let mut own = words[sample.unwrap_or(0)..].iter();
+        own.any(|word| MONITORING.has(word.trim_end_matches("tracing")))
+            || MONITORING_PAIRS.occur_in(&text)
+            || text == "exporter"
+            || text.contains("exporter") && OBSERVED.occur_in(&text)
+    };
+    // The tag says how an image was built: `shop:1.2-otel`.
+    let image = image.map(|image| match image.rsplit_once(':') {
+        Some((name, tag)) if !tag.contains('/') => name,
+        _ => image,
+    });
+    is_tool(name) || image.is_some_and(is_tool)
+}
+
+pub(crate) fn is_load_generator(name: &str) -> bool {
+    const NAMES: Words = Words("load traffic-generator load-generator load-test");
+    const WORDS: Words =
+        Words("loadtest loadgenerator loadgen locust k6 jmeter gatling artillery fortio vegeta");
+    NAMES.has(&name.to_ascii_lowercase()) || has_word(name, WORDS)
+}
+
+/// Whether a container with this name prepares others, and ends: no requests come to it.
+pub(crate) fn runs_once(name: &str) -> bool {
+    const WORDS: Words = Words(
+        "migrate migration migrations migrator setup init initdb initializer seed seeder bootstrap warmup createbuckets \
+         provisioner",
+    );
+    has_word(name, WORDS)
+}
+
+fn has_word(name: &str, words: Words) -> bool {
+    (name.to_ascii_lowercase().split(['-', '_', '.'])).any(|word| words.has(word))
+}
+
+/// Adds what the image of a service says about its role.
+pub(crate) fn add_role(service: &str, image: &str, system: &mut System) {
+    // A project may keep all its images under one name, and tell them apart by the tag.
+    let name = image.rsplit('/').next().unwrap_or_default();
+    let (name, tag) = name.split_once(':').unwrap_or((name, ""));
+    let begins = |word: &str| name.starts_with(&format!("{word}-")) && service.contains(word);
+    system.service(service).is_broker |=
+        BROKERS.end(name) || BROKERS.end(tag) || BROKERS.iter().any(begins);
+    if Words("redis valkey").occur_in(name) {
+        let text = "may be a cache, a store or a queue: the model treats each use as a call";
+        system.note(service, text);
+    }
+}
+
+/// Whether a variable with this name tells where traces, metrics or logs go.
+pub(crate) fn is_for_monitoring(variable: &str) -> bool {
+    const STARTS: Words = Words("OTEL_ JAEGER_ ZIPKIN_ SENTRY_ DD_");
+    STARTS.iter().any(|start| variable.starts_with(start))
+}
+
+/// Whether others are likely to ask this service when they start, and not for each request: a registry of services, or
+/// a server of settings.
+pub(crate) fn is_called_at_startup(name: &str) -> bool {
+    name == "registry" || is_discovery(name, "", "")
+}
+
+/// The same if a setting with this key and value has its address. There are registries of images, schemas and much else.
+pub(crate) fn is_discovery(name: &str, key: &str, value: &str) -> bool {
+    const WORDS: Words = Words("eureka consul nacos zookeeper");
+    const PAIRS: Words = Words("configserver discoveryserver serviceregistry jhipsterregistry");
+    let says_so = |text: &str| {
+        let text = text.to_ascii_lowercase();
+        let words: Vec<&str> = text.split(|c: char| !c.is_ascii_alphabetic()).collect();
+        words.iter().any(|word| WORDS.has(word)) || PAIRS.occur_in(&words.concat())
+    };
+    name == "config"
+        || says_so(name)
+        || says_so(key)
+        || value.trim_end_matches('/').ends_with("/eureka")
+}
+
+/// Whether an image or a name is that of a data store or a broker, whose ports are not for users.
+pub(crate) fn is_backing_service(image: &str) -> bool {
+    store(image).is_some() || BROKERS.occur_in(image) || image.contains("zookeeper")
+}
+
+/// The names that traces give to a data store with this image (`db.system.name`, and the older `db.system`).
+pub(crate) fn store(image: &str) -> Option<&'static [&'static str]> {
+    const STORES: [(&str, &[&str]); 13] = [
+        ("postgres", &["postgresql", "postgres"]),
+        ("postgis", &["postgresql", "postgres"]),
+        ("mysql", &["mysql"]),
+        ("mariadb", &["mariadb", "mysql"]),
+        ("mssql", &["mssql", "microsoft-sql_server"]),
+        ("mongo", &["mongodb"]),
+        ("redis", &["redis"]),
+        ("valkey", &["valkey", "redis"]),
+        ("memcached", &["memcached"]),
+        ("cassandra", &["cassandra"]),
+        ("elasticsearch", &["elasticsearch"]),
+        ("opensearch", &["opensearch"]),
+        ("clickhouse", &["clickhouse"]),
+    ];
+    let found = STORES.iter().find(|(program, _)| image.contains(program));
+    found.map(|(_, names)| *names)
+}

@@ -1,0 +1,74 @@
+//! How an instance serves requests side by side, as its command line and settings state it.
+
+use super::origin::{Origin, Sourced};
+
+/// What files state about the server of a service. `None` is unknown.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub(crate) struct Runtime {
+    /// The processes of an instance that serve requests.
+    pub(crate) processes: Option<Sourced<u32>>,
+    /// The requests that one process serves at a time. An event loop has no such limit, unless one is set.
+    pub(crate) threads: Option<Sourced<u32>>,
+    /// The messages that an instance with an event loop takes from a queue at a time.
+    pub(crate) jobs: Option<Sourced<u32>>,
+    /// Whether a handler keeps its thread while it waits.
+    pub(crate) blocks: Option<Sourced<bool>>,
+    /// Whether a process computes on one core at most, as an event loop or an interpreter with a global lock does.
+    pub(crate) one_core: Option<Sourced<bool>>,
+    /// Where an owner finds the number of workers, such as `gunicorn --workers and --threads`.
+    pub(crate) see: Option<&'static str>,
+    pub(crate) pools: Vec<Pool>,
+}
+
+/// A pool of connections; each process has its own.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) struct Pool {
+    /// The service that the connections lead to; `None` for the caller's database, whichever that is.
+    pub(crate) to: Option<String>,
+    /// The most connections, with any overflow.
+    pub(crate) size: Option<Sourced<u32>>,
+    /// How long a request waits for a connection before it fails, in nanoseconds.
+    pub(crate) max_wait: Option<Sourced<f64>>,
+}
+
+impl Runtime {
+    /// Whether a handler is known to keep its thread while it waits.
+    pub(crate) fn has_threads(&self) -> bool {
+        self.blocks.as_ref().is_some_and(|blocks| blocks.value)
+    }
+
+    /// The cores that an instance can use, if each of its processes has one.
+    pub(crate) fn own_cores(&self) -> Option<u32> {
+        let processes = self
+            .processes
+            .as_ref()
+            .map_or(1, |processes| processes.value);
+        self.one_core
+            .as_ref()
+            .is_some_and(|one_core| one_core.value)
+            .then_some(processes)
+    }
+
+    /// A runtime that computes on many cores needs one process: there, a variable such as `WORKERS` counts threads.
+    pub(crate) fn workers_as_threads(&mut self) {
+        let has_many_cores = self
+            .one_core
+            .as_ref()
+            .is_some_and(|one_core| !one_core.value);
+        let is_stated = |count: &mut Sourced<u32>| {
+            count.value > 1 && matches!(count.origin, Origin::Declared(_))
+        };
+        if has_many_cores && let Some(workers) = self.processes.take_if(is_stated) {
+            let why = Origin::assumed("a variable gives its workers, which may be for other work");
+            self.threads
+                .get_or_insert(Sourced::new(workers.value, why.clone()));
+            if !self.has_threads() {
+                self.blocks = Some(Sourced::new(true, why));
+            }
+        }
+    }
+
+    pub(crate) fn is_event_loop(&self) -> bool {
+        self.blocks.as_ref().is_some_and(|blocks| !blocks.value) && self.own_cores().is_some()
+    }
+}

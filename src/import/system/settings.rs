@@ -1,0 +1,116 @@
+//! The policy of a caller for calls to a service, as configured: its layers.
+
+use super::origin::{Origin, Sourced};
+
+/// The position of a layer in a policy, the outermost first. The order is that of Envoy, and of Resilience4j's
+/// annotations: `Retry ( CircuitBreaker ( RateLimiter ( TimeLimiter ( Bulkhead ( Function ) ) ) ) )`.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum Slot {
+    Fallback,
+    /// What a proxy lets in, before any attempt.
+    Admission,
+    /// A limit on concurrent calls, each with all its attempts.
+    OuterBulkhead,
+    /// For the call with all its attempts.
+    Timeout,
+    /// A breaker with its time limit around all attempts.
+    OuterBreaker,
+    OuterRateLimit,
+    OuterTimeLimit,
+    Retry,
+    Breaker,
+    RateLimit,
+    TimeLimit,
+    Bulkhead,
+    /// For each attempt.
+    AttemptTimeout,
+    /// What Envoy does with each attempt of the application beside which it runs, or on its own.
+    ProxyTimeout,
+    ProxyRetry,
+    ProxyLimit,
+    ProxyAttemptTimeout,
+    /// The limit of the callee's own sidecar.
+    CalleeLimit,
+}
+
+impl Slot {
+    pub(crate) const COUNT: usize = Self::CalleeLimit as usize + 1;
+
+    /// The position of the same layer if it is around the retry.
+    pub(crate) fn around_retries(self) -> Self {
+        match self {
+            Self::Breaker => Self::OuterBreaker,
+            Self::RateLimit => Self::OuterRateLimit,
+            Self::TimeLimit => Self::OuterTimeLimit,
+            Self::Bulkhead => Self::OuterBulkhead,
+            other => other,
+        }
+    }
+}
+
+/// The settings of calls to a service.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) struct CallSettings {
+    /// The caller; any if the file does not say it.
+    pub(crate) from: Option<String>,
+    pub(crate) to: String,
+    /// The called endpoint; any if the file does not say it.
+    pub(crate) endpoint: Option<String>,
+    /// Layers as the model language writes them, such as `timeout: 5s`.
+    pub(crate) layers: Vec<(Slot, Sourced<String>)>,
+    /// Of such settings, only the most specific apply to a call: they do not add to each other.
+    pub(crate) is_exclusive: bool,
+}
+
+impl CallSettings {
+    /// For the calls of any caller.
+    pub(crate) fn to(to: &str) -> Self {
+        Self {
+            from: None,
+            to: to.to_owned(),
+            endpoint: None,
+            layers: Vec::new(),
+            is_exclusive: false,
+        }
+    }
+
+    pub(crate) fn between(from: &str, to: &str) -> Self {
+        Self {
+            from: Some(from.to_owned()),
+            ..Self::to(to)
+        }
+    }
+
+    /// The layer at this position.
+    pub(crate) fn layer(&self, slot: Slot) -> Option<&Sourced<String>> {
+        let layer = self.layers.iter().find(|(known, _)| *known == slot);
+        layer.map(|(_, layer)| layer)
+    }
+
+    /// Adds a layer.
+    pub(crate) fn add(&mut self, slot: Slot, text: impl Into<String>, origin: Origin) {
+        self.layers.push((slot, Sourced::new(text.into(), origin)));
+    }
+
+    /// Adds a timeout, if there is one.
+    pub(crate) fn timeout(&mut self, slot: Slot, time: Option<String>, origin: Origin) {
+        if let Some(time) = time {
+            self.add(slot, format!("timeout: {time}"), origin);
+        }
+    }
+
+    /// Adds what this software does for a layer that its settings have not set.
+    pub(crate) fn or_default(&mut self, slot: Slot, text: &str, software: &str) {
+        if self.layer(slot).is_none() {
+            self.add(slot, text, Origin::Default(software.into()));
+        }
+    }
+
+    /// Whether these settings apply to a call, and how specific they are.
+    pub(crate) fn fits(&self, from: &str, to: &str, endpoint: &str) -> Option<u8> {
+        let other =
+            |own: &Option<String>, name: &str| own.as_deref().is_some_and(|own| own != name);
+        let fits = self.to == to && !other(&self.from, from) && !other(&self.endpoint, endpoint);
+        fits.then(|| 2 * u8::from(self.endpoint.is_some()) + u8::from(self.from.is_some()))
+    }
+}

@@ -1,0 +1,100 @@
+//! The endpoints of services, and their steps.
+
+use super::origin::Sourced;
+use crate::notation::Distribution;
+
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) struct Endpoint {
+    pub(crate) name: String,
+    /// The traced method and path, such as `GET /items/{id}`.
+    pub(crate) route: Option<String>,
+    pub(crate) steps: Vec<Step>,
+}
+
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) enum Step {
+    Compute(Sourced<Distribution>),
+    Wait(Sourced<Distribution>),
+    /// Nanoseconds of CPU time that no span shows. The steps of one service have one assumption in common.
+    Unseen(f64),
+    /// A time that traces have recorded, by its number there, until it is measured.
+    Traced(usize),
+    /// Steps that hold a connection to this store.
+    Hold(String, Vec<Step>),
+    Call {
+        service: String,
+        endpoint: String,
+        /// Whether the handler continues if it fails.
+        optional: bool,
+    },
+    Publish(String),
+    Parallel(Vec<Vec<Step>>),
+    /// Alternatives, with the number of requests that took each.
+    Choose(Vec<(u32, Vec<Step>)>),
+    Repeat(u32, Vec<Step>),
+    Fail(Sourced<f64>),
+}
+
+impl Step {
+    /// The lists of steps within this one.
+    pub(crate) fn inner(&self) -> Vec<&[Self]> {
+        match self {
+            Self::Parallel(branches) => branches.iter().map(Vec::as_slice).collect(),
+            Self::Choose(ways) => ways.iter().map(|(_, steps)| &**steps).collect(),
+            Self::Repeat(_, steps) | Self::Hold(_, steps) => vec![steps],
+            _ => Vec::new(),
+        }
+    }
+
+    pub(crate) fn inner_mut(&mut self) -> Vec<&mut Vec<Self>> {
+        match self {
+            Self::Parallel(branches) => branches.iter_mut().collect(),
+            Self::Choose(ways) => ways.iter_mut().map(|(_, steps)| steps).collect(),
+            Self::Repeat(_, steps) | Self::Hold(_, steps) => vec![steps],
+            _ => Vec::new(),
+        }
+    }
+
+    /// Visits these steps and all within them.
+    pub(crate) fn walk(steps: &mut [Self], visit: &mut dyn FnMut(&mut Self)) {
+        for step in steps {
+            visit(step);
+            step.inner_mut()
+                .into_iter()
+                .for_each(|inner| Self::walk(inner, visit));
+        }
+    }
+
+    /// Service and endpoint of the calls, in order. Skips steps that `enter` refuses, with all that is in them.
+    pub(crate) fn calls(steps: &[Self], enter: fn(&Self) -> bool) -> Vec<(&str, &str)> {
+        let mut calls = Vec::new();
+        for step in steps.iter().filter(|step| enter(step)) {
+            if let Self::Call {
+                service, endpoint, ..
+            } = step
+            {
+                calls.push((&**service, &**endpoint));
+            }
+            for steps in step.inner() {
+                calls.extend(Self::calls(steps, enter));
+            }
+        }
+        calls
+    }
+
+    /// Whether this step, or one within it, calls a service that `is_wanted`.
+    pub(crate) fn calls_any(&self, is_wanted: impl Fn(&str) -> bool) -> bool {
+        let calls = Self::calls(std::slice::from_ref(self), |_| true);
+        calls.iter().any(|(callee, _)| is_wanted(callee))
+    }
+
+    pub(crate) fn calls_service(&self, service: &str) -> bool {
+        self.calls_any(|callee| callee == service)
+    }
+
+    /// Whether this step, or one within it, holds a connection to a store.
+    pub(crate) fn holds(&self, store: &str) -> bool {
+        let mut inner = self.inner().into_iter().flatten();
+        matches!(self, Self::Hold(pool, _) if pool == store) || inner.any(|step| step.holds(store))
+    }
+}
