@@ -83,6 +83,11 @@ async function drop(page, files) {
   await page.dispatchEvent("body", "drop", { dataTransfer });
 }
 
+if (!TRANSPORTS.includes("wasm")) {
+  const why = "not run: STORMGLASS_ENGINE is not set";
+  test("wasm: all scenarios", { skip: process.env.CI !== "true" && why }, () => assert.fail(why));
+}
+
 for (const transport of TRANSPORTS) {
   const scenario = (name, options, use) => test(`${transport}: ${name}`, { timeout: 300_000 }, () => withPage(browser, { transport, ...options }, use));
   const inShop = (name, use) => scenario(name, { text: SHOP }, async (page, more) => {

@@ -5,8 +5,6 @@
 
 mod agreement;
 mod assumptions;
-#[cfg(unix)]
-mod browser;
 mod capacity;
 mod change;
 mod compare;
