@@ -197,8 +197,7 @@ fn model_of(sources: Vec<Source<'_>>, importer: &Importer<'_>) -> Result<Importe
         .workloads
         .iter()
         .map(|workload| &workload.rate.origin);
-    let is_rate_guessed =
-        options.rate.is_none() && origins.any(|it| matches!(it, system::Origin::Assumed(_)));
+    let is_rate_guessed = options.rate.is_none() && origins.any(|it| it.is_assumed());
     let model = write::write(&options.name, &made_of, &system, is_rate_guessed);
     if let Some(refusal) = out_of_range(&model) {
         return Err(refusal);

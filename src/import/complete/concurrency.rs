@@ -87,8 +87,7 @@ fn add_cores(service: &mut Service, rate: f64) {
             };
             // The limit of a container is enforced by throttling, unless requests were seen to share cores.
             let is_shared = matches!(service.cpu, CpuShare::Shared(_)) && value >= 1.0;
-            let has_quota =
-                !matches!(origin, Origin::Assumed(_)) && !is_shared && !service.is_never_throttled;
+            let has_quota = !origin.is_assumed() && !is_shared && !service.is_never_throttled;
             service.set("cores", text, origin);
             if has_quota {
                 service.set("quota", "{period: 100ms}", Origin::Default("Linux".into()));
@@ -136,7 +135,7 @@ fn add_cores(service: &mut Service, rate: f64) {
 /// The processes of an instance, each of which computes on one core.
 fn processes(service: &Service) -> (String, Origin) {
     match &service.runtime.processes {
-        Some(Sourced { value, origin }) if !matches!(origin, Origin::Assumed(_)) => {
+        Some(Sourced { value, origin }) if !origin.is_assumed() => {
             (value.to_string(), origin.clone())
         }
         _ if service.is_store => (
@@ -201,14 +200,11 @@ fn add_share(service: &mut Service, cores: f64, working: f64) {
 
 fn add_workers(service: &mut Service, rate: f64, given: Option<u32>) {
     let runtime = &service.runtime;
-    let count = runtime
-        .processes
-        .as_ref()
-        .map_or(1, |processes| processes.value);
+    let count = runtime.process_count();
     let is_guess = |known: &Option<Sourced<u32>>| {
         known
             .as_ref()
-            .is_some_and(|known| matches!(known.origin, Origin::Assumed(_)))
+            .is_some_and(|known| known.origin.is_assumed())
     };
     let threads = runtime.threads.clone().map(|threads| {
         // The place that says most.
@@ -284,7 +280,7 @@ fn add_threading(service: &mut Service) {
                 ["async", "blocking"]
             };
             (
-                if matches!(origin, Origin::Assumed(_)) {
+                if origin.is_assumed() {
                     guess::or(text, other)
                 } else {
                     text.to_owned()

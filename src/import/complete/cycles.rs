@@ -165,21 +165,13 @@ mod tests {
     use crate::system::Endpoint;
 
     fn call(to: &str) -> Step {
-        Step::Call {
-            service: to.into(),
-            endpoint: "get".into(),
-            optional: false,
-        }
+        Step::call(to, "get")
     }
 
     fn system(calls: [(&str, Vec<Step>); 3]) -> System {
         let mut system = System::default();
         for (name, steps) in calls {
-            let endpoint = Endpoint {
-                name: "get".into(),
-                route: None,
-                steps,
-            };
+            let endpoint = Endpoint::new("get".into(), steps);
             system.service(name).endpoints.push(endpoint);
         }
         system

@@ -168,21 +168,13 @@ fn fit_requests(machine: &str, cores: f64, system: &mut System) {
     if requested(machine, system) <= cores {
         return;
     }
-    for service in system
-        .services
-        .iter_mut()
-        .filter(|one| one.placement.is_on(machine))
-    {
+    for service in system.services_on(machine) {
         let usual = Sourced::new(1.0, Origin::Default("the weight of a container".into()));
         service.placement.cpu.get_or_insert(usual);
     }
     // With room for as many instances again.
     let factor = cores / requested(machine, system) / 2.0;
-    for service in system
-        .services
-        .iter_mut()
-        .filter(|one| one.placement.is_on(machine))
-    {
+    for service in system.services_on(machine) {
         (service.placement.cpu.iter_mut()).for_each(|cpu| cpu.value *= factor);
     }
     let text = "its containers request more CPU than it has: `requests` are scaled down, and keep their proportions";
@@ -253,7 +245,7 @@ fn least_cores(machine: &Machine, system: &System) -> f64 {
     for (service, share) in guests(&machine.name, system) {
         working += service.load.working * rate * service.cpu.likely(service.is_store) * share;
         let stated = service.cores.iter();
-        let stated = stated.filter(|cores| matches!(cores.origin, Origin::Declared(_)));
+        let stated = stated.filter(|cores| cores.origin.is_declared());
         limit = stated.fold(limit, |most, cores| most.max(cores.value));
     }
     let all = [working / 0.95, limit, requested(&machine.name, system)];
@@ -319,11 +311,7 @@ fn add_zones(system: &mut System) {
                 .memory
                 .map(|memory| ("memory", Sourced::new(memory, origin))),
         );
-        for service in system
-            .services
-            .iter_mut()
-            .filter(|one| one.placement.is_on(&machine.name))
-        {
+        for service in system.services_on(&machine.name) {
             let fewest = service.placement.cores.get_or_insert(cores);
             *fewest = fewest.min(cores);
         }

@@ -92,11 +92,7 @@ fn configured_services(system: &mut System) {
         let work = if is_proxy { proxied::WORK_NS } else { WORK_NS };
         let endpoints = &mut service.endpoints;
         if endpoints.is_empty() {
-            endpoints.push(Endpoint {
-                name: "request".into(),
-                route: None,
-                steps: Vec::new(),
-            });
+            endpoints.push(Endpoint::new("request".into(), Vec::new()));
         }
         for endpoint in endpoints {
             let compute = Distribution::Constant(work * cores);
@@ -110,11 +106,7 @@ fn configured_services(system: &mut System) {
             let Some(endpoint) = system.service(link).endpoints.first() else {
                 continue;
             };
-            let call = Step::Call {
-                service: link.clone(),
-                endpoint: endpoint.name.clone(),
-                optional: false,
-            };
+            let call = Step::call(link, &endpoint.name);
             let known = &system.services[at].routes;
             match known.iter().find(|(to, _)| to == link) {
                 Some((_, Some(0))) => {}
@@ -158,11 +150,10 @@ fn consumers(system: &mut System) {
             Distribution::Constant(WORK_NS),
             Origin::assumed("no consumer was recorded"),
         );
-        system.service(&service).endpoints.push(Endpoint {
-            name: "request".into(),
-            route: None,
-            steps: vec![Step::Compute(compute)],
-        });
+        system.service(&service).endpoints.push(Endpoint::new(
+            "request".into(),
+            vec![Step::Compute(compute)],
+        ));
         system.note(
             queue,
             format!("no file shows its consumers: {service} is a placeholder"),

@@ -99,24 +99,14 @@ fn hold_calls(steps: &mut Vec<Step>, store: &str) {
 
 /// The entry of `pools` for a store. An instance has the connections of all its processes.
 fn pool(service: &Service, store: &str) -> (String, Origin) {
-    let pools = || {
-        service
-            .runtime
-            .pools
-            .iter()
-            .filter(|pool| pool.to.as_deref().is_none_or(|to| to == store))
-    };
-    let processes = service
-        .runtime
-        .processes
-        .as_ref()
-        .map_or(1, |processes| processes.value);
+    let pools = || service.runtime.pools_to(store);
+    let processes = service.runtime.process_count();
     let mut stated = service.runtime.processes.iter();
-    let has_unknown_processes = service.runtime.own_cores().is_some()
-        && stated.any(|count| matches!(count.origin, Origin::Assumed(_)));
+    let has_unknown_processes =
+        service.runtime.own_cores().is_some() && stated.any(|count| count.origin.is_assumed());
     let peak = service.load.connections.get(store).copied().unwrap_or(1);
     let (size, origin) = match pools().find_map(|pool| pool.size.clone()) {
-        Some(size) if !matches!(size.origin, Origin::Assumed(_)) && has_unknown_processes => {
+        Some(size) if !size.origin.is_assumed() && has_unknown_processes => {
             let [size, low, high] =
                 [processes, 1, processes.max(8)].map(|count| size.value.saturating_mul(count));
             let see = service.runtime.see.unwrap_or("the number of its processes");
@@ -125,7 +115,7 @@ fn pool(service: &Service, store: &str) -> (String, Origin) {
                 Origin::assumed("each process has a pool of its own"),
             )
         }
-        Some(size) if !matches!(size.origin, Origin::Assumed(_)) => (
+        Some(size) if !size.origin.is_assumed() => (
             size.value.saturating_mul(processes).to_string(),
             size.origin,
         ),

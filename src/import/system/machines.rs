@@ -1,7 +1,7 @@
 //! The machines of a system, and which services run on each.
 
-use super::System;
 use super::origin::{Origin, Sourced};
+use super::{Service, System};
 
 /// What the model calls the machines if nothing shows them.
 const UNKNOWN: &str = "machines";
@@ -84,6 +84,11 @@ impl System {
                 too_few_cores: 0,
             }),
         }
+    }
+
+    pub(crate) fn services_on(&mut self, machine: &str) -> impl Iterator<Item = &mut Service> {
+        let all = self.services.iter_mut();
+        all.filter(move |service| service.placement.is_on(machine))
     }
 
     /// Puts all services but third parties on machines of which nothing is known.

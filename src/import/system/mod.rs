@@ -243,7 +243,7 @@ impl Service {
     /// The same if a file has set it.
     pub(crate) fn declared(&self, key: &str) -> Option<&str> {
         let known = self.get(key)?;
-        matches!(known.origin, Origin::Declared(_)).then_some(&known.value)
+        known.origin.is_declared().then_some(&known.value)
     }
 
     /// Sets a key that is copied to the model.
@@ -332,11 +332,7 @@ impl System {
     pub(crate) fn endpoint(&mut self, service: &str, name: &str) {
         let endpoints = &mut self.service(service).endpoints;
         if !endpoints.iter().any(|known| known.name == name) {
-            endpoints.push(Endpoint {
-                name: name.to_owned(),
-                route: None,
-                steps: Vec::new(),
-            });
+            endpoints.push(Endpoint::new(name.to_owned(), Vec::new()));
         }
     }
 }

@@ -22,6 +22,14 @@ impl Origin {
         Self::Assumed(why.into())
     }
 
+    pub(crate) fn is_assumed(&self) -> bool {
+        matches!(self, Self::Assumed(_))
+    }
+
+    pub(crate) fn is_declared(&self) -> bool {
+        matches!(self, Self::Declared(_))
+    }
+
     /// As the comment behind the value.
     pub(crate) fn comment(&self) -> String {
         match self {

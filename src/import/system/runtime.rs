@@ -32,6 +32,17 @@ pub(crate) struct Pool {
 }
 
 impl Runtime {
+    /// The processes of an instance; one if nothing states them.
+    pub(crate) fn process_count(&self) -> u32 {
+        self.processes.as_ref().map_or(1, |count| count.value)
+    }
+
+    /// The pools whose connections may lead to a store.
+    pub(crate) fn pools_to(&self, store: &str) -> impl Iterator<Item = &Pool> {
+        let pools = self.pools.iter();
+        pools.filter(move |pool| pool.to.as_deref().is_none_or(|to| to == store))
+    }
+
     /// Whether a handler is known to keep its thread while it waits.
     pub(crate) fn has_threads(&self) -> bool {
         self.blocks.as_ref().is_some_and(|blocks| blocks.value)
@@ -39,14 +50,10 @@ impl Runtime {
 
     /// The cores that an instance can use, if each of its processes has one.
     pub(crate) fn own_cores(&self) -> Option<u32> {
-        let processes = self
-            .processes
-            .as_ref()
-            .map_or(1, |processes| processes.value);
         self.one_core
             .as_ref()
             .is_some_and(|one_core| one_core.value)
-            .then_some(processes)
+            .then_some(self.process_count())
     }
 
     /// A runtime that computes on many cores needs one process: there, a variable such as `WORKERS` counts threads.
@@ -55,9 +62,7 @@ impl Runtime {
             .one_core
             .as_ref()
             .is_some_and(|one_core| !one_core.value);
-        let is_stated = |count: &mut Sourced<u32>| {
-            count.value > 1 && matches!(count.origin, Origin::Declared(_))
-        };
+        let is_stated = |count: &mut Sourced<u32>| count.value > 1 && count.origin.is_declared();
         if has_many_cores && let Some(workers) = self.processes.take_if(is_stated) {
             let why = Origin::assumed("a variable gives its workers, which may be for other work");
             self.threads

@@ -11,6 +11,14 @@ pub(crate) struct Endpoint {
     pub(crate) steps: Vec<Step>,
 }
 
+impl Endpoint {
+    /// An endpoint without a traced method and path.
+    pub(crate) fn new(name: String, steps: Vec<Step>) -> Self {
+        let route = None;
+        Self { name, route, steps }
+    }
+}
+
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) enum Step {
     Compute(Sourced<Distribution>),
@@ -36,6 +44,15 @@ pub(crate) enum Step {
 }
 
 impl Step {
+    /// A call whose failure ends the handler.
+    pub(crate) fn call(service: &str, endpoint: &str) -> Self {
+        Self::Call {
+            service: service.to_owned(),
+            endpoint: endpoint.to_owned(),
+            optional: false,
+        }
+    }
+
     /// The lists of steps within this one.
     pub(crate) fn inner(&self) -> Vec<&[Self]> {
         match self {

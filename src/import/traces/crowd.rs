@@ -198,12 +198,7 @@ mod tests {
 
     /// The work in pieces of 120 ns that are all in progress together, each in one of two groups.
     fn work(groups: &[usize], most_cores: f64, cores: f64, shares: [f64; 2]) -> Vec<f64> {
-        let stay = Stay {
-            start: 0,
-            end: 120,
-            came: None,
-            trace: 0,
-        };
+        let stay = Stay::new(0, 120, 0);
         let pieces = groups
             .iter()
             .map(|group| (Piece { stay, step: None }, *group));

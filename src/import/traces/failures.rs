@@ -71,9 +71,7 @@ impl Traces {
             .iter()
             .filter(|known| known.fits(from, &to, &endpoint).is_some());
         let mut layers = fitting.flat_map(|known| &known.layers);
-        if !layers.any(|(slot, layer)| {
-            slots.contains(slot) && !matches!(layer.origin, Origin::Assumed(_))
-        }) {
+        if !layers.any(|(slot, layer)| slots.contains(slot) && !layer.origin.is_assumed()) {
             let mut settings = CallSettings::between(from, &to);
             settings.endpoint = Some(endpoint);
             settings.add(slots[0], text, origin);

@@ -132,7 +132,7 @@ impl Traces {
             let name = &self.naming.services[&callee];
             let stated = system.find(name).and_then(|service| service.cores.as_ref());
             let stated = stated
-                .filter(|cores| matches!(cores.origin, Origin::Declared(_)))
+                .filter(|cores| cores.origin.is_declared())
                 .map(|cores| cores.value);
             let Some(quota) = quota(self, callee, transits, stated) else {
                 continue;

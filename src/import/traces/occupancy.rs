@@ -13,6 +13,18 @@ pub(super) struct Stay {
     pub(super) trace: u32,
 }
 
+impl Stay {
+    /// A stay of which no span shows when it was ready to enter.
+    pub(super) fn new(start: u64, end: u64, trace: u32) -> Self {
+        Self {
+            start,
+            end,
+            came: None,
+            trace,
+        }
+    }
+}
+
 /// The stays in one place, such as a process.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Occupancy {
@@ -226,12 +238,7 @@ mod tests {
             let worker = free.iter_mut().min().expect("a worker");
             let start = now.max(*worker);
             *worker = start + 62 * MS;
-            Stay {
-                start,
-                end: start + 60 * MS,
-                came: None,
-                trace,
-            }
+            Stay::new(start, start + 60 * MS, trace)
         });
         Occupancy::new(stays.collect(), 0)
     }
@@ -254,12 +261,7 @@ mod tests {
 
     #[test]
     fn time_is_summed_by_level() {
-        let stays = [(0, 10), (4, 6), (20, 30)].map(|(start, end)| Stay {
-            start,
-            end,
-            came: None,
-            trace: 0,
-        });
+        let stays = [(0, 10), (4, 6), (20, 30)].map(|(start, end)| Stay::new(start, end, 0));
         let place = Occupancy::new(stays.into(), 0);
         assert_eq!(place.time_at(2).between(0, 30), 2.0);
         assert_eq!(place.time_at(1).between(5, 25), 10.0);

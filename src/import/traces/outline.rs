@@ -238,11 +238,9 @@ impl Traces {
             }
             consumers.retain(|(other, _)| *other != service.name);
             consumers.push((service.name.clone(), name.clone()));
-            service.endpoints.push(Endpoint {
-                name,
-                route: None,
-                steps: vec![Step::Choose(ways)],
-            });
+            service
+                .endpoints
+                .push(Endpoint::new(name, vec![Step::Choose(ways)]));
         }
         consumers
     }
@@ -267,11 +265,10 @@ impl Traces {
             let endpoints = &mut system.service(PUBLISHER).endpoints;
             // Several spellings of a queue are one.
             if endpoints.iter().all(|known| known.name != *name) {
-                endpoints.push(Endpoint {
-                    name: name.clone(),
-                    route: None,
-                    steps: vec![Step::Publish(name.clone())],
-                });
+                endpoints.push(Endpoint::new(
+                    name.clone(),
+                    vec![Step::Publish(name.clone())],
+                ));
             }
             outside.push(Arrivals::new(PUBLISHER, name, *messages as f64));
             system.note(

@@ -184,12 +184,7 @@ impl Crowded {
             let (start, end, trace) = (request.start, request.end(), request.trace);
             match stays.last_mut().filter(|last| last.trace == trace) {
                 Some(last) => (last.start, last.end) = (last.start.min(start), last.end.max(end)),
-                None => stays.push(Stay {
-                    start,
-                    end,
-                    came: None,
-                    trace,
-                }),
+                None => stays.push(Stay::new(start, end, trace)),
             }
         }
         let times = stays

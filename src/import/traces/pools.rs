@@ -37,16 +37,10 @@ impl Traces {
             let instances = service.instance_count();
             let seen = peak.div_ceil(processes.hidden(instances, &service.runtime));
             service.load.connections.insert(store.clone(), seen);
-            let mut stated = service
+            let stated = service
                 .runtime
-                .pools
-                .iter()
-                .filter(|pool| pool.to.as_ref().is_none_or(|to| to == store));
-            let stated = stated.find_map(|pool| {
-                pool.size
-                    .as_ref()
-                    .filter(|size| matches!(size.origin, Origin::Declared(_)))
-            });
+                .pools_to(store)
+                .find_map(|pool| pool.size.as_ref().filter(|size| size.origin.is_declared()));
             let full = AtLevel::new(&all, peak);
             // Here each request says when it came, so few waits are enough.
             let is_limit = stated.map_or(full.handover.is_some(), |size| seen >= size.value);

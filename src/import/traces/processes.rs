@@ -163,7 +163,7 @@ impl Processes {
         let is_stated = |value: &Option<Sourced<u32>>| {
             value
                 .as_ref()
-                .is_some_and(|value| matches!(value.origin, Origin::Declared(_)))
+                .is_some_and(|value| value.origin.is_declared())
         };
         let seen = self.count().div_ceil(instances);
         let known = runtime
@@ -172,8 +172,7 @@ impl Processes {
             .map_or(0, |processes| processes.value);
         // Workers that were forked may look like one; event loops are started one by one.
         let mut guess = runtime.processes.iter();
-        let is_settled = runtime.is_event_loop()
-            && guess.any(|count| matches!(count.origin, Origin::Assumed(_)));
+        let is_settled = runtime.is_event_loop() && guess.any(|count| count.origin.is_assumed());
         if self.are_named() && !is_stated(&runtime.processes) && (seen > known || is_settled) {
             runtime.processes = measured(seen);
         }
@@ -202,21 +201,13 @@ impl Processes {
 
     /// How many processes look like one in the spans.
     pub(super) fn hidden(&self, instances: u32, runtime: &Runtime) -> u32 {
-        let processes = runtime
-            .processes
-            .as_ref()
-            .map_or(1, |processes| processes.value);
+        let processes = runtime.process_count();
         (instances.saturating_mul(processes) / self.count()).max(1)
     }
 }
 
 /// The most lifetimes that overlap.
 fn at_once(lifetimes: impl Iterator<Item = [u64; 2]>) -> u32 {
-    let stays = lifetimes.map(|[start, end]| Stay {
-        start,
-        end,
-        came: None,
-        trace: 0,
-    });
+    let stays = lifetimes.map(|[start, end]| Stay::new(start, end, 0));
     Occupancy::new(stays.collect(), 0).peak().max(1)
 }

@@ -192,7 +192,7 @@ impl Traces {
             };
             let usual = least + (1.0 - least) * CpuShare::default().likely(service.is_store);
             let mut cores = service.cores.iter();
-            let has_few_cores = cores.any(|cores| matches!(cores.origin, Origin::Assumed(_)));
+            let has_few_cores = cores.any(|cores| cores.origin.is_assumed());
             services.push(Guest {
                 has_few_cores,
                 name,
@@ -218,9 +218,7 @@ impl Traces {
         {
             let service = system.service(&self.naming.services[&guest.name]);
             // The machine explains what looked like cores of its own.
-            service
-                .cores
-                .take_if(|cores| matches!(cores.origin, Origin::Assumed(_)));
+            service.cores.take_if(|cores| cores.origin.is_assumed());
             let runtime = &service.runtime;
             let is_loop =
                 runtime.is_event_loop() && runtime.threads.is_none() && service.cpu_used.is_none();

@@ -167,12 +167,7 @@ impl Traces {
                 let (start, end) = (interval.start, interval.end);
                 let trace = self.requests.all[interval.request as usize].trace;
                 let is_clean = part.spent != Spent::Unrecorded || self.is_prompt(interval, callers);
-                let stay = Stay {
-                    start,
-                    end,
-                    came: None,
-                    trace,
-                };
+                let stay = Stay::new(start, end, trace);
                 pieces
                     .entry(self.place_of(part, interval))
                     .or_default()

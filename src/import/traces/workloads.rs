@@ -93,7 +93,7 @@ impl Traces {
                 Origin::assumed("as in the traces, which may be a sample: see --rate"),
             ),
         };
-        if matches!(origin, Origin::Assumed(_)) {
+        if origin.is_assumed() {
             let text = "traces are often sampled or truncated: the request rate is a guess without `--rate` or metrics";
             system.note("rates", text);
         }

@@ -180,17 +180,9 @@ fn redirect(steps: &mut [Step], old: (&str, &str), new: (&str, &str)) {
     }
 }
 
-fn call(service: &str, endpoint: &str) -> Step {
-    Step::Call {
-        service: service.to_owned(),
-        endpoint: endpoint.to_owned(),
-        optional: false,
-    }
-}
-
 /// The endpoint of a proxy that passes requests on to this one; it is added if necessary.
 fn passage(proxy: &str, service: &str, endpoint: &str, system: &mut System) -> String {
-    let onward = call(service, endpoint);
+    let onward = Step::call(service, endpoint);
     let mut taken = UsedNames::default();
     for known in &system.service(proxy).endpoints {
         if known.steps.last() == Some(&onward) {
@@ -223,7 +215,7 @@ fn asked_first(proxy: &str, system: &mut System) -> Vec<Step> {
     for Sourced { value: callee, .. } in system.service(proxy).callees.clone() {
         if !passes_to(system, proxy, &callee) && !system.service(&callee).is_traced() {
             system.endpoint(&callee, "request");
-            calls.push(call(&callee, "request"));
+            calls.push(Step::call(&callee, "request"));
         }
     }
     calls

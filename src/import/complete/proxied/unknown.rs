@@ -1,6 +1,6 @@
 //! The servers behind a proxy, where no trace shows them under the name that the proxy uses.
 
-use super::{call, is_front, passes_to};
+use super::{is_front, passes_to};
 use crate::notation::names::{self, UsedNames};
 use crate::system::{Route, Service, Step, System, routes};
 
@@ -26,7 +26,7 @@ pub(super) fn time_of_servers(proxy: &str, system: &mut System) {
             continue;
         };
         system.service(to).endpoints.push(endpoint.clone());
-        system.service(proxy).endpoints[at].steps = vec![call(to, &endpoint.name)];
+        system.service(proxy).endpoints[at].steps = vec![Step::call(to, &endpoint.name)];
         let text = format!("traces end at this proxy: the time that they show is given to {to}");
         system.note(proxy, text);
     }
@@ -125,5 +125,5 @@ pub(crate) fn further_calls(proxy: &str, to: &Service, system: &System) -> Vec<S
     };
     let further = to.endpoints.iter().skip(1);
     let further = further.filter(|endpoint| has_settings(&endpoint.name));
-    further.map(|one| call(&to.name, &one.name)).collect()
+    further.map(|one| Step::call(&to.name, &one.name)).collect()
 }

@@ -30,7 +30,7 @@ pub(super) fn add(
     }
     let is_http = scope.get("mode").is_some_and(|mode| mode.word(1) == "http");
     let method = method(scope, files.version(proxy, "haproxy"), &lines, system);
-    let is_guessed = matches!(method.origin, Origin::Assumed(_));
+    let is_guessed = method.origin.is_assumed();
     let mut group = Group {
         service,
         servers: lines.iter().map(|line| line.server).collect(),

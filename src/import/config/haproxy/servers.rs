@@ -4,7 +4,7 @@ use super::MILLIS;
 use crate::config::document::Node;
 use crate::config::files::Files;
 use crate::config::proxies::directives::{Directive, Scope, unread, valid};
-use crate::config::proxies::group::Server;
+use crate::config::proxies::group::{PLAIN, Server};
 use crate::notation::units;
 use crate::system::System;
 
@@ -64,11 +64,7 @@ impl<'a> Line<'a> {
         Self {
             node: directive.node,
             address: "",
-            server: Server {
-                weight: 1,
-                is_backup: false,
-                limit: None,
-            },
+            server: PLAIN,
             is_disabled: false,
             is_checked: false,
             checks: Checks {

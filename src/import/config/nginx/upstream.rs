@@ -4,15 +4,9 @@ use super::{Block, SECONDS, by_default};
 use crate::config::document::Node;
 use crate::config::files::Files;
 use crate::config::proxies::directives::{Directive, unread, valid};
-use crate::config::proxies::group::{self, Group, Method, Server};
+use crate::config::proxies::group::{self, Group, Method, PLAIN, Server};
 use crate::notation::{FlowMap, MAX_COUNT, units};
 use crate::system::{Sourced, System};
-
-const PLAIN: Server = Server {
-    weight: 1,
-    is_backup: false,
-    limit: None,
-};
 
 /// `max_fails` and `fail_timeout`, where they are set.
 #[derive(Clone, PartialEq, Default)]

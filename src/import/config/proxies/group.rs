@@ -13,6 +13,13 @@ pub(crate) struct Server {
     pub(crate) limit: Option<u32>,
 }
 
+/// A server without options.
+pub(crate) const PLAIN: Server = Server {
+    weight: 1,
+    is_backup: false,
+    limit: None,
+};
+
 /// How a proxy picks a server.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Method {

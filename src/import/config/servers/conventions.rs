@@ -158,9 +158,7 @@ impl Reader<'_> {
             (Kind::Threads, &mut runtime.threads, blocks),
         ];
         for (kind, known, applies) in counts {
-            let is_open = known
-                .as_ref()
-                .is_none_or(|known| matches!(known.origin, Origin::Assumed(_)));
+            let is_open = known.as_ref().is_none_or(|known| known.origin.is_assumed());
             if applies
                 && is_open
                 && let Some(count) = self.count(kind, &Target::Itself)
@@ -237,7 +235,7 @@ impl Reader<'_> {
                 .with_some("backoff", pause.as_ref().map(|pause| duration(pause.value)));
             let guess = pause
                 .map(|pause| pause.origin)
-                .filter(|one| matches!(one, Origin::Assumed(_)));
+                .filter(|one| one.is_assumed());
             if number.value > first {
                 settings.add(
                     Slot::Retry,

@@ -106,7 +106,7 @@ impl Server {
         };
         let unseen = self
             .unseen_settings(settings)
-            .filter(|_| !matches!(sure, Origin::Assumed(_)));
+            .filter(|_| !sure.is_assumed());
         // What no setting changes is as sure as the server.
         let origin = |is_fixed: bool| match unseen {
             Some(what) if !is_fixed => Origin::Assumed(format!("{}'s default; {what}", self.name)),

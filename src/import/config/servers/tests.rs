@@ -7,7 +7,7 @@ fn system(files: &[(&str, &str)]) -> System {
         configuration.add(name, text).unwrap();
     }
     let mut system = System::default();
-    configuration.load_compose(&|_| Err(None), &mut system);
+    configuration.resolve(&|_| Err(None), &mut system).unwrap();
     configuration.finish(&mut system);
     system
 }

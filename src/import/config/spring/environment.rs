@@ -16,7 +16,7 @@ const OF_DEVELOPERS: [&str; 5] = ["dev", "development", "local", "test", "integr
 const MAX_PLACEHOLDERS: u32 = 64;
 
 impl Files {
-    /// The same settings, with those of each Spring application in one document, and with what containers override.
+    /// Joins the settings of each Spring application in one document, with what its container overrides.
     pub(crate) fn applications(
         &mut self,
         callers: Vec<Caller>,
@@ -25,19 +25,10 @@ impl Files {
         let (spring, mut all): (Vec<Caller>, Vec<Caller>) =
             callers.into_iter().partition(|one| one.format.has_profiles);
         let mut documents = Vec::new();
-        for Caller {
-            file,
-            document,
-            format,
-        } in spring
-        {
-            for document in document.items().iter().cloned() {
-                self.add_name(file, &document);
-                documents.push(Caller {
-                    file,
-                    document,
-                    format,
-                });
+        for caller in spring {
+            for document in caller.document.items().iter().cloned() {
+                self.add_name(caller.file, &document);
+                documents.push(Caller { document, ..caller });
             }
         }
         let (shared, own): (Vec<&Caller>, Vec<&Caller>) =

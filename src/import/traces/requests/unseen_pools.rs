@@ -145,12 +145,7 @@ impl Requests {
 }
 
 fn stay(request: &Request, start: u64, end: u64) -> Stay {
-    Stay {
-        start,
-        end,
-        came: None,
-        trace: request.trace,
-    }
+    Stay::new(start, end, request.trace)
 }
 
 fn occupancy(uses: &[Use]) -> Occupancy {
