@@ -5,10 +5,8 @@ use super::handler::Retries;
 use super::requests::{EndpointId, Target};
 use super::span::Name;
 use super::statistics::median;
-use crate::distribution::{digits, duration};
-use crate::guess;
-use crate::settings::{CallSettings, Slot};
-use crate::system::{Origin, System};
+use crate::notation::{digits, duration, guess};
+use crate::system::{CallSettings, Origin, Slot, System};
 use std::collections::BTreeMap;
 
 /// The attempts of one service's calls to an endpoint.
@@ -73,9 +71,7 @@ impl Traces {
             .iter()
             .filter(|known| known.fits(from, &to, &endpoint).is_some());
         let mut layers = fitting.flat_map(|known| &known.layers);
-        if !layers.any(|(slot, layer)| {
-            slots.contains(slot) && !matches!(layer.origin, Origin::Assumed(_))
-        }) {
+        if !layers.any(|(slot, layer)| slots.contains(slot) && !layer.origin.is_assumed()) {
             let mut settings = CallSettings::between(from, &to);
             settings.endpoint = Some(endpoint);
             settings.add(slots[0], text, origin);

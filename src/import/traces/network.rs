@@ -6,9 +6,8 @@ use super::requests::Target;
 use super::span::Name;
 use super::statistics::median;
 use super::work::AllWork;
-use crate::concurrency::CpuShare;
-use crate::distribution::{Distribution, digits, duration};
-use crate::system::{Origin, Sourced, System};
+use crate::notation::{Distribution, digits, duration};
+use crate::system::{CpuShare, Origin, Sourced, System};
 use std::collections::BTreeMap;
 
 /// With fewer calls, their times are no distribution.
@@ -133,7 +132,7 @@ impl Traces {
             let name = &self.naming.services[&callee];
             let stated = system.find(name).and_then(|service| service.cores.as_ref());
             let stated = stated
-                .filter(|cores| matches!(cores.origin, Origin::Declared(_)))
+                .filter(|cores| cores.origin.is_declared())
                 .map(|cores| cores.value);
             let Some(quota) = quota(self, callee, transits, stated) else {
                 continue;

@@ -12,8 +12,7 @@ use super::software::add_software;
 use super::span::{CLOCK, Name, Place};
 use super::statistics::quantile;
 use super::variant::Interval;
-use crate::concurrency::CpuShare;
-use crate::system::{Origin, Service, Sourced, System};
+use crate::system::{CpuShare, Origin, Service, Sourced, System};
 use std::collections::BTreeMap;
 
 /// What requests did to each other at one service.
@@ -168,12 +167,7 @@ impl Traces {
                 let (start, end) = (interval.start, interval.end);
                 let trace = self.requests.all[interval.request as usize].trace;
                 let is_clean = part.spent != Spent::Unrecorded || self.is_prompt(interval, callers);
-                let stay = Stay {
-                    start,
-                    end,
-                    came: None,
-                    trace,
-                };
+                let stay = Stay::new(start, end, trace);
                 pieces
                     .entry(self.place_of(part, interval))
                     .or_default()

@@ -1,15 +1,13 @@
 //! Variables that an application reads itself, and whose names say what they are by convention: `DB_POOL_SIZE`,
 //! `CATALOG_TIMEOUT_MS`, `WORKERS`.
 
-use super::super::notation::{FlowMap, attempts, one_of};
-use super::super::units::nanos;
 use super::Images;
 use super::names::{BEHAVIOUR, DATABASES, Kind, Naming, STORES, Target, Variable, is_in, words};
 use super::settings::Settings;
-use crate::distribution::duration;
-use crate::runtime::{Pool, Runtime};
-use crate::settings::{CallSettings, Slot};
-use crate::system::{Origin, Sourced, System};
+use crate::notation::guess::one_of;
+use crate::notation::units::nanos;
+use crate::notation::{FlowMap, attempts, duration};
+use crate::system::{CallSettings, Origin, Pool, Runtime, Slot, Sourced, System};
 
 struct Reader<'a> {
     settings: &'a Settings<'a>,
@@ -160,9 +158,7 @@ impl Reader<'_> {
             (Kind::Threads, &mut runtime.threads, blocks),
         ];
         for (kind, known, applies) in counts {
-            let is_open = known
-                .as_ref()
-                .is_none_or(|known| matches!(known.origin, Origin::Assumed(_)));
+            let is_open = known.as_ref().is_none_or(|known| known.origin.is_assumed());
             if applies
                 && is_open
                 && let Some(count) = self.count(kind, &Target::Itself)
@@ -239,7 +235,7 @@ impl Reader<'_> {
                 .with_some("backoff", pause.as_ref().map(|pause| duration(pause.value)));
             let guess = pause
                 .map(|pause| pause.origin)
-                .filter(|one| matches!(one, Origin::Assumed(_)));
+                .filter(|one| one.is_assumed());
             if number.value > first {
                 settings.add(
                     Slot::Retry,

@@ -1,11 +1,10 @@
 //! A kind of server: whether a program runs it, and what its settings make of it.
 
-use super::super::tree::Node;
 use super::settings::Settings;
 use super::table::{NODE, SERVERS, TOMCAT};
 use super::texts;
-use crate::runtime::Runtime;
-use crate::system::{Origin, Sourced, System};
+use crate::config::document::Node;
+use crate::system::{Origin, Runtime, Sourced, System};
 
 pub(super) struct Server {
     /// With the version whose defaults these are.
@@ -107,7 +106,7 @@ impl Server {
         };
         let unseen = self
             .unseen_settings(settings)
-            .filter(|_| !matches!(sure, Origin::Assumed(_)));
+            .filter(|_| !sure.is_assumed());
         // What no setting changes is as sure as the server.
         let origin = |is_fixed: bool| match unseen {
             Some(what) if !is_fixed => Origin::Assumed(format!("{}'s default; {what}", self.name)),

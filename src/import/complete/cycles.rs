@@ -1,0 +1,209 @@
+//! Cycles of calls that would never end. Configuration has them where services know each other's addresses; traces
+//! only with parts of other traces, or repeated identifiers.
+
+use crate::system::{Step, System};
+use std::collections::{BTreeMap, BTreeSet};
+
+type EndpointName = (String, String);
+
+/// Leaves out the calls that close a cycle from which no request would come back.
+pub(crate) fn cut(system: &mut System) {
+    let mut positions: BTreeMap<EndpointName, usize> = BTreeMap::new();
+    let mut calls = Vec::new();
+    for service in &system.services {
+        for endpoint in &service.endpoints {
+            positions.insert((service.name.clone(), endpoint.name.clone()), calls.len());
+            let certain = Step::calls(&endpoint.steps, always_runs).into_iter();
+            let owned = |(service, endpoint): (&str, &str)| (service.into(), endpoint.into());
+            calls.push(certain.map(owned).collect());
+        }
+    }
+    for (from, to) in closing(&calls, &positions) {
+        let mut endpoints = system
+            .services
+            .iter_mut()
+            .flat_map(|service| service.endpoints.iter_mut().map(|one| (&service.name, one)));
+        let Some((service, endpoint)) = endpoints.nth(from) else {
+            continue;
+        };
+        remove(&mut endpoint.steps, &to);
+        let about = format!("{service}.{}", endpoint.name);
+        let text = format!(
+            "calls {}.{}, which always leads back to it, so the call is left out: the trace is incomplete",
+            to.0, to.1
+        );
+        system.note(about, text);
+    }
+}
+
+/// Whether each request runs all that is in a step.
+fn always_runs(step: &Step) -> bool {
+    match step {
+        Step::Repeat(times, _) => *times > 0,
+        Step::Choose(ways) => ways.len() == 1,
+        _ => true,
+    }
+}
+
+/// The calls that lead back to an endpoint on the way to them, found depth first.
+fn closing(
+    calls: &[Vec<EndpointName>],
+    positions: &BTreeMap<EndpointName, usize>,
+) -> Vec<(usize, EndpointName)> {
+    #[derive(Clone, Copy, PartialEq)]
+    enum CycleSearch {
+        Unvisited,
+        OnPath,
+        Done,
+    }
+    let mut seen = vec![CycleSearch::Unvisited; calls.len()];
+    let mut found = Vec::new();
+    for start in 0..calls.len() {
+        // Each with the number of its calls that have been followed.
+        let mut path = vec![(start, 0)];
+        while let Some((at, followed)) = path.last_mut() {
+            let at = *at;
+            if *followed == 0 {
+                if seen[at] == CycleSearch::Done {
+                    path.pop();
+                    continue;
+                }
+                seen[at] = CycleSearch::OnPath;
+            }
+            let Some(to) = calls[at].get(*followed) else {
+                seen[at] = CycleSearch::Done;
+                path.pop();
+                continue;
+            };
+            *followed += 1;
+            match positions.get(to).map(|next| (*next, seen[*next])) {
+                Some((_, CycleSearch::OnPath)) => found.push((at, to.clone())),
+                Some((next, CycleSearch::Unvisited)) => path.push((next, 0)),
+                _ => {}
+            }
+        }
+    }
+    found
+}
+
+fn remove(steps: &mut Vec<Step>, to: &EndpointName) {
+    steps.retain_mut(|step| match step {
+        Step::Call {
+            service, endpoint, ..
+        } => (&*service, &*endpoint) != (&to.0, &to.1),
+        Step::Parallel(branches) => {
+            branches.iter_mut().for_each(|branch| remove(branch, to));
+            branches.retain(|branch| !branch.is_empty());
+            !branches.is_empty()
+        }
+        Step::Repeat(_, body) | Step::Hold(_, body) => {
+            remove(body, to);
+            !body.is_empty()
+        }
+        Step::Choose(ways) => {
+            ways.iter_mut().for_each(|(_, path)| remove(path, to));
+            true
+        }
+        _ => true,
+    });
+}
+
+/// The links of each service, without those that would send a request in a cycle.
+pub(crate) fn acyclic_links(system: &mut System) -> Vec<Vec<String>> {
+    let mut positions: BTreeMap<String, usize> = BTreeMap::new();
+    for (at, service) in system.services.iter().enumerate() {
+        positions.insert(service.name.clone(), at);
+    }
+    let mut kept: Vec<Vec<usize>> = vec![Vec::new(); system.services.len()];
+    let mut names: Vec<Vec<String>> = vec![Vec::new(); system.services.len()];
+    let mut is_called = vec![false; system.services.len()];
+    // What a proxy passes on is certain; what others are told of may be for their start only.
+    let mut links = Vec::new();
+    for (from, service) in system.services.iter().enumerate() {
+        for link in &service.callees {
+            let is_route = service.routes.iter().any(|(to, _)| *to == link.value);
+            links.push((!is_route, from, link.value.clone()));
+        }
+    }
+    links.sort_by_key(|(is_other, _, _)| *is_other);
+    for (_, from, to) in links {
+        let Some(place) = positions.get(&to) else {
+            continue;
+        };
+        // Only a service that is called can be reached again.
+        if (is_called[from] || from == *place) && leads_to(&kept, *place, from) {
+            let text = format!(
+                "refers to {to}, which calls it back: this call would create a cycle, and is left out"
+            );
+            system.note(system.services[from].name.clone(), text);
+        } else {
+            kept[from].push(*place);
+            is_called[*place] = true;
+            names[from].push(to);
+        }
+    }
+    names
+}
+
+fn leads_to(links: &[Vec<usize>], from: usize, to: usize) -> bool {
+    let mut seen = BTreeSet::new();
+    let mut inside = vec![from];
+    while let Some(at) = inside.pop() {
+        if at == to {
+            return true;
+        }
+        if seen.insert(at) {
+            inside.extend(&links[at]);
+        }
+    }
+    false
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::system::Endpoint;
+
+    fn call(to: &str) -> Step {
+        Step::call(to, "get")
+    }
+
+    fn system(calls: [(&str, Vec<Step>); 3]) -> System {
+        let mut system = System::default();
+        for (name, steps) in calls {
+            let endpoint = Endpoint::new("get".into(), steps);
+            system.service(name).endpoints.push(endpoint);
+        }
+        system
+    }
+
+    #[test]
+    fn the_call_that_closes_a_cycle_is_left_out() {
+        let mut system = system([
+            ("a", vec![call("b")]),
+            (
+                "b",
+                vec![Step::Parallel(vec![vec![call("c")], vec![call("a")]])],
+            ),
+            ("c", vec![Step::Repeat(2, vec![call("c")])]),
+        ]);
+        cut(&mut system);
+        let steps = |at: usize| system.services[at].endpoints[0].steps.clone();
+        assert_eq!(steps(0), [call("b")]);
+        assert_eq!(steps(1), [Step::Parallel(vec![vec![call("c")]])]);
+        assert_eq!(steps(2), []);
+    }
+
+    #[test]
+    fn a_cycle_that_some_requests_leave_stays() {
+        let ways = vec![(1, vec![call("a")]), (1, vec![])];
+        let before = system([
+            ("a", vec![call("b")]),
+            ("b", vec![Step::Choose(ways)]),
+            ("c", vec![call("a")]),
+        ]);
+        let mut after = before.clone();
+        cut(&mut after);
+        assert_eq!(after.services, before.services);
+    }
+}
