@@ -1,6 +1,8 @@
 //! A backend of plotters that paints lines, areas and text as SVG and PNG, with an embedded font.
 //!
 //! It knows nothing of charts. It is a crate of its own so that quick builds can optimise it, and not all of `report`.
+//!
+//! This crate is a part of the program, and not meant for other programs: use `stormglass-api`.
 
 pub mod canvas;
 pub mod color;

@@ -2,6 +2,8 @@
 //! [`Server`], or in workers to the WebAssembly engine that a [`standalone`] page contains.
 //!
 //! `page/` has the markup, the style and the script; `page/transport.js` hides which way is used.
+//!
+//! This crate is a part of the program, and not meant for other programs: use `stormglass-api`.
 
 mod document;
 mod engine;

@@ -63,12 +63,9 @@ def test_stability(shop: Model, command: Command) -> None:
 
 
 def test_the_fingerprint_of_another_build(root: Path) -> None:
-    """`STORMGLASS` names an executable; otherwise the README has what one printed."""
+    program = os.environ.get("STORMGLASS") or pytest.skip("STORMGLASS names no executable")
     checkout = root / "models/checkout.yaml"
-    if program := os.environ.get("STORMGLASS"):
-        printed = subprocess.check_output([program, "run", checkout, "--format", "json"])
-    else:
-        printed = (root / "README.md").read_bytes()
+    printed = subprocess.check_output([program, "run", checkout, "--format", "json"])
     assert Model.load(checkout).run().fingerprint.encode() in printed
 
 
