@@ -252,7 +252,10 @@ pub(crate) fn worst(peak: &Peak) -> String {
         text += &format!(";{when} {} of all attempts were retries", percent(retries));
     }
     if let Some(wasted) = peak.wasted {
-        text.push_str(&format!(", {} of busy time was wasted", percent(wasted)));
+        text.push_str(&format!(
+            ", {} of the busiest service's work was wasted",
+            percent(wasted)
+        ));
     }
     text
 }

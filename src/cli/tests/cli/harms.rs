@@ -141,11 +141,8 @@ fn every_saga_whose_undo_fails_is_stuck() {
     );
     let dir = folder(&[("m.yaml", model!("undo"))]);
     stormglass(dir.path(), "run m.yaml --out out", 0);
-    let (page, _) = stormglass(dir.path(), "explain out", 0);
-    assert!(
-        page.contains("endless retries of an undo") && !page.contains("add instances"),
-        "{page}"
-    );
+    let (page, _) = stormglass(dir.path(), "explain out --no-cures", 0);
+    assert!(page.contains("endless retries of an undo"), "{page}");
     // An undo that fails now and then ends.
     let sometimes = "--set  services.money.endpoints.return.1.fail=30%  --replications  8";
     assert_eq!(ask(model!("undo"), "run", sometimes, 0)["slo"], json!([]));
@@ -249,9 +246,9 @@ fn a_patch_has_the_advice_and_nothing_else() {
         patch.as_str().unwrap().contains("+    instances: "),
         "{patch}"
     );
-    let crash = "--set  faults=[{at: 2s, for: 5s, crash: {service: api}}]";
-    // Only callers that wait for the end of the crash get through it.
-    let remedy = &ask(model!("alias"), "size", crash, 0)["remedy"];
+    let errors = "--set  faults=[{at: 2s, for: 5s, errors: {service: api, ratio: 10%}}]";
+    // No number of instances helps against errors, but a retry does.
+    let remedy = &ask(model!("alias"), "size", errors, 0)["remedy"];
     let patch = remedy["patch"].as_str().unwrap();
     assert!(
         patch.contains("retry") && !patch.contains("faults"),

@@ -75,12 +75,12 @@ pub(super) fn peak(record: &RunRecord, range: &Range<usize>, rows: &[&CauseCount
         attempts += value(&edge.attempts);
         again += (value(&edge.attempts) - value(&edge.calls)).max(0.0);
     }
-    let (mut busy, mut wasted) = (0.0, 0.0);
-    for (name, service) in &record.series.services {
-        let workers = record.causes.workers.get(name).copied().unwrap_or(1.0);
-        busy += value(&service.utilization) * workers;
-        wasted += value(&service.wasted) * workers;
-    }
+    // Some services count workers and others cores, so their shares cannot be added up.
+    let services = record.series.services.values();
+    let (busy, wasted) = services
+        .map(|service| (value(&service.utilization), value(&service.wasted)))
+        .max_by(|a, b| a.0.total_cmp(&b.0))
+        .unwrap_or_default();
     Peak {
         at_s: at as f64 * record.series.window_s,
         failed: per(most as f64, ended as f64).unwrap_or(0.0),

@@ -130,3 +130,19 @@ workloads: {u: {target: s.e, arrivals: {deterministic: {rate: 20/s}}}}
         assert!(!it.bursts.last().unwrap().end.recovered, "seed {seed}");
     }
 }
+
+/// `db` gets twice what it can serve, so after a few seconds all its answers are late. `web` is nearly idle.
+#[test]
+fn idle_workers_elsewhere_do_not_hide_wasted_work() {
+    let (_, it) = explained(
+        "
+policies: {p: [{timeout: 1s}]}
+services:
+  web: {workers: 10000, cores: 1, endpoints: {get: [{compute: 1ms}, {call: db.get, policy: p}]}}
+  db: {workers: 1, endpoints: {get: [{compute: 100ms}]}}
+workloads: {users: {target: web.get, arrivals: {deterministic: {rate: 20/s}}}}
+",
+    );
+    let peak = &it.bursts[0].peak;
+    assert!(peak.wasted > Some(0.9), "{peak:?}");
+}
