@@ -11,7 +11,16 @@ use study::{fit::Unknown, size::Varied};
 
 /// The width of lines that ruff accepts.
 const WIDTH: usize = 100;
-const RESULTS: &str = include_str!("../../python/stormglass/results.py");
+
+/// Whether the package has a class of this name for a result.
+fn has_class(name: &str) -> bool {
+    let file = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/../python/stormglass/results.py"
+    );
+    let results = std::fs::read_to_string(file).unwrap();
+    results.contains(&format!("\nclass {name}("))
+}
 
 pub(super) fn module(program: &Command) -> String {
     let [requests, results] = [api::message_schema(), api::reply_schema()]
@@ -92,7 +101,7 @@ impl<'a> Question<'a> {
             command,
             about: about.split("\n\n").next().unwrap(),
             keys: group.get_args().map(key).collect(),
-            class: class.filter(|class| RESULTS.contains(&format!("\nclass {class}("))),
+            class: class.filter(|class| has_class(class)),
         })
     }
 
