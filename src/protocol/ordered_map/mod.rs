@@ -2,14 +2,15 @@
 //!
 //! The compiler copies a whole `BTreeMap` for every pair of key and value types; thirty such pairs were more than half
 //! of the code that this crate handed to LLVM. `OrderedMap` keeps its entries in a vector and finds them by one
-//! hash table of plain numbers that all types share, so that another pair costs little. The hash function is fixed,
-//! and no method shows the order of the table.
+//! index of plain numbers that all types share, so that another pair costs little.
 //!
-//! Listing a map sorts its keys. Where the first entry or a range is needed often, use a `BTreeMap`. A map
-//! keeps the capacity of the largest size that it ever had.
+//! Listing a map sorts its keys. Where the first entry or a range is needed often, use a `BTreeMap`. The vector
+//! keeps the capacity of the largest size the map ever had.
+
+mod index;
 
 use core::{fmt, ops};
-use hashbrown::HashTable;
+use index::Index;
 
 /// A key that can be packed into 128 bits without changing its order.
 pub trait Key: Copy {
@@ -71,17 +72,14 @@ impl<K: Key, V> OrderedMap<K, V> {
     /// An empty map.
     pub const fn new() -> Self {
         Self {
-            index: Index {
-                table: HashTable::new(),
-                free: Vec::new(),
-            },
+            index: Index::new(),
             entries: Vec::new(),
         }
     }
 
     /// The number of entries.
     pub fn len(&self) -> usize {
-        self.index.table.len()
+        self.index.len()
     }
 
     /// Whether there is no entry.
@@ -219,57 +217,4 @@ impl<K: Key + fmt::Debug, V: fmt::Debug> fmt::Debug for OrderedMap<K, V> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_map().entries(self.iter()).finish()
     }
-}
-
-/// The positions of a map's entries, by the ranks of their keys. Nothing here depends on the types of the map.
-#[derive(Clone)]
-struct Index {
-    table: HashTable<(u128, usize)>,
-    /// Positions below the length of the map's vector that hold no entry.
-    free: Vec<usize>,
-}
-
-impl Index {
-    #[inline(always)]
-    fn get(&self, rank: u128) -> Option<usize> {
-        let found = self.table.find(hash(rank), |slot| slot.0 == rank);
-        found.map(|&(_, at)| at)
-    }
-
-    /// The position of a key, which is a free one if the key is new; `len` is the length of the map's vector.
-    #[inline(always)]
-    fn insert(&mut self, rank: u128, len: usize) -> usize {
-        self.get(rank).unwrap_or_else(|| self.add(rank, len))
-    }
-
-    #[inline(never)]
-    fn add(&mut self, rank: u128, len: usize) -> usize {
-        let at = self.free.pop().unwrap_or(len);
-        self.table
-            .insert_unique(hash(rank), (rank, at), |slot| hash(slot.0));
-        at
-    }
-
-    fn remove(&mut self, rank: u128) -> Option<usize> {
-        let found = self.table.find_entry(hash(rank), |slot| slot.0 == rank);
-        let ((_, at), _) = found.ok()?.remove();
-        self.free.push(at);
-        Some(at)
-    }
-
-    /// All positions, in the order of their keys.
-    fn positions(&self) -> Vec<usize> {
-        let mut sorted = Vec::from_iter(self.table.iter().copied());
-        sorted.sort_unstable();
-        sorted.iter().map(|&(_, at)| at).collect()
-    }
-}
-
-/// Fibonacci hashing. A product mixes its upper bits best, so they are turned to the lower ones, which pick the bucket.
-#[inline(always)]
-fn hash(rank: u128) -> u64 {
-    /// 2^64 divided by the golden ratio.
-    const FACTOR: u64 = 0x9E37_79B9_7F4A_7C15;
-    let mixed = ((rank >> 64) as u64).wrapping_mul(FACTOR).rotate_left(32) ^ rank as u64;
-    mixed.wrapping_mul(FACTOR).rotate_left(20)
 }
