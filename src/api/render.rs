@@ -2,7 +2,7 @@
 
 use crate::questions::with_questions;
 use crate::{Error, File, Style};
-use report::About;
+use report::{About, code_block};
 use study::Replay;
 use study::explain::Explanation;
 use study::folder::SavedResult;
@@ -16,7 +16,7 @@ pub trait Render {
     /// The summary as Markdown, for a pull request; by default the page as a block of code. Every result of this crate
     /// has one.
     fn markdown(&self) -> Option<String> {
-        Some(code_block("text", &self.page(&Style::default())))
+        Some(code_block("text", &self.page(&Style::default())) + "\n")
     }
 
     /// Its tables (CSV, Parquet) and charts (SVG, PNG).
@@ -31,13 +31,6 @@ pub trait Render {
     fn report(&self, _title: Option<&str>) -> Option<String> {
         None
     }
-}
-
-/// A block of code in Markdown, which no backticks in the text can end.
-pub(crate) fn code_block(language: &str, text: &str) -> String {
-    let longest = text.split(|letter| letter != '`').map(str::len).max();
-    let fence = "`".repeat(longest.unwrap_or(0).max(2) + 1);
-    format!("{fence}{language}\n{}\n{fence}\n", text.trim_end())
 }
 
 pub(crate) fn html(result: &SavedResult, title: Option<&str>, manifest: Option<String>) -> String {

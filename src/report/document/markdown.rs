@@ -26,7 +26,7 @@ impl Document {
                 }
                 (Block::Text(text), _) => writer.write(text),
                 (Block::Table(grid), _) => writer.table(&grid.part(Media::MARKDOWN)),
-                (Block::Drawing(lines), _) => writer.block(&fenced("text", lines)),
+                (Block::Drawing(lines), _) => writer.block(&code_block("text", lines)),
                 (Block::Gap, _) => writer.open.clear(),
                 (Block::Pictures(_) | Block::File(..) | Block::Fold(_), _) => {}
             }
@@ -62,7 +62,7 @@ impl Writer {
             Role::Command if self.is_comment && self.open.is_empty() => {
                 self.block(&format!("    {}", clean(&text.words)));
             }
-            Role::Command => self.block(&fenced("sh", &clean(&text.words))),
+            Role::Command => self.block(&code_block("sh", &clean(&text.words))),
             Role::Item => self.item(indent, "-", &words),
             Role::Numbered(number) => self.item(indent, &format!("{number}."), &words),
             Role::Marked(mark) => self.item(indent, "-", &format!("**{}** {words}", mark.trim())),
@@ -183,8 +183,8 @@ fn at_line_start(mut text: String) -> String {
     text
 }
 
-/// A block of code, whose fence is longer than any in it.
-fn fenced(language: &str, lines: &str) -> String {
+/// A block of code in Markdown, whose fence is longer than any in it.
+pub fn code_block(language: &str, lines: &str) -> String {
     let longest = lines.split(|letter| letter != '`').map(str::len).max();
     let fence = "`".repeat(longest.unwrap_or(0).max(2) + 1);
     format!("{fence}{language}\n{}\n{fence}", lines.trim_end())

@@ -9,6 +9,7 @@ mod terminal;
 #[cfg(test)]
 mod tests;
 
+pub use markdown::code_block;
 pub(crate) use table::{Cell, Table};
 
 use crate::chart::Picture;

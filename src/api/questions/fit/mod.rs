@@ -4,12 +4,12 @@ mod table;
 
 use crate::measured::{Quantile, Traced, traced};
 use crate::project::Input;
-use crate::render::code_block;
 use crate::request::request;
 use crate::values::values;
 use crate::{Answer, Error, ErrorKind, Job, Project, Question};
 use crate::{Render, Style, Written, limits};
 use model::{Model, Set};
+use report::code_block;
 use schemars::JsonSchema;
 use serde::Serialize;
 use std::path::PathBuf;
@@ -70,7 +70,7 @@ impl Render for FitResult {
     }
 
     fn markdown(&self) -> Option<String> {
-        let next = self.ending(|command| format!("\n{}", code_block("sh", command)));
+        let next = self.ending(|command| format!("\n{}\n", code_block("sh", command)));
         Some(report::fit::document(&self.fit).markdown() + &next)
     }
 }

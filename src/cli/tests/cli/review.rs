@@ -133,3 +133,24 @@ fn a_growth_needs_a_period() {
     let (_, error) = stormglass(dir.path(), "review m.yaml --growth 5%", 2);
     assert!(error.contains("5%/month"), "{error}");
 }
+
+/// While it is slow, `db` needs 20/s × 160 ms = 3.2 workers. With four, no other change has anything left to gain.
+#[test]
+fn one_fault_gets_one_cure() {
+    let model = "
+run: {duration: 40s, warmup: 5s}
+slo: {availability: 99%}
+failure_rates: {instance: none, dependency: none, surge: none, bad_push: none}
+policies: {p: [{timeout: 300ms}]}
+services: {db: {workers: 2, endpoints: {get: [{compute: 20ms}]}}}
+workloads: {u: {target: db.get, policy: p, arrivals: {deterministic: {rate: 20/s}}}}
+faults: [{at: 10s, for: 20s, slow: {service: db, factor: 8}}]
+";
+    let found = crate::harms::ask(model, "review", "--effort  0.1", 0);
+    let all = found["recommendations"].as_array().unwrap().iter();
+    let cures = all.filter(|it| it["against"] == "own_faults");
+    assert_eq!(
+        Vec::from_iter(cures.map(|it| &it["settings"])),
+        [&json!({"services.db.workers": 4})]
+    );
+}

@@ -408,7 +408,8 @@ pub struct Overload {
     pub offered: Vec<f64>,
     /// By window: those that were answered in time.
     pub answered: Vec<f64>,
-    /// What is closest to its limit.
+    /// What gives way. If the fullest service only waits for others, this is what the surge fills first; its `busy` of 1
+    /// then follows from the load, and is not measured.
     pub bottleneck: Option<Bottleneck>,
     /// The calls that are retried, the one with the most attempts first.
     pub retries: Vec<Retries>,
