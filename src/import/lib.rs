@@ -17,7 +17,7 @@ mod system;
 mod traces;
 mod write;
 
-pub use system::{Measured, Note, Unreadable};
+pub use system::{LoadStep, Measured, Note, Pace, StepRequests, Unreadable};
 
 use config::{Configuration, NOTHING_KNOWN, ParseError};
 use input::Content;

@@ -3,6 +3,7 @@
 
 mod autoscaler;
 mod load;
+mod load_step;
 pub(crate) mod machines;
 mod notes;
 mod origin;
@@ -14,6 +15,7 @@ mod step;
 
 pub(crate) use autoscaler::{Autoscaler, Backlog, Zero};
 pub(crate) use load::{CALLERS_LIMIT, CpuShare, Load};
+pub use load_step::{LoadStep, Pace, StepRequests};
 pub use notes::{Note, Unreadable};
 pub(crate) use origin::{Origin, Sourced};
 pub(crate) use routes::{Paths, Route, Split};
@@ -40,6 +42,8 @@ pub(crate) struct System {
     pub(crate) workloads: Vec<Workload>,
     /// Measurements of some workloads in traces.
     pub(crate) measured: Vec<Measured>,
+    /// What load tests and recordings show at steady loads.
+    pub(crate) steps: Vec<LoadStep>,
     /// Whether the traces have only a part of all requests.
     pub(crate) is_sampled: bool,
     pub(crate) queues: Vec<Queue>,
