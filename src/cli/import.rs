@@ -2,6 +2,7 @@
 
 use crate::args::{number, with_stdin};
 use crate::exit::Exit;
+use crate::prometheus::{PrometheusArgs, is_address};
 use crate::{terminal, work};
 use api::{ImportRequest, Project, Rate, Render, Written, limits};
 use std::fs;
@@ -14,12 +15,16 @@ use study::shell_line;
 #[command(after_help = "\
 Examples:
   stormglass import traces.json kubernetes/ --rate 200/s --out shop.yaml
+  stormglass import http://prometheus:9090 kubernetes/ --since 6h --out shop.yaml
 
 Traces: OTLP (JSON, protobuf), Jaeger, Zipkin v2, Tempo. Configuration: Kubernetes, Gateway API, \
 Istio, Compose, Envoy, HAProxy, nginx, application servers, gRPC service config, Resilience4j, \
-Spring Cloud Gateway, Polly. Rates and CPU: Prometheus range queries. Any file may be gzipped. The format of a file is recognised by its content.")]
+Spring Cloud Gateway, Polly. Metrics: answers of Prometheus, `/metrics` pages, Grafana's CSV. Any file may be gzipped. The format of a file is recognised by its content.
+
+Prometheus may need STORMGLASS_PROMETHEUS_TOKEN, or STORMGLASS_PROMETHEUS_USER and STORMGLASS_PROMETHEUS_PASSWORD, and \
+STORMGLASS_PROMETHEUS_CA. With _FILE at its end, each names a file with the value.")]
 pub(crate) struct ImportArgs {
-    /// Files that describe one system, or folders of them; `-` is standard input.
+    /// Files that describe one system, folders of them, or the address of Prometheus; `-` is standard input.
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
 
@@ -42,6 +47,9 @@ pub(crate) struct ImportArgs {
     /// List all that was left out or guessed [default: only if standard error is no terminal].
     #[arg(long)]
     notes: bool,
+
+    #[command(flatten)]
+    prometheus: PrometheusArgs,
 }
 
 /// Reads the files and writes or prints the model, and checks it. What it lacks goes to standard error.
@@ -52,10 +60,26 @@ pub(crate) fn import(args: ImportArgs) -> Result<Exit, Exit> {
     if let Some(out) = existing.filter(|out| !args.notes || !out.is_file()) {
         return Err(exists(out));
     }
-    let project = with_stdin(Project::open(&args.files[0]));
+    let answers = args.prometheus.fetch(&args.files)?;
     let mut request = ImportRequest::default();
-    request.files = args.files;
-    request.name = out.map(Path::to_owned);
+    request.name = out
+        .map(Path::to_owned)
+        .or(is_address(&args.files[0]).then(|| "imported".into()));
+    for file in args.files {
+        if is_address(&file) {
+            request
+                .files
+                .extend(answers.iter().map(|(name, _)| name.clone()));
+        } else {
+            request.files.push(file);
+        }
+    }
+    let project = with_stdin(Project::open(&request.files[0]));
+    let project = answers
+        .into_iter()
+        .fold(project, |project, (name, content)| {
+            project.with_file(name, content)
+        });
     request.rate = args.rate;
     request.workers = args.workers;
     request.namespaces = args.namespace;

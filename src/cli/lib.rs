@@ -22,6 +22,7 @@ mod messages;
 mod new;
 mod program;
 mod progress;
+mod prometheus;
 mod report;
 mod run;
 mod schema;

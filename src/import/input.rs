@@ -2,6 +2,7 @@
 //! may be a secret.
 
 use crate::config::{Configuration, ParseError};
+use crate::metrics::{self, MetricFiles};
 use crate::traces::{self, Spans};
 use flate2::bufread::MultiGzDecoder;
 use std::collections::BTreeMap;
@@ -9,6 +10,8 @@ use std::io::{BufRead, BufReader, Read};
 
 /// The maximum size of a configuration file; traces may have any size.
 const MAX_BYTES: u64 = 64 << 20;
+/// A smaller answer of Prometheus may have been edited, and is also read if it is not strict JSON.
+const MAX_LOOSE: u64 = 4 << 20;
 /// The number of bytes by which a format is recognised.
 const HEAD: usize = 64 << 10;
 
@@ -63,6 +66,7 @@ pub(crate) fn read(
     content: &mut dyn BufRead,
     spans: &mut Spans,
     configuration: &mut Configuration,
+    metrics: &mut MetricFiles,
 ) -> Result<Content, ParseError> {
     if content
         .fill_buf()
@@ -85,7 +89,13 @@ pub(crate) fn read(
             ));
         }
         let name = name.trim_end_matches(".gz");
-        return read(name, &mut head.chain(unpacked), spans, configuration);
+        return read(
+            name,
+            &mut head.chain(unpacked),
+            spans,
+            configuration,
+            metrics,
+        );
     } else if head.starts_with(ZSTD) {
         return Err(ParseError::of_file(
             "it is compressed with zstd: unpack it with `zstd -d`",
@@ -95,13 +105,30 @@ pub(crate) fn read(
     } else if is_traces(head) {
         add_traces(content, spans)?;
     } else {
-        let text = text(name, content).map_err(ParseError::of_file)?;
+        let mut start = Vec::new();
+        if metrics::is_answer(head) {
+            content
+                .take(MAX_LOOSE)
+                .read_to_end(&mut start)
+                .map_err(ParseError::of_file)?;
+            let added = metrics.add_answers(name, &mut (&*start).chain(&mut *content));
+            if added.is_ok() || start.len() as u64 == MAX_LOOSE {
+                return added.map(Content::Other);
+            }
+        }
+        let text = text(name, &mut (&*start).chain(content)).map_err(ParseError::of_file)?;
         if text.trim().is_empty() {
             return Err(ParseError::of_file("it is empty"));
         }
         // Traces in UTF-16 are recognised only now.
-        if !is_traces(text.as_bytes()) {
-            return configuration.add(name, &text).map(Content::Other);
+        if let Some(format) = metrics.add_text(name, &text)? {
+            return Ok(Content::Other(format));
+        } else if !is_traces(text.as_bytes()) {
+            let format = configuration.add(name, &text)?;
+            for (name, answer) in configuration.answers.drain(..) {
+                metrics.add_answers(&name, &mut answer.as_bytes())?;
+            }
+            return Ok(Content::Other(format));
         }
         add_traces(&mut text.as_bytes(), spans)?;
     }

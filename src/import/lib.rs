@@ -12,11 +12,13 @@
 mod complete;
 mod config;
 mod input;
+mod metrics;
 mod notation;
 mod system;
 mod traces;
 mod write;
 
+pub use metrics::MetricQuery;
 pub use system::{LoadStep, Measured, Note, Pace, StepRequests, Unreadable};
 
 use config::{Configuration, NOTHING_KNOWN, ParseError};
@@ -136,6 +138,7 @@ fn model_of(sources: Vec<Source<'_>>, importer: &Importer<'_>) -> Result<Importe
     let options = importer.options;
     let mut spans = Spans::default();
     let mut configuration = Configuration::new(&importer.namespaces);
+    let mut metrics = metrics::MetricFiles::default();
     let mut made_of = Vec::new();
     let mut system = System::default();
     let mut unknown = None;
@@ -150,7 +153,7 @@ fn model_of(sources: Vec<Source<'_>>, importer: &Importer<'_>) -> Result<Importe
         }
         let before = spans.all.len();
         let ParseError { line, message } =
-            match input::read(&name, content, &mut spans, &mut configuration) {
+            match input::read(&name, content, &mut spans, &mut configuration, &mut metrics) {
                 Ok(content) => {
                     made_of.push((name, content));
                     continue;
@@ -178,6 +181,7 @@ fn model_of(sources: Vec<Source<'_>>, importer: &Importer<'_>) -> Result<Importe
         system.note(place, format!("left out: {message}"));
     }
     let traces = (!spans.all.is_empty()).then(|| Traces::add(spans, options.rate, &mut system));
+    let metrics = metrics.add(&importer.namespaces, &mut system);
     let opened = configuration.resolve(&|path| importer.text(path), &mut system)?;
     made_of.extend(
         opened
@@ -185,7 +189,8 @@ fn model_of(sources: Vec<Source<'_>>, importer: &Importer<'_>) -> Result<Importe
             .map(|path| (path, Content::Other("a part of a Compose project"))),
     );
     let made_of = input::listed(&made_of);
-    configuration.finish(&mut system);
+    let hosts = configuration.finish(&mut system);
+    metrics.measure(&hosts, options.rate, &mut system);
     if let Some(traces) = traces {
         traces.measure(&mut system);
     }

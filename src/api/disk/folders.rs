@@ -6,7 +6,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// Files in folders are read if they end like one of these.
-const ENDINGS: [&str; 16] = [
+const ENDINGS: [&str; 17] = [
+    "prom",
     "gz",
     "pb",
     "binpb",

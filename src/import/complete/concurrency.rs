@@ -172,7 +172,7 @@ fn add_share(service: &mut Service, cores: f64, working: f64) {
         (_, CpuShare::Shared(share)) if share.value * working < cores => {
             return service.set("cpu_share", percent(share.value), share.origin);
         }
-        (_, CpuShare::InTurn(_) | CpuShare::Throttled) => return,
+        (_, CpuShare::InTurn(_) | CpuShare::All) => return,
         (_, CpuShare::Likely(_)) => 1.0,
         (_, CpuShare::Shared(_)) => {
             likely = CpuShare::default().likely(service.is_store).min(harmless);

@@ -3,7 +3,7 @@
 use super::document::Node;
 use super::document::unread::harmless;
 use super::files::Format;
-use super::{dotnet, envoy, grpc, haproxy, nginx, prometheus, servers, spring};
+use super::{dotnet, envoy, grpc, haproxy, nginx, servers, spring};
 
 const fn of_spring(name: &'static str) -> Format {
     Format {
@@ -19,8 +19,6 @@ static NGINX: Format = Format::proxy("nginx", nginx::add, nginx::describe);
 static GRPC: Format = Format::caller("gRPC's service config", grpc::add);
 static RESILIENCE4J: Format = of_spring("Resilience4j");
 static SPRING: Format = of_spring("Spring");
-pub(super) static PROMETHEUS: Format =
-    Format::caller("Prometheus", prometheus::add).dismissing("*");
 pub(super) static DOTNET: Format = Format::caller(".NET", dotnet::add).dismissing(harmless::DOTNET);
 
 /// The content of a text that is neither YAML nor JSON, if its format is known.
@@ -98,9 +96,6 @@ pub(super) fn of_document(document: &Node) -> Option<(Node, &'static Format)> {
         .any(|key| server.get(key).exists())
     {
         return Some((spring::nested(document), &SPRING));
-    }
-    if prometheus::recognises(document) {
-        return Some((document.clone(), &PROMETHEUS));
     }
     let is_compose = !document.get("services").entries().is_empty();
     if !is_compose && dotnet::recognises(document) {

@@ -16,7 +16,7 @@ mod kubernetes;
 mod memory;
 mod mesh;
 mod nginx;
-mod prometheus;
+
 mod proxies;
 mod recognition;
 mod resilience4j;
@@ -47,6 +47,8 @@ pub(crate) struct Configuration {
     namespaces: BTreeSet<String>,
     /// File and line of each document that nothing reads.
     unknown: Vec<String>,
+    /// Answers of Prometheus that are not strict JSON, as such, with their files.
+    pub(crate) answers: Vec<(String, String)>,
     /// Words with letters that a model's names cannot have: some are names of services.
     foreign: Vec<String>,
 }
@@ -113,8 +115,11 @@ impl Configuration {
         Ok(std::mem::take(&mut self.compose.opened))
     }
 
-    /// Adds the content of all files to the system.
-    pub(crate) fn finish(mut self, system: &mut System) {
+    /// Adds the content of all files to the system. Returns what finds the service at a host name that is used in a namespace.
+    pub(crate) fn finish(
+        mut self,
+        system: &mut System,
+    ) -> impl Fn(Option<&str>, &str) -> Option<String> + use<> {
         for location in &self.unknown {
             let text = "this document has an unknown format, and is left out";
             system.note(location, text);
@@ -151,6 +156,7 @@ impl Configuration {
         for text in &self.foreign {
             system.original(&names::service(text), text);
         }
+        move |namespace, host| self.files.service_in(namespace, host).map(str::to_owned)
     }
 }
 

@@ -1,6 +1,6 @@
 //! Finds the format of a file of configuration, and keeps its content for the reader of that format.
 
-use super::document::{Node, ParseError, csv, variables, yaml};
+use super::document::{Node, ParseError, Value, variables, yaml};
 use super::files::{Caller, Format, file_name};
 use super::{Configuration, compose, formats, mesh, templates};
 use crate::notation::Words;
@@ -35,10 +35,6 @@ impl Configuration {
             self.files.variables.push((name.to_owned(), variables));
             self.compose.add_variables(name, text);
             return Ok("variables");
-        }
-        if name.to_ascii_lowercase().ends_with(".csv") || csv::begins_with_header(text) {
-            self.add_caller(file, csv::parse(text)?, &formats::PROMETHEUS);
-            return Ok("rates over time");
         }
         if let Some((document, format)) = formats::of_lines(text) {
             self.add_caller(file, document, format);
@@ -86,6 +82,11 @@ impl Configuration {
             }
             return Some("Kubernetes");
         }
+        if document.at("data.resultType").exists() || document.get("errorType").exists() {
+            self.answers
+                .push((document.file().to_owned(), json(document).to_string()));
+            return Some("Prometheus");
+        }
         if templates::is_kustomization(document) {
             self.kustomizations.push(document.clone());
             return Some("Kustomize");
@@ -121,5 +122,17 @@ impl Configuration {
             Some("gateway.networking.k8s.io") => "Gateway API",
             _ => "Kubernetes",
         }
+    }
+}
+
+fn json(node: &Node) -> serde_json::Value {
+    match &node.value {
+        Value::Null => serde_json::Value::Null,
+        Value::Text(text) => text.as_str().into(),
+        Value::List(items) => items.iter().map(json).collect(),
+        Value::Map(entries) => entries
+            .iter()
+            .map(|(key, value)| (key, json(value)))
+            .collect(),
     }
 }

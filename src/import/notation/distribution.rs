@@ -72,6 +72,18 @@ impl Distribution {
         better.map_or(simple, |(_, mixture)| mixture)
     }
 
+    /// The lognormal distribution with this mean, and this ratio of the standard deviation to it.
+    pub(crate) fn with_spread(mean: f64, spread: f64) -> Self {
+        if mean < MIN_NS as f64 {
+            return Self::Constant(mean);
+        }
+        let sigma = libm::log1p(spread * spread).sqrt();
+        Self::Lognormal(Lognormal {
+            mu: libm::log(mean) - sigma * sigma / 2.0,
+            sigma,
+        })
+    }
+
     /// For a part of something that usually takes `whole`. Its shape does not matter if even its long times are short
     /// beside that.
     pub(crate) fn of_part(samples: &mut [u64], whole: u64) -> Self {

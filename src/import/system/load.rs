@@ -38,8 +38,8 @@ pub(crate) enum CpuShare {
     Shared(Sourced<f64>),
     /// All of it, for one request after the other, as in an event loop.
     InTurn(Origin),
-    /// All of it, and a CPU limit has stopped it.
-    Throttled,
+    /// All of it: a CPU limit has stopped it, or its work is its CPU usage.
+    All,
 }
 
 impl Default for CpuShare {
@@ -59,7 +59,7 @@ impl CpuShare {
                 .unwrap_or(if is_store { 0.5 } else { 1.0 })
                 .min(*high),
             Self::Likely(share) | Self::Shared(Sourced { value: share, .. }) => *share,
-            Self::InTurn(_) | Self::Throttled => 1.0,
+            Self::InTurn(_) | Self::All => 1.0,
         }
     }
 }

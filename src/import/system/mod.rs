@@ -16,6 +16,7 @@ mod step;
 pub(crate) use autoscaler::{Autoscaler, Backlog, Zero};
 pub(crate) use load::{CALLERS_LIMIT, CpuShare, Load};
 pub use load_step::{LoadStep, Pace, StepRequests};
+pub(crate) use notes::ParseError;
 pub use notes::{Note, Unreadable};
 pub(crate) use origin::{Origin, Sourced};
 pub(crate) use routes::{Paths, Route, Split};
@@ -44,6 +45,8 @@ pub(crate) struct System {
     pub(crate) measured: Vec<Measured>,
     /// What load tests and recordings show at steady loads.
     pub(crate) steps: Vec<LoadStep>,
+    /// Whether metrics have given the services their times.
+    pub(crate) is_timed: bool,
     /// Whether the traces have only a part of all requests.
     pub(crate) is_sampled: bool,
     pub(crate) queues: Vec<Queue>,

@@ -25,6 +25,20 @@ pub struct Unreadable {
     pub message: String,
 }
 
+/// Why a file cannot be read, and the line; 0 for the whole file.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) struct ParseError {
+    pub(crate) line: usize,
+    pub(crate) message: String,
+}
+
+impl ParseError {
+    pub(crate) fn of_file(why: impl ToString) -> Self {
+        let message = why.to_string();
+        Self { line: 0, message }
+    }
+}
+
 impl std::fmt::Display for Unreadable {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self.line {

@@ -9,6 +9,8 @@ pub(crate) enum Origin {
     Throttled(usize),
     /// Measured between spans.
     Outside,
+    /// Measured by metrics: what of them.
+    Recorded(String),
     /// Written in a file, at this place.
     Declared(String),
     /// What this software does where its settings, which were read, say nothing.
@@ -37,6 +39,7 @@ impl Origin {
             Self::Measured(requests) => format!("measured: {requests} requests"),
             Self::Throttled(calls) => format!("measured: throttling of {calls} calls"),
             Self::Outside => "measured: the work of a request outside of its span".into(),
+            Self::Recorded(what) => format!("measured: {what}"),
             Self::Declared(place) => format!("declared: {place}"),
             Self::Default(software) => format!("default: {software}"),
             Self::Assumed(why) => format!("assumed: {why}"),

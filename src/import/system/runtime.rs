@@ -2,6 +2,21 @@
 
 use super::origin::{Origin, Sourced};
 
+/// Values of `telemetry.sdk.language`: whether handlers block, if that is the same in all servers, and whether a
+/// process computes on one core.
+const LANGUAGES: [(&str, Option<bool>, bool); 10] = [
+    ("nodejs", Some(false), true),
+    ("python", None, true),
+    ("ruby", Some(true), true),
+    ("php", Some(true), true),
+    ("java", None, false),
+    ("kotlin", None, false),
+    ("go", Some(false), false),
+    ("dotnet", Some(false), false),
+    ("rust", Some(false), false),
+    ("erlang", Some(false), false),
+];
+
 /// What files state about the server of a service. `None` is unknown.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Runtime {
@@ -32,6 +47,20 @@ pub(crate) struct Pool {
 }
 
 impl Runtime {
+    /// Adds what follows from a language that this `source` names, where nothing else says it.
+    pub(crate) fn add_language(&mut self, language: &str, source: &str) {
+        if let Some((_, blocks, one_core)) = LANGUAGES.iter().find(|(name, ..)| *name == language) {
+            let shown = |value| {
+                Sourced::new(
+                    value,
+                    Origin::Default(format!("{language}, which the {source} name")),
+                )
+            };
+            self.blocks = self.blocks.take().or(blocks.map(shown));
+            self.one_core.get_or_insert(shown(*one_core));
+        }
+    }
+
     /// The processes of an instance; one if nothing states them.
     pub(crate) fn process_count(&self) -> u32 {
         self.processes.as_ref().map_or(1, |count| count.value)

@@ -8,7 +8,13 @@ use std::path::Path;
 const LAYERS: [(&[&str], &[&str]); 2] = [
     (
         &[],
-        &["notation", "system", "config traces", "complete", "write"],
+        &[
+            "notation",
+            "system",
+            "config metrics traces",
+            "complete",
+            "write",
+        ],
     ),
     (
         &["config"],
@@ -16,7 +22,7 @@ const LAYERS: [(&[&str], &[&str]); 2] = [
             "document",
             "files",
             "memory templates traced",
-            "grpc prometheus proxies resilience4j servers",
+            "grpc proxies resilience4j servers",
             "compose dotnet envoy haproxy kubernetes nginx spring",
             "mesh",
         ],

@@ -141,7 +141,7 @@ impl Traces {
             if stated.is_none() {
                 service.cores = Some(Sourced::new(quota.cores, Origin::Throttled(quota.calls)));
             }
-            service.cpu = CpuShare::Throttled;
+            service.cpu = CpuShare::All;
             let text = format!(
                 "a CPU limit throttles it: its callers' wait times match {} cores and {} of work per request outside its \
                  span",

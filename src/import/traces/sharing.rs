@@ -187,7 +187,7 @@ impl Traces {
                 members.push((name, *place));
             }
             let least = match service.cpu {
-                CpuShare::InTurn(_) | CpuShare::Throttled => 1.0,
+                CpuShare::InTurn(_) | CpuShare::All => 1.0,
                 _ => short / time.max(1.0),
             };
             let usual = least + (1.0 - least) * CpuShare::default().likely(service.is_store);
@@ -223,7 +223,7 @@ impl Traces {
             let is_loop =
                 runtime.is_event_loop() && runtime.threads.is_none() && service.cpu_used.is_none();
             service.cpu = match &service.cpu {
-                CpuShare::InTurn(_) | CpuShare::Throttled => continue,
+                CpuShare::InTurn(_) | CpuShare::All => continue,
                 // Its spans seldom overlap in calm traces, so they cannot show it.
                 CpuShare::Unknown { .. } if *error <= EXACT && *share >= 1.0 && is_loop => {
                     CpuShare::InTurn(Origin::Default(

@@ -5,21 +5,6 @@ use super::requests::Requests;
 use super::span::{Name, SpanKind, Spans};
 use crate::system::{Origin, Pool, Runtime, Sourced};
 
-/// Values of `telemetry.sdk.language`: whether handlers block, if that is the same in all servers, and whether a
-/// process computes on one core.
-const LANGUAGES: [(&str, Option<bool>, bool); 10] = [
-    ("nodejs", Some(false), true),
-    ("python", None, true),
-    ("ruby", Some(true), true),
-    ("php", Some(true), true),
-    ("java", None, false),
-    ("kotlin", None, false),
-    ("go", Some(false), false),
-    ("dotnet", Some(false), false),
-    ("rust", Some(false), false),
-    ("erlang", Some(false), false),
-];
-
 /// Words in the names of libraries that record requests: servers in which a handler keeps its thread while it waits,
 /// and event loops.
 const BLOCKING: &str = "flask django wsgi falcon pyramid tomcat jetty undertow servlet webmvc rack";
@@ -73,18 +58,12 @@ pub(super) fn add_software(
         .languages
         .get(&service)
         .map(|language| spans.names.text(*language));
-    let language = LANGUAGES.iter().find(|(name, ..)| Some(*name) == language);
+    runtime.add_language(language.unwrap_or_default(), "spans");
     let event_loop = library(SpanKind::Server, EVENT_LOOPS);
-    let blocks = language
-        .and_then(|(name, blocks, _)| Some(shown((*blocks)?, name)))
-        .or_else(|| library(SpanKind::Server, BLOCKING).map(|name| shown(true, name)))
+    let blocks = library(SpanKind::Server, BLOCKING)
+        .map(|name| shown(true, name))
         .or_else(|| event_loop.map(|name| shown(false, name)));
     runtime.blocks = runtime.blocks.take().or(blocks);
-    if let Some((name, _, one_core)) = language {
-        runtime
-            .one_core
-            .get_or_insert_with(|| shown(*one_core, name));
-    }
     if let Some(server) = event_loop.filter(|_| !runtime.has_threads())
         && let Some(client) = library(SpanKind::Client, BLOCKING_CLIENTS)
     {

@@ -91,21 +91,25 @@ impl Writer<'_> {
         }
         self.line(0, ADVICE);
         self.line(0, format!("name: {name}"));
-        match &self.system.length {
-            Some((seconds, origin)) => {
-                let time = duration(seconds * 1e9);
-                self.known(0, format!("run: {{duration: {time}}}"), origin);
-            }
-            None if !self.system.measured.is_empty() => {
+        let minutes = minutes(self.system);
+        let is_timed = self.system.is_timed || !self.system.measured.is_empty();
+        match (&self.system.length, is_timed) {
+            (Some((seconds, origin)), false) => self.known(
+                0,
+                format!("run: {{duration: {}}}", duration(seconds * 1e9)),
+                origin,
+            ),
+            (None, false) => self.line(0, format!("run: {{duration: {minutes}m, warmup: 10s}}")),
+            (length, true) => {
                 self.line(0, "run:");
-                self.line(1, format!("duration: {}m", minutes(self.system)));
-                self.line(1, "warmup: 10s");
+                if let Some((seconds, origin)) = length {
+                    self.known(1, format!("duration: {}", duration(seconds * 1e9)), origin);
+                } else {
+                    self.line(1, format!("duration: {minutes}m"));
+                    self.line(1, "warmup: 10s");
+                }
                 let work = complete::work(self.system);
                 self.known(1, format!("work: {}", work.value), &work.origin);
-            }
-            None => {
-                let minutes = minutes(self.system);
-                self.line(0, format!("run: {{duration: {minutes}m, warmup: 10s}}"));
             }
         }
     }

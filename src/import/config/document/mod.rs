@@ -1,6 +1,5 @@
 //! A file of configuration as a tree that knows the line of each value, and whether it was read.
 
-pub(super) mod csv;
 mod tree;
 pub(super) mod unread;
 pub(super) mod variables;

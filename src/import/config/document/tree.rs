@@ -1,6 +1,7 @@
 //! The content of a configuration file as a tree, in which every value has its file and line.
 
 use crate::notation::{MAX_COUNT, digits, units};
+pub(crate) use crate::system::ParseError;
 use crate::system::{Origin, System};
 
 use std::sync::Arc;
@@ -46,20 +47,6 @@ pub(crate) enum Value {
     Text(String),
     List(Vec<Node>),
     Map(Vec<(String, Node)>),
-}
-
-/// Why a file cannot be read, and the line; 0 for the whole file.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) struct ParseError {
-    pub(crate) line: usize,
-    pub(crate) message: String,
-}
-
-impl ParseError {
-    pub(crate) fn of_file(why: impl ToString) -> Self {
-        let message = why.to_string();
-        Self { line: 0, message }
-    }
 }
 
 static NOTHING: Node = Node::new(0, Value::Null);

@@ -1,7 +1,10 @@
 //! Tables of rates over time, as Grafana exports them: a column with the time, and one for each series, or a row for each
-//! series and time. They become what Prometheus answers.
+//! series and time.
 
-use super::tree::{Node, ParseError, Value};
+use super::series::Labels;
+use super::store::{NAME, Raw, Store};
+use crate::notation::Words;
+use crate::system::ParseError;
 use model::CsvColumns;
 use std::collections::BTreeMap;
 
@@ -14,7 +17,7 @@ const GAPS: [&str; 8] = ["", "-", "null", "nan", "n/a", "na", "undefined", "no d
 type Series<'a> = (Vec<f64>, Vec<(u64, &'a str)>);
 
 /// Whether a file is such a table, whatever its name: its first line has several cells, and one of them names the times.
-pub(crate) fn begins_with_header(text: &str) -> bool {
+pub(crate) fn is_table(text: &str) -> bool {
     let first = text.lines().next().unwrap_or_default();
     let cells = first
         .split([',', ';', '\t'])
@@ -25,8 +28,8 @@ pub(crate) fn begins_with_header(text: &str) -> bool {
         && cells.take(2).any(is_time)
 }
 
-/// The series in a table.
-pub(crate) fn parse(text: &str) -> Result<Node, ParseError> {
+/// Adds the series in a table.
+pub(super) fn add(file: &str, text: &str, store: &mut Store) -> Result<(), ParseError> {
     let whole = |message| ParseError { line: 0, message };
     let rows = model::csv_rows(text).map_err(whole)?;
     let column = |cells: &[String], names: &[&str]| {
@@ -75,30 +78,48 @@ pub(crate) fn parse(text: &str) -> Result<Node, ParseError> {
             values.push((*line, cell(cells, column)));
         }
     }
-    let (mut found, mut warnings, mut before) = (Vec::new(), Vec::new(), "");
-    let mut warn =
-        |line: u64, text: String| warnings.push(Node::new(line as usize, Value::Text(text)));
-    for ((name, _), mut series) in series {
+    let (mut found, mut before) = (Vec::new(), "");
+    for ((name, column), mut series) in series {
         if std::mem::replace(&mut before, name) == name {
-            warn(
-                1,
+            store.note(
+                file,
                 format!("several columns are called `{name}`: they are added up"),
             );
         }
         if let Some(line) = without_clock_change(&mut series)? {
-            warn(
-                line,
-                "an hour repeats here, as when clocks are set back: it is read as the next hour"
-                    .into(),
-            );
+            let text =
+                "an hour repeats here, as when clocks are set back: it is read as the next hour";
+            store.note(&format!("{file}:{line}"), text);
         }
-        found.extend(answer(name, &series, columns)?);
+        if let Some(mut raw) = raw(name, &series, columns)? {
+            raw.labels.insert("column".to_owned(), column.to_string());
+            found.push(raw);
+        }
     }
-    let kind = Node::new(1, Value::Text("matrix".into()));
-    let found = Node::new(1, Value::List(found));
-    let data = map(1, [("resultType", kind), ("result", found)]);
-    let warnings = Node::new(1, Value::List(warnings));
-    Ok(map(1, [("data", data), ("warnings", warnings)]))
+    // A table of anything else has columns that look like names of services, too.
+    let is_of = |raw: &&Raw, metric: &str| raw.labels[NAME].starts_with(metric);
+    let unnamed = found
+        .iter()
+        .filter(|raw| is_of(raw, "requests"))
+        .filter_map(|raw| raw.labels.get("service"));
+    if let Some(name) = unnamed.into_iter().find(|name| is_no_service(name)) {
+        return Err(whole(format!(
+            "this is no table of request rates: its column `{name}` names no service. Keep only the time, and a column \
+             with the requests per second of each service"
+        )));
+    }
+    let file = file.into();
+    found.into_iter().for_each(|raw| store.add(&file, "", raw));
+    Ok(())
+}
+
+/// Whether the name of a column is a number or a figure, as in the results of a test or in a log.
+fn is_no_service(name: &str) -> bool {
+    const FIGURES: Words = Words(
+        "elapsed bytes count min max mean median average avg stddev size id status code responsecode threads vus \
+         temperature price amount",
+    );
+    !name.contains(char::is_alphabetic) || FIGURES.has(&name.to_ascii_lowercase())
 }
 
 /// Moves the times after the end of daylight saving time by an hour, and returns the line at which that is. Refuses other
@@ -136,21 +157,16 @@ fn without_clock_change((times, cells): &mut Series<'_>) -> Result<Option<u64>, 
     Ok(change.map(|first| cells[first].0))
 }
 
-fn map<const N: usize>(line: usize, entries: [(&str, Node); N]) -> Node {
-    let entries = entries.map(|(key, value)| (key.to_owned(), value));
-    Node::new(line, Value::Map(entries.into()))
-}
-
 fn cell(row: &[String], column: usize) -> &str {
     row.get(column).map_or("", String::as_str)
 }
 
-/// A series as Prometheus writes it; `None` if it has no numbers.
-fn answer(
+/// A series with its labels; `None` if it has no numbers.
+fn raw(
     name: &str,
     (times, cells): &Series<'_>,
     columns: CsvColumns,
-) -> Result<Option<Node>, ParseError> {
+) -> Result<Option<Raw>, ParseError> {
     let numbers = columns.numbers(cells).map_err(|why| ParseError {
         line: 0,
         message: format!("`{name}`: {why}"),
@@ -158,13 +174,11 @@ fn answer(
     let Some((_, unit)) = numbers.iter().flatten().next() else {
         return Ok(None);
     };
-    let mut values = Vec::new();
+    let mut points = Vec::new();
     for ((&at, &(line, cell)), number) in times.iter().zip(cells).zip(&numbers) {
         let line = line as usize;
         if let Some((number, unit)) = number {
-            let pair = [at, rate(*number, unit, name)]
-                .map(|number| Node::new(line, Value::Text(number.to_string())));
-            values.push(Node::new(line, Value::List(pair.into())));
+            points.push((at, rate(*number, unit, name)));
         } else if !GAPS.iter().any(|gap| gap.eq_ignore_ascii_case(cell)) {
             let message = format!(
                 "the value of `{name}` is not a number: correct it, or leave the cell empty"
@@ -172,16 +186,14 @@ fn answer(
             return Err(ParseError { line, message });
         }
     }
-    let line = values[0].line;
+
     let numbers: Vec<f64> = numbers
         .iter()
         .flatten()
         .map(|(number, _)| *number)
         .collect();
-    let metric = metric(name, unit, &numbers);
-    let labels = Node::new(line, Value::Map(labels(name, metric, line)));
-    let values = Node::new(line, Value::List(values));
-    Ok(Some(map(line, [("metric", labels), ("values", values)])))
+    let labels = labels(name, metric(name, unit, &numbers));
+    Ok(Some(Raw { labels, points }))
 }
 
 /// The name of a metric that says what a series with this name, unit and values measures.
@@ -217,20 +229,21 @@ fn metric(name: &str, unit: &str, values: &[f64]) -> &'static str {
 }
 
 /// The labels of a series with this name: `{service="web"}`, or a name alone.
-fn labels(name: &str, metric: &str, line: usize) -> Vec<(String, Node)> {
+fn labels(name: &str, metric: &str) -> Labels {
     const ALL: [&str; 5] = ["value", "total", "requests", "rps", "all"];
-    let text = |text: &str| Node::new(line, Value::Text(text.to_owned()));
-    let mut labels = vec![("__name__".to_owned(), text(metric))];
+    let mut labels = Labels::from([(NAME.to_owned(), metric.to_owned())]);
     let inside = name.split(['{', '}']).nth(1);
     for part in inside.unwrap_or_default().split(',') {
         if let Some((key, value)) = part.split_once('=') {
-            labels.push((key.trim().to_owned(), text(value.trim().trim_matches('"'))));
+            labels
+                .entry(key.trim().to_owned())
+                .or_insert(value.trim().trim_matches('"').to_owned());
         }
     }
     let first = name.split_whitespace().next().unwrap_or_default();
     let is_query = first.contains('(') || first.ends_with("_total") || first.ends_with("_count");
     if inside.is_none() && !is_query && !ALL.contains(&&*first.to_ascii_lowercase()) {
-        labels.push(("service".to_owned(), text(first)));
+        labels.insert("service".to_owned(), first.to_owned());
     }
     labels
 }

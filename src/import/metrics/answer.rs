@@ -1,0 +1,193 @@
+//! Answers of Prometheus' HTTP API v1, one or several in a file.
+
+use super::families::GUESSED;
+use super::series::Labels;
+use super::store::{NAME, Raw, Store};
+use serde::Deserialize;
+use serde::de::{self, Deserializer, IgnoredAny};
+use std::io::BufRead;
+use std::rc::Rc;
+
+#[derive(Deserialize, Default)]
+#[serde(default, rename_all = "camelCase")]
+pub(super) struct Answer {
+    data: Data,
+    error_type: Option<IgnoredAny>,
+    warnings: Vec<String>,
+    /// No keys of Prometheus: people add them.
+    query: String,
+    start: Option<IgnoredAny>,
+}
+
+#[derive(Deserialize, Default)]
+#[serde(default)]
+struct Data {
+    result: Vec<Values>,
+}
+
+#[derive(Deserialize, Default)]
+#[serde(default)]
+struct Values {
+    metric: Labels,
+    values: Vec<(Number, Number)>,
+    value: Option<(Number, Number)>,
+    histograms: Vec<(Number, Native)>,
+    histogram: Option<(Number, Native)>,
+}
+
+/// A native histogram. A bucket is a rule for its bounds, the bounds, and what is between them.
+#[derive(Deserialize)]
+struct Native {
+    count: Number,
+    sum: Number,
+    #[serde(default)]
+    buckets: Vec<(IgnoredAny, Number, Number, Number)>,
+}
+
+/// Times are numbers, and values are texts, which may be `NaN`.
+#[derive(Clone, Copy)]
+struct Number(f64);
+
+impl<'de> Deserialize<'de> for Number {
+    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+        struct Any;
+        impl de::Visitor<'_> for Any {
+            type Value = f64;
+
+            fn expecting(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                f.write_str("a number")
+            }
+            fn visit_f64<E>(self, number: f64) -> Result<f64, E> {
+                Ok(number)
+            }
+            fn visit_u64<E>(self, number: u64) -> Result<f64, E> {
+                Ok(number as f64)
+            }
+            fn visit_i64<E>(self, number: i64) -> Result<f64, E> {
+                Ok(number as f64)
+            }
+            fn visit_str<E>(self, text: &str) -> Result<f64, E> {
+                Ok(text.parse().unwrap_or(f64::NAN))
+            }
+            fn visit_unit<E>(self) -> Result<f64, E> {
+                Ok(f64::NAN)
+            }
+        }
+        from.deserialize_any(Any).map(Self)
+    }
+}
+
+/// Whether a file that begins like this has answers in JSON.
+pub(crate) fn is_answer(head: &[u8]) -> bool {
+    let head = String::from_utf8_lossy(&head[..head.len().min(4096)]);
+    head.trim_start().starts_with('{')
+        && (head.contains("\"resultType\"") || head.contains("\"errorType\""))
+}
+
+pub(super) fn parse(content: &mut dyn BufRead) -> serde_json::Result<Vec<Answer>> {
+    // The reader of JSON takes one byte at a time, which is quick only from this type.
+    let content = std::io::BufReader::with_capacity(64 << 10, content);
+    serde_json::Deserializer::from_reader(content)
+        .into_iter()
+        .collect()
+}
+
+pub(super) fn add(file: &str, answers: Vec<Answer>, store: &mut Store) {
+    if answers.iter().any(|answer| answer.error_type.is_some()) {
+        store.note(
+            file,
+            "is an error of Prometheus, and has no values: correct the query as it says",
+        );
+    } else if answers.iter().all(|answer| answer.data.result.is_empty()) {
+        store.note(
+            file,
+            "has no series: check the name of the metric and the range of time",
+        );
+    }
+    let name = Rc::from(file);
+    for answer in answers {
+        if answer.start.is_some() {
+            store.note(
+                file,
+                "`start` and `end` are not Prometheus keys: the timestamps of the values are used",
+            );
+        }
+        for warning in answer.warnings {
+            store.note(file, warning);
+        }
+        for mut values in answer.data.result {
+            values.histograms.extend(values.histogram.take());
+            for raw in as_classic(&values, &answer.query) {
+                store.add(&name, &answer.query, raw);
+            }
+            if values.histograms.is_empty() {
+                let points = values.values.into_iter().chain(values.value);
+                let points = points.map(|(at, value)| (at.0, value.0)).collect();
+                store.add(
+                    &name,
+                    &answer.query,
+                    Raw {
+                        labels: values.metric,
+                        points,
+                    },
+                );
+            }
+        }
+    }
+}
+
+/// The series that a classic histogram with the same buckets has.
+fn as_classic(
+    Values {
+        metric, histograms, ..
+    }: &Values,
+    query: &str,
+) -> Vec<Raw> {
+    if histograms.is_empty() {
+        return Vec::new();
+    }
+    let mut words = query.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
+    let in_query = words.find(|word| super::store::KNOWN.contains_key(&format!("{word}_count")));
+    // Without a name, it is a rate unless it grows. Its unit is then taken to be the usual one.
+    let grows =
+        histograms.len() > 3 && histograms.is_sorted_by(|(_, a), (_, b)| a.count.0 < b.count.0);
+    let is_rate = query.contains("rate(") || query.is_empty() && !grows;
+    let unnamed =
+        in_query.unwrap_or(GUESSED.histogram).to_owned() + if is_rate { ":rate" } else { "" };
+    let name = metric.get(NAME).unwrap_or(&unnamed);
+    // `name:rate`, and the name in the middle of a rule such as `job:name:rate5m`.
+    let (stem, rule) = name.split_at(name.rfind(':').unwrap_or(name.len()));
+    let series = |part: &str, bound: Option<f64>, value: &dyn Fn(&Native) -> f64| {
+        let mut labels = metric.clone();
+        labels.insert(
+            NAME.to_owned(),
+            format!("{}{part}{rule}", stem.trim_end_matches(part)),
+        );
+        labels.extend(bound.map(|bound| ("le".to_owned(), bound.to_string())));
+        let points = histograms
+            .iter()
+            .map(|(at, native)| (at.0, value(native)))
+            .collect();
+        Raw { labels, points }
+    };
+    let buckets = histograms.iter().flat_map(|(_, native)| &native.buckets);
+    let mut bounds = Vec::from_iter(buckets.flat_map(|(_, low, high, _)| [low.0, high.0]));
+    bounds.sort_by(f64::total_cmp);
+    bounds.dedup();
+    let up_to = |bound: f64| {
+        series("_bucket", Some(bound), &|native| {
+            let below = native
+                .buckets
+                .iter()
+                .filter(|(_, _, high, _)| high.0 <= bound);
+            below.map(|(.., count)| count.0).sum()
+        })
+    };
+    let mut all = Vec::from_iter(bounds.into_iter().filter(|bound| *bound > 0.0).map(up_to));
+    // A histogram that is named as buckets stands beside its count and its sum.
+    if !stem.ends_with("_bucket") {
+        all.push(series("_count", None, &|native| native.count.0));
+        all.push(series("_sum", None, &|native| native.sum.0));
+    }
+    all
+}

@@ -1,0 +1,394 @@
+//! The steps of each operation. Its own time is its duration without its calls. Of that, its CPU time is work, and the
+//! rest is waiting: for a core, which the simulation adds by itself, and for what no metric shows.
+
+use super::calls::{Call, Calls};
+use super::cpu::{self, Cpu};
+use super::moments::Moments;
+use super::operations::{Operation, Operations};
+use super::order::{self, Timed};
+use super::regression::divide;
+use super::series::seconds;
+use super::silent;
+use super::timeline::{Timeline, merged};
+use super::traffic::Traffic;
+use crate::notation::Distribution;
+use crate::system::machines::Kind;
+use crate::system::{CpuShare, Endpoint, Origin, Queue, Sourced, Step, System};
+use std::collections::BTreeMap;
+
+/// The nanoseconds of CPU time that a request may need outside of its duration, if that is shorter. More is idle work.
+const OUTSIDE: f64 = 5e6;
+
+/// What the estimation is made of.
+pub(super) struct Evidence<'a> {
+    pub(super) traffic: &'a Traffic<'a>,
+    pub(super) timeline: &'a Timeline,
+    pub(super) operations: &'a Operations<'a>,
+    pub(super) calls: &'a Calls,
+    pub(super) cpu: &'a Cpu<'a>,
+    /// The requests for each one that the metrics have counted.
+    pub(super) sampling: f64,
+}
+
+/// What one request of an operation does. Times are nanoseconds.
+#[derive(Default)]
+struct Handler {
+    calls: Vec<Step>,
+    /// Its duration without the calls.
+    own: Moments,
+    /// Its CPU time, if metrics have it.
+    work: Option<f64>,
+    /// The time for that work, with the wait for a core.
+    stretched: f64,
+}
+
+impl Handler {
+    /// The time that the model needs for it beyond its measured duration.
+    fn outside(&self) -> f64 {
+        (self.stretched - self.own.mean).max(0.0)
+    }
+}
+
+impl Evidence<'_> {
+    /// Gives the services their endpoints. Returns for each operation the nanoseconds that the model adds to its duration.
+    pub(super) fn add_endpoints(&self, system: &mut System) -> Vec<f64> {
+        let all = &self.operations.all;
+        let gaps = self.gaps(system);
+        let mut handlers = Vec::from_iter((0..all.len()).map(|at| self.handler(at, &gaps)));
+        let crowding = cpu::crowding(self.cpu, &self.timeline.calm, system);
+        for (service, own) in &self.operations.by_service {
+            self.add_work(
+                service,
+                own,
+                crowding.get(service).copied().unwrap_or(0.0),
+                &mut handlers,
+                system,
+            );
+            system.service(service).endpoints.clear();
+        }
+        for (&(from, to), gap) in &gaps {
+            let own = self.operations.of(to).iter();
+            let (outside, count) = own.fold((0.0, 0.0), |sum, at| {
+                (
+                    sum.0 + handlers[*at].outside() * all[*at].count,
+                    sum.1 + all[*at].count,
+                )
+            });
+            let time = Distribution::Constant((gap - outside / count).max(0.0));
+            system.links.push((
+                from.to_owned(),
+                to.to_owned(),
+                Sourced::new(
+                    time,
+                    Origin::Recorded("what the caller waits longer".into()),
+                ),
+            ));
+        }
+        let from_outside: f64 = all
+            .iter()
+            .zip(&self.calls.outside)
+            .map(|(it, share)| it.count * share)
+            .sum();
+        let mut silent = silent::Callees::new(self, system);
+        for (at, operation) in all.iter().enumerate() {
+            let steps = self.steps(at, &handlers, &mut silent, system);
+            let (service, share) = (
+                system.service(&operation.service),
+                operation.count / from_outside.max(1.0),
+            );
+            service.load.requests += share;
+            service.load.serving += share * operation.times.mean / 1e9;
+            service.load.working +=
+                share * handlers[at].work.unwrap_or(handlers[at].own.mean) / 1e9;
+            service.load.has_spans |= operation.seen_by.is_none();
+            let Operation { name, route, .. } = operation;
+            service.endpoints.push(Endpoint {
+                name: name.clone(),
+                route: route.clone(),
+                steps,
+            });
+        }
+        silent.finish(self, from_outside, system);
+        self.add_notes(&handlers, system);
+        handlers.iter().map(Handler::outside).collect()
+    }
+
+    /// By caller and callee: the nanoseconds that the caller waits longer than the callee takes. On one host, that is the
+    /// work of both, which their CPU usage has.
+    fn gaps(&self, system: &System) -> BTreeMap<(&str, &str), f64> {
+        let periods = merged(&self.timeline.calm);
+        let host = |name: &str| {
+            let placement = &system
+                .find(name)
+                .filter(|_| self.cpu.contains_key(name))?
+                .placement;
+            system
+                .machines
+                .iter()
+                .position(|machine| machine.kind == Kind::Host && placement.is_on(&machine.name))
+        };
+        let mut gaps = BTreeMap::new();
+        for (pair @ (from, to), routes) in &self.traffic.sent {
+            let mean = |times: Vec<(f64, f64)>| {
+                times.iter().map(|(count, mean)| count * mean).sum::<f64>()
+                    / times.iter().map(|it| it.0).sum::<f64>()
+            };
+            let of_routes = |routes: &super::traffic::Routes<'_>| {
+                mean(
+                    routes
+                        .values()
+                        .filter_map(|tally| {
+                            Some((tally.count(&periods), tally.times(&periods)?.mean))
+                        })
+                        .collect(),
+                )
+            };
+            let all = &self.operations.all;
+            let calls = self
+                .operations
+                .of(from)
+                .iter()
+                .flat_map(|at| self.calls.of[*at].iter().map(move |call| (&all[*at], call)));
+            let calls = calls
+                .filter(|(_, call)| all[call.to].service == *to && all[call.to].seen_by.is_none());
+            let served = mean(
+                calls
+                    .map(|(caller, call)| (caller.count * call.each, all[call.to].times.mean))
+                    .collect(),
+            );
+            // A callee that tells its callers apart may take longer for some.
+            let received = self
+                .traffic
+                .received
+                .get(pair)
+                .map(of_routes)
+                .filter(|mean| mean.is_finite() && served.is_finite());
+            let gap = of_routes(routes) - received.unwrap_or(served);
+            if gap > 0.0 && host(from).is_none_or(|own| Some(own) != host(to)) {
+                gaps.insert((&**from, &**to), gap);
+            }
+        }
+        gaps
+    }
+
+    fn handler(&self, at: usize, gaps: &BTreeMap<(&str, &str), f64>) -> Handler {
+        let (all, calls) = (&self.operations.all, &self.calls.of[at]);
+        let (operation, calls) = (&all[at], || {
+            calls.iter().filter(|call| !all[call.to].is_job())
+        });
+        let timed = |call: &Call| {
+            let callee = &all[call.to];
+            let gap = gaps
+                .get(&(&*operation.service, &*callee.service))
+                .unwrap_or(&0.0);
+            let (service, endpoint) = (callee.service.clone(), callee.name.clone());
+            Timed {
+                step: Step::Call {
+                    service,
+                    endpoint,
+                    optional: self.is_handled(operation, call),
+                },
+                each: call.each,
+                time: Moments {
+                    mean: callee.times.mean + gap,
+                    variance: callee.times.variance(),
+                },
+            }
+        };
+        let whole = &operation.times;
+        let (calls, time) = order::arranged(&Vec::from_iter(calls().map(timed)), whole.mean);
+        let own = Moments {
+            mean: (whole.mean - time.mean).max(0.01 * whole.mean),
+            variance: (whole.variance() - time.variance).max(0.0),
+        };
+        Handler {
+            calls,
+            own,
+            ..Handler::default()
+        }
+    }
+
+    /// Whether an operation fails much less often than a call of it does.
+    fn is_handled(&self, operation: &Operation<'_>, call: &Call) -> bool {
+        let expected = call.each.min(1.0) * self.operations.all[call.to].failing;
+        expected * operation.count >= 5.0 && operation.failing < expected / 2.0
+    }
+
+    /// Divides the CPU time of a service among its operations. The busy windows give its amount, since idle work weighs
+    /// least in them. `crowding` is the chance of a wait for a core.
+    fn add_work(
+        &self,
+        service: &str,
+        own: &[usize],
+        crowding: f64,
+        handlers: &mut [Handler],
+        system: &mut System,
+    ) {
+        let (all, Timeline { calm, busy, .. }) = (&self.operations.all, self.timeline);
+        // The time of a callee without metrics is all work, of which its CPU usage is a share.
+        let Some(usage) = self
+            .cpu
+            .get(service)
+            .filter(|_| all[own[0]].seen_by.is_none())
+        else {
+            return;
+        };
+        let kinds = Vec::from_iter(own.iter().map(|at| &*all[*at].counts));
+        let guess = Vec::from_iter(own.iter().map(|at| handlers[*at].own.mean));
+        let shares = usage
+            .in_each(calm)
+            .map_or(guess.clone(), |used| divide(&used, &kinds, &guess).each);
+        let sum = |windows: &[_], each: &[f64]| {
+            own.iter()
+                .zip(each)
+                .map(|(at, each)| each * all[*at].tally.count(windows))
+                .sum::<f64>()
+        };
+        let windows = [busy, calm]
+            .map(|windows| merged(windows))
+            .into_iter()
+            .find(|windows| sum(windows, &shares) > 0.0);
+        let Some(windows) = windows else { return };
+        let used = 1e9 * usage.cores(&windows) * seconds(&windows) / self.sampling;
+        let possible = sum(
+            &windows,
+            &Vec::from_iter(guess.iter().map(|own| own + own.max(OUTSIDE))),
+        );
+        if used > possible {
+            system.note(service, "uses more CPU than its requests explain: the rest is taken for idle work, and left out");
+        }
+        for (at, share) in own.iter().zip(&shares) {
+            let work = share * used.min(possible) / sum(&windows, &shares);
+            let handler = &mut handlers[*at];
+            (handler.work, handler.stretched) = (Some(work), work / (1.0 - crowding));
+            // As in a queue with processor sharing and constant work.
+            let of_sharing = 0.75 * crowding * handler.stretched * handler.stretched;
+            handler.own.variance = (handler.own.variance - of_sharing).max(0.0);
+        }
+        let service = system.service(service);
+        let origin = service.cpu_used.take().map(|used| used.origin);
+        service.cpu = origin
+            .filter(|_| service.runtime.is_event_loop())
+            .map_or(CpuShare::All, CpuShare::InTurn);
+    }
+
+    fn steps(
+        &self,
+        at: usize,
+        handlers: &[Handler],
+        silent: &mut silent::Callees,
+        system: &mut System,
+    ) -> Vec<Step> {
+        let (all, handler, calls) = (&self.operations.all, &handlers[at], &self.calls.of[at]);
+        let (operation, own) = (&all[at], handler.own);
+        let linked = |call: &Call| {
+            system
+                .links
+                .iter()
+                .any(|(from, to, _)| *from == operation.service && *to == all[call.to].service)
+        };
+        let unlinked = calls.iter().filter(|call| {
+            !all[call.to].is_job() && handlers[call.to].outside() > 0.0 && !linked(call)
+        });
+        let of_callees: f64 = unlinked
+            .map(|call| call.each * handlers[call.to].outside())
+            .sum();
+        let waiting = handler.work.map_or(0.0, |_| {
+            (own.mean - handler.stretched - of_callees).max(0.0)
+        });
+        // Work and waiting vary alike, and together as much as the own time.
+        let size = if waiting > 0.0 {
+            libm::hypot(handler.stretched, waiting)
+        } else {
+            own.mean
+        };
+        let most = 1.5 * operation.times.variance().sqrt() / operation.times.mean;
+        let spread = (own.variance.sqrt() / size).min(most.max(0.5)).max(0.1);
+        let time = |mean: f64, what: &str| {
+            let distribution = if handler.calls.is_empty() && operation.times.has_spread {
+                Distribution::fit(&mut operation.times.reshaped(mean, spread))
+            } else {
+                Distribution::with_spread(mean, spread)
+            };
+            let guess = if operation.times.has_spread {
+                ""
+            } else {
+                "; the spread is assumed"
+            };
+            Sourced::new(
+                distribution,
+                Origin::Recorded(format!(
+                    "{what} of {:.0} requests{guess}",
+                    operation.count.max(1.0)
+                )),
+            )
+        };
+        let mut steps = vec![Step::Compute(match handler.work {
+            Some(work) => time(work, "CPU time"),
+            None => time(own.mean, "own time"),
+        })];
+        steps.extend(handler.calls.iter().cloned());
+        let wait = (waiting > 0.02 * operation.times.mean).then(|| time(waiting, "other own time"));
+        steps.extend(silent.steps(operation, wait, waiting, system));
+        for Call { to, each, .. } in calls.iter().filter(|call| all[call.to].is_job()) {
+            let (service, endpoint) = (&all[*to].service, &all[*to].name);
+            steps.extend(order::repeated(publish(service, endpoint, system), *each));
+        }
+        let fatal = calls
+            .iter()
+            .filter(|call| !all[call.to].is_job() && !self.is_handled(operation, call));
+        let of_calls: f64 = fatal
+            .map(|call| libm::pow(1.0 - all[call.to].failing, call.each))
+            .product();
+        let failing = 1.0 - (1.0 - operation.failing) / of_calls;
+        if failing * operation.count >= 0.5 && failing > 0.2 * operation.failing {
+            steps.push(Step::Fail(Sourced::new(
+                failing,
+                Origin::Measured(operation.count as usize),
+            )));
+        }
+        steps
+    }
+
+    fn add_notes(&self, handlers: &[Handler], system: &mut System) {
+        let services = |is_meant: &dyn Fn(usize) -> bool| {
+            let all = self
+                .operations
+                .by_service
+                .iter()
+                .filter(|(_, own)| own.iter().any(|at| is_meant(*at)));
+            Vec::from_iter(all.map(|(service, _)| &**service))
+        };
+        let is_parallel = |at: usize| matches!(*handlers[at].calls, [Step::Parallel(_)]);
+        let text = "metrics do not show the order of calls: they are assumed to follow each other";
+        system.note_list(&services(&|at| handlers[at].calls.len() > 1), text);
+        system.note_list(
+            &services(&is_parallel),
+            "its calls take longer than its requests: they are assumed to run side by side",
+        );
+        let text = "the mix of its routes changes too little to show which of them make its calls: slow ones are assumed to make more";
+        system.note_list(
+            &services(&|at| self.calls.of[at].iter().any(|call| !call.is_shown)),
+            text,
+        );
+        let text = "no metric has its CPU usage: its own time holds the waiting of the recording, and its capacity is a guess";
+        let all = &self.operations.all;
+        system.note_list(
+            &services(&|at| handlers[at].work.is_none() && all[at].seen_by.is_none()),
+            text,
+        );
+    }
+}
+
+/// The step that sends a job to this endpoint, whose queue is added if it is new.
+pub(super) fn publish(service: &str, endpoint: &str, system: &mut System) -> Step {
+    let name = format!("{service}-{endpoint}");
+    if system.queues.iter().all(|queue| queue.name != name) {
+        let consumers = vec![(service.to_owned(), endpoint.to_owned())];
+        system.queues.push(Queue {
+            name: name.clone(),
+            consumers,
+        });
+    }
+    Step::Publish(name)
+}

@@ -1,0 +1,190 @@
+//! Durations from their mean and their buckets. The mean is exact. Buckets are often coarse, so they give only the shape.
+
+/// The number of durations that stand for all.
+const SAMPLES: usize = 400;
+/// The spread of the logarithms where buckets do not show it.
+const USUAL_SIGMA: f64 = 0.5;
+/// A bucket is taken apart into so many.
+const PARTS: u32 = 16;
+
+/// The requests that took more than `low` nanoseconds, and at most `high`.
+#[derive(Clone, Copy)]
+pub(super) struct Bucket {
+    pub(super) low: f64,
+    pub(super) high: f64,
+    pub(super) count: f64,
+}
+
+/// Durations in nanoseconds.
+#[derive(Clone)]
+pub(super) struct Times {
+    pub(super) mean: f64,
+    /// Sorted, at even quantiles, with that mean.
+    pub(super) samples: Vec<f64>,
+    /// Whether buckets show the spread.
+    pub(super) has_spread: bool,
+}
+
+impl Times {
+    /// Within each bucket, durations lie as in the lognormal distribution with their mean that explains the buckets best.
+    pub(super) fn new(mean: Option<f64>, mut buckets: Vec<Bucket>) -> Option<Self> {
+        buckets.retain(|bucket| bucket.count > 1e-9 && bucket.high > bucket.low);
+        let count: f64 = buckets.iter().map(|bucket| bucket.count).sum();
+        let middle = |it: &Bucket| {
+            it.count / count
+                * if it.high.is_finite() {
+                    f64::midpoint(it.low, it.high)
+                } else {
+                    1.5 * it.low
+                }
+        };
+        let of_buckets = (count > 0.0).then(|| buckets.iter().map(middle).sum());
+        let mean = mean.or(of_buckets)?.clamp(1e3, 1e13);
+        let has_spread = buckets
+            .iter()
+            .any(|it| it.count < 0.95 * count || it.high < 3.0 * it.low)
+            && count >= 8.0;
+        if !has_spread {
+            buckets = vec![Bucket {
+                low: 0.0,
+                high: f64::INFINITY,
+                count: 1.0,
+            }];
+        }
+        let sigma = sigma(mean, &buckets);
+        let mu = libm::log(mean) - sigma * sigma / 2.0;
+        let mut points = Vec::from_iter(buckets.iter().flat_map(|bucket| parts(bucket, mu, sigma)));
+        points.sort_by(|(a, _), (b, _)| a.total_cmp(b));
+        let all: f64 = points.iter().map(|(_, weight)| weight).sum();
+        let (mut samples, mut seen) = (Vec::new(), 0.0);
+        for (time, weight) in points {
+            seen += weight / all * SAMPLES as f64;
+            samples.resize(seen.round() as usize, time);
+        }
+        let factor = mean / self::mean(&samples);
+        samples.iter_mut().for_each(|time| *time *= factor);
+        Some(Self {
+            mean,
+            samples,
+            has_spread,
+        })
+    }
+
+    pub(super) fn variance(&self) -> f64 {
+        variance(&self.samples)
+    }
+
+    /// Durations of the same shape, with another mean and ratio of the standard deviation to it.
+    pub(super) fn reshaped(&self, mean: f64, spread: f64) -> Vec<u64> {
+        let of = |spread: f64| libm::log1p(spread * spread).sqrt();
+        let power = (of(spread) / of(self.variance().sqrt() / self.mean).max(1e-3)).min(3.0);
+        let times = Vec::from_iter(
+            self.samples
+                .iter()
+                .map(|time| libm::pow(time / self.mean, power)),
+        );
+        let factor = mean / self::mean(&times);
+        times.iter().map(|time| (time * factor) as u64).collect()
+    }
+}
+
+fn mean(values: &[f64]) -> f64 {
+    values.iter().sum::<f64>() / values.len() as f64
+}
+
+fn variance(values: &[f64]) -> f64 {
+    let mean = mean(values);
+    values
+        .iter()
+        .map(|value| (value - mean) * (value - mean))
+        .sum::<f64>()
+        / values.len() as f64
+}
+
+/// The share of a standard normal distribution below `z`.
+pub(super) fn below(z: f64) -> f64 {
+    0.5 * libm::erfc(-z / std::f64::consts::SQRT_2)
+}
+
+/// The most likely spread of the logarithms. Where the buckets leave it open, it is the usual one.
+fn sigma(mean: f64, buckets: &[Bucket]) -> f64 {
+    let likelihood = |sigma: f64| {
+        let share = |time: f64| below(libm::log(time / mean) / sigma + sigma / 2.0);
+        // A few outliers must not decide.
+        let of = |it: &Bucket| it.count * libm::log(share(it.high) - share(it.low) + 1e-4);
+        let unusual = libm::log(sigma / USUAL_SIGMA);
+        buckets.iter().map(of).sum::<f64>() - unusual * unusual
+    };
+    let all = (-24..=16).map(|step| USUAL_SIGMA * libm::pow(1.1, step.into()));
+    let rated = all.map(|sigma| (likelihood(sigma), sigma));
+    rated
+        .max_by(|a, b| a.0.total_cmp(&b.0))
+        .map_or(USUAL_SIGMA, |(_, sigma)| sigma)
+}
+
+/// Durations in a bucket, each with its part of the count.
+fn parts(bucket: &Bucket, mu: f64, sigma: f64) -> Vec<(f64, f64)> {
+    let [low, high] = [bucket.low, bucket.high].map(libm::log);
+    let is_open = low.is_infinite() && high.is_infinite();
+    let low = if low.is_finite() {
+        low
+    } else {
+        (mu - 3.5 * sigma).min(high - 0.5)
+    };
+    let high = if high.is_finite() {
+        high
+    } else {
+        (mu + 3.5 * sigma).max(low + 0.5)
+    };
+    let count = if is_open { 4 * PARTS } else { PARTS };
+    let logs =
+        (0..count).map(|part| low + (high - low) * (f64::from(part) + 0.5) / f64::from(count));
+    // Far from the body, as among outliers, the distribution says nothing.
+    let density = |log: f64| libm::exp(-0.5 * (log - mu) * (log - mu) / (sigma * sigma)) + 1e-4;
+    let all: f64 = logs.clone().map(density).sum();
+    logs.map(|log| (libm::exp(log), bucket.count * density(log) / all))
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The times that buckets with these bounds in milliseconds give of a lognormal distribution.
+    fn of(median: f64, sigma: f64, bounds: &[f64]) -> Times {
+        let bounds = [&[0.0], bounds, &[f64::INFINITY]].concat();
+        let share = |ms: f64| below(libm::log(ms / median) / sigma);
+        let bucket = |pair: &[f64]| Bucket {
+            low: pair[0] * 1e6,
+            high: pair[1] * 1e6,
+            count: (10_000.0 * (share(pair[1]) - share(pair[0]))).round(),
+        };
+        let mean = 1e6 * median * libm::exp(sigma * sigma / 2.0);
+        Times::new(Some(mean), bounds.windows(2).map(bucket).collect()).unwrap()
+    }
+
+    #[test]
+    fn coarse_buckets_and_the_mean_give_the_quantiles() {
+        for (median, sigma) in [(3.0, 0.8), (30.0, 0.3), (12.0, 1.2)] {
+            let times = of(
+                median,
+                sigma,
+                &[5.0, 10.0, 25.0, 50.0, 75.0, 100.0, 250.0, 500.0],
+            );
+            let p95 = median * libm::exp(1.645 * sigma);
+            let errors = [times.samples[200] / median, times.samples[380] / p95]
+                .map(|it| (it / 1e6 - 1.0).abs());
+            assert!(
+                times.has_spread && errors.iter().all(|error| *error < 0.08),
+                "{median}: {errors:?}"
+            );
+        }
+    }
+
+    #[test]
+    fn one_wide_bucket_shows_no_spread_and_keeps_the_mean() {
+        // Interpolation would give 50 ms.
+        let times = of(2.0, 0.5, &[100.0, 200.0]);
+        assert!(!times.has_spread && (times.samples[200] / 2e6 - 1.0).abs() < 0.05);
+    }
+}

@@ -1,0 +1,240 @@
+//! Reads metrics, as Prometheus has them: answers of its API, `/metrics` pages, and tables of Grafana.
+//!
+//! One table, `families`, says what each metric measures. Without traces, metrics give the services their endpoints, by
+//! one estimation for all families. Beside traces they give what those do not show: rates, CPU usage and the platform.
+
+mod answer;
+mod calls;
+mod cpu;
+mod families;
+mod guess;
+mod handlers;
+mod histogram;
+mod moments;
+mod naming;
+mod operations;
+mod order;
+mod page;
+mod platform;
+mod profile;
+mod query;
+mod regression;
+mod series;
+mod silent;
+mod store;
+mod table;
+mod tally;
+mod timeline;
+mod traffic;
+mod workloads;
+
+pub(crate) use answer::is_answer;
+pub use query::MetricQuery;
+
+use crate::system::{Origin, ParseError, Service, Step, System};
+use calls::Calls;
+use families::Side;
+use handlers::Evidence;
+use naming::{Hosts, Naming};
+use operations::Operations;
+use series::{Series, seconds};
+use std::io::BufRead;
+use store::{Recording, Store};
+use timeline::Timeline;
+use traffic::Traffic;
+
+/// The name of the format of answers.
+const ANSWERS: &str = "Prometheus";
+
+/// The metrics of the files that were read so far.
+#[derive(Default)]
+pub(crate) struct MetricFiles {
+    store: Store,
+    pages: Vec<page::Page>,
+}
+
+/// The metrics of all files.
+pub(crate) struct Metrics {
+    recording: Recording,
+    /// Whether the time between pages is a guess.
+    is_time_guessed: bool,
+    /// Whether they give services their endpoints.
+    has_outline: bool,
+}
+
+impl MetricFiles {
+    /// Adds answers in JSON, and returns the name of their format.
+    pub(crate) fn add_answers(
+        &mut self,
+        name: &str,
+        content: &mut dyn BufRead,
+    ) -> Result<&'static str, ParseError> {
+        let answers = answer::parse(content).map_err(|error| ParseError {
+            line: error.line(),
+            message: if error.is_eof() {
+                "the file ends in the middle of the JSON: the download may have been cut off; ask again".into()
+            } else {
+                "this is no answer of Prometheus with series: save that of `query_range` as it is".into()
+            },
+        })?;
+        answer::add(name, answers, &mut self.store);
+        Ok(ANSWERS)
+    }
+
+    /// Adds a page or a table, and returns the name of its format; `None` if the text is neither.
+    pub(crate) fn add_text(
+        &mut self,
+        name: &str,
+        text: &str,
+    ) -> Result<Option<&'static str>, ParseError> {
+        if page::is_page(text) {
+            let message = "this line of a page of metrics is not `name{label=\"value\"} number`: save the page again".into();
+            self.pages
+                .push(page::Page::parse(name, text).map_err(|line| ParseError { line, message })?);
+            Ok(Some("a page of metrics"))
+        } else if name.to_ascii_lowercase().ends_with(".csv") || table::is_table(text) {
+            table::add(name, text, &mut self.store)?;
+            Ok(Some("rates over time"))
+        } else {
+            Ok(None)
+        }
+    }
+
+    /// Keeps the series of these namespaces, or of all. Adds the services that were timed, unless traces have given some.
+    pub(crate) fn add(mut self, namespaces: &[String], system: &mut System) -> Metrics {
+        let is_time_guessed = page::add(self.pages, &mut self.store);
+        let is_chosen = |series: &Series| {
+            let own = [Side::Server, Side::Client].map(|side| naming::namespace(series, side));
+            namespaces.is_empty()
+                || own
+                    .iter()
+                    .any(|own| own.is_none_or(|own| namespaces.iter().any(|it| it == own)))
+        };
+        let recording = self.store.finish(&is_chosen, system);
+        let has_traces = !system.services.is_empty();
+        if !has_traces {
+            traffic::outline(&recording, system);
+        }
+        Metrics {
+            recording,
+            is_time_guessed,
+            has_outline: !has_traces && !system.services.is_empty(),
+        }
+    }
+}
+
+impl Metrics {
+    /// Adds all else, once the configuration is read. `rate` is that of all workloads, if the user has said it.
+    pub(crate) fn measure(self, hosts: Hosts<'_>, rate: Option<f64>, system: &mut System) {
+        if self.recording.is_empty() {
+            return;
+        }
+        let mut naming = Naming::new(hosts);
+        let known = system.services.len();
+        let mut traffic = Traffic::new(&self.recording, &mut naming, system);
+        if !self.has_outline {
+            // Callees that only metrics name have no place among traced steps.
+            system.services.truncate(known);
+        }
+        let own = traffic.served.iter().filter(|(_, routes)| {
+            routes.values().all(|it| {
+                !it.family.is_of_spans
+                    && it
+                        .family
+                        .only
+                        .iter()
+                        .all(|(_, values)| !values.has("source") && !values.has("waypoint"))
+            })
+        });
+        let servers = own.filter_map(|(service, routes)| {
+            Some((
+                service.clone().filter(|_| known > 0)?,
+                traffic::counters(routes),
+            ))
+        });
+        platform::add(&self.recording, &servers.collect(), &naming, system);
+        let cpu = cpu::add(&self.recording, &naming, system);
+        if !self.has_outline {
+            return workloads::add_rates(&traffic, system);
+        }
+        traffic.served.retain(|service, routes| {
+            let is_timed = service.is_some() && routes.values().any(|tally| tally.has_times());
+            if !is_timed {
+                system.note(
+                    service.as_deref().unwrap_or("rates"),
+                    "has a rate without durations: it is left out",
+                );
+            }
+            is_timed
+        });
+        let timeline = Timeline::new(&Vec::from_iter(
+            traffic.served.values().flat_map(|routes| routes.values()),
+        ));
+        let operations = Operations::new(&traffic, &timeline.calm, system);
+        let calls = Calls::new(&operations, &traffic, &timeline.calm, system);
+        let is_outlined = |service: &&mut Service| {
+            service
+                .endpoints
+                .iter()
+                .any(|it| it.steps == [Step::Traced(0)])
+        };
+        system
+            .services
+            .iter_mut()
+            .filter(is_outlined)
+            .for_each(|service| service.endpoints.clear());
+        let (traffic, timeline, operations, calls, cpu) =
+            (&traffic, &timeline, &operations, &calls, &cpu);
+        let mut evidence = Evidence {
+            traffic,
+            timeline,
+            operations,
+            calls,
+            cpu,
+            sampling: 1.0,
+        };
+        let factor = rate
+            .map(|rate| rate / evidence.rate())
+            .filter(|factor| factor.is_finite());
+        if operations
+            .all
+            .iter()
+            .any(|operation| operation.tally.family.is_of_spans)
+        {
+            evidence.sampling = factor.unwrap_or(1.0);
+            if factor.is_none() {
+                system.note("rates", "metrics of spans count only those that were sampled: if not all are, give `--rate`");
+            }
+        }
+        let outside = evidence.add_endpoints(system);
+        system.is_timed = !operations.all.is_empty();
+        let origin = match factor {
+            Some(_) => Some(Origin::Declared(
+                "--rate, by its share of the metrics".into(),
+            )),
+            None => self
+                .is_time_guessed
+                .then(|| Origin::assumed("the time between the pages is a guess: see --rate")),
+        };
+        evidence.add_workloads(factor.unwrap_or(1.0), origin, system);
+        if !self.is_time_guessed {
+            evidence.add_levels(evidence.sampling, &outside, system);
+        }
+        let crowded = seconds(&timeline.all) - seconds(&timeline.calm);
+        if crowded > 0.05 * seconds(&timeline.all) {
+            system.note("times", format!("{crowded:.0} s of the recording were slow or idle: durations and errors are taken from the rest"));
+        }
+        let own = system
+            .services
+            .iter()
+            .filter(|service| !service.is_third_party);
+        if system.machines.is_empty()
+            && own
+                .map(Service::instance_count)
+                .fold(0, u32::saturating_add)
+                > 1
+        {
+            system.place_anywhere();
+        }
+    }
+}

@@ -1,0 +1,74 @@
+//! The order of the calls of an operation, which metrics do not show: one after the other, if there is time for that.
+
+use super::moments::Moments;
+use crate::system::Step;
+
+/// The most calls that are written side by side.
+const MAX_BRANCHES: f64 = 32.0;
+
+/// A call, how often a request makes it, and how long it takes.
+pub(super) struct Timed {
+    pub(super) step: Step,
+    pub(super) each: f64,
+    pub(super) time: Moments,
+}
+
+/// The calls of a request that takes `whole` nanoseconds, with the time that they take together.
+pub(super) fn arranged(calls: &[Timed], whole: f64) -> (Vec<Step>, Moments) {
+    let in_a_row =
+        |call: &Timed, each: f64| (repeated(call.step.clone(), each), call.time.repeated(each));
+    let branches = Vec::from_iter(calls.iter().map(|call| in_a_row(call, call.each)));
+    let time = branches
+        .iter()
+        .fold(Moments::default(), |time, (_, next)| time.then(*next));
+    // Means of different services are not exactly of the same requests.
+    let fits = |time: Moments| time.mean <= 1.05 * whole;
+    if fits(time) || calls.iter().map(|call| call.each).sum::<f64>() < 1.5 {
+        return (
+            branches.into_iter().flat_map(|(steps, _)| steps).collect(),
+            time,
+        );
+    }
+    let side_by_side = |branches: Vec<(Vec<Step>, Moments)>| {
+        let time = branches
+            .iter()
+            .map(|(_, time)| *time)
+            .reduce(Moments::beside)
+            .unwrap_or_default();
+        (
+            vec![Step::Parallel(
+                branches.into_iter().map(|(steps, _)| steps).collect(),
+            )],
+            time,
+        )
+    };
+    let by_callee = side_by_side(branches);
+    if fits(by_callee.1) {
+        return by_callee;
+    }
+    let apart = |call: &Timed| {
+        let count = call.each.round().clamp(1.0, MAX_BRANCHES);
+        vec![in_a_row(call, call.each / count); count as usize]
+    };
+    side_by_side(calls.iter().flat_map(apart).collect())
+}
+
+/// A step so many times. A fraction is the chance of one more.
+pub(super) fn repeated(step: Step, times: f64) -> Vec<Step> {
+    let is_whole = (times / times.round() - 1.0).abs() < 0.03;
+    let times = if is_whole { times.round() } else { times }.min(10_000.0);
+    let mut steps = match times as u32 {
+        0 => Vec::new(),
+        1 => vec![step.clone()],
+        times => vec![Step::Repeat(times, vec![step.clone()])],
+    };
+    if times.fract() > 0.0 {
+        let whole = if times < 0.1 { 10_000 } else { 100 };
+        let weight = ((times.fract() * f64::from(whole)).round() as u32).clamp(1, whole - 1);
+        steps.push(Step::Choose(vec![
+            (weight, vec![step]),
+            (whole - weight, Vec::new()),
+        ]));
+    }
+    steps
+}

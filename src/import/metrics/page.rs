@@ -1,0 +1,202 @@
+//! Pages in Prometheus' text format, as `/metrics` serves them. A page has totals, so it takes two to show what happened.
+
+use super::series::Labels;
+use super::store::{NAME, Raw, Store};
+use crate::notation::Words;
+use model::CsvColumns;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+/// The seconds that are taken to lie between two pages that do not say when they were taken.
+const APART: f64 = 60.0;
+
+pub(super) struct Page {
+    file: Rc<str>,
+    /// Labels with the name, the value, and the time in seconds if the line has one.
+    samples: Vec<(Labels, f64, Option<f64>)>,
+    /// When it was taken, in seconds.
+    time: Option<f64>,
+}
+
+/// Whether a text is such a page.
+pub(crate) fn is_page(text: &str) -> bool {
+    let mut lines = body(text).map(|(_, line)| line);
+    let is_sample =
+        |line: &str| sample(line).is_some_and(|(labels, ..)| labels[NAME].contains('_'));
+    let first = Vec::from_iter(lines.by_ref().take(3));
+    !first.is_empty()
+        && first.iter().all(|line| is_sample(line))
+        && (first.iter().any(|line| line.contains("=\"")) || text.contains("# TYPE "))
+}
+
+/// The lines with samples, and their numbers. `curl -i` writes the headers of the answer before them.
+fn body(text: &str) -> impl Iterator<Item = (usize, &str)> {
+    let has_headers = text.starts_with("HTTP/");
+    let lines = (1..).zip(text.lines().map(str::trim));
+    let lines = lines.skip_while(move |(_, line)| has_headers && !line.is_empty());
+    lines.filter(|(_, line)| !line.is_empty() && !line.starts_with('#'))
+}
+
+/// A line such as `requests_total{code="200"} 12 1700000000000`.
+fn sample(line: &str) -> Option<(Labels, f64, Option<f64>)> {
+    let is_in_name = |c: char| c.is_ascii_alphanumeric() || c == '_' || c == ':';
+    let (name, mut rest) = line.split_at(line.find(|c| !is_in_name(c))?);
+    let mut labels = Labels::from([(NAME.to_owned(), name.to_owned())]);
+    if let Some(inside) = rest.trim_start().strip_prefix('{') {
+        rest = inside;
+        while !rest.trim_start_matches([',', ' ']).starts_with('}') {
+            let (key, after) = rest.split_once("=\"")?;
+            let (mut value, mut letters) = (String::new(), after.chars());
+            loop {
+                value.push(match letters.next()? {
+                    '"' => break,
+                    '\\' => letters.next()?,
+                    letter => letter,
+                });
+            }
+            labels.insert(key.trim_matches([',', ' ']).to_owned(), value);
+            rest = letters.as_str();
+        }
+        rest = &rest.trim_start_matches([',', ' '])[1..];
+    }
+    // An exemplar follows after `#`.
+    let mut numbers = rest
+        .split('#')
+        .next()?
+        .split_whitespace()
+        .map(str::parse::<f64>);
+    let (value, time) = (numbers.next()?.ok()?, numbers.next().transpose().ok()?);
+    // OpenMetrics has seconds where Prometheus has milliseconds.
+    let time = time.map(|time| if time > 1e11 { time / 1e3 } else { time });
+    (!name.is_empty() && !name.ends_with(':')).then_some((labels, value, time))
+}
+
+impl Page {
+    /// The number of a line that is no sample is the error.
+    pub(super) fn parse(file: &str, text: &str) -> Result<Self, usize> {
+        let samples = body(text).map(|(number, line)| sample(line).ok_or(number));
+        let mut page = Self {
+            file: file.into(),
+            samples: samples.collect::<Result<_, _>>()?,
+            time: None,
+        };
+        let since_start = page
+            .value("process_uptime_seconds")
+            .zip(page.value("process_start_time_seconds"));
+        let mut numbers = file.split(|c: char| !c.is_ascii_digit());
+        let in_name = numbers
+            .rfind(|number| number.len() == 10)
+            .and_then(|number| number.parse().ok());
+        let of_sample = page.samples.iter().find_map(|(.., time)| *time);
+        page.time = of_sample
+            .or(since_start.map(|(up, start)| start + up))
+            .or(in_name)
+            .or_else(|| date(text));
+        Ok(page)
+    }
+
+    fn value(&self, metric: &str) -> Option<f64> {
+        let found = self
+            .samples
+            .iter()
+            .find(|(labels, ..)| labels[NAME] == metric);
+        found.map(|(_, value, _)| *value)
+    }
+
+    /// The service by the name of the file, or of its folder: `web-1.prom`, `web.before.txt`, `web/metrics-1700000000`.
+    fn service(&self) -> String {
+        const OTHERS: Words = Words(
+            "before after first second start end old new a b metrics page prom txt prometheus",
+        );
+        let of = |part: &str| {
+            let mut words = Vec::from_iter(part.split_inclusive(['-', '_', '.', ' ']));
+            let is_other = |word: &mut &str| {
+                let word = word.trim_end_matches(['-', '_', '.', ' ']);
+                let word = word.trim_end_matches(|c: char| c.is_ascii_digit());
+                word.is_empty() || OTHERS.has(word) || word == "t"
+            };
+            while words.pop_if(is_other).is_some() {}
+            let name = words
+                .concat()
+                .trim_end_matches(['-', '_', '.', ' '])
+                .to_owned();
+            (!name.is_empty()).then_some(name)
+        };
+        let mut parts = self.file.rsplit(['/', '\\']).take(2);
+        parts.find_map(of).unwrap_or_else(|| "service".to_owned())
+    }
+
+    /// It grows from one page of a process to the next.
+    fn counted(&self) -> f64 {
+        let counts = self
+            .samples
+            .iter()
+            .filter(|(labels, ..)| Words("_total _count").end(&labels[NAME]));
+        counts.map(|(_, value, _)| value).sum()
+    }
+}
+
+/// The time in a header such as `Date: Sun, 06 Nov 1994 08:49:37 GMT`.
+fn date(text: &str) -> Option<f64> {
+    const MONTHS: Words = Words("Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec");
+    let mut headers = text.lines().take_while(|line| !line.trim().is_empty());
+    let line = headers.find(|line| line.to_ascii_lowercase().starts_with("date:"))?;
+    let [_, _, day, month, year, time, _] = *Vec::from_iter(line.split_whitespace()) else {
+        return None;
+    };
+    let month = 1 + MONTHS.iter().position(|name| name == month)?;
+    let date = format!("{year}-{month:02}-{day}T{time}Z");
+    CsvColumns::new("").times(&[(1, &date)]).ok()?.pop()
+}
+
+/// Adds the series of pages. Returns whether the time between some of them had to be guessed.
+pub(super) fn add(pages: Vec<Page>, store: &mut Store) -> bool {
+    let mut processes: BTreeMap<(String, String), Vec<Page>> = BTreeMap::new();
+    for page in pages {
+        let start = page.value("process_start_time_seconds").unwrap_or_default();
+        processes
+            .entry((page.service(), format!("{start:.0}")))
+            .or_default()
+            .push(page);
+    }
+    let times = processes.values().flatten().filter_map(|page| page.time);
+    let (first, last) = times.fold((f64::MAX, f64::MIN), |(low, high), at| {
+        (low.min(at), high.max(at))
+    });
+    let mut is_guessed = false;
+    for ((service, instance), mut pages) in processes {
+        pages.sort_by(|a, b| a.counted().total_cmp(&b.counted()));
+        // Pages of several services are likely to be taken together.
+        let (start, length) = if first < last {
+            (first, last - first)
+        } else {
+            (0.0, APART)
+        };
+        let step = length / (pages.len() - 1).max(1) as f64;
+        let (has_times, count) = (pages.iter().all(|page| page.time.is_some()), pages.len());
+        for (page, number) in pages.into_iter().zip(0..) {
+            if !has_times && count > 1 {
+                is_guessed |= first >= last;
+                let text = format!(
+                    "does not say when it was taken: {step:.0} s between pages are assumed. Save pages with `curl -i`, or give `--rate`"
+                );
+                store.note(&page.file, text);
+            }
+            let time = page
+                .time
+                .filter(|_| has_times)
+                .unwrap_or(start + step * f64::from(number));
+            for (mut labels, value, own) in page.samples {
+                labels
+                    .entry("job".to_owned())
+                    .or_insert_with(|| service.clone());
+                labels
+                    .entry("instance".to_owned())
+                    .or_insert_with(|| instance.clone());
+                let points = vec![(own.unwrap_or(time), value)];
+                store.add(&page.file, "", Raw { labels, points });
+            }
+        }
+    }
+    is_guessed
+}

@@ -1,0 +1,135 @@
+//! Divides a total among kinds of request, by how it follows their numbers from window to window.
+
+/// With more kinds, the guess is kept.
+const MAX_KINDS: usize = 64;
+
+/// What each request of each kind adds to a total.
+pub(super) struct Shares {
+    pub(super) each: Vec<f64>,
+    /// The standard error of each; infinite if it is only the guess.
+    pub(super) errors: Vec<f64>,
+}
+
+fn sum(values: &[f64]) -> f64 {
+    values.iter().sum()
+}
+
+fn dot(a: &[f64], b: &[f64]) -> f64 {
+    a.iter().zip(b).map(|(a, b)| a * b).sum()
+}
+
+/// Scales what each request adds, so that all together give the total.
+pub(super) fn scale(each: &mut [f64], kinds: &[&[f64]], total: f64) {
+    let given: f64 = each
+        .iter()
+        .zip(kinds)
+        .map(|(each, counts)| each * sum(counts))
+        .sum();
+    each.iter_mut()
+        .for_each(|each| *each *= if given > 0.0 { total / given } else { 0.0 });
+}
+
+/// Least squares without negative values, drawn towards the proportions of `guess` as far as the windows leave them open.
+/// Only changes of the mix count: where all kinds rise together, slopes would also hold what is idle, or waiting.
+pub(super) fn divide(totals: &[f64], kinds: &[&[f64]], guess: &[f64]) -> Shares {
+    let (mut guess, total, count) = (guess.to_vec(), sum(totals), kinds.len());
+    scale(&mut guess, kinds, total);
+    let all = Vec::from_iter(
+        (0..totals.len()).map(|at| kinds.iter().map(|counts| counts[at]).sum::<f64>()),
+    );
+    let mean = total / sum(&all);
+    if !(2..=MAX_KINDS).contains(&count) || totals.len() < count + 4 || !mean.is_normal() {
+        let error = if count == 1 { 0.0 } else { f64::INFINITY };
+        return Shares {
+            each: guess,
+            errors: vec![error; count],
+        };
+    }
+    let without_load = |values: &[f64]| {
+        let share = sum(values) / sum(&all);
+        Vec::from_iter(
+            values
+                .iter()
+                .zip(&all)
+                .map(|(value, all)| value - share * all),
+        )
+    };
+    let (changes, mixes) = (
+        without_load(totals),
+        Vec::from_iter(kinds.iter().map(|counts| without_load(counts))),
+    );
+    // One further equation keeps the total.
+    let shares = Vec::from_iter(kinds.iter().map(|counts| sum(counts) / sum(&all)));
+    let weight = count as f64 * mixes.iter().map(|mix| dot(mix, mix)).sum::<f64>() + 1.0;
+    let row = |at: usize| {
+        Vec::from_iter(
+            (0..count).map(|to| dot(&mixes[at], &mixes[to]) + weight * shares[at] * shares[to]),
+        )
+    };
+    let matrix = Vec::from_iter((0..count).map(row));
+    let wanted =
+        Vec::from_iter((0..count).map(|at| dot(&mixes[at], &changes) + weight * shares[at] * mean));
+    let solve = |noise: f64| {
+        let mut each = guess.clone();
+        for _ in 0..300 {
+            for at in 0..count {
+                let pull = noise / (guess[at].max(mean) * guess[at].max(mean)) + 1e-6;
+                let slope = wanted[at] - dot(&matrix[at], &each) + pull * (guess[at] - each[at]);
+                each[at] = (each[at] + slope / (matrix[at][at] + pull)).max(0.0);
+            }
+        }
+        each
+    };
+    let best = solve(0.0);
+    let left = |at: usize| {
+        changes[at]
+            - mixes
+                .iter()
+                .zip(&best)
+                .map(|(mix, each)| mix[at] * each)
+                .sum::<f64>()
+    };
+    let noise = (0..totals.len()).map(|at| left(at) * left(at)).sum::<f64>()
+        / (totals.len() - count) as f64;
+    let mut each = solve(noise);
+    scale(&mut each, kinds, total);
+    // A request at the end of a window may be counted in the next, so that there is always some noise.
+    let error = |mix: &Vec<f64>| ((noise + 0.1 * mean * mean) / dot(mix, mix)).sqrt();
+    Shares {
+        each,
+        errors: mixes.iter().map(error).collect(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_changing_mix_shows_what_each_kind_adds() {
+        let mut random = fastrand::Rng::with_seed(1);
+        let mut counts = || Vec::from_iter((0..30).map(|_| f64::from(random.u32(80..120))));
+        let (a, b, c) = (counts(), counts(), counts());
+        let totals = Vec::from_iter((0..30).map(|at| 3.0 * a[at] + 0.5 * c[at]));
+        let each = divide(&totals, &[&a, &b, &c], &[1.0; 3]).each;
+        let errors = each
+            .iter()
+            .zip([3.0, 0.0, 0.5])
+            .map(|(found, right)| (found - right).abs());
+        assert!(errors.fold(0.0, f64::max) < 0.01, "{each:?}");
+    }
+
+    #[test]
+    fn kinds_that_rise_together_keep_the_guess() {
+        let a = Vec::from_iter((1..30).map(f64::from));
+        let twice = Vec::from_iter(a.iter().map(|count| 2.0 * count));
+        let totals = Vec::from_iter(a.iter().map(|count| 10.0 * count));
+        let found = divide(&totals, &[&a, &twice], &[1.0, 2.0]);
+        assert!(
+            (found.each[0] - 2.0).abs() < 1e-6 && (found.each[1] - 4.0).abs() < 1e-6,
+            "{:?}",
+            found.each
+        );
+        assert!(found.errors.iter().all(|error| *error > 100.0));
+    }
+}

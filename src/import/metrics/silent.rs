@@ -1,0 +1,208 @@
+//! Services that the files name, and of which metrics have at most the CPU usage: stores, and workers behind a queue.
+
+use super::calls::producers;
+use super::handlers::{Evidence, publish};
+use super::operations::Operation;
+use super::series::seconds;
+use super::timeline::merged;
+use crate::notation::{Distribution, names};
+use crate::system::{CpuShare, Endpoint, Origin, Service, Sourced, Step, System};
+use std::collections::BTreeMap;
+
+/// The nanoseconds of a call of which nothing is known, and the most CPU time that one is taken to need.
+const UNKNOWN: f64 = 200e3;
+const LONGEST: f64 = 5e6;
+
+/// The silent services that others call.
+pub(super) struct Callees {
+    /// By caller.
+    of: BTreeMap<String, Vec<String>>,
+    /// By callee: its calls, and their nanoseconds of CPU time if those are known.
+    calls: BTreeMap<String, (f64, Option<f64>)>,
+    /// By callee: the nanoseconds of all its calls.
+    times: BTreeMap<String, f64>,
+}
+
+/// The nanoseconds of CPU time that a service uses for each request of these operations.
+fn work(
+    service: &str,
+    operations: impl Iterator<Item = usize>,
+    evidence: &Evidence<'_>,
+) -> Option<f64> {
+    let busy = merged(&evidence.timeline.busy);
+    let requests: f64 = operations
+        .map(|at| evidence.operations.all[at].tally.count(&busy))
+        .sum();
+    let used = evidence.cpu.get(service)?.cores(&busy) * seconds(&busy);
+    Some(1e9 * used / requests / evidence.sampling).filter(|work| work.is_finite())
+}
+
+impl Callees {
+    pub(super) fn new(evidence: &Evidence<'_>, system: &System) -> Self {
+        let operations = evidence.operations;
+        let is_silent = |it: &&Service| {
+            operations.of(&it.name).is_empty() && it.routes.is_empty() && !it.is_broker
+        };
+        let mut of: BTreeMap<String, Vec<String>> = BTreeMap::new();
+        let mut callers: BTreeMap<String, Vec<usize>> = BTreeMap::new();
+        for caller in system
+            .services
+            .iter()
+            .filter(|it| !operations.of(&it.name).is_empty())
+        {
+            let named = caller
+                .callees
+                .iter()
+                .filter_map(|callee| system.find(&callee.value));
+            // A caller that counts its calls would have counted those of other services.
+            let counts = evidence
+                .traffic
+                .sent
+                .keys()
+                .any(|(from, _)| *from == caller.name);
+            let is_store =
+                |it: &Service| it.is_database() || crate::system::roles::store(&it.name).is_some();
+            for callee in named.filter(is_silent).filter(|it| !counts || is_store(it)) {
+                of.entry(caller.name.clone())
+                    .or_default()
+                    .push(callee.name.clone());
+                callers
+                    .entry(callee.name.clone())
+                    .or_default()
+                    .extend(operations.of(&caller.name));
+            }
+        }
+        let calls = callers.into_iter().map(|(callee, callers)| {
+            let count = callers.iter().map(|at| operations.all[*at].count).sum();
+            let work = work(&callee, callers.into_iter(), evidence);
+            (callee, (count, work.map(|work| work.min(LONGEST))))
+        });
+        Self {
+            of,
+            calls: calls.collect(),
+            times: BTreeMap::new(),
+        }
+    }
+
+    /// One call of each silent callee. The `wait` of an operation, whose mean is `waiting`, is taken to be for its database.
+    pub(super) fn steps(
+        &mut self,
+        operation: &Operation<'_>,
+        mut wait: Option<Sourced<Distribution>>,
+        waiting: f64,
+        system: &mut System,
+    ) -> Vec<Step> {
+        let mut steps = Vec::new();
+        for callee in self.of.get(&operation.service).into_iter().flatten() {
+            let (service, work) = (system.service(callee), self.calls[callee].1);
+            let (name, time, mean) = match wait.take_if(|_| service.is_database()) {
+                Some(Sourced { value, .. }) => {
+                    let origin = Origin::assumed("the time in which its caller does not compute");
+                    (
+                        names::endpoint(&format!("{} {}", operation.service, operation.name)),
+                        Sourced::new(value, origin),
+                        waiting,
+                    )
+                }
+                None => {
+                    let origin = match work {
+                        Some(_) => Origin::Recorded(
+                            "its CPU usage; one call for each request is assumed".into(),
+                        ),
+                        None => Origin::assumed("no metric shows this service"),
+                    };
+                    let mean = work.unwrap_or(UNKNOWN);
+                    (
+                        "request".to_owned(),
+                        Sourced::new(Distribution::Constant(mean), origin),
+                        mean,
+                    )
+                }
+            };
+            *self.times.entry(callee.clone()).or_default() += mean * operation.count;
+            steps.push(Step::call(callee, &name));
+            service
+                .endpoints
+                .retain(|endpoint| !endpoint.steps.is_empty() && endpoint.name != name);
+            service
+                .endpoints
+                .push(Endpoint::new(name, vec![Step::Compute(time)]));
+        }
+        steps.extend(wait.map(Step::Wait));
+        steps
+    }
+
+    /// Gives the callees their load, and adds the workers. `from_outside` is the number of requests of users.
+    pub(super) fn finish(self, evidence: &Evidence<'_>, from_outside: f64, system: &mut System) {
+        for (callee, time) in &self.times {
+            let service = system.service(callee);
+            service.load.requests = self.calls[callee].0 / from_outside.max(1.0);
+            service.load.working = time / 1e9 / from_outside.max(1.0);
+            service.load.serving = service.load.working;
+            if !service.is_database() && service.cpu_used.take().is_some() {
+                service.cpu = CpuShare::All;
+            }
+        }
+        let text = "no metric counts its requests: each request of a service that names it is assumed to call it once";
+        system.note_list(&Vec::from_iter(self.times.into_keys()), text);
+        add_workers(evidence, from_outside, system);
+    }
+}
+
+/// A service that computes, and that nothing calls, is taken to do jobs: their CPU time grows with the load.
+fn add_workers(evidence: &Evidence<'_>, from_outside: f64, system: &mut System) {
+    let operations = evidence.operations;
+    let front =
+        Vec::from_iter((0..operations.all.len()).filter(|at| evidence.calls.outside[*at] > 0.0));
+    let is_named = |name: &str| {
+        system
+            .services
+            .iter()
+            .any(|it| it.callees.iter().any(|callee| callee.value == name))
+    };
+    let is_worker = |it: &&Service| {
+        !it.is_traced()
+            && !it.entry
+            && it.routes.is_empty()
+            && !it.callees.is_empty()
+            && !is_named(&it.name)
+    };
+    let workers = evidence
+        .cpu
+        .keys()
+        .filter_map(|name| system.find(name))
+        .filter(is_worker);
+    for worker in Vec::from_iter(workers.map(|worker| worker.name.clone())) {
+        let senders = producers(&worker, operations, &front, system);
+        let Some(work) = work(&worker, senders.iter().copied(), evidence) else {
+            continue;
+        };
+        let step = publish(&worker, "job", system);
+        for Operation { service, name, .. } in senders.iter().map(|at| &operations.all[*at]) {
+            let mut endpoints = system.service(service).endpoints.iter_mut();
+            endpoints
+                .find(|it| it.name == *name)
+                .into_iter()
+                .for_each(|it| it.steps.push(step.clone()));
+        }
+        let origin = Origin::Recorded(
+            "its CPU usage; one job for each request, and the spread, are assumed".into(),
+        );
+        let compute = Step::Compute(Sourced::new(
+            Distribution::Exponential { mean: work },
+            origin,
+        ));
+        let service = system.service(&worker);
+        service.endpoints = vec![Endpoint::new("job".into(), vec![compute])];
+        (service.cpu, service.cpu_used) = (CpuShare::All, None);
+        service.load.requests = senders
+            .iter()
+            .map(|at| operations.all[*at].count)
+            .sum::<f64>()
+            / from_outside.max(1.0);
+        service.load.working = service.load.requests * work / 1e9;
+        service.load.serving = service.load.working;
+        let text = "uses CPU, and no metric counts its requests: it is assumed to get a job from a queue for each request of its senders";
+        system.note(worker, text);
+    }
+}

@@ -1,0 +1,149 @@
+//! The series of all files, by metric. Parts of one series may come from several files, as two pages do.
+
+use super::families::{FACTS, FAMILIES, Fact};
+use super::guess;
+use super::series::{Form, Labels, Series};
+use crate::system::{Note, System};
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+use std::sync::LazyLock;
+
+/// The label with the name of the metric.
+pub(super) const NAME: &str = "__name__";
+
+/// The names of all known metrics, with what their values are.
+pub(super) static KNOWN: LazyLock<BTreeMap<String, Form>> = LazyLock::new(|| {
+    let of_families = FAMILIES.iter().flat_map(|family| family.metrics());
+    let of_families = of_families.map(|(name, _)| (name, Form::Counter));
+    let form = |fact: Fact| {
+        if fact.is_counter() {
+            Form::Counter
+        } else {
+            Form::Gauge
+        }
+    };
+    let of_facts = FACTS
+        .iter()
+        .map(|(name, fact)| ((*name).to_owned(), form(*fact)));
+    of_families.chain(of_facts).collect()
+});
+
+/// A series as a file has it.
+#[derive(Default)]
+pub(super) struct Raw {
+    pub(super) labels: Labels,
+    /// Seconds and values.
+    pub(super) points: Vec<(f64, f64)>,
+}
+
+/// The series of the files that were read so far.
+#[derive(Default)]
+pub(super) struct Store {
+    /// By metric and labels: the first file, and the points.
+    parts: BTreeMap<(String, Labels, Form), (Rc<str>, Vec<(f64, f64)>)>,
+    /// By file: the number of series that are left out, and their names.
+    left_out: BTreeMap<Rc<str>, (usize, BTreeSet<String>)>,
+    notes: BTreeSet<Note>,
+}
+
+/// All series, by metric.
+#[derive(Default)]
+pub(super) struct Recording(BTreeMap<String, Vec<Series>>);
+
+impl Store {
+    pub(super) fn note(&mut self, about: &str, text: impl Into<String>) {
+        let (about, text) = (about.to_owned(), text.into());
+        self.notes.insert(Note { about, text });
+    }
+
+    /// Adds a series. `query` is what it answers, if the file says that.
+    pub(super) fn add(&mut self, file: &Rc<str>, query: &str, mut raw: Raw) {
+        raw.labels.retain(|_, value| !value.is_empty());
+        raw.points
+            .retain(|(at, value)| at.abs() < 1e12 && value.abs() < 1e18);
+        let Some((metric, form)) = guess::meaning(&mut raw, file, query, self) else {
+            let (count, names) = self.left_out.entry(file.clone()).or_default();
+            *count += 1;
+            return names.extend(raw.labels.remove(NAME));
+        };
+        if !raw.points.is_empty() {
+            let part = self.parts.entry((metric, raw.labels, form));
+            let (_, points) = part.or_insert_with(|| (file.clone(), Vec::new()));
+            raw.points.append(points);
+            raw.points.shrink_to_fit();
+            *points = raw.points;
+        }
+    }
+
+    /// The series of the namespaces that are chosen.
+    pub(super) fn finish(
+        self,
+        is_chosen: &dyn Fn(&Series) -> bool,
+        system: &mut System,
+    ) -> Recording {
+        system.notes.extend(self.notes);
+        for (file, (count, names)) in self.left_out {
+            let names = Vec::from_iter(names.iter().take(3).map(String::as_str)).join(", ");
+            let such_as = if names.is_empty() { "" } else { ", such as " };
+            let text = format!(
+                "{count} series do not look like request rates, durations or CPU usage, and are left out{such_as}{names}"
+            );
+            system.note(&*file, text);
+        }
+        let mut all: BTreeMap<String, Vec<Series>> = BTreeMap::new();
+        for ((metric, labels, form), (file, points)) in self.parts {
+            let series = Series::new(labels, file, form, points);
+            if is_chosen(&series) {
+                all.entry(metric).or_default().push(series);
+            }
+        }
+        for series in all.values_mut() {
+            begin_at_zero(series);
+            for one in
+                series.extract_if(.., |one| one.form == Form::Counter && one.points.len() < 2)
+            {
+                let text = "has counters at one moment, which give no rate: add a later page, or query a range of time";
+                system.note(&*one.file, text);
+            }
+        }
+        Recording(all)
+    }
+}
+
+/// Lets the counters of one metric begin at zero that appear while their process runs, as that of its first error does.
+fn begin_at_zero(all: &mut [Series]) {
+    let process =
+        |series: &Series| ["job", "instance", "pod"].map(|label| series.labels.get(label).cloned());
+    // By process: the times of the series that has most.
+    let mut scrapes: BTreeMap<_, Vec<f64>> = BTreeMap::new();
+    for series in all.iter().filter(|series| series.form == Form::Counter) {
+        let times = scrapes.entry(process(series)).or_default();
+        if series.points.len() > times.len() {
+            *times = series.points.iter().map(|(at, _)| *at).collect();
+        }
+    }
+    for series in all.iter_mut().filter(|series| series.form == Form::Counter) {
+        let process = process(series);
+        let (times, (first, _)) = (&scrapes[&process], series.span());
+        let before = times[..times.partition_point(|at| *at < first)].last();
+        if let Some(before) = before.filter(|_| process[1..].iter().any(Option::is_some)) {
+            series.points.insert(0, (*before, 0.0));
+        }
+    }
+}
+
+impl Recording {
+    pub(super) fn of(&self, metric: &str) -> &[Series] {
+        self.0.get(metric).map_or(&[], Vec::as_slice)
+    }
+
+    /// The series of each metric that states a fact, the best first.
+    pub(super) fn stating(&self, fact: Fact) -> impl Iterator<Item = (&'static str, &[Series])> {
+        let rows = FACTS.iter().filter(move |(_, own)| *own == fact);
+        rows.map(|(metric, _)| (*metric, self.of(metric)))
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+}

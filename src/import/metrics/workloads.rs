@@ -1,0 +1,224 @@
+//! The load from outside: its rate over time, and how the system answered at each level of it.
+
+use super::handlers::Evidence;
+use super::operations::Operation;
+use super::profile;
+use super::series::{Form, Period, Series, in_each, seconds};
+use super::timeline::{merged, windows};
+use super::traffic::{self, Traffic};
+use crate::notation::names::{self, UsedNames};
+use crate::system::{LoadStep, Origin, Rate, Recorded, Sourced, StepRequests, System, Workload};
+
+/// Gives the rates that services have recorded to the workloads of other files.
+pub(super) fn add_rates(traffic: &Traffic<'_>, system: &mut System) {
+    let all = Vec::from_iter(traffic.served.values().flat_map(traffic::counters));
+    let (are_services_open, has_names) = (
+        system.services.is_empty(),
+        traffic.served.keys().any(Option::is_some),
+    );
+    let common = windows(&all);
+    for (service, routes) in &traffic.served {
+        if are_services_open && (service.is_some() || !has_names) {
+            system
+                .service(service.as_deref().unwrap_or("service"))
+                .entry = true;
+        }
+        let own = traffic::counters(routes);
+        let mut windows = windows(&own);
+        let Some((first, last)) = windows
+            .first()
+            .zip(windows.last())
+            .map(|(first, last)| (first.0, last.1))
+        else {
+            continue;
+        };
+        if own
+            .iter()
+            .all(|series| series.form == Form::Rate && series.points.len() == 2)
+        {
+            system.note(
+                &*own[0].file,
+                "is an instant query: use `query_range` to get the load over time",
+            );
+        } else if let Some((start, _)) = common.first().filter(|(start, _)| {
+            first - start > 2.0 * own[0].spacing && first - start < last - first
+        }) {
+            windows.insert(0, (*start, first));
+        }
+        let mut counts = in_each(&own, &windows);
+        // What other services send is no load from outside.
+        let calls = traffic.calls().filter(|((from, to), _)| {
+            Some(to) == service.as_ref() && system.find(from).is_some_and(|it| it.is_traced())
+        });
+        for (_, sent) in calls {
+            counts
+                .iter_mut()
+                .zip(traffic::counts(sent, &windows))
+                .for_each(|(all, sent)| *all = (*all - sent).max(0.0));
+        }
+        note_gaps(&own, system);
+        let counted = Vec::from_iter(windows.iter().copied().zip(counts));
+        let is_guessed = routes.values().all(|tally| tally.family.is_guessed());
+        let rate = profile::steps(&if is_guessed {
+            counted
+        } else {
+            profile::without_chance(&counted)
+        });
+        let rate = Sourced::new(rate, Origin::Recorded(own[0].file.to_string()));
+        system.recorded.push(Recorded {
+            service: service.clone(),
+            rate,
+        });
+        // Samples of traces show the mix of routes less well.
+        let count = |workload: &Workload| {
+            let mut routes = routes
+                .iter()
+                .filter(|((route, _), _)| names::endpoint(route) == workload.endpoint);
+            routes
+                .next()
+                .map(|(_, tally)| tally.count(&merged(&windows)) / seconds(&windows))
+                .filter(|rate| *rate > 0.0)
+        };
+        let mut own = Vec::from_iter(
+            system
+                .workloads
+                .iter_mut()
+                .filter(|it| Some(&it.service) == service.as_ref()),
+        );
+        let rates = own
+            .iter()
+            .map(|workload| count(workload))
+            .collect::<Option<Vec<_>>>();
+        own.iter_mut()
+            .zip(rates.into_iter().flatten())
+            .for_each(|(it, rate)| it.rate.value = Rate::Constant(rate));
+    }
+}
+
+fn note_gaps(all: &[&Series], system: &mut System) {
+    let most = all.iter().max_by(|a, b| a.missing.total_cmp(&b.missing));
+    if let Some(series) = most.filter(|series| series.missing > 0.0) {
+        let text = format!(
+            "a series has no values for {:.0} s: it has no load in that time",
+            series.missing
+        );
+        system.note(&*series.file, text);
+    }
+}
+
+impl Evidence<'_> {
+    /// The operations with requests from outside, each with their share of all its requests.
+    fn entries(&self) -> impl Iterator<Item = (usize, &Operation<'_>, f64)> {
+        let all = self
+            .operations
+            .all
+            .iter()
+            .zip(&self.calls.outside)
+            .enumerate();
+        all.map(|(at, (operation, share))| (at, operation, *share))
+            .filter(|(.., share)| *share > 0.01)
+    }
+
+    /// The requests per second from outside, as they were counted.
+    pub(super) fn rate(&self) -> f64 {
+        let all = merged(&self.timeline.all);
+        self.entries()
+            .map(|(_, it, share)| share * it.tally.count(&all))
+            .sum::<f64>()
+            / seconds(&all)
+    }
+
+    /// Adds a workload for each entry. Those of one service rise and fall together. `origin` is that of their `factor`.
+    pub(super) fn add_workloads(&self, factor: f64, origin: Option<Origin>, system: &mut System) {
+        let (entries, windows) = (Vec::from_iter(self.entries()), &self.timeline.all);
+        let mut taken = UsedNames::default();
+        for own in entries.chunk_by(|(_, a, _), (_, b, _)| a.service == b.service) {
+            let counters = Vec::from_iter(
+                own.iter()
+                    .flat_map(|(_, operation, _)| operation.tally.counters()),
+            );
+            note_gaps(&counters, system);
+            let counted = Vec::from_iter(windows.iter().copied().zip(in_each(&counters, windows)));
+            let all: f64 = counted.iter().map(|(_, count)| count).sum();
+            let rate = match profile::steps(&profile::without_chance(&counted)) {
+                Rate::Profile(steps, _) if steps.len() == 1 => Rate::Constant(steps[0].1),
+                rate => rate,
+            };
+            for (
+                _,
+                Operation {
+                    service,
+                    name,
+                    tally,
+                    ..
+                },
+                share,
+            ) in own
+            {
+                let count = share * tally.count(&merged(windows));
+                let origin = origin
+                    .clone()
+                    .unwrap_or(Origin::Measured(count.max(1.0) as usize));
+                if let Rate::Profile(_, length) = rate {
+                    system.length = Some((
+                        length,
+                        Origin::Recorded("the length of the recording".into()),
+                    ));
+                }
+                let is_plain = name == "request" || taken.contains_key(name);
+                let own = if is_plain {
+                    format!("{service}_{name}")
+                } else {
+                    name.clone()
+                };
+                system.workloads.push(Workload {
+                    name: names::unused(&own, &mut taken),
+                    service: service.clone(),
+                    endpoint: name.clone(),
+                    rate: Sourced::new(rate.scaled(factor * count / all), origin),
+                    users: None,
+                });
+            }
+        }
+        let services = Vec::from_iter(
+            entries
+                .chunk_by(|a, b| a.1.service == b.1.service)
+                .map(|own| &*own[0].1.service),
+        );
+        if services.len() > 1 {
+            system.note_list(&services, "no metric or file shows who sends some of their requests: each has workloads of its own");
+        }
+    }
+
+    /// Adds a step for each level of the load. `outside` are the nanoseconds that users wait longer than it shows.
+    pub(super) fn add_levels(&self, factor: f64, outside: &[f64], system: &mut System) {
+        for level in &self.timeline.levels {
+            let periods: Vec<Period> = merged(level);
+            let of = |(at, operation, share): (usize, &Operation<'_>, f64)| {
+                let (tally, ms) = (&operation.tally, |time: f64| (time + outside[at]) / 1e6);
+                let count = factor * share * tally.count(&periods);
+                let quantiles = tally.quantiles(&[0.5, 0.95], &periods).into_iter();
+                Some(StepRequests {
+                    name: operation.route.clone().unwrap_or(operation.name.clone()),
+                    target: Some(format!("{}.{}", operation.service, operation.name)),
+                    count,
+                    failed: count * tally.failing(&periods),
+                    mean_ms: Some(ms(tally.times(&periods)?.mean)),
+                    quantiles_ms: quantiles.map(|(share, time)| (share, ms(time))).collect(),
+                    ..StepRequests::default()
+                })
+            };
+            let requests = Vec::from_iter(self.entries().filter_map(of));
+            let (source, seconds) = ("the metrics".to_owned(), seconds(level));
+            if !requests.is_empty() {
+                system.steps.push(LoadStep {
+                    source,
+                    seconds,
+                    is_at_server: true,
+                    requests,
+                    ..LoadStep::default()
+                });
+            }
+        }
+    }
+}
