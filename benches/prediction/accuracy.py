@@ -43,16 +43,21 @@ def judge(prediction: Prediction, scenario: Json, measured: Json) -> tuple[list[
         is_over = all(is_overloaded(share, median, calm_p50) for share, median in repeats)
         is_real |= is_over
         is_simulated |= is_overloaded(availability or 0, p50, calm_p50)
-        line = f"{scenario['name']:<12} {name[:26]:<26}"
-        for key, predicted in (("p50", p50 or 0), ("p95", p95 or 0)):
-            latency = mean(real[f"{key}_ms"])
-            line += f"  {key} {latency:7.0f} →{predicted:7.0f} ms"
-            if is_healthy and not is_over:
-                errors.append(abs(predicted / latency - 1))
-        shares = f"{100 * mean(real['availability']):5.1f} →{100 * (availability or 0):6.1f}"
-        print(f"{line}  available {shares} %")
+        if is_healthy and not is_over:
+            for key, predicted in (("p50_ms", p50 or 0), ("p95_ms", p95 or 0)):
+                errors.append(abs(predicted / mean(real[key]) - 1))
     is_wrong = not is_simulated if is_real else is_healthy and is_simulated
     return errors, is_wrong and abs(load - 1) > 0.1
+
+
+def show(prediction: Prediction, scenario: Json) -> None:
+    for name, (p50, p95, availability) in prediction.items():
+        real = scenario["requests"][name]
+        line = f"{scenario['name']:<12} {name[:26]:<26}"
+        for key, predicted in (("p50", p50 or 0), ("p95", p95 or 0)):
+            line += f"  {key} {mean(real[f'{key}_ms']):7.0f} →{predicted:7.0f} ms"
+        shares = f"{100 * mean(real['availability']):5.1f} →{100 * (availability or 0):6.1f}"
+        print(f"{line}  available {shares} %")
 
 
 def effect(before: Prediction, after: Prediction) -> str:
@@ -77,43 +82,67 @@ def spreads_of(scenario: Json) -> list[float]:
     return [(max(values) - min(values)) / mean(values) for values in each if all(values)]
 
 
-def score_scenarios(model: Model, measured: Json) -> None:
-    scenarios = {scenario["name"]: scenario for scenario in measured["scenarios"]}
-    predictions: dict[str, Prediction] = {}
-    errors, wrong, changes, spreads = [], [], [], []
+def is_plain(scenario: Json) -> bool:
+    return not any(scenario.get(key) for key in ("change", "slow", "crash"))
+
+
+def summarize(predictions: dict[str, Prediction], measured: Json) -> tuple[str, str]:
+    """The errors in healthy scenarios, and in plain ones up to 80 % of the capacity."""
+    errors, wrong = [], []
     moderate: tuple[list[float], list[float]] = [], []
-    for name, scenario in scenarios.items():
-        change = scenario.get("change", {})
-        if not all(model.has(*each) for each in change.items()):
-            changes.append(f"change {name}: the model has no place for {', '.join(change)}")
+    for scenario in measured["scenarios"]:
+        if not (prediction := predictions.get(scenario["name"])):
             continue
-        prediction = predictions[name] = model.predict(scenario)
         new_errors, is_wrong = judge(prediction, scenario, measured)
         errors += new_errors
         if is_wrong:
-            wrong.append(name)
-        if baseline := scenario.get("baseline"):
-            real = measured_effect(scenarios[baseline], scenario)
-            simulated = effect(predictions[baseline], prediction)
-            changes.append(f"change {name}: predicted {simulated}; measured {real}")
-        is_plain = not (change or scenario.get("slow") or scenario.get("crash"))
-        if is_plain and scenario["rate"] <= 0.8 * measured["capacity"] + 1.5:  # Rates are rounded.
-            spreads += spreads_of(scenario)
+            wrong.append(scenario["name"])
+        if is_moderate(scenario, measured):
             for request, figures in observed(scenario).items():
                 for index, each in enumerate(moderate):
                     if latency := figures[index]:
                         each.append(abs((prediction[request][index] or 0) / latency - 1))
+    p50, p95, both = (100 * statistics.median(e) for e in (*moderate, moderate[0] + moderate[1]))
+    healthy = (
+        f"median error {100 * statistics.median(errors):.0f} %, worst {100 * max(errors):.0f} %; "
+        f"outcome wrong in: {', '.join(wrong) or 'none'}"
+    )
+    return healthy, f"median error {both:.0f} % (p50 {p50:.0f} %, p95 {p95:.0f} %)"
+
+
+def is_moderate(scenario: Json, measured: Json) -> bool:
+    """Rates are rounded."""
+    return is_plain(scenario) and scenario["rate"] <= 0.8 * measured["capacity"] + 1.5
+
+
+def score_scenarios(model: Model, measured: Json) -> None:
+    scenarios = {scenario["name"]: scenario for scenario in measured["scenarios"]}
+    predictions: dict[str, Prediction] = {}
+    changes = []
+    for workload in dict.fromkeys(model.workloads.values()):
+        if len(routes := [it for it in model.workloads if model.workloads[it] == workload]) > 1:
+            print(f"the one workload {workload} is compared with each of {', '.join(routes)}")
+    for name, scenario in scenarios.items():
+        if not (
+            is_plain(scenario) or model.takes(model.settings(scenario), scenario["duration_s"])
+        ):
+            changes.append(f"change {name}: cannot be applied")
+            continue
+        prediction = predictions[name] = model.predict(scenario)
+        show(prediction, scenario)
+        if baseline := scenario.get("baseline"):
+            real = measured_effect(scenarios[baseline], scenario)
+            simulated = effect(predictions[baseline], prediction)
+            changes.append(f"change {name}: predicted {simulated}; measured {real}")
     for line in changes:
         print(line)
+    healthy, moderate = summarize(predictions, measured)
+    guess = summarize(dict.fromkeys(predictions, observed(measured["scenarios"][0])), measured)
+    spreads = [s for it in scenarios.values() if is_moderate(it, measured) for s in spreads_of(it)]
+    print(f"latency of healthy scenarios: {healthy}\n  if nothing changed from calm: {guess[0]}")
     print(
-        f"latency of healthy scenarios: median error {100 * statistics.median(errors):.0f} %, "
-        f"worst {100 * max(errors):.0f} %; outcome wrong in: {', '.join(wrong) or 'none'}"
-    )
-    p50, p95, both = (100 * statistics.median(e) for e in (*moderate, moderate[0] + moderate[1]))
-    print(
-        f"latency up to 80 % of the capacity: median error {both:.0f} % "
-        f"(p50 {p50:.0f} %, p95 {p95:.0f} %); the measurement's repeats differ by "
-        f"{100 * statistics.median(spreads):.0f} %"
+        f"latency up to 80 % of the capacity: {moderate}; the measurement's repeats differ by "
+        f"{100 * statistics.median(spreads):.0f} %\n  if nothing changed from calm: {guess[1]}"
     )
 
 

@@ -11,7 +11,7 @@ from contextlib import suppress
 from pathlib import Path
 
 HERE = Path(__file__).parent
-POSTGRES, COLLECTOR = 28415, 28417
+POSTGRES, COLLECTOR, PROMETHEUS = 28415, 28417, 28418
 INHERITED = ("PATH", "NODE_PATH", "LANG", "PYTHONDONTWRITEBYTECODE")
 ENVIRONMENT = {
     "OTEL_EXPORTER_OTLP_ENDPOINT": f"http://127.0.0.1:{COLLECTOR}",
@@ -57,7 +57,8 @@ def becomes_free(port: int) -> bool:
 class Cluster:
     """Runs the programs in `app`. Their logs, data and settings are in `work`."""
 
-    def __init__(self, app: Path, work: Path) -> None:
+    def __init__(self, app: Path, work: Path, variables: dict[str, str]) -> None:
+        self.environment = ENVIRONMENT | variables
         self.app = app
         self.work = work
         self.ended_cpu_s = 0.0
@@ -76,7 +77,7 @@ class Cluster:
             process = self.processes[name] = subprocess.Popen(
                 shlex.split(command),
                 cwd=self.work if is_postgres else self.app,
-                env=ENVIRONMENT | variables,
+                env=self.environment | variables,
                 user=self.postgres_user() if is_postgres else None,
                 process_group=0,
                 stdout=output,
@@ -96,7 +97,7 @@ class Cluster:
             process = self.processes[name] = subprocess.Popen(
                 ["taskset", "--cpu-list", cores, *shlex.split(command)],
                 cwd=self.app,
-                env=variables | ENVIRONMENT,
+                env=variables | self.environment,
                 start_new_session=True,
                 pass_fds=sockets,
                 stdout=output,
@@ -112,9 +113,8 @@ class Cluster:
                 raise RuntimeError(f"{name} has ended:\n{log[-2000:]}")
 
     def kill(self, name: str) -> None:
-        before = self.cpu_seconds()
+        self.ended_cpu_s += self.cpu_of(name)
         process = self.processes.pop(name)
-        self.ended_cpu_s += before - self.cpu_seconds()
         with suppress(ProcessLookupError):
             os.killpg(process.pid, signal.SIGINT if name == "postgres" else signal.SIGKILL)
         process.wait()
@@ -169,25 +169,28 @@ class Cluster:
     def sql(self, statements: str) -> None:
         self.run("psql", "-qX", self.database_url(), "-c", statements)
 
-    def pids(self) -> list[int]:
-        """The processes that were started, and their children."""
-        pids = [process.pid for process in list(self.processes.values())]
+    def pids(self, *names: str) -> list[int]:
+        """The processes of these names, or all that were started, and their children."""
+        pids = [it.pid for name, it in list(self.processes.items()) if name in names or not names]
         for pid in list(pids):
             with suppress(OSError):
                 pids += map(int, Path(f"/proc/{pid}/task/{pid}/children").read_text().split())
         return pids
 
-    def stats(self) -> list[list[str]]:
+    def stats(self, *names: str) -> list[list[str]]:
         """Of each process, the fields of its `stat` from the state on."""
         stats = []
-        for pid in self.pids():
+        for pid in self.pids(*names):
             with suppress(OSError):
                 stats.append(Path(f"/proc/{pid}/stat").read_text().rsplit(")", 1)[1].split())
         return stats
 
+    def cpu_of(self, *names: str) -> float:
+        ticks = sum(int(field) for fields in self.stats(*names) for field in fields[11:15])
+        return ticks / os.sysconf("SC_CLK_TCK")
+
     def cpu_seconds(self) -> float:
-        ticks = sum(int(field) for fields in self.stats() for field in fields[11:15])
-        return self.ended_cpu_s + ticks / os.sysconf("SC_CLK_TCK")
+        return self.ended_cpu_s + self.cpu_of()
 
     def wants_cpu(self) -> bool:
         return any(fields[0] in "RD" for fields in self.stats())

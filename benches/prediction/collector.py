@@ -1,4 +1,4 @@
-"""Receives OTLP over HTTP, and writes it as the OpenTelemetry Collector's file exporter does."""
+"""Receives OTLP over HTTP, and writes spans as the OpenTelemetry Collector's file exporter does."""
 
 import base64
 import gzip
@@ -6,6 +6,8 @@ import json
 import re
 import socket
 import threading
+from collections import deque
+from collections.abc import Callable
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
@@ -16,6 +18,9 @@ from .cluster import COLLECTOR
 
 FOLDERS = re.compile(r"/(tmp|root|usr|home|opt|var)/[\w./@-]*/")
 exports: list[bytes] = []
+metrics: deque[bytes] = deque(maxlen=32)
+"""The last exports: at least one of each process."""
+pages: dict[str, Callable[[], str]] = {}
 
 
 class Receiver(BaseHTTPRequestHandler):
@@ -26,10 +31,18 @@ class Receiver(BaseHTTPRequestHandler):
                 body += self.rfile.read(size)
                 self.rfile.readline()
             self.rfile.readline()
-        exports.append(body)
+        (metrics if self.path == "/v1/metrics" else exports).append(body)
+        self.answer(b"")
+
+    def do_GET(self) -> None:
+        self.answer(pages[self.path]().encode())
+
+    def answer(self, body: bytes) -> None:
         self.send_response(200)
-        self.send_header("Content-Length", "0")
+        self.send_header("Content-Type", "text/plain")
+        self.send_header("Content-Length", str(len(body)))
         self.end_headers()
+        self.wfile.write(body)
 
     def log_message(self, format: str, *args: object) -> None:
         pass

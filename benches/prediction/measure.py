@@ -9,7 +9,7 @@ from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
-from . import collector
+from . import collector, loadtests, metrics
 from .cluster import HERE
 from .load import Outcome, percentile
 from .rig import Rig, Run, open_rig
@@ -109,22 +109,30 @@ def record(file: Path, news: dict[str, Any]) -> None:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("system", choices=sorted(p.parent.name for p in HERE.glob("*/system.py")))
-    parser.add_argument(
-        "steps", nargs="+", choices=["traces", "capacity", "sustained", "scenarios"]
-    )
+    names = ["traces", "capacity", "sustained", "scenarios", "metrics", "load"]
+    parser.add_argument("steps", nargs="+", choices=names)
     parser.add_argument("--repeats", type=int, default=2)
     parser.add_argument("--out", type=Path, help="a folder; by default that of the system")
+    parser.add_argument("--tsdb", type=Path, help="a folder in which to keep Prometheus' data")
     parser.add_argument("--first", action="store_true", help="take the CPU first (needs root)")
     arguments = parser.parse_args()
     folder: Path = arguments.out or HERE / arguments.system
     folder.mkdir(parents=True, exist_ok=True)
     file = folder / "measured.json"
-    with open_rig(arguments.system, arguments.first) as rig:
+
+    def known() -> float:
+        return float(json.loads(file.read_text())["capacity"])
+
+    variables = metrics.VARIABLES if "metrics" in arguments.steps else {}
+    with open_rig(arguments.system, arguments.first, **variables) as rig:
+        tsdb: Path = arguments.tsdb or rig.work
         steps = {
             "traces": lambda: trace(rig, folder),
             "capacity": lambda: capacity(rig),
-            "sustained": lambda: sustained(rig, json.loads(file.read_text())["capacity"]),
+            "sustained": lambda: sustained(rig, known()),
             "scenarios": lambda: scenarios(rig, arguments.repeats),
+            "metrics": lambda: metrics.record(rig.variant({}), known(), folder, tsdb),
+            "load": lambda: loadtests.record(rig.variant({}), known(), folder),
         }
         for step in arguments.steps:
             record(file, steps[step]())

@@ -35,6 +35,14 @@ def namesake(name: str, names: Iterable[str]) -> str | None:
     return closest(name, alike) if alike else None
 
 
+def workload_of(request: str, workloads: Json) -> str:
+    """The workload that is named after the route, or else the busiest."""
+    route = words(request.split()[1]) - {"id"}
+    if named := [name for name in workloads if route & words(name)]:
+        return closest(request, named)
+    return max(workloads, key=lambda name: workloads[name]["issued"])
+
+
 def call(*command: object) -> str:
     parts = [str(part) for part in command]
     done = subprocess.run(parts, capture_output=True, text=True, check=False)
@@ -49,7 +57,7 @@ class Model:
         self.file = file
         first = self.ask("run", [], "--duration", "20s", "--warmup", "0s")
         self.services = first["services"]
-        self.workloads = {name: closest(name, first["workloads"]) for name in requests}
+        self.workloads = {name: workload_of(name, first["workloads"]) for name in requests}
         self.shares = {name: request["share"] for name, request in requests.items()}
         block = re.search(r"^policies:.*\n((?:[ #].*\n|\n)*)", file.read_text(), re.MULTILINE)
         self.policies = re.findall(r"^  ([\w-]+):", block[1] if block else "", re.MULTILINE)
@@ -89,8 +97,11 @@ class Model:
         return f"{self.path(key)}={number}{'ms' if key.endswith('_ms') else ''}"
 
     def has(self, key: str, number: int) -> bool:
+        return self.takes([self.setting(key, number)], 1)
+
+    def takes(self, settings: list[str], duration_s: int) -> bool:
         try:
-            self.ask("run", [self.setting(key, number)], "--duration", "1s", "--warmup", "0s")
+            self.ask("run", settings, "--duration", f"{duration_s}s", "--warmup", "0s")
         except Refused:
             return False
         return True
@@ -101,7 +112,8 @@ class Model:
         faults = []
         if slow := scenario.get("slow"):
             length = f"for: {slow['for_s']}s, " if "for_s" in slow else ""
-            what = f"service: {closest(slow['service'], self.services)}, factor: {slow['factor']}"
+            service = next((it for it in self.services if slow["service"] in it), slow["service"])
+            what = f"service: {service}, factor: {slow['factor']}"
             faults.append(f"{{at: {slow.get('at_s', 0)}s, {length}slow: {{{what}}}}}")
         if crash := scenario.get("crash"):
             faults.append(f"{{at: {crash['at_s']}s, crash: {{instance: {crash['instance']}}}}}")

@@ -137,8 +137,9 @@ class Variant:
 
 
 class Rig:
-    def __init__(self, name: str, work: Path) -> None:
+    def __init__(self, name: str, work: Path, variables: dict[str, str]) -> None:
         self.system = find(name)
+        self.variables = variables
         self.app = HERE / name / "app"
         self.work = work
         self.variants: dict[str, Variant] = {}
@@ -151,7 +152,8 @@ class Rig:
             shift = next(self.shifts)
             work = self.work / str(shift)
             work.mkdir()
-            self.variants[key] = Variant(self.system, Cluster(self.app, work), settings, shift)
+            cluster = Cluster(self.app, work, self.variables)
+            self.variants[key] = Variant(self.system, cluster, settings, shift)
         return self.variants[key]
 
     def stop_changed(self) -> None:
@@ -161,11 +163,11 @@ class Rig:
 
 
 @contextmanager
-def open_rig(name: str, is_first: bool) -> Iterator[Rig]:
+def open_rig(name: str, is_first: bool, **variables: str) -> Iterator[Rig]:
     """This process, with the load and the collector, keeps off the cores of a pinned system."""
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
     with tempfile.TemporaryDirectory() as work:
-        rig = Rig(name, Path(work))
+        rig = Rig(name, Path(work), variables)
         if isinstance(rig.system.start, Compose):
             pinned = {int(service["cpuset"]) for service in compose.read(rig.app).values()}
             os.sched_setaffinity(0, set(compose.CORES) - pinned)

@@ -1,8 +1,7 @@
 #!/usr/bin/env python3
-"""Imports a system's traces and files, edits nothing, and compares the model with the system."""
+"""Imports a system's recordings and files, edits nothing, and compares the model with it."""
 
 import argparse
-import gzip
 import json
 import sys
 import tempfile
@@ -22,28 +21,26 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("binary", help="stormglass")
     parser.add_argument("folder", type=Path, help="that of a system")
-    parser.add_argument("traces", choices=["calm", "busy"])
-    parser.add_argument("files", nargs="*", help="to import as well, relative to the folder")
+    parser.add_argument("files", nargs="+", help="relative to it; `calm` and `busy` are traces")
     parser.add_argument("--advice", action="store_true", help="try advice on the real system")
     parser.add_argument("--minutes", type=float, default=7.5, help="for --advice to aim at")
     parser.add_argument("--first", action="store_true", help="take the CPU first (needs root)")
     arguments = parser.parse_args()
     deadline = time.monotonic() + 60 * arguments.minutes
     folder: Path = arguments.folder.resolve()
-    packed = folder / "traces" / f"{arguments.traces}.json.gz"
-    if not packed.exists():
-        sys.exit(f"{packed} is missing: `python3 -m prediction.measure {folder.name} traces`")
+    traces = {name: folder / "traces" / f"{name}.json.gz" for name in ("calm", "busy")}
+    files = [traces.get(name, folder / name) for name in arguments.files]
+    if missing := [file for file in files if not file.exists()]:
+        sys.exit(f"{missing[0]} is missing: see `python3 -m prediction.measure --help`")
     if arguments.advice and not find(folder.name).objectives:
         sys.exit(f"{folder.name} has no objectives, which --advice needs")
     if arguments.first:
         go_first()
     measured = json.loads((folder / "measured.json").read_text())
     with tempfile.TemporaryDirectory() as work:
-        traces, file = Path(work, "traces.json"), Path(work, "model.yaml")
-        traces.write_bytes(gzip.decompress(packed.read_bytes()))
-        files = [folder / name for name in arguments.files]
-        rate = f"{measured['traced_rate'][arguments.traces]}/s"
-        call(arguments.binary, "import", traces, *files, "--rate", rate, "--out", file)
+        file = Path(work, "model.yaml")
+        rates = [f"--rate={measured['traced_rate'][it]}/s" for it in traces if traces[it] in files]
+        call(arguments.binary, "import", *files, *rates[:1], "--out", file)
         model = Model(arguments.binary, file, measured["scenarios"][0]["requests"])
         score_scenarios(model, measured)
         score_capacity(model, measured)
