@@ -133,7 +133,10 @@ impl Client {
         {
             return Err(format!("{VARIABLES}TOKEN must be one line of ASCII"));
         }
-        #[allow(deprecated, reason = "the provider with post-quantum key exchange is a large library in C")]
+        #[allow(
+            deprecated,
+            reason = "the provider with post-quantum key exchange is a large library in C"
+        )]
         let ring = Arc::new(rustls::crypto::ring::default_provider());
         let tls = TlsConfig::builder()
             .root_certs(roots()?)

@@ -227,7 +227,7 @@ pub(crate) fn work(system: &System) -> Sourced<String> {
     } else {
         (
             1.0 - DRIFT,
-            "a processor's speed drifts, and the traces show only one time",
+            "a processor's speed drifts, and the recording shows only one time",
         )
     };
     let text = format!(

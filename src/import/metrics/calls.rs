@@ -139,7 +139,7 @@ impl Calls {
             .map(|source| source.each * all[source.from].count);
         let made = Vec::from_iter(made.chain([outside]));
         let first = |to: &usize| {
-            let each = divide(&all[*to].counts, &kinds, &guess).each;
+            let each = divide(&all[*to].counts, &kinds, &guess, 1.0).each;
             let counts = each
                 .into_iter()
                 .zip(sources)
@@ -197,7 +197,12 @@ fn sources(counts: &[f64], from: &[usize], all: &[Operation<'_>]) -> Vec<Source>
             all[*at].times.mean
         }
     };
-    let mut found = divide(counts, &kinds, &Vec::from_iter(from.iter().map(likely)));
+    let mut found = divide(
+        counts,
+        &kinds,
+        &Vec::from_iter(from.iter().map(likely)),
+        1.0,
+    );
     let most = found.each.iter().copied().fold(0.0, f64::max);
     for (each, error) in found.each.iter_mut().zip(&found.errors) {
         if *each < (2.5 * error).min(0.3 * most) && *error < 0.3 * most {

@@ -7,7 +7,7 @@ use super::moments::Moments;
 use super::operations::{Operation, Operations};
 use super::order::{self, Timed};
 use super::regression::divide;
-use super::series::seconds;
+use super::series::{Period, seconds};
 use super::silent;
 use super::timeline::{Timeline, merged};
 use super::traffic::Traffic;
@@ -233,32 +233,48 @@ impl Evidence<'_> {
         else {
             return;
         };
-        let kinds = Vec::from_iter(own.iter().map(|at| &*all[*at].counts));
-        let guess = Vec::from_iter(own.iter().map(|at| handlers[*at].own.mean));
-        let shares = usage
-            .in_each(calm)
-            .map_or(guess.clone(), |used| divide(&used, &kinds, &guess).each);
-        let sum = |windows: &[_], each: &[f64]| {
+        let total = |windows: &[Period], each: &[f64]| {
             own.iter()
                 .zip(each)
                 .map(|(at, each)| each * all[*at].tally.count(windows))
                 .sum::<f64>()
         };
-        let windows = [busy, calm]
-            .map(|windows| merged(windows))
-            .into_iter()
-            .find(|windows| sum(windows, &shares) > 0.0);
-        let Some(windows) = windows else { return };
-        let used = 1e9 * usage.cores(&windows) * seconds(&windows) / self.sampling;
-        let possible = sum(
-            &windows,
-            &Vec::from_iter(guess.iter().map(|own| own + own.max(OUTSIDE))),
+        let ones = vec![1.0; own.len()];
+        let windows = [busy, calm].map(|windows| merged(windows));
+        let Some(windows) = windows.iter().find(|windows| total(windows, &ones) > 0.0) else {
+            return;
+        };
+        let times = Vec::from_iter(own.iter().map(|at| handlers[*at].own.mean));
+        let possible = total(
+            windows,
+            &Vec::from_iter(times.iter().map(|time| time + time.max(OUTSIDE))),
         );
+        let used = 1e9 * usage.cores(windows) * seconds(windows) / self.sampling;
         if used > possible {
             system.note(service, "uses more CPU than its requests explain: the rest is taken for idle work, and left out");
         }
+        let (used, unstretched) = (
+            used.min(possible),
+            Vec::from_iter(times.iter().map(|time| time * (1.0 - crowding))),
+        );
+        let share = used / total(windows, &unstretched);
+        let mut shares = unstretched.clone();
+        if share >= 1.0 {
+            // What is outside of the durations is the same for each request.
+            let outside = (used - total(windows, &unstretched)) / total(windows, &ones);
+            shares.iter_mut().for_each(|time| *time += outside);
+        } else if let Some(used) = usage.in_each(calm) {
+            // The more of their time is work, the less can routes differ in that.
+            let kinds = Vec::from_iter(own.iter().map(|at| &*all[*at].counts));
+            let found = divide(&used, &kinds, &unstretched, 1.0 - share).each;
+            let factor = share * total(windows, &unstretched) / total(windows, &found).max(1e-12);
+            shares.iter_mut().zip(found).for_each(|(time, found)| {
+                *time = (found * factor).clamp(0.1 * share * *time, *time)
+            });
+        }
+        let factor = used / total(windows, &shares);
         for (at, share) in own.iter().zip(&shares) {
-            let work = share * used.min(possible) / sum(&windows, &shares);
+            let work = share * factor;
             let handler = &mut handlers[*at];
             (handler.work, handler.stretched) = (Some(work), work / (1.0 - crowding));
             // As in a queue with processor sharing and constant work.
@@ -266,7 +282,12 @@ impl Evidence<'_> {
             handler.own.variance = (handler.own.variance - of_sharing).max(0.0);
         }
         let service = system.service(service);
-        let origin = service.cpu_used.take().map(|used| used.origin);
+        service.cpu_used = None;
+        let origin = service
+            .runtime
+            .one_core
+            .as_ref()
+            .map(|known| known.origin.clone());
         service.cpu = origin
             .filter(|_| service.runtime.is_event_loop())
             .map_or(CpuShare::All, CpuShare::InTurn);

@@ -30,8 +30,9 @@ pub(super) fn scale(each: &mut [f64], kinds: &[&[f64]], total: f64) {
 }
 
 /// Least squares without negative values, drawn towards the proportions of `guess` as far as the windows leave them open.
+/// The guess may be off by the share `doubt`.
 /// Only changes of the mix count: where all kinds rise together, slopes would also hold what is idle, or waiting.
-pub(super) fn divide(totals: &[f64], kinds: &[&[f64]], guess: &[f64]) -> Shares {
+pub(super) fn divide(totals: &[f64], kinds: &[&[f64]], guess: &[f64], doubt: f64) -> Shares {
     let (mut guess, total, count) = (guess.to_vec(), sum(totals), kinds.len());
     scale(&mut guess, kinds, total);
     let all = Vec::from_iter(
@@ -73,7 +74,8 @@ pub(super) fn divide(totals: &[f64], kinds: &[&[f64]], guess: &[f64]) -> Shares 
         let mut each = guess.clone();
         for _ in 0..300 {
             for at in 0..count {
-                let pull = noise / (guess[at].max(mean) * guess[at].max(mean)) + 1e-6;
+                let range = doubt * guess[at].max(mean);
+                let pull = noise / (range * range) + 1e-6;
                 let slope = wanted[at] - dot(&matrix[at], &each) + pull * (guess[at] - each[at]);
                 each[at] = (each[at] + slope / (matrix[at][at] + pull)).max(0.0);
             }
@@ -111,7 +113,7 @@ mod tests {
         let mut counts = || Vec::from_iter((0..30).map(|_| f64::from(random.u32(80..120))));
         let (a, b, c) = (counts(), counts(), counts());
         let totals = Vec::from_iter((0..30).map(|at| 3.0 * a[at] + 0.5 * c[at]));
-        let each = divide(&totals, &[&a, &b, &c], &[1.0; 3]).each;
+        let each = divide(&totals, &[&a, &b, &c], &[1.0; 3], 1.0).each;
         let errors = each
             .iter()
             .zip([3.0, 0.0, 0.5])
@@ -124,7 +126,7 @@ mod tests {
         let a = Vec::from_iter((1..30).map(f64::from));
         let twice = Vec::from_iter(a.iter().map(|count| 2.0 * count));
         let totals = Vec::from_iter(a.iter().map(|count| 10.0 * count));
-        let found = divide(&totals, &[&a, &twice], &[1.0, 2.0]);
+        let found = divide(&totals, &[&a, &twice], &[1.0, 2.0], 1.0);
         assert!(
             (found.each[0] - 2.0).abs() < 1e-6 && (found.each[1] - 4.0).abs() < 1e-6,
             "{:?}",

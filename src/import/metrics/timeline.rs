@@ -7,8 +7,9 @@ use super::tally::Tally;
 const MAX_WINDOWS: usize = 720;
 /// A mean duration of so many requests is steady.
 const BLOCK: f64 = 300.0;
-/// Durations above this multiple of the low ones are largely waiting, and above the second mostly.
+/// Durations above this multiple of the low ones are largely waiting; where the load varies, they are so sooner.
 const CROWDED: f64 = 1.5;
+const CROWDED_BY_LOAD: f64 = 1.3;
 const OVERLOADED: f64 = 5.0;
 /// A load varies if its highest is this multiple of its lowest.
 const VARIED: f64 = 1.5;
@@ -64,7 +65,7 @@ impl Block {
 }
 
 pub(super) struct Timeline {
-    /// The whole recording.
+    /// From the first requests to the last.
     pub(super) all: Vec<Period>,
     /// Where requests hardly waited.
     pub(super) calm: Vec<Period>,
@@ -77,20 +78,23 @@ pub(super) struct Timeline {
 impl Timeline {
     pub(super) fn new(tallies: &[&Tally<'_>]) -> Self {
         let counters = Vec::from_iter(tallies.iter().flat_map(|tally| tally.counters()));
-        let all = windows(&counters);
+        let mut all = windows(&counters);
         let fewer = all.chunks(all.len().div_ceil(MAX_WINDOWS).max(1));
         let fewer = Vec::from_iter(fewer.map(|row| (row[0].0, row[row.len() - 1].1)));
         let mut blocks = blocks(&fewer, &in_each(&counters, &fewer), tallies);
         blocks.sort_by(|a, b| a.mean().total_cmp(&b.mean()));
-        let low = blocks.get(blocks.len() / 4).map_or(0.0, Block::mean);
+        let [tenth, quarter] =
+            [10, 4].map(|part| blocks.get(blocks.len() / part).map_or(0.0, Block::mean));
         blocks.sort_by(|a, b| a.rate().total_cmp(&b.rate()));
-        let below = |factor: f64| {
-            Vec::from_iter(blocks.iter().filter(|block| block.mean() <= factor * low))
-        };
-        let (calm, served) = (joined(&below(CROWDED)), below(OVERLOADED));
+        let below = |mean: f64| Vec::from_iter(blocks.iter().filter(|block| block.mean() <= mean));
         let [lowest, highest] =
             [blocks.first(), blocks.last()].map(|block| block.map_or(1.0, Block::rate));
+        let used = joined(&below(f64::INFINITY));
+        if let Some(((start, _), (_, end))) = used.first().zip(used.last()) {
+            all.retain(|(from, _)| (*start..*end).contains(from));
+        }
         if highest < VARIED * lowest {
+            let calm = joined(&below(CROWDED * quarter));
             return Self {
                 all,
                 busy: calm.clone(),
@@ -98,6 +102,10 @@ impl Timeline {
                 calm,
             };
         }
+        let (calm, served) = (
+            joined(&below(CROWDED_BY_LOAD * tenth)),
+            below(OVERLOADED * tenth),
+        );
         let level = |block: &Block| {
             ((block.rate() - lowest) / (highest - lowest) * LEVELS).min(LEVELS - 1.0) as u32
         };

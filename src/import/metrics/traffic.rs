@@ -249,7 +249,7 @@ impl<'a> Traffic<'a> {
                     )),
                     None => drop(notes.insert((
                         caller,
-                        "some of its calls name no service: they are left out".into(),
+                        "calls an address that is no service's, such as that of a collector: these calls are left out".into(),
                     ))),
                 }
             }
