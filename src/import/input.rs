@@ -2,6 +2,7 @@
 //! may be a secret.
 
 use crate::config::{Configuration, ParseError};
+use crate::load_tests::{Format, LoadTests};
 use crate::traces::{self, Spans};
 use flate2::bufread::MultiGzDecoder;
 use std::collections::BTreeMap;
@@ -63,6 +64,7 @@ pub(crate) fn read(
     content: &mut dyn BufRead,
     spans: &mut Spans,
     configuration: &mut Configuration,
+    tests: &mut LoadTests,
 ) -> Result<Content, ParseError> {
     if content
         .fill_buf()
@@ -85,11 +87,13 @@ pub(crate) fn read(
             ));
         }
         let name = name.trim_end_matches(".gz");
-        return read(name, &mut head.chain(unpacked), spans, configuration);
+        return read(name, &mut head.chain(unpacked), spans, configuration, tests);
     } else if head.starts_with(ZSTD) {
         return Err(ParseError::of_file(
             "it is compressed with zstd: unpack it with `zstd -d`",
         ));
+    } else if let Some(format) = Format::of(head).filter(|_| !is_traces(head)) {
+        return add_test(name, format, content, tests);
     } else if traces::protobuf::is_protobuf(head) {
         traces::protobuf::read(content, spans).map_err(ParseError::of_file)?;
     } else if is_traces(head) {
@@ -99,13 +103,26 @@ pub(crate) fn read(
         if text.trim().is_empty() {
             return Err(ParseError::of_file("it is empty"));
         }
-        // Traces in UTF-16 are recognised only now.
+        // Load tests and traces in UTF-16 are recognised only now.
+        if let Some(format) = Format::of(text.as_bytes()) {
+            return add_test(name, format, &mut text.as_bytes(), tests);
+        }
         if !is_traces(text.as_bytes()) {
             return configuration.add(name, &text).map(Content::Other);
         }
         add_traces(&mut text.as_bytes(), spans)?;
     }
     Ok(Content::Spans(spans.all.len() - before))
+}
+
+fn add_test(
+    name: &str,
+    format: Format,
+    content: &mut dyn BufRead,
+    tests: &mut LoadTests,
+) -> Result<Content, ParseError> {
+    let added = tests.add(name, format, content).map(Content::Other);
+    added.map_err(|(line, message)| ParseError { line, message })
 }
 
 /// The whole content of a file that has no traces.

@@ -3,7 +3,7 @@
 //! Each layer uses only those before it, which `tests/layers.rs` checks:
 //! 1. `notation`: how names and values are written.
 //! 2. `system`: what is known of a system; every value has its origin.
-//! 3. `traces` and `config` fill it. Neither uses the other.
+//! 3. `traces`, `config` and `load_tests` fill it. None uses another.
 //! 4. `complete` guesses what is missing, and marks the guesses.
 //! 5. `write` creates the text of the model.
 //!
@@ -12,12 +12,13 @@
 mod complete;
 mod config;
 mod input;
+mod load_tests;
 mod notation;
 mod system;
 mod traces;
 mod write;
 
-pub use system::{LoadStep, Measured, Note, Pace, StepRequests, Unreadable};
+pub use system::{LoadStep, LoadSteps, Measured, Note, Pace, StepRequests, Unreadable};
 
 use config::{Configuration, NOTHING_KNOWN, ParseError};
 use input::Content;
@@ -74,7 +75,7 @@ pub struct Imported {
 
 /// Follows after a file was refused as unknown.
 const FORMATS: &str = ". Supported formats: traces (OTLP, Jaeger, Zipkin, Tempo), Kubernetes, Gateway API, Istio, Compose, Envoy, \
-                       HAProxy, nginx, gRPC's service config, Resilience4j, Polly and Prometheus range queries. Of a \
+                       HAProxy, nginx, gRPC's service config, Resilience4j, Polly, Prometheus range queries, k6, Locust and JMeter. Of a \
                        Helm chart, import the output of `helm template`";
 
 /// Creates one model from files that describe the same system.
@@ -84,6 +85,11 @@ const FORMATS: &str = ". Supported formats: traces (OTLP, Jaeger, Zipkin, Tempo)
 /// If a file has no known format, or is broken.
 pub fn import(sources: Vec<Source<'_>>, options: &Options) -> Result<Imported, Unreadable> {
     Importer::new(options).import(sources)
+}
+
+/// Whether a file that begins like this is of a load generator.
+pub fn is_load_test(head: &[u8]) -> bool {
+    load_tests::Format::of(head).is_some()
 }
 
 impl<'a> Importer<'a> {
@@ -116,11 +122,22 @@ impl<'a> Importer<'a> {
     ///
     /// If a file has no known format or is broken, or a namespace is in no file.
     pub fn import(&self, sources: Vec<Source<'_>>) -> Result<Imported, Unreadable> {
-        model_of(sources, self).map_err(|error| Unreadable {
+        self.import_with_steps(sources).0
+    }
+
+    /// As [`import`], with the steps of steady load in the files. If all files could be read, the steps are there even
+    /// if they describe no service.
+    pub fn import_with_steps(
+        &self,
+        sources: Vec<Source<'_>>,
+    ) -> (Result<Imported, Unreadable>, LoadSteps) {
+        let mut steps = LoadSteps::default();
+        let imported = model_of(sources, self, &mut steps).map_err(|error| Unreadable {
             name: names::shown(&error.name),
             message: names::shown(&error.message),
             ..error
-        })
+        });
+        (imported, steps)
     }
 
     /// The text of a file that a source refers to.
@@ -132,8 +149,13 @@ impl<'a> Importer<'a> {
     }
 }
 
-fn model_of(sources: Vec<Source<'_>>, importer: &Importer<'_>) -> Result<Imported, Unreadable> {
+fn model_of(
+    sources: Vec<Source<'_>>,
+    importer: &Importer<'_>,
+    steps: &mut LoadSteps,
+) -> Result<Imported, Unreadable> {
     let options = importer.options;
+    let mut tests = load_tests::LoadTests::default();
     let mut spans = Spans::default();
     let mut configuration = Configuration::new(&importer.namespaces);
     let mut made_of = Vec::new();
@@ -150,7 +172,7 @@ fn model_of(sources: Vec<Source<'_>>, importer: &Importer<'_>) -> Result<Importe
         }
         let before = spans.all.len();
         let ParseError { line, message } =
-            match input::read(&name, content, &mut spans, &mut configuration) {
+            match input::read(&name, content, &mut spans, &mut configuration, &mut tests) {
                 Ok(content) => {
                     made_of.push((name, content));
                     continue;
@@ -189,10 +211,14 @@ fn model_of(sources: Vec<Source<'_>>, importer: &Importer<'_>) -> Result<Importe
     if let Some(traces) = traces {
         traces.measure(&mut system);
     }
+    steps.notes = tests.finish(&mut system);
     if system.services.is_empty() && system.settings.is_empty() {
+        steps.steps.clone_from(&system.steps);
         return Err(unknown.unwrap_or_else(|| no_service(&made_of, &system)));
     }
     complete::complete(options.rate, options.workers, &mut system);
+    load_tests::add_traced(&mut system);
+    steps.steps = std::mem::take(&mut system.steps);
     let mut origins = system
         .workloads
         .iter()
@@ -213,6 +239,8 @@ fn model_of(sources: Vec<Source<'_>>, importer: &Importer<'_>) -> Result<Importe
 fn no_service(made_of: &[String], system: &System) -> Unreadable {
     let notes = system.joined_notes().into_iter();
     let notes = notes.map(|note| format!("; {}: {}", note.about, note.text));
+    let load_test = "; a load test does not show what is behind its address: import it with traces, metrics or deployment files";
+    let notes = notes.chain((!system.steps.is_empty()).then(|| load_test.to_owned()));
     Unreadable {
         name: if made_of.is_empty() {
             "these files".into()

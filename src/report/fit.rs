@@ -1,6 +1,7 @@
 //! The page of `fit`: the values that were found, how sure they are, and the figures with them.
 
 use crate::document::{Document, Role, Table};
+use crate::page::Page;
 use crate::style::{Style, Tone};
 use crate::validation;
 use study::fit::{Fit, FittedValue};
@@ -33,6 +34,30 @@ pub fn document(fit: &Fit) -> Document {
         table.write(doc);
         doc.gap();
         validation::write(&fit.comparisons, doc);
+    })
+}
+
+/// A few lines: values that were fitted in passing, and how good the model is with them.
+pub fn summary(
+    title: &str,
+    is_good: bool,
+    values: &[FittedValue],
+    lines: &[String],
+    style: &Style,
+) -> String {
+    let tone = if is_good { Tone::Good } else { Tone::Bad };
+    Page::write(style, |page| {
+        page.line(tone, 0, &format!("{} {title}", tone.sign()));
+        for value in values {
+            page.line(
+                Tone::Plain,
+                4,
+                &format!("{}={} ({})", value.path, value.best, interval(value)),
+            );
+        }
+        for line in lines {
+            page.line(Tone::Plain, 2, line);
+        }
     })
 }
 

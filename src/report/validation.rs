@@ -102,6 +102,7 @@ fn title(group: &str) -> &str {
         "closed form" => "Exact results of queueing and reliability theory",
         "server" => "Real servers",
         "trace" => "Traces",
+        "step" => "Steps of load",
         "fitted" => "Figures that were fitted",
         "held back" => "Figures that were not used for fitting",
         other => other,

@@ -6,8 +6,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// Files in folders are read if they end like one of these.
-const ENDINGS: [&str; 16] = [
+const ENDINGS: [&str; 17] = [
     "gz",
+    "jtl",
     "pb",
     "binpb",
     "ini",

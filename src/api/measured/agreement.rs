@@ -25,7 +25,7 @@ pub struct Agreement {
     #[serde(serialize_with = "with_verdicts")]
     #[schemars(with = "Vec<JudgedFigure<'static>>")]
     pub figures: Vec<CheckedFigure>,
-    /// For each figure that cannot be judged, the reason.
+    /// For each figure that cannot be judged, the reason; and what was left out of load tests.
     pub undecided: Vec<String>,
 }
 

@@ -1,13 +1,18 @@
-//! Measured figures to compare a model with, from traces.
+//! Measured figures to compare a model with, from traces and load tests.
 
 mod agreement;
+mod load;
+mod names;
+mod steps;
 
 pub use agreement::Agreement;
 pub(crate) use agreement::ENOUGH;
+pub(crate) use load::REQUESTS;
+pub(crate) use steps::{Step, Steps};
 
 use crate::questions::import::read;
 use crate::{Error, Project};
-use model::Model;
+use model::{Model, Workload};
 use std::path::PathBuf;
 use study::validation::KnownAnswer;
 
@@ -28,55 +33,64 @@ pub(crate) struct Traced {
     pub(crate) latency_ms: Vec<f64>,
 }
 
-/// Finds the workloads of the project's model in traces.
-pub(crate) fn traced(
+/// Finds the workloads of the project's model in traces, and in steps of load.
+pub(crate) fn measurements(
     model: &Model,
     project: &Project,
-    traces: &[PathBuf],
-) -> Result<Vec<Traced>, Error> {
-    let measured = read(project, traces, &Default::default(), &[])?.measured;
-    let found = of_workloads(model, &measured);
-    if found.is_empty() {
+    files: &[PathBuf],
+) -> Result<(Vec<Traced>, Steps), Error> {
+    let (imported, mut found) = read(project, files, &Default::default(), &[])?;
+    found.steps.retain(|step| !step.is_traced);
+    let has_steps = !found.steps.is_empty();
+    let measured = match imported {
+        Err(_) if has_steps => Vec::new(),
+        imported => imported?.measured,
+    };
+    let (traced, mut steps) = (of_workloads(model, &measured), Steps::of(model, found));
+    if traced.is_empty() && (!measured.is_empty() || !has_steps) {
         let targets: Vec<&str> = measured.iter().map(|measured| &*measured.target).collect();
-        return Err(Error::input(format!(
-            "no workload of `{}` targets an endpoint in the traces: {}",
-            project.file.display(),
-            targets.join(", ")
-        )));
+        let (file, targets) = (project.file.display(), targets.join(", "));
+        let why = format!("no workload of `{file}` targets an endpoint in the traces");
+        steps.notes.insert(0, (why, targets));
     }
-    Ok(found)
+    if traced.is_empty() && steps.all.is_empty() {
+        return Err(Error::input(steps.lines().join("\n")));
+    }
+    Ok((traced, steps))
 }
 
 /// The measurements that belong to workloads of a model.
 pub(crate) fn of_workloads(model: &Model, measured: &[import::Measured]) -> Vec<Traced> {
-    let mut found = Vec::new();
-    for workload in &model.workloads {
-        let service = &model.services[workload.target.service];
-        let endpoint = &service.endpoints[workload.target.endpoint].name;
-        let target = format!("{}.{endpoint}", service.name);
-        // `import` names the endpoints of a proxy that no trace shows after those behind it.
-        let prefix = format!("{}.", service.name);
-        let is_traced = measured.iter().any(|one| one.target.starts_with(&prefix));
-        let is_behind = |traced: &str| {
-            traced.split_once('.').is_some_and(|(behind, name)| {
-                let is_known = model.services.iter().any(|one| one.name == behind);
-                !is_traced
-                    && is_known
-                    && (name == endpoint || format!("{behind}_{name}") == *endpoint)
-            })
-        };
-        let own = measured.iter().find(|one| one.target == target);
-        if let Some(measured) = own.or_else(|| measured.iter().find(|one| is_behind(&one.target))) {
-            found.push(Traced {
-                workload: workload.name.clone(),
-                requests: measured.requests,
-                failed: measured.failed,
-                service: first_at_work(model, workload.target).to_owned(),
-                latency_ms: measured.latency_ms.clone(),
-            });
-        }
-    }
-    found
+    let targets = Vec::from_iter(measured.iter().map(|one| &*one.target));
+    let traced = |workload: &Workload| {
+        let measured = &measured[target_of(model, workload, &targets)?];
+        Some(Traced {
+            workload: workload.name.clone(),
+            requests: measured.requests,
+            failed: measured.failed,
+            service: first_at_work(model, workload.target).to_owned(),
+            latency_ms: measured.latency_ms.clone(),
+        })
+    };
+    model.workloads.iter().filter_map(traced).collect()
+}
+
+/// The position of the `SERVICE.ENDPOINT` that a workload stands for, among those that were measured.
+fn target_of(model: &Model, workload: &Workload, targets: &[&str]) -> Option<usize> {
+    let service = &model.services[workload.target.service];
+    let endpoint = &service.endpoints[workload.target.endpoint].name;
+    let target = format!("{}.{endpoint}", service.name);
+    // `import` names the endpoints of a proxy that no trace shows after those behind it.
+    let prefix = format!("{}.", service.name);
+    let is_traced = targets.iter().any(|one| one.starts_with(&prefix));
+    let is_behind = |traced: &&str| {
+        traced.split_once('.').is_some_and(|(behind, name)| {
+            let is_known = model.services.iter().any(|one| one.name == behind);
+            !is_traced && is_known && (name == endpoint || format!("{behind}_{name}") == *endpoint)
+        })
+    };
+    let own = targets.iter().position(|one| *one == target);
+    own.or_else(|| targets.iter().position(is_behind))
 }
 
 /// The service behind the proxies that only pass a request on.
@@ -109,11 +123,7 @@ impl Traced {
         let enough = |share: f64| count * (1.0 - share) + 1e-9 >= beyond as f64;
         let quantiles = QUANTILES.into_iter().filter(|(_, share)| enough(*share));
         let known = quantiles.map(|(name, share)| {
-            let rank = (share * count).ceil() as usize;
-            let expected = sorted[rank.clamp(1, sorted.len()) - 1];
-            let (low, high) = ranks(sorted.len(), share);
-            let low = low.map_or(0.0, |rank| sorted[rank - 1]);
-            let high = high.map(|rank| sorted[rank - 1]);
+            let (expected, low, high) = quantile(&sorted, share);
             let known = KnownAnswer {
                 group: "trace".into(),
                 what: format!("{} {name}", self.workload),
@@ -127,6 +137,14 @@ impl Traced {
         });
         known.collect()
     }
+}
+
+/// A quantile of at least one sorted value, and the ends of its interval.
+fn quantile(sorted: &[f64], share: f64) -> (f64, f64, Option<f64>) {
+    let rank = (share * sorted.len() as f64).ceil() as usize;
+    let (low, high) = ranks(sorted.len(), share);
+    let at = |rank: usize| sorted[rank.clamp(1, sorted.len()) - 1];
+    (at(rank), low.map_or(0.0, at), high.map(at))
 }
 
 /// The ranks of the values between which a quantile of the distribution is with a probability of 95 %, from the

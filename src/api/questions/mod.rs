@@ -33,7 +33,7 @@ pub use complete::{CompleteRequest, Completion, Completions};
 pub use edit::{Change, EditRequest, EditedModel};
 pub use explain::ExplainRequest;
 pub use fit::{FitRequest, FitResult};
-pub use import::{ImportRequest, ImportResult, Note, SelfCheck};
+pub use import::{Calibration, CalibrationErrors, ImportRequest, ImportResult, Note, SelfCheck};
 pub use outline::{ModelOutline, OutlineRequest};
 pub use review::ReviewRequest;
 pub use run::{ReplayRequest, RunRequest, RunResult};

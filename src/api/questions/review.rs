@@ -1,6 +1,6 @@
 //! A capacity review of a model.
 
-use crate::measured::traced;
+use crate::measured::measurements;
 use crate::request::request;
 use crate::{Agreement, Answer, Destination, Error, Job, Project, Question, Set, Written};
 use std::path::PathBuf;
@@ -46,7 +46,13 @@ impl Question for ReviewRequest {
             // The traces are of the model's own load.
             let own = Vec::from_iter(sets.iter().filter(|set| set.path != "run.load").cloned());
             let model = input.model(&own)?.model;
-            measured = Some((traced(&model, project, &self.against)?, model));
+            let (traced, steps) = measurements(&model, project, &self.against)?;
+            if traced.is_empty() {
+                let why = "a review takes traces; compare the model with a load test by `validate`";
+                return Err(Error::input(why).of_key("against"));
+            }
+            let unused = steps.all.first().map(|step| step.measured.source.clone());
+            measured = Some((traced, model, unused));
         }
         let mut plan = ReviewPlan::default();
         plan.growth = self.growth.map(|growth| (*growth, growth.to_string()));
@@ -56,7 +62,13 @@ impl Question for ReviewRequest {
         let destination = Destination::new(format!("{}-review", loaded.model.name), &input.file);
         Ok(Job::new(input.warnings(), destination, move |progress| {
             let located = |error| Error::located(error, &input.file, &loaded);
-            let agreement = measured.map(|(traced, model)| Agreement::of(model, &traced, progress));
+            let agreement = measured.map(|(traced, model, unused)| {
+                let mut found = Agreement::of(model, &traced, progress)?;
+                let unused =
+                    unused.map(|file| format!("{file}: only `validate` compares steps of load"));
+                found.undecided.extend(unused);
+                Ok(found)
+            });
             let agreement = agreement.transpose().map_err(located)?;
             let name = input.file.display().to_string();
             let file = ModelFile::new(&name, &loaded, &sets);

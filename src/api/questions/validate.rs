@@ -1,6 +1,6 @@
 //! Simulated figures beside what theory, real servers or a user's own traces say.
 
-use crate::measured::traced;
+use crate::measured::{REQUESTS, measurements};
 use crate::request::request;
 use crate::values::split_outside_brackets;
 use crate::{Agreement, Answer, Error, ErrorKind, Job, Project, Question};
@@ -50,7 +50,7 @@ const CASES: &str = include_str!("../validation/cases.csv");
 request! {
     /// Compares simulated figures with known ones.
     ValidateRequest {
-        /// Traces of the system that the model describes. Without any, the project is not used: the models that come with
+        /// Traces or load tests of the system that the model describes. Without any, the project is not used: the models that come with
         /// stormglass are compared with queueing theory and real servers.
         against: Vec<PathBuf>,
     }
@@ -69,13 +69,28 @@ impl Question for ValidateRequest {
         }
         let input = project.input()?;
         let model = input.model(&project.sets)?.model;
-        let traced = traced(&model, project, &self.against)?;
+        let (traced, steps) = measurements(&model, project, &self.against)?;
+        let tested = input.model(&project.sets_and(steps.sets(&model)))?.model;
         Ok(Job::unsaved(input.warnings(), move |progress| {
-            let found = Agreement::of(model, &traced, progress)?;
+            let loads = Vec::from_iter(
+                steps
+                    .all
+                    .iter()
+                    .map(|step| step.load(&model, REQUESTS, "step")),
+            );
+            let mut found = Agreement::default();
+            if !traced.is_empty() {
+                found = Agreement::of(model, &traced, progress)?;
+            }
+            for (figures, _) in study::fit::compare(&tested, &loads, progress)? {
+                found.figures.extend(figures);
+            }
+            found.undecided.extend(steps.lines());
             if found.figures.is_empty() && !progress.is_stopped() {
+                let files = if traced.is_empty() { "steps" } else { "traces" };
                 let each = found.undecided.join("\n");
                 let why =
-                    format!("nothing can be compared: the traces have too few requests\n{each}");
+                    format!("nothing can be compared: the {files} have too few requests\n{each}");
                 return Err(Error::new(ErrorKind::TooFewRequests, why));
             }
             Ok(Answer::plain(found))

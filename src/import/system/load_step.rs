@@ -1,5 +1,28 @@
 //! What a system did under a steady load: a step of a load test, or a part of a recording.
 
+use super::Note;
+
+/// The steps in some files, and what was left out of them.
+#[derive(Clone, PartialEq, Debug, Default)]
+#[non_exhaustive]
+pub struct LoadSteps {
+    /// In the order of the files and of time.
+    pub steps: Vec<LoadStep>,
+    /// What there is to say about load tests.
+    pub notes: Vec<Note>,
+}
+
+/// When the requests in traces came.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub(crate) struct TracedArrivals {
+    /// For each of `System::measured`: the second of each request, and whether it succeeded. Empty if a sampler has
+    /// preferred some.
+    pub(crate) starts: Vec<Vec<(f64, bool)>>,
+    pub(crate) seconds: f64,
+    /// The share of all requests that the traces have.
+    pub(crate) share: f64,
+}
+
 /// A time of steady load, and how the system answered.
 #[derive(Clone, PartialEq, Debug, Default)]
 #[non_exhaustive]
@@ -12,6 +35,10 @@ pub struct LoadStep {
     pub pace: Pace,
     /// Whether the times were taken in the first service, and so lack the wait in front of it.
     pub is_at_server: bool,
+    /// Whether it is of the traces that the model is made of.
+    pub is_traced: bool,
+    /// After how long clients gave up, if some did.
+    pub timeout_ms: Option<f64>,
     /// The requests of each kind.
     pub requests: Vec<StepRequests>,
 }
@@ -20,11 +47,9 @@ pub struct LoadStep {
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 #[non_exhaustive]
 pub enum Pace {
-    /// At random times, whatever the answers.
+    /// Whatever the answers: at their `starts_s`, or else at random times.
     #[default]
-    Random,
-    /// At equal intervals, whatever the answers.
-    Even,
+    Open,
     /// From users who wait for each answer.
     Closed {
         /// At least 1.
@@ -52,6 +77,23 @@ pub struct StepRequests {
     pub quantiles_ms: Vec<(f64, f64)>,
     /// The time of each, or of an even sample of them.
     pub latency_ms: Vec<f64>,
+    /// When each was sent, in seconds of the step; empty if that is not known.
+    pub starts_s: Vec<f64>,
+}
+
+impl Pace {
+    /// That of so many users, who have sent `count` requests in this time and `waited_ms` for them in all. The rest of
+    /// their time is pauses. Open without users, or if they are too few to have waited so long.
+    pub(crate) fn of_users(users: f64, seconds: f64, count: f64, waited_ms: f64) -> Self {
+        let all_ms = 1e3 * users * seconds;
+        if users < 0.5 || waited_ms > 1.2 * all_ms {
+            return Self::Open;
+        }
+        Self::Closed {
+            users: users.round() as u32,
+            think_ms: (all_ms - waited_ms).max(0.0) / count,
+        }
+    }
 }
 
 impl LoadStep {

@@ -15,7 +15,8 @@ mod step;
 
 pub(crate) use autoscaler::{Autoscaler, Backlog, Zero};
 pub(crate) use load::{CALLERS_LIMIT, CpuShare, Load};
-pub use load_step::{LoadStep, Pace, StepRequests};
+pub(crate) use load_step::TracedArrivals;
+pub use load_step::{LoadStep, LoadSteps, Pace, StepRequests};
 pub use notes::{Note, Unreadable};
 pub(crate) use origin::{Origin, Sourced};
 pub(crate) use routes::{Paths, Route, Split};
@@ -42,6 +43,7 @@ pub(crate) struct System {
     pub(crate) workloads: Vec<Workload>,
     /// Measurements of some workloads in traces.
     pub(crate) measured: Vec<Measured>,
+    pub(crate) traced: TracedArrivals,
     /// What load tests and recordings show at steady loads.
     pub(crate) steps: Vec<LoadStep>,
     /// Whether the traces have only a part of all requests.

@@ -8,7 +8,13 @@ use std::path::Path;
 const LAYERS: [(&[&str], &[&str]); 2] = [
     (
         &[],
-        &["notation", "system", "config traces", "complete", "write"],
+        &[
+            "notation",
+            "system",
+            "config load_tests traces",
+            "complete",
+            "write",
+        ],
     ),
     (
         &["config"],

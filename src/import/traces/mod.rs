@@ -95,6 +95,7 @@ impl Traces {
             .max(1.0);
         traces.seen = traces.share_seen(rate);
         system.is_sampled = traces.seen < 1.0;
+        (system.traced.seconds, system.traced.share) = (traces.stats.seconds, traces.seen);
         traces.add_workloads(outside, rate, system);
         traces
     }

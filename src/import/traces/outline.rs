@@ -6,7 +6,7 @@ use super::requests::EndpointId;
 use super::software::add_software;
 use super::span::Name;
 use super::steps::StepBuilder;
-use super::workloads::{Arrivals, arrivals, measured};
+use super::workloads::{Arrivals, arrivals, measured, starts};
 use crate::notation::names;
 use crate::system::roles::is_load_generator;
 use crate::system::{Endpoint, Queue, Runtime, Step, System};
@@ -140,6 +140,7 @@ impl Traces {
                         &endpoint.name,
                         weight * weigh(kind) / all.max(1.0),
                     ));
+                    system.traced.starts.push(starts(requests, kind));
                     system.measured.push(measured(
                         format!("{service}.{}", endpoint.name),
                         requests,

@@ -20,6 +20,20 @@ pub(super) struct Statistics {
     pub(super) seconds: f64,
 }
 
+/// The nanoseconds in which requests came at these times, without the pauses between recordings.
+fn recorded(mut starts: Vec<u64>) -> u64 {
+    const PAUSE: u64 = 120_000_000_000;
+    /// Fewer requests are a burst.
+    const RECORDING: usize = 200;
+    starts.sort_unstable();
+    let length = |starts: &[u64]| starts.last().map_or(0, |last| last - starts[0]);
+    let parts = starts.chunk_by(|a, b| b - a < PAUSE);
+    if parts.clone().all(|part| part.len() >= RECORDING) {
+        return parts.map(length).sum();
+    }
+    length(&starts)
+}
+
 impl Statistics {
     pub(super) fn new(requests: &Requests) -> Self {
         let mut stats = Self {
@@ -28,13 +42,12 @@ impl Statistics {
             ..Self::default()
         };
         let mut transits: BTreeMap<Name, Vec<u64>> = BTreeMap::new();
-        let (mut first, mut last) = (u64::MAX, 0);
+        let mut starts = Vec::new();
         for (place, request) in (0u32..).zip(&requests.all) {
             stats.requests_of[request.endpoint as usize].push(place);
             if request.root {
                 stats.roots += 1;
-                first = first.min(request.start);
-                last = last.max(request.start);
+                starts.push(request.start);
             }
             for call in requests.calls(request) {
                 stats.add_call(requests, place, request, call);
@@ -46,7 +59,7 @@ impl Statistics {
                 }
             }
         }
-        stats.seconds = last.saturating_sub(first) as f64 / 1e9;
+        stats.seconds = recorded(starts) as f64 / 1e9;
         for (service, transits) in transits {
             stats.quickest.insert(service, quantile(transits, 0.1));
         }

@@ -147,3 +147,16 @@ pub(super) fn measured(target: String, requests: &Requests, places: &[u32]) -> M
         latency_ms: times.iter().map(|time| *time as f64 / 1e6).collect(),
     }
 }
+
+/// When the same requests came, and whether each succeeded; nothing if a sampler has preferred some.
+pub(super) fn starts(requests: &Requests, places: &[u32]) -> Vec<(f64, bool)> {
+    let mut all = Vec::from_iter(places.iter().map(|place| &requests.all[*place as usize]));
+    if all.windows(2).any(|pair| pair[0].weight != pair[1].weight) {
+        return Vec::new();
+    }
+    all.sort_by_key(|request| request.start);
+    Vec::from_iter(
+        all.iter()
+            .map(|it| (it.start as f64 / 1e9, !it.unsuccessful)),
+    )
+}

@@ -2,7 +2,7 @@
 
 mod table;
 
-use crate::measured::{Quantile, Traced, traced};
+use crate::measured::{Quantile, REQUESTS, Steps, Traced, measurements};
 use crate::project::Input;
 use crate::request::request;
 use crate::values::values;
@@ -21,7 +21,7 @@ use table::table;
 request! {
     /// Searches for values with which the model matches what was measured.
     FitRequest with flags {
-        /// What was measured: traces in any format that `import` reads, or a CSV file with figures.
+        /// What was measured: traces or load tests in any format that `import` reads, or a CSV file with figures.
         #[arg(value_name = "FILE", num_args = 1.., required = true)]
         to: Vec<PathBuf>,
         /// A value to find, and its possible range, such as `services.db.workers=1..64`. Up to 6 values; by default the
@@ -45,6 +45,9 @@ pub struct FitResult {
     pub set: Vec<String>,
     /// The number of values that the model assumes. Of more than 6, those that matter most are searched.
     pub assumed: usize,
+    /// What was left out of load tests, or guessed about them.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub notes: Vec<String>,
     /// The command that runs the model with `set`.
     #[serde(skip)]
     command: String,
@@ -53,14 +56,16 @@ pub struct FitResult {
 impl FitResult {
     /// What follows the figures. `next` lays out the command that runs the model with the values.
     fn ending(&self, next: fn(&str) -> String) -> String {
-        if !self.fit.fits {
-            String::new()
-        } else if self.set.is_empty() {
-            "\nthe figures determine none of these values: leave them, or measure under more load\n"
+        let notes = String::from_iter(self.notes.iter().map(|note| format!("\n{note}\n")));
+        notes
+            + &if !self.fit.fits {
+                String::new()
+            } else if self.set.is_empty() {
+                "\nthe figures determine none of these values: leave them, or measure under more load\n"
                 .to_owned()
-        } else {
-            next(&self.command)
-        }
+            } else {
+                next(&self.command)
+            }
     }
 }
 
@@ -87,13 +92,15 @@ impl Question for FitRequest {
         let model = input.model(&own)?.model;
         let unknowns = values(&self.unknowns);
         check(&unknowns, project, &input)?;
-        let (fitted, held_back) = figures(project, &self.to, &model)?;
+        let ([fitted, held_back], steps) = figures(project, &self.to, &model)?;
         Ok(Job::unsaved(input.warnings(), move |progress| {
-            let model_with = |sets: &[Set]| input.template.assuming(&[&own, sets].concat());
+            let tested = [own.clone(), steps.sets(&model)].concat();
+            let model_with = |sets: &[Set]| input.template.assuming(&[&tested, sets].concat());
+            let load = steps.highest(&model).unwrap_or(1.0);
             let assumed = input.assumed(&own);
             let unknowns = match &assumed {
                 _ if !unknowns.is_empty() => unknowns,
-                Some(assumed) => from_assumptions(assumed, &model_with, progress)?,
+                Some(assumed) => from_assumptions(assumed, load, &model_with, progress)?,
                 None => return Err(without_unknowns(&model)),
             };
             let plan = FitPlan {
@@ -102,7 +109,16 @@ impl Question for FitRequest {
                 held_back,
                 replications: self.replications,
             };
-            let fit = study::fit::fit(&plan, &model_with, progress)?;
+            let requests = REQUESTS / 4.0 * f64::from(self.replications);
+            let [loads, others] =
+                [(false, "fitted"), (true, "held back")].map(|(is_held_back, group)| {
+                    let own = steps
+                        .all
+                        .iter()
+                        .filter(|step| step.is_held_back == is_held_back);
+                    Vec::from_iter(own.map(|step| step.load(&model, requests, group)))
+                });
+            let fit = study::fit::fit_with_loads(&plan, [&loads, &others], &model_with, progress)?;
             let found = plan.unknowns.iter().zip(&fit.found);
             let found = found.filter(|(_, found)| fit.fits && found.is_limited());
             let sets = Vec::from_iter(found.flat_map(|(unknown, found)| unknown.sets(&found.best)));
@@ -111,22 +127,24 @@ impl Question for FitRequest {
                 fit,
                 set: sets.iter().map(Set::to_string).collect(),
                 assumed: assumed.map_or(0, |assumed| assumed.assumptions().len()),
+                notes: steps.lines(),
                 command: study::run_command(&file, &[own, sets].concat(), &[]),
             }))
         }))
     }
 }
 
-/// The assumptions of the model; if there are too many, those that change its figures most.
+/// The assumptions of the model; if there are too many, those that change its figures most at this multiple of its load.
 fn from_assumptions(
     assumed: &Assumed<'_>,
+    load: f64,
     model_with: &dyn Fn(&[Set]) -> Option<Model>,
     progress: &Progress,
 ) -> Result<Vec<Unknown>, Error> {
     let unknown = |one| Unknown::assumed(one, &|sets| model_with(sets).is_some());
     let mut unknowns: Vec<Unknown> = assumed.assumptions().iter().filter_map(unknown).collect();
     if unknowns.len() > MOST_UNKNOWN {
-        let ranges = ranked(assumed, 1.0, progress).ok_or(StudyError::Stopped)?;
+        let ranges = ranked(assumed, load, progress).ok_or(StudyError::Stopped)?;
         let matter = ranges.values.iter().filter(|value| value.effect.is_some());
         let found = matter.filter_map(|value| unknowns.iter().find(|one| one.path == value.path));
         unknowns = found.take(MOST_UNKNOWN).cloned().collect();
@@ -167,12 +185,12 @@ fn check(unknowns: &[Unknown], project: &Project, input: &Input) -> Result<(), E
 }
 
 /// The figures to fit, and those that judge the result: of traces the second half of the time, of a table every third
-/// row.
+/// row. Steps of load come with their own division.
 fn figures(
     project: &Project,
     files: &[PathBuf],
     model: &Model,
-) -> Result<(Vec<Target>, Vec<Target>), Error> {
+) -> Result<([Vec<Target>; 2], Steps), Error> {
     let (mut fitted, mut held_back) = (Vec::new(), Vec::new());
     let mut traces = Vec::new();
     let units = study::fit::units(model);
@@ -188,14 +206,17 @@ fn figures(
             }
         }
     }
+    let mut steps = Steps::default();
     if !traces.is_empty() {
-        for one in traced(model, project, &traces)? {
+        let traced;
+        (traced, steps) = measurements(model, project, &traces)?;
+        for one in traced {
             let (first, second) = one.latency_ms.split_at(one.latency_ms.len() / 2);
             fitted.extend(quantiles(&one, first));
             held_back.extend(quantiles(&one, second));
         }
     }
-    if fitted.is_empty() {
+    if fitted.is_empty() && steps.all.is_empty() {
         let why = "there are too few requests in the traces to estimate their latency: 20 of a kind are needed";
         return Err(Error::input(why));
     }
@@ -204,7 +225,7 @@ fn figures(
             target.known.group = group.to_owned();
         }
     }
-    Ok((fitted, held_back))
+    Ok(([fitted, held_back], steps))
 }
 
 fn quantiles(traced: &Traced, latency_ms: &[f64]) -> Vec<Target> {

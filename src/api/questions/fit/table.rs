@@ -3,6 +3,7 @@
 use crate::measured::TOLERANCE;
 use crate::{Error, Project};
 use model::{Dimension, parse_quantity};
+use std::io::BufRead;
 use std::path::Path;
 use study::fit::Target;
 use study::validation::KnownAnswer;
@@ -23,7 +24,17 @@ pub(super) fn table(
     if !(file.extension()).is_some_and(|it| it.eq_ignore_ascii_case("csv")) {
         return Ok(None);
     }
-    let rows = model::csv_rows(&project.text(file)?).map_err(|why| refuse(0, why))?;
+    let is_load_test =
+        |mut content: Box<dyn BufRead>| content.fill_buf().is_ok_and(import::is_load_test);
+    if project.reader(file).is_ok_and(is_load_test) {
+        return Ok(None);
+    }
+    let text = project.text(file)?;
+    // One in UTF-16 is recognised only now.
+    if import::is_load_test(text.as_bytes()) {
+        return Ok(None);
+    }
+    let rows = model::csv_rows(&text).map_err(|why| refuse(0, why))?;
     // Spreadsheets have titles above the header.
     let header = rows.iter().enumerate().find_map(|(at, (_, cells))| {
         let column = |name: &str| cells.iter().position(|it| it.eq_ignore_ascii_case(name));

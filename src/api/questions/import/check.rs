@@ -1,7 +1,8 @@
 //! The check of an imported model: how well it agrees with the traces, and which of its assumptions matter.
 
+use super::Calibration;
 use super::rivals::Rival;
-use crate::measured::{self, ENOUGH, Traced};
+use crate::measured::{self, ENOUGH, Steps, Traced};
 use crate::{Agreement, Style};
 use clock::Duration;
 use import::Measured;
@@ -29,7 +30,7 @@ const PARTS: u64 = 16;
 pub struct SelfCheck {
     /// Whether there are traces of its requests.
     pub has_traces: bool,
-    /// Its figures beside theirs; `None` without traces, and if its runs are too long or failed.
+    /// Its figures beside theirs, or beside those of all steps of load; `None` without either, and if its runs are too long or failed.
     pub agreement: Option<Agreement>,
     /// Why its runs failed.
     pub failure: Option<String>,
@@ -39,24 +40,40 @@ pub struct SelfCheck {
     pub assumed: usize,
     /// These, by how much they matter at three times the load; `None` if they were not tried.
     pub ranking: Option<Ranges>,
+    /// What steps of load have shown, if the files have any.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub calibration: Option<Calibration>,
+    #[serde(skip)]
+    has_steps: bool,
 }
 
 impl SelfCheck {
-    /// Checks a model. Changes its `text` if it disagrees with the traces, and a rival does not.
+    /// Checks a model. Changes its `text` if it disagrees with the traces, and a rival does not; or if steps of load
+    /// show better values.
     pub(super) fn of(
         text: &mut String,
         template: &Template,
         loaded: &Loaded,
-        measured: &[Measured],
+        (measured, steps): (&[Measured], &Steps),
         progress: &Progress,
     ) -> Self {
         let traced = measured::of_workloads(&loaded.model, measured);
         let mut assumed = Assumed::new(template, &[], loaded);
         let mut check = Self {
             has_traces: !traced.is_empty(),
+            has_steps: steps.can_calibrate(),
             assumed: assumed.assumptions().len(),
             ..Self::default()
         };
+        if check.has_steps {
+            match Calibration::of(text, template, loaded, steps, progress) {
+                Ok((found, figures)) => {
+                    (check.calibration, check.agreement) = (Some(found), Some(figures))
+                }
+                Err(error) => check.failure = Some(error.to_string()),
+            }
+            return check;
+        }
         if !check.has_traces {
             return check;
         }
@@ -85,6 +102,17 @@ impl SelfCheck {
 
     /// Why the model is not to be trusted, and what to do.
     pub(super) fn doubt(&self, is_stopped: bool) -> Option<String> {
+        let advice = "Fit or correct the model";
+        if let Some(calibration) = &self.calibration {
+            return calibration
+                .doubt()
+                .map(|doubt| format!("{doubt}. {advice}"));
+        }
+        if is_stopped && self.has_steps {
+            return Some(
+                "its calibration was interrupted. Run `fit --to` with its load test".into(),
+            );
+        }
         if is_stopped && self.has_traces {
             return Some(
                 "its check was interrupted. Run `validate --against` with its traces".into(),
@@ -92,19 +120,19 @@ impl SelfCheck {
         }
         let agreement = self.agreement.as_ref()?;
         let (off, all) = (agreement.disagreeing(), agreement.figures.len());
-        let advice = "Fit or correct the model";
         (off > 0)
             .then(|| format!("it disagrees with its traces in {off} of {all} figures. {advice}"))
     }
 
     pub(super) fn page(&self, style: &Style) -> String {
         let count = self.assumed;
-        if !self.has_traces {
+        if !self.has_traces && !self.has_steps {
             return format!(
                 "not checked: there are no traces of requests, and {count} values are assumed\n"
             );
         }
         let mut lines = match (&self.agreement, &self.failure) {
+            _ if let Some(calibration) = &self.calibration => calibration.page(style),
             (Some(it), _) => report::validation::summary(&it.figures, it.undecided.len(), style),
             (None, Some(why)) => format!("not checked: {why}\n"),
             (None, None) => "not checked: its runs are long; `validate --against` does it\n".into(),

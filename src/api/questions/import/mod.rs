@@ -1,22 +1,25 @@
 //! A model of the traces and configuration files that people have.
 
+mod calibration;
 mod check;
 mod rivals;
 
+pub use calibration::{Calibration, CalibrationErrors};
 pub use check::SelfCheck;
 
+use crate::measured::Steps;
 use crate::project::unreadable;
 use crate::request::request;
 use crate::{Answer, Destination, Error, ErrorKind, Job, Project, Question};
 use crate::{Rate, Render, Style, Written, limits};
-use import::{Imported, Importer, Options, Source, Unreadable};
+use import::{Imported, Importer, LoadSteps, Options, Source, Unreadable};
 use schemars::JsonSchema;
 use serde::Serialize;
 use std::io::{self, BufRead};
 use std::path::{Path, PathBuf};
 
 request! {
-    /// Builds a model from files of the project, and checks it against their traces.
+    /// Builds a model from files of the project, checks it against their traces, and calibrates it by their load tests.
     ImportRequest {
         /// Files that describe one system, or folders on disk; by default all files that were given to the project.
         files: Vec<PathBuf>,
@@ -39,7 +42,7 @@ pub struct ImportResult {
     pub model: String,
     /// What was left out or guessed.
     pub notes: Vec<Note>,
-    /// How well it agrees with the traces.
+    /// How well it agrees with the traces and load tests.
     pub check: SelfCheck,
 }
 
@@ -63,7 +66,7 @@ impl Question for ImportRequest {
     type Result = ImportResult;
 
     /// The text of the model is in the job's `destination`: it can be saved before it is checked. The check adds
-    /// lines at its end, and changes assumed values if the model only agrees with its traces with others.
+    /// lines at its end, and changes assumed values if the model agrees better with its traces or load tests with others.
     fn prepare(self, project: &Project) -> Result<Job<ImportResult>, Error> {
         limits::check("workers", self.workers, limits::WORKERS)?;
         let options = Options {
@@ -71,11 +74,12 @@ impl Question for ImportRequest {
             rate: self.rate.map(|rate| rate.0),
             workers: self.workers,
         };
+        let (imported, steps) = read(project, &self.files, &options, &self.namespaces)?;
         let Imported {
             mut model,
             notes,
             measured,
-        } = read(project, &self.files, &options, &self.namespaces)?;
+        } = imported?;
         let invalid = |report| {
             let why = "the generated model cannot be read; please report this, with the files if you may share them";
             Error::new(ErrorKind::Bug, why).followed_by(&report)
@@ -89,9 +93,24 @@ impl Question for ImportRequest {
             model: Some(model.clone()),
         };
         let note = |import::Note { about, text }| Note { about, text };
-        let notes = notes.into_iter().map(note).collect();
+        let mut notes: Vec<Note> = notes.into_iter().map(note).collect();
+        // Its own notes are among those of the import.
+        let known = steps.notes.len();
+        let steps = Steps::of(&loaded.model, steps);
+        notes.extend(
+            steps.notes[known..]
+                .iter()
+                .cloned()
+                .map(|(about, text)| Note { about, text }),
+        );
         Ok(Job::new(Vec::new(), destination, move |progress| {
-            let check = SelfCheck::of(&mut model, &template, &loaded, &measured, progress);
+            let check = SelfCheck::of(
+                &mut model,
+                &template,
+                &loaded,
+                (&measured, &steps),
+                progress,
+            );
             if let Some(doubt) = check.doubt(progress.is_stopped()) {
                 if loaded.sources.value("doubts").is_none() {
                     model += "\ndoubts:\n";
@@ -107,13 +126,13 @@ impl Question for ImportRequest {
     }
 }
 
-/// What these files and folders describe.
+/// What these files and folders describe, and their steps of load. Those may be there without a model.
 pub(crate) fn read(
     project: &Project,
     named: &[PathBuf],
     options: &Options,
     namespaces: &[String],
-) -> Result<Imported, Error> {
+) -> Result<(Result<Imported, Error>, LoadSteps), Error> {
     let files = files(project, named)?;
     let reader = |file: &Path| {
         project
@@ -138,7 +157,8 @@ pub(crate) fn read(
             .in_file(Path::new(&it.name))
             .at_line(it.line)
     };
-    importer.import(sources.collect()).map_err(broken)
+    let (imported, steps) = importer.import_with_steps(sources.collect());
+    Ok((imported.map_err(broken), steps))
 }
 
 /// Opens a file that another one refers to. A pipe or a device might never end.

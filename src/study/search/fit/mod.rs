@@ -6,12 +6,14 @@
 //! a value is follows from how far it can be moved, with the others adjusted, before the disagreement exceeds what
 //! chance explains.
 
+mod load;
 mod search;
 
 pub use crate::trials::knob::Knob as Unknown;
+pub use load::{MeasuredLoad, compare};
 
 use crate::StudyError;
-use crate::measure::metrics::{Metric, Unit, require_metric};
+use crate::measure::metrics::{Metric, Unit, plain_name, require_metric};
 use crate::measure::wanted::Wanted;
 use crate::record::replication::summary;
 use crate::search::validation::{CheckedFigure, KnownAnswer};
@@ -24,6 +26,7 @@ use model::{Model, Set};
 use schemars::JsonSchema;
 use search::{Figure, Search};
 use serde::Serialize;
+use std::collections::BTreeMap;
 
 /// The maximum number of unknown values: each one more makes the search longer, and the result less sure.
 pub const MOST_UNKNOWN: usize = 6;
@@ -114,10 +117,28 @@ pub fn fit(
     model_with: &(dyn Fn(&[Set]) -> Option<Model> + Sync),
     progress: &Progress,
 ) -> Result<Fit, StudyError> {
-    let measure = |sets: &[Set], targets: &[Target]| {
-        measure(sets, targets, plan.replications, model_with, progress)
+    fit_with_loads(plan, [&[], &[]], model_with, progress)
+}
+
+/// [`fit`] with further figures that were measured under other loads: those to fit, and those to hold back.
+///
+/// # Errors
+/// As [`fit`].
+pub fn fit_with_loads(
+    plan: &FitPlan,
+    [loads, other_loads]: [&[MeasuredLoad]; 2],
+    model_with: &(dyn Fn(&[Set]) -> Option<Model> + Sync),
+    progress: &Progress,
+) -> Result<Fit, StudyError> {
+    let measure = |sets: &[Set], targets: &[Target], loads: &[MeasuredLoad]| {
+        let own = measure(sets, targets, plan.replications, model_with, progress)?;
+        let others = under(loads, sets, model_with, progress)?;
+        Ok(own.zip(others).map(|(own, others)| [own, others].concat()))
     };
-    let mut search = Search::new(&plan.unknowns, &plan.fitted, &measure, progress);
+    let (fitted, together) = with_loads(&plan.fitted, loads);
+    let (held_back, _) = with_loads(&plan.held_back, other_loads);
+    let of_fitted = |sets: &[Set]| measure(sets, &plan.fitted, loads);
+    let mut search = Search::new(&plan.unknowns, &fitted, together, &of_fitted, progress);
     let mut name = String::new();
     if let Some(model) = model_with(&[]) {
         name.clone_from(&model.name);
@@ -126,13 +147,20 @@ pub fn fit(
         for target in plan.fitted.iter().chain(&plan.held_back) {
             require_metric(&metrics, &target.known.metric)?;
         }
-        let runs = USUAL_TRIES * plan.unknowns.len() as u64 * u64::from(plan.replications);
-        progress.reserve(model.run.duration.saturating_mul(runs));
+        let runs = if plan.fitted.is_empty() {
+            0
+        } else {
+            plan.replications
+        };
+        let own = model.run.duration.saturating_mul(runs.into());
+        for time in loads.iter().map(MeasuredLoad::time).chain([own]) {
+            progress.reserve(time.saturating_mul(USUAL_TRIES * plan.unknowns.len() as u64));
+        }
     }
     search.spread()?;
     let mut fits = false;
     let walked = search.walk().and_then(|()| {
-        let compared = comparisons(&plan.fitted, &search.result().1.figures);
+        let compared = comparisons(&fitted, &search.result().1.figures);
         let mut figures = compared.iter().zip(search.is_off());
         fits = compared.iter().any(CheckedFigure::agrees)
             && figures.all(|(figure, is_off)| figure.agrees() || !is_off);
@@ -144,10 +172,10 @@ pub fn fit(
     };
     progress.reserve_at_most(Duration::ZERO);
     let (found, best) = search.result();
-    let mut comparisons = comparisons(&plan.fitted, &best.figures);
-    if !stopped && !plan.held_back.is_empty() {
-        let judged = measure(&best.sets, &plan.held_back)?.unwrap_or_default();
-        comparisons.extend(self::comparisons(&plan.held_back, &judged));
+    let mut comparisons = comparisons(&fitted, &best.figures);
+    if !stopped && !held_back.is_empty() {
+        let judged = measure(&best.sets, &plan.held_back, other_loads)?.unwrap_or_default();
+        comparisons.extend(self::comparisons(&held_back, &judged));
     }
     Ok(Fit {
         stopped: stopped.then(|| "stopped by the user".to_owned()),
@@ -158,6 +186,63 @@ pub fn fit(
         comparisons,
         tried: search.tried(),
     })
+}
+
+/// Changes as few of many assumed values as explain the figures under these loads, in about so many `models`. Returns
+/// those that it has changed, with rough intervals.
+///
+/// # Errors
+/// As [`fit`].
+pub fn calibrate(
+    unknowns: &[Knob],
+    loads: &[MeasuredLoad],
+    model_with: &(dyn Fn(&[Set]) -> Option<Model> + Sync),
+    models: usize,
+    progress: &Progress,
+) -> Result<Vec<FittedValue>, StudyError> {
+    let (targets, together) = with_loads(&[], loads);
+    let measure = |sets: &[Set]| under(loads, sets, model_with, progress);
+    let mut search = Search::new(unknowns, &targets, together, &measure, progress);
+    for load in loads {
+        progress.reserve(load.time().saturating_mul(models as u64));
+    }
+    search.few(models)?;
+    progress.reserve_at_most(Duration::ZERO);
+    let (mut found, _) = search.result();
+    found.retain(|value| !value.best.is_empty());
+    Ok(found)
+}
+
+/// These targets and those of the loads, and the most of them that err together.
+fn with_loads(own: &[Target], loads: &[MeasuredLoad]) -> (Vec<Target>, usize) {
+    let parts = Vec::from_iter(
+        [own]
+            .into_iter()
+            .chain(loads.iter().map(|load| &*load.targets)),
+    );
+    (
+        parts.concat(),
+        parts.into_iter().map(together).max().unwrap_or(1),
+    )
+}
+
+/// The simulated figures of these loads; `None` if there is no such model.
+fn under(
+    loads: &[MeasuredLoad],
+    sets: &[Set],
+    model_with: &(dyn Fn(&[Set]) -> Option<Model> + Sync),
+    progress: &Progress,
+) -> Result<Option<Vec<Figure>>, StudyError> {
+    let mut figures = Vec::new();
+    if !loads.is_empty() {
+        let Some(model) = model_with(sets) else {
+            return Ok(None);
+        };
+        for load in loads {
+            figures.extend(load.measure(&model, progress)?.0);
+        }
+    }
+    Ok(Some(figures))
 }
 
 /// Looks up the units of the metrics of a model, by their names.
@@ -210,6 +295,18 @@ fn comparisons(targets: &[Target], figures: &[Figure]) -> Vec<CheckedFigure> {
         unit: figure.unit,
     };
     pairs.map(comparison).collect()
+}
+
+/// The most figures of the same requests, such as the mean, p50 and p95 of a workload. They err together, so that at
+/// worst they tell no more than one of them.
+fn together(targets: &[Target]) -> usize {
+    let mut counts = BTreeMap::new();
+    for target in targets {
+        let metric = plain_name(&target.known.metric);
+        let of = metric.split('.').next().map(str::to_owned);
+        *counts.entry((of, &target.during)).or_insert(0) += 1;
+    }
+    counts.into_values().max().unwrap_or(1)
 }
 
 /// The standard error that a measured figure is given at least: models are simpler than systems.

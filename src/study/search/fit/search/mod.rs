@@ -1,8 +1,10 @@
 //! The search for the values with the best agreement, and for their intervals.
 
+mod few;
+
 use super::{FittedValue, Target, least_error};
 use crate::StudyError;
-use crate::measure::metrics::{Unit, plain_name};
+use crate::measure::metrics::Unit;
 use crate::trials::evaluate::{fill, missing};
 use crate::trials::knob::Knob;
 use crate::trials::progress::Progress;
@@ -33,7 +35,12 @@ const FAR: f64 = 3.0;
 /// The ratio of half of a 95 % interval to the standard error, for many observations.
 const HALF: f64 = 1.96;
 
-type Measure<'a> = dyn Fn(&[Set], &[Target]) -> Result<Option<Vec<Figure>>, StudyError> + Sync + 'a;
+/// The position of a value that stays as the model has it.
+const STAYS: f64 = -1.0;
+/// In a rough search, no figure counts as more precise than so many times its least error.
+const ROUGH: f64 = 2.0;
+
+type Measure<'a> = dyn Fn(&[Set]) -> Result<Option<Vec<Figure>>, StudyError> + Sync + 'a;
 
 /// A point of the search: a position in the range of each unknown value.
 type Point = Vec<f64>;
@@ -60,12 +67,16 @@ pub(super) struct Search<'a> {
     possible: Vec<Vec<String>>,
     /// The disagreement that chance explains, beyond that of the best point.
     chance: f64,
+    /// Whether the model may be wrong in other ways: then a figure that is far off does not outweigh all others.
+    is_rough: bool,
 }
 
 impl<'a> Search<'a> {
+    /// At most so many of the targets err `together`.
     pub(super) fn new(
         unknowns: &'a [Knob],
         targets: &'a [Target],
+        together: usize,
         measure: &'a Measure<'a>,
         progress: &'a Progress,
     ) -> Self {
@@ -79,7 +90,8 @@ impl<'a> Search<'a> {
             best: vec![0.5; unknowns.len()],
             ends: vec![[None, None]; unknowns.len()],
             possible: vec![Vec::new(); unknowns.len()],
-            chance: CHANCE * together(targets) as f64,
+            chance: CHANCE * together as f64,
+            is_rough: false,
         }
     }
 
@@ -187,7 +199,8 @@ impl<'a> Search<'a> {
     fn is_allowed(&mut self, good: &mut Point, number: usize, at: f64) -> Result<bool, StudyError> {
         let mut point = good.clone();
         point[number] = at;
-        let point = self.settled(point, &ADJUST, Some(number))?;
+        let steps = if self.is_rough { &ADJUST[..1] } else { &ADJUST };
+        let point = self.settled(point, steps, Some(number))?;
         let allowed = self.loss(&point) <= self.loss(&self.best) + self.chance;
         if allowed {
             *good = point;
@@ -207,7 +220,7 @@ impl<'a> Search<'a> {
             loop {
                 let mut around: Vec<Point> = Vec::new();
                 for (number, unknown) in self.unknowns.iter().enumerate() {
-                    if held == Some(number) {
+                    if held == Some(number) || point[number] == STAYS {
                         continue;
                     }
                     for at in unknown.around(point[number], *step) {
@@ -232,7 +245,7 @@ impl<'a> Search<'a> {
         self.progress
             .expect_cells(missing(&self.tried, &texts).len());
         fill(&mut self.tried, &texts, self.progress, |texts| {
-            let figures = (self.measure)(&sets(self.unknowns, texts), self.targets)?;
+            let figures = (self.measure)(&sets(self.unknowns, texts))?;
             self.progress.finish_cell();
             Ok(figures)
         })
@@ -240,7 +253,8 @@ impl<'a> Search<'a> {
 
     fn texts(&self, point: &Point) -> Vec<String> {
         let pairs = self.unknowns.iter().zip(point);
-        pairs.map(|(unknown, at)| unknown.text(*at)).collect()
+        let text = |(unknown, at): (&Knob, &f64)| (*at != STAYS).then(|| unknown.text(*at));
+        pairs.map(|pair| text(pair).unwrap_or_default()).collect()
     }
 
     fn best_of(&self, points: &[Point]) -> Option<Point> {
@@ -264,14 +278,20 @@ impl<'a> Search<'a> {
         let squares = all.map(|(number, (figure, target))| {
             let expected = target.known.expected;
             let variance = self.variances.get(number).copied();
-            let variance = variance.unwrap_or_else(|| measured_variance(target, figure.unit));
-            match figure.mean {
+            let variance = variance.unwrap_or_else(|| self.measured_variance(target, figure.unit));
+            let square = match figure.mean {
                 // A factor counts the same in both directions.
                 Some(mean) if figure.unit != Unit::Ratio && mean > 0.0 && expected > 0.0 => {
                     libm::log(mean / expected).powi(2) * expected * expected / variance
                 }
                 Some(mean) => (mean - expected).powi(2) / variance,
                 None => NOTHING,
+            };
+            // The pseudo-Huber loss: the square up to about two standard errors, and then a straight line.
+            if self.is_rough {
+                8.0 * ((1.0 + square / 4.0).sqrt() - 1.0)
+            } else {
+                square
             }
         });
         Some(squares)
@@ -290,34 +310,23 @@ impl<'a> Search<'a> {
             let scale = mean.map_or(1.0, |mean| target.known.expected / mean);
             let scale = if scale > 0.0 { scale } else { 1.0 };
             let noise = scale * figure.half.unwrap_or(0.0) / HALF;
-            measured_variance(target, figure.unit) + noise * noise
+            self.measured_variance(target, figure.unit) + noise * noise
         };
         figures.iter().zip(self.targets).map(variance).collect()
+    }
+
+    fn measured_variance(&self, target: &Target, unit: Unit) -> f64 {
+        let known = &target.known;
+        let spread = known.spread / HALF;
+        let least = least_error(known.expected, unit) * if self.is_rough { ROUGH } else { 1.0 };
+        let least = least.max(f64::MIN_POSITIVE.sqrt());
+        spread * spread + least * least
     }
 }
 
 fn sets(knobs: &[Knob], texts: &[String]) -> Vec<Set> {
-    let pairs = knobs.iter().zip(texts);
+    let pairs = knobs.iter().zip(texts).filter(|(_, text)| !text.is_empty());
     pairs.flat_map(|(knob, text)| knob.sets(text)).collect()
-}
-
-/// The most figures of the same requests, such as the mean, p50 and p95 of a workload. They err together, so that at
-/// worst they tell no more than one of them.
-fn together(targets: &[Target]) -> usize {
-    let mut counts = BTreeMap::new();
-    for target in targets {
-        let metric = plain_name(&target.known.metric);
-        let of = metric.split('.').next().map(str::to_owned);
-        *counts.entry((of, &target.during)).or_insert(0) += 1;
-    }
-    counts.into_values().max().unwrap_or(1)
-}
-
-fn measured_variance(target: &Target, unit: Unit) -> f64 {
-    let known = &target.known;
-    let spread = known.spread / HALF;
-    let least = least_error(known.expected, unit).max(f64::MIN_POSITIVE.sqrt());
-    spread * spread + least * least
 }
 
 /// Evenly spread numbers between 0 and 1 (J. H. Halton 1960), with another base for each dimension.

@@ -1,0 +1,100 @@
+//! Finds the workload that a load test means by the name of a request.
+
+use model::Model;
+
+const METHODS: [&str; 7] = ["get", "post", "put", "patch", "delete", "head", "options"];
+
+/// The method in a name, and its other words.
+fn words(name: &str) -> (Option<String>, Vec<String>) {
+    let words = name
+        .split(|c: char| !c.is_alphanumeric())
+        .filter(|word| !word.is_empty());
+    let mut words = Vec::from_iter(words.map(str::to_lowercase));
+    let has_method = words
+        .first()
+        .is_some_and(|first| METHODS.contains(&&**first));
+    (has_method.then(|| words.remove(0)), words)
+}
+
+/// How far the name of a request is from that of a workload or an endpoint; `None` if it means something else.
+fn distance(request: &str, known: &str) -> Option<usize> {
+    let ((method, all), (own_method, own)) = (words(request), words(known));
+    if method.is_some() && own_method.is_some() && method != own_method {
+        return None;
+    }
+    let (_, fixed) = words(&request.replace(":id", ""));
+    let mut rest = own.iter();
+    // `/albums/:id` is `GET_albums_int_album`: a route has any words for its values.
+    let is_within = !fixed.is_empty() && fixed.iter().all(|word| rest.any(|own| own == word));
+    let has_values = fixed.len() < all.len() || !request.contains('/');
+    if all == own {
+        Some(0)
+    } else if is_within && (has_values || own.ends_with(&fixed)) {
+        Some(1 + own.len().abs_diff(all.len()))
+    } else {
+        // A proxy may have cut the beginning of the path, and a label may have a number.
+        (!own.is_empty() && own != ["id"] && all.ends_with(&own)).then(|| 1 + all.len() - own.len())
+    }
+}
+
+/// The only workload whose name, or that of its endpoint, is closest to that of a request.
+pub(super) fn workload(model: &Model, request: &str) -> Option<usize> {
+    let distances = model.workloads.iter().map(|workload| {
+        let endpoint = &model.services[workload.target.service].endpoints[workload.target.endpoint];
+        let own = distance(request, &workload.name).map(|distance| 2 * distance);
+        let of_endpoint = distance(request, &endpoint.name).map(|distance| 2 * distance + 1);
+        own.into_iter().chain(of_endpoint).min()
+    });
+    let mut close = Vec::from_iter(
+        distances
+            .enumerate()
+            .filter_map(|(at, distance)| Some((distance?, at))),
+    );
+    close.sort_unstable();
+    match close[..] {
+        [(first, _), (second, _), ..] if first == second => None,
+        _ => close.first().map(|(_, at)| *at),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_request_is_matched_by_its_method_and_the_words_of_its_path() {
+        let names = [
+            "GET_products",
+            "GET_products_id",
+            "POST_products",
+            "GET_albums_int_album",
+            "checkout",
+            "GET",
+        ];
+        let endpoints = names.map(|name| format!("{name}: []")).join(", ");
+        let workloads = names
+            .map(|name| format!("{name}: {{target: web.{name}, closed: {{users: 1, think: 1s}}}}"));
+        let text = format!(
+            "services: {{web: {{endpoints: {{{endpoints}}}}}}}\nworkloads: {{{}}}",
+            workloads.join(", ")
+        );
+        let model = model::read(&text, "test.yaml", &(), &[]).unwrap().model;
+        for (request, expected) in [
+            ("GET /products", Some("GET_products")),
+            ("GET /products/:id", Some("GET_products_id")),
+            ("POST /api/v2/products", Some("POST_products")),
+            ("GET /albums/:id", Some("GET_albums_int_album")),
+            ("album", Some("GET_albums_int_album")),
+            ("03 - Checkout", Some("checkout")),
+            ("GET /", Some("GET")),
+            ("GET /albums", None),
+            ("DELETE /products/:id", None),
+            ("GET /products/:id/reviews", None),
+            // Two workloads are as close.
+            ("products", None),
+        ] {
+            let found = workload(&model, request).map(|at| names[at]);
+            assert_eq!(found, expected, "{request}");
+        }
+    }
+}

@@ -1,0 +1,339 @@
+//! Steps of steady load as a model sees them: which workloads have which load, and which steps a search may see.
+
+use super::{names, target_of};
+use import::{LoadStep, LoadSteps, StepRequests};
+use model::{Model, Set};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Of more steps, so many are taken.
+const MOST: usize = 9;
+/// A step is an overload if so large a share fails, or if requests take so many times as long as at best.
+const FAILING: f64 = 0.2;
+const WAITING: f64 = 5.0;
+
+/// The steps in some files.
+#[derive(Default)]
+pub(crate) struct Steps {
+    /// By rising load.
+    pub(crate) all: Vec<Step>,
+    /// What was left out or guessed: about what, and the text.
+    pub(crate) notes: Vec<(String, String)>,
+    /// The share of the requests of load tests that no workload stands for.
+    pub(crate) unmatched: f64,
+}
+
+pub(crate) struct Step {
+    /// With only the requests that a workload stands for.
+    pub(crate) measured: LoadStep,
+    /// For each kind of them: its workloads, each with its share.
+    pub(super) workloads: Vec<Vec<(usize, f64)>>,
+    /// Whether requests piled up or failed, so that its times are mostly waiting.
+    pub(crate) is_overload: bool,
+    /// Whether it is kept from a search, to judge its result.
+    pub(crate) is_held_back: bool,
+}
+
+impl Steps {
+    pub(crate) fn of(model: &Model, found: LoadSteps) -> Self {
+        let notes = found.notes.into_iter().map(|note| (note.about, note.text));
+        let mut steps = Self {
+            notes: notes.collect(),
+            ..Self::default()
+        };
+        steps.add(model, found.steps);
+        let users = |step: &Step| match step.measured.pace {
+            import::Pace::Closed { users, .. } => users,
+            _ => 0,
+        };
+        // More users are more load, even if they get fewer answers.
+        let is_closed = steps
+            .all
+            .iter()
+            .all(|step| step.measured.is_traced || users(step) > 0);
+        steps.all.sort_by(|a, b| {
+            let [a, b] = [a, b].map(|step| {
+                (
+                    if is_closed { users(step) } else { 0 },
+                    step.measured.rate(),
+                )
+            });
+            a.0.cmp(&b.0).then(a.1.total_cmp(&b.1))
+        });
+        let count = steps.all.len();
+        if count > MOST {
+            let kept = BTreeSet::from_iter((0..MOST).map(|at| at * (count - 1) / (MOST - 1)));
+            let mut positions = 0..;
+            steps.all.retain(|step| {
+                positions.next().is_some_and(|at| kept.contains(&at)) || step.measured.is_traced
+            });
+            steps.note(
+                "steps",
+                format!(
+                    "of {count}, {} are used, from the lowest load to the highest",
+                    steps.all.len()
+                ),
+            );
+        }
+        steps.find_overloads();
+        steps.hold_back();
+        steps
+    }
+
+    fn note(&mut self, about: impl Into<String>, text: impl Into<String>) {
+        self.notes.push((about.into(), text.into()));
+    }
+
+    /// Adds the steps, with the requests that belong to workloads.
+    fn add(&mut self, model: &Model, mut found: Vec<LoadStep>) {
+        found.retain(|step| step.rate().is_normal());
+        let kinds = || found.iter().flat_map(|step| &step.requests);
+        let targets = BTreeSet::from_iter(kinds().filter_map(|kind| kind.target.as_deref()));
+        let targets = Vec::from_iter(targets);
+        let own = Vec::from_iter(
+            model
+                .workloads
+                .iter()
+                .map(|it| target_of(model, it, &targets).map(|at| targets[at])),
+        );
+        let key = |kind: &StepRequests| (kind.target.clone(), kind.name.clone());
+        let mut matched: BTreeMap<_, Vec<(usize, f64)>> = BTreeMap::new();
+        for kind in kinds() {
+            matched
+                .entry(key(kind))
+                .or_insert_with(|| match &kind.target {
+                    Some(target) => mix(model, |at| own[at] == Some(target)),
+                    None if kind.name.is_empty() => mix(model, |_| true),
+                    None => Vec::from_iter(names::workload(model, &kind.name).map(|at| (at, 1.0))),
+                });
+        }
+        let mut named = Vec::from_iter(
+            matched
+                .iter_mut()
+                .filter(|((target, _), _)| target.is_none()),
+        );
+        if let [only] = &model.workloads[..]
+            && !named.is_empty()
+            && named.iter().all(|(_, workloads)| workloads.is_empty())
+        {
+            named
+                .iter_mut()
+                .for_each(|(_, workloads)| workloads.push((0, 1.0)));
+            let about = listed(named.iter().map(|((_, name), _)| name));
+            self.note(
+                about,
+                format!("taken for requests of `{}`, the only workload", only.name),
+            );
+        }
+        if matched
+            .iter()
+            .any(|((_, name), workloads)| name.is_empty() && workloads.len() > 1)
+        {
+            let text = "are not told apart: they get the mix of the model's workloads, and only their mean is compared";
+            self.note("requests", text);
+        }
+        let (mut left_out, mut idle, mut all) = (BTreeSet::new(), BTreeSet::new(), 0.0);
+        for mut measured in found {
+            let mut joined: Vec<(Vec<(usize, f64)>, StepRequests)> = Vec::new();
+            for kind in std::mem::take(&mut measured.requests) {
+                let workloads = &matched[&key(&kind)];
+                let sent = if measured.is_at_server {
+                    0.0
+                } else {
+                    kind.count
+                };
+                all += sent;
+                match joined.iter_mut().find(|(other, _)| other == workloads) {
+                    _ if kind.count <= 0.0 => {}
+                    _ if workloads.is_empty() => {
+                        self.unmatched += sent;
+                        left_out.insert(kind.target.unwrap_or(kind.name));
+                    }
+                    Some((_, other)) => join(other, kind),
+                    None => joined.push((workloads.clone(), kind)),
+                }
+            }
+            let workloads: Vec<_>;
+            (workloads, measured.requests) = joined.into_iter().unzip();
+            if !workloads.is_empty() {
+                let has = |at: &usize| workloads.iter().flatten().any(|(other, _)| other == at);
+                idle.extend(
+                    (0..model.workloads.len())
+                        .filter(|at| !has(at))
+                        .map(|at| &model.workloads[at].name),
+                );
+                self.all.push(Step {
+                    measured,
+                    workloads,
+                    is_overload: false,
+                    is_held_back: false,
+                });
+            }
+        }
+        self.unmatched /= f64::max(all, 1.0);
+        if !left_out.is_empty() {
+            let workloads = listed(model.workloads.iter().map(|workload| &workload.name));
+            let text = format!(
+                "no workload stands for these requests, so their load is left out; call them, or a workload, like one \
+                 of the other side. The workloads are {workloads}"
+            );
+            self.note(listed(left_out.iter()), text);
+        }
+        if !idle.is_empty() {
+            self.note(
+                listed(idle.into_iter()),
+                "not in every step: without load where a step has no such requests",
+            );
+        }
+    }
+
+    fn find_overloads(&mut self) {
+        let mut least: BTreeMap<usize, f64> = BTreeMap::new();
+        for step in &self.all {
+            for (kind, workloads) in step.measured.requests.iter().zip(&step.workloads) {
+                let time = typical(kind).filter(|_| kind.count - kind.failed >= 10.0);
+                let least = least.entry(workloads[0].0).or_insert(f64::INFINITY);
+                *least = least.min(time.unwrap_or(f64::INFINITY));
+            }
+        }
+        for step in &mut self.all {
+            let is_open = step.measured.pace == import::Pace::Open;
+            let (mut all, mut failed, mut waiting) = (0.0, 0.0, 0.0);
+            for (kind, workloads) in step.measured.requests.iter().zip(&step.workloads) {
+                let is_slow =
+                    typical(kind).is_some_and(|time| time > WAITING * least[&workloads[0].0]);
+                (all, failed) = (all + kind.count, failed + kind.failed);
+                waiting += if is_open && (is_slow || is_growing(&kind.latency_ms)) {
+                    kind.count
+                } else {
+                    0.0
+                };
+            }
+            step.is_overload = failed > FAILING * all || waiting > FAILING * all;
+        }
+    }
+
+    /// A search sees the lowest load, the highest, every second one below that, and the first overload.
+    fn hold_back(&mut self) {
+        let has_traces = self.all.iter().any(|step| step.measured.is_traced);
+        let tested = self.all.iter_mut().filter(|step| !step.measured.is_traced);
+        let (overloads, healthy): (Vec<_>, Vec<_>) = tested.partition(|step| step.is_overload);
+        let count = healthy.len();
+        for (at, step) in healthy.into_iter().enumerate() {
+            step.is_held_back = (count - at) % 2 == 0 && (at > 0 || has_traces);
+        }
+        overloads
+            .into_iter()
+            .skip(1)
+            .for_each(|step| step.is_held_back = true);
+    }
+
+    /// The changes with which the clients of a model give up when those of the test did.
+    pub(crate) fn sets(&self, model: &Model) -> Vec<Set> {
+        let timeouts = self.all.iter().filter_map(|step| step.measured.timeout_ms);
+        let Some(ms) = timeouts.reduce(f64::max) else {
+            return Vec::new();
+        };
+        let patient = model
+            .workloads
+            .iter()
+            .filter(|workload| workload.policy.is_none());
+        let uses = patient.map(|workload| {
+            Set::new(
+                format!("workloads.{}.policy", workload.name),
+                "load-generator",
+            )
+        });
+        let policy = Set::new(
+            "policies.load-generator",
+            format!("[{{timeout: {ms:.0}ms}}]"),
+        );
+        [policy].into_iter().chain(uses).collect()
+    }
+
+    /// Whether they show more than the one load of the traces.
+    pub(crate) fn can_calibrate(&self) -> bool {
+        self.all.len() > 1 || self.all.iter().any(|step| !step.measured.is_traced)
+    }
+
+    /// The notes, a line for each.
+    pub(crate) fn lines(&self) -> Vec<String> {
+        Vec::from_iter(
+            self.notes
+                .iter()
+                .map(|(about, text)| format!("{about}: {text}")),
+        )
+    }
+
+    /// How many times the load of the model that of the highest step without an overload is.
+    pub(crate) fn highest(&self, model: &Model) -> Option<f64> {
+        let own: f64 = model
+            .workloads
+            .iter()
+            .filter_map(|one| one.source.rate())
+            .sum();
+        let highest = self.all.iter().rfind(|step| !step.is_overload)?;
+        Some(highest.measured.rate() / own).filter(|factor| factor.is_normal())
+    }
+}
+
+/// Some workloads, with the shares that their rates have; equal ones if some have none.
+fn mix(model: &Model, is_it: impl Fn(usize) -> bool) -> Vec<(usize, f64)> {
+    let positions = Vec::from_iter((0..model.workloads.len()).filter(|at| is_it(*at)));
+    let rates: Option<Vec<f64>> = positions
+        .iter()
+        .map(|at| model.workloads[*at].source.rate())
+        .collect();
+    let rates = rates.unwrap_or_else(|| vec![1.0; positions.len()]);
+    let all: f64 = rates.iter().sum();
+    positions
+        .into_iter()
+        .zip(rates.iter().map(|rate| rate / all))
+        .collect()
+}
+
+/// Adds requests of another name. Their quantiles cannot be added.
+fn join(all: &mut StepRequests, more: StepRequests) {
+    let share = more.count / (all.count + more.count);
+    all.mean_ms = all
+        .mean_ms
+        .zip(more.mean_ms)
+        .map(|(own, other)| own + share * (other - own));
+    (all.count, all.failed) = (all.count + more.count, all.failed + more.failed);
+    all.quantiles_ms.clear();
+    all.latency_ms.extend(more.latency_ms);
+    all.starts_s.extend(more.starts_s);
+}
+
+fn median(times: &[f64]) -> Option<f64> {
+    let mut times = times.to_vec();
+    let middle = times.len().checked_sub(1)? / 2;
+    Some(*times.select_nth_unstable_by(middle, f64::total_cmp).1)
+}
+
+/// The median time, or else the mean.
+pub(super) fn typical(kind: &StepRequests) -> Option<f64> {
+    let stated = kind.quantiles_ms.iter().find(|(share, _)| *share == 0.5);
+    median(&kind.latency_ms)
+        .or(stated.map(|(_, ms)| *ms))
+        .or(kind.mean_ms)
+}
+
+/// Whether times rise from each third of a step to the next, as they do while a queue grows.
+fn is_growing(times: &[f64]) -> bool {
+    let thirds = Vec::from_iter(
+        times
+            .chunks_exact((times.len() / 3).max(15))
+            .filter_map(median),
+    );
+    matches!(thirds[..], [first, second, last] if second > 1.5 * first && last > 1.2 * second && last > 2.5 * first)
+}
+
+/// The first of some names.
+fn listed<'a>(names: impl Iterator<Item = &'a String>) -> String {
+    const SHOWN: usize = 8;
+    let names = Vec::from_iter(names.map(String::as_str));
+    match names.len().checked_sub(SHOWN) {
+        Some(others @ 1..) => format!("{} and {others} others", names[..SHOWN].join(", ")),
+        _ => names.join(", "),
+    }
+}

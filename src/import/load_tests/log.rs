@@ -1,0 +1,192 @@
+//! A test of which each request is known.
+
+use super::stretches::{self, Tick};
+use super::{Found, Mistake, names};
+use crate::system::{LoadStep, Pace, StepRequests};
+use std::collections::BTreeMap;
+
+/// More names are those of single requests.
+const MAX_KINDS: usize = 1_000;
+/// After so many seconds without a request, another test begins.
+const PAUSE: f64 = 60.0;
+pub(super) const CUT_OFF: &str = "its last line is cut off, and is left out";
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Request {
+    /// In seconds.
+    pub(super) start: f64,
+    pub(super) ms: f32,
+    pub(super) kind: u16,
+    pub(super) is_ok: bool,
+}
+
+#[derive(Default)]
+pub(super) struct Log {
+    pub(super) requests: Vec<Request>,
+    /// The number of each name.
+    pub(super) kinds: BTreeMap<String, u16>,
+    /// By second: the users that were active.
+    pub(super) users: BTreeMap<i64, f64>,
+    /// By second: for how long users were in an iteration, if the tool says so.
+    pub(super) busy: BTreeMap<i64, f64>,
+    /// When each part of the test sent its first request.
+    pub(super) parts: BTreeMap<String, f64>,
+    /// Whether times are whole seconds.
+    pub(super) is_coarse: bool,
+    pub(super) notes: Vec<String>,
+}
+
+impl Log {
+    pub(super) fn add(&mut self, [method, name]: [&str; 2], start: f64, ms: f64, is_ok: bool) {
+        let mut name = names::of_request(method, name);
+        if self.kinds.len() >= MAX_KINDS && !self.kinds.contains_key(&name) {
+            name = "further names".into();
+        }
+        let next = self.kinds.len() as u16;
+        let kind = *self.kinds.entry(name).or_insert(next);
+        // A day.
+        let ms = ms.min(864e5) as f32;
+        self.requests.push(Request {
+            start,
+            ms,
+            kind,
+            is_ok,
+        });
+    }
+
+    /// Its steps.
+    pub(super) fn steps(mut self) -> Result<Found, Mistake> {
+        self.requests.sort_by(|a, b| a.start.total_cmp(&b.start));
+        let Some((first, last)) = self.requests.first().zip(self.requests.last()) else {
+            return Err((
+                0,
+                "it has no request: export the results of a test that has run".into(),
+            ));
+        };
+        let tests = self.requests.chunk_by(|a, b| b.start - a.start < PAUSE);
+        let steps = Vec::from_iter(tests.flat_map(|test| self.steps_of(test)));
+        let used = steps.iter().map(|step| step.rate() * step.seconds).sum();
+        self.notes
+            .extend(stretches::left_out(used, self.requests.len() as f64));
+        Ok(Found {
+            steps,
+            notes: self.notes,
+            during: Some((first.start, last.start)),
+        })
+    }
+
+    /// The steps of requests without a pause.
+    fn steps_of(&self, requests: &[Request]) -> Vec<LoadStep> {
+        let first = requests[0].start;
+        let origin = if self.is_coarse { first.floor() } else { first };
+        let tick = |time: f64| (time - origin) as usize;
+        // The last second is not whole.
+        let mut ticks = vec![
+            Tick {
+                seconds: 1.0,
+                ..Tick::default()
+            };
+            tick(requests[requests.len() - 1].start)
+        ];
+        for request in requests {
+            ticks
+                .get_mut(tick(request.start))
+                .into_iter()
+                .for_each(|tick| tick.requests += 1.0);
+        }
+        for start in self.parts.values().filter(|start| **start >= origin) {
+            ticks
+                .get_mut(tick(start + 0.5))
+                .into_iter()
+                .for_each(|tick| tick.is_first = true);
+        }
+        let seconds = origin as i64..origin as i64 + ticks.len() as i64;
+        if self.is_closed(seconds.clone()) {
+            for (tick, second) in ticks.iter_mut().zip(seconds) {
+                tick.users = self
+                    .users
+                    .range(..=second)
+                    .next_back()
+                    .map_or(0.0, |(_, users)| *users);
+            }
+        }
+        let is_even = stretches::dispersion(&ticks) < 0.3;
+        let step = |range: std::ops::Range<usize>| {
+            let [from, to] = [range.start, range.end]
+                .map(|at| requests.partition_point(|one| tick(one.start) < at));
+            let (seconds, begin) = (range.len() as f64, origin + range.start as f64);
+            let users = ticks[range].iter().map(|tick| tick.users).sum::<f64>() / seconds;
+            let own = &requests[from..to];
+            let waited = own.iter().map(|one| f64::from(one.ms)).sum();
+            let pace = Pace::of_users(users, seconds, own.len() as f64, waited);
+            let start = |at: usize| match pace {
+                Pace::Open if !self.is_coarse => Some(own[at].start - begin),
+                Pace::Open if is_even => Some(seconds * at as f64 / own.len() as f64),
+                _ => None,
+            };
+            LoadStep {
+                pace,
+                ..self.step(own, seconds, &start)
+            }
+        };
+        let steps = stretches::steady(&ticks).into_iter().map(step);
+        steps.filter(|step| !step.requests.is_empty()).collect()
+    }
+
+    /// Whether the users limit the load. Otherwise their number only follows the requests that are under way: it
+    /// goes up and down all the time, or some of them are idle.
+    fn is_closed(&self, seconds: std::ops::Range<i64>) -> bool {
+        let users = Vec::from_iter(self.users.range(seconds));
+        let changes = users.windows(2).filter(|pair| pair[0].1 != pair[1].1);
+        let rises = Vec::from_iter(changes.map(|pair| pair[0].1 < pair[1].1));
+        let turns = rises.windows(2).filter(|pair| pair[0] != pair[1]).count();
+        let is_busy = |(second, users): &&(&i64, &f64)| {
+            let busy = self.busy.get(second);
+            self.busy.is_empty() || busy.is_some_and(|busy| (busy / *users - 1.0).abs() < 0.15)
+        };
+        !users.is_empty()
+            && turns <= 2 + users.len() / 10
+            && 3 * users.iter().filter(is_busy).count() >= 2 * users.len()
+    }
+
+    /// These requests as a step. `start` is that of the request at a position, if it is known.
+    pub(super) fn step(
+        &self,
+        requests: &[Request],
+        seconds: f64,
+        start: &dyn Fn(usize) -> Option<f64>,
+    ) -> LoadStep {
+        let mut kinds = vec![StepRequests::default(); self.kinds.len()];
+        for (name, kind) in &self.kinds {
+            kinds[usize::from(*kind)].name.clone_from(name);
+        }
+        for (at, request) in requests.iter().enumerate() {
+            let kind = &mut kinds[usize::from(request.kind)];
+            kind.count += 1.0;
+            kind.starts_s.extend(start(at));
+            if request.is_ok {
+                kind.latency_ms.push(request.ms.into());
+            } else {
+                kind.failed += 1.0;
+            }
+        }
+        kinds.retain(|kind| kind.count > 0.0);
+        LoadStep {
+            seconds,
+            timeout_ms: timeout(requests),
+            requests: kinds,
+            ..LoadStep::default()
+        }
+    }
+}
+
+/// The time after which clients gave up: several failed after it, and none waited much longer.
+fn timeout(requests: &[Request]) -> Option<f64> {
+    let longest = requests.iter().map(|one| one.ms).fold(0.0, f32::max);
+    let late = requests
+        .iter()
+        .filter(|one| !one.is_ok && one.ms > 0.95 * longest);
+    let mut late = Vec::from_iter(late.map(|one| f64::from(one.ms)));
+    late.sort_by(f64::total_cmp);
+    (late.len() >= 5 && longest >= 100.0).then(|| late[late.len() / 2])
+}

@@ -1,0 +1,185 @@
+//! Reads the results of load tests, and cuts them into steps of steady load.
+//!
+//! A file has a line for each request (`log`), totals for each second (`locust`), or only the totals of the whole test.
+
+mod jmeter;
+mod k6;
+mod locust;
+mod log;
+mod names;
+mod stretches;
+mod table;
+mod traced;
+
+pub(crate) use traced::add_traced;
+
+use crate::notation::names::shown;
+use crate::system::{LoadStep, Note, System};
+use log::Log;
+use std::io::BufRead;
+use table::Table;
+
+/// What is wrong with a file: the line or 0, and the message. No message quotes a value, as any may be a secret.
+pub(crate) type Mistake = (usize, String);
+
+const READ: &str = "results of k6, Locust and JMeter are read";
+
+/// The kind of a file of a load generator.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Format {
+    K6Json,
+    K6Csv,
+    K6Summary,
+    LocustStats,
+    LocustHistory,
+    /// Its lists of failures and exceptions.
+    LocustErrors,
+    JmeterCsv,
+    JmeterXml,
+    /// One that is not read: what it is, and what to do.
+    Other(&'static str),
+}
+
+impl Format {
+    /// That of a file that begins like this.
+    pub(crate) fn of(head: &[u8]) -> Option<Self> {
+        let head = String::from_utf8_lossy(&head[..head.len().min(64 << 10)]);
+        let head = head.trim_start_matches('\u{feff}').trim_start();
+        let has = |parts: &[&str]| parts.iter().all(|part| head.contains(part));
+        let has_columns = |names: &[&str]| table::header(head, names).is_some();
+        let first = head.lines().next().unwrap_or_default();
+        Some(if head.starts_with('{') {
+            let has_type = has(&["\"Point\""]) || has(&["\"Metric\""]);
+            if has_type && has(&["\"metric\"", "\"data\"", "\"type\""]) && !has(&["\"resultType\""])
+            {
+                Self::K6Json
+            } else if has(&["\"root_group\""]) || has(&["\"metrics\"", "\"http_req_duration"]) {
+                Self::K6Summary
+            } else {
+                return None;
+            }
+        } else if head.starts_with('<') {
+            has(&["<testResults"]).then_some(Self::JmeterXml)?
+        } else if has_columns(&k6::COLUMNS) {
+            Self::K6Csv
+        } else if has_columns(&locust::HISTORY[..3]) {
+            Self::LocustHistory
+        } else if has_columns(&locust::STATS[..3]) {
+            Self::LocustStats
+        } else if has_columns(&["Method", "Name", "Error", "Occurrences"])
+            || has_columns(&["Count", "Message", "Traceback"])
+        {
+            Self::LocustErrors
+        } else if has_columns(&jmeter::COLUMNS[..2]) {
+            Self::JmeterCsv
+        } else if has_columns(&["Label", "# Samples"]) {
+            Self::Other(
+                "a report of JMeter, without the times of its requests: give the file that `jmeter -l` writes",
+            )
+        } else if jmeter::lacks_header(first) {
+            Self::Other(
+                "results of JMeter without a header: set `jmeter.save.saveservice.print_field_names=true`",
+            )
+        } else if has_columns(&["Name", "# requests"]) {
+            Self::Other(
+                "results of Locust before version 1: run a later one with `--csv NAME --csv-full-history`",
+            )
+        } else if head.lines().take(20).any(|line| line.starts_with("RUN\t")) {
+            Self::Other(
+                "a log of Gatling: write its requests as CSV with the columns timeStamp, elapsed, label and success",
+            )
+        } else if first.starts_with("Running ") && first.contains(" test @ ") {
+            Self::Other(
+                "the output of wrk: write its figures into a table for `fit --to`, with the columns metric and value",
+            )
+        } else if has(&["http_req_duration..", "avg="]) {
+            Self::Other("the text that k6 prints: run it with `--out json=FILE`")
+        } else {
+            return None;
+        })
+    }
+}
+
+/// What a file shows.
+#[derive(Default)]
+struct Found {
+    steps: Vec<LoadStep>,
+    notes: Vec<String>,
+    /// Its first and its last second; `None` for a summary.
+    during: Option<(f64, f64)>,
+}
+
+/// The results in all files.
+#[derive(Default)]
+pub(crate) struct LoadTests(Vec<(String, Found)>);
+
+impl LoadTests {
+    /// Adds a file; returns what it is.
+    pub(crate) fn add(
+        &mut self,
+        name: &str,
+        format: Format,
+        content: &mut dyn BufRead,
+    ) -> Result<&'static str, Mistake> {
+        let (tool, found) = match format {
+            Format::K6Json => ("a load test of k6", k6::json(content)?.steps()?),
+            Format::K6Csv => ("a load test of k6", k6::csv(content)?.steps()?),
+            Format::K6Summary => ("a summary of k6", k6::summary(content)?),
+            Format::LocustStats => ("a summary of Locust", locust::stats(content)?),
+            Format::LocustHistory => ("a load test of Locust", locust::history(content)?),
+            Format::LocustErrors => return Ok("errors of Locust, which are not needed"),
+            Format::JmeterCsv => ("a load test of JMeter", jmeter::csv(content)?.steps()?),
+            Format::JmeterXml => ("a load test of JMeter", jmeter::xml(content)?.steps()?),
+            Format::Other(what) => return Err((0, format!("this is {what}. Only {READ}"))),
+        };
+        self.0.push((name.to_owned(), found));
+        Ok(tool)
+    }
+
+    /// Adds the steps of all files, and returns the notes that it has added. A test counts once, however many of its files there are.
+    pub(crate) fn finish(self, system: &mut System) -> Vec<Note> {
+        let before = system.notes.len();
+        let has_details = self
+            .0
+            .iter()
+            .any(|(_, it)| it.during.is_some() && !it.steps.is_empty());
+        let mut taken: Vec<(String, f64, f64)> = Vec::new();
+        for (name, found) in self.0 {
+            if let Some((from, to)) = found.during {
+                let overlaps = |other: &&(String, f64, f64)| {
+                    to.min(other.2) - from.max(other.1) > (to - from) / 2.0
+                };
+                if let Some((other, ..)) = taken.iter().find(overlaps) {
+                    let text = format!(
+                        "is of the same time as {other}, and is left out; join the lines of several load generators in one file"
+                    );
+                    system.note(name, text);
+                    continue;
+                }
+                taken.push((name.clone(), from, to));
+            } else if has_details {
+                system.note(
+                    name,
+                    "is only a summary, and is left out for the files that show the steps",
+                );
+                continue;
+            }
+            for text in found.notes {
+                system.note(&name, text);
+            }
+            let named = |step| LoadStep {
+                source: shown(&name),
+                ..step
+            };
+            system.steps.extend(found.steps.into_iter().map(named));
+        }
+        let shown = |note: &Note| Note {
+            about: shown(&note.about),
+            text: shown(&note.text),
+        };
+        system.notes[before..].iter().map(shown).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,197 @@
+//! A CSV file of any length, row by row.
+
+use super::Mistake;
+use std::io::{BufRead, Cursor, Read};
+
+/// The lines in which a header is looked for: spreadsheets have titles above it.
+const TITLES: usize = 10;
+
+/// The number of lines above the header that has these columns, and its separator.
+pub(super) fn header(head: &str, names: &[&str]) -> Option<(usize, u8)> {
+    head.lines()
+        .take(TITLES)
+        .enumerate()
+        .find_map(|(at, line)| {
+            let has_all = |separator: &u8| {
+                let cells = line.split(char::from(*separator));
+                names
+                    .iter()
+                    .all(|name| cells.clone().any(|cell| is_called(cell, name)))
+            };
+            Some((at, b",;\t|".iter().copied().find(has_all)?))
+        })
+}
+
+fn is_called(cell: &str, name: &str) -> bool {
+    cell.trim().trim_matches('"').eq_ignore_ascii_case(name)
+}
+
+pub(super) struct Table<'a> {
+    reader: csv::Reader<Box<dyn Read + 'a>>,
+    names: Vec<String>,
+    row: csv::ByteRecord,
+    /// The lines above the header.
+    skipped: usize,
+    /// Whether a comma in a number can only be the decimal sign.
+    has_decimal_comma: bool,
+    /// Whether the file ends in the middle of a row.
+    pub(super) is_cut_off: bool,
+}
+
+impl<'a> Table<'a> {
+    /// Begins at the header that has the first two of these columns, and returns the positions of all.
+    pub(super) fn new<const N: usize>(
+        content: &'a mut dyn BufRead,
+        columns: [&str; N],
+    ) -> Result<(Self, [usize; N]), Mistake> {
+        let mut line = Vec::new();
+        for skipped in 0..TITLES {
+            line.clear();
+            let read = content.take(1 << 20).read_until(b'\n', &mut line);
+            read.map_err(|error| (0, error.to_string()))?;
+            let Some((_, separator)) = header(&String::from_utf8_lossy(&line), &columns[..2])
+            else {
+                continue;
+            };
+            let content: Box<dyn Read> = Box::new(Cursor::new(line).chain(content));
+            let mut builder = csv::ReaderBuilder::new();
+            builder
+                .delimiter(separator)
+                .has_headers(false)
+                .flexible(true);
+            let mut table = Self {
+                reader: builder.from_reader(content),
+                names: Vec::new(),
+                row: csv::ByteRecord::new(),
+                skipped,
+                has_decimal_comma: separator != b',',
+                is_cut_off: false,
+            };
+            table.next()?;
+            table.names =
+                Vec::from_iter((0..table.row.len()).map(|at| table.text(at).into_owned()));
+            while table.names.pop_if(|name| name.is_empty()).is_some() {}
+            let mut positions = [0; N];
+            for (position, name) in positions.iter_mut().zip(columns) {
+                let missing = || {
+                    table.mistake(format!(
+                        "the column `{name}` is missing: export the results with it"
+                    ))
+                };
+                *position = table.column(name).ok_or_else(missing)?;
+            }
+            return Ok((table, positions));
+        }
+        Err((
+            1,
+            format!(
+                "no line names the columns `{}` and `{}`",
+                columns[0], columns[1]
+            ),
+        ))
+    }
+
+    pub(super) fn column(&self, name: &str) -> Option<usize> {
+        self.names.iter().position(|own| is_called(own, name))
+    }
+
+    /// Moves to the next row that has data; `false` at the end.
+    pub(super) fn next(&mut self) -> Result<bool, Mistake> {
+        let mut short = None;
+        while self
+            .reader
+            .read_byte_record(&mut self.row)
+            .map_err(|error| (0, error.to_string()))?
+        {
+            if self.row.as_slice().trim_ascii().is_empty() {
+                continue;
+            }
+            if let Some(mistake) = short {
+                return Err(mistake);
+            }
+            let mut beyond = self.row.iter().skip(self.names.len());
+            if !self.names.is_empty() && beyond.any(|cell| !cell.trim_ascii().is_empty()) {
+                return Err(self.mistake(
+                    "this row has more cells than the header; cells with a separator need quotes",
+                ));
+            }
+            // Files that were joined repeat the header.
+            let is_header =
+                (self.names.iter().take(2).enumerate()).all(|(at, name)| *name == self.text(at));
+            if self.row.len() < self.names.len() {
+                short = Some(
+                    self.mistake("this row has fewer cells than the header: correct or remove it"),
+                );
+            } else if self.names.is_empty() || !is_header {
+                return Ok(true);
+            }
+        }
+        self.is_cut_off = short.is_some();
+        Ok(false)
+    }
+
+    /// A cell of the row; empty without such a column.
+    pub(super) fn text(&self, column: impl Into<Option<usize>>) -> std::borrow::Cow<'_, str> {
+        let cell = column.into().and_then(|at| self.row.get(at));
+        String::from_utf8_lossy(cell.unwrap_or_default().trim_ascii())
+    }
+
+    /// A number that is not negative.
+    pub(super) fn number(&self, column: usize) -> Result<f64, Mistake> {
+        let text = self.text(column);
+        let decimals = text.split_once(',').filter(|(whole, rest)| {
+            // `1,234` may be a thousand.
+            self.has_decimal_comma && (rest.len() != 3 || whole.len() > 3 || *whole == "0")
+        });
+        let number = match decimals {
+            Some((whole, rest)) => format!("{whole}.{rest}").parse(),
+            None => text.parse(),
+        };
+        let number = number.ok().filter(|number| (0.0..1e19).contains(number));
+        number.ok_or_else(|| {
+            self.wrong(
+                column,
+                "a number of at least 0 without separators of thousands, such as 1234.5",
+            )
+        })
+    }
+
+    /// A time in seconds.
+    pub(super) fn time(&self, column: usize) -> Result<f64, Mistake> {
+        let text = self.text(column);
+        // A spreadsheet has rounded it.
+        let is_rounded = text.contains("E+") && text.len() < 14;
+        let number = self.number(column).ok().map(|number| {
+            // Unix times may count thousandths, millionths or billionths.
+            let units = [1.0, 1e3, 1e6, 1e9].map(|unit| number / unit);
+            units
+                .into_iter()
+                .find(|seconds| *seconds < 1e11)
+                .unwrap_or_default()
+        });
+        let time = number.or_else(|| date(&text)).filter(|_| !is_rounded);
+        time.ok_or_else(|| {
+            self.wrong(
+                column,
+                "a Unix time with all its digits, or a date such as 2026-03-01 12:00:00.250",
+            )
+        })
+    }
+
+    pub(super) fn wrong(&self, column: usize, allowed: &str) -> Mistake {
+        self.mistake(format!("`{}` must be {allowed}", self.names[column]))
+    }
+
+    fn mistake(&self, message: impl Into<String>) -> Mistake {
+        let line = self.row.position().map_or(1, csv::Position::line);
+        (self.skipped + line as usize, message.into())
+    }
+}
+
+/// The seconds of a date that begins with its year.
+pub(super) fn date(text: &str) -> Option<f64> {
+    thread_local!(static COLUMNS: model::CsvColumns = model::CsvColumns::new(""));
+    text.get(..4)?.parse::<u16>().ok()?;
+    let times = COLUMNS.with(|columns| columns.times(&[(0, text)])).ok()?;
+    times.first().copied()
+}

@@ -1,0 +1,115 @@
+//! Figures that were measured under another load than that of the model.
+
+use super::search::Figure;
+use super::{Target, comparisons};
+use crate::StudyError;
+use crate::measure::metrics::require_metric;
+use crate::measure::wanted::Wanted;
+use crate::record::replication::summary;
+use crate::search::validation::{CheckedFigure, KnownAnswer};
+use crate::trials::evaluate::each;
+use crate::trials::progress::Progress;
+use crate::trials::run::Options;
+use crate::trials::variant::Variant;
+use clock::Duration;
+use model::{Model, Source, Warmup};
+use std::borrow::Cow;
+
+/// A load, and the figures that were measured under it.
+#[derive(Clone, Debug)]
+pub struct MeasuredLoad {
+    sources: Vec<Source>,
+    warmup: Duration,
+    duration: Duration,
+    replications: u32,
+    pub(super) targets: Vec<Target>,
+    /// For each target: the metrics of which it is the sum, with their factors.
+    terms: Vec<Vec<(String, f64)>>,
+}
+
+impl MeasuredLoad {
+    /// With a source for each workload of the model, and the runs that simulate it. `duration` includes `warmup`.
+    pub fn new(
+        sources: Vec<Source>,
+        warmup: Duration,
+        duration: Duration,
+        replications: u32,
+    ) -> Self {
+        Self {
+            sources,
+            warmup,
+            duration,
+            replications,
+            targets: Vec::new(),
+            terms: Vec::new(),
+        }
+    }
+
+    /// Adds a figure, which is the sum of some metrics, each times a factor.
+    pub fn expect(&mut self, known: KnownAnswer, terms: Vec<(String, f64)>) {
+        self.targets.push(Target {
+            known,
+            during: None,
+        });
+        self.terms.push(terms);
+    }
+
+    /// The figures of a model under this load, and the events that they took.
+    pub(super) fn measure(
+        &self,
+        model: &Model,
+        progress: &Progress,
+    ) -> Result<(Vec<Figure>, u64), StudyError> {
+        let mut model = model.clone();
+        for (workload, source) in model.workloads.iter_mut().zip(&self.sources) {
+            workload.source = source.clone();
+        }
+        (model.run.warmup, model.run.duration) = (Warmup::Fixed(self.warmup), self.duration);
+        let wanted = Wanted::USERS.and(self.terms.iter().flatten().map(|(metric, _)| &**metric));
+        let mut variant = Variant::of(Cow::Owned(model), wanted, &Options::default(), progress)?;
+        variant.run_up_to(self.replications)?;
+        let metrics = variant.metrics();
+        let mut figures = Vec::new();
+        for (target, terms) in self.targets.iter().zip(&self.terms) {
+            let unit = metrics[require_metric(metrics, &target.known.metric)?].unit;
+            let mut sum = Figure {
+                mean: Some(0.0),
+                half: Some(0.0),
+                unit,
+            };
+            for (metric, factor) in terms {
+                let values = summary(&variant.runs, require_metric(metrics, metric)?);
+                sum.mean = sum
+                    .mean
+                    .zip(values.mean())
+                    .map(|(sum, own)| sum + factor * own);
+                sum.half = sum
+                    .half
+                    .zip(values.half_width(0.95))
+                    .map(|(sum, own)| sum + factor.abs() * own);
+            }
+            figures.push(sum);
+        }
+        Ok((figures, variant.events()))
+    }
+
+    pub(super) fn time(&self) -> Duration {
+        self.duration.saturating_mul(self.replications.into())
+    }
+}
+
+/// For each load, the figures of a model beside the measured ones, and the number of events that they took.
+///
+/// # Errors
+/// [`StudyError::Stopped`], or [`StudyError::NoMetric`] for a figure that the model does not have.
+pub fn compare(
+    model: &Model,
+    loads: &[MeasuredLoad],
+    progress: &Progress,
+) -> Result<Vec<(Vec<CheckedFigure>, u64)>, StudyError> {
+    let compared = each(loads, |load| {
+        let (figures, events) = load.measure(model, progress)?;
+        Ok((comparisons(&load.targets, &figures), events))
+    });
+    compared.into_iter().collect()
+}
