@@ -31,13 +31,14 @@ measurements. `±` is the half-width of a 95 % confidence interval of the mean.
 #[command(after_help = "\
 Examples:
   stormglass validate
-  stormglass validate shop.yaml --against traces.json")]
+  stormglass validate shop.yaml --against traces.json
+  stormglass validate shop.yaml --against k6.json")]
 pub(crate) struct ValidateArgs {
     /// A model of your own; without it, the models that come with stormglass are run.
     #[arg(value_name = "MODEL", requires = "against")]
     model: Option<PathBuf>,
 
-    /// Traces of the system that the model describes, in any format that `import` reads.
+    /// Traces or load tests of the system that the model describes, in any format that `import` reads.
     #[arg(long, value_name = "FILE", num_args = 1.., requires = "model")]
     against: Vec<PathBuf>,
 

@@ -211,9 +211,14 @@ fn model_of(
     if let Some(traces) = traces {
         traces.measure(&mut system);
     }
+    let has_tests = !tests.is_empty();
     steps.notes = tests.finish(&mut system);
     if system.services.is_empty() && system.settings.is_empty() {
         steps.steps.clone_from(&system.steps);
+        if has_tests {
+            let text = "it does not show what is behind its address: import it with traces, metrics or deployment files";
+            system.note("a load test", text);
+        }
         return Err(unknown.unwrap_or_else(|| no_service(&made_of, &system)));
     }
     complete::complete(options.rate, options.workers, &mut system);
@@ -239,8 +244,6 @@ fn model_of(
 fn no_service(made_of: &[String], system: &System) -> Unreadable {
     let notes = system.joined_notes().into_iter();
     let notes = notes.map(|note| format!("; {}: {}", note.about, note.text));
-    let load_test = "; a load test does not show what is behind its address: import it with traces, metrics or deployment files";
-    let notes = notes.chain((!system.steps.is_empty()).then(|| load_test.to_owned()));
     Unreadable {
         name: if made_of.is_empty() {
             "these files".into()

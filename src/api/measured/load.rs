@@ -70,9 +70,9 @@ impl Step {
             for (at, share) in workloads {
                 let rate = share * kind.count / step.seconds;
                 sources[*at] = match step.pace {
+                    _ if !kind.starts_s.is_empty() => replayed(&kind.starts_s, warmup, seconds),
                     Pace::Closed { think_ms, .. } => closed(rate, mean(kind), think_ms),
-                    _ if kind.starts_s.is_empty() => poisson(rate),
-                    _ => replayed(&kind.starts_s, warmup, seconds),
+                    _ => poisson(rate),
                 };
             }
         }

@@ -41,13 +41,13 @@ pub(crate) fn measurements(
 ) -> Result<(Vec<Traced>, Steps), Error> {
     let (imported, mut found) = read(project, files, &Default::default(), &[])?;
     found.steps.retain(|step| !step.is_traced);
-    let has_steps = !found.steps.is_empty();
+    let has_tests = !found.steps.is_empty() || !found.notes.is_empty();
     let measured = match imported {
-        Err(_) if has_steps => Vec::new(),
+        Err(_) if has_tests => Vec::new(),
         imported => imported?.measured,
     };
     let (traced, mut steps) = (of_workloads(model, &measured), Steps::of(model, found));
-    if traced.is_empty() && (!measured.is_empty() || !has_steps) {
+    if traced.is_empty() && (!measured.is_empty() || !has_tests) {
         let targets: Vec<&str> = measured.iter().map(|measured| &*measured.target).collect();
         let (file, targets) = (project.file.display(), targets.join(", "));
         let why = format!("no workload of `{file}` targets an endpoint in the traces");

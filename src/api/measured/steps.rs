@@ -128,7 +128,7 @@ impl Steps {
             .iter()
             .any(|((_, name), workloads)| name.is_empty() && workloads.len() > 1)
         {
-            let text = "are not told apart: they get the mix of the model's workloads, and only their mean is compared";
+            let text = "a summary does not tell them apart: they get the mix of the model's workloads, and only their mean is compared";
             self.note("requests", text);
         }
         let (mut left_out, mut idle, mut all) = (BTreeSet::new(), BTreeSet::new(), 0.0);
@@ -173,15 +173,14 @@ impl Steps {
         if !left_out.is_empty() {
             let workloads = listed(model.workloads.iter().map(|workload| &workload.name));
             let text = format!(
-                "no workload stands for these requests, so their load is left out; call them, or a workload, like one \
-                 of the other side. The workloads are {workloads}"
+                "no workload stands for these requests, so their load is left out; name them after one of {workloads}"
             );
             self.note(listed(left_out.iter()), text);
         }
         if !idle.is_empty() {
             self.note(
                 listed(idle.into_iter()),
-                "not in every step: without load where a step has no such requests",
+                "has no load in steps without such requests",
             );
         }
     }

@@ -119,8 +119,10 @@ impl Log {
             let own = &requests[from..to];
             let waited = own.iter().map(|one| f64::from(one.ms)).sum();
             let pace = Pace::of_users(users, seconds, own.len() as f64, waited);
+            // Users who mostly pause hardly hold the load back, and their pauses may be of any kind.
+            let is_open = waited < 1e3 * users * seconds / 4.0 || pace == Pace::Open;
             let start = |at: usize| match pace {
-                Pace::Open if !self.is_coarse => Some(own[at].start - begin),
+                _ if is_open && !self.is_coarse => Some(own[at].start - begin),
                 Pace::Open if is_even => Some(seconds * at as f64 / own.len() as f64),
                 _ => None,
             };

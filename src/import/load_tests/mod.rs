@@ -136,6 +136,10 @@ impl LoadTests {
         Ok(tool)
     }
 
+    pub(crate) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
     /// Adds the steps of all files, and returns the notes that it has added. A test counts once, however many of its files there are.
     pub(crate) fn finish(self, system: &mut System) -> Vec<Note> {
         let before = system.notes.len();

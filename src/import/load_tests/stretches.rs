@@ -36,8 +36,7 @@ pub(super) fn steady(ticks: &[Tick]) -> Vec<Range<usize>> {
     }
     all.extend(by_rate(ticks, from..ticks.len(), dispersion));
     let is_enough = |part: &Part| part.seconds >= SECONDS && part.requests >= REQUESTS;
-    let settled =
-        |Part { ticks, .. }| ticks.start + ticks.len().div_ceil(10).min(ticks.len() - 1)..ticks.end;
+    let settled = |Part { ticks, .. }| ticks.start + (ticks.len() + 5) / 10..ticks.end;
     all.into_iter().filter(is_enough).map(settled).collect()
 }
 

@@ -77,7 +77,7 @@ pub struct StepRequests {
     pub quantiles_ms: Vec<(f64, f64)>,
     /// The time of each, or of an even sample of them.
     pub latency_ms: Vec<f64>,
-    /// When each was sent, in seconds of the step; empty if that is not known.
+    /// When each was sent, in seconds of the step. Empty if that is not known, or depends much on the answers.
     pub starts_s: Vec<f64>,
 }
 

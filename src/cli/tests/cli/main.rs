@@ -20,6 +20,7 @@ mod import;
 #[cfg(unix)]
 mod interrupted;
 mod load;
+mod load_tests;
 #[cfg(unix)]
 mod manual;
 mod markdown;
