@@ -2,6 +2,7 @@
 //! may be a secret.
 
 use crate::config::{Configuration, ParseError};
+use crate::load_tests::{Format, LoadTests};
 use crate::metrics::{self, MetricFiles};
 use crate::traces::{self, Spans};
 use flate2::bufread::MultiGzDecoder;
@@ -67,6 +68,7 @@ pub(crate) fn read(
     spans: &mut Spans,
     configuration: &mut Configuration,
     metrics: &mut MetricFiles,
+    tests: &mut LoadTests,
 ) -> Result<Content, ParseError> {
     if content
         .fill_buf()
@@ -95,11 +97,14 @@ pub(crate) fn read(
             spans,
             configuration,
             metrics,
+            tests,
         );
     } else if head.starts_with(ZSTD) {
         return Err(ParseError::of_file(
             "it is compressed with zstd: unpack it with `zstd -d`",
         ));
+    } else if let Some(format) = Format::of(head).filter(|_| !is_traces(head)) {
+        return add_test(name, format, content, tests);
     } else if traces::protobuf::is_protobuf(head) {
         traces::protobuf::read(content, spans).map_err(ParseError::of_file)?;
     } else if is_traces(head) {
@@ -120,8 +125,10 @@ pub(crate) fn read(
         if text.trim().is_empty() {
             return Err(ParseError::of_file("it is empty"));
         }
-        // Traces in UTF-16 are recognised only now.
-        if let Some(format) = metrics.add_text(name, &text)? {
+        // Load tests and traces in UTF-16 are recognised only now.
+        if let Some(format) = Format::of(text.as_bytes()) {
+            return add_test(name, format, &mut text.as_bytes(), tests);
+        } else if let Some(format) = metrics.add_text(name, &text)? {
             return Ok(Content::Other(format));
         } else if !is_traces(text.as_bytes()) {
             let format = configuration.add(name, &text)?;
@@ -133,6 +140,16 @@ pub(crate) fn read(
         add_traces(&mut text.as_bytes(), spans)?;
     }
     Ok(Content::Spans(spans.all.len() - before))
+}
+
+fn add_test(
+    name: &str,
+    format: Format,
+    content: &mut dyn BufRead,
+    tests: &mut LoadTests,
+) -> Result<Content, ParseError> {
+    let added = tests.add(name, format, content).map(Content::Other);
+    added.map_err(|(line, message)| ParseError { line, message })
 }
 
 /// The whole content of a file that has no traces.

@@ -9,6 +9,8 @@ pub(super) type Labels = BTreeMap<String, String>;
 /// From when to when, in seconds.
 pub(super) type Period = (f64, f64);
 
+/// The most seconds that a recording may last.
+pub(super) const LONGEST: f64 = 5.0 * 365.0 * 86_400.0;
 /// For how many seconds a rate holds that was asked for one moment.
 const MOMENT: f64 = 60.0;
 

@@ -2,7 +2,7 @@
 
 use super::families::{FACTS, FAMILIES, Fact};
 use super::guess;
-use super::series::{Form, Labels, Series};
+use super::series::{Form, LONGEST, Labels, Series};
 use crate::system::{Note, System};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -91,9 +91,17 @@ impl Store {
             system.note(&*file, text);
         }
         let mut all: BTreeMap<String, Vec<Series>> = BTreeMap::new();
+        let mut start = None;
         for ((metric, labels, form), (file, points)) in self.parts {
             let series = Series::new(labels, file, form, points);
-            if is_chosen(&series) {
+            let ((first, last), is_load) =
+                (series.span(), FACTS.iter().all(|(name, _)| *name != metric));
+
+            if last - first > LONGEST
+                || is_load && (first - *start.get_or_insert(first)).abs() > LONGEST
+            {
+                system.note(&*series.file, "has times that are more than five years from others: these series are left out");
+            } else if is_chosen(&series) {
                 all.entry(metric).or_default().push(series);
             }
         }

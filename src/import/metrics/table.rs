@@ -1,7 +1,7 @@
 //! Tables of rates over time, as Grafana exports them: a column with the time, and one for each series, or a row for each
 //! series and time.
 
-use super::series::Labels;
+use super::series::{LONGEST, Labels};
 use super::store::{NAME, Raw, Store};
 use crate::notation::Words;
 use crate::system::ParseError;
@@ -59,6 +59,17 @@ pub(super) fn add(file: &str, text: &str, store: &mut Store) -> Result<(), Parse
         .map(|(line, cells)| (*line, cell(cells, time)))
         .collect();
     let times = columns.times(&times).map_err(whole)?;
+    if let Some(((line, _), _)) = rows
+        .iter()
+        .zip(&times)
+        .find(|(_, at)| (*at - times[0]).abs() > LONGEST)
+    {
+        let message = "this time is more than five years from the first: correct it".into();
+        return Err(ParseError {
+            line: *line as usize,
+            message,
+        });
+    }
 
     let rows_of_series = column(names, &["series", "metric"]).zip(column(names, &["value"]));
     // By name and column, as several columns may have one name.

@@ -8,15 +8,20 @@ use super::timeline::{merged, windows};
 use super::traffic::{self, Traffic};
 use crate::notation::names::{self, UsedNames};
 use crate::system::{LoadStep, Origin, Rate, Recorded, Sourced, StepRequests, System, Workload};
+use std::collections::BTreeMap;
 
 /// Gives the rates that services have recorded to the workloads of other files.
 pub(super) fn add_rates(traffic: &Traffic<'_>, system: &mut System) {
-    let all = Vec::from_iter(traffic.served.values().flat_map(traffic::counters));
+    let mut starts: BTreeMap<&str, f64> = BTreeMap::new();
+    for series in traffic.served.values().flat_map(traffic::counters) {
+        let start = starts.entry(&series.file).or_insert(f64::MAX);
+        *start = start.min(series.span().0);
+    }
     let (are_services_open, has_names) = (
         system.services.is_empty(),
         traffic.served.keys().any(Option::is_some),
     );
-    let common = windows(&all);
+
     for (service, routes) in &traffic.served {
         if are_services_open && (service.is_some() || !has_names) {
             system
@@ -25,11 +30,7 @@ pub(super) fn add_rates(traffic: &Traffic<'_>, system: &mut System) {
         }
         let own = traffic::counters(routes);
         let mut windows = windows(&own);
-        let Some((first, last)) = windows
-            .first()
-            .zip(windows.last())
-            .map(|(first, last)| (first.0, last.1))
-        else {
+        let Some(&(first, _)) = windows.first() else {
             continue;
         };
         if own
@@ -40,10 +41,6 @@ pub(super) fn add_rates(traffic: &Traffic<'_>, system: &mut System) {
                 &*own[0].file,
                 "is an instant query: use `query_range` to get the load over time",
             );
-        } else if let Some((start, _)) = common.first().filter(|(start, _)| {
-            first - start > 2.0 * own[0].spacing && first - start < last - first
-        }) {
-            windows.insert(0, (*start, first));
         }
         let mut counts = in_each(&own, &windows);
         // What other services send is no load from outside.
@@ -57,6 +54,26 @@ pub(super) fn add_rates(traffic: &Traffic<'_>, system: &mut System) {
                 .for_each(|(all, sent)| *all = (*all - sent).max(0.0));
         }
         note_gaps(&own, system);
+        // The first value of a rate is often missing. A series that begins still later had no load.
+        let start = starts[&*own[0].file];
+        if first - start > 0.99 * own[0].spacing {
+            let is_late = first - start > 2.5 * own[0].spacing;
+            counts.insert(
+                0,
+                if is_late {
+                    0.0
+                } else {
+                    counts[0] * (first - start) / seconds(&windows[..1])
+                },
+            );
+            windows.insert(0, (start, first));
+            if is_late {
+                system.note(
+                    &*own[0].file,
+                    "a series begins later than others: it has no load until then",
+                );
+            }
+        }
         let counted = Vec::from_iter(windows.iter().copied().zip(counts));
         let is_guessed = routes.values().all(|tally| tally.family.is_guessed());
         let rate = profile::steps(&if is_guessed {

@@ -117,7 +117,10 @@ fn pods_and_their_metrics_name_their_nodes() {
                 {metric: {__name__: kube_pod_info, pod: web-5d-a, node: n1}, value: [0, '1']}]}";
     let (model, notes) = imported(&[("k8s.yaml", &(cluster() + pod)), ("pods.json", info)]);
     has(&part(&model, "n1"), &["cores: 3.92"]);
-    has(&part(&model, "web"), &["zone: n1  # declared: pods.json"]);
+    has(
+        &part(&model, "web"),
+        &["zone: n1  # measured: kube_pod_info"],
+    );
     has(&part(&model, "stock"), &["zone: n2  # declared: k8s.yaml"]);
     assert!(!notes.contains("instant query"), "{notes}");
 }

@@ -1,0 +1,105 @@
+//! Metrics of invented systems, whose calls and times are known, must give these back.
+
+#[path = "../common/mod.rs"]
+mod common;
+mod families;
+mod pages;
+mod platform;
+mod rates;
+mod recording;
+mod routes;
+
+use model::{Model, Step};
+
+/// Fails unless each of these parts is in a text.
+#[track_caller]
+fn has(text: &str, parts: &[&str]) {
+    for part in parts {
+        assert!(text.contains(part), "{part} is missing:\n{text}");
+    }
+}
+
+#[track_caller]
+fn lacks(text: &str, parts: &[&str]) {
+    for part in parts {
+        assert!(!text.contains(part), "{part} is there:\n{text}");
+    }
+}
+
+#[track_caller]
+fn is_near(found: f64, right: f64, text: &str) {
+    assert!(
+        (found / right - 1.0).abs() < 0.02,
+        "{found} is not {right}:\n{text}"
+    );
+}
+
+/// The mean of what a request of an endpoint does.
+#[derive(Default)]
+struct Means {
+    compute_ms: f64,
+    wait_ms: f64,
+    /// Targets, and how often each is called.
+    calls: std::collections::BTreeMap<String, f64>,
+}
+
+/// Those of `SERVICE.ENDPOINT`; without an endpoint, of the service's first.
+#[track_caller]
+fn means(text: &str, target: &str) -> Means {
+    let model = model::read(text, "imported.yaml", &(), &[]).unwrap().model;
+    let (service, endpoint) = target.split_once('.').unwrap_or((target, ""));
+    let service = model.services.iter().find(|one| one.name == service);
+    let found = service.and_then(|it| {
+        it.endpoints
+            .iter()
+            .find(|one| one.name.starts_with(endpoint))
+    });
+    let mut means = Means::default();
+    means.add(
+        &model,
+        &found
+            .unwrap_or_else(|| panic!("no {target}:\n{text}"))
+            .steps,
+        1.0,
+    );
+    means
+}
+
+impl Means {
+    fn add(&mut self, model: &Model, steps: &[Step], times: f64) {
+        for step in steps {
+            match step {
+                Step::Compute(time) => self.compute_ms += times * time.mean_ns() / 1e6,
+                Step::Wait(time) => self.wait_ms += times * time.mean_ns() / 1e6,
+                Step::Call { target, .. } => {
+                    let service = &model.services[target.service];
+                    let name = format!(
+                        "{}.{}",
+                        service.name, service.endpoints[target.endpoint].name
+                    );
+                    *self.calls.entry(name).or_default() += times;
+                }
+                Step::Choose(ways) => {
+                    let all: f64 = ways.iter().map(|(weight, _)| weight).sum();
+                    ways.iter()
+                        .for_each(|(weight, steps)| self.add(model, steps, times * weight / all));
+                }
+                Step::Repeat { times: more, steps } => {
+                    self.add(model, steps, times * f64::from(*more))
+                }
+                other => other
+                    .inner()
+                    .into_iter()
+                    .for_each(|steps| self.add(model, steps, times)),
+            }
+        }
+    }
+
+    fn calls_of(&self, service: &str) -> f64 {
+        self.calls
+            .iter()
+            .filter(|(name, _)| name.starts_with(service))
+            .map(|(_, times)| times)
+            .sum()
+    }
+}

@@ -1,0 +1,141 @@
+//! Two pages of `/metrics`, and files that are broken.
+
+use crate::common::{imported, refused};
+use crate::recording::{Recording, steady};
+use crate::{has, is_near, means};
+
+/// A page after so many requests of 40 ms. The first error comes after the first page.
+fn page(count: f64, end: &str) -> String {
+    let line = |part: &str, status: u32, value: f64| {
+        format!(
+            "http_server_requests_seconds_{part}{{method=\"GET\",status=\"{status}\",uri=\"/a\\\"}}\",}} {value:e}{end}\r\n"
+        )
+    };
+    let errors = if count > 1_000.0 {
+        line("count", 500, 30.0) + &line("sum", 500, 0.01)
+    } else {
+        String::new()
+    };
+    format!(
+        "# TYPE http_server_requests_seconds summary\n{}{}{errors}jvm_threads_live 9\n",
+        line("count", 200, count),
+        line("sum", 200, 0.04 * count)
+    )
+}
+
+#[test]
+fn two_pages_give_what_happened_between_them() {
+    let date = |seconds: &str| {
+        format!("HTTP/1.1 200 OK\r\nDate: Sat, 14 Mar 2026 12:00:{seconds} GMT\r\n\r\n")
+    };
+    let uptime = |seconds: u32| {
+        format!("process_start_time_seconds 1.7e9\nprocess_uptime_seconds {seconds}\n")
+    };
+    let [first, second] = [1_000.0, 1_570.0].map(|count| page(count, ""));
+    for [(a, before), (b, after)] in [
+        [
+            ("web-1.prom", date("10") + &first),
+            ("web-2.prom", date("40") + &second),
+        ],
+        [
+            ("web/before.txt", first.clone() + &uptime(100)),
+            ("web/after.txt", second.clone() + &uptime(130)),
+        ],
+        [
+            ("web-1700000000", first.clone()),
+            ("web-1700000030", second.clone()),
+        ],
+        [
+            ("web.a", page(1_000.0, " 1700000000000")),
+            ("web.b", page(1_570.0, " 1700000030000")),
+        ],
+    ] {
+        let (model, _) = imported(&[(b, &after), (a, &before)]);
+        is_near(means(&model, "web").compute_ms, 40.0, &model);
+        has(&model, &["rate: 20/s}}  # measured", "fail: 5%"]);
+    }
+    let (model, notes) = imported(&[("web-after.prom", &second), ("web-before.prom", &first)]);
+    has(
+        &(model + &notes),
+        &[
+            "rate: 10/s}}  # assumed",
+            "doubts:",
+            "does not say when it was taken",
+        ],
+    );
+}
+
+#[test]
+fn what_cannot_be_read_says_why() {
+    has(
+        &refused(&[("web.prom", &page(1_000.0, ""))]),
+        &["add a later page"],
+    );
+    has(
+        &refused(&[("web.prom", &(page(1_000.0, "") + "cut{off=\"a"))]),
+        &["web.prom:5: this line"],
+    );
+    let answer = Recording::default()
+        .histogram("http_server_requests_seconds", "job=web", &steady(1.0), 9.0)
+        .text();
+    has(
+        &refused(&[("a.json", &answer[..answer.len() - 100])]),
+        &["a.json:1", "cut off"],
+    );
+    has(
+        &refused(&[(
+            "a.json",
+            r#"{"data": {"resultType": "scalar", "result": [1, "2"]}}"#,
+        )]),
+        &["no answer of Prometheus with series"],
+    );
+}
+
+#[test]
+fn no_value_breaks_the_import() {
+    let mut recording = Recording::default();
+    recording
+        .histogram(
+            "http_server_requests_seconds",
+            "job=web uri=/a",
+            &steady(5.0)[..6],
+            9.0,
+        )
+        .cpu("web", steady(0.1));
+    recording.histogram(
+        "http_client_requests_seconds",
+        "job=web client_name=db",
+        &steady(9.0)[..6],
+        2.0,
+    );
+    let text = recording.text();
+    let parts = Vec::from_iter(text.split_inclusive(['"', '[', ',']));
+    let is_number = |at: &usize| parts[*at].starts_with(|c: char| c.is_ascii_digit());
+    let numbers = Vec::from_iter((0..parts.len()).filter(is_number));
+    let mut random = fastrand::Rng::with_seed(1);
+    for _ in 0..150 {
+        let mut parts = Vec::from_iter(parts.iter().map(|part| (*part).to_owned()));
+        for _ in 0..random.usize(1..6) {
+            let part = &mut parts[numbers[random.usize(..numbers.len())]];
+            let value = [
+                "0",
+                "1e17",
+                "1e-300",
+                "-1",
+                "1700000000.0001",
+                "1800000000",
+                "1e300",
+            ][random.usize(..7)];
+            *part = format!("{value}{}", &part[part.len() - 1..]);
+        }
+        if let Ok(found) = crate::common::run(&[("a.json", parts.concat().as_bytes())]) {
+            let read = model::read(&found.model, "imported.yaml", &(), &[]);
+            assert!(
+                read.is_ok(),
+                "{}\n{}",
+                read.unwrap_err().render(100, false),
+                found.model
+            );
+        }
+    }
+}
