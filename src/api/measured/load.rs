@@ -71,7 +71,11 @@ impl Step {
                 let rate = share * kind.count / step.seconds;
                 sources[*at] = match step.pace {
                     _ if !kind.starts_s.is_empty() => replayed(&kind.starts_s, warmup, seconds),
-                    Pace::Closed { think_ms, .. } => closed(rate, mean(kind), think_ms),
+                    Pace::Closed { think_ms, .. } => closed(
+                        rate,
+                        mean(kind) - self.outside_ms,
+                        think_ms + self.outside_ms,
+                    ),
                     _ => poisson(rate),
                 };
             }
@@ -79,7 +83,8 @@ impl Step {
         // The test has waited for its last answers.
         let rest = if is_replayed { 5.0 * slowest } else { 0.0 };
         let [warmup, duration] = [warmup, warmup + seconds + rest].map(Duration::from_secs_f64);
-        let mut load = MeasuredLoad::new(sources, warmup, duration, replications as u32);
+        let mut load = MeasuredLoad::new(sources, warmup, duration, replications as u32)
+            .delayed(self.outside_ms);
         for (kind, workloads) in step.requests.iter().zip(&self.workloads) {
             self.expect(&mut load, model, (kind, workloads), group);
         }

@@ -31,6 +31,8 @@ pub(crate) struct Step {
     pub(crate) is_overload: bool,
     /// Whether it is kept from a search, to judge its result.
     pub(crate) is_held_back: bool,
+    /// The part of its times that was spent outside of the system.
+    pub(crate) outside_ms: f64,
 }
 
 impl Steps {
@@ -166,6 +168,7 @@ impl Steps {
                     workloads,
                     is_overload: false,
                     is_held_back: false,
+                    outside_ms: 0.0,
                 });
             }
         }
@@ -218,7 +221,7 @@ impl Steps {
         let (overloads, healthy): (Vec<_>, Vec<_>) = tested.partition(|step| step.is_overload);
         let count = healthy.len();
         for (at, step) in healthy.into_iter().enumerate() {
-            step.is_held_back = (count - at) % 2 == 0 && (at > 0 || has_traces);
+            step.is_held_back = (count - at) % 2 == 0 && (at > 0 || has_traces && count == 2);
         }
         overloads
             .into_iter()

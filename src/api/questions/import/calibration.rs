@@ -2,7 +2,7 @@
 
 use crate::measured::{REQUESTS, Step, Steps, TOLERANCE};
 use crate::{Agreement, Style};
-use model::{Alternatives, Assumption, Loaded, Set, Template};
+use model::{Alternatives, Assumption, Loaded, Model, Set, Template};
 use schemars::JsonSchema;
 use serde::Serialize;
 use study::assumptions::{Assumed, ranked};
@@ -11,9 +11,10 @@ use study::validation::{CheckedFigure, median_error};
 use study::{Progress, StudyError, Unit};
 
 /// The events that a search may take, in about so many models, and two for each assumed value.
-const WORK: f64 = 60e6;
+const WORK: f64 = 45e6;
 const MODELS: usize = 200;
-/// With fewer requests for a step, chance would choose the values.
+/// The requests of a step in a search. With less than the fewest, chance would choose the values.
+const MOST: f64 = 2_500.0;
 const FEWEST: f64 = 300.0;
 /// Of more assumed values, those that matter most are searched.
 const MAX_ASSUMED: usize = 60;
@@ -34,12 +35,18 @@ pub struct Calibration {
     pub values: Vec<FittedValue>,
     /// Why there are none.
     pub unchanged: Option<String>,
+    /// The time that a load generator saw beyond that at the server, such as that of its network. It is not in the model,
+    /// and is added to the model's times at the generator's steps.
+    pub outside_ms: Option<f64>,
     /// The errors at the fitted steps.
     pub fitted: Option<CalibrationErrors>,
     /// The errors at the others.
     pub held_back: Option<CalibrationErrors>,
     /// The steps at which the system was overloaded, and the model is not.
     pub missed_overloads: Vec<String>,
+    /// Whether more times are off than chance explains.
+    #[serde(skip)]
+    is_off: bool,
 }
 
 /// Median errors of p50 and p95, or of the mean where these are not known, without overloads; as shares.
@@ -63,9 +70,18 @@ impl Calibration {
         text: &mut String,
         template: &Template,
         loaded: &Loaded,
-        steps: &Steps,
+        steps: &mut Steps,
         progress: &Progress,
     ) -> Result<(Self, Agreement), StudyError> {
+        let outside_ms = outside(&loaded.model, steps, progress)?;
+        for step in steps
+            .all
+            .iter_mut()
+            .filter(|step| !step.measured.is_at_server)
+        {
+            step.outside_ms = outside_ms.unwrap_or(0.0);
+        }
+        let steps = &*steps;
         let (model, own) = (&loaded.model, steps.sets(&loaded.model));
         let group = |step: &Step| {
             if step.is_held_back {
@@ -85,7 +101,10 @@ impl Calibration {
             &loads,
             progress,
         )?;
-        let mut it = Self::default();
+        let mut it = Self {
+            outside_ms,
+            ..Self::default()
+        };
         let mut after = None;
         match search(template, loaded, steps, &before, progress)? {
             Err(why) => it.unchanged = Some(why),
@@ -109,6 +128,10 @@ impl Calibration {
         let after = after.as_ref().unwrap_or(&before);
         [it.fitted, it.held_back] =
             [false, true].map(|is_held_back| errors(steps, &before, after, is_held_back));
+        let all = [false, true]
+            .map(|is_held_back| times(steps, after, is_held_back))
+            .concat();
+        it.is_off = 4 * all.iter().filter(|time| !time.agrees()).count() > all.len();
         for (step, (figures, _)) in steps.all.iter().zip(after) {
             let titles = if step.is_held_back {
                 &mut it.held_back_steps
@@ -141,7 +164,7 @@ impl Calibration {
                 "it stays healthy under a measured load that was too much ({step})"
             ));
         }
-        (worst > TOLERANCE).then(|| {
+        (self.is_off && worst > TOLERANCE).then(|| {
             format!(
                 "its times are {} off those measured under load",
                 percent(worst)
@@ -189,6 +212,7 @@ impl Calibration {
                 .iter()
                 .map(|step| format!("the model stays healthy {step}")),
         );
+        lines.extend(self.outside_ms.map(|ms| format!("these errors allow for {ms:.1} ms that only the load generator sees; they are not in the model")));
         let title = match &self.unchanged {
             Some(why) => format!("not calibrated: {why}"),
             None => "calibrated: these guesses are now fitted, which is not measured".into(),
@@ -199,6 +223,51 @@ impl Calibration {
 
 fn percent(share: f64) -> String {
     format!("{:.0} %", 100.0 * share)
+}
+
+/// What requests took longer at the load generator than at the server, under a like load. Otherwise work
+/// would get the blame for the network.
+fn outside(model: &Model, steps: &Steps, progress: &Progress) -> Result<Option<f64>, StudyError> {
+    let usable = steps
+        .all
+        .iter()
+        .filter(|step| !step.is_held_back && !step.is_overload);
+    let [inner, outer] = [true, false].map(|at_server| {
+        usable
+            .clone()
+            .find(|step| step.measured.is_at_server == at_server)
+    });
+    let Some(both) = inner
+        .zip(outer)
+        .filter(|(inner, outer)| outer.measured.rate() < 2.0 * inner.measured.rate())
+    else {
+        return Ok(None);
+    };
+    let compared = compare(
+        model,
+        &<[_; 2]>::from(both).map(|step| step.load(model, MOST, "")),
+        progress,
+    )?;
+    let excess = |figure: &CheckedFigure| Some(figure.known.expected - figure.simulated?);
+    let is_typical = |figure: &&CheckedFigure| {
+        [".p50", ".mean"]
+            .iter()
+            .any(|end| figure.known.metric.ends_with(end))
+    };
+    let differences = compared[1].0.iter().filter(is_typical).filter_map(|outer| {
+        let inner = compared[0]
+            .0
+            .iter()
+            .find(|inner| inner.known.metric == outer.known.metric)?;
+        Some((
+            excess(outer)? - excess(inner)?,
+            outer.known.spread.hypot(inner.known.spread),
+        ))
+    });
+    // The quickest requests show it best, and a slower processor delays them least.
+    let surest = differences.min_by(|a, b| a.1.total_cmp(&b.1));
+    let real = surest.filter(|(ms, spread)| *ms > spread.max(0.1));
+    Ok(real.map(|(ms, spread)| ms - spread / 2.0))
 }
 
 /// The values that explain the fitted steps better, or why there are none.
@@ -234,7 +303,7 @@ fn search(
     };
     let events: u64 = fitted().map(|(_, (_, events))| events).sum();
     let models = MODELS + 2 * assumed.len().min(MAX_ASSUMED);
-    let requests = REQUESTS * (WORK / models as f64 / events.max(1) as f64).min(1.0);
+    let requests = (REQUESTS * WORK / models as f64 / events.max(1) as f64).min(MOST);
     if requests < FEWEST {
         return Ok(Err("its runs are long; `fit --to` does it".into()));
     }

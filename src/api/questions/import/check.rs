@@ -54,7 +54,7 @@ impl SelfCheck {
         text: &mut String,
         template: &Template,
         loaded: &Loaded,
-        (measured, steps): (&[Measured], &Steps),
+        (measured, steps): (&[Measured], &mut Steps),
         progress: &Progress,
     ) -> Self {
         let traced = measured::of_workloads(&loaded.model, measured);

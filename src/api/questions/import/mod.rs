@@ -96,7 +96,7 @@ impl Question for ImportRequest {
         let mut notes: Vec<Note> = notes.into_iter().map(note).collect();
         // Its own notes are among those of the import.
         let known = steps.notes.len();
-        let steps = Steps::of(&loaded.model, steps);
+        let mut steps = Steps::of(&loaded.model, steps);
         notes.extend(
             steps.notes[known..]
                 .iter()
@@ -108,7 +108,7 @@ impl Question for ImportRequest {
                 &mut model,
                 &template,
                 &loaded,
-                (&measured, &steps),
+                (&measured, &mut steps),
                 progress,
             );
             if let Some(doubt) = check.doubt(progress.is_stopped()) {

@@ -142,7 +142,7 @@ fn imported(test: &str) -> (String, String) {
 
 #[test]
 fn an_import_calibrates_itself_and_says_how_well() {
-    let (page, model) = imported(&test_at(&[12.0, 22.0, 33.0, 44.0]));
+    let (page, model) = imported(&test_at(&[12.0, 20.0, 28.0, 36.0, 44.0]));
     let (_, held_back) = page.split_once("held back (").unwrap();
     let percents = Vec::from_iter(
         held_back
@@ -167,10 +167,10 @@ fn an_import_calibrates_itself_and_says_how_well() {
 
 #[test]
 fn values_that_do_harm_at_other_steps_are_not_taken() {
-    // Only the steps that are fitted, the second and the fourth, are a sixth slower than the traces.
-    let mut all = requests(&[4.0, 8.0, 16.0, 32.0], 60.0);
+    // Only the steps that are fitted, the first and the third, are a sixth slower than the traces.
+    let mut all = requests(&[12.0, 24.0, 48.0], 60.0);
     for (start, ms) in &mut all {
-        *ms = if (*start / 60e3) as u32 % 2 == 1 {
+        *ms = if (*start / 60e3) as u32 != 1 {
             47.0
         } else {
             WORK_MS
@@ -182,6 +182,21 @@ fn values_that_do_harm_at_other_steps_are_not_taken() {
         "{page}"
     );
     assert!(!model.contains("# fitted"), "{model}");
+}
+
+#[test]
+fn the_way_to_the_load_generator_is_not_taken_for_work() {
+    let mut all = requests(&[5.0, 10.0, 20.0], 60.0);
+    all.iter_mut().for_each(|(_, ms)| *ms = WORK_MS + 30.0);
+    let (page, model) = imported(&results(&all, "GET /items/ID", 1e9));
+    assert!(
+        page.contains("ms that only the load generator sees"),
+        "{page}"
+    );
+    assert!(
+        page.contains("median error 0 %") && !model.contains("# fitted"),
+        "{page}"
+    );
 }
 
 #[test]

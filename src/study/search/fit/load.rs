@@ -3,7 +3,7 @@
 use super::search::Figure;
 use super::{Target, comparisons};
 use crate::StudyError;
-use crate::measure::metrics::require_metric;
+use crate::measure::metrics::{Unit, require_metric};
 use crate::measure::wanted::Wanted;
 use crate::record::replication::summary;
 use crate::search::validation::{CheckedFigure, KnownAnswer};
@@ -25,6 +25,8 @@ pub struct MeasuredLoad {
     pub(super) targets: Vec<Target>,
     /// For each target: the metrics of which it is the sum, with their factors.
     terms: Vec<Vec<(String, f64)>>,
+    /// What is added to each simulated time.
+    delay_ms: f64,
 }
 
 impl MeasuredLoad {
@@ -42,7 +44,14 @@ impl MeasuredLoad {
             replications,
             targets: Vec::new(),
             terms: Vec::new(),
+            delay_ms: 0.0,
         }
+    }
+
+    /// Its times were measured from so much further away than the model's clients are.
+    #[must_use]
+    pub fn delayed(self, delay_ms: f64) -> Self {
+        Self { delay_ms, ..self }
     }
 
     /// Adds a figure, which is the sum of some metrics, each times a factor.
@@ -73,7 +82,11 @@ impl MeasuredLoad {
         for (target, terms) in self.targets.iter().zip(&self.terms) {
             let unit = metrics[require_metric(metrics, &target.known.metric)?].unit;
             let mut sum = Figure {
-                mean: Some(0.0),
+                mean: Some(if unit == Unit::Milliseconds {
+                    self.delay_ms
+                } else {
+                    0.0
+                }),
                 half: Some(0.0),
                 unit,
             };

@@ -42,7 +42,7 @@ impl Search<'_> {
                 .into_iter()
                 .min_by(|a, b| self.loss(&a.1).total_cmp(&self.loss(&b.1)));
             let Some((number, point)) =
-                best.filter(|(_, it)| self.loss(it) + CHANCE < self.loss(&self.best))
+                best.filter(|(_, it)| self.loss(it) + self.chance < self.loss(&self.best))
             else {
                 break;
             };
