@@ -310,13 +310,9 @@ pub(super) static FAMILIES: &[Family] = &[
     of_spans(1, CLIENT_SPANS),
     of_spans(2, CLIENT_SPANS),
     of_spans(3, CLIENT_SPANS),
-    Family {
-        protocol: Some(Protocol::Rpc),
-        ..GRAPH
-    },
+    GRAPH,
     // The requests of users, whose end has no span.
     Family {
-        protocol: Some(Protocol::Http),
         only: &[
             ("connection_type", Words("virtual_node")),
             ("client", Words("user")),
@@ -409,9 +405,9 @@ impl Family {
 
     /// Whether both may count the same requests.
     pub(super) fn overlaps(&self, other: &Self) -> bool {
-        self.protocol
-            .zip(other.protocol)
-            .is_none_or(|(own, other)| own == other)
+        let are_parts = self.is_of_spans && self.histogram == other.histogram;
+        let protocols = self.protocol.zip(other.protocol);
+        self.side == other.side && !are_parts && protocols.is_none_or(|(own, other)| own == other)
     }
 
     pub(super) fn is_guessed(&self) -> bool {

@@ -46,6 +46,9 @@ use traffic::Traffic;
 /// The name of the format of answers.
 const ANSWERS: &str = "Prometheus";
 
+/// Why a part of an answer is refused.
+pub(crate) const CUT_OFF: &str = "the file ends in the middle of the JSON: the download may have been cut off; ask again";
+
 /// The metrics of the files that were read so far.
 #[derive(Default)]
 pub(crate) struct MetricFiles {
@@ -72,7 +75,7 @@ impl MetricFiles {
         let answers = answer::parse(content).map_err(|error| ParseError {
             line: error.line(),
             message: if error.is_eof() {
-                "the file ends in the middle of the JSON: the download may have been cut off; ask again".into()
+                CUT_OFF.into()
             } else {
                 "this is no answer of Prometheus with series: save that of `query_range` as it is".into()
             },

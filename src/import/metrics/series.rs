@@ -132,6 +132,14 @@ impl Series {
         self.total_at(to) - self.total_at(from)
     }
 
+    pub(super) fn highest_rate(&self) -> f64 {
+        let rates = self
+            .points
+            .windows(2)
+            .map(|pair| (pair[1].1 - pair[0].1) / (pair[1].0 - pair[0].0));
+        rates.fold(0.0, f64::max)
+    }
+
     /// The median of a gauge.
     pub(super) fn usual(&self) -> f64 {
         let mut values = Vec::from_iter(self.points.iter().map(|(_, value)| *value));

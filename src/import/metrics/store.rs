@@ -11,6 +11,9 @@ use std::sync::LazyLock;
 /// The label with the name of the metric.
 pub(super) const NAME: &str = "__name__";
 
+/// More requests a second are a mistake.
+const MAX_RATE: f64 = 1e8;
+
 /// The names of all known metrics, with what their values are.
 pub(super) static KNOWN: LazyLock<BTreeMap<String, Form>> = LazyLock::new(|| {
     let of_families = FAMILIES.iter().flat_map(|family| family.metrics());
@@ -101,6 +104,11 @@ impl Store {
                 || is_load && (first - *start.get_or_insert(first)).abs() > LONGEST
             {
                 system.note(&*series.file, "has times that are more than five years from others: these series are left out");
+            } else if is_load && !metric.ends_with("_sum") && series.highest_rate() > MAX_RATE {
+                system.note(
+                    &*series.file,
+                    "has more than 100 million requests a second: these series are left out",
+                );
             } else if is_chosen(&series) {
                 all.entry(metric).or_default().push(series);
             }

@@ -133,7 +133,7 @@ fn add<'a>(
 ) -> bool {
     let is_rival = |tally: &Tally<'_>| {
         if !std::ptr::eq(tally.family, family) {
-            return tally.family.side == family.side && tally.family.overlaps(family);
+            return tally.family.overlaps(family);
         }
         let mut same = tally
             .parts

@@ -98,7 +98,9 @@ fn each_family_gives_the_same_system() {
         record(family, &mut recording);
         let (model, _) = recording.imported();
         check(&model);
-        has(&model, &["{exponential: {mean: 8ms}}"]);
+        // That of an exponential distribution is its mean.
+        let deviation = means(&model, "stock").variance.sqrt();
+        assert!((deviation / 8.0 - 1.0).abs() < 0.1, "{deviation}:\n{model}");
     }
 }
 

@@ -9,7 +9,7 @@ mod rates;
 mod recording;
 mod routes;
 
-use model::{Model, Step};
+use model::{Distribution, Model, Step};
 
 /// Fails unless each of these parts is in a text.
 #[track_caller]
@@ -39,6 +39,8 @@ fn is_near(found: f64, right: f64, text: &str) {
 struct Means {
     compute_ms: f64,
     wait_ms: f64,
+    /// Of its last `compute`.
+    variance: f64,
     /// Targets, and how often each is called.
     calls: std::collections::BTreeMap<String, f64>,
 }
@@ -65,11 +67,30 @@ fn means(text: &str, target: &str) -> Means {
     means
 }
 
+/// The mean of its squares.
+fn square(time: &Distribution) -> f64 {
+    match time {
+        Distribution::Lognormal { mu, sigma } => libm::exp(2.0 * (mu + sigma * sigma)),
+        Distribution::Mixture(parts) => {
+            let all: f64 = parts.iter().map(|(weight, _)| weight).sum();
+            parts
+                .iter()
+                .map(|(weight, part)| weight / all * square(part))
+                .sum()
+        }
+        Distribution::Exponential { .. } => 2.0 * time.mean_ns() * time.mean_ns(),
+        _ => time.mean_ns() * time.mean_ns(),
+    }
+}
+
 impl Means {
     fn add(&mut self, model: &Model, steps: &[Step], times: f64) {
         for step in steps {
             match step {
-                Step::Compute(time) => self.compute_ms += times * time.mean_ns() / 1e6,
+                Step::Compute(time) => {
+                    self.compute_ms += times * time.mean_ns() / 1e6;
+                    self.variance = (square(time) - time.mean_ns() * time.mean_ns()) / 1e12;
+                }
                 Step::Wait(time) => self.wait_ms += times * time.mean_ns() / 1e6,
                 Step::Call { target, .. } => {
                     let service = &model.services[target.service];

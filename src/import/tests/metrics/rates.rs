@@ -267,7 +267,7 @@ fn an_absent_series_has_no_load() {
 fn a_table_of_other_things_gives_no_services() {
     for table in [
         "Time,50%,99.9%\n0,1,2\n60,1,2\n",
-        "timestamp,elapsed,bytes\n0,1,2\n60,1,2\n",
+        "timestamp,count,bytes\n0,1,2\n60,1,2\n",
     ] {
         has(
             &refused(&[("a.csv", table)]),
