@@ -48,7 +48,7 @@ pub(super) fn csv(content: &mut dyn BufRead) -> Result<Log, Mistake> {
             "false" => false,
             _ => return Err(table.wrong(success, "`true` or `false`")),
         };
-        let (start, ms) = (table.time(time)?, table.number(elapsed)?);
+        let (start, ms) = (table.time(time)?, table.whole(elapsed)?);
         log.is_coarse &= start.fract() == 0.0;
         add(
             &mut log,

@@ -9,7 +9,7 @@ use serde::Deserialize;
 use serde_json::Value;
 use std::io::{BufRead, Read};
 
-pub(super) const COLUMNS: [&str; 3] = ["metric_name", "timestamp", "metric_value"];
+pub(super) const COLUMNS: [&str; 3] = ["metric_name", "metric_value", "timestamp"];
 /// The metrics that are read; most lines are of others.
 const METRICS: [&str; 5] = [
     "http_req_duration",
@@ -137,7 +137,7 @@ pub(super) fn json(content: &mut dyn BufRead) -> Result<Log, Mistake> {
 }
 
 pub(super) fn csv(content: &mut dyn BufRead) -> Result<Log, Mistake> {
-    let (mut table, [metric, time, value]) = Table::new(content, COLUMNS)?;
+    let (mut table, [metric, value, time]) = Table::new(content, COLUMNS)?;
     let tags = [
         "method",
         "name",

@@ -11,9 +11,9 @@ use std::collections::BTreeMap;
 use std::io::BufRead;
 
 pub(super) const STATS: [&str; 7] = [
-    "Name",
     "Request Count",
     "Failure Count",
+    "Name",
     "Type",
     "Average Response Time",
     "Requests/s",
@@ -46,7 +46,7 @@ fn quantiles(table: &Table<'_>, shortest: usize) -> Result<Quantiles, Mistake> {
     for percent in PERCENTS {
         let column = table.column(&format!("{percent}%"));
         if let Some(column) = column.filter(|at| !matches!(&*table.text(*at), "N/A" | "")) {
-            all.push((f64::from(percent) / 100.0, table.number(column)?));
+            all.push((f64::from(percent) / 100.0, table.whole(column)?));
         }
     }
     all.retain(|(_, ms)| *ms > 0.0);
@@ -81,14 +81,14 @@ fn is_all(method: &str, name: &str) -> bool {
 
 /// `NAME_stats.csv`.
 pub(super) fn stats(content: &mut dyn BufRead) -> Result<Found, Mistake> {
-    let (mut table, [name, count, failed, method, mean, rate, shortest]) =
+    let (mut table, [count, failed, name, method, mean, rate, shortest]) =
         Table::new(content, STATS)?;
     let (mut step, mut all_rates) = (LoadStep::default(), 0.0);
     while table.next()? {
         let name = [method, name].map(|at| table.text(at).into_owned());
-        let count = table.number(count)?;
+        let count = table.whole(count)?;
         if count > 0.0 && !is_all(&name[0], &name[1]) {
-            let totals = [count, table.number(failed)?, count * table.number(mean)?];
+            let totals = [count, table.whole(failed)?, count * table.number(mean)?];
             step.requests
                 .push(requests(&name, totals, quantiles(&table, shortest)?));
             step.seconds += count;
@@ -131,13 +131,13 @@ pub(super) fn history(content: &mut dyn BufRead) -> Result<Found, Mistake> {
         let (before, rows) = series
             .entry([method, name].map(|at| table.text(at).into_owned()))
             .or_default();
-        let count = table.number(count)?;
-        let now = [count, table.number(failed)?, count * table.number(mean)?];
+        let count = table.whole(count)?;
+        let now = [count, table.whole(failed)?, count * table.number(mean)?];
         // The statistics may have been reset.
         let from = if count < before[0] { [0.0; 3] } else { *before };
         let row = Row {
             time: table.time(time)?,
-            users: table.number(users)?,
+            users: table.whole(users)?,
             added: [0, 1, 2].map(|at| (now[at] - from[at]).max(0.0)),
             quantiles: quantiles(&table, shortest)?,
         };

@@ -60,11 +60,11 @@ impl Format {
             }
         } else if head.starts_with('<') {
             has(&["<testResults"]).then_some(Self::JmeterXml)?
-        } else if has_columns(&k6::COLUMNS) {
+        } else if has_columns(&k6::COLUMNS[..2]) {
             Self::K6Csv
-        } else if has_columns(&locust::HISTORY[..3]) {
+        } else if has_columns(&locust::HISTORY[..2]) {
             Self::LocustHistory
-        } else if has_columns(&locust::STATS[..3]) {
+        } else if has_columns(&locust::STATS[..2]) {
             Self::LocustStats
         } else if has_columns(&["Method", "Name", "Error", "Occurrences"])
             || has_columns(&["Count", "Message", "Traceback"])

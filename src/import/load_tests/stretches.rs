@@ -114,7 +114,9 @@ pub(super) fn left_out(used: f64, all: f64) -> Option<String> {
     let step = format!("a step needs {SECONDS} s of steady load and {REQUESTS} requests");
     let percent = 100.0 * (1.0 - used / all);
     if used == 0.0 {
-        return Some(format!("its {all} requests are left out: {step}"));
+        return Some(format!(
+            "is too short, or its load is never steady, so it is left out: {step}"
+        ));
     }
     (percent > 25.0).then(|| {
         format!("{percent:.0} % of its requests are left out, as the load was changing: {step}")

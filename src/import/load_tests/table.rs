@@ -53,12 +53,15 @@ impl<'a> Table<'a> {
             else {
                 continue;
             };
-            let content: Box<dyn Read> = Box::new(Cursor::new(line).chain(content));
+            // With one sign for the end of a line, lines are counted right. The other is trimmed from its cell.
+let end = if line.trim_ascii().contains(&b'\r') { b'\r' } else { b'\n' };
+let content: Box<dyn Read> = Box::new(Cursor::new(line).chain(content));
             let mut builder = csv::ReaderBuilder::new();
             builder
                 .delimiter(separator)
                 .has_headers(false)
                 .flexible(true);
+            builder.terminator(csv::Terminator::Any(end));
             let mut table = Self {
                 reader: builder.from_reader(content),
                 names: Vec::new(),
@@ -156,6 +159,16 @@ impl<'a> Table<'a> {
         })
     }
 
+    /// A number that its tool writes without decimals, so that `1.234` is a thousand.
+    pub(super) fn whole(&self, column: usize) -> Result<f64, Mistake> {
+        match self.text(column).split_once('.') {
+            Some((_, rest)) if rest.len() == 3 => {
+                Err(self.wrong(column, "a whole number without separators of thousands"))
+            }
+            _ => self.number(column),
+        }
+    }
+
     /// A time in seconds.
     pub(super) fn time(&self, column: usize) -> Result<f64, Mistake> {
         let text = self.text(column);
@@ -183,7 +196,9 @@ impl<'a> Table<'a> {
     }
 
     fn mistake(&self, message: impl Into<String>) -> Mistake {
+        // The position of a row is before the empty lines above it.
         let line = self.row.position().map_or(1, csv::Position::line);
+        let line = line.max(self.reader.position().line() - 1);
         (self.skipped + line as usize, message.into())
     }
 }

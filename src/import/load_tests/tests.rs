@@ -204,7 +204,7 @@ fn jmeter_counts_requests_without_their_parts_and_transactions() {
              <httpSample {times} s=\"true\" lb=\"Home-0\"/>\n</httpSample>\n</sample>\n"
         );
     }
-    for text in [csv.replace(',', ";"), csv, xml] {
+    for text in [csv.replace(',', ";"), csv.replace('\n', "\r"), csv, xml] {
         let (found, _) = read(&[text.as_bytes()]);
         let [step] = &found.steps[..] else {
             panic!("{found:?}")
@@ -309,9 +309,14 @@ fn what_cannot_be_read_is_named_with_its_line_and_its_cure() {
             format!("{header}1700000000000,4,a,true\n17000"),
             "its last line is cut off",
         ),
+        (format!("{header}1700000000000,4,a,true\n"), "is too short"),
         (
-            format!("{header}1700000000000,4,a,true\n"),
-            "its 1 requests are left out",
+            format!("{header}\n1700000000000,1.234,a,true\n").replace('\n', "\r\n"),
+            ":3: `elapsed` must be a whole number",
+        ),
+        (
+            "Timestamp,User Count,50%\n1,2,3\n".into(),
+            ":1: the column `Name` is missing",
         ),
         (header.into(), "it has no request"),
         (

@@ -145,6 +145,9 @@ impl SelfCheck {
                 let ranking = report::assumptions::ranking(ranges, SHOWN, style);
                 format!("{lines}\nAssumptions at {LOAD} times the load\n{ranking}")
             }
+            None if count == 1 => {
+                format!("{lines}1 value is assumed; `run` says whether it matters\n")
+            }
             None if count > 0 => {
                 format!("{lines}{count} values are assumed; `run` says which of them matter\n")
             }
