@@ -45,7 +45,10 @@ impl Step {
         load + remark
     }
 
-    /// Runs with about so many requests. Their figures belong to this group.
+    /// Whether it has enough requests for a figure.
+pub(crate) fn has_figures(&self) -> bool { self.measured.requests.iter().any(|kind| kind.count >= QUANTILES[0].2) }
+
+/// Runs with about so many requests. Their figures belong to this group.
     pub(crate) fn load(&self, model: &Model, requests: f64, group: &str) -> MeasuredLoad {
         let step = &self.measured;
         let slowest = step.requests.iter().filter_map(typical).fold(0.0, f64::max);
@@ -66,11 +69,13 @@ impl Step {
         let mut sources = vec![poisson(0.0); model.workloads.len()];
         let mut is_replayed = true;
         for (kind, workloads) in step.requests.iter().zip(&self.workloads) {
-            is_replayed &= !kind.starts_s.is_empty();
+            // The part that is run may lack a rare kind.
+let has_starts = kind.starts_s.iter().any(|start| *start < seconds);
+is_replayed &= has_starts;
             for (at, share) in workloads {
                 let rate = share * kind.count / step.seconds;
                 sources[*at] = match step.pace {
-                    _ if !kind.starts_s.is_empty() => replayed(&kind.starts_s, warmup, seconds),
+                    _ if has_starts => replayed(&kind.starts_s, warmup, seconds),
                     Pace::Closed { think_ms, .. } => closed(
                         rate,
                         mean(kind) - self.outside_ms,

@@ -54,8 +54,12 @@ impl<'a> Table<'a> {
                 continue;
             };
             // With one sign for the end of a line, lines are counted right. The other is trimmed from its cell.
-let end = if line.trim_ascii().contains(&b'\r') { b'\r' } else { b'\n' };
-let content: Box<dyn Read> = Box::new(Cursor::new(line).chain(content));
+            let end = if line.trim_ascii().contains(&b'\r') {
+                b'\r'
+            } else {
+                b'\n'
+            };
+            let content: Box<dyn Read> = Box::new(Cursor::new(line).chain(content));
             let mut builder = csv::ReaderBuilder::new();
             builder
                 .delimiter(separator)

@@ -2,7 +2,7 @@
 
 mod table;
 
-use crate::measured::{Quantile, REQUESTS, Steps, Traced, measurements};
+use crate::measured::{Quantile, REQUESTS, Step, Steps, Traced, measurements};
 use crate::project::Input;
 use crate::request::request;
 use crate::values::values;
@@ -216,8 +216,8 @@ fn figures(
             held_back.extend(quantiles(&one, second));
         }
     }
-    if fitted.is_empty() && steps.all.is_empty() {
-        let why = "there are too few requests in the traces to estimate their latency: 20 of a kind are needed";
+    if fitted.is_empty() && !steps.all.iter().any(Step::has_figures) {
+        let why = "there are too few requests to estimate their latency: 20 of a kind are needed";
         return Err(Error::input(why));
     }
     for (targets, group) in [(&mut fitted, "fitted"), (&mut held_back, "held back")] {
