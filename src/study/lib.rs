@@ -28,10 +28,7 @@ pub use record::error::StudyError;
 pub use record::replication::ReplicationResult;
 pub use record::unit::{Better, Unit};
 pub use search::shell::{run_command, shell_line};
-pub use search::{
-    advice, capacity, change, compare, cure, fit, review, size, stability, tune, validation,
-    weakest,
-};
+pub use search::*;
 #[cfg(feature = "files")]
 pub use store::output::{
     contents::Contents,

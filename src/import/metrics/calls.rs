@@ -133,17 +133,26 @@ impl Calls {
         all: &[Operation<'_>],
     ) {
         let kinds = Vec::from_iter(sources.iter().map(|source| &*all[source.from].counts));
-        let guess = Vec::from_iter(sources.iter().map(|source| source.each));
         let made = sources
             .iter()
             .map(|source| source.each * all[source.from].count);
         let made = Vec::from_iter(made.chain([outside]));
         let first = |to: &usize| {
+            // A source with as many calls as the operation has requests is likely to make them.
+            let is_as_many = |at: usize| (made[at] / all[*to].count - 1.0).abs() < SKEW / 2.0;
+            let is_clear = (0..sources.len()).filter(|at| is_as_many(*at)).count() == 1;
+            let likely = |at: usize| {
+                if is_clear && !is_as_many(at) {
+                    0.02
+                } else {
+                    1.0
+                }
+            };
+            let guess = Vec::from_iter((0..sources.len()).map(|at| likely(at) * sources[at].each));
             let each = divide(&all[*to].counts, &kinds, &guess, 1.0).each;
-            let counts = each
-                .into_iter()
-                .zip(sources)
-                .map(|(each, it)| (each + 0.001 * it.each) * all[it.from].count);
+            let counts = (0..sources.len()).map(|at| {
+                (likely(at) * each[at] + 0.001 * guess[at]) * all[sources[at].from].count
+            });
             Vec::from_iter(counts.chain([outside * all[*to].count / made.iter().sum::<f64>()]))
         };
         let mut table = Vec::from_iter(served.iter().map(first));

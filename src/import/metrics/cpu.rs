@@ -12,9 +12,14 @@ use std::collections::BTreeMap;
 /// The seconds of CPU time of all instances of a service.
 pub(super) struct Usage<'a> {
     series: Vec<&'a Series>,
+    /// The seconds for which a limit has stopped them.
+    throttled: Vec<&'a Series>,
     /// The time that they cover.
     span: Period,
 }
+
+/// The cores that an instance is taken to use without requests: for timers, collecting garbage, and reporting.
+pub(super) const IDLE: f64 = 0.02;
 
 pub(super) type Cpu<'a> = BTreeMap<String, Usage<'a>>;
 
@@ -122,7 +127,7 @@ pub(super) fn add<'a>(
             "the CPU of sidecars is not the service's: left out",
         );
     }
-    let mut cpu = Cpu::new();
+    let (mut cpu, mut throttled) = (Cpu::new(), of_services(recording, Fact::Throttled, naming));
     for (service, series) in services {
         let windows = windows(&series);
         let Some((first, last)) = windows.first().zip(windows.last()) else {
@@ -131,6 +136,7 @@ pub(super) fn add<'a>(
         let origin = Origin::Recorded("its CPU usage".to_owned());
         let usage = Usage {
             series,
+            throttled: throttled.remove(&service).unwrap_or_default(),
             span: (first.0, last.1),
         };
         system.service(&service).cpu_used = Some(Sourced::new(usage.cores(&[]), origin));
@@ -140,7 +146,7 @@ pub(super) fn add<'a>(
 }
 
 /// By service: the chance that a request waits for a core in these windows. On `c` cores that are used by the share `u`,
-/// it is about `u^c`. A quota makes requests wait only in bursts.
+/// it is about `u^c`. A quota makes requests wait only in bursts, for a time that metrics may have.
 pub(super) fn crowding(
     cpu: &Cpu<'_>,
     windows: &[Period],
@@ -161,10 +167,14 @@ pub(super) fn crowding(
         machines
             .iter()
             .for_each(|machine| *used.entry(machine).or_default() += cores / machines.len() as f64);
+        let throttled = total(usage.throttled.iter().copied(), windows) / seconds(windows) / cores;
+        let throttled =
+            Some(throttled).filter(|share| share.is_finite() && !usage.throttled.is_empty());
         own.push((
             service,
             machines,
             cores / f64::from(service.instance_count()),
+            throttled,
         ));
     }
     let of_machines = system.machines.iter().filter_map(|machine| {
@@ -175,26 +185,24 @@ pub(super) fn crowding(
         ))
     });
     let of_machines = BTreeMap::from_iter(of_machines);
-    let chance = |(service, machines, cores): (&Service, &[String], f64)| {
-        let of_limit = service
-            .cores
-            .as_ref()
-            .map(|limit| libm::pow(cores / limit.value, limit.value.max(2.0)));
-        let of_processes = service
-            .runtime
-            .own_cores()
-            .map(|own| libm::pow(cores / f64::from(own), own.into()));
-        let of_machine = machines
-            .iter()
-            .filter_map(|machine| of_machines.get(machine).copied());
-        (
-            service.name.clone(),
-            of_machine
+    let chance =
+        |(service, machines, cores, throttled): (&Service, &[String], f64, Option<f64>)| {
+            let limit = service.cores.as_ref().filter(|_| throttled.is_none());
+            let of_limit = limit.map(|limit| libm::pow(cores / limit.value, limit.value.max(2.0)));
+            let of_processes = service
+                .runtime
+                .own_cores()
+                .map(|own| libm::pow(cores / f64::from(own), own.into()));
+            let of_machine = machines
+                .iter()
+                .filter_map(|machine| of_machines.get(machine).copied());
+            let chance = of_machine
                 .chain(of_limit)
                 .chain(of_processes)
                 .fold(0.0, f64::max)
-                .min(0.9),
-        )
-    };
+                .min(0.9);
+            let stretch = 1.0 / (1.0 - chance) + throttled.unwrap_or(0.0);
+            (service.name.clone(), (1.0 - 1.0 / stretch).min(0.9))
+        };
     own.into_iter().map(chance).collect()
 }

@@ -325,10 +325,12 @@ pub(super) static FAMILIES: &[Family] = &[
 /// What a metric says about the platform or a server.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Fact {
-    /// Counters: seconds of CPU time, and the periods of a CPU limit with those in which it was reached.
+    /// Counters: seconds of CPU time, the periods of a CPU limit, those in which it was reached, and the seconds that
+    /// it has stopped the container.
     Cpu,
     Periods,
     ThrottledPeriods,
+    Throttled,
     Replicas,
     /// In cores.
     Limit,
@@ -358,6 +360,7 @@ pub(super) static FACTS: &[(&str, Fact)] = &[
         "container_cpu_cfs_throttled_periods_total",
         Fact::ThrottledPeriods,
     ),
+    ("container_cpu_cfs_throttled_seconds_total", Fact::Throttled),
     ("container_spec_cpu_quota", Fact::Quota),
     ("container_spec_cpu_period", Fact::Period),
     ("kube_deployment_status_replicas_available", Fact::Replicas),
@@ -379,7 +382,10 @@ pub(super) const OF_FACTS: Words =
 
 impl Fact {
     pub(super) fn is_counter(self) -> bool {
-        matches!(self, Self::Cpu | Self::Periods | Self::ThrottledPeriods)
+        matches!(
+            self,
+            Self::Cpu | Self::Periods | Self::ThrottledPeriods | Self::Throttled
+        )
     }
 }
 

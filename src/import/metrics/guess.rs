@@ -167,7 +167,7 @@ fn by_values(raw: &Raw, file: &str, store: &mut Store) -> Form {
 fn kind_of(name: &str) -> Option<Kind> {
     const OTHERS: Words = Words(
         "error errors failed failures throttled throttling cfs limit limits resource memory flight inflight active \
-         percent client promhttp prometheus otelcol apiserver kubelet control spec machine node created max",
+         percent client promhttp prometheus otelcol apiserver kubelet control spec machine node created max gc",
     );
     // Of these, the number of measurements is that of the requests.
     const HISTOGRAMS: Words = Words("duration latency seconds bytes size p95 p99");

@@ -250,13 +250,19 @@ impl Evidence<'_> {
             &Vec::from_iter(times.iter().map(|time| time + time.max(OUTSIDE))),
         );
         let used = 1e9 * usage.cores(windows) * seconds(windows) / self.sampling;
-        if used > possible {
+        let unstretched = Vec::from_iter(times.iter().map(|time| time * (1.0 - crowding)));
+        let idle = 1e9
+            * cpu::IDLE
+            * f64::from(system.service(service).instance_count())
+            * seconds(windows)
+            / self.sampling;
+        let work = (used - idle)
+            .max(used.min(total(windows, &unstretched)))
+            .min(possible);
+        if work < 0.8 * used {
             system.note(service, "uses more CPU than its requests explain: the rest is taken for idle work, and left out");
         }
-        let (used, unstretched) = (
-            used.min(possible),
-            Vec::from_iter(times.iter().map(|time| time * (1.0 - crowding))),
-        );
+        let used = work;
         let share = used / total(windows, &unstretched);
         let mut shares = unstretched.clone();
         if share >= 1.0 {

@@ -1,6 +1,7 @@
 //! Services that the files name, and of which metrics have at most the CPU usage: stores, and workers behind a queue.
 
 use super::calls::producers;
+use super::cpu::IDLE;
 use super::handlers::{Evidence, publish};
 use super::operations::Operation;
 use super::series::seconds;
@@ -33,7 +34,9 @@ fn work(
     let requests: f64 = operations
         .map(|at| evidence.operations.all[at].tally.count(&busy))
         .sum();
-    let used = evidence.cpu.get(service)?.cores(&busy) * seconds(&busy);
+    let cores = evidence.cpu.get(service)?.cores(&busy);
+    // Nothing shows how much of it is idle work.
+    let used = (cores - (IDLE / 2.0).min(cores / 2.0)) * seconds(&busy);
     Some(1e9 * used / requests / evidence.sampling).filter(|work| work.is_finite())
 }
 

@@ -18,6 +18,8 @@ const MOST: f64 = 2_500.0;
 const FEWEST: f64 = 300.0;
 /// Of more assumed values, those that matter most are searched.
 const MAX_ASSUMED: usize = 60;
+/// To find them, the model runs as it is written, if that has at most so many requests.
+const MAX_RANKED: f64 = 20_000.0;
 /// If the model lacks a larger share of the load, other values would get the blame.
 const MAX_UNMATCHED: f64 = 0.2;
 /// How much larger an error may get by chance.
@@ -278,7 +280,9 @@ fn search(
     before: &Compared,
     progress: &Progress,
 ) -> Result<Result<Vec<FittedValue>, String>, StudyError> {
-    if steps.unmatched > MAX_UNMATCHED {
+    if matches!(&steps.all[..], [only] if only.measured.is_at_server) {
+        return Ok(Err("the metrics show only one load".into()));
+    } else if steps.unmatched > MAX_UNMATCHED {
         return Ok(Err(format!(
             "no workload stands for {} of the requests; the notes name them",
             percent(steps.unmatched)
@@ -304,7 +308,9 @@ fn search(
     let events: u64 = fitted().map(|(_, (_, events))| events).sum();
     let models = MODELS + 2 * assumed.len().min(MAX_ASSUMED);
     let requests = (REQUESTS * WORK / models as f64 / events.max(1) as f64).min(MOST);
-    if requests < FEWEST {
+    let rates = model.workloads.iter().filter_map(|one| one.source.rate());
+    let is_long = rates.sum::<f64>() * model.run.duration.as_secs_f64() > MAX_RANKED;
+    if requests < FEWEST || assumed.len() > MAX_ASSUMED && is_long {
         return Ok(Err("its runs are long; `fit --to` does it".into()));
     }
     if assumed.len() > MAX_ASSUMED {

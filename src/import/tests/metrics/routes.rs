@@ -172,7 +172,8 @@ fn a_silent_database_gets_the_waiting_and_a_silent_worker_its_cpu_time() {
                    mailer: {image: a, environment: {Q: 'redis://redis:6379'}}, db: {image: postgres}, redis: {image: redis}}";
     let (model, _) = imported(&[("m.json", &recording.text()), ("compose.yaml", compose)]);
     is_near(means(&model, "db").compute_ms, 25.0, &model);
-    is_near(means(&model, "mailer").compute_ms, 20.0, &model);
+    // One per cent of a core is taken for idle work.
+    is_near(means(&model, "mailer").compute_ms, 19.5, &model);
     has(
         &model,
         &[
@@ -202,4 +203,19 @@ fn beside_traces_metrics_give_the_rate_of_each_route() {
     }
     let (model, _) = imported(&[("traces.json", &traces), ("m.json", &recording.text())]);
     has(&model, &["rate: 90/s}", "rate: 10/s}", "compute: 7ms"]);
+}
+
+#[test]
+fn the_time_for_which_a_limit_stops_a_service_is_not_its_own() {
+    let mut recording = Recording::default();
+    recording
+        .histogram(SERVER, "job=web", &steady(10.0), 50.0)
+        .cpu("web", steady(0.2));
+    recording.counter(
+        "container_cpu_cfs_throttled_seconds_total",
+        "pod=web-5d9c-a container=main image=a",
+        steady(0.25),
+    );
+    let (model, _) = recording.imported();
+    is_near(means(&model, "web").wait_ms, 50.0 - 20.0 - 25.0, &model);
 }

@@ -19,12 +19,14 @@ use crate::trials::quantity::{significant, written};
 use crate::trials::variant::Variant;
 use clock::Duration;
 use itertools::Itertools;
-use model::{Dimension, Loaded, Set, Template};
+use model::{Dimension, Loaded, Scheduling, Set, Template};
 
 const BUDGET: Budget = Budget {
     usual: 75_000_000,
     most: 700_000_000,
 };
+/// An event takes about so many times as long where requests share cores.
+const COST_OF_SHARING: u64 = 3;
 /// The events of one try, of a confirmation, of other assumed values, and of a run that is also made longer.
 const OF_A_TRY: u64 = 60_000;
 const OF_A_CONFIRMATION: u64 = 8_000_000;
@@ -139,7 +141,19 @@ fn fill(
         }))
     };
     let suspects = Suspects::of(run);
-    let mut search = Search::new((&bench, loaded), &suspects, &measure, BUDGET);
+    let model = &loaded.model;
+    let shares_cores = model.has_limited_nodes()
+        || model
+            .services
+            .iter()
+            .any(|it| it.scheduling != Scheduling::Fcfs);
+    let usual = BUDGET.usual / if shares_cores { COST_OF_SHARING } else { 1 };
+    let mut search = Search::new(
+        (&bench, loaded),
+        &suspects,
+        &measure,
+        Budget { usual, ..BUDGET },
+    );
     let found = search.run();
     (record.tried, record.untried) = (search.count() as u32, search.untried as u32);
     let found = found?;
