@@ -19,7 +19,7 @@ pub(super) struct Usage<'a> {
 }
 
 /// The cores that an instance is taken to use without requests: for timers, collecting garbage, and reporting.
-pub(super) const IDLE: f64 = 0.02;
+pub(super) const IDLE: f64 = 0.01;
 
 pub(super) type Cpu<'a> = BTreeMap<String, Usage<'a>>;
 

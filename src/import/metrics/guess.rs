@@ -182,7 +182,7 @@ fn kind_of(name: &str) -> Option<Kind> {
         Some(Kind::Other)
     } else if has(Words("cpu")) {
         Some(Kind::Cpu)
-    } else if has(HISTOGRAMS) && !is_count {
+    } else if has(HISTOGRAMS) && !is_count || has(Words("bytes")) && has(Words("body")) {
         Some(Kind::Other)
     } else {
         (has(REQUESTS) || is_count && has(Words("http rpc grpc"))).then_some(Kind::Requests)

@@ -266,9 +266,15 @@ impl Evidence<'_> {
         let share = used / total(windows, &unstretched);
         let mut shares = unstretched.clone();
         if share >= 1.0 {
-            // What is outside of the durations is the same for each request.
-            let outside = (used - total(windows, &unstretched)) / total(windows, &ones);
-            shares.iter_mut().for_each(|time| *time += outside);
+            // What is outside of the durations grows with the messages that are decoded and reported.
+            let messages =
+                |at: &usize| 1.0 + self.calls.of[*at].iter().map(|call| call.each).sum::<f64>();
+            let messages = Vec::from_iter(own.iter().map(messages));
+            let each = (used - total(windows, &unstretched)) / total(windows, &messages);
+            shares
+                .iter_mut()
+                .zip(messages)
+                .for_each(|(time, count)| *time += each * count);
         } else if let Some(used) = usage.in_each(calm) {
             // The more of their time is work, the less can routes differ in that.
             let kinds = Vec::from_iter(own.iter().map(|at| &*all[*at].counts));

@@ -172,8 +172,8 @@ fn a_silent_database_gets_the_waiting_and_a_silent_worker_its_cpu_time() {
                    mailer: {image: a, environment: {Q: 'redis://redis:6379'}}, db: {image: postgres}, redis: {image: redis}}";
     let (model, _) = imported(&[("m.json", &recording.text()), ("compose.yaml", compose)]);
     is_near(means(&model, "db").compute_ms, 25.0, &model);
-    // One per cent of a core is taken for idle work.
-    is_near(means(&model, "mailer").compute_ms, 19.5, &model);
+    // Half a per cent of a core is taken for idle work.
+    is_near(means(&model, "mailer").compute_ms, 19.75, &model);
     has(
         &model,
         &[
