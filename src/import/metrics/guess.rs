@@ -167,7 +167,7 @@ fn by_values(raw: &Raw, file: &str, store: &mut Store) -> Form {
 fn kind_of(name: &str) -> Option<Kind> {
     const OTHERS: Words = Words(
         "error errors failed failures throttled throttling cfs limit limits resource memory flight inflight active \
-         percent client promhttp prometheus otelcol apiserver kubelet control spec machine node created max",
+         percent client promhttp prometheus otelcol apiserver kubelet control spec machine node created max gc",
     );
     // Of these, the number of measurements is that of the requests.
     const HISTOGRAMS: Words = Words("duration latency seconds bytes size p95 p99");
@@ -182,7 +182,7 @@ fn kind_of(name: &str) -> Option<Kind> {
         Some(Kind::Other)
     } else if has(Words("cpu")) {
         Some(Kind::Cpu)
-    } else if has(HISTOGRAMS) && !is_count {
+    } else if has(HISTOGRAMS) && !is_count || has(Words("bytes")) && has(Words("body")) {
         Some(Kind::Other)
     } else {
         (has(REQUESTS) || is_count && has(Words("http rpc grpc"))).then_some(Kind::Requests)

@@ -250,19 +250,31 @@ impl Evidence<'_> {
             &Vec::from_iter(times.iter().map(|time| time + time.max(OUTSIDE))),
         );
         let used = 1e9 * usage.cores(windows) * seconds(windows) / self.sampling;
-        if used > possible {
+        let unstretched = Vec::from_iter(times.iter().map(|time| time * (1.0 - crowding)));
+        let idle = 1e9
+            * cpu::IDLE
+            * f64::from(system.service(service).instance_count())
+            * seconds(windows)
+            / self.sampling;
+        let work = (used - idle)
+            .max(used.min(total(windows, &unstretched)))
+            .min(possible);
+        if work < 0.8 * used {
             system.note(service, "uses more CPU than its requests explain: the rest is taken for idle work, and left out");
         }
-        let (used, unstretched) = (
-            used.min(possible),
-            Vec::from_iter(times.iter().map(|time| time * (1.0 - crowding))),
-        );
+        let used = work;
         let share = used / total(windows, &unstretched);
         let mut shares = unstretched.clone();
         if share >= 1.0 {
-            // What is outside of the durations is the same for each request.
-            let outside = (used - total(windows, &unstretched)) / total(windows, &ones);
-            shares.iter_mut().for_each(|time| *time += outside);
+            // What is outside of the durations grows with the messages that are decoded and reported.
+            let messages =
+                |at: &usize| 1.0 + self.calls.of[*at].iter().map(|call| call.each).sum::<f64>();
+            let messages = Vec::from_iter(own.iter().map(messages));
+            let each = (used - total(windows, &unstretched)) / total(windows, &messages);
+            shares
+                .iter_mut()
+                .zip(messages)
+                .for_each(|(time, count)| *time += each * count);
         } else if let Some(used) = usage.in_each(calm) {
             // The more of their time is work, the less can routes differ in that.
             let kinds = Vec::from_iter(own.iter().map(|at| &*all[*at].counts));
