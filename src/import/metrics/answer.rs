@@ -123,14 +123,7 @@ pub(super) fn add(file: &str, answers: Vec<Answer>, store: &mut Store) {
             if values.histograms.is_empty() {
                 let points = values.values.into_iter().chain(values.value);
                 let points = points.map(|(at, value)| (at.0, value.0)).collect();
-                store.add(
-                    &name,
-                    &answer.query,
-                    Raw {
-                        labels: values.metric,
-                        points,
-                    },
-                );
+                store.add(&name, &answer.query, Raw::new(values.metric, points));
             }
         }
     }
@@ -168,7 +161,7 @@ fn as_classic(
             .iter()
             .map(|(at, native)| (at.0, value(native)))
             .collect();
-        Raw { labels, points }
+        Raw::new(labels, points)
     };
     let buckets = histograms.iter().flat_map(|(_, native)| &native.buckets);
     let mut bounds = Vec::from_iter(buckets.flat_map(|(_, low, high, _)| [low.0, high.0]));

@@ -43,13 +43,20 @@ pub(super) fn meaning(
     if clue.contains('/') || clue.contains("quantile") {
         return None;
     }
+    let is_total = words(&name).any(|word| PARTS.end(word) || word.ends_with("_total"));
     let metric = match known(clue).or_else(|| durations(clue)) {
         Some(metric) => metric,
         None if name.is_empty() && has_any(raw, Words("created_by_kind")) => {
             "kube_pod_info".to_owned()
         }
         None => match kind_of(clue) {
-            None if !name.is_empty() && !has_any(raw, OF_REQUESTS) => return None,
+            // A page has totals, and no rates.
+            _ if raw.is_of_page && !is_total => return None,
+            None if !(name.is_empty()
+                || has_any(raw, OF_REQUESTS) && (is_total || name.contains(':'))) =>
+            {
+                return None;
+            }
             named => match named.unwrap_or_else(|| by_labels(raw, file, store)) {
                 Kind::Requests => GUESSED.counter.to_owned(),
                 Kind::Cpu => GUESSED_CPU.to_owned(),
@@ -68,7 +75,7 @@ pub(super) fn meaning(
             .iter_mut()
             .for_each(|(_, value)| *value /= seconds);
         Form::Rate
-    } else if words(&name).any(|word| PARTS.end(word) || word.ends_with("_total")) {
+    } else if is_total {
         Form::Counter
     } else {
         Form::Rate

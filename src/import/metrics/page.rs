@@ -194,7 +194,15 @@ pub(super) fn add(pages: Vec<Page>, store: &mut Store) -> bool {
                     .entry("instance".to_owned())
                     .or_insert_with(|| instance.clone());
                 let points = vec![(own.unwrap_or(time), value)];
-                store.add(&page.file, "", Raw { labels, points });
+                store.add(
+                    &page.file,
+                    "",
+                    Raw {
+                        labels,
+                        points,
+                        is_of_page: true,
+                    },
+                );
             }
         }
     }

@@ -32,11 +32,21 @@ pub(super) static KNOWN: LazyLock<BTreeMap<String, Form>> = LazyLock::new(|| {
 });
 
 /// A series as a file has it.
-#[derive(Default)]
 pub(super) struct Raw {
     pub(super) labels: Labels,
     /// Seconds and values.
     pub(super) points: Vec<(f64, f64)>,
+    pub(super) is_of_page: bool,
+}
+
+impl Raw {
+    pub(super) fn new(labels: Labels, points: Vec<(f64, f64)>) -> Self {
+        Self {
+            labels,
+            points,
+            is_of_page: false,
+        }
+    }
 }
 
 /// The series of the files that were read so far.

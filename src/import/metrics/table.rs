@@ -204,7 +204,7 @@ fn raw(
         .map(|(number, _)| *number)
         .collect();
     let labels = labels(name, metric(name, unit, &numbers));
-    Ok(Some(Raw { labels, points }))
+    Ok(Some(Raw::new(labels, points)))
 }
 
 /// The name of a metric that says what a series with this name, unit and values measures.

@@ -139,3 +139,16 @@ fn no_value_breaks_the_import() {
         }
     }
 }
+
+#[test]
+fn gauges_are_no_requests() {
+    let gauges = "pod_condition{status=\"true\"} 1\nopen_requests{method=\"GET\"} 4\n";
+    has(
+        &refused(&[("web.prom", gauges)]),
+        &["2 series do not look like"],
+    );
+    let answer = Recording::default()
+        .gauge("pod_condition", "status=true job=web", 1.0)
+        .text();
+    has(&refused(&[("a.json", &answer)]), &["such as pod_condition"]);
+}
