@@ -80,8 +80,10 @@ impl<'de> Deserialize<'de> for Number {
 /// Whether a file that begins like this has answers in JSON.
 pub(crate) fn is_answer(head: &[u8]) -> bool {
     let head = String::from_utf8_lossy(&head[..head.len().min(4096)]);
-    head.trim_start().starts_with('{')
-        && (head.contains("\"resultType\"") || head.contains("\"errorType\""))
+    let has = |key: &str| head.contains(&format!("\"{key}\""));
+    // Some programs sort the keys.
+    let has_series = has("data") && has("result") && (has("metric") || has("histograms"));
+    head.trim_start().starts_with('{') && (has("resultType") || has("errorType") || has_series)
 }
 
 pub(super) fn parse(content: &mut dyn BufRead) -> serde_json::Result<Vec<Answer>> {
