@@ -3,14 +3,16 @@
 use crate::args::{Sets, Values};
 use crate::exit::Exit;
 use crate::search::{Search, file};
-use crate::{check, compare, explain, fit, import, manual, merge, new, report, run, schema};
+use crate::{
+    check, compare, explain, export, fit, import, manual, merge, new, report, run, schema,
+};
 use crate::{sweep, trace, ui, validate};
 use clap::{ArgGroup, Parser, Subcommand};
 use clap_complete::Shell;
 use std::path::PathBuf;
 
 /// The commands on the first page of the help. Those that are not named here come last, under "Other".
-pub(crate) const GROUPS: [(&str, &[&str]); 6] = [
+pub(crate) const GROUPS: [(&str, &[&str]); 7] = [
     (
         "Start here: new or import, then run, ui and review",
         &["new", "import", "run", "ui", "review"],
@@ -19,6 +21,7 @@ pub(crate) const GROUPS: [(&str, &[&str]); 6] = [
     ("Which setting is better?", &["compare", "tune", "sweep"]),
     ("How much is needed?", &["capacity", "size"]),
     ("What breaks first?", &["weakest", "stability"]),
+    ("How does it get into my files?", &["export"]),
     ("Is the model right?", &["check", "validate", "fit"]),
 ];
 
@@ -55,6 +58,11 @@ pub(crate) enum Command {
     /// Reads Kubernetes, Istio, Compose, Envoy, Jaeger and other files. Lists what they leave open, so that you can add
     /// it.
     Import(import::ImportArgs),
+    /// Write changes of a model back into the imported files.
+    ///
+    /// Prints a diff for `git apply`, and lists what must be changed by hand. Changes no file. With `--k6`, prints a
+    /// load test that confirms the prediction.
+    Export(export::ExportArgs),
     /// Simulate a model, and show whether it meets its objectives.
     ///
     /// Prints how many requests failed and why, how long the others took, and how busy each service was. Writes
@@ -214,6 +222,7 @@ impl Command {
         match self {
             Self::New(args) => new::new(args),
             Self::Import(args) => import::import(args),
+            Self::Export(args) => export::export(args),
             Self::Run(args) => run::run(args),
             Self::Check(args) => check::check(args),
             Self::Explain(args) => explain::explain(args),

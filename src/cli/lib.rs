@@ -8,6 +8,7 @@ mod commands;
 mod compare;
 mod exit;
 mod explain;
+mod export;
 mod files;
 mod fit;
 #[cfg(test)]

@@ -2,6 +2,7 @@
 //! may be a secret.
 
 use crate::config::{Configuration, ParseError};
+use crate::export::checksum;
 use crate::traces::{self, Spans};
 use flate2::bufread::MultiGzDecoder;
 use std::collections::BTreeMap;
@@ -101,7 +102,9 @@ pub(crate) fn read(
         }
         // Traces in UTF-16 are recognised only now.
         if !is_traces(text.as_bytes()) {
-            return configuration.add(name, &text).map(Content::Other);
+            let format = configuration.add(name, &text)?;
+            (configuration.added).push((name.to_owned(), checksum(&text)));
+            return Ok(Content::Other(format));
         }
         add_traces(&mut text.as_bytes(), spans)?;
     }

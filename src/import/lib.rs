@@ -6,22 +6,26 @@
 //! 3. `traces` and `config` fill it. Neither uses the other.
 //! 4. `complete` guesses what is missing, and marks the guesses.
 //! 5. `write` creates the text of the model.
+//! 6. `export` goes back from a changed model to the files.
 //!
 //! Nothing is simulated here but single servers that a CPU limit throttles (`traces::quota`).
 
 mod complete;
 mod config;
+mod export;
 mod input;
 mod notation;
 mod system;
 mod traces;
 mod write;
 
+pub use export::{Change, Exported, Exporter, FileReader};
 pub use system::{LoadStep, Measured, Note, Pace, StepRequests, Unreadable};
 
 use config::{Configuration, NOTHING_KNOWN, ParseError};
 use input::Content;
 use notation::names;
+use std::cell::RefCell;
 use std::io::{self, BufRead};
 use system::System;
 use traces::{Spans, Traces};
@@ -178,7 +182,14 @@ fn model_of(sources: Vec<Source<'_>>, importer: &Importer<'_>) -> Result<Importe
         system.note(place, format!("left out: {message}"));
     }
     let traces = (!spans.all.is_empty()).then(|| Traces::add(spans, options.rate, &mut system));
-    let opened = configuration.resolve(&|path| importer.text(path), &mut system)?;
+    let parts = RefCell::new(Vec::new());
+    let open = |path: &str| {
+        let text = importer.text(path)?;
+        (parts.borrow_mut()).push((path.to_owned(), export::checksum(&text)));
+        Ok(text)
+    };
+    let opened = configuration.resolve(&open, &mut system)?;
+    let record = export::Record::new(&configuration, parts.take(), &importer.namespaces, &system);
     made_of.extend(
         opened
             .into_iter()
@@ -199,9 +210,10 @@ fn model_of(sources: Vec<Source<'_>>, importer: &Importer<'_>) -> Result<Importe
         .map(|workload| &workload.rate.origin);
     let is_rate_guessed = options.rate.is_none() && origins.any(|it| it.is_assumed());
     let model = write::write(&options.name, &made_of, &system, is_rate_guessed);
-    if let Some(refusal) = out_of_range(&model) {
-        return Err(refusal);
-    }
+    let model = match model::read(&model, "imported.yaml", &(), &[]) {
+        Ok(loaded) => record.written(&system, &loaded.sources),
+        Err(report) => out_of_range(&model, &report).map_or(Ok(model), Err)?,
+    };
     Ok(Imported {
         model,
         notes: system.joined_notes(),
@@ -225,8 +237,7 @@ fn no_service(made_of: &[String], system: &System) -> Unreadable {
 }
 
 /// The first value that a file declares, and that the model language does not allow.
-fn out_of_range(model: &str) -> Option<Unreadable> {
-    let report = model::read(model, "imported.yaml", &(), &[]).err()?;
+fn out_of_range(model: &str, report: &model::Report) -> Option<Unreadable> {
     let mistake = report.diagnostics().first()?;
     let line = model.lines().nth(mistake.location().line.checked_sub(1)?)?;
     let (name, line) = line.split_once("# declared: ")?.1.rsplit_once(':')?;

@@ -72,6 +72,7 @@ pub(crate) fn to_try(advice: &Advice, doc: &mut Document) {
         if let Some(patch) = &advice.patch {
             doc.file(PATCH, patch);
         }
+        crate::export::section(advice, doc);
     }
 }
 
@@ -102,7 +103,7 @@ pub(crate) fn cores(count: f64) -> String {
 /// # Errors
 /// When one cannot be formed, which is a defect of this crate.
 pub fn size_files(record: &Size) -> Result<Vec<File>, Error> {
-    let mut files = Vec::from_iter(patch_file(advice(record)));
+    let mut files = crate::export::patches(advice(record), 1);
     let trials = trials(record);
     let rows = trials.iter().flat_map(|(name, trial)| {
         let objectives = trial.objectives.iter();
@@ -404,10 +405,6 @@ fn facts(record: &Size) -> String {
 fn warnings(record: &Size) -> Vec<String> {
     let patch = missing_patch(advice(record));
     record.warnings.iter().cloned().chain(patch).collect()
-}
-
-pub(crate) fn patch_file(advice: &Advice) -> Option<File> {
-    Some(File::new(PATCH, advice.patch.clone()?.into_bytes()))
 }
 
 /// The warning about advice that has no patch.

@@ -181,7 +181,7 @@ impl Project {
         Ok(Box::new(BufReader::with_capacity(HEAD, open())))
     }
 
-    fn bytes(&self, name: &Path) -> io::Result<Vec<u8>> {
+    pub(crate) fn bytes(&self, name: &Path) -> io::Result<Vec<u8>> {
         let mut bytes = Vec::new();
         self.reader(name)?.read_to_end(&mut bytes)?;
         Ok(bytes)
@@ -206,7 +206,7 @@ pub(crate) fn unreadable(path: &Path, error: &io::Error) -> Error {
 }
 
 /// `experiments/../models/m.yaml` is `models/m.yaml`.
-fn normalized(path: &Path) -> PathBuf {
+pub(crate) fn normalized(path: &Path) -> PathBuf {
     let mut plain = PathBuf::new();
     for part in path.components() {
         match (part, plain.components().next_back()) {

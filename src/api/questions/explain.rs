@@ -36,7 +36,13 @@ impl Question for ExplainRequest {
         );
         Ok(Job::new(warnings, destination, move |progress| {
             let input = (!self.no_cures).then_some(Ok(input));
-            explained(&run.answer(progress)?.result, input, as_assumed, progress)
+            explained(
+                &run.answer(progress)?.result,
+                &project,
+                input,
+                as_assumed,
+                progress,
+            )
         }))
     }
 }
@@ -52,7 +58,7 @@ impl ExplainRequest {
             folder(&run.record().model, &project),
             move |progress| {
                 let input = (!self.no_cures).then(|| project.input());
-                explained(&run, input, self.run.as_assumed, progress)
+                explained(&run, &project, input, self.run.as_assumed, progress)
             },
         )
     }
@@ -65,6 +71,7 @@ fn folder(model: &str, project: &Project) -> Destination {
 /// With cures if there is an `input`.
 fn explained(
     run: &RunResult,
+    project: &Project,
     input: Option<Result<Input, Error>>,
     as_assumed: bool,
     progress: &Progress,
@@ -82,14 +89,17 @@ fn explained(
             let (name, mut plan) = (input.file.display().to_string(), CurePlan::default());
             plan.as_assumed = as_assumed;
             let file = ModelFile::new(&name, &loaded, &sets);
-            cure(
+            let (mut cures, search) = cure(
                 &input.template,
                 &loaded,
                 file,
                 run.record(),
                 &plan,
                 progress,
-            )?
+            )?;
+            let advice = cures.iter_mut().map(|it| &mut it.advice);
+            super::export::add_to(advice, project, &input, &sets);
+            (cures, search)
         }
         Some(Err(error)) => {
             let mut search = CureSearch::default();

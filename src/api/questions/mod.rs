@@ -8,6 +8,7 @@ mod compare;
 mod complete;
 mod edit;
 mod explain;
+mod export;
 mod fit;
 pub(crate) mod import;
 mod outline;
@@ -32,6 +33,7 @@ pub use compare::{CompareRequest, OwnSetting};
 pub use complete::{CompleteRequest, Completion, Completions};
 pub use edit::{Change, EditRequest, EditedModel};
 pub use explain::ExplainRequest;
+pub use export::{ExportRequest, ExportResult};
 pub use fit::{FitRequest, FitResult};
 pub use import::{ImportRequest, ImportResult, Note, SelfCheck};
 pub use outline::{ModelOutline, OutlineRequest};
@@ -74,6 +76,7 @@ macro_rules! with_questions {
             Fit(FitRequest),
             Validate(ValidateRequest),
             Import(ImportRequest),
+            Export(ExportRequest),
             Synthetic(SyntheticRequest),
             Outline(OutlineRequest),
             Edit(EditRequest),

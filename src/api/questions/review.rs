@@ -54,6 +54,7 @@ impl Question for ReviewRequest {
         plan.effort = self.effort;
         plan.as_assumed = self.as_assumed;
         let destination = Destination::new(format!("{}-review", loaded.model.name), &input.file);
+        let project = project.clone();
         Ok(Job::new(input.warnings(), destination, move |progress| {
             let located = |error| Error::located(error, &input.file, &loaded);
             let agreement = measured.map(|(traced, model)| Agreement::of(model, &traced, progress));
@@ -62,6 +63,8 @@ impl Question for ReviewRequest {
             let file = ModelFile::new(&name, &loaded, &sets);
             let mut record = study::review::review(&input.template, &loaded, file, &plan, progress)
                 .map_err(located)?;
+            let each = record.recommendations.iter_mut().map(|it| &mut it.advice);
+            super::export::add_to(each.chain([&mut record.advice]), &project, &input, &sets);
             record.measurements = agreement.map(|it| Measurements::new(&it.figures, it.undecided));
             record.warnings.splice(..0, model::doubts([&loaded]));
             Ok(Answer::new(record.violations, true, record))

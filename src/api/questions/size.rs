@@ -58,11 +58,14 @@ impl Question for SizeRequest {
         plan.whole_run = self.whole_run;
         plan.as_assumed = self.as_assumed;
         let destination = Destination::new(format!("{}-size", loaded.model.name), &input.file);
+        let project = project.clone();
         Ok(Job::new(input.warnings(), destination, move |progress| {
             let name = input.file.display().to_string();
             let file = ModelFile::new(&name, &loaded, &sets);
             let mut record = study::size::size(&input.template, &loaded, file, &plan, progress)
                 .map_err(|error| Error::located(error, &input.file, &loaded))?;
+            let remedy = record.remedy.iter_mut().map(|it| &mut it.advice);
+            super::export::add_to(remedy.chain([&mut record.advice]), &project, &input, &sets);
             if !loaded.model.faults.is_empty() {
                 record.warnings.push(super::capacity::OWN_FAULTS.to_owned());
             }

@@ -54,6 +54,7 @@ impl Question for TuneRequest {
         let loaded = input.model(&experiment.set)?;
         let (name, main) = (project.source(&experiment.model).file, project.file.clone());
         let destination = Destination::new(format!("{}-tune", experiment.name), &main);
+        let project = project.clone();
         Ok(Job::new(input.warnings(), destination, move |progress| {
             let file = ModelFile::new(&name, &loaded, &experiment.set);
             let record =
@@ -63,6 +64,8 @@ impl Question for TuneRequest {
                 StudyError::Stopped => error.into(),
                 error => Error::from(error).in_file(&main),
             })?;
+            let advice = record.nearest.iter_mut().chain([&mut record.advice]);
+            super::export::add_to(advice, &project, &input, &experiment.set);
             record.warnings.splice(..0, model::doubts([&loaded]));
             Ok(Answer::new(record.violations, true, record))
         }))

@@ -25,12 +25,12 @@ mod spring;
 mod templates;
 mod traced;
 
-pub(crate) use document::ParseError;
+pub(crate) use document::{Node, ParseError, Value as NodeValue, yaml};
 pub(crate) use recognition::{NOTHING_KNOWN, is_settings_file};
 
 use crate::notation::names;
 use crate::system::{System, Unreadable};
-use document::{Node, unread};
+use document::unread;
 use files::{Caller, Files};
 use std::collections::BTreeSet;
 
@@ -49,6 +49,8 @@ pub(crate) struct Configuration {
     unknown: Vec<String>,
     /// Words with letters that a model's names cannot have: some are names of services.
     foreign: Vec<String>,
+    /// The name and the checksum of each file that was added.
+    pub(crate) added: Vec<(String, String)>,
 }
 
 impl Configuration {
@@ -62,6 +64,10 @@ impl Configuration {
     /// Notes that a file was found in a folder, and not named.
     pub(crate) fn set_found(&mut self, name: &str) {
         self.compose.set_found(name);
+    }
+
+    pub(crate) fn is_found(&self, name: &str) -> bool {
+        self.compose.is_found(name)
     }
 
     /// Reads the files that others refer to, and returns their names. Refuses files that are not what a cluster gets.

@@ -11,6 +11,7 @@ pub(crate) mod roles;
 pub(crate) mod routes;
 mod runtime;
 mod settings;
+mod sites;
 mod step;
 
 pub(crate) use autoscaler::{Autoscaler, Backlog, Zero};
@@ -21,6 +22,7 @@ pub(crate) use origin::{Origin, Sourced};
 pub(crate) use routes::{Paths, Route, Split};
 pub(crate) use runtime::{Pool, Runtime};
 pub(crate) use settings::{CallSettings, Slot};
+pub(crate) use sites::{Addition, Site, Sites};
 pub(crate) use step::{Endpoint, Step};
 
 use crate::notation::{Distribution, FlowMap};
@@ -66,6 +68,8 @@ pub(crate) struct System {
     pub(crate) unread: BTreeMap<(String, String), Vec<usize>>,
     /// What services are called in the files, where a model cannot have that name.
     pub(crate) originals: BTreeMap<String, String>,
+    /// Where values can be added to the files; only an export collects that.
+    pub(crate) sites: Option<Sites>,
 }
 
 /// Measurements of the requests of a workload.

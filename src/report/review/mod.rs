@@ -59,6 +59,7 @@ pub fn review_document(record: &Review) -> Document {
         if let Some(line) = summary::together(record) {
             doc.text(Role::Note, Tone::Plain, 2, &line);
         }
+        crate::export::section(&record.advice, doc);
         doc.facts(&words::facts(record));
         doc.warnings(summary::lacks(record).as_slice());
     })
@@ -73,7 +74,7 @@ pub fn review_files(record: &Review) -> Result<Vec<File>, Error> {
         "review.html",
         review_html(record, &About::default()).into_bytes(),
     )];
-    files.extend(crate::size::patch_file(&record.advice));
+    files.extend(crate::export::patches(&record.advice, 1));
     let table = DataTable::of(&record.recommendations)
         .text("against", |it| it.against.name())
         .text("change", |it| &it.change)

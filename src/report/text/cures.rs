@@ -1,11 +1,11 @@
 //! The cures at the end of an explanation.
 
-use crate::File;
 use crate::document::{Document, Role};
 use crate::html::capital;
-use crate::size::{PATCH, metric};
+use crate::size::metric;
 use crate::style::Tone;
 use crate::units::{amount, bound, count, figure, figure_within, plural};
+use crate::{File, export};
 use study::explain::{Cure, CureOutcome, CureSearch, CuredFigure, Explanation, NoHelp, Price};
 use study::objectives::{Harm, Objective, Verdict};
 use study::record::Estimate;
@@ -106,6 +106,9 @@ fn cure(number: usize, cure: &Cure, doc: &mut Document) {
     if let Some(command) = &cure.advice.command {
         doc.text(Role::Command, Tone::Faint, 2, command);
     }
+    if let Some(changes) = &cure.advice.export {
+        export::write(changes, number, doc);
+    }
 }
 
 /// `shoppers availability 96.6 ± 0.1 % → 99.56 ± 0.02 % (target ≥ 99 %)`.
@@ -170,14 +173,8 @@ pub(crate) fn price(it: &Price) -> String {
     }
 }
 
-/// The patch of each cure: `model.patch`, `model-2.patch`, `model-3.patch`.
+/// The patches of each cure: `model.patch`, `model-2.patch`, `model-3.patch`, and those of imported files.
 pub fn cure_files(it: &Explanation) -> Vec<File> {
-    let files = it.cures.iter().zip(1..).filter_map(|(cure, number)| {
-        let name = match number {
-            1 => PATCH.to_owned(),
-            _ => PATCH.replace('.', &format!("-{number}.")),
-        };
-        Some(File::new(&name, cure.advice.patch.clone()?.into_bytes()))
-    });
-    files.collect()
+    let cures = it.cures.iter().zip(1..);
+    (cures.flat_map(|(cure, number)| export::patches(&cure.advice, number))).collect()
 }

@@ -5,7 +5,7 @@ pub(crate) mod words;
 use crate::chart::{self, Chart};
 use crate::columns::{Cells, DataTable};
 use crate::document::{Cell, Document, Media, Table};
-use crate::size::{patch_file, to_try};
+use crate::size::to_try;
 use crate::style::{Style, verdict_mark};
 use crate::{About, Error, File};
 use study::tune::{Tested, Tune};
@@ -93,7 +93,7 @@ fn table<'a>(record: &Tune, settings: &'a [Tested], best: &str) -> Table<(usize,
 /// # Errors
 /// When one cannot be formed, which is a defect of this crate.
 pub fn tune_files(record: &Tune) -> Result<Vec<File>, Error> {
-    let mut files = Vec::from_iter(patch_file(advice(record)));
+    let mut files = crate::export::patches(advice(record), 1);
     files.push(data(record, &record.tried).csv("tune")?);
     if !record.front.is_empty() {
         files.push(data(record, &record.front).csv("front")?);

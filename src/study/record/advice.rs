@@ -1,5 +1,6 @@
 //! New values for a model, in the forms in which people apply them.
 
+use model::Set;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -20,4 +21,73 @@ pub struct Advice {
     /// A unified diff of the model file; absent if it stays as it is, or cannot be edited in place.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub patch: Option<String>,
+    /// The same change in the files that the model was imported from, if they are at hand.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub export: Option<Export>,
+    #[serde(skip)]
+    pub(crate) sets: Unsaved,
+}
+
+/// No part of a record: one that was saved and read again is the same without them.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Unsaved(pub(crate) Vec<Set>);
+
+impl PartialEq for Unsaved {
+    fn eq(&self, _: &Self) -> bool {
+        true
+    }
+}
+
+impl Advice {
+    /// The changes of its `command`, in their order; none after it was read from a file.
+    pub fn sets(&self) -> &[Set] {
+        &self.sets.0
+    }
+}
+
+/// The values of a model, written into the files that it was imported from.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Export {
+    /// A unified diff of the files; empty if none changes.
+    pub diff: String,
+    /// The command that applies it in the folder of the import, without the name of the diff.
+    pub apply: String,
+    /// What the diff changes.
+    pub changes: Vec<FileChange>,
+    /// The values that are not in the diff.
+    pub by_hand: Vec<ByHand>,
+    /// What else follows from the diff, and which files were not compared.
+    pub notes: Vec<String>,
+    /// The `patches` of a kustomization, for manifests that Helm or kustomize has rendered.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub kustomize: Option<String>,
+}
+
+/// A value that is changed in a file, or added to it.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct FileChange {
+    /// Its path in the model.
+    pub path: String,
+    /// The file, from the folder of the import.
+    pub file: String,
+    /// The line before the change, counted from 1.
+    pub line: usize,
+    /// What the file calls the value.
+    pub name: String,
+    /// As the file has it; `None` if it is added.
+    pub old: Option<String>,
+    /// As the file will have it.
+    pub new: String,
+}
+
+/// A value that cannot be written.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct ByHand {
+    /// `PATH=VALUE` in the model, or the path of a larger part.
+    pub value: String,
+    /// Why, and what to do.
+    pub why: String,
 }

@@ -1,6 +1,7 @@
 //! What a search advises: its command and its patch.
 
 use super::shell::run_command;
+use crate::record::advice::Unsaved;
 use itertools::Itertools;
 use model::{Loaded, Set};
 use schemars::JsonSchema;
@@ -8,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Number, Value};
 use similar::TextDiff;
 
-pub use crate::record::advice::{Advice, Settings};
+pub use crate::record::advice::{Advice, ByHand, Export, FileChange, Settings};
 
 /// An assumed value with which the answer would be another.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
@@ -67,6 +68,8 @@ impl Advice {
             settings: settings(all),
             command: (!changes.is_empty()).then(|| run_command(file.name, &sets, &[])),
             patch: edited.map(|text| diff(file, &text)),
+            export: None,
+            sets: Unsaved(sets),
         }
     }
 }

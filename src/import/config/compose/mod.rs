@@ -79,6 +79,10 @@ impl ComposeServices {
         self.found.insert(paths::resolved(name, ""));
     }
 
+    pub(super) fn is_found(&self, name: &str) -> bool {
+        self.found.contains(&paths::resolved(name, ""))
+    }
+
     fn add_configs(&mut self, document: &Document) {
         for kind in ["configs", "secrets"] {
             for (name, config) in document.node.get(kind).entries() {

@@ -5,7 +5,7 @@ use crate::config::document::Node;
 use crate::config::files::Files;
 use crate::notation::{guess, units};
 use crate::system::roles::{add_role, is_backing_service, is_called_at_startup};
-use crate::system::{Origin, Sourced, System};
+use crate::system::{Addition, Origin, Sourced, System};
 use std::collections::{BTreeMap, BTreeSet};
 
 impl ComposeServices {
@@ -39,6 +39,7 @@ impl ComposeServices {
                 crate::config::memory::add_limit(name, bytes, memory, system);
             }
             service.add_health(name, is_swarm, system);
+            service.add_sites(name, is_swarm, system);
             service.add_addresses(own.value, is_swarm, files);
             let origin = if *before == 0 {
                 own.origin
@@ -170,6 +171,45 @@ impl Service {
             Some(_) => {}
             none => *none = Some(Sourced::new(cores, limit.origin())),
         }
+    }
+
+    /// Says where an export may add what it leaves out. Containers cannot share a name, or a port of their machine.
+    fn add_sites(&self, name: &str, is_swarm: bool, system: &mut System) {
+        const KEYS: [(&str, &str); 6] = [
+            ("instances", "deploy.replicas: {}"),
+            ("cores", "deploy.resources.limits.cpus: \"{cores}\""),
+            ("memory.limit", "deploy.resources.limits.memory: {MiB}M"),
+            (
+                "requests.cpu",
+                "deploy.resources.reservations.cpus: \"{cores}\"",
+            ),
+            (
+                "requests.memory",
+                "deploy.resources.reservations.memory: {MiB}M",
+            ),
+            ("shutdown.grace", "stop_grace_period: {time}"),
+        ];
+        const CHECK: [(&str, &str); 3] = [
+            ("liveness.interval", "interval: {time}"),
+            ("liveness.timeout", "timeout: {time}"),
+            ("liveness.failures", "retries: {}"),
+        ];
+        system.allow_keys(name, &self.node, &KEYS);
+        system.allow_keys(name, self.node.get("healthcheck"), &CHECK);
+        let is_fixed = |port: &&Node| {
+            let own = port
+                .peek()
+                .rsplit(':')
+                .nth(1)
+                .unwrap_or(port.get("published").peek());
+            own.parse::<u16>().is_ok_and(|port| port > 0)
+        };
+        let port = self.node.get("ports").items().iter().find(is_fixed);
+        let own_name = Some(self.node.get("container_name")).filter(|it| !it.peek().is_empty());
+        let why = "gives it a name or a port of the machine, which only one container can have: remove that, put a \
+                   proxy in front if users call it, and add `deploy.replicas`";
+        let fixed = Vec::from_iter(own_name.or(port).filter(|_| !is_swarm));
+        system.allow(name, &fixed, Addition::Refused, &[("instances", why)]);
     }
 
     /// Adds its health check, and the time that it has to end.

@@ -1,9 +1,10 @@
 //! A file of configuration as a tree that knows the line of each value, and whether it was read.
 
 pub(super) mod csv;
+mod sites;
 mod tree;
 pub(super) mod unread;
 pub(super) mod variables;
-pub(super) mod yaml;
+pub(crate) mod yaml;
 
 pub(crate) use tree::{Node, ParseError, Value};

@@ -9,6 +9,35 @@ use crate::notation::{self, Balancer, FlowMap};
 use crate::system::roles::is_monitoring;
 use crate::system::{HttpCheck, Sourced, System};
 
+/// What an export may add to a cluster, and to its `outlier_detection`.
+const LIMITS: [(&str, &str); 4] = [
+    (
+        "bulkhead.max_concurrent",
+        "circuit_breakers.thresholds[].max_connections: {}",
+    ),
+    (
+        "bulkhead.max_concurrent",
+        "circuit_breakers.thresholds[].max_requests: {}",
+    ),
+    (
+        "bulkhead.queue",
+        "circuit_breakers.thresholds[].max_pending_requests: {}",
+    ),
+    (
+        "retry.budget.envoy.min_concurrency",
+        "circuit_breakers.thresholds[].max_retries: {}",
+    ),
+];
+const EJECTION: [(&str, &str); 4] = [
+    ("outlier_ejection.consecutive", "consecutive_5xx: {}"),
+    ("outlier_ejection.interval", "interval: {seconds}"),
+    (
+        "outlier_ejection.base_ejection_time",
+        "base_ejection_time: {seconds}",
+    ),
+    ("outlier_ejection.max_ejection", "max_ejection_percent: {%}"),
+];
+
 pub(super) struct Cluster<'a> {
     node: &'a Node,
     pub(super) name: &'a str,
@@ -46,6 +75,8 @@ impl<'a> Cluster<'a> {
             let known = system.service(&service);
             known.infer_instances(addresses.len(), node.origin());
         }
+        system.allow_keys(&service, node, &LIMITS);
+        system.allow_keys(&service, node.get("outlier_detection"), &EJECTION);
         let known = system.service(&service).instances.as_ref();
         let hosts = (service != from).then(|| known.map_or(1, |instances| instances.value));
         let cluster = Self {

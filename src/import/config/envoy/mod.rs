@@ -13,6 +13,16 @@ use crate::system::{CallSettings, Origin, Paths, Sourced, System};
 use clusters::{Cluster, socket_addresses};
 use policy::{Conditions, Policy, Retry};
 
+/// What an export may add to a `retry_policy`.
+const RETRY: [(&str, &str); 3] = [
+    ("retry.attempts", "num_retries: {}"),
+    ("timeout", "per_try_timeout: {seconds}"),
+    (
+        "retry.backoff.exponential.initial",
+        "retry_back_off.base_interval: {seconds}",
+    ),
+];
+
 /// The origin of what the configuration does not set.
 fn by_default() -> Origin {
     Origin::Default("Envoy 1.37".into())
@@ -144,6 +154,11 @@ impl<'a> Reader<'a> {
             );
             let policy = route_policy(host, action, system);
             let targets = self.targets(action, &policy);
+            for Target { service, .. } in &targets {
+                system.allow_keys(service, action, &[("timeout", "timeout: {seconds}")]);
+                let retry = action.get("retry_policy").or(host.get("retry_policy"));
+                system.allow_keys(service, retry, &RETRY);
+            }
             let path = routes::rewritten(path, action.get("prefix_rewrite"));
             routes.push(Route::new(node, vec![path], targets));
         }

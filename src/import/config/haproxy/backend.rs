@@ -6,8 +6,24 @@ use crate::config::files::Files;
 use crate::config::proxies::directives::{Directive, Scope, unread};
 use crate::config::proxies::group::{self, Group, Method};
 use crate::notation::{self, FlowMap, MAX_COUNT, duration};
-use crate::system::{CallSettings, HttpCheck, Origin, Paths, Route, Slot, Sourced, System};
+use crate::system::{
+    Addition, CallSettings, HttpCheck, Origin, Paths, Route, Slot, Sourced, System,
+};
 use std::collections::BTreeSet;
+
+/// What an export may add to a backend, and to each of its servers.
+const DIRECTIVES: [(&str, &str); 4] = [
+    ("timeout", "timeout server {time}"),
+    ("retry.attempts", "retries {}"),
+    ("bulkhead.max_wait", "timeout queue {time}"),
+    ("discovery.health_check.timeout", "timeout check {time}"),
+];
+const OPTIONS: [(&str, &str); 4] = [
+    ("bulkhead.max_concurrent", "maxconn {}"),
+    ("discovery.health_check.interval", "inter {time}"),
+    ("discovery.health_check.unhealthy", "fall {}"),
+    ("discovery.health_check.healthy", "rise {}"),
+];
 
 /// Adds the service behind a backend, and returns how requests are passed on to it; `None` without servers.
 pub(super) fn add(
@@ -24,6 +40,18 @@ pub(super) fn add(
     let first = lines.first()?.clone();
     let service = files.of_group(&addresses, section.name(), first.node, system);
     keep_reached_instances(&lines, &service, files, system);
+    let before = section
+        .directives
+        .iter()
+        .rfind(|it| it.node.line < first.node.line);
+    system.allow(
+        &service,
+        &[before.map_or(first.node, |it| it.node)],
+        Addition::Directive,
+        &DIRECTIVES,
+    );
+    let nodes = Vec::from_iter(lines.iter().map(|line| line.node));
+    system.allow(&service, &nodes, Addition::Words, &OPTIONS);
     if first.address.starts_with('/') {
         let text = format!("its servers are sockets, whose names point to {service}");
         system.note_at(first.node, text);

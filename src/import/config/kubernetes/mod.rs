@@ -10,6 +10,7 @@ mod notes;
 mod objects;
 mod pods;
 mod services;
+mod sites;
 mod variables;
 mod workload;
 

@@ -5,7 +5,7 @@ use super::{Block, SECONDS, by_default, limits};
 use crate::config::files::{Files, authority, is_socket};
 use crate::config::proxies::directives::{Directive, Scope, unread};
 use crate::notation::{FlowMap, duration, names, outcome_list};
-use crate::system::{CallSettings, Paths, Route, Slot, Sourced, System};
+use crate::system::{Addition, CallSettings, Paths, Route, Slot, Sourced, System};
 
 /// What the preset `nginx` retries, and counts against a server.
 const USUAL: &str = "[unavailable, timeout]";
@@ -57,6 +57,18 @@ impl<'a> Pass<'a> {
         } else {
             ("read_timeout", 60e9)
         };
+        let [time, tries] = [
+            format!("{name} {{time}};"),
+            "next_upstream_tries {};".into(),
+        ]
+        .map(|it| self.name(&it));
+        let rows = [("timeout", &*time), ("retry.attempts", &*tries)];
+        system.allow(
+            &settings.to,
+            &[self.directive.node],
+            Addition::Directive,
+            &rows,
+        );
         let timeout = self.scope.time(&self.name(name), SECONDS, system);
         let origin = timeout.map_or(by_default(), |(_, directive)| directive.origin());
         let timeout = timeout.map_or(default, |(time, _)| time);

@@ -6,7 +6,14 @@ use crate::config::files::Files;
 use crate::config::proxies::directives::{Directive, unread, valid};
 use crate::config::proxies::group::{self, Group, Method, PLAIN, Server};
 use crate::notation::{FlowMap, MAX_COUNT, units};
-use crate::system::{Sourced, System};
+use crate::system::{Addition, Sourced, System};
+
+/// What an export may add to each server.
+const OPTIONS: [(&str, &str); 3] = [
+    ("outlier_ejection.consecutive", "max_fails={}"),
+    ("outlier_ejection.base_ejection_time", "fail_timeout={s}s"),
+    ("bulkhead.max_concurrent", "max_conns={}"),
+];
 
 /// `max_fails` and `fail_timeout`, where they are set.
 #[derive(Clone, PartialEq, Default)]
@@ -38,6 +45,8 @@ impl<'a> Upstream<'a> {
         let names: Vec<&str> = lines.iter().map(|(one, _)| one.word(1)).collect();
         let node = lines.first().map_or(block.header.node, |(one, _)| one.node);
         let service = files.of_group(&names, block.header.word(1), node, system);
+        let nodes = Vec::from_iter(lines.iter().map(|(one, _)| one.node));
+        system.allow(&service, &nodes, Addition::Words, &OPTIONS);
         let (servers, failures): (Vec<Server>, Vec<Failures>) =
             lines.into_iter().map(|(_, line)| line).unzip();
         group::note_differences(&failures, "`max_fails` or `fail_timeout`", node, system);

@@ -1,6 +1,7 @@
 //! Resilience4j (2.4) in Spring's settings. Each layer is its preset, and what the settings change about it.
 
 mod outcomes;
+mod sites;
 
 pub(super) use outcomes::Outcomes;
 
@@ -97,6 +98,7 @@ impl<'a> Modules<'a> {
                 continue;
             }
             let instance = self.instance(module, name);
+            self.add_sites(module, name, &settings.to, system);
             let text = match module {
                 "retry" => instance.retry(is_limited, system),
                 "circuitbreaker" => instance.breaker(Outcomes::ALL, is_limited, system),

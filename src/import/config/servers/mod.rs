@@ -9,6 +9,7 @@ mod overrides;
 mod pools;
 mod server;
 mod settings;
+mod sites;
 mod table;
 #[cfg(test)]
 mod tests;
@@ -68,6 +69,11 @@ fn add_program(
     let built = texts::with_dockerfile(program, &own);
     let settings = Settings::new(&built, own, files);
     let server = server::find(&settings);
+    sites::add(
+        &settings,
+        server.as_ref().map(|(server, _)| *server),
+        system,
+    );
     match server.clone() {
         Some((server, sure)) => {
             system.service(&program.service).runtime = server.runtime(&settings, sure, system);

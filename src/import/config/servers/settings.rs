@@ -149,6 +149,12 @@ impl<'a> Settings<'a> {
             .any(|file| file.format.name == name || is_spring && file.format.has_profiles)
     }
 
+    /// Its settings of Spring.
+    pub(super) fn of_spring(&self) -> impl Iterator<Item = &Node> {
+        let own = self.own.iter().filter(|file| file.format.has_profiles);
+        own.map(|file| &file.document)
+    }
+
     /// Whether it has a file whose name begins like that of this format.
     pub(super) fn has_file_named(&self, format: &str) -> bool {
         let mut names = self.own.iter().map(|file| file_name(file.document.file()));

@@ -155,6 +155,9 @@ impl Application<'_> {
         settings
             .layers
             .retain(|(slot, _)| !matches!(slot, Slot::Breaker | Slot::TimeLimit));
+        for module in ["circuitbreaker", "timelimiter"] {
+            self.modules.add_sites(module, name, &settings.to, system);
+        }
         let breaker = self.modules.instance("circuitbreaker", name);
         if let Some(text) = breaker.breaker(sees, true, system) {
             settings.add(Slot::Breaker, text, breaker.origin(SOFTWARE));

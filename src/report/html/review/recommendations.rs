@@ -1,6 +1,7 @@
 //! Part 8 of a review: the changes with their gains and prices, what was not covered, and the commands.
 
 use super::list;
+use crate::export::DIFF;
 use crate::html::table::HtmlTable;
 use crate::html::{capital, command, prose, source, verdict_mark};
 use crate::review::words::{self, load, minutes};
@@ -49,11 +50,15 @@ fn recommendation(record: &Review, it: &Recommendation) -> Markup {
 }
 
 fn advice(advice: &Advice) -> Markup {
-    html! { details {
+    let export = advice.export.as_ref();
+    let lines = export.into_iter().flat_map(crate::export::lines);
+    let lines = Vec::from_iter(lines.map(|(name, _, text)| format!("{name}: {text}")));
+    html! { @if !lines.is_empty() { (list(&lines)) } details {
         summary { "To try it" }
         @if let Some(line) = &advice.command { (command(line)) }
         @if let Some(patch) = &advice.patch { (source::file(PATCH, patch)) }
         @else { p.about { "There is no patch: the change cannot be written into the file." } }
+        @if let Some(it) = export.filter(|it| !it.diff.is_empty()) { (source::file(DIFF, &it.diff)) }
     } }
 }
 

@@ -12,6 +12,42 @@ use crate::notation::{Balancer, FlowMap, MAX_COUNT};
 use crate::system::{Origin, Sourced, System};
 use std::collections::BTreeMap;
 
+/// What an export may add to a rule.
+pub(super) const TRAFFIC: [(&str, &str); 8] = [
+    (
+        "bulkhead.max_concurrent",
+        "spec.trafficPolicy.connectionPool.http.http2MaxRequests: {}",
+    ),
+    (
+        "bulkhead.max_concurrent",
+        "spec.trafficPolicy.connectionPool.tcp.maxConnections: {}",
+    ),
+    (
+        "bulkhead.queue",
+        "spec.trafficPolicy.connectionPool.http.http1MaxPendingRequests: {}",
+    ),
+    (
+        "retry.budget.envoy.min_concurrency",
+        "spec.trafficPolicy.connectionPool.http.maxRetries: {}",
+    ),
+    (
+        "outlier_ejection.consecutive",
+        "spec.trafficPolicy.outlierDetection.consecutive5xxErrors: {}",
+    ),
+    (
+        "outlier_ejection.interval",
+        "spec.trafficPolicy.outlierDetection.interval: {time}",
+    ),
+    (
+        "outlier_ejection.base_ejection_time",
+        "spec.trafficPolicy.outlierDetection.baseEjectionTime: {time}",
+    ),
+    (
+        "outlier_ejection.max_ejection",
+        "spec.trafficPolicy.outlierDetection.maxEjectionPercent: {%}",
+    ),
+];
+
 pub(super) struct Destinations<'a> {
     cluster: &'a Cluster<'a>,
     /// The rules for one service, by its name.

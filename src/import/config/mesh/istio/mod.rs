@@ -18,6 +18,13 @@ use crate::system::{Origin, Paths, System};
 use destination::Destinations;
 use failures::{Fault, retries};
 
+/// What an export may add to a route.
+const ROUTE: [(&str, &str); 3] = [
+    ("timeout", "timeout: {time}"),
+    ("timeout", "retries.perTryTimeout: {time}"),
+    ("retry.attempts", "retries.attempts: {}"),
+];
+
 /// The origin of what no rule sets.
 fn by_default() -> Origin {
     Origin::Default("Istio 1.32".into())
@@ -115,6 +122,9 @@ impl<'a> Istio<'a> {
     ) -> Target {
         let traffic = self.destinations.traffic(service, subset);
         traffic.add_to(service, system);
+        if let Some(rule) = self.destinations.rule(service) {
+            system.allow_keys(service, rule, &destination::TRAFFIC);
+        }
         let mut policy = policy.clone();
         if traffic.protocol == Protocol::Tcp {
             policy = Policy::default();
@@ -194,6 +204,9 @@ impl<'a> Istio<'a> {
                 (policy.timeout, policy.attempt_timeout) = (None, None);
             }
             let targets = self.targets(rule, node, &policy, system);
+            for target in &targets {
+                system.allow_keys(&target.service, node, &ROUTE);
+            }
             is_closed = paths.contains(&Paths::all());
             let sent = |paths| routes::rewritten(paths, node.at("rewrite.uri"));
             let mut route = Route::new(node, paths.into_iter().map(sent).collect(), targets);

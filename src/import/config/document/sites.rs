@@ -1,0 +1,50 @@
+//! The one way in which readers say where a value can be added.
+
+use super::tree::{Node, Value};
+use crate::system::{Addition, Site, System};
+
+/// Values of a model, each with what a file has for it: see [`Site`].
+pub(crate) type Rows<'a> = &'a [(&'static str, &'a str)];
+
+impl System {
+    /// Lets an export add these texts at all of these nodes, which are in one file.
+    pub(crate) fn allow(&mut self, service: &str, at: &[&Node], addition: Addition, rows: Rows) {
+        let (Some(sites), Some(first)) = (&mut self.sites, at.first()) else {
+            return;
+        };
+        let mut lines = Vec::from_iter(at.iter().map(|node| node.line));
+        lines.sort_unstable();
+        lines.dedup();
+        sites.all.extend(rows.iter().map(|(value, text)| Site {
+            service: service.to_owned(),
+            value,
+            file: first.file().to_owned(),
+            lines: lines.clone(),
+            addition,
+            text: (*text).to_owned(),
+        }));
+    }
+
+    /// Lets it add those of these keys that a map lacks, each to the deepest map on its path.
+    pub(crate) fn allow_keys(&mut self, service: &str, map: &Node, rows: Rows) {
+        let rows = if self.sites.is_some() { rows } else { &[] };
+        for (value, text) in rows {
+            if let Some((map, rest)) = deepest(map, text) {
+                self.allow(service, &[map], Addition::Key, &[(value, rest)]);
+            }
+        }
+    }
+}
+
+/// The last map on the path of `a.b: value`, and the rest of that text; `None` if there is a value already.
+fn deepest<'a>(map: &'a Node, text: &'a str) -> Option<(&'a Node, &'a str)> {
+    let Value::Map(_) = map.value else {
+        return None;
+    };
+    let (key, rest) = text.split_at(text.find(['.', ':'])?);
+    let child = map.named(key.trim_end_matches("[]"));
+    if child.file().is_empty() {
+        return Some((map, text));
+    }
+    deepest(child.items().first()?, rest.strip_prefix('.')?)
+}

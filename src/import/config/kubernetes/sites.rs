@@ -1,0 +1,88 @@
+//! Where an export may add what manifests leave out.
+
+use super::Workload;
+use super::pods::{main_container, spec};
+use crate::system::System;
+
+const CONTAINER: [(&str, &str); 4] = [
+    ("cores", "resources.limits.cpu: {cores}"),
+    ("memory.limit", "resources.limits.memory: {MiB}Mi"),
+    ("requests.cpu", "resources.requests.cpu: {cores}"),
+    ("requests.memory", "resources.requests.memory: {MiB}Mi"),
+];
+const READINESS: [(&str, &str); 4] = [
+    (
+        "discovery.kubernetes.readiness.interval",
+        "periodSeconds: {s}",
+    ),
+    (
+        "discovery.kubernetes.readiness.timeout",
+        "timeoutSeconds: {s}",
+    ),
+    (
+        "discovery.kubernetes.readiness.failures",
+        "failureThreshold: {}",
+    ),
+    ("startup", "initialDelaySeconds: {s}"),
+];
+const LIVENESS: [(&str, &str); 3] = [
+    ("liveness.interval", "periodSeconds: {s}"),
+    ("liveness.timeout", "timeoutSeconds: {s}"),
+    ("liveness.failures", "failureThreshold: {}"),
+];
+const AUTOSCALER: [(&str, &str); 2] = [
+    (
+        "autoscale.behavior.up.stabilization",
+        "spec.behavior.scaleUp.stabilizationWindowSeconds: {s}",
+    ),
+    (
+        "autoscale.behavior.down.stabilization",
+        "spec.behavior.scaleDown.stabilizationWindowSeconds: {s}",
+    ),
+];
+
+/// A probe is not added: no file says what it would ask for.
+pub(super) fn add(workload: &Workload<'_>, system: &mut System) {
+    let (name, main) = (&workload.service, main_container(workload));
+    if !matches!(&*workload.object.kind, "Pod" | "DaemonSet") {
+        system.allow_keys(
+            name,
+            &workload.object.node,
+            &[("instances", "spec.replicas: {}")],
+        );
+    }
+    system.allow_keys(name, main, &CONTAINER);
+    system.allow_keys(name, main.get("readinessProbe"), &READINESS);
+    system.allow_keys(name, main.get("livenessProbe"), &LIVENESS);
+    if main.at("lifecycle.preStop").file().is_empty() {
+        system.allow_keys(
+            name,
+            main,
+            &[("shutdown.pre_stop", "lifecycle.preStop.sleep.seconds: {s}")],
+        );
+    }
+    system.allow_keys(
+        name,
+        spec(workload),
+        &[("shutdown.grace", "terminationGracePeriodSeconds: {s}")],
+    );
+    let Some(scaler) = workload.scaler.as_ref().map(|scaler| &scaler.object.node) else {
+        return;
+    };
+    match scaler.get("apiVersion").peek() {
+        version if version.starts_with("keda.sh/") => {
+            let bounds = [
+                ("autoscale.min", "spec.minReplicaCount: {}"),
+                ("autoscale.max", "spec.maxReplicaCount: {}"),
+            ];
+            return system.allow_keys(name, scaler, &bounds);
+        }
+        "autoscaling/v2" | "autoscaling/v2beta2" => system.allow_keys(name, scaler, &AUTOSCALER),
+        "autoscaling/v1" => {
+            let target = ("autoscale.cpu", "spec.targetCPUUtilizationPercentage: {%}");
+            system.allow_keys(name, scaler, &[target]);
+        }
+        _ => {}
+    }
+    system.allow_keys(name, scaler, &[("autoscale.min", "spec.minReplicas: {}")]);
+}

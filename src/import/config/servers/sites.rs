@@ -1,0 +1,68 @@
+//! Where an export may add the numbers that a server has by default. A variable is never added: whether an application
+//! reads one is in its code.
+
+use super::server::Server;
+use super::settings::Settings;
+use crate::config::document::Node;
+use crate::system::{Addition, System};
+
+/// Programs, the word of the command that options may follow, and the options for threads and processes.
+const OPTIONS: [(&str, &str, &[&str]); 9] = [
+    ("gunicorn", "gunicorn", &["--workers {}", "--threads {}"]),
+    ("uvicorn", "uvicorn", &["--workers {}"]),
+    ("hypercorn", "hypercorn", &["--workers {}"]),
+    ("uwsgi", "uwsgi", &["--processes {}", "--threads {}"]),
+    ("waitress-serve", "waitress-serve", &["--threads={}"]),
+    ("celery", "worker", &["--concurrency {}"]),
+    ("postgres", "postgres", &["--max_connections={}"]),
+    ("mysqld", "mysqld", &["--max_connections={}"]),
+    ("mariadbd", "mariadbd", &["--max_connections={}"]),
+];
+
+pub(super) fn add(settings: &Settings, server: Option<&Server>, system: &mut System) {
+    let (program, Some(sites)) = (settings.program, &mut system.sites) else {
+        return;
+    };
+    let service = &program.service;
+    for (name, value) in &program.variables {
+        let key = (service.clone(), name.clone());
+        sites.variables.insert(key, value.peek().to_owned());
+    }
+    for (_, word, options) in OPTIONS.iter().filter(|(name, ..)| settings.runs(&[name])) {
+        let has_word = |part: &&Node| part.peek().split([' ', '/', '\n']).any(|it| it == *word);
+        let parts = program.entrypoint.iter().chain(&program.arguments);
+        let part = Vec::from_iter(parts.into_iter().rfind(has_word));
+        for option in *options {
+            let rows = [("workers", *option), ("cores", *option)];
+            system.allow(service, &part, Addition::Option(word), &rows);
+        }
+    }
+    let threads = server.and_then(|server| server.mode.threads.names.first());
+    let threads = threads.filter(|name| name.starts_with("server."));
+    for document in settings.of_spring() {
+        if let Some(name) = threads {
+            system.allow_keys(service, document, &[("workers", &format!("{name}: {{}}"))]);
+        }
+        let pool = [
+            (
+                "pools.size",
+                "spring.datasource.hikari.maximum-pool-size: {}",
+            ),
+            (
+                "pools.max_wait",
+                "spring.datasource.hikari.connection-timeout: {}",
+            ),
+            ("pools.size", "spring.r2dbc.pool.max-size: {}"),
+            (
+                "pools.max_wait",
+                "spring.r2dbc.pool.max-acquire-time: {time}",
+            ),
+        ];
+        let (jdbc, reactive) = pool.split_at(2);
+        if settings.has_any("spring.r2dbc") {
+            system.allow_keys(service, document, reactive);
+        } else if settings.has_any("spring.datasource") {
+            system.allow_keys(service, document, jdbc);
+        }
+    }
+}

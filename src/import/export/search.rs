@@ -1,0 +1,401 @@
+//! Finds the edit for a value by trying. No format is known here: an edit counts if the import of the changed files
+//! has the value, and no other change.
+
+use super::again::Again;
+use super::candidates::{self, Candidate};
+use super::file::{Edit, File, Line, joined};
+use super::record::Record;
+use super::values::{self, Key, ORDER, Origins, Value, Values};
+use super::{additions, numbers};
+use crate::notation::digits;
+use crate::system::{Addition, Site, System};
+use model::Dimension;
+use std::collections::VecDeque;
+use std::rc::Rc;
+
+/// So many numbers are tried in one place.
+const GUESSES: usize = 4;
+
+/// The files after some edits.
+#[derive(Clone)]
+pub(super) struct State {
+    pub(super) texts: Vec<Rc<Vec<Line>>>,
+    pub(super) again: Rc<Again>,
+    /// Each with the path of its value in the model, and with the file before it.
+    pub(super) edits: Vec<(String, Edit, Rc<Vec<Line>>)>,
+}
+
+/// Why a value has no edit. The state is that after the best try.
+pub(super) enum Failure {
+    NoPlace,
+    /// A reader says why.
+    Refused(String),
+    /// The last edit changes the value, but no number there gives the wanted one.
+    Unreachable(State),
+    /// The last edit changes these other values, too.
+    Coupled(State, Vec<Key>),
+    /// Or the variables of this other service.
+    Shared(State, String),
+}
+
+pub(super) struct Search<'a> {
+    pub(super) files: &'a [File],
+    pub(super) record: &'a Record,
+    pub(super) shape: &'a System,
+    /// What the import of the files is to have.
+    pub(super) target: &'a Values,
+    /// The keys at which it has something else at first.
+    pub(super) goals: &'a [Key],
+}
+
+/// A value, and the number that it is to be.
+struct Goal<'a> {
+    key: &'a Key,
+    /// Where the number is: a retry goes when its attempts are 1.
+    counted: Key,
+    value: Value,
+    kind: Dimension,
+    number: f64,
+}
+
+/// Whether the last state of some tries has the value, and that state.
+type Tried = Option<(bool, State)>;
+
+impl Search<'_> {
+    /// The import of these texts of the files.
+    pub(super) fn import(&self, texts: &[Rc<Vec<Line>>]) -> Option<Again> {
+        import(self.files, texts, self.record, self.shape)
+    }
+
+    /// Whether an import has the wanted value, or its default.
+    pub(super) fn is_met(&self, again: &Again, key: &Key) -> bool {
+        match (again.values.get(key), self.target.get(key)) {
+            (Some(own), None) => again.means(own, "null"),
+            (None, Some(wanted)) => beside(&again.values, key).is_some_and(|own| {
+                let base = own.base.clone();
+                again.means(
+                    &Value {
+                        base,
+                        ..wanted.clone()
+                    },
+                    &wanted.text,
+                )
+            }),
+            (own, wanted) => values::is_same(own, wanted),
+        }
+    }
+
+    /// The same, but for the digits that an import leaves out of a time or a fraction.
+    fn is_near(&self, again: &Again, key: &Key) -> bool {
+        let [own, wanted] = [&again.values, self.target].map(|all| all.get(key)?.quantity());
+        let is_rounded = |((kind, own), (_, wanted)): ((_, f64), (_, f64))| {
+            let rounded = match kind {
+                Dimension::Duration => {
+                    model::parse_quantity(&crate::notation::duration(wanted * 1e6))
+                }
+                Dimension::Number if wanted.fract() != 0.0 => {
+                    model::parse_quantity(&digits(wanted))
+                }
+                _ => None,
+            };
+            rounded.is_some_and(|(_, rounded)| rounded == own)
+        };
+        own.zip(wanted).is_some_and(is_rounded) || self.is_met(again, key)
+    }
+
+    /// The files with this value. With `may_couple`, further edits may take back what one does to the same service.
+    pub(super) fn solve(
+        &self,
+        state: &State,
+        key: &Key,
+        may_couple: bool,
+    ) -> Result<State, Failure> {
+        let goal = self.goal(state, key).ok_or(Failure::NoPlace)?;
+        let known = &state.again;
+        let own = known.values.get(key).or(beside(&known.values, key));
+        let comment = own.map_or("", |own| Origins::new(known.text()).of(own));
+        let origin = candidates::place(comment, self.files);
+        // A pool has the name of its store in its path.
+        let name = match Vec::from_iter(goal.value.name.split('.'))[..] {
+            ["pools", _, key] => format!("pools.{key}"),
+            _ => goal.value.name.clone(),
+        };
+        let is_own = |site: &&Site| site.service == goal.value.subject && site.value == name;
+        let mut sites = Vec::from_iter(known.sites.all.iter().filter(is_own));
+        if let Some(site) = sites.iter().find(|site| site.addition == Addition::Refused) {
+            return Err(Failure::Refused(format!(
+                "{}:{} {}",
+                site.file, site.lines[0], site.text
+            )));
+        }
+        sites.dedup();
+        let old = number(known, &goal.counted).map(|old| (goal.kind, old));
+        let all = match origin.is_some() || !comment.starts_with("assumed") {
+            true => candidates::ranked(
+                &state.texts,
+                known.values.get(key).unwrap_or(&goal.value),
+                old,
+                origin,
+            ),
+            false => Vec::new(),
+        };
+        let replaced = all.iter().map(|one| self.replace(state, &goal, one, &all));
+        let added = sites.iter().flat_map(|site| self.add(state, &goal, site));
+        // What no line declares is more likely to be added.
+        let tries: Box<dyn Iterator<Item = Tried>> = match origin.is_some() && old.is_some() {
+            true => Box::new(replaced.chain(added)),
+            false => Box::new(added.chain(replaced)),
+        };
+        let (mut unreachable, mut failures) = (None, Vec::new());
+        for (is_met, next) in tries.flatten() {
+            match is_met.then(|| self.checked(state, next.clone(), &goal)) {
+                Some(Ok(next)) => return Ok(next),
+                Some(Err(failure)) => failures.push(failure),
+                None => drop(unreachable.get_or_insert(Failure::Unreachable(next))),
+            }
+        }
+        let coupled = failures.iter().filter(|_| may_couple).take(3);
+        let mended = coupled.into_iter().find_map(|it| self.mended(it, &goal));
+        let failure = failures.into_iter().next().or(unreachable);
+        mended.ok_or(failure.unwrap_or(Failure::NoPlace))
+    }
+
+    fn goal<'k>(&self, state: &State, key: &'k Key) -> Option<Goal<'k>> {
+        let (counted, value) = match self.target.get(key) {
+            Some(value) => (key.clone(), value.clone()),
+            None if key.1.starts_with("0 retry") && beside(self.target, key).is_none() => {
+                let (name, text) = ("retry.attempts".to_owned(), "1".to_owned());
+                let own = state.again.values.get(key)?.clone();
+                (
+                    (key.0.clone(), format!("0 {name}")),
+                    Value { name, text, ..own },
+                )
+            }
+            None => return None,
+        };
+        let (kind, number) = value.quantity()?;
+        Some(Goal {
+            key,
+            counted,
+            value,
+            kind,
+            number,
+        })
+    }
+
+    /// Tries other numbers in the place of one, and of those like it that count for the same value.
+    fn replace(&self, state: &State, goal: &Goal<'_>, one: &Candidate, all: &[Candidate]) -> Tried {
+        let (own, wanted) = (one.number.value, goal.number);
+        let old = number(&state.again, &goal.counted);
+        let guesses = match (one.scale, old) {
+            (Some(scale), _) => vec![wanted / scale],
+            (None, Some(old)) if goal.kind == Dimension::Number => {
+                vec![own * wanted / old, own + wanted - old]
+            }
+            (None, Some(old)) => vec![own * wanted / old],
+            (None, None) => vec![wanted],
+        };
+        // The last shows whether the number counts at all.
+        let guesses = [guesses, vec![2.0 * own + 1.0]].concat();
+        let edit = |it: &Candidate, twins: &[&Candidate], number| {
+            it.edit(twins, number, goal.kind, &state.texts[it.file])
+        };
+        let start = old.map(|old| (own, old));
+        let (is_met, next) = self.guess(state, goal, &guesses, start, &|it| edit(one, &[], it))?;
+        let disagreements = state.again.disagreements();
+        if is_met && next.again.disagreements() <= disagreements {
+            return Some((true, next));
+        }
+        let counts = |twin: &&Candidate| {
+            let next = edit(twin, &[], 2.0 * own + 1.0).and_then(|it| self.tried(state, goal, it));
+            next.is_some_and(|next| next.again.disagreements() > disagreements)
+        };
+        let twins = Vec::from_iter(one.twins(all).filter(counts));
+        let together = (!twins.is_empty())
+            .then(|| self.guess(state, goal, &guesses, start, &|it| edit(one, &twins, it)));
+        let (is_met, next) = together.flatten().unwrap_or((false, next));
+        Some((is_met && next.again.disagreements() <= disagreements, next))
+    }
+
+    /// Tries to add a value, in each way in which the lines of a site can be read.
+    fn add<'s>(
+        &'s self,
+        state: &'s State,
+        goal: &'s Goal<'_>,
+        site: &'s Site,
+    ) -> impl Iterator<Item = Tried> + 's {
+        let file = self.files.iter().position(|file| file.name == site.file);
+        let ways = move |line: usize, text: &str| match (file, line.checked_sub(1)) {
+            (Some(file), Some(at)) => {
+                additions::candidates(&state.texts[file], at, site.addition, text)
+            }
+            _ => Vec::new(),
+        };
+        (0..ways(site.lines[0], &site.text).len()).map(move |way| {
+            let edit = |number| {
+                let text = numbers::filled(&site.text, number)?;
+                let lines = site
+                    .lines
+                    .iter()
+                    .map(|line| ways(*line, &text).into_iter().nth(way));
+                let (name, new) = text.trim_end_matches(';').rsplit_once([' ', '='])?;
+                Some(Edit {
+                    file: file?,
+                    lines: lines.collect::<Option<_>>()?,
+                    name: name.trim_end_matches(':').replace("[]", ""),
+                    old: None,
+                    new: new.to_owned(),
+                })
+            };
+            self.guess(state, goal, &[goal.number], None, &edit)
+        })
+    }
+
+    /// Tries these numbers, and those that follow from their results if the value is linear in them. `start` is the
+    /// number and the value before. `None` if the edit does not change the value.
+    fn guess(
+        &self,
+        state: &State,
+        goal: &Goal<'_>,
+        first: &[f64],
+        start: Option<(f64, f64)>,
+        edit: &dyn Fn(f64) -> Option<Edit>,
+    ) -> Tried {
+        let (mut guesses, mut seen) = (VecDeque::from(first.to_vec()), Vec::new());
+        let (old, mut last) = (number(&state.again, &goal.counted), None);
+        while let Some(guess) = guesses.pop_front().filter(|_| seen.len() < GUESSES) {
+            let Some(edit) = edit(guess).filter(|_| !seen.contains(&guess)) else {
+                continue;
+            };
+            seen.push(guess);
+            let is_same = edit.old.as_ref() == Some(&edit.new);
+            let Some(next) = self.tried(state, goal, edit) else {
+                continue;
+            };
+            let found = number(&next.again, &goal.counted);
+            let is_changed = found != old || !next.again.values.contains_key(goal.key);
+            if (is_changed || is_same) && self.is_near(&next.again, goal.key) {
+                return Some((true, if is_same { state.clone() } else { next }));
+            }
+            match (found, start) {
+                _ if found == old && start.is_some() && !is_same => break,
+                (Some(found), Some((own, old))) => {
+                    guesses.push_front(own + (goal.number - old) * (guess - own) / (found - old));
+                }
+                (Some(found), None) if seen.len() == 1 => {
+                    guesses.extend([guess * goal.number / found, guess + goal.number - found]);
+                }
+                // A default is left out, and retries are one less than attempts.
+                (None, None) if seen.len() == 1 && goal.value.name == "retry.attempts" => {
+                    guesses.push_back(guess - 1.0)
+                }
+                _ => {}
+            }
+            last = last.or((found != old).then_some((false, next)));
+        }
+        last
+    }
+
+    /// The files after an edit; `None` if they give no model.
+    fn tried(&self, state: &State, goal: &Goal<'_>, edit: Edit) -> Option<State> {
+        let (mut texts, mut edits) = (state.texts.clone(), state.edits.clone());
+        let before = Rc::clone(&texts[edit.file]);
+        edit.apply(Rc::make_mut(&mut texts[edit.file]));
+        edits.push((goal.value.path(), edit, before));
+        let again = Rc::new(self.import(&texts)?);
+        Some(State {
+            texts,
+            again,
+            edits,
+        })
+    }
+
+    /// The state after an edit, if that changes nothing else.
+    fn checked(&self, state: &State, next: State, goal: &Goal<'_>) -> Result<State, Failure> {
+        let (old, new) = (&state.again, &next.again);
+        let wanted = self
+            .goals
+            .iter()
+            .filter_map(|key| self.target.get(key).or(old.values.get(key)));
+        let owners = Vec::from_iter(
+            wanted
+                .filter(|it| it.name == goal.value.name)
+                .map(|it| &it.owner),
+        );
+        for (key @ (service, _), value) in &new.sites.variables {
+            let is_own = *service == goal.value.owner || owners.contains(&service);
+            if !is_own && old.sites.variables.get(key) != Some(value) {
+                let service = service.clone();
+                return Err(Failure::Shared(next, service));
+            }
+        }
+        let origins = [old, new].map(|it| Origins::new(it.text()));
+        let is_effect = |key: &&Key| {
+            let values = [old, new].map(|it| it.values.get(key));
+            let mut comments = values
+                .iter()
+                .zip(&origins)
+                .filter_map(|(it, all)| Some(all.of((*it)?)));
+            let is_new = values.iter().any(Option::is_none);
+            // Guesses follow from what is known, and defaults come and go with what they are for. So does a request,
+            // which is the limit unless it is set.
+            let follows = comments.all(|comment| {
+                comment.starts_with("assumed") && candidates::place(comment, self.files).is_none()
+                    || is_new && (comment.starts_with("default") || key.1.starts_with("requests."))
+            });
+            let is_code = !is_new && key.0.contains(".endpoints.");
+            !follows && !is_code && key.1 != ORDER && !self.is_near(new, key)
+        };
+        let differences = values::differences(&old.values, &new.values).into_iter();
+        match Vec::from_iter(differences.filter(is_effect).cloned()) {
+            effects if effects.is_empty() => Ok(next),
+            effects => Err(Failure::Coupled(next, effects)),
+        }
+    }
+
+    /// The files after further edits, which give the other values of the same service or call what they are to have.
+    fn mended(&self, failure: &Failure, goal: &Goal<'_>) -> Option<State> {
+        let Failure::Coupled(state, effects) = failure else {
+            return None;
+        };
+        let is_own =
+            |key: &Key| key.0 == goal.key.0 || key.0.starts_with(&format!("{}.", goal.value.base));
+        effects.iter().all(is_own).then_some(())?;
+        effects.iter().try_fold(state.clone(), |state, key| {
+            match self.is_met(&state.again, key) {
+                true => Some(state),
+                false => self.solve(&state, key, false).ok(),
+            }
+        })
+    }
+}
+
+pub(super) fn import(
+    files: &[File],
+    texts: &[Rc<Vec<Line>>],
+    record: &Record,
+    shape: &System,
+) -> Option<Again> {
+    let all = files.iter().zip(texts);
+    let all = all.map(|(file, lines)| (&*file.name, file.role, joined(lines)));
+    Again::new(&Vec::from_iter(all), record, shape)
+}
+
+/// Another value of the same layer, or on the same line.
+pub(super) fn beside<'a>(all: &'a Values, (item, name): &Key) -> Option<&'a Value> {
+    let layer = name.split('.').next();
+    let own = all.range((item.clone(), String::new())..);
+    let mut own = own.take_while(|(key, _)| key.0 == *item);
+    let found = own.find(|(key, _)| key.1.split('.').next() == layer);
+    found.map(|(_, value)| value)
+}
+
+/// A call without a retry has one attempt.
+fn number(again: &Again, key: &Key) -> Option<f64> {
+    match again.values.get(key) {
+        Some(value) => Some(value.quantity()?.1),
+        None => {
+            (key.1 == "0 retry.attempts" && beside(&again.values, key).is_none()).then_some(1.0)
+        }
+    }
+}

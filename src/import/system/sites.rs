@@ -1,0 +1,41 @@
+//! Where a value that a file leaves out could be added to it. Readers say so, and `export` writes it.
+
+use std::collections::BTreeMap;
+
+/// What an export needs to know of the files. An import does not collect it.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub(crate) struct Sites {
+    pub(crate) all: Vec<Site>,
+    /// The variables of containers, by service and name.
+    pub(crate) variables: BTreeMap<(String, String), String>,
+}
+
+/// A place for one value of a model.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) struct Site {
+    /// The service that has the value, or that is called with it.
+    pub(crate) service: String,
+    /// Its path within that service or within a policy, such as `retry.attempts`.
+    pub(crate) value: &'static str,
+    pub(crate) file: String,
+    /// It is added at each of them.
+    pub(crate) lines: Vec<usize>,
+    pub(crate) addition: Addition,
+    /// What is added. The number replaces `{}`, or with its unit one of `export::numbers::filled`.
+    pub(crate) text: String,
+}
+
+/// How something is added at a line.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub(crate) enum Addition {
+    /// `a.b: value`, to the map that begins there. `a[]` is a list with one element.
+    Key,
+    /// A directive behind the one there.
+    Directive,
+    /// Words at the end of the directive there.
+    Words,
+    /// An option of a command, behind this word.
+    Option(&'static str),
+    /// The value must stay as it is; the text says why.
+    Refused,
+}

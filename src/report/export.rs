@@ -1,0 +1,97 @@
+//! Advice in the terms of the files that a model was imported from.
+
+use crate::File;
+use crate::document::{Document, Role};
+use crate::size::PATCH;
+use crate::style::{Style, Tone};
+use study::advice::{Advice, Export, FileChange};
+
+/// The name of the diff of those files in a result folder.
+pub(crate) const DIFF: &str = "files.patch";
+const KUSTOMIZE: &str = "kustomize-patches.yaml";
+
+/// What an export changes, and what is left to do by hand.
+pub fn export_page(export: &Export, style: &Style) -> String {
+    let write = |doc: &mut Document| {
+        if export.changes.is_empty() && export.by_hand.is_empty() {
+            doc.paragraph(Tone::Plain, 0, "The files have the values of the model.");
+        }
+        for (name, tone, text) in lines(export) {
+            doc.entry(name, tone, &text);
+        }
+    };
+    Document::write(write).page(style)
+}
+
+/// `compose.yaml:23  TIMEOUT_MS: "300" → "2000"`.
+fn change(it: &FileChange) -> String {
+    let (file, line, name, new) = (&it.file, it.line, &it.name, &it.new);
+    match &it.old {
+        Some(old) => format!("{file}:{line}  {name}: {old} → {new}"),
+        None => format!("{file}:{line}  {name}: {new} (added)"),
+    }
+}
+
+/// Each with its label.
+pub(crate) fn lines(export: &Export) -> Vec<(&'static str, Tone, String)> {
+    let changes = export.changes.iter();
+    let by_hand = export.by_hand.iter();
+    let notes = export.notes.iter();
+    (changes.map(|it| ("edit", Tone::Plain, change(it))))
+        .chain(by_hand.map(|it| {
+            (
+                "by hand",
+                Tone::Warning,
+                format!("{}: {}", it.value, it.why),
+            )
+        }))
+        .chain(notes.map(|it| ("note", Tone::Faint, it.clone())))
+        .collect()
+}
+
+/// Adds the changes, and how to apply the diff of the advice with this number.
+pub(crate) fn write(export: &Export, number: usize, doc: &mut Document) {
+    for (name, tone, text) in lines(export) {
+        doc.entry(name, tone, &text);
+    }
+    if !export.diff.is_empty() {
+        let command = format!("{} {}", export.apply, numbered(DIFF, number));
+        doc.text(Role::Command, Tone::Faint, 2, &command);
+    }
+}
+
+/// The same as a section, for the only advice of a result.
+pub(crate) fn section(advice: &Advice, doc: &mut Document) {
+    if let Some(export) = &advice.export {
+        doc.section("files", "In your files");
+        write(export, 1, doc);
+        if !export.diff.is_empty() {
+            doc.file(DIFF, &export.diff);
+        }
+    }
+}
+
+/// The patches of the advice with this number: that of the model, and those of its files.
+pub(crate) fn patches(advice: &Advice, number: usize) -> Vec<File> {
+    let export = advice.export.as_ref();
+    let texts = [
+        (PATCH, advice.patch.as_ref()),
+        (DIFF, export.map(|it| &it.diff).filter(|it| !it.is_empty())),
+        (KUSTOMIZE, export.and_then(|it| it.kustomize.as_ref())),
+    ];
+    let file = |(name, text): (_, Option<&String>)| {
+        Some(File::new(
+            &numbered(name, number),
+            text?.clone().into_bytes(),
+        ))
+    };
+    texts.into_iter().filter_map(file).collect()
+}
+
+/// `model.patch`, `model-2.patch`.
+fn numbered(name: &str, number: usize) -> String {
+    match number {
+        1 => name.to_owned(),
+        _ => name.replace('.', &format!("-{number}.")),
+    }
+}
