@@ -14,12 +14,14 @@ mod complete;
 mod config;
 mod export;
 mod input;
+mod metrics;
 mod notation;
 mod system;
 mod traces;
 mod write;
 
 pub use export::{Change, Exported, Exporter, FileReader};
+pub use metrics::MetricQuery;
 pub use system::{LoadStep, Measured, Note, Pace, StepRequests, Unreadable};
 
 use config::{Configuration, NOTHING_KNOWN, ParseError};
@@ -140,6 +142,7 @@ fn model_of(sources: Vec<Source<'_>>, importer: &Importer<'_>) -> Result<Importe
     let options = importer.options;
     let mut spans = Spans::default();
     let mut configuration = Configuration::new(&importer.namespaces);
+    let mut metrics = metrics::MetricFiles::default();
     let mut made_of = Vec::new();
     let mut system = System::default();
     let mut unknown = None;
@@ -154,7 +157,7 @@ fn model_of(sources: Vec<Source<'_>>, importer: &Importer<'_>) -> Result<Importe
         }
         let before = spans.all.len();
         let ParseError { line, message } =
-            match input::read(&name, content, &mut spans, &mut configuration) {
+            match input::read(&name, content, &mut spans, &mut configuration, &mut metrics) {
                 Ok(content) => {
                     made_of.push((name, content));
                     continue;
@@ -182,10 +185,11 @@ fn model_of(sources: Vec<Source<'_>>, importer: &Importer<'_>) -> Result<Importe
         system.note(place, format!("left out: {message}"));
     }
     let traces = (!spans.all.is_empty()).then(|| Traces::add(spans, options.rate, &mut system));
+    let metrics = metrics.add(&importer.namespaces, &mut system);
     let parts = RefCell::new(Vec::new());
     let open = |path: &str| {
         let text = importer.text(path)?;
-        (parts.borrow_mut()).push((path.to_owned(), export::checksum(&text)));
+        (parts.borrow_mut()).push((path.to_owned(), notation::checksum::of_file(&text)));
         Ok(text)
     };
     let opened = configuration.resolve(&open, &mut system)?;
@@ -196,7 +200,8 @@ fn model_of(sources: Vec<Source<'_>>, importer: &Importer<'_>) -> Result<Importe
             .map(|path| (path, Content::Other("a part of a Compose project"))),
     );
     let made_of = input::listed(&made_of);
-    configuration.finish(&mut system);
+    let hosts = configuration.finish(&mut system);
+    metrics.measure(&hosts, options.rate, &mut system);
     if let Some(traces) = traces {
         traces.measure(&mut system);
     }

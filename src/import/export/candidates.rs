@@ -20,6 +20,8 @@ pub(super) struct Candidate {
     pub(super) number: Number,
     /// Known if it is the value itself, in some unit.
     pub(super) scale: Option<f64>,
+    /// Whether it is near the origin of the value, and has its number or a name like it.
+    pub(super) is_likely: bool,
     /// What the file calls it.
     pub(super) name: String,
     pub(super) text: String,
@@ -69,6 +71,7 @@ pub(super) fn ranked(
                         at,
                         number,
                         scale,
+                        is_likely: kind < 60 && distance.is_some_and(|it| it < NEAR),
                         name,
                         text,
                         fractions,

@@ -1,7 +1,8 @@
 //! A file of an import as lines that edits change, and the diff of those.
 
-use super::record::{self, Role};
+use super::record::Role;
 use super::secrets;
+use crate::notation::checksum;
 
 /// The unchanged lines around a change, where they hold no secret.
 const CONTEXT: usize = 3;
@@ -78,7 +79,7 @@ impl File {
         ];
         let text = crate::input::text(name, &mut &*bytes)?;
         let plain = bytes.strip_prefix(BYTE_ORDER_MARK.as_bytes());
-        let obstacle = if record::checksum(&text) != *sum {
+        let obstacle = if checksum::of_file(&text) != *sum {
             Some("has changed since the import: import it again, or change it there")
         } else if plain.unwrap_or(bytes) != text.as_bytes() {
             Some("is not in UTF-8, so a diff does not apply to it: change it there")
@@ -125,22 +126,26 @@ impl File {
             let kept = new[start..end].iter().filter(|line| !line.is_added).count();
             let first = new[start].number + usize::from(new[start].is_added && kept > 0);
             diff += &format!("@@ -{first},{kept} +{},{} @@\n", start + 1, hunk.len());
-            for (at, line) in (start..).zip(&new[start..end]) {
+            let mut write = |sign: char, at: usize, text: &str| {
                 let mark = if self.has_mark && at == 0 {
                     BYTE_ORDER_MARK
                 } else {
                     ""
                 };
-                let mut write = |sign: char, text: &str| {
-                    diff += &format!("{sign}{mark}{text}");
-                    if !text.ends_with('\n') {
-                        diff += "\n\\ No newline at end of file\n";
-                    }
-                };
-                if let Some(old) = old(line).filter(|_| is_changed(at)) {
-                    write('-', old);
+                diff += &format!("{sign}{mark}{text}");
+                if !text.ends_with('\n') {
+                    diff += "\n\\ No newline at end of file\n";
                 }
-                write(if is_changed(at) { '+' } else { ' ' }, &line.text);
+            };
+            for run in Vec::from_iter(start..end).chunk_by(|a, b| is_changed(*a) == is_changed(*b))
+            {
+                let sign = if is_changed(run[0]) { '+' } else { ' ' };
+                for at in run.iter().filter(|_| sign == '+') {
+                    old(&new[*at])
+                        .into_iter()
+                        .for_each(|old| write('-', *at, old));
+                }
+                run.iter().for_each(|at| write(sign, *at, &new[*at].text));
             }
             lacks_context |= end < new.len() && is_changed(end - 1) || kept == 0;
         }

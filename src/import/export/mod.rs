@@ -15,7 +15,7 @@ mod search;
 mod secrets;
 mod values;
 
-pub(crate) use record::{Record, checksum};
+pub(crate) use record::Record;
 
 use crate::notation::names::shown;
 use crate::system::Note;

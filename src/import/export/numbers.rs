@@ -171,7 +171,7 @@ fn plain(number: f64) -> Option<String> {
 /// | in the text | for 1500 ms, 0.5, or 512 MiB |
 /// | --- | --- |
 /// | `{}`, `{s}`, `{%}`, `{MiB}` | a whole number: `1500`, none, `50`, `512` |
-/// | `{time}`, `{seconds}`, `{cores}` | `1500ms`, `1.5s`, `0.5` |
+/// | `{time}`, `{seconds}`, `{fraction}` | `1500ms`, `1.5s`, `0.5` |
 pub(super) fn filled(text: &str, value: f64) -> Option<String> {
     let whole = |number: f64| plain(number).filter(|it| !it.contains('.'));
     let seconds = |number: Option<String>| number.map(|it| it + "s");
@@ -185,7 +185,7 @@ pub(super) fn filled(text: &str, value: f64) -> Option<String> {
             seconds(whole(value / 1e3)).or(whole(value).map(|it| it + "ms")),
         ),
         ("{seconds}", seconds(plain(value / 1e3))),
-        ("{cores}", plain(value)),
+        ("{fraction}", plain(value)),
     ];
     let (mark, number) = forms.into_iter().find(|(mark, _)| text.contains(mark))?;
     Some(text.replace(mark, &number?))

@@ -56,10 +56,13 @@ pub(super) fn of(
     };
     match failure {
         Failure::Refused(why) => why.clone(),
-        Failure::Unreachable(state) => format!(
-            "it follows from {}, and no number that this takes gives it: choose a value near it",
-            setting(state)
-        ),
+        Failure::Unreachable(state, key) => {
+            let near = state.again.values.get(key).map_or("", |it| &it.text);
+            format!(
+                "no number for {} gives it: set one that it can give, such as {near}",
+                setting(state)
+            )
+        }
         Failure::Shared(state, service) => format!(
             "{} is shared with {service}: give this service its own, or set the value for all",
             setting(state)
@@ -96,7 +99,7 @@ fn no_place(wanted: Option<&Value>, comment: &str) -> String {
             format!("the model no longer has it: remove it at {rest}")
         }
         "declared" if is_number => {
-            format!("it follows from {rest}, but is no number there: change it there")
+            format!("no number at {rest} sets it: change what it follows from there")
         }
         "declared" => format!("only numbers are written: change it at {rest}"),
         "measured" => {

@@ -1,8 +1,9 @@
-//! What an imported model keeps for its export, as comments: its files, the names in its traces, and a checksum of each
+//! What an imported model keeps for its export, as comments: its files, the names in its traces or metrics, and a checksum of each
 //! value. With these, an export needs neither the traces nor the options of the import.
 
 use super::values::{self, Values};
 use crate::config::Configuration;
+use crate::notation::checksum::letters;
 use crate::system::System;
 use model::Sources;
 use std::collections::{BTreeMap, BTreeSet};
@@ -60,7 +61,7 @@ impl Record {
             (name, role, sum)
         });
         let parts = parts.into_iter().map(|(name, sum)| (name, Role::Part, sum));
-        let traced = system.services.iter().filter(|service| service.is_traced());
+        let traced = system.services.iter();
         let traced = traced.map(|it| (it.name.clone(), (it.is_store, it.aliases.clone())));
         Self {
             files: added.chain(parts).collect(),
@@ -159,20 +160,4 @@ pub(super) fn sums(all: &Values, sources: &Sources) -> BTreeMap<String, String> 
         (item.clone(), sum)
     };
     texts.into_iter().map(sum).collect()
-}
-
-/// The checksum of a file, whatever ends its lines.
-pub(crate) fn checksum(text: &str) -> String {
-    letters(&text.replace('\r', ""), LETTERS)
-}
-
-/// The first bits of FNV-1a, in letters that spell no word.
-fn letters(text: &str, count: usize) -> String {
-    const DIGITS: &[u8; 32] = b"bcdfghjklmnpqrstvwxzBCDFGHJKLMNP";
-    let step = |sum: u64, byte: u8| (sum ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3);
-    let sum = text.bytes().fold(0xcbf2_9ce4_8422_2325, step);
-    // The last bytes have not reached the high bits yet.
-    let sum = (sum ^ sum >> 32).wrapping_mul(0x9e37_79b9_7f4a_7c15);
-    let digit = |at: usize| char::from(DIGITS[(sum >> (59 - 5 * at)) as usize % 32]);
-    (0..count).map(digit).collect()
 }

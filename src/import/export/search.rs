@@ -14,7 +14,7 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 /// So many numbers are tried in one place.
-const GUESSES: usize = 4;
+const GUESSES: usize = 5;
 
 /// The files after some edits.
 #[derive(Clone)]
@@ -30,8 +30,8 @@ pub(super) enum Failure {
     NoPlace,
     /// A reader says why.
     Refused(String),
-    /// The last edit changes the value, but no number there gives the wanted one.
-    Unreachable(State),
+    /// The last edit changes the value, at this key, but no number there gives the wanted one.
+    Unreachable(State, Key),
     /// The last edit changes these other values, too.
     Coupled(State, Vec<Key>),
     /// Or the variables of this other service.
@@ -139,19 +139,20 @@ impl Search<'_> {
             ),
             false => Vec::new(),
         };
-        let replaced = all.iter().map(|one| self.replace(state, &goal, one, &all));
-        let added = sites.iter().flat_map(|site| self.add(state, &goal, site));
-        // What no line declares is more likely to be added.
-        let tries: Box<dyn Iterator<Item = Tried>> = match origin.is_some() && old.is_some() {
-            true => Box::new(replaced.chain(added)),
-            false => Box::new(added.chain(replaced)),
+        let replaced = |is_likely| {
+            let own = all.iter().filter(move |one| one.is_likely == is_likely);
+            own.map(|one| self.replace(state, &goal, one, &all))
         };
+        let added = sites.iter().flat_map(|site| self.add(state, &goal, site));
+        let tries = replaced(true).chain(added).chain(replaced(false));
         let (mut unreachable, mut failures) = (None, Vec::new());
         for (is_met, next) in tries.flatten() {
             match is_met.then(|| self.checked(state, next.clone(), &goal)) {
                 Some(Ok(next)) => return Ok(next),
                 Some(Err(failure)) => failures.push(failure),
-                None => drop(unreachable.get_or_insert(Failure::Unreachable(next))),
+                None => drop(
+                    unreachable.get_or_insert(Failure::Unreachable(next, goal.counted.clone())),
+                ),
             }
         }
         let coupled = failures.iter().filter(|_| may_couple).take(3);
@@ -262,13 +263,15 @@ impl Search<'_> {
         edit: &dyn Fn(f64) -> Option<Edit>,
     ) -> Tried {
         let (mut guesses, mut seen) = (VecDeque::from(first.to_vec()), Vec::new());
-        let (old, mut last) = (number(&state.again, &goal.counted), None);
+        let (old, mut nearest) = (number(&state.again, &goal.counted), None::<(f64, State)>);
         while let Some(guess) = guesses.pop_front().filter(|_| seen.len() < GUESSES) {
             let Some(edit) = edit(guess).filter(|_| !seen.contains(&guess)) else {
+                // The next whole number shows what comes near.
+                guesses.extend((guess > 0.0 && guess.fract() > 0.0).then_some(guess.ceil()));
                 continue;
             };
             seen.push(guess);
-            let is_same = edit.old.as_ref() == Some(&edit.new);
+            let (is_same, is_added) = (edit.old.as_ref() == Some(&edit.new), edit.old.is_none());
             let Some(next) = self.tried(state, goal, edit) else {
                 continue;
             };
@@ -277,23 +280,32 @@ impl Search<'_> {
             if (is_changed || is_same) && self.is_near(&next.again, goal.key) {
                 return Some((true, if is_same { state.clone() } else { next }));
             }
-            match (found, start) {
-                _ if found == old && start.is_some() && !is_same => break,
-                (Some(found), Some((own, old))) => {
-                    guesses.push_front(own + (goal.number - old) * (guess - own) / (found - old));
+            let Some(found) = found.filter(|_| found != old) else {
+                if found == old && !is_same && !is_added {
+                    break;
                 }
-                (Some(found), None) if seen.len() == 1 => {
-                    guesses.extend([guess * goal.number / found, guess + goal.number - found]);
+                // It may be the default, and retries are one less than attempts.
+                guesses.extend((seen.len() == 1).then_some(guess - 1.0));
+                continue;
+            };
+            let wanted = goal.number;
+            match start {
+                Some((own, old)) => {
+                    guesses.push_front(own + (wanted - old) * (guess - own) / (found - old))
                 }
-                // A default is left out, and retries are one less than attempts.
-                (None, None) if seen.len() == 1 && goal.value.name == "retry.attempts" => {
-                    guesses.push_back(guess - 1.0)
+                None if nearest.is_none() => {
+                    guesses.extend([guess * wanted / found, guess + wanted - found])
                 }
-                _ => {}
+                None => {}
             }
-            last = last.or((found != old).then_some((false, next)));
+            if nearest
+                .as_ref()
+                .is_none_or(|(off, _)| (found - wanted).abs() < *off)
+            {
+                nearest = Some(((found - wanted).abs(), next));
+            }
         }
-        last
+        nearest.map(|(_, state)| (false, state))
     }
 
     /// The files after an edit; `None` if they give no model.

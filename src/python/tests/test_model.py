@@ -91,3 +91,10 @@ def test_a_scenario_has_to_fit_only_when_it_is_run() -> None:
     assert not model.check().valid
     with pytest.raises(ModelError):
         model.run(scenario="eager")
+
+
+def test_an_imported_model_goes_back_into_its_files(tmp_path: Path) -> None:
+    compose = tmp_path / "compose.yaml"
+    compose.write_text("services:\n  web:\n    image: web\n    scale: 2\n")
+    changed = Model.imported(compose).with_({"services.web.instances": 3})
+    assert "-    scale: 2\n+    scale: 3\n" in changed.export(folder=tmp_path).diff

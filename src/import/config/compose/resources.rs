@@ -177,11 +177,11 @@ impl Service {
     fn add_sites(&self, name: &str, is_swarm: bool, system: &mut System) {
         const KEYS: [(&str, &str); 6] = [
             ("instances", "deploy.replicas: {}"),
-            ("cores", "deploy.resources.limits.cpus: \"{cores}\""),
+            ("cores", "deploy.resources.limits.cpus: \"{fraction}\""),
             ("memory.limit", "deploy.resources.limits.memory: {MiB}M"),
             (
                 "requests.cpu",
-                "deploy.resources.reservations.cpus: \"{cores}\"",
+                "deploy.resources.reservations.cpus: \"{fraction}\"",
             ),
             (
                 "requests.memory",

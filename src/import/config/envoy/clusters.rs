@@ -10,7 +10,19 @@ use crate::system::roles::is_monitoring;
 use crate::system::{HttpCheck, Sourced, System};
 
 /// What an export may add to a cluster, and to its `outlier_detection`.
-const LIMITS: [(&str, &str); 4] = [
+const LIMITS: [(&str, &str); 7] = [
+    (
+        "balancer.least_requests.choices",
+        "least_request_lb_config.choice_count: {}",
+    ),
+    (
+        "outlier_ejection.panic_threshold",
+        "common_lb_config.healthy_panic_threshold.value: {%}",
+    ),
+    (
+        "discovery.health_check.panic_threshold",
+        "common_lb_config.healthy_panic_threshold.value: {%}",
+    ),
     (
         "bulkhead.max_concurrent",
         "circuit_breakers.thresholds[].max_connections: {}",

@@ -14,7 +14,11 @@ use clusters::{Cluster, socket_addresses};
 use policy::{Conditions, Policy, Retry};
 
 /// What an export may add to a `retry_policy`.
-const RETRY: [(&str, &str); 3] = [
+const RETRY: [(&str, &str); 4] = [
+    (
+        "retry.backoff.exponential.max",
+        "retry_back_off.max_interval: {seconds}",
+    ),
     ("retry.attempts", "num_retries: {}"),
     ("timeout", "per_try_timeout: {seconds}"),
     (

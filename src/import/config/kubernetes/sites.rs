@@ -5,9 +5,9 @@ use super::pods::{main_container, spec};
 use crate::system::System;
 
 const CONTAINER: [(&str, &str); 4] = [
-    ("cores", "resources.limits.cpu: {cores}"),
+    ("cores", "resources.limits.cpu: {fraction}"),
     ("memory.limit", "resources.limits.memory: {MiB}Mi"),
-    ("requests.cpu", "resources.requests.cpu: {cores}"),
+    ("requests.cpu", "resources.requests.cpu: {fraction}"),
     ("requests.memory", "resources.requests.memory: {MiB}Mi"),
 ];
 const READINESS: [(&str, &str); 4] = [

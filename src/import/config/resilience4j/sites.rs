@@ -4,7 +4,13 @@ use super::Modules;
 use crate::system::System;
 
 /// By module.
-const SETTINGS: [(&str, &str, &str); 16] = [
+const SETTINGS: [(&str, &str, &str); 18] = [
+    ("retry", "retry.jitter", "randomizedWaitFactor: {fraction}"),
+    (
+        "retry",
+        "retry.backoff.exponential.factor",
+        "exponentialBackoffMultiplier: {fraction}",
+    ),
     ("retry", "retry.attempts", "maxAttempts: {}"),
     ("retry", "retry.backoff", "waitDuration: {time}"),
     (

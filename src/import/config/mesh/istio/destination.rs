@@ -13,7 +13,11 @@ use crate::system::{Origin, Sourced, System};
 use std::collections::BTreeMap;
 
 /// What an export may add to a rule.
-pub(super) const TRAFFIC: [(&str, &str); 8] = [
+pub(super) const TRAFFIC: [(&str, &str); 9] = [
+    (
+        "outlier_ejection.panic_threshold",
+        "spec.trafficPolicy.outlierDetection.minHealthPercent: {%}",
+    ),
     (
         "bulkhead.max_concurrent",
         "spec.trafficPolicy.connectionPool.http.http2MaxRequests: {}",
