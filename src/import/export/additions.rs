@@ -22,6 +22,11 @@ pub(super) fn candidates(
             (line.matches(';').count() < 2).then(|| inserted(line, end, &format!(" {text}")))
         }
         Addition::Option(word) => return Vec::from_iter(option(lines, at, word, text)),
+        Addition::Document => {
+            let (end, new) = (lines.len() - 1, text.lines().map(str::to_owned));
+            let is_json = lines[0].text.trim_start().starts_with('{');
+            return Vec::from_iter((!is_json).then(|| (end, followed(lines, end, new))));
+        }
         Addition::Refused => None,
     };
     Vec::from_iter(one.map(|text| (at, text)))

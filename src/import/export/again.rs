@@ -37,7 +37,7 @@ impl Again {
             found.map(|(.., text)| text.clone()).ok_or(None)
         };
         configuration.resolve(&open, &mut system).ok()?;
-        configuration.finish(&mut system);
+        drop(configuration.finish(&mut system));
         if system.services.is_empty() && system.settings.is_empty() {
             return None;
         }

@@ -21,8 +21,8 @@ use crate::notation::names::shown;
 use crate::system::Note;
 use file::File;
 use model::Sources;
-use search::{Search, State};
-use std::collections::{BTreeMap, BTreeSet};
+use search::{Failure, Search, State};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;
 use values::{Key, ORDER, Origins, Values};
 
@@ -122,26 +122,36 @@ impl Exporter {
             edits: Vec::new(),
         });
         let mut failed = BTreeMap::new();
-        for key in &goals {
+        // A value whose edit changes others is tried again at the end, with further edits for those.
+        let mut open = VecDeque::from_iter(goals.iter().map(|key| (key, false)));
+        while let Some((key, may_couple)) = open.pop_front() {
             let is_there =
                 |(name, _): &&(&String, String)| comment(key).contains(&format!(": {name}:"));
-            let result = match (unread.iter().find(is_there), &state) {
-                (Some((_, why)), _) => Err(format!(
-                    "{}, and {why}",
-                    comment(key).replacen(':', " at", 1)
-                )),
-                (None, Some(state)) if search.is_met(&state.again, key) => continue,
-                (None, Some(state)) => written(&search, state, key, comment(key)),
-                (None, None) => Err(reasons::of(
-                    &search::Failure::NoPlace,
-                    &files,
-                    wanted.get(key),
-                    comment(key),
-                )),
+            if let Some((_, why)) = unread.iter().find(is_there) {
+                failed.insert(
+                    key,
+                    format!("{}, and {why}", comment(key).replacen(':', " at", 1)),
+                );
+                continue;
+            }
+            let (before, result) = match &state {
+                Some(state) if search.is_met(&state.again, key) => continue,
+                Some(state) => (state.edits.len(), search.solve(state, key, may_couple)),
+                None => (0, Err(Failure::NoPlace)),
             };
             match result {
-                Ok(next) => state = Some(next),
-                Err(why) => drop(failed.insert(key, why)),
+                Ok(next) => match next.edits[before..]
+                    .iter()
+                    .find_map(|it| reasons::obstacle(&files, &it.1, &it.2))
+                {
+                    Some(why) => drop(failed.insert(key, why)),
+                    None => state = Some(next),
+                },
+                Err(Failure::Coupled(..)) if !may_couple => open.push_back((key, true)),
+                Err(why) => drop(failed.insert(
+                    key,
+                    reasons::of(&why, &files, target.get(key), comment(key)),
+                )),
             }
         }
         // A later edit may have given an earlier value, too.
@@ -211,15 +221,6 @@ impl Exporter {
         }
         (target, goals)
     }
-}
-
-/// The files with one more value, or why they cannot have it.
-fn written(search: &Search<'_>, state: &State, key: &Key, comment: &str) -> Result<State, String> {
-    let why = |failure| reasons::of(&failure, search.files, search.target.get(key), comment);
-    let next = search.solve(state, key, true).map_err(why)?;
-    let mut new = next.edits[state.edits.len()..].iter();
-    let obstacle = new.find_map(|(_, edit, before)| reasons::obstacle(search.files, edit, before));
-    obstacle.map_or(Ok(next), Err)
 }
 
 impl Exported {

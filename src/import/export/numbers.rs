@@ -116,8 +116,9 @@ impl Number {
         scale: Option<f64>,
         fractions: Fractions,
     ) -> Option<String> {
-        let (text, unit) = (plain(number)?, &*self.unit);
+        let (text, unit) = (plain(number), &*self.unit);
         if self.is_clock {
+            let text = text?;
             let (whole, rest) = text.split_at(text.find('.').unwrap_or(text.len()));
             let whole: u64 = whole.parse().ok().filter(|it| *it < 86_400)?;
             return Some(format!(
@@ -135,7 +136,7 @@ impl Number {
             }
             _ => unit.is_empty() && scale == Some(1.0),
         };
-        if !text.contains('.') || self.has_point || takes_point {
+        if let Some(text) = text.filter(|it| !it.contains('.') || self.has_point || takes_point) {
             return Some(format!("{text}{unit}"));
         }
         let (smaller, count) = if kind == Dimension::Memory && unit.starts_with(['G', 'g']) {

@@ -243,7 +243,12 @@ impl Search<'_> {
                 Some(Edit {
                     file: file?,
                     lines: lines.collect::<Option<_>>()?,
-                    name: name.trim_end_matches(':').replace("[]", ""),
+                    name: name
+                        .lines()
+                        .last()?
+                        .trim()
+                        .trim_end_matches(':')
+                        .replace("[]", ""),
                     old: None,
                     new: new.to_owned(),
                 })

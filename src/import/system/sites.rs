@@ -36,6 +36,8 @@ pub(crate) enum Addition {
     Words,
     /// An option of a command, behind this word.
     Option(&'static str),
+    /// A document of YAML, at the end of the file.
+    Document,
     /// The value must stay as it is; the text says why.
     Refused,
 }

@@ -194,7 +194,20 @@ impl Service {
             ("liveness.timeout", "timeout: {time}"),
             ("liveness.failures", "retries: {}"),
         ];
-        system.allow_keys(name, &self.node, &KEYS);
+        // Compose refuses a value that its older key contradicts.
+        let older = [
+            "scale",
+            "cpus",
+            "mem_limit",
+            "cpu_shares",
+            "mem_reservation",
+            "",
+        ];
+        for (row, older) in KEYS.into_iter().zip(older) {
+            if self.node.get(older).peek().is_empty() {
+                system.allow_keys(name, &self.node, &[row]);
+            }
+        }
         system.allow_keys(name, self.node.get("healthcheck"), &CHECK);
         let is_fixed = |port: &&Node| {
             let own = port

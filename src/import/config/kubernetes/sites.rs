@@ -2,7 +2,7 @@
 
 use super::Workload;
 use super::pods::{main_container, spec};
-use crate::system::System;
+use crate::system::{Addition, System};
 
 const CONTAINER: [(&str, &str); 4] = [
     ("cores", "resources.limits.cpu: {fraction}"),
@@ -67,7 +67,7 @@ pub(super) fn add(workload: &Workload<'_>, system: &mut System) {
         &[("shutdown.grace", "terminationGracePeriodSeconds: {s}")],
     );
     let Some(scaler) = workload.scaler.as_ref().map(|scaler| &scaler.object.node) else {
-        return;
+        return add_autoscaler(workload, system);
     };
     match scaler.get("apiVersion").peek() {
         version if version.starts_with("keda.sh/") => {
@@ -85,4 +85,42 @@ pub(super) fn add(workload: &Workload<'_>, system: &mut System) {
         _ => {}
     }
     system.allow_keys(name, scaler, &[("autoscale.min", "spec.minReplicas: {}")]);
+}
+
+/// An export changes the other numbers of a new autoscaler afterwards.
+fn add_autoscaler(workload: &Workload<'_>, system: &mut System) {
+    let (object, kind, name) = (
+        &workload.object.node,
+        &*workload.object.kind,
+        workload.name(),
+    );
+    let namespace = object.at("metadata.namespace").peek();
+    let is_plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '.');
+    let is_plain = name.chars().chain(namespace.chars()).all(is_plain);
+    if system.sites.is_none() || !is_plain || !matches!(kind, "Deployment" | "StatefulSet") {
+        return;
+    }
+    let namespace = match namespace {
+        "" => String::new(),
+        own => format!("\n  namespace: {own}"),
+    };
+    let text = format!(
+        "---
+apiVersion: autoscaling/v2
+kind: HorizontalPodAutoscaler
+metadata:
+  name: {name}{namespace}
+spec:
+  scaleTargetRef: {{apiVersion: apps/v1, kind: {kind}, name: {name}}}
+  metrics:
+  - type: Resource
+    resource: {{name: cpu, target: {{type: AverageValue, averageValue: 100m}}}}
+  maxReplicas: {{}}"
+    );
+    system.allow(
+        &workload.service,
+        &[object],
+        Addition::Document,
+        &[("autoscale.max", &text)],
+    );
 }

@@ -258,3 +258,21 @@ fn resilience4j() {
     let added = "resilience4j.circuitbreaker.instances.stock.failure-rate-threshold=30\n";
     check("application.properties", text, &[(set, "size=20\n", added)]);
 }
+
+#[test]
+fn a_new_autoscaler() {
+    let new = patched(
+        &[("web.yaml", MANIFESTS)],
+        "services.web.instances=2;services.web.autoscale={min: 2, max: 8, cpu: 0.4}",
+    );
+    let (_, added) = new.split_once("---\n").unwrap();
+    for part in [
+        "kind: HorizontalPodAutoscaler",
+        "kind: Deployment, name: web",
+        "minReplicas: 2",
+        "maxReplicas: 8",
+        "averageValue: 400m",
+    ] {
+        assert!(added.contains(part), "{new}");
+    }
+}

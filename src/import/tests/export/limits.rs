@@ -161,8 +161,9 @@ spec:
       - env:
         - name: API_TOKEN
           value: hunter2
-        - name: WORKERS
+        - name: WEB_CONCURRENCY
           value: '2'
+        command: [gunicorn, app]
 ";
 
 #[test]
