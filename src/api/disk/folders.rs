@@ -6,9 +6,10 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// Files in folders are read if they end like one of these.
-const ENDINGS: [&str; 17] = [
+const ENDINGS: [&str; 18] = [
     "prom",
     "gz",
+    "jtl",
     "pb",
     "binpb",
     "ini",

@@ -16,7 +16,8 @@ mod step;
 
 pub(crate) use autoscaler::{Autoscaler, Backlog, Zero};
 pub(crate) use load::{CALLERS_LIMIT, CpuShare, Load};
-pub use load_step::{LoadStep, Pace, StepRequests};
+pub(crate) use load_step::TracedArrivals;
+pub use load_step::{LoadStep, LoadSteps, Pace, StepRequests};
 pub(crate) use notes::ParseError;
 pub use notes::{Note, Unreadable};
 pub(crate) use origin::{Origin, Sourced};
@@ -45,6 +46,7 @@ pub(crate) struct System {
     pub(crate) workloads: Vec<Workload>,
     /// Measurements of some workloads in traces.
     pub(crate) measured: Vec<Measured>,
+    pub(crate) traced: TracedArrivals,
     /// What load tests and recordings show at steady loads.
     pub(crate) steps: Vec<LoadStep>,
     /// Whether metrics have given the services their times.

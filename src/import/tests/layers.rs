@@ -11,7 +11,7 @@ const LAYERS: [(&[&str], &[&str]); 2] = [
         &[
             "notation",
             "system",
-            "config metrics traces",
+            "config load_tests metrics traces",
             "complete",
             "write",
         ],

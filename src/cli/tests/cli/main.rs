@@ -22,6 +22,7 @@ mod import;
 #[cfg(unix)]
 mod interrupted;
 mod load;
+mod load_tests;
 #[cfg(unix)]
 mod manual;
 mod markdown;
@@ -33,6 +34,7 @@ mod policies;
 mod prediction;
 #[cfg(unix)]
 mod printed;
+mod prometheus;
 mod proxies;
 mod quantities;
 mod replay;

@@ -1,11 +1,10 @@
-//! Manifests, Compose files and metrics must mean in the model what they mean to their software. The files are invented.
+//! Manifests and Compose files must mean in the model what they mean to their software. The files are invented.
 
 #[path = "../common/mod.rs"]
 mod common;
 mod compose;
 mod keda;
 mod kubernetes;
-mod metrics;
 mod secrets;
 mod unread;
 

@@ -1,7 +1,7 @@
-//! Answers of Prometheus, and tables of Grafana.
+//! Rates without durations: answers of Prometheus, and tables of Grafana.
 
 use crate::common::{imported, refused};
-use crate::{has, lacks, single};
+use crate::{has, lacks};
 
 /// An answer with series that have these labels and constant values.
 fn answer(series: &[(&str, f64)]) -> String {
@@ -16,7 +16,8 @@ fn answer(series: &[(&str, f64)]) -> String {
 }
 
 fn with_web(name: &str, text: &str) -> (String, String) {
-    imported(&[("k8s.yaml", &single("web", 1, "")), (name, text)])
+    let web = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {template: {spec: {containers: [{image: a}]}}}}";
+    imported(&[("k8s.yaml", web), (name, text)])
 }
 
 /// The steps of the only rate in the model of a table, as seconds and requests per second, and the duration of the run.
@@ -172,4 +173,105 @@ fn all_rows_and_columns_of_a_table_count() {
     assert_eq!(table("web", &night), (right, 9000.0));
     let twice = refused(&[("load.csv", "Time,web\n0,1\n60,2\n60,3\n120,4\n")]);
     has(&twice, &["load.csv:4: this time has another value"]);
+}
+
+/// The rate of `web` in the model of an answer with these series, and the notes.
+fn rate_of(series: &[(&str, Vec<(f64, f64)>)]) -> (String, String) {
+    let series = series.iter().map(|(labels, points)| {
+        format!(
+            "{{metric: {{service: web, {labels}}}, values: {:?}}}",
+            Vec::from_iter(points.iter().map(|(at, value)| [at, value]))
+        )
+    });
+    let answer = format!(
+        "data: {{resultType: matrix, result: [{}]}}",
+        Vec::from_iter(series).join(", ")
+    );
+    let (model, notes) = imported(&[("requests.json", &answer)]);
+    let rate = model
+        .split("poisson: {rate: ")
+        .nth(1)
+        .unwrap()
+        .split("}}  #")
+        .next();
+    (rate.unwrap().to_owned(), notes)
+}
+
+fn every(seconds: f64, count: u32, value: impl Fn(f64) -> f64) -> Vec<(f64, f64)> {
+    Vec::from_iter(
+        (0..count)
+            .map(|at| seconds * f64::from(at))
+            .map(|at| (at, value(at))),
+    )
+}
+
+#[test]
+fn pods_that_are_scraped_at_different_times_add_up() {
+    let late = every(15.0, 20, |at| 50.0 * at)
+        .into_iter()
+        .map(|(at, count)| (at + 7.333, count));
+    let restarted = every(15.0, 20, |at| {
+        50.0 * if at < 100.0 { at + 9_000.0 } else { at - 90.0 }
+    });
+    let (rate, _) = rate_of(&[
+        ("__name__: http_requests_total, pod: a", restarted),
+        ("__name__: http_requests_total, pod: b", late.collect()),
+    ]);
+    assert_eq!(rate, "[{at: 0s, rate: 100/s}]");
+}
+
+#[test]
+fn a_sum_of_counters_is_no_rate() {
+    let (rate, notes) = rate_of(&[("", every(60.0, 5, |at| 1e6 + 100.0 * at))]);
+    assert_eq!(rate, "[{at: 0s, rate: 100/s}]");
+    has(&notes, &["it is read as a counter"]);
+    // A ramp looks the same.
+    let (rate, notes) = rate_of(&[("", every(60.0, 4, |at| 100.0 + at))]);
+    has(
+        &(rate + &notes),
+        &["{at: 180s, rate: 280/s}", "If it is a counter"],
+    );
+}
+
+#[test]
+fn an_increase_is_for_its_window() {
+    let answer = r#"{"query": "sum(increase(http_requests_total[5m]))", "data": {"resultType": "vector", "result": [{"value": [0, "3000"]}]}}"#;
+    has(&imported(&[("a.json", answer)]).0, &["rate: 10/s"]);
+}
+
+#[test]
+fn an_absent_series_has_no_load() {
+    let mut points = every(60.0, 60, |_| 100.0);
+    points.drain(5..55);
+    let right = "[{at: 0s, rate: 100/s}, {at: 300s, rate: 0/s}, {at: 3300s, rate: 100/s}]";
+    let (rate, notes) = rate_of(&[("", points.clone())]);
+    assert_eq!(rate, right);
+    has(&notes, &["no values for 3000 s"]);
+    let rows = |row: &dyn Fn(&(f64, f64)) -> String| String::from_iter(points.iter().map(row));
+    has(
+        &imported(&[(
+            "a.csv",
+            &format!("Time,web\n{}", rows(&|(at, rate)| format!("{at},{rate}\n"))),
+        )])
+        .0,
+        &[right],
+    );
+    let late = "Time,cart,web\n0,1,\n60,1,\n120,1,\n180,1,\n240,1,7\n300,1,7\n";
+    has(
+        &imported(&[("a.csv", late)]).0,
+        &["[{at: 0s, rate: 0/s}, {at: 240s, rate: 7/s}]"],
+    );
+}
+
+#[test]
+fn a_table_of_other_things_gives_no_services() {
+    for table in [
+        "Time,50%,99.9%\n0,1,2\n60,1,2\n",
+        "timestamp,elapsed,bytes\n0,1,2\n60,1,2\n",
+    ] {
+        has(
+            &refused(&[("a.csv", table)]),
+            &["this is no table of request rates"],
+        );
+    }
 }
