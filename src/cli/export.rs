@@ -1,6 +1,6 @@
 //! `stormglass export`: the values of a model as a diff of the files that it was imported from, or a load test.
 
-use crate::args::{Threads, Values, input_file};
+use crate::args::{Format, Threads, Values, input_file};
 use crate::exit::Exit;
 use crate::{terminal, work};
 use api::{ExportRequest, Render};
@@ -33,9 +33,9 @@ pub(crate) struct ExportArgs {
     #[arg(long, conflicts_with_all = ["folder", "rendered"])]
     k6: bool,
 
-    /// With `json`, print one object with all of it.
-    #[arg(long, value_parser = ["text", "json"], default_value = "text")]
-    format: String,
+    /// What to print.
+    #[arg(long, value_enum, default_value_t = Format::Text)]
+    format: Format,
 
     #[command(flatten)]
     values: Values,
@@ -56,8 +56,8 @@ pub(crate) fn export(args: ExportArgs) -> Result<Exit, Exit> {
     let (result, files) = (&answer.result, &answer.result.files);
     if answer.stopped {
         return Ok(Exit::Interrupted(None));
-    } else if args.format == "json" {
-        terminal::print_json(&study::to_json(result));
+    } else if args.format != Format::Text {
+        args.format.print(result);
     } else if let Some(script) = &result.k6 {
         terminal::print_data(script);
         files

@@ -1,9 +1,9 @@
 //! Advice in the terms of the files that a model was imported from.
 
 use crate::File;
-use crate::document::{Document, Role};
+use crate::document::Document;
 use crate::size::PATCH;
-use crate::style::{Style, Tone};
+use crate::style::Tone;
 use study::advice::{Advice, Export, FileChange};
 
 /// The name of the diff of those files in a result folder.
@@ -11,7 +11,7 @@ pub(crate) const DIFF: &str = "files.patch";
 const KUSTOMIZE: &str = "kustomize-patches.yaml";
 
 /// What an export changes, and what is left to do by hand.
-pub fn export_page(export: &Export, style: &Style) -> String {
+pub fn export_document(export: &Export) -> Document {
     let write = |doc: &mut Document| {
         if export.changes.is_empty() && export.by_hand.is_empty() {
             doc.paragraph(Tone::Plain, 0, "The files have the values of the model.");
@@ -20,7 +20,7 @@ pub fn export_page(export: &Export, style: &Style) -> String {
             doc.entry(name, tone, &text);
         }
     };
-    Document::write(write).page(style)
+    Document::write(write)
 }
 
 /// `compose.yaml:23  TIMEOUT_MS: "300" → "2000"`.
@@ -55,8 +55,8 @@ pub(crate) fn write(export: &Export, number: usize, doc: &mut Document) {
         doc.entry(name, tone, &text);
     }
     if !export.diff.is_empty() {
-        let command = format!("{} {}", export.apply, numbered(DIFF, number));
-        doc.text(Role::Command, Tone::Faint, 2, &command);
+        let (name, command) = (numbered(DIFF, number), &export.apply);
+        doc.entry("diff", Tone::Faint, &format!("`{name}`, for `{command}`"));
     }
 }
 

@@ -235,7 +235,7 @@ impl Exported {
         let value = |key: &Key| target.get(key).or(known.get(key));
         let mut lines = BTreeMap::<String, Vec<_>>::new();
         for (key, why) in failed {
-            let is_order = key.1 == ORDER && key.0.contains(" calls ");
+            let is_order = key.1 == ORDER && values::is_call(&key.0);
             if !is_order || failed.keys().filter(|other| other.0 == key.0).count() == 1 {
                 if let Some(value) = value(key) {
                     lines

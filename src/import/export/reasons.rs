@@ -3,7 +3,7 @@
 use super::file::{Edit, File, Line};
 use super::search::{Failure, State};
 use super::secrets;
-use super::values::Value;
+use super::values::{Value, is_call};
 
 /// `compose.yaml:23`.
 pub(super) fn place(files: &[File], edit: &Edit, before: &[Line]) -> String {
@@ -72,11 +72,19 @@ pub(super) fn of(
                 .iter()
                 .take(3)
                 .map(|key| match state.again.values.get(key) {
-                    Some(it) if key.0.contains(" calls ") => format!(
+                    Some(it) if is_call(&key.0) => format!(
                         "`{}: {}` where {}",
                         it.name,
                         it.text,
-                        key.0.trim_start_matches(" calls ")
+                        key.0.replacen(
+                            " calls ",
+                            if it.owner.is_empty() {
+                                "users call "
+                            } else {
+                                " calls "
+                            },
+                            1
+                        )
                     ),
                     Some(it) => format!("`{}={}`", it.path(), it.text),
                     None => format!("no `{}`", key.1.rsplit(' ').next().unwrap_or_default()),

@@ -71,6 +71,7 @@ impl Search<'_> {
     pub(super) fn is_met(&self, again: &Again, key: &Key) -> bool {
         match (again.values.get(key), self.target.get(key)) {
             (Some(own), None) => again.means(own, "null"),
+            (None, Some(wanted)) if !values::is_call(&key.0) => again.means(wanted, &wanted.text),
             (None, Some(wanted)) => beside(&again.values, key).is_some_and(|own| {
                 let base = own.base.clone();
                 again.means(

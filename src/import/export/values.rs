@@ -73,6 +73,11 @@ pub(super) fn is_experiment(item: &str) -> bool {
     item.starts_with("workloads.") || item.starts_with("faults.")
 }
 
+/// Whether an item has the layers of a call.
+pub(super) fn is_call(item: &str) -> bool {
+    item.contains(" calls ")
+}
+
 /// The entries of a map, or the elements of a list by their indexes.
 pub(super) fn entries(json: &Json) -> Vec<(String, &Json)> {
     match json {

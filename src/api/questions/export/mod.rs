@@ -39,7 +39,26 @@ pub struct ExportResult {
 
 impl Render for ExportResult {
     fn page(&self, style: &Style) -> String {
-        (self.k6.clone()).unwrap_or_else(|| report::export_page(&self.files, style))
+        (self.k6.clone()).unwrap_or_else(|| report::export_document(&self.files).page(style))
+    }
+
+    fn markdown(&self) -> Option<String> {
+        let Export {
+            diff, kustomize, ..
+        } = &self.files;
+        let texts = [
+            ("js", self.k6.as_ref()),
+            ("diff", Some(diff)),
+            ("yaml", kustomize.as_ref()),
+        ];
+        let block = |(language, text): (_, Option<&String>)| {
+            Some(report::code_block(language, text.filter(|it| !it.is_empty())?) + "\n")
+        };
+        let list = self
+            .k6
+            .is_none()
+            .then(|| report::export_document(&self.files).markdown());
+        Some(Vec::from_iter(list.into_iter().chain(texts.into_iter().filter_map(block))).join("\n"))
     }
 }
 
