@@ -118,9 +118,11 @@ pub(crate) fn read(
                 .read_to_end(&mut start)
                 .map_err(ParseError::of_file)?;
             let added = metrics.add_answers(name, &mut (&*start).chain(&mut *content));
-            let may_be_loose = |error: &ParseError| error.message != metrics::CUT_OFF && (start.len() as u64) < MAX_LOOSE;
-if !added.as_ref().is_err_and(may_be_loose) {
-return added.map(Content::Other);
+            let may_be_loose = |error: &ParseError| {
+                error.message != metrics::CUT_OFF && (start.len() as u64) < MAX_LOOSE
+            };
+            if !added.as_ref().is_err_and(may_be_loose) {
+                return added.map(Content::Other);
             }
         }
         let text = text(name, &mut (&*start).chain(content)).map_err(ParseError::of_file)?;

@@ -59,6 +59,7 @@ pub(super) fn ranked(
                 };
                 let fractions = match line.text.trim_end().ends_with(';') {
                     _ if is_protobuf => Fractions::Point,
+                    _ if name == "fail_timeout" => Fractions::Refused,
                     true => Fractions::AnyUnit,
                     false => Fractions::SmallerUnit,
                 };

@@ -5,13 +5,12 @@ use model::Dimension;
 use std::ops::Range;
 
 /// Units, each with the next smaller one and its number in it.
-const STEPS: [(&str, &str, f64); 7] = [
+const STEPS: [(&str, &str, f64); 6] = [
     ("d", "h", 24.0),
     ("h", "m", 60.0),
     ("min", "s", 60.0),
     ("m", "s", 60.0),
     ("s", "ms", 1e3),
-    ("ms", "us", 1e3),
     ("", "ms", 1e3),
 ];
 
@@ -36,6 +35,8 @@ pub(super) enum Fractions {
     AnyUnit,
     /// `1.5s`.
     Point,
+    /// It takes none, as nginx's `fail_timeout`.
+    Refused,
 }
 
 /// The numbers of a line that are no part of a name, an address or a comment.
@@ -128,7 +129,7 @@ impl Number {
                 whole % 60
             ));
         }
-        let is_time = kind == Dimension::Duration;
+        let is_time = kind == Dimension::Duration && fractions != Fractions::Refused;
         let takes_point = match kind {
             Dimension::Duration => unit == "s" && fractions == Fractions::Point,
             Dimension::Memory => {

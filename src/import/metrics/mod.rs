@@ -47,7 +47,8 @@ use traffic::Traffic;
 const ANSWERS: &str = "Prometheus";
 
 /// Why a part of an answer is refused.
-pub(crate) const CUT_OFF: &str = "the file ends in the middle of the JSON: the download may have been cut off; ask again";
+pub(crate) const CUT_OFF: &str =
+    "the file ends in the middle of the JSON: the download may have been cut off; ask again";
 
 /// The metrics of the files that were read so far.
 #[derive(Default)]
@@ -77,7 +78,8 @@ impl MetricFiles {
             message: if error.is_eof() {
                 CUT_OFF.into()
             } else {
-                "this is no answer of Prometheus with series: save that of `query_range` as it is".into()
+                "this is no answer of Prometheus with series: save that of `query_range` as it is"
+                    .into()
             },
         })?;
         answer::add(name, answers, &mut self.store);

@@ -39,7 +39,7 @@ pub struct ExportResult {
 
 impl Render for ExportResult {
     fn page(&self, style: &Style) -> String {
-        (self.k6.clone()).unwrap_or_else(|| report::export_document(&self.files).page(style))
+        (self.k6.clone()).unwrap_or_else(|| report::export_page(&self.files, style))
     }
 
     fn markdown(&self) -> Option<String> {

@@ -52,6 +52,19 @@ fn each_value_that_is_not_written_has_its_reason() {
     }
 }
 
+/// nginx reads this time in whole seconds, and refuses `2500ms`.
+#[test]
+fn a_unit_that_the_program_refuses_is_not_written() {
+    let text =
+        "upstream stock {\n  server a:80 fail_timeout=9s;\n  server b:80 fail_timeout=9s;\n}\n";
+    let set = "services.stock.outlier_ejection.base_ejection_time=2500ms";
+    let listed = by_hand(&export(&[("site.conf", text)], set));
+    assert!(
+        listed.contains("`fail_timeout`") && listed.contains("such as 3s"),
+        "{listed}"
+    );
+}
+
 #[test]
 fn a_file_that_has_changed_or_is_gone_gets_no_diff() {
     let (model, _) = common::imported(&FILES);
