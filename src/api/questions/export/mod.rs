@@ -54,11 +54,17 @@ impl Render for ExportResult {
         let block = |(language, text): (_, Option<&String>)| {
             Some(report::code_block(language, text.filter(|it| !it.is_empty())?) + "\n")
         };
-        let list = self
-            .k6
-            .is_none()
-            .then(|| report::export_document(&self.files).markdown());
-        Some(Vec::from_iter(list.into_iter().chain(texts.into_iter().filter_map(block))).join("\n"))
+        let list = match self.k6 {
+            Some(_) => "## Load test\n".to_owned(),
+            None => format!(
+                "## In your files\n\n{}",
+                report::export_document(&self.files).markdown()
+            ),
+        };
+        Some(
+            Vec::from_iter(std::iter::once(list).chain(texts.into_iter().filter_map(block)))
+                .join("\n"),
+        )
     }
 }
 

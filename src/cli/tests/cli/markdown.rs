@@ -18,7 +18,8 @@ faults:
   - {at: 5s, for: 2s, pause: {service: db}}
 ";
 
-const QUESTIONS: [&str; 15] = [
+const QUESTIONS: [&str; 16] = [
+    "export m.yaml --k6",
     "check m.yaml",
     "run m.yaml",
     "explain m.yaml --no-cures",
