@@ -1,5 +1,6 @@
 //! How names and values are written, by the model language and by other tools. Nothing here knows a system or a file.
 
+pub(crate) mod checksum;
 mod distribution;
 mod flow_map;
 pub(crate) mod guess;

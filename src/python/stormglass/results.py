@@ -296,3 +296,17 @@ class Import(Result):
     notes: list[Json]
     """What was left out or guessed."""
     check: Json
+
+
+class Export(Result):
+    """The values of a model in the files that it was imported from, or a load test."""
+
+    diff: str
+    """For `git apply` in the folder of the import; empty if no file changes."""
+    changes: list[Json]
+    """Each with its `file`, `line` and `name`, and the `old` and the `new` value."""
+    by_hand: list[Json]
+    """Each `value` that is not in the diff, and `why`."""
+    notes: list[str]
+    k6: str | None
+    """The script of the load test."""

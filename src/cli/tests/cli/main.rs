@@ -11,6 +11,8 @@ mod compare;
 mod cures;
 mod doubts;
 mod explain;
+#[cfg(unix)]
+mod export;
 mod fit;
 #[cfg(unix)]
 mod folders;

@@ -1,8 +1,9 @@
 //! A file of configuration as a tree that knows the line of each value, and whether it was read.
 
+mod sites;
 mod tree;
 pub(super) mod unread;
 pub(super) mod variables;
-pub(super) mod yaml;
+pub(crate) mod yaml;
 
 pub(crate) use tree::{Node, ParseError, Value};
