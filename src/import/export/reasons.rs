@@ -101,15 +101,16 @@ pub(super) fn of(
 
 fn no_place(wanted: Option<&Value>, comment: &str) -> String {
     let (kind, rest) = comment.split_once(": ").unwrap_or_default();
+    let place = rest.split(';').next().unwrap_or_default();
     let is_number = wanted.is_some_and(|it| it.quantity().is_some());
     match kind {
         "declared" if wanted.is_none() => {
-            format!("the model no longer has it: remove it at {rest}")
+            format!("the model no longer has it: remove it at {place}")
         }
         "declared" if is_number => {
-            format!("no number at {rest} sets it: change what it follows from there")
+            format!("no number at {place} sets it: change what it follows from there")
         }
-        "declared" => format!("only numbers are written: change it at {rest}"),
+        "declared" => format!("only numbers are written: change it at {place}"),
         "measured" => {
             "it was measured, and no file sets it: change it in the code, or where the system runs"
                 .into()

@@ -142,7 +142,7 @@ resilience4j.timelimiter:
     let models = [nested, dotted].map(|text| imported(&[("application.yml", text)]).0);
     has(&models[0], &["timeout: 2s", "{call: stock.request"]);
     let without_comments = models.map(|model| {
-        let lines = model.lines().map(|line| line.split("  # ").next());
+        let lines = model.lines().map(|line| line.split("# ").next());
         lines.flatten().map(str::to_owned).collect::<Vec<_>>()
     });
     assert_eq!(without_comments[0], without_comments[1]);

@@ -167,6 +167,21 @@ spec:
     );
 }
 
+/// Of two rules for a host, Istio takes the first traffic policy.
+#[test]
+fn no_traffic_policy_is_hidden() {
+    let rule = "apiVersion: networking.istio.io/v1\nkind: DestinationRule\nmetadata: {name: NAME}\nspec:\n  host: stock\n";
+    let [first, second] = ["first", "second"].map(|name| rule.replace("NAME", name));
+    let text =
+        format!("{first}---\n{second}  trafficPolicy: {{outlierDetection: {{interval: 1s}}}}\n");
+    let set = "services.stock.outlier_ejection.consecutive=3";
+    check(
+        "istio.yaml",
+        &text,
+        &[(set, "outlierDetection: {", "consecutive5xxErrors: 3, ")],
+    );
+}
+
 #[test]
 fn envoy() {
     let text = "\

@@ -112,6 +112,12 @@ impl<'a> Destinations<'a> {
         self.of(service).next()
     }
 
+    /// The rule whose traffic policy applies, or would: one in an earlier rule would hide it.
+    pub(super) fn ruling(&self, service: &str) -> Option<&'a Node> {
+        let has_policy = |rule: &&Node| !rule.at("spec.trafficPolicy").entries().is_empty();
+        self.of(service).find(has_policy).or(self.rule(service))
+    }
+
     fn wildcard(&self, service: &str) -> Option<&'a Node> {
         let object = self.cluster.object(service)?;
         let name = object.at("metadata.name").str();

@@ -122,7 +122,7 @@ impl<'a> Istio<'a> {
     ) -> Target {
         let traffic = self.destinations.traffic(service, subset);
         traffic.add_to(service, system);
-        if let Some(rule) = self.destinations.rule(service) {
+        if let Some(rule) = self.destinations.ruling(service) {
             system.allow_keys(service, rule, &destination::TRAFFIC);
         }
         let mut policy = policy.clone();
