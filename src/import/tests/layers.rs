@@ -31,7 +31,10 @@ const LAYERS: [(&[&str], &[&str]); 2] = [
 
 /// The paths and texts of the sources at a path or below it, without tests.
 fn sources(path: &Path) -> Vec<(String, String)> {
-    if path.ends_with("tests") || path.ends_with("tests.rs") {
+    if ["tests", "tests.rs", "data"]
+        .iter()
+        .any(|it| path.ends_with(it))
+    {
         return Vec::new();
     }
     if let Ok(entries) = path.read_dir() {

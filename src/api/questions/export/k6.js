@@ -5,6 +5,7 @@
 //
 // A variable in a path becomes a random number up to `-e IDS=N`, by default 1. Where a path is null, no trace has shown
 // it: write it. A workload may also get a `url` in place of BASE_URL, a `body` and `headers`.
+/* global __ENV */
 import http from "k6/http";
 import { sleep } from "k6";
 
