@@ -236,13 +236,13 @@ impl Exported {
         let mut lines = BTreeMap::<String, Vec<_>>::new();
         for (key, why) in failed {
             let is_order = key.1 == ORDER && values::is_call(&key.0);
-            if !is_order || failed.keys().filter(|other| other.0 == key.0).count() == 1 {
-                if let Some(value) = value(key) {
-                    lines
-                        .entry(value.line())
-                        .or_default()
-                        .push((value.path(), is_order, why));
-                }
+            if (!is_order || failed.keys().filter(|other| other.0 == key.0).count() == 1)
+                && let Some(value) = value(key)
+            {
+                lines
+                    .entry(value.line())
+                    .or_default()
+                    .push((value.path(), is_order, why));
             }
         }
         for (line, mut all) in lines {

@@ -131,14 +131,15 @@ impl Search<'_> {
         }
         sites.dedup();
         let old = number(known, &goal.counted).map(|old| (goal.kind, old));
-        let all = match origin.is_some() || !comment.starts_with("assumed") {
-            true => candidates::ranked(
+        let all = if origin.is_some() || !comment.starts_with("assumed") {
+            candidates::ranked(
                 &state.texts,
                 known.values.get(key).unwrap_or(&goal.value),
                 old,
                 origin,
-            ),
-            false => Vec::new(),
+            )
+        } else {
+            Vec::new()
         };
         let replaced = |is_likely| {
             let own = all.iter().filter(move |one| one.is_likely == is_likely);
@@ -380,9 +381,10 @@ impl Search<'_> {
             |key: &Key| key.0 == goal.key.0 || key.0.starts_with(&format!("{}.", goal.value.base));
         effects.iter().all(is_own).then_some(())?;
         effects.iter().try_fold(state.clone(), |state, key| {
-            match self.is_met(&state.again, key) {
-                true => Some(state),
-                false => self.solve(&state, key, false).ok(),
+            if self.is_met(&state.again, key) {
+                Some(state)
+            } else {
+                self.solve(&state, key, false).ok()
             }
         })
     }

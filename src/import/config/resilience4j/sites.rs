@@ -91,9 +91,12 @@ impl Modules<'_> {
             has_dashes |= key.contains('-') && !value.peek().is_empty()
         });
         for (_, value, text) in SETTINGS.iter().filter(|(own, ..)| *own == module) {
-            let spelled = |c: char| match has_dashes && c.is_ascii_uppercase() {
-                true => format!("-{}", c.to_ascii_lowercase()),
-                false => c.to_string(),
+            let spelled = |c: char| {
+                if has_dashes && c.is_ascii_uppercase() {
+                    format!("-{}", c.to_ascii_lowercase())
+                } else {
+                    c.to_string()
+                }
             };
             let text = String::from_iter(text.chars().map(spelled));
             system.allow_keys(
