@@ -99,7 +99,7 @@ impl Search<'_> {
         positions.into_iter().map(with).collect()
     }
 
-    /// Ends an interval at the first position that the figures exclude. After `most` models it is left open.
+    /// Ends an interval at the first position that the figures exclude. After `most` models, only the ends of the range are tried.
     fn rough_interval(&mut self, number: usize, most: usize) -> Result<(), StudyError> {
         let unknown = &self.unknowns[number];
         for at in unknown.positions() {
@@ -113,9 +113,15 @@ impl Search<'_> {
             .filter(|_| unknown.choices.is_empty())
         {
             let mut good = self.best.clone();
-            for at in DISTANCES.map(|distance| self.best[number] + sign * distance) {
-                if self.tried() > most || !(0.0..=1.0).contains(&at) {
-                    break;
+            let (best, end) = (self.best[number], f64::midpoint(1.0, sign));
+            let near = DISTANCES.map(|distance| best + sign * distance);
+            for at in near
+                .into_iter()
+                .filter(|at| (0.0..1.0).contains(at))
+                .chain([end])
+            {
+                if at == best || at != end && self.tried() > most {
+                    continue;
                 }
                 if !self.is_allowed(&mut good, number, at)? {
                     self.ends[number][side] = Some(unknown.text(at));
