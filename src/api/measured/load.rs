@@ -46,9 +46,14 @@ impl Step {
     }
 
     /// Whether it has enough requests for a figure.
-pub(crate) fn has_figures(&self) -> bool { self.measured.requests.iter().any(|kind| kind.count >= QUANTILES[0].2) }
+    pub(crate) fn has_figures(&self) -> bool {
+        self.measured
+            .requests
+            .iter()
+            .any(|kind| kind.count >= QUANTILES[0].2)
+    }
 
-/// Runs with about so many requests. Their figures belong to this group.
+    /// Runs with about so many requests. Their figures belong to this group.
     pub(crate) fn load(&self, model: &Model, requests: f64, group: &str) -> MeasuredLoad {
         let step = &self.measured;
         let slowest = step.requests.iter().filter_map(typical).fold(0.0, f64::max);
@@ -70,8 +75,8 @@ pub(crate) fn has_figures(&self) -> bool { self.measured.requests.iter().any(|ki
         let mut is_replayed = true;
         for (kind, workloads) in step.requests.iter().zip(&self.workloads) {
             // The part that is run may lack a rare kind.
-let has_starts = kind.starts_s.iter().any(|start| *start < seconds);
-is_replayed &= has_starts;
+            let has_starts = kind.starts_s.iter().any(|start| *start < seconds);
+            is_replayed &= has_starts;
             for (at, share) in workloads {
                 let rate = share * kind.count / step.seconds;
                 sources[*at] = match step.pace {

@@ -279,8 +279,8 @@ class Searches:
         """Searches for values with which the model matches what was measured.
 
         Args:
-            to: What was measured: traces in any format that `import` reads, or a CSV file with
-                figures.
+            to: What was measured: traces or load tests in any format that `import` reads, or a CSV
+                file with figures.
             unknowns: A value to find, and its possible range, such as `services.db.workers=1..64`.
                 Up to 6 values; by default the model's assumptions. Also as `{path: (lowest,
                 highest)}`.
