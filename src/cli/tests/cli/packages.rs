@@ -84,13 +84,13 @@ fn packages_are_whole_and_find_each_other() {
     names.sort();
     assert!(names.len() >= 13, "{names:?}");
 
-    // The starter model and experiment, the models of `validate` and their table.
+    // The starter model and experiment, the script for k6, the models of `validate` and their table.
     let library = names.iter().find(|name| name.starts_with("stormglass-api"));
     let validation = fs::read_dir(root().join("src/api/validation")).unwrap();
     let but_its_readme = validation.count() - 1;
     assert_eq!(
         taken_in(&dir.path().join(library.unwrap())),
-        2 + but_its_readme
+        3 + but_its_readme
     );
     // The style and the script of pages, the two weights of the font.
     assert!(
