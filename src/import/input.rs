@@ -4,6 +4,7 @@
 use crate::config::{Configuration, ParseError};
 use crate::load_tests::{Format, LoadTests};
 use crate::metrics::{self, MetricFiles};
+use crate::notation::checksum;
 use crate::traces::{self, Spans};
 use flate2::bufread::MultiGzDecoder;
 use std::collections::BTreeMap;
@@ -135,6 +136,7 @@ pub(crate) fn read(
             return Ok(Content::Other(format));
         } else if !is_traces(text.as_bytes()) {
             let format = configuration.add(name, &text)?;
+            (configuration.added).push((name.to_owned(), checksum::of_file(&text)));
             for (name, answer) in configuration.answers.drain(..) {
                 metrics.add_answers(&name, &mut answer.as_bytes())?;
             }

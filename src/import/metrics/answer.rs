@@ -80,8 +80,10 @@ impl<'de> Deserialize<'de> for Number {
 /// Whether a file that begins like this has answers in JSON.
 pub(crate) fn is_answer(head: &[u8]) -> bool {
     let head = String::from_utf8_lossy(&head[..head.len().min(4096)]);
-    head.trim_start().starts_with('{')
-        && (head.contains("\"resultType\"") || head.contains("\"errorType\""))
+    let has = |key: &str| head.contains(&format!("\"{key}\""));
+    // Some programs sort the keys.
+    let has_series = has("data") && has("result") && (has("metric") || has("histograms"));
+    head.trim_start().starts_with('{') && (has("resultType") || has("errorType") || has_series)
 }
 
 pub(super) fn parse(content: &mut dyn BufRead) -> serde_json::Result<Vec<Answer>> {
@@ -123,14 +125,7 @@ pub(super) fn add(file: &str, answers: Vec<Answer>, store: &mut Store) {
             if values.histograms.is_empty() {
                 let points = values.values.into_iter().chain(values.value);
                 let points = points.map(|(at, value)| (at.0, value.0)).collect();
-                store.add(
-                    &name,
-                    &answer.query,
-                    Raw {
-                        labels: values.metric,
-                        points,
-                    },
-                );
+                store.add(&name, &answer.query, Raw::new(values.metric, points));
             }
         }
     }
@@ -168,7 +163,7 @@ fn as_classic(
             .iter()
             .map(|(at, native)| (at.0, value(native)))
             .collect();
-        Raw { labels, points }
+        Raw::new(labels, points)
     };
     let buckets = histograms.iter().flat_map(|(_, native)| &native.buckets);
     let mut bounds = Vec::from_iter(buckets.flat_map(|(_, low, high, _)| [low.0, high.0]));

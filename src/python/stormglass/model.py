@@ -12,7 +12,7 @@ from ._progress import Progress
 from ._project import AnyPath, Changes, Duration, File, Policies, Project, Texts
 from ._searches import Searches
 from ._work import optional, request, texts, wait
-from .results import Change, Check, Comparison, Explanation, Import, Run
+from .results import Change, Check, Comparison, Explanation, Export, Import, Run
 
 
 class Model(Searches):
@@ -201,6 +201,28 @@ class Model(Searches):
         )
         asked = request("explain", **run, no_cures=no_cures)
         return Explanation(self._project.at(load).ask(asked, threads, progress))
+
+    def export(
+        self,
+        *,
+        folder: AnyPath | None = None,
+        rendered: AnyPath | None = None,
+        k6: bool = False,
+        load: str | None = None,
+        threads: int | None = None,
+        progress: Progress = None,
+    ) -> Export:
+        """Writes the values of an imported model as a diff of its files. Changes no file.
+
+        Args:
+            folder: The folder of the import, outside of which nothing is read; by default the
+                current one, or the model's.
+            rendered: A file with what the import read from standard input.
+            k6: Writes a load test instead, whose thresholds are the predicted figures.
+        """
+        folder, rendered = (None if it is None else os.fspath(it) for it in (folder, rendered))
+        asked = request("export", folder=folder, rendered=rendered, k6=k6)
+        return Export(self._project.at(load).ask(asked, threads, progress))
 
     def compare(
         self,

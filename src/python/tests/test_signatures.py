@@ -26,6 +26,7 @@ QUESTIONS = {
     "weakest": (Model.weakest, stormglass.Weakest),
     "review": (Model.review, stormglass.Review),
     "fit": (Model.fit, stormglass.Fit),
+    "export": (Model.export, stormglass.Export),
     "import": (Model.imported, stormglass.Import),
 }
 ONLY_OF_THE_COMMAND = {"replay", "scenarios", "synthetic", "validate"}

@@ -51,6 +51,8 @@ interface Results {
 interface Advised {
   patch?: string;
   settings?: Record<string, string | number>;
+  /** The same in the files that the model was imported from. */
+  export?: { diff: string };
   /** What was tried where no number is enough. */
   remedy?: Advised | null;
   weaknesses?: { scenario: { name: string; yaml: string } | null }[];

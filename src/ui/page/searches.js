@@ -71,8 +71,9 @@ function offersOf(name, result) {
     const failure = await editModel(values.map(([id, value]) => ({ id, value: String(value) })), inWords);
     if (failure) notifyOf("This cannot be written into the text.", failure);
   });
-  const { patch, settings } = result.remedy ?? result;
-  if (patch && settings) return [offer("Apply to the model", `as ${name} advises`, Object.entries(settings))];
+  const { patch, settings, export: files } = result.remedy ?? result;
+  const diff = files?.diff ? [button("Download the diff of your files", () => download("files.patch", files.diff))] : [];
+  if (patch && settings) return [offer("Apply to the model", `as ${name} advises`, Object.entries(settings)), ...diff];
   return (result.weaknesses ?? []).flatMap(({ scenario }) => scenario ?? []).slice(0, MAX_WEAKNESSES).map(({ name, yaml }) =>
     // A scenario has a line for each path that it sets, and then one for its faults.
     offer(`Watch ${name}`, name, [...yaml.matchAll(/^ *([\w.]+): (.+)$/gm)].map(([, path, value]) => [path, value])));

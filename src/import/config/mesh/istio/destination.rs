@@ -12,6 +12,46 @@ use crate::notation::{Balancer, FlowMap, MAX_COUNT};
 use crate::system::{Origin, Sourced, System};
 use std::collections::BTreeMap;
 
+/// What an export may add to a rule.
+pub(super) const TRAFFIC: [(&str, &str); 9] = [
+    (
+        "outlier_ejection.panic_threshold",
+        "spec.trafficPolicy.outlierDetection.minHealthPercent: {%}",
+    ),
+    (
+        "bulkhead.max_concurrent",
+        "spec.trafficPolicy.connectionPool.http.http2MaxRequests: {}",
+    ),
+    (
+        "bulkhead.max_concurrent",
+        "spec.trafficPolicy.connectionPool.tcp.maxConnections: {}",
+    ),
+    (
+        "bulkhead.queue",
+        "spec.trafficPolicy.connectionPool.http.http1MaxPendingRequests: {}",
+    ),
+    (
+        "retry.budget.envoy.min_concurrency",
+        "spec.trafficPolicy.connectionPool.http.maxRetries: {}",
+    ),
+    (
+        "outlier_ejection.consecutive",
+        "spec.trafficPolicy.outlierDetection.consecutive5xxErrors: {}",
+    ),
+    (
+        "outlier_ejection.interval",
+        "spec.trafficPolicy.outlierDetection.interval: {time}",
+    ),
+    (
+        "outlier_ejection.base_ejection_time",
+        "spec.trafficPolicy.outlierDetection.baseEjectionTime: {time}",
+    ),
+    (
+        "outlier_ejection.max_ejection",
+        "spec.trafficPolicy.outlierDetection.maxEjectionPercent: {%}",
+    ),
+];
+
 pub(super) struct Destinations<'a> {
     cluster: &'a Cluster<'a>,
     /// The rules for one service, by its name.
@@ -70,6 +110,12 @@ impl<'a> Destinations<'a> {
     /// The first rule that names a service.
     pub(super) fn rule(&self, service: &str) -> Option<&'a Node> {
         self.of(service).next()
+    }
+
+    /// The rule whose traffic policy applies, or would: one in an earlier rule would hide it.
+    pub(super) fn ruling(&self, service: &str) -> Option<&'a Node> {
+        let has_policy = |rule: &&Node| !rule.at("spec.trafficPolicy").entries().is_empty();
+        self.of(service).find(has_policy).or(self.rule(service))
     }
 
     fn wildcard(&self, service: &str) -> Option<&'a Node> {

@@ -1,0 +1,211 @@
+//! What cannot be written is listed, and secrets stay in their files.
+
+use super::{applied, by_hand, common, export, export_of};
+
+const SHOP: &str = "\
+x-env: &env
+  STOCK_TIMEOUT_MS: 300
+services:
+  web:
+    image: web
+    ports: ['80:80']
+    command: gunicorn --workers 2 --threads 4 web:app
+    environment:
+      <<: *env
+      STOCK_URL: http://stock
+  jobs:
+    image: jobs
+    environment: *env
+  stock:
+    image: stock
+    scale: 2
+";
+const FILES: [(&str, &str); 1] = [("compose.yaml", SHOP)];
+
+#[test]
+fn each_value_that_is_not_written_has_its_reason() {
+    for (set, reason) in [
+        (
+            "policies.to-stock.timeout=2s",
+            "`STOCK_TIMEOUT_MS` at compose.yaml:2 is shared with jobs",
+        ),
+        (
+            "policies.to-stock.retry={attempts: 3}",
+            "policies.to-stock.retry.attempts=3: no imported file has it",
+        ),
+        (
+            "services.web.instances=2",
+            "compose.yaml:6 gives it a name or a port of the machine",
+        ),
+        (
+            "services.web.workers=9",
+            "no number for `--workers` at compose.yaml:7 gives it",
+        ),
+        (
+            "services.stock.endpoints.request=[{compute: 1ms}]",
+            "services.stock.endpoints.request=[{compute: 1ms}]: ",
+        ),
+        ("policies.to-stock=[]", "remove it at compose.yaml:2"),
+    ] {
+        let listed = by_hand(&export(&FILES, set));
+        assert!(listed.contains(reason), "{set}: {listed}");
+    }
+}
+
+/// nginx reads this time in whole seconds, and refuses `2500ms`.
+#[test]
+fn a_unit_that_the_program_refuses_is_not_written() {
+    let text =
+        "upstream stock {\n  server a:80 fail_timeout=9s;\n  server b:80 fail_timeout=9s;\n}\n";
+    let set = "services.stock.outlier_ejection.base_ejection_time=2500ms";
+    let listed = by_hand(&export(&[("site.conf", text)], set));
+    assert!(
+        listed.contains("`fail_timeout`") && listed.contains("such as 3s"),
+        "{listed}"
+    );
+}
+
+#[test]
+fn a_file_that_has_changed_or_is_gone_gets_no_diff() {
+    let (model, _) = common::imported(&FILES);
+    let changed = SHOP.replace("--workers 2", "--workers 3");
+    let exported = export_of(
+        &model,
+        &[("compose.yaml", &changed)],
+        "services.stock.instances=3",
+    );
+    let listed = by_hand(&exported);
+    assert!(
+        listed.contains("has changed since the import") && listed.contains("`scale` from 2 to 3"),
+        "{listed}"
+    );
+    assert!(
+        !listed.contains("workers"),
+        "the team's change is not to be undone: {listed}"
+    );
+    let listed = by_hand(&export_of(&model, &[], "services.stock.instances=3"));
+    assert_eq!(
+        listed,
+        "services.stock.instances=3: declared at compose.yaml:16, and `compose.yaml` is not read: it is gone\n"
+    );
+}
+
+#[test]
+fn traces_need_not_be_there() {
+    let traces = include_str!("../data/otlp.json");
+    let (traced, _) = common::imported(&[("traces.json", traces)]);
+    let name = traced
+        .split("\nservices:\n")
+        .nth(1)
+        .unwrap()
+        .split(':')
+        .next()
+        .unwrap()
+        .trim();
+    let compose = format!(
+        "services:\n  other:\n    scale: 2\n    environment: {{OTEL_SERVICE_NAME: {name}}}\n"
+    );
+    let files = [("compose.yaml", &*compose)];
+    let (model, _) = common::imported(&[files[0], ("traces.json", traces)]);
+    assert_eq!(export_of(&model, &files, ""), Default::default());
+    let time = model
+        .lines()
+        .find(|line| line.contains("- compute: ") && line.contains("# measured"))
+        .unwrap();
+    let edited = model.replacen(time, "        - compute: 77ms  # measured: 1 request", 1);
+    let exported = export_of(&edited, &files, &format!("services.{name}.instances=3"));
+    assert_eq!(
+        applied(files[0], &exported.diff),
+        compose.replace("scale: 2", "scale: 3")
+    );
+    assert_eq!(exported.by_hand.len(), 1, "{exported:?}");
+    assert!(
+        exported.by_hand[0].about.contains(".endpoints."),
+        "{exported:?}"
+    );
+}
+
+#[test]
+fn no_secret_is_in_a_diff() {
+    for secret in [
+        "      DB_PASSWORD: hunter2",
+        "      apiKey: hunter2",
+        "      SECRET_KEY_BASE: hunter2",
+        "      CACHE: redis://:hunter2@cache:6379",
+        "      PAYMENTS: x9Qhunter2B7fK2mZ81Lp4",
+        "      TLS_KEY: |\n        first\n        hunter2",
+        "      OPTIONS: --user app --token hunter2",
+    ] {
+        let text = format!(
+            "services:\n  web:\n    environment:\n{secret}\n    scale: 2\n    labels:\n{secret}\n"
+        );
+        let exported = export(&[("compose.yaml", &text)], "services.web.instances=3");
+        assert!(
+            !format!("{exported:?}").contains("hunter2"),
+            "{}",
+            exported.diff
+        );
+        assert_eq!(
+            applied(("compose.yaml", &text), &exported.diff),
+            text.replace("scale: 2", "scale: 3")
+        );
+    }
+    let text = "services:\n  web:\n    environment:\n      DB: Host=db;Password=hunter2;Maximum Pool Size=20\n";
+    let listed = by_hand(&export(
+        &[("compose.yaml", text)],
+        "services.web.pools.db.size=30",
+    ));
+    assert_eq!(
+        listed,
+        "services.web.pools.db.size=30: compose.yaml:4 holds a secret, which no diff shows: write 30 there\n"
+    );
+}
+
+const RENDERED: &str = "\
+---
+# Source: shop/templates/web.yaml
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web, namespace: shop}
+spec:
+  template:
+    spec:
+      containers:
+      - env:
+        - name: API_TOKEN
+          value: hunter2
+        - name: WEB_CONCURRENCY
+          value: '2'
+        command: [gunicorn, app]
+";
+
+#[test]
+fn the_value_of_a_secret_name_is_no_context() {
+    let text = RENDERED.replace("# Source", "# From");
+    let exported = export(&[("web.yaml", &text)], "services.web.workers=4");
+    assert!(!exported.diff.contains("hunter2"), "{}", exported.diff);
+    assert_eq!(
+        applied(("web.yaml", &text), &exported.diff),
+        text.replace("'2'", "'4'")
+    );
+}
+
+#[test]
+fn rendered_manifests_get_a_patch_for_kustomize() {
+    let exported = export(
+        &[("web.yaml", RENDERED)],
+        "services.web.instances=3;services.web.workers=4",
+    );
+    let listed = by_hand(&exported);
+    assert!(
+        listed.contains("(Deployment web, /spec/replicas)"),
+        "{listed}"
+    );
+    let target =
+        "- target: {kind: \"Deployment\", name: \"web\", namespace: \"shop\"}\n  patch: |-\n";
+    let expected = format!(
+        "patches:\n{target}    - {{op: add, path: \"/spec/replicas\", value: 3}}\n\
+         {target}    - {{op: replace, path: \"/spec/template/spec/containers/0/env/1/value\", value: \"4\"}}\n"
+    );
+    assert_eq!(exported.kustomize, Some(expected));
+}
