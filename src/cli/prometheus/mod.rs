@@ -11,7 +11,7 @@ use serde_json::Value;
 use std::collections::BTreeSet;
 use std::io::{self, IsTerminal, Write};
 use std::path::{Path, PathBuf};
-use std::time::{SystemTime, UNIX_EPOCH};
+use std::time::UNIX_EPOCH;
 
 /// The points of a series whose course matters, and of any other. Prometheus allows 11,000.
 const POINTS: u64 = 720;
@@ -124,14 +124,8 @@ impl PrometheusArgs {
                 keep.display()
             )));
         }
-        #[allow(
-            clippy::disallowed_methods,
-            reason = "the user asks for the last hours"
-        )]
-        let now = SystemTime::now()
-            .duration_since(UNIX_EPOCH)
-            .unwrap_or_default()
-            .as_secs();
+
+        let now = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs();
         let end = self.until.map_or(now, |until| until.from(now));
         let start = self.since.unwrap_or(Time::Before(HOUR)).from(end);
         if start >= end {

@@ -16,7 +16,7 @@ pub(super) struct Naming<'a> {
 }
 
 /// The namespace of the service that a series of this family is about.
-pub(super) fn namespace<'a>(series: &'a Series, side: Side) -> Option<&'a str> {
+pub(super) fn namespace(series: &Series, side: Side) -> Option<&str> {
     let of_caller = series
         .label("source_workload_namespace")
         .filter(|_| side == Side::Client);

@@ -31,16 +31,18 @@ pub(super) static KNOWN: LazyLock<BTreeMap<String, Form>> = LazyLock::new(|| {
     of_families.chain(of_facts).collect()
 });
 
+/// Seconds and values.
+type Points = Vec<(f64, f64)>;
+
 /// A series as a file has it.
 pub(super) struct Raw {
     pub(super) labels: Labels,
-    /// Seconds and values.
-    pub(super) points: Vec<(f64, f64)>,
+    pub(super) points: Points,
     pub(super) is_of_page: bool,
 }
 
 impl Raw {
-    pub(super) fn new(labels: Labels, points: Vec<(f64, f64)>) -> Self {
+    pub(super) fn new(labels: Labels, points: Points) -> Self {
         Self {
             labels,
             points,
@@ -53,7 +55,7 @@ impl Raw {
 #[derive(Default)]
 pub(super) struct Store {
     /// By metric and labels: the first file, and the points.
-    parts: BTreeMap<(String, Labels, Form), (Rc<str>, Vec<(f64, f64)>)>,
+    parts: BTreeMap<(String, Labels, Form), (Rc<str>, Points)>,
     /// By file: the number of series that are left out, and their names.
     left_out: BTreeMap<Rc<str>, (usize, BTreeSet<String>)>,
     notes: BTreeSet<Note>,

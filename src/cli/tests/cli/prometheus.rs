@@ -7,7 +7,7 @@ use std::net::TcpListener;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::sync::{Arc, Mutex};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 const TOKEN: &str = "s3cret-t0ken";
 const RANGE: &str = "--since 1700000000 --until 2023-11-14T23:13:20Z";
@@ -17,6 +17,7 @@ type Heads = Arc<Mutex<Vec<String>>>;
 
 /// Serves on a port of its own. `answer` gets the head of a request and its number, and gives the status, further
 /// headers after it, and the body.
+#[allow(clippy::disallowed_methods, reason = "a server needs a thread")]
 fn serve(answer: impl Fn(&str, usize) -> (String, String) + Send + 'static) -> (String, Heads) {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let (address, heads) = (listener.local_addr().unwrap(), Heads::default());
@@ -253,7 +254,7 @@ fn hour() -> String {
 }
 
 #[test]
-#[allow(clippy::disallowed_methods, reason = "it waits for a server")]
+
 fn a_real_prometheus_with_a_password_and_a_private_ca_is_asked() {
     // The hash is bcrypt's of `pa55word`.
     let web = "tls_server_config: {cert_file: cert.pem, key_file: key.pem}\nbasic_auth_users: {me: '$2b$04$qlY4d8lP5vf3bh3LQFJvsu5evqcxgaDr/m/XmH.q1YFbt4TCfm0yi'}";
@@ -300,13 +301,13 @@ fn a_real_prometheus_with_a_password_and_a_private_ca_is_asked() {
         ("USER", "me"),
         ("PASSWORD", "pa55word"),
     ];
-    let begun = Instant::now();
+    let mut attempts = 0..300;
     let model = loop {
         let output = import(&all).output().unwrap();
         if output.status.success() {
             break String::from_utf8(output.stdout).unwrap();
         }
-        assert!(begun.elapsed() < Duration::from_secs(90), "{output:?}");
+        assert!(attempts.next().is_some(), "{output:?}");
         std::thread::sleep(Duration::from_millis(300));
     };
     for part in [

@@ -8,7 +8,7 @@ fn system(files: &[(&str, &str)]) -> System {
     }
     let mut system = System::default();
     configuration.resolve(&|_| Err(None), &mut system).unwrap();
-    configuration.finish(&mut system);
+    drop(configuration.finish(&mut system));
     system
 }
 
