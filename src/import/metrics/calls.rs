@@ -5,6 +5,7 @@ use super::operations::{Operation, Operations};
 use super::regression::{self, divide};
 use super::series::Period;
 use super::traffic::{self, Traffic};
+use crate::notation::percent;
 use crate::system::{Service, System};
 use std::collections::BTreeMap;
 
@@ -111,6 +112,13 @@ impl Calls {
                     .copied(),
             );
             if rest <= SKEW * total {
+                if rest > SKEW / 5.0 * total {
+                    let text = format!(
+                        "{} of its requests have no known caller: they are taken for an error of scraping, and left out",
+                        percent(rest / total)
+                    );
+                    system.note(service, text);
+                }
                 rest = 0.0;
             } else if !from.is_empty() {
                 let text = "no metric counts who calls it: the callers that the files name are assumed to make its requests";

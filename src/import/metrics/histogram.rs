@@ -1,5 +1,7 @@
 //! Durations from their mean and their buckets. The mean is exact. Buckets are often coarse, so they give only the shape.
 
+use crate::notation::normal_below;
+
 /// The number of durations that stand for all.
 const SAMPLES: usize = 400;
 /// The spread of the logarithms where buckets do not show it.
@@ -101,15 +103,10 @@ fn variance(values: &[f64]) -> f64 {
         / values.len() as f64
 }
 
-/// The share of a standard normal distribution below `z`.
-pub(super) fn below(z: f64) -> f64 {
-    0.5 * libm::erfc(-z / std::f64::consts::SQRT_2)
-}
-
 /// The most likely spread of the logarithms. Where the buckets leave it open, it is the usual one.
 fn sigma(mean: f64, buckets: &[Bucket]) -> f64 {
     let likelihood = |sigma: f64| {
-        let share = |time: f64| below(libm::log(time / mean) / sigma + sigma / 2.0);
+        let share = |time: f64| normal_below(libm::log(time / mean) / sigma + sigma / 2.0);
         // A few outliers must not decide.
         let of = |it: &Bucket| it.count * libm::log(share(it.high) - share(it.low) + 1e-4);
         let unusual = libm::log(sigma / USUAL_SIGMA);
@@ -153,7 +150,7 @@ mod tests {
     /// The times that buckets with these bounds in milliseconds give of a lognormal distribution.
     fn of(median: f64, sigma: f64, bounds: &[f64]) -> Times {
         let bounds = [&[0.0], bounds, &[f64::INFINITY]].concat();
-        let share = |ms: f64| below(libm::log(ms / median) / sigma);
+        let share = |ms: f64| normal_below(libm::log(ms / median) / sigma);
         let bucket = |pair: &[f64]| Bucket {
             low: pair[0] * 1e6,
             high: pair[1] * 1e6,

@@ -138,8 +138,11 @@ impl Metrics {
         let known = system.services.len();
         let mut traffic = Traffic::new(&self.recording, &mut naming, system);
         if !self.has_outline {
-            // Callees that only metrics name have no place among traced steps.
-            system.services.truncate(known);
+            let callees = Vec::from_iter(system.services.drain(known..).map(|it| it.name));
+            system.note_list(
+                &callees,
+                "only metrics of their callers show them: they are left out",
+            );
         }
         let own = traffic.served.iter().filter(|(_, routes)| {
             routes.values().all(|it| {
@@ -160,6 +163,16 @@ impl Metrics {
         platform::add(&self.recording, &servers.collect(), &naming, system);
         let cpu = cpu::add(&self.recording, &naming, system);
         if !self.has_outline {
+            let has_traces = !system.workloads.is_empty();
+            if has_traces
+                && traffic
+                    .served
+                    .values()
+                    .flatten()
+                    .any(|(_, tally)| tally.has_times())
+            {
+                system.note("times", "durations and errors are those of the traces: those in the metrics are not used");
+            }
             return workloads::add_rates(&traffic, system);
         }
         traffic.served.retain(|service, routes| {

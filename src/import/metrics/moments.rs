@@ -1,6 +1,6 @@
 //! The mean and the variance of durations that follow each other, or run side by side.
 
-use super::histogram::below;
+use crate::notation::normal_below;
 
 #[derive(Clone, Copy, Default)]
 pub(super) struct Moments {
@@ -31,7 +31,7 @@ impl Moments {
         let spread = (self.variance + other.variance).sqrt().max(1e-9);
         let z = (self.mean - other.mean) / spread;
         let (chance, density) = (
-            below(z),
+            normal_below(z),
             libm::exp(-0.5 * z * z) / std::f64::consts::TAU.sqrt(),
         );
         let square = |one: Self| one.variance + one.mean * one.mean;

@@ -2,7 +2,7 @@
 
 use super::families::Side;
 use super::histogram::Times;
-use super::series::{Period, in_each};
+use super::series::{ALWAYS, Period, in_each};
 use super::tally::Tally;
 use super::timeline::merged;
 use super::traffic::{Routes, Traffic};
@@ -90,7 +90,11 @@ impl<'a> Operations<'a> {
                 .iter()
                 .map(|((route, _), tally)| (route.clone(), tally.clone())),
         );
-        routes.retain(|(_, tally)| tally.count(&periods) > 0.0);
+        let absent = routes.extract_if(.., |(_, tally)| tally.count(&periods) == 0.0);
+        for (route, _) in absent.filter(|(_, tally)| tally.count(&[ALWAYS]) > 0.0) {
+            let text = "has requests only while the system was slow, so its time is unknown: it is left out";
+            system.note(format!("{service}.{}", names::endpoint(&route)), text);
+        }
         if routes.len() > MAX_ROUTES {
             system.note(
                 service,

@@ -3,7 +3,7 @@
 use super::cpu::of_services;
 use super::families::Fact;
 use super::naming::Naming;
-use super::series::{Series, total};
+use super::series::{ALWAYS, Series, total};
 use super::store::{NAME, Recording};
 use crate::notation::{digits, percent};
 use crate::system::machines::Kind;
@@ -137,7 +137,7 @@ pub(super) fn add(
     add_nodes(recording, naming, system);
     let throttled = of(Fact::ThrottledPeriods);
     for (service, periods) in of(Fact::Periods) {
-        let all = |series: &[&Series]| total(series.iter().copied(), &[(f64::MIN, f64::MAX)]);
+        let all = |series: &[&Series]| total(series.iter().copied(), &[ALWAYS]);
         let share = throttled
             .get(&service)
             .map_or(0.0, |throttled| all(throttled) / all(&periods));

@@ -9,6 +9,8 @@ pub(super) type Labels = BTreeMap<String, String>;
 /// From when to when, in seconds.
 pub(super) type Period = (f64, f64);
 
+pub(super) const ALWAYS: Period = (f64::MIN, f64::MAX);
+
 /// The most seconds that a recording may last.
 pub(super) const LONGEST: f64 = 5.0 * 365.0 * 86_400.0;
 /// For how many seconds a rate holds that was asked for one moment.

@@ -89,7 +89,10 @@ pub(super) fn outline(recording: &Recording, system: &mut System) {
 
 /// The method and the path of the requests in a series, as far as it has them.
 fn route(series: &Series, family: &Family) -> String {
-    let path = series.values(family.route).next();
+    // A query string may hold a secret.
+    let path = series
+        .values(family.route)
+        .find_map(|path| path.split('?').next());
     let method = series.values(OF_METHOD).next().filter(|method| {
         family.side == Side::Server && path.is_none_or(|path| !path.starts_with(method))
     });
@@ -261,12 +264,15 @@ impl<'a> Traffic<'a> {
         let text =
             "has metrics in several namespaces, which are added up: choose one with `--namespace`";
         system.note_list(&Vec::from_iter(namespaces.into_keys()), text);
-        for routes in traffic
-            .served
-            .values_mut()
-            .filter(|routes| routes.values().any(Tally::has_times))
-        {
-            routes.retain(|_, tally| tally.has_times());
+        for (service, routes) in &mut traffic.served {
+            let count = routes.len();
+            if routes.values().any(Tally::has_times) {
+                routes.retain(|_, tally| tally.has_times());
+            }
+            if routes.len() < count {
+                let text = "has counters of routes that no histogram times: they are left out";
+                system.note(service.as_deref().unwrap_or("rates"), text);
+            }
         }
         traffic
             .served

@@ -186,7 +186,7 @@ impl Lognormal {
 
     /// The share of logarithms below this one.
     fn below(&self, log: f64) -> f64 {
-        0.5 * libm::erfc(-(log - self.mu) / (self.sigma * std::f64::consts::SQRT_2))
+        normal_below((log - self.mu) / self.sigma)
     }
 
     fn density(&self, log: f64) -> f64 {
@@ -244,12 +244,17 @@ fn quantile(sorted: &[f64], p: f64) -> f64 {
     sorted[at] + part * (next - sorted[at])
 }
 
+/// The share of a standard normal distribution below `z`.
+pub(crate) fn normal_below(z: f64) -> f64 {
+    0.5 * libm::erfc(-z / std::f64::consts::SQRT_2)
+}
+
 /// By bisection, as it is only needed for a few fixed values.
 fn normal_quantile(p: f64) -> f64 {
     let (mut low, mut high) = (-9.0, 9.0);
     for _ in 0..60 {
         let middle = f64::midpoint(low, high);
-        let below = 0.5 * libm::erfc(-middle / std::f64::consts::SQRT_2);
+        let below = normal_below(middle);
         *(if below < p { &mut low } else { &mut high }) = middle;
     }
     low

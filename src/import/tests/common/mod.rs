@@ -57,3 +57,20 @@ pub(crate) fn run(files: &[(&str, &[u8])]) -> Result<Imported, Unreadable> {
     };
     import(sources, &options)
 }
+
+/// Fails unless each of these parts is in a text.
+#[track_caller]
+#[allow(dead_code, reason = "not every test file looks for parts")]
+pub(crate) fn has(text: &str, parts: &[&str]) {
+    for part in parts {
+        assert!(text.contains(part), "{part} is missing:\n{text}");
+    }
+}
+
+#[track_caller]
+#[allow(dead_code, reason = "not every test file looks for parts")]
+pub(crate) fn lacks(text: &str, parts: &[&str]) {
+    for part in parts {
+        assert!(!text.contains(part), "{part} is there:\n{text}");
+    }
+}

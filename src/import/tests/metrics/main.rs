@@ -9,22 +9,8 @@ mod rates;
 mod recording;
 mod routes;
 
+use common::{has, lacks};
 use model::{Distribution, Model, Step};
-
-/// Fails unless each of these parts is in a text.
-#[track_caller]
-fn has(text: &str, parts: &[&str]) {
-    for part in parts {
-        assert!(text.contains(part), "{part} is missing:\n{text}");
-    }
-}
-
-#[track_caller]
-fn lacks(text: &str, parts: &[&str]) {
-    for part in parts {
-        assert!(!text.contains(part), "{part} is there:\n{text}");
-    }
-}
 
 #[track_caller]
 fn is_near(found: f64, right: f64, text: &str) {

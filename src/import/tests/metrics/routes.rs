@@ -201,7 +201,12 @@ fn beside_traces_metrics_give_the_rate_of_each_route() {
             50.0,
         );
     }
-    let (model, _) = imported(&[("traces.json", &traces), ("m.json", &recording.text())]);
+    recording.histogram(CLIENT, "job=web server_address=mail", &steady(1.0), 5.0);
+    let (model, notes) = imported(&[("traces.json", &traces), ("m.json", &recording.text())]);
+    has(
+        &notes,
+        &["those in the metrics are not used", "mail: only metrics of"],
+    );
     has(&model, &["rate: 90/s}", "rate: 10/s}", "compute: 7ms"]);
 }
 
@@ -218,4 +223,34 @@ fn the_time_for_which_a_limit_stops_a_service_is_not_its_own() {
     );
     let (model, _) = recording.imported();
     is_near(means(&model, "web").wait_ms, 50.0 - 20.0 - 25.0, &model);
+}
+
+#[test]
+fn requests_that_are_left_out_are_named() {
+    let late = Vec::from_iter((0..WINDOWS).map(|at| if at == 30 { 900.0 } else { 0.0 }));
+    let mut recording = Recording::default();
+    recording.histogram(
+        SERVER,
+        "job=web http_route=/a?token=s3cret",
+        &steady(95.0),
+        30.0,
+    );
+    recording.histogram(SERVER, "job=web http_route=/report", &late, 900.0);
+    recording.counter(
+        &format!("{SERVER}_count"),
+        "job=web http_route=/untimed",
+        steady(1.0),
+    );
+    recording.histogram(CLIENT, "job=web server_address=stock", &steady(95.0), 5.0);
+    recording.histogram(SERVER, "job=stock", &steady(100.0), 5.0);
+    let (model, notes) = recording.imported();
+    has(
+        &notes,
+        &[
+            "stock: 5% of its requests have no known caller",
+            "web.report: has requests only",
+            "web: has counters of routes",
+        ],
+    );
+    lacks(&(model + &notes), &["s3cret"]);
 }

@@ -8,23 +8,9 @@ mod kubernetes;
 mod secrets;
 mod unread;
 
+use common::{has, lacks};
 use std::io::{BufRead, Cursor, ErrorKind};
 use stormglass_import::{Importer, Options, Source, Unreadable};
-
-/// Fails unless each of these parts is in a text.
-#[track_caller]
-fn has(text: &str, parts: &[&str]) {
-    for part in parts {
-        assert!(text.contains(part), "{part} is missing:\n{text}");
-    }
-}
-
-#[track_caller]
-fn lacks(text: &str, parts: &[&str]) {
-    for part in parts {
-        assert!(!text.contains(part), "{part} is there:\n{text}");
-    }
-}
 
 /// The lines of one service in a model.
 #[track_caller]
