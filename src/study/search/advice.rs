@@ -82,7 +82,7 @@ pub(crate) fn latest<'s>(sets: impl DoubleEndedIterator<Item = &'s Set>) -> Vec<
 }
 
 /// The patch that gives a file this text.
-pub(crate) fn diff(file: ModelFile<'_>, text: &str) -> String {
+pub fn diff(file: ModelFile<'_>, text: &str) -> String {
     let diff = TextDiff::from_lines(file.text, text);
     diff.unified_diff().header(file.name, file.name).to_string()
 }

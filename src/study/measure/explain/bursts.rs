@@ -38,7 +38,7 @@ pub(super) fn find(record: &RunRecord) -> Vec<Range<usize>> {
             .iter()
             .filter(|(chain, own)| chain.is_some() && is_steady(own, &total, ended));
         let steady = sum(steady.map(|(_, own)| own), ended.len());
-        if steady.iter().sum::<u64>() as f64 > MAX_STEADY * ended.iter().sum::<u64>() as f64 {
+        if fails_throughout(&steady, ended) {
             let from = ended.iter().position(|n| *n > 0).unwrap_or(0);
             let to = ended.iter().rposition(|n| *n > 0).unwrap_or(0);
             in_burst[from..=to].fill(true);
@@ -85,6 +85,17 @@ pub(super) fn find(record: &RunRecord) -> Vec<Range<usize>> {
         bursts.truncate(at + 1);
     }
     bursts
+}
+
+/// Whether steady failures are more than a background. Those of a rare workload look steady whenever they come, so the
+/// first and the last third of its requests must have some.
+fn fails_throughout(steady: &[u64], ended: &[u64]) -> bool {
+    let all: u64 = ended.iter().sum();
+    let is_calm = |(failed, _): &(&u64, &u64)| **failed == 0;
+    let windows = || steady.iter().zip(ended);
+    let before: u64 = windows().take_while(is_calm).map(|(_, n)| n).sum();
+    let after: u64 = windows().rev().take_while(is_calm).map(|(_, n)| n).sum();
+    steady.iter().sum::<u64>() as f64 > MAX_STEADY * all as f64 && 3 * before.max(after) < all
 }
 
 /// Whether most of these failures are requests that could still be answered when the run ended.

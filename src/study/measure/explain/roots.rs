@@ -43,7 +43,7 @@ fn plain(kind: RootKind, label: String) -> Key {
 /// The root that a chain names for the failures in a window.
 pub(super) fn of_chain(record: &RunRecord, links: &[Cause], window: usize) -> Key {
     let view = View::at(record, window);
-    if let Some(link) = deadlock(&view, links) {
+    if let Some(link) = deadlock(&view, links).or_else(|| gridlock(links)) {
         let what = if link.what.is_at_pool() {
             "connections"
         } else {
@@ -113,6 +113,25 @@ fn deadlock<'a>(view: &View<'_>, links: &'a [Cause]) -> Option<&'a Cause> {
         _ => return None,
     };
     (view.of(service, |it| &it.completed) == Some(0.0)).then_some(last)
+}
+
+/// A deadlock in which timeouts free workers, only for the next request to wait in the same cycle: a chain that passes a
+/// queue twice, and ends in no work and no event. Of the queues in the cycle, the first by name stands for all.
+fn gridlock(links: &[Cause]) -> Option<&Cause> {
+    use CauseKind::{InVain, Queued, Waiting};
+    let only_waits = matches!(links.last()?.what, InVain | Queued | Waiting);
+    if !only_waits || deepest_due(links).is_some() {
+        return None;
+    }
+    let queues = Vec::from_iter(links.iter().filter(|link| link.what.is_at_queue()));
+    let cycle = (1..queues.len()).find_map(|end| {
+        let start = (queues[..end].iter()).position(|link| link.at == queues[end].at)?;
+        Some(&queues[start..end])
+    })?;
+    let is_wasted =
+        |queue: &&Cause| (links.iter()).any(|it| it.what == InVain && it.at == queue.at);
+    let first = cycle.iter().copied().min_by_key(|link| &link.at);
+    first.filter(|_| cycle.iter().all(is_wasted))
 }
 
 /// The last link of a chain that is due to an event. A neighbour is load, and no event.
