@@ -72,6 +72,10 @@ questions! {
     Edit(EditRequest),
     Complete(CompleteRequest),
     View(ViewRequest),
+    Cures(CuresRequest),
+    Proof(ProofRequest),
+    Review(ReviewRequest),
+    Export(ExportRequest),
 }
 
 impl AnyResult {

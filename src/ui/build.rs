@@ -27,7 +27,25 @@ fn main() {
         "../../models"
     };
     let package = env::var("CARGO_MANIFEST_DIR").expect("cargo sets it");
-    println!("cargo::rustc-env=MODELS={package}/{models}");
+    println!("cargo::rerun-if-changed={models}");
+    println!("cargo::rerun-if-changed=gallery");
+    let wanted = read(Path::new("gallery/examples.json"));
+    let is_file = |word: &&str| word.ends_with(".yaml") || word.ends_with(".csv");
+    let entries = wanted.split('"').filter(is_file).map(|name| {
+        let folder = if Path::new("gallery").join(name).exists() {
+            "gallery"
+        } else {
+            models
+        };
+        format!(
+            "({name:?}, include_str!({:?})),",
+            format!("{package}/{folder}/{name}")
+        )
+    });
+    write(
+        "files.rs",
+        format!("&[{}]", String::from_iter(entries)).as_bytes(),
+    );
 
     println!("cargo::rerun-if-env-changed=STORMGLASS_ENGINE");
     let named = env::var("STORMGLASS_ENGINE")

@@ -1,7 +1,7 @@
 //! The page as one HTML file. Its content policy lets only its own script run, and lets it load nothing.
 
 use crate::engine::{as_text, engine};
-use crate::gallery::gallery;
+use crate::gallery::{Example, gallery};
 use crate::{Error, Model};
 use api::report::view::{json, shared_script, shared_style};
 use base64::prelude::{BASE64_STANDARD, Engine};
@@ -14,7 +14,11 @@ const WORKER: &str = include_str!("page/worker.js");
 
 /// The page that a server answers.
 pub(crate) fn served(model: Option<Model>) -> String {
-    document(model, "; connect-src 'self'", "")
+    let parts = format!(
+        "<script id=\"can-export\" type=\"application/json\">{}</script>\n",
+        engine().is_ok()
+    );
+    document(model, gallery(), "; connect-src 'self'", &parts)
 }
 
 /// The page with the engine in it: with a model a live report, without one the static site.
@@ -28,20 +32,24 @@ pub fn standalone(model: Option<Model>) -> Result<String, Error> {
         "<script id=\"engine\" type=\"text/plain\" data-bytes=\"{length}\">{engine}</script>\n\
          <script id=\"worker\" type=\"text/plain\">{WORKER}</script>\n"
     );
+    // A live report is about one model, and is sent by mail.
+    let gallery = if model.is_some() {
+        Vec::new()
+    } else {
+        gallery()
+    };
     Ok(document(
         model,
+        gallery,
         " 'wasm-unsafe-eval'; worker-src blob:",
         &parts,
     ))
 }
 
 /// `allowed` continues the policy after the hash of the script; `parts` are further elements with data.
-fn document(model: Option<Model>, allowed: &str, parts: &str) -> String {
+fn document(model: Option<Model>, gallery: Vec<Example>, allowed: &str, parts: &str) -> String {
     let (style, script) = (shared_style() + STYLE, shared_script() + SCRIPT);
     let hash = BASE64_STANDARD.encode(Sha256::digest(&script));
-    // A live report is about one model, and is sent by mail.
-    let is_report = model.is_some() && !parts.is_empty();
-    let gallery = if is_report { Vec::new() } else { gallery() };
     let (model, gallery) = (json(&model), json(&gallery));
     let version = env!("CARGO_PKG_VERSION");
     format!(

@@ -30,9 +30,9 @@ pub enum Error {
     System(String),
     /// A page without a server needs the engine.
     #[error(
-        "this build has no WebAssembly engine, which a live page needs. Use the stormglass of the Python wheel, which \
-         has it; or run `src/wasm/build` in the source code, and set STORMGLASS_ENGINE to the file \
-         target/web/engine.wasm.gz that it makes"
+        "this build has no WebAssembly engine, which a live page needs. Run `src/wasm/build` in the source code, and \
+         use the program target/release/stormglass that it makes, or set STORMGLASS_ENGINE to its file \
+         target/web/engine.wasm.gz. A plain report needs no engine"
     )]
     NoEngine,
 }

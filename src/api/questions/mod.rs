@@ -6,12 +6,14 @@ mod change;
 mod check;
 mod compare;
 mod complete;
+mod cures;
 mod edit;
 mod explain;
 mod export;
 mod fit;
 pub(crate) mod import;
 mod outline;
+mod proof;
 mod review;
 mod run;
 mod scenarios;
@@ -31,12 +33,14 @@ pub use change::ChangeRequest;
 pub use check::{AssumedValue, CheckRequest, CheckResult, PlacedInstance};
 pub use compare::{CompareRequest, OwnSetting};
 pub use complete::{CompleteRequest, Completion, Completions};
+pub use cures::{CuresRequest, CuresResult};
 pub use edit::{Change, EditRequest, EditedModel};
 pub use explain::ExplainRequest;
 pub use export::{ExportRequest, ExportResult};
 pub use fit::{FitRequest, FitResult};
 pub use import::{Calibration, CalibrationErrors, ImportRequest, ImportResult, Note, SelfCheck};
 pub use outline::{ModelOutline, OutlineRequest};
+pub use proof::{Proof, ProofRequest};
 pub use review::ReviewRequest;
 pub use run::{ReplayRequest, RunRequest, RunResult};
 pub use scenarios::ScenariosRequest;
@@ -82,6 +86,8 @@ macro_rules! with_questions {
             Edit(EditRequest),
             Complete(CompleteRequest),
             View(ViewRequest),
+            Cures(CuresRequest),
+            Proof(ProofRequest),
         }
     };
 }

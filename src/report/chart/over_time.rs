@@ -64,7 +64,7 @@ pub(crate) fn bands(series: &Series) -> Vec<Band> {
 }
 
 /// A chart of plots above each other; the first one is the subject and gives the title.
-pub(super) fn column(name: &'static str, record: &RunRecord, plots: Vec<Plot>) -> Option<Picture> {
+pub(crate) fn column(name: &'static str, record: &RunRecord, plots: Vec<Plot>) -> Option<Picture> {
     let subject = plots.first()?;
     Some(Picture {
         name,

@@ -59,8 +59,8 @@ pub(crate) fn picture(record: &Weakest) -> Picture {
             budget.unwrap_or_default()
         ),
         about: format!(
-            "at {} rates of failure · mean and 95 % interval · orange: above a quarter of the budget · (+N): with N \
-             mirror images",
+            "at {} rates of failure · mean and 95 % interval · orange: above a quarter of the budget · (+N): N more \
+             like it",
             if is_assumed { "assumed" } else { "the model's" }
         ),
         source: String::new(),

@@ -1,9 +1,10 @@
 //! A comparison as files: verdicts in words, their figures, tables and a chart.
 
+mod overall;
 mod page;
 pub(crate) mod sentences;
 
-pub(crate) use page::changes;
+pub(crate) use page::{changes, with_sections};
 pub use page::{compare_document, compare_html, compare_markdown, compare_page};
 
 use crate::columns::DataTable;

@@ -1,7 +1,8 @@
 //! The document of a comparison: the changes of each setting, the verdicts, then the figures.
 
+use super::overall::overall;
 use super::sentences::{
-    is_doubtful, is_significant, metric, p_value, repeated_call, several, signed, verdict,
+    is_doubtful, is_load, is_significant, metric, p_value, repeated_call, several, signed, verdict,
 };
 use crate::document::{Cell, Document, Media, Table};
 use crate::style::{Tone, verdict_mark};
@@ -32,6 +33,11 @@ pub fn compare_html(record: &Comparison, about: &About) -> String {
 
 /// Verdicts first, then the figures, then how they were measured.
 pub fn compare_document(record: &Comparison) -> Document {
+    with_sections(record, |_| {})
+}
+
+/// The document of a comparison, with further sections after its verdicts.
+pub(crate) fn with_sections(record: &Comparison, sections: impl FnOnce(&mut Document)) -> Document {
     Document::write(|doc| {
         let Some((first, rest)) = record.settings.split_first() else {
             return doc.title("Comparison");
@@ -48,6 +54,7 @@ pub fn compare_document(record: &Comparison) -> Document {
         doc.violations(record.violations);
         doc.warnings(record.stopped.as_slice());
         doc.warnings(&warnings(record));
+        sections(doc);
         doc.html_section("differences", "Differences");
         doc.pictures(vec![chart::of_comparison(record)]);
         settings(record, doc);
@@ -99,30 +106,6 @@ fn verdicts(record: &Comparison, setting: &SettingRecord, doc: &mut Document) {
     }
 }
 
-/// The differences of a setting in a few words.
-fn overall(record: &Comparison, setting: &SettingRecord, all: &[&Difference]) -> (Tone, String) {
-    let any = |verdict| (all.iter()).any(|d| d.verdict == verdict && !is_doubtful(record, d));
-    let (tone, words) = match (any(Verdict::Better), any(Verdict::Worse)) {
-        (true, false) => (Tone::Good, "better"),
-        (false, true) => (Tone::Bad, "worse"),
-        (true, true) => (Tone::Plain, "better in some ways, worse in others"),
-        _ if all.iter().any(|d| is_significant(d)) => {
-            (Tone::Plain, "different, but not clearly better or worse")
-        }
-        _ => (Tone::Plain, "no significant difference"),
-    };
-    match setting.objectives.as_ref().map(|of| of.verdict) {
-        Some(objectives::Verdict::Missed) if tone == Tone::Good => (
-            Tone::Warning,
-            format!("{words}, but it misses an objective"),
-        ),
-        Some(objectives::Verdict::Missed) => {
-            (Tone::Bad, format!("{words}; it misses an objective"))
-        }
-        _ => (tone, words.to_owned()),
-    }
-}
-
 fn warnings(record: &Comparison) -> Vec<String> {
     let missing = record.missing.iter();
     let missing = missing.map(|text| format!("{text}: not compared"));
@@ -144,8 +127,8 @@ fn by_importance<'r>(record: &'r Comparison, of: &SettingRecord) -> Vec<&'r Diff
         sorted.retain(|d| is_significant(d) || repeated_call(&d.metric).is_none());
     }
     sorted.sort_by_key(|d| match d.verdict {
-        Verdict::Better | Verdict::Worse => 0,
-        Verdict::More | Verdict::Less => 1,
+        Verdict::Better | Verdict::Worse if !is_load(record, d) => 0,
+        Verdict::Better | Verdict::Worse | Verdict::More | Verdict::Less => 1,
         Verdict::Indistinguishable => 2,
         Verdict::Same | Verdict::Unknown => 3,
     });
@@ -156,6 +139,8 @@ fn by_importance<'r>(record: &'r Comparison, of: &SettingRecord) -> Vec<&'r Diff
 fn mark(record: &Comparison, d: &Difference) -> (&'static str, &'static str, Tone) {
     match d.verdict {
         _ if crate::assumptions::depends(record, d) => ("?", "depends", Tone::Warning),
+        Verdict::Better if is_load(record, d) => ("→", "more", Tone::Plain),
+        Verdict::Worse if is_load(record, d) => ("→", "less", Tone::Plain),
         Verdict::Better if is_doubtful(record, d) => ("!", "in part", Tone::Warning),
         Verdict::Better => ("✓", "better", Tone::Good),
         Verdict::Worse => ("✗", "worse", Tone::Bad),

@@ -136,7 +136,7 @@ pub(crate) fn metric(name: &str, several: bool) -> String {
 }
 
 /// `wrong orders`, `lost messages of mail`; `None` if the metric is no harm.
-fn harm(metric: &str) -> Option<String> {
+pub(super) fn harm(metric: &str) -> Option<String> {
     let (of, harm) = metric.rsplit_once('.')?;
     let (kind, name) = of.split_once('.').unwrap_or(("", of));
     Some(match (Harm::named(harm)?, kind) {
@@ -186,6 +186,26 @@ pub(crate) fn is_doubtful(record: &Comparison, d: &Difference) -> bool {
     d.verdict == Verdict::Better && (is_only_degraded(d) || has_fewer_successes(record, d))
 }
 
+/// Whether a throughput differs only as more or fewer requests are sent: availability and latency do not go with it.
+pub(super) fn is_load(record: &Comparison, d: &Difference) -> bool {
+    let Some(workload) = d.metric.strip_suffix("throughput") else {
+        return false;
+    };
+    let verdicts = |figure: &'static str| {
+        let is_own = move |other: &&Difference| {
+            let rest = other.metric.strip_prefix(workload);
+            other.setting == d.setting && rest.is_some_and(|rest| rest.starts_with(figure))
+        };
+        record
+            .differences
+            .iter()
+            .filter(is_own)
+            .map(|it| it.verdict)
+    };
+    let mut both = verdicts("availability").chain(verdicts("latency."));
+    verdicts("availability").next().is_some() && both.all(|verdict| verdict != d.verdict)
+}
+
 /// Whether a latency is that of a setting in which more requests fail.
 fn has_fewer_successes(record: &Comparison, d: &Difference) -> bool {
     let Some((workload, _)) = d.metric.rsplit_once(".latency.") else {
@@ -202,6 +222,8 @@ fn has_fewer_successes(record: &Comparison, d: &Difference) -> bool {
 /// The verdict on one difference of a comparison, and what has to be known about it.
 pub(crate) fn verdict(record: &Comparison, d: &Difference, several: bool) -> String {
     let caveat = match d.verdict {
+        Verdict::Better if is_load(record, d) => ", as more requests are sent",
+        Verdict::Worse if is_load(record, d) => ", as fewer requests are sent",
         Verdict::More if d.better == Better::Less => ", but answers requests that failed before",
         Verdict::Less if d.better == Better::Less => ", but fewer requests succeed",
         Verdict::Better if has_fewer_successes(record, d) => ", but fewer requests succeed",

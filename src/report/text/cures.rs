@@ -15,22 +15,7 @@ const MAX_FIGURES: usize = 3;
 
 pub(super) fn write(cures: &[Cure], search: &CureSearch, doc: &mut Document) {
     doc.heading("What to change");
-    let (tone, text) = match search.outcome {
-        CureOutcome::Found => (Tone::Plain, ""),
-        CureOutcome::NotNeeded if search.has_objectives => {
-            (Tone::Good, "Nothing: the objectives hold")
-        }
-        CureOutcome::NotNeeded => (
-            Tone::Good,
-            "Nothing: at least 99.9 % of the requests are answered",
-        ),
-        CureOutcome::NotEnough => (
-            Tone::Warning,
-            "No change was found that meets the objectives with full answers",
-        ),
-        CureOutcome::NothingHelps => (Tone::Bad, "No change was found that helps"),
-        _ => (Tone::Warning, "The search was stopped"),
-    };
+    let (tone, text) = outcome(search);
     if search.outcome == CureOutcome::NotNeeded {
         let replications = plural(search.replications.into(), "replication");
         return doc.paragraph(tone, 2, &format!("{text}, on average over {replications}."));
@@ -54,6 +39,31 @@ pub(super) fn write(cures: &[Cure], search: &CureSearch, doc: &mut Document) {
             doc.item(Tone::Plain, 2, &format!("· {}", no_help(one)));
         }
     }
+    doc.facts(&tried(search));
+    doc.warnings(&search.warnings);
+}
+
+/// Empty if a cure was found.
+pub(crate) fn outcome(search: &CureSearch) -> (Tone, &'static str) {
+    match search.outcome {
+        CureOutcome::Found => (Tone::Plain, ""),
+        CureOutcome::NotNeeded if search.has_objectives => {
+            (Tone::Good, "Nothing: the objectives hold")
+        }
+        CureOutcome::NotNeeded => (
+            Tone::Good,
+            "Nothing: at least 99.9 % of the requests are answered",
+        ),
+        CureOutcome::NotEnough => (
+            Tone::Warning,
+            "No change was found that meets the objectives with full answers",
+        ),
+        CureOutcome::NothingHelps => (Tone::Bad, "No change was found that helps"),
+        _ => (Tone::Warning, "The search was stopped"),
+    }
+}
+
+pub(crate) fn tried(search: &CureSearch) -> String {
     let untried = match search.untried {
         0 => String::new(),
         more => format!("; {} less likely ones were not", count(more.into())),
@@ -62,8 +72,7 @@ pub(super) fn write(cures: &[Cure], search: &CureSearch, doc: &mut Document) {
         count(search.tried.into()),
         plural(search.runs.into(), "run"),
     );
-    doc.facts(&format!("{tried} changes were tried in {runs}{untried}."));
-    doc.warnings(&search.warnings);
+    format!("{tried} changes were tried in {runs}{untried}.")
 }
 
 fn cure(number: usize, cure: &Cure, doc: &mut Document) {
@@ -78,29 +87,12 @@ fn cure(number: usize, cure: &Cure, doc: &mut Document) {
         2,
         &(capital(&cure.change) + "."),
     );
-    let verdict = match (cure.holds, cure.is_sure, cure.holds_slower) {
-        (false, ..) => "closer, but not enough",
-        (_, false, _) => "the objectives hold on average, but not with 95 % confidence",
-        (.., true) => "meets all objectives, also if work takes 20 % longer",
-        (.., false) => "meets all objectives, but not if work takes 20 % longer",
-    };
-    doc.entry("result", Tone::Plain, verdict);
-    let is_open = |it: &&CuredFigure| it.was != Verdict::Met || it.verdict != Verdict::Met;
-    let mut open = Vec::from_iter(cure.figures.iter().filter(is_open));
-    open.sort_by_key(|it| (it.verdict.strength(), it.was.strength()));
-    for one in open.into_iter().take(MAX_FIGURES) {
-        doc.entry(
-            "",
-            Tone::Plain,
-            &change(&one.objective, [one.before, one.after]),
-        );
+    doc.entry("result", Tone::Plain, verdict(cure));
+    for text in figures(cure) {
+        doc.entry("", Tone::Plain, &text);
     }
     doc.entry("price", Tone::Plain, &price(&cure.price));
-    let not_if = cure
-        .not_if
-        .iter()
-        .map(|it| format!("not enough with `{it}`"));
-    for (at, text) in cure.drawbacks.iter().cloned().chain(not_if).enumerate() {
+    for (at, text) in drawbacks(cure).into_iter().enumerate() {
         doc.entry(if at == 0 { "but" } else { "" }, Tone::Warning, &text);
     }
     if let Some(command) = &cure.advice.command {
@@ -109,6 +101,30 @@ fn cure(number: usize, cure: &Cure, doc: &mut Document) {
     if let Some(changes) = &cure.advice.export {
         export::write(changes, number, doc);
     }
+}
+
+pub(crate) fn verdict(cure: &Cure) -> &'static str {
+    match (cure.holds, cure.is_sure, cure.holds_slower) {
+        (false, ..) => "closer, but not enough",
+        (_, false, _) => "the objectives hold on average, but not with 95 % confidence",
+        (.., true) => "meets all objectives, also if work takes 20 % longer",
+        (.., false) => "meets all objectives, but not if work takes 20 % longer",
+    }
+}
+
+/// The objectives that are not met before or after it, the weakest first.
+pub(crate) fn figures(cure: &Cure) -> Vec<String> {
+    let is_open = |it: &&CuredFigure| it.was != Verdict::Met || it.verdict != Verdict::Met;
+    let mut open = Vec::from_iter(cure.figures.iter().filter(is_open));
+    open.sort_by_key(|it| (it.verdict.strength(), it.was.strength()));
+    let shown = open.into_iter().take(MAX_FIGURES);
+    Vec::from_iter(shown.map(|it| change(&it.objective, [it.before, it.after])))
+}
+
+pub(crate) fn drawbacks(cure: &Cure) -> Vec<String> {
+    let not_if = |set| format!("not enough with `{set}`");
+    let own = cure.drawbacks.iter().cloned();
+    own.chain(cure.not_if.iter().map(not_if)).collect()
 }
 
 /// `shoppers availability 96.6 ± 0.1 % → 99.56 ± 0.02 % (target ≥ 99 %)`.
@@ -132,7 +148,7 @@ fn change(objective: &Objective, values: [Estimate; 2]) -> String {
     format!("{} {before} → {after} (target {bound})", metric(objective))
 }
 
-fn no_help(it: &NoHelp) -> String {
+pub(crate) fn no_help(it: &NoHelp) -> String {
     let [before, after] = [it.before, it.after]
         .map(|value| figure(value.unwrap_or(f64::NAN), it.objective.unit, None));
     if before == after || it.objective.harm() == Some(Harm::Growth) {

@@ -139,6 +139,7 @@ fn of_objectives(record: &RunRecord) -> (String, Tone) {
     let idle = all - met - missed - unclear;
     let some = |n: usize, word: &str| match n {
         _ if all == 1 => format!("the objective is {word}"),
+        2 if all == 2 => format!("both objectives are {word}"),
         _ if n == all => format!("all {all} objectives are {word}"),
         _ => format!("{n} of {all} objectives {word}"),
     };

@@ -70,7 +70,7 @@ fn ranking(record: &Weakest, groups: &[Group<'_>], doc: &mut Document) {
         .column("times\na year", |it| {
             Cell::number(few_digits, it.times_per_year())
         })
-        .about("with its mirror images")
+        .about("with those like it")
         .column("bad min\na year", |it| {
             Cell::number(few_digits, it.minutes())
         })

@@ -393,7 +393,7 @@ pub(crate) fn facts(record: &Weakest) -> String {
         )
     });
     format!(
-        "{} · judged for {}, from {} after a fault begins{} · (+N): with N mirror images · seed {}",
+        "{} · judged for {}, from {} after a fault begins{} · (+N): N more like it, at other instances, nodes or zones · seed {}",
         plural(record.runs.into(), "run"),
         seconds(record.measured_s),
         seconds(record.reaction_s),

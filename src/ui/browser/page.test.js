@@ -4,6 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { pathToFileURL } from "node:url";
+import { addBox, clickArrow, dragArrow, drop, enter, field, hasText, press, sees, share } from "./hands.js";
 import { answered, change, launch, stormglass, TRANSPORTS, withPage } from "./support.js";
 
 const SHOP = `# <img src=x onerror="document.title='taken'"> </script>
@@ -52,37 +53,6 @@ const TRACES = JSON.stringify(Array.from({ length: 200 }, (_, n) => {
 const browser = await launch();
 after(() => browser.close());
 
-const press = (page, name) => page.getByRole("button", { name, exact: true }).first().click();
-const sees = (page, selector, hasText) => page.locator(selector, { hasText }).first().waitFor();
-const field = (page, label) => page.locator("#fields .row", { hasText: label }).first().locator("input, select");
-
-async function enter(page, label, value) {
-  await field(page, label).fill(value);
-  await field(page, label).press("Enter");
-}
-
-/** Clicks the middle of an arrow, whose box may have no height. */
-async function clickArrow(page, name) {
-  const { x, y } = await page.getByRole("button", { name }).locator(".edge").evaluate(path =>
-    DOMPoint.fromPoint(path.getPointAtLength(path.getTotalLength() / 2)).matrixTransform(path.getScreenCTM()).toJSON());
-  await page.mouse.click(x, y);
-}
-
-async function share(page, name) {
-  await press(page, "Share");
-  const [download] = await Promise.all([page.waitForEvent("download"), press(page, name)]);
-  return readFileSync(await download.path(), "utf8");
-}
-
-async function drop(page, files) {
-  const dataTransfer = await page.evaluateHandle(all => {
-    const transfer = new DataTransfer();
-    for (const [name, text] of Object.entries(all)) transfer.items.add(new File([text], name));
-    return transfer;
-  }, files);
-  await page.dispatchEvent("body", "drop", { dataTransfer });
-}
-
 if (!TRANSPORTS.includes("wasm")) {
   const why = "not run: STORMGLASS_ENGINE is not set";
   test("wasm: all scenarios", { skip: process.env.CI !== "true" && why }, () => assert.fail(why));
@@ -97,18 +67,18 @@ for (const transport of TRANSPORTS) {
 
   scenario("a new user cures `metastable`, and sends the result on", {}, async (page, { folder, context }) => {
     await press(page, /metastable/);
-    await sees(page, "#burst", "not recovered");
+    await sees(page, "#cause", "not recovered");
     await sees(page, "#moment", "100 % fail");
     await sees(page, "#diagram .node", /db.*waiting/s);
     await clickArrow(page, "call from users to db");
     await change(page, () => press(page, /lower attempts/i));
-    await sees(page, "#burst", /: recovered/);
+    await sees(page, "#cause", /; recovered/);
     await page.press("#scrubber", "End");
     await sees(page, "#moment", "none fail");
     await sees(page, "#difference.good", /gains .* of availability/);
     assert.match(await page.inputValue("#text"), /attempts: 1/);
     assert.match(await share(page, /a report/), /attempts: 1/);
-    if (!TRANSPORTS.includes("wasm")) return;
+    if (!TRANSPORTS.includes("wasm")) return assert.equal(await page.getAttribute("#share-page", "hidden"), "");
     const sent = join(folder, "sent.html");
     writeFileSync(sent, await share(page, /a live page/));
     await page.close();
@@ -213,17 +183,66 @@ for (const transport of TRANSPORTS) {
   });
 
   scenario("dropped traces and manifests become a model, and other files a message", {}, async page => {
-    await sees(page, "#gallery", "Questions");
+    await sees(page, "#gallery", "Draw your own");
     await drop(page, { "<img src=x>.bin": "neither" });
     await sees(page, "#notice .bad", "Nothing was imported");
-    await drop(page, { "cart.yaml": MANIFEST, "traces.json": TRACES });
+    await drop(page, { "traces.json": TRACES });
+    await answered(page);
+    await drop(page, { "cart.yaml": MANIFEST });
+    await sees(page, "#notice", "Imported 2 files");
     await answered(page);
     await press(page, "service cart");
     assert.equal(await field(page, "instances").inputValue(), "3");
-    assert.equal(await page.isVisible("#save"), false);
+    assert.match(await page.inputValue("#text"), /slo: .*p99: 20ms/);
+    await change(page, () => enter(page, "instances", "5"));
+    assert.match(await share(page, /the diff/), /- {2}replicas: 3\n\+ {2}replicas: 5/);
     await drop(page, { "<img src=x>.yaml": SHOP });
     await sees(page, "#title", "<img src=x>.yaml");
     assert.equal(await page.locator("img").count(), 0);
+  });
+
+  inShop("a cure is applied, undone and redone, survives a reload, and is sent as a proof", async page => {
+    await sees(page, "#diagram .blamed", "back");
+    await change(page, () => press(page, "Apply"));
+    const cured = await page.inputValue("#text");
+    await sees(page, "#judgement strong", /^Better$/);
+    await change(page, () => page.keyboard.press("Control+z"));
+    await change(page, () => page.keyboard.press("Control+Shift+z"));
+    await page.reload();
+    await answered(page);
+    assert.equal(await page.inputValue("#text"), cured);
+    const proof = await share(page, /the proof/);
+    assert.match(proof, /after against before: better.*Before: [^<]*missed.*back slow x50.*After: /s);
+    assert.doesNotMatch(proof, /<img/);
+  });
+
+  scenario("queues, users and pools are drawn, and a removal says what went with it", {}, async page => {
+    await press(page, /^Three tiers/);
+    await answered(page);
+    await addBox(page, "Queue", "mails");
+    await dragArrow(page, "app", "mails");
+    await addBox(page, "Users", "admins");
+    await change(page, () => enter(page, "rate", "5"));
+    await dragArrow(page, "admins", "db");
+    await clickArrow(page, "call from app to db");
+    await page.click("#further summary");
+    await change(page, () => enter(page, "connection pool", "3"));
+    await change(page, () => field(page, "fallback").click());
+    assert.match(await page.inputValue("#text"), /hold: db, steps: .*publish: mails.*admins: \{target: db.query.*rate: 5\/s/s);
+    await press(page, "service consumer");
+    await change(page, () => page.keyboard.press("Delete"));
+    await sees(page, "#notice", "Removed with it: the queue mails, a step of app");
+  });
+
+  scenario("a variant takes the place of the one before, and all can be compared", {}, async page => {
+    await page.locator(".card", { hasText: "cpu_limits" }).scrollIntoViewIfNeeded();
+    await press(page, "4 cores");
+    await sees(page, "#difference.good", "4 cores");
+    await press(page, "shorter period");
+    await sees(page, "#changes", "shorter period");
+    assert.match(await page.inputValue("#text"), /cores: 2/);
+    await press(page, "Variants");
+    await sees(page, "#compare .verdict.good", "4 cores");
   });
 
   inShop("a model that is too large gets a message, and the page goes on", async page => {
@@ -241,18 +260,31 @@ for (const transport of TRANSPORTS) {
 
   if (transport === "server") {
     const text = SHOP.replaceAll("\n", "\r\n");
-    scenario("the file is written only on request, and not over the changes of an editor", { text }, async (page, { file }) => {
+    scenario("the file is written only on request, and the changes of an editor are merged", { text }, async (page, { file }) => {
       await answered(page);
       await change(page, () => page.fill("#text", SHOP + "# more\n"));
       assert.equal(readFileSync(file, "utf8"), text);
       await press(page, "Save");
       await sees(page, "#save", "Saved");
       assert.equal(readFileSync(file, "utf8"), text + "# more\r\n");
-      writeFileSync(file, SHOP + "# theirs\n");
-      await change(page, () => page.fill("#text", SHOP + "# mine\n"));
-      await press(page, "Save");
-      await change(page, () => press(page, "Load the file"));
-      assert.equal(await page.inputValue("#text"), SHOP + "# theirs\n");
+      await press(page, "service back");
+      await change(page, () => enter(page, "instances", "4"));
+      const theirs = SHOP.replace("workers: 1", "workers: 2");
+      writeFileSync(file, theirs);
+      await hasText(page, /instances: 4.*\n.*workers: 2/);
+      await change(page, () => press(page, "Undo"));
+      assert.equal(await page.inputValue("#text"), theirs);
+      await change(page, () => press(page, "Redo"));
+      writeFileSync(file, theirs.replace("instances: 3", "instances: 9"));
+      await sees(page, "#notice", /this page: instances: 4.*the file: +instances: 9/s);
+      await change(page, () => press(page, "Take the file's lines"));
+      await sees(page, "#save", "Saved");
+    });
+
+    scenario("a model that was opened broken is not compared with its mistakes", { text: SHOP.replace("workers: 1", "wrkers: 1") }, async page => {
+      await sees(page, "#trouble", "line 15");
+      await change(page, () => page.fill("#text", SHOP));
+      assert.equal(await page.isVisible("#difference"), false);
     });
   } else {
     inShop("a link carries the model, and a broken one gets a message", async (page, { context }) => {

@@ -1,9 +1,10 @@
 // The panel in which the selected part of the model is changed.
 import { all, make, one } from "../../report/html/assets/dom.js";
-import { button, explained, prose } from "./elements.js";
-import { fieldOf } from "./field.js";
-import { parts, select, selected } from "./parts.js";
-import { editModel, isEditing, outlined, refused } from "./session.js";
+import { connect, removePart } from "./drawing.js";
+import { button, explained, prose, rebuild } from "./elements.js";
+import { changeInWords, fieldsIn } from "./field.js";
+import { parts, select, selected, selectNext } from "./parts.js";
+import { editModel, outlined, refused } from "./session.js";
 
 /** @typedef {import("./parts.js").Part} Part */
 
@@ -13,48 +14,42 @@ const MAX_CHIPS = 5;
 const partList = /** @type {HTMLSelectElement} */ (one("#part"));
 /** @type {Part | undefined} */
 let shownPart;
-/** @type {ReturnType<typeof fieldOf>[]} */
-let shownFields = [];
-/** @type {Map<HTMLElement, string>} What each element was last built from. */
-const builtFrom = new Map();
-
-/**
- * Builds the content of an element only if it is another one, so that the focus and a click under way are not lost.
- * @param {HTMLElement} element
- * @param {unknown} source
- * @param {() => (Node | string)[]} build
- */
-function rebuild(element, source, build) {
-  const text = JSON.stringify(source);
-  if (builtFrom.get(element) === text) return;
-  builtFrom.set(element, text);
-  const hadFocus = element.contains(document.activeElement);
-  element.replaceChildren(...build());
-  if (hadFocus) partList.focus();
-}
+const showMain = fieldsIn(one("#fields"), changeControl), showFurther = fieldsIn(one("#further div"), changeControl);
 
 /**
  * @param {Change} change
  * @param {string} inWords
+ * @param {import("./session.js").Step["kind"]} kind
+ * @param {string} [next] the key of the part that is shown afterwards, unless the user has moved on
  */
-async function applyChange({ id, value }, inWords) {
-  const failure = await editModel([{ id, value }], inWords);
+async function applyChange({ id, value }, inWords, kind, next) {
+  const asked = shownPart?.key, failure = await editModel([{ id, value }], inWords, { kind });
   one("#rejected").replaceChildren(...failure ? [make("p", { className: "note bad" }, explained(failure.diagnostics[0]))] : []);
-  if (failure) showValues();
+  if (failure) showPart(shownPart);
+  else if (next && asked === shownPart?.key) selectNext(next);
+}
+
+/** @type {import("./field.js").OnChange} */
+function changeControl(control, value) {
+  if (!shownPart) return;
+  const { id } = control, { name, kind } = shownPart;
+  if (control.kind === "name") return applyChange({ id, value }, `${name} renamed to ${value}`, "plain", `${kind}s.${value}`);
+  const role = id.startsWith("slo.") ? "plain" : kind === "fault" || kind === "workload" ? "condition" : undefined;
+  applyChange({ id, value }, `${name}: ${changeInWords(control, value)}`, role);
 }
 
 /**
- * @param {number} at the position of the control
- * @param {string} value
+ * Dragging an arrow, for the keyboard.
+ * @param {Part} part
+ * @param {Part[]} others
  */
-function changeControl(at, value) {
-  if (!shownPart) return;
-  const { id, label, kind, value: old } = shownPart.controls[at], empty = kind === "switch" ? "off" : "none";
-  applyChange({ id, value }, `${shownPart.name}: ${label} ${old || empty} → ${value || empty}`);
-}
-
-function showValues() {
-  if (!isEditing()) shownPart?.controls.forEach((control, at) => shownFields[at].show(control));
+function connector(part, others) {
+  const list = make("select", { ariaLabel: "Connect to" }, new Option("Connect to…"), ...others.map(({ name }) => new Option(name)));
+  list.onchange = () => {
+    connect(part, others[list.selectedIndex - 1]);
+    list.selectedIndex = 0;
+  };
+  return list;
 }
 
 /**
@@ -78,25 +73,30 @@ function showPart(part) {
     make("optgroup", { label: kind + "s" }, ...members.map(({ key, name }) => make("option", { value: key }, name)))));
   partList.value = part?.key ?? "";
   one("#kind").textContent = part?.kind ?? "part";
-  const { key = "", name = "", note = "", controls = [], actions = [], near = [] } = part ?? {};
-  one("#part-note").replaceChildren(...prose(note || (part && !controls.length && !near.length ? "Change it in the text below." : "")));
-  rebuild(one("#fields"), [key, controls.map(({ label, kind, options }) => [label, kind, options])], () => {
-    shownFields = controls.map((control, at) => fieldOf(control, value => changeControl(at, value)));
-    return shownFields.map(field => field.row);
-  });
-  rebuild(one("#actions"), [name, actions], () =>
-    actions.map(action => button(action.label, () => applyChange(action, `${name}: ${action.label.toLowerCase()}`))));
+  const { key = "", kind = "", name = "", note = "", controls = [], more = [], actions = [], near = [] } = part ?? {};
+  const faults = groups.get("fault") ?? [];
+  one("#part-note").replaceChildren(...prose(note));
+  showMain(controls);
+  showFurther(more);
+  one("#further").hidden = !more.length;
+  one("#further summary").textContent = `More: ${[...new Set(more.map(({ label }) => label.replace(/:.*| of .*/, "")))].join(", ")}`;
+  const addFault = (/** @type {Action} */ action) => applyChange(action, `${name}: ${action.label.toLowerCase()}`, "condition", `faults.${faults.length}`);
+  rebuild(one("#actions"), [name, actions, faults.length], () => actions.map(action => button(action.label, () => addFault(action))));
+  const ends = { service: ["service", "queue"], workload: ["service"], queue: ["service"] }[kind] ?? [];
+  const others = parts.filter(other => ends.includes(other.kind) && other !== part);
+  rebuild(one("#shaping"), [key, name, names(others)], () => [
+    ...part && others.length ? [connector(part, others)] : [],
+    ...part?.removal ? [button(kind === "call" ? "Remove the arrow" : "Remove", () => removePart(part))] : [],
+  ]);
   const calls = parts.filter(other => near.includes(other.key))
     .map(call => ({ ...call, name: ` ${call.name}`.replace(` ${name} → `, "→ ").replace(`→ ${name}.`, "→ ").trim() }));
-  const faults = groups.get("fault") ?? [];
   rebuild(one("#calls"), names(calls), () => chips("Calls", calls));
   rebuild(one("#faults"), names(faults), () => chips("Faults", faults));
-  showValues();
 }
 
 /** @param {boolean} isOn */
 function setControlsOn(isOn) {
-  all("#side fieldset").forEach(set => set.toggleAttribute("disabled", !isOn));
+  all("#side fieldset, [data-add]").forEach(set => set.toggleAttribute("disabled", !isOn));
 }
 
 export function enableControls() {

@@ -1,6 +1,6 @@
 // What has changed since the setting before, and whether that makes a difference.
 import { all, make, one } from "../../report/html/assets/dom.js";
-import { explained, parsed } from "./elements.js";
+import { explained, parsed, prose } from "./elements.js";
 import { compared, compareWithOpened, viewed } from "./runs.js";
 import { model, opened } from "./session.js";
 
@@ -21,7 +21,8 @@ function showJudgement(className, headline, ...lines) {
 /** @param {import("./runs.js").Setting} setting */
 function showChanges({ before, changes }) {
   one("#difference").hidden = !before;
-  one("#changes").textContent = one("#changes").title = changes.join(" · ");
+  one("#changes").replaceChildren(...prose(changes.join(" · ")));
+  one("#changes").title = one("#changes").textContent;
   one("#against").hidden = model.steps.length < 2;
   showJudgement("verdict", "Not judged yet", make("p", { className: "soft" }, "After one run of each, a difference may be chance."));
 }
@@ -32,13 +33,13 @@ function showComparison(comparison) {
     showJudgement("verdict", "Cannot be compared", ...comparison.error.diagnostics.map(reason => make("p", {}, explained(reason))));
     return;
   }
-  const head = one("header.top", parsed(comparison.report)), verdict = one(".verdict", head), lines = all("li", verdict);
+  const head = one("header.top", parsed(comparison.report)), verdict = one(".verdict", head), lines = all("li", verdict).filter(line => !line.textContent.endsWith(".yaml"));
   // The report's headline begins with the names of the settings, and may end with the objectives, which the verdict has.
   const words = one("strong", verdict).textContent.replace(/^.*?: |(, but|;) it misses.*/g, "");
   const tone = { better: "good", worse: "bad" }[words] ?? "";
   const folded = make("details", { open: Boolean(document.querySelector("#judgement details[open]")) },
     make("summary", {}, `${comparison.replications} pairs of runs on the same random numbers`),
-    make("ul", {}, ...lines.slice(SHOWN_DIFFERENCES)));
+    make("ul", {}, ...lines.slice(SHOWN_DIFFERENCES)), ...all(".note:not(.bad)", head));
   showJudgement(`verdict ${tone}`, words[0].toUpperCase() + words.slice(1), make("ul", {}, ...lines.slice(0, SHOWN_DIFFERENCES)), folded, ...all(".note", head));
 }
 

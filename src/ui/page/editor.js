@@ -121,7 +121,7 @@ export function enableEditor() {
   textArea.addEventListener("input", () => {
     // A text area has only line feeds.
     const text = model.saved.includes("\r\n") ? textArea.value.replaceAll("\n", "\r\n") : textArea.value;
-    setText(text, "text edited", "typing");
+    setText(text, "text edited", { gesture: "typing" });
   });
   textArea.addEventListener("keydown", event => {
     if (event.key !== "Enter" || event.defaultPrevented || event.isComposing) return;

@@ -1,11 +1,20 @@
 // Elements that several parts of the page make.
-import { make, one } from "../../report/html/assets/dom.js";
+import { all, make, one } from "../../report/html/assets/dom.js";
+import { reworded } from "./wording.js";
 
 /**
  * The only way in which markup enters the page. It is for what the engine has drawn, in which all names are escaped.
  * @param {string} html
  */
-export const parsed = html => new DOMParser().parseFromString(html, "text/html").body;
+export function parsed(html) {
+  const { body } = new DOMParser().parseFromString(html, "text/html");
+  all(".facts:has(.copy)", body).forEach(command => command.remove());
+  for (const sentence of all(":is(p, li, span, td, dd, div):not(pre *, :has(> :not(code)))", body)) {
+    const text = [...sentence.childNodes].map(part => part instanceof Text ? part.data : `\`${part.textContent}\``).join("");
+    if (reworded(text) !== text) sentence.replaceChildren(...prose(text));
+  }
+  return body;
+}
 
 /**
  * @param {string} label
@@ -30,7 +39,7 @@ export function drawn(tag, attributes) {
  * @param {string} text
  */
 export function prose(text) {
-  const parts = text.split("`");
+  const parts = reworded(text).split("`");
   return parts.length % 2 ? parts.map((part, at) => at % 2 ? make("code", {}, part) : part) : [text];
 }
 
@@ -43,6 +52,33 @@ export const explained = ({ message, help }) =>
  * @param {string} noun
  */
 export const plural = (count, noun) => `${count} ${noun}${count === 1 ? "" : "s"}`;
+
+/**
+ * @param {string} title
+ * @param {(Node | string)[]} content
+ */
+export const fold = (title, ...content) => make("details", {}, make("summary", {}, title), ...content);
+
+/** @param {string[]} sentences of the engine */
+export const listOf = sentences => make("ul", {}, ...sentences.map(text => make("li", {}, ...prose(text))));
+
+/** @type {WeakMap<HTMLElement, string>} What each element was last built from. */
+const builtFrom = new WeakMap();
+
+/**
+ * Builds the content of an element only if it is another one, so that the focus and a click under way are not lost.
+ * @param {HTMLElement} element
+ * @param {unknown} source
+ * @param {() => (Node | string)[]} build
+ */
+export function rebuild(element, source, build) {
+  const text = JSON.stringify(source);
+  if (builtFrom.get(element) === text) return;
+  builtFrom.set(element, text);
+  const hadFocus = element.contains(document.activeElement);
+  element.replaceChildren(...build());
+  if (hadFocus) one("#part").focus({ preventScroll: true });
+}
 
 /**
  * Says something at the top of the page until it is closed, or replaced.

@@ -1,31 +1,12 @@
-// One control of a service, a call or a fault.
+// The controls of a service, a call, a fault or the objectives.
 import { make } from "../../report/html/assets/dom.js";
 import { button } from "./elements.js";
+import { normalized, stepped } from "./quantity.js";
+import { isEditing } from "./session.js";
 
-/** Up to here, a count is stepped by one; above, it is doubled and halved. */
-const SMALL_COUNT = 8;
+/** @typedef {(control: Control, value: string) => unknown} OnChange */
 
-/**
- * The next larger or smaller value.
- * @param {Control["kind"]} kind
- * @param {string} value
- * @param {boolean} isUp
- */
-function stepped(kind, value, isUp) {
-  if (!value) return kind === "count" ? "100" : "1s";
-  if (kind === "duration") {
-    const nanoseconds = { ns: 1, us: 1e3, ms: 1e6, s: 1e9, m: 60e9, h: 3600e9, d: 86_400e9 };
-    const terms = [...value.matchAll(/([\d.]+)(ns|us|ms|s|m|h|d)/g)];
-    const old = terms.reduce((sum, [, number, unit]) => sum + Number(number) * nanoseconds[/** @type {"s"} */ (unit)], 0);
-    const next = Math.ceil(isUp ? old * 2 || 1e9 : old / 2);
-    const [unit, size] = Object.entries(nanoseconds).findLast(([, size]) => next >= size && next % (size / 10) === 0) ?? ["ns", 1];
-    return terms.length ? `${next / size}${unit}` : value;
-  }
-  const count = Number(value);
-  if (Number.isNaN(count)) return value;
-  if (isUp) return String(count < SMALL_COUNT ? count + 1 : count * 2);
-  return String(count > SMALL_COUNT ? Math.max(SMALL_COUNT, Math.round(count / 2)) : Math.max(1, count - 1));
-}
+let fieldCount = 0;
 
 /**
  * @param {Control} control
@@ -39,25 +20,26 @@ function inputOf({ kind, optional, options }) {
 
 /**
  * @param {Control} control
- * @param {(value: string) => void} onChange
- * @returns {{row: HTMLElement, show: (control: Control) => void}}
+ * @param {OnChange} onChange
  */
-export function fieldOf(control, onChange) {
-  const { kind, label } = control, input = inputOf(control), id = input.id = `field-${label.replace(/\W/g, "-")}`;
+function fieldOf(control, onChange) {
+  const { kind, label } = control, input = inputOf(control), id = input.id = `field-${fieldCount++}`;
   const checkbox = kind === "switch" ? /** @type {HTMLInputElement} */ (input) : undefined;
   let isTyping = false;
+  const typed = () => normalized(kind, input.value, control.value);
   const commit = () => {
     isTyping = false;
-    onChange(checkbox ? (checkbox.checked ? "on" : "") : input.value.trim());
+    onChange(control, checkbox ? (checkbox.checked ? control.options[0] ?? "on" : "") : typed());
   };
   const step = (/** @type {boolean} */ isUp) => {
-    input.value = stepped(kind, input.value.trim(), isUp);
+    input.value = stepped(kind, typed(), isUp);
     commit();
   };
   input.oninput = () => { isTyping = true; };
   input.onchange = commit;
-  const box = make("div", { className: "field" }, input);
-  if (kind === "count" || kind === "duration") {
+  input.onfocus = () => input instanceof HTMLInputElement && input.select();
+  const box = make("div", { className: `field of-${kind}` }, input);
+  if (!["switch", "choice", "name"].includes(kind)) {
     box.prepend(button("−", () => step(false), { ariaLabel: `lower ${label}`, tabIndex: -1 }));
     box.append(button("+", () => step(true), { ariaLabel: `raise ${label}`, tabIndex: -1 }));
     input.onkeydown = event => {
@@ -69,10 +51,44 @@ export function fieldOf(control, onChange) {
   const guess = make("small", { className: "guess" });
   return {
     row: make("div", { className: "row" }, make("div", {}, make("label", { htmlFor: id }, label), guess), box),
-    show({ value, assumed }) {
-      guess.textContent = assumed ? `assumed: ${assumed}` : "";
-      if (checkbox) checkbox.checked = Boolean(value);
-      else if (!isTyping || input !== document.activeElement) input.value = value;
+    /** @param {Control} now */
+    show(now) {
+      const isWaiting = isEditing() && now.id === control.id && now !== control;
+      control = now;
+      guess.textContent = now.assumed ? `assumed: ${now.assumed}` : "";
+      if (isWaiting) return;
+      if (checkbox) checkbox.checked = Boolean(now.value);
+      else if (input.value !== now.value && (!isTyping || input !== document.activeElement)) input.value = now.value;
     },
   };
+}
+
+/**
+ * Returns a function that shows controls in an element. A field that was there before stays, with its focus.
+ * @param {HTMLElement} element
+ * @param {OnChange} onChange
+ */
+export function fieldsIn(element, onChange) {
+  /** @type {Map<string, ReturnType<typeof fieldOf>>} */
+  let fields = new Map();
+  return (/** @type {Control[]} */ controls) => {
+    const old = fields;
+    fields = new Map(controls.map(control => {
+      const key = `${control.kind} ${control.label}`, field = old.get(key) ?? fieldOf(control, onChange);
+      field.show(control);
+      return [key, field];
+    }));
+    old.forEach(({ row }, key) => fields.has(key) || row.remove());
+    [...fields.values()].forEach(({ row }, at) => element.children[at] === row || element.insertBefore(row, element.children[at] ?? null));
+  };
+}
+
+/**
+ * `workers 8 → 16`.
+ * @param {Control} control
+ * @param {string} value
+ */
+export function changeInWords({ label, kind, value: old }, value) {
+  const [from, to] = [old, value].map(each => kind === "switch" ? (each ? "on" : "off") : each || "none");
+  return `${label} ${from} → ${to}`;
 }

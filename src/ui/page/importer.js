@@ -1,9 +1,11 @@
-// Files that are dropped on the page or chosen: a model is opened, traces and manifests are imported.
+// Files that are dropped on the page or chosen: a model is opened, and all others are imported.
 import { make, one } from "../../report/html/assets/dom.js";
-import { button, closeNotice, notify, notifyOf, plural, prose } from "./elements.js";
+import { button, closeNotice, fold, notify, notifyOf, plural, prose } from "./elements.js";
 import { unlessCancelled } from "./events.js";
 import { openOwn } from "./gallery.js";
-import { askAbout, modelOf } from "./session.js";
+import { proposedObjectives } from "./objectives.js";
+import { askAbout, model, modelOf } from "./session.js";
+import { sourceNames } from "./share.js";
 import { ask, encodeFile } from "./transport.js";
 
 /** The files are held in memory several times on their way to the engine. */
@@ -11,6 +13,9 @@ const MAX_DROPPED_MB = 40;
 const MAX_DROPPED_FILES = 5000;
 
 /** @typedef {{path: string, file: File}} Dropped */
+
+/** @type {WeakMap<object, Dropped[]>} What each model was imported from. Further files are added to these. */
+const importedFrom = new WeakMap();
 
 /**
  * Collects the files in a dropped folder and below it, hidden ones aside.
@@ -46,22 +51,60 @@ async function modelAmong(dropped) {
 }
 
 /** @param {Dropped[]} dropped */
-async function importFiles(dropped) {
+const encoded = async dropped => Object.fromEntries(await Promise.all(dropped.map(async ({ path, file }) => [path, await encodeFile(file)])));
+
+/**
+ * Objectives from the worst figures that were recorded; none if the files have no latencies.
+ * @param {Results["import"]} imported
+ */
+function objectivesOf({ check }) {
+  const recorded = (/** @type {string} */ name) => check.agreement?.figures.filter(it => it.metric.includes(name)).map(it => it.expected) ?? [];
+  return recorded(".latency.").length ? proposedObjectives(Math.min(1, ...recorded(".availability")), Math.max(...recorded(".latency."))) : [];
+}
+
+/**
+ * @param {Dropped[]} added
+ * @param {Dropped[]} earlier
+ * @param {string[]} namespaces
+ */
+async function importFiles(added, earlier = [], namespaces = []) {
+  const dropped = [...earlier.filter(old => added.every(({ path }) => path !== old.path)), ...added];
+  const alone = dropped.length > added.length ? [button("Import the new files alone", () => unlessCancelled(importFiles(added)))] : [];
   const stop = new AbortController(), name = "imported.yaml", what = plural(dropped.length, "file");
   notify("warn", `Importing ${what}… `, button("Cancel", () => {
     stop.abort();
     closeNotice();
   }));
-  const files = Object.fromEntries(await Promise.all(dropped.map(async ({ path, file }) => [path, await encodeFile(file)])));
-  const { answer, page, error } = await ask({ request: { import: { name } }, files, render: ["page"] }, { signal: stop.signal });
+  const files = await encoded(dropped);
+  const { answer, page, error } = await ask({ request: { import: { name, namespaces } }, files, render: ["page"] }, { signal: stop.signal });
   const imported = answer?.result.import;
-  if (!imported) return error && notifyOf("Nothing was imported.", error);
-  openOwn({ ...modelOf({ name, text: imported.model }), saved: "" });
-  const notes = imported.notes.map(({ about, text }) => make("li", {}, make("b", {}, about), ": ", ...prose(text)));
-  const folded = (/** @type {string} */ title, /** @type {Node} */ content) => make("details", {}, make("summary", {}, title), content);
-  notify("good", `Imported ${what}. Values that the files do not give are marked as assumed.`,
-    ...notes.length ? [folded(`${plural(notes.length, "note")} on what was left out or guessed`, make("ul", {}, ...notes))] : [],
-    ...page?.trim() ? [folded("How well the model agrees with the files", make("pre", {}, page))] : []);
+  if (!imported) return error && notifyOf("Nothing was imported.", error, ...alone);
+  const changes = objectivesOf(imported), edited = await askAbout("edit", { changes }, { name, text: imported.model, files: {} });
+  const text = edited.error ? imported.model : edited.result.text;
+  const sources = Object.fromEntries(Object.entries(files).filter(([path]) => sourceNames(text).includes(path)));
+  openOwn({ ...modelOf({ name, text }), saved: "", sources });
+  importedFrom.set(model, dropped);
+  const notes = imported.notes.map(note => make("li", {}, make("b", {}, note.about), ": ", ...prose(note.text)));
+  const wanted = make("input", { type: "text", value: namespaces.join(" ") });
+  wanted.onchange = () => unlessCancelled(importFiles(dropped, [], wanted.value.match(/[^\s,]+/g) ?? []));
+  const choice = namespaces.length || imported.notes.some(note => note.text.includes("--namespace")) ? [make("label", {}, "Namespaces ", wanted)] : [];
+  notify("good", `Imported ${what}${alone.length ? ", with those from before, as a new model" : ""}. Values that they do not give are marked as assumed. `,
+    text === imported.model ? "" : "The objectives are a proposal: about twice the failures and the latency that were recorded. ", ...alone,
+    ...notes.length ? [fold(`${plural(notes.length, "note")} on what was left out or guessed`, make("ul", {}, ...notes), ...choice)] : [],
+    ...page?.trim() ? [fold("How well the model agrees with the files", make("pre", {}, ...prose(page)))] : []);
+}
+
+/**
+ * Gives a model that was opened the files that it was once imported from.
+ * @param {Dropped[]} dropped
+ * @returns {Promise<boolean>} whether they are such files
+ */
+async function attachSources(dropped) {
+  const named = dropped.flatMap(({ path, file }) => sourceNames(model.text).filter(name => `/${name}`.endsWith(`/${path}`)).map(name => ({ path: name, file })));
+  if (named.length !== dropped.length) return false;
+  model.sources = { ...model.sources, ...await encoded(named) };
+  notify("good", "The model was imported from this. Share now gives its diff. ", button("Import it anew", () => unlessCancelled(importFiles(dropped))));
+  return true;
 }
 
 /** @param {() => Promise<Dropped[]>} list */
@@ -75,8 +118,9 @@ async function receive(list) {
     }
     const found = await modelAmong(dropped);
     closeNotice();
+    const isShown = !one("#workspace").hidden, earlier = isShown ? importedFrom.get(model) : undefined;
     if (found) openOwn(found);
-    else await unlessCancelled(importFiles(dropped));
+    else if (earlier || !isShown || !await attachSources(dropped)) await unlessCancelled(importFiles(dropped, earlier));
   } catch (error) {
     notify("bad", `The files cannot be read: ${error}`);
   }

@@ -1,8 +1,9 @@
-// The slider for the load.
-import { make, one } from "../../report/html/assets/dom.js";
+// The load: a slider, and a field for the rate.
+import { one } from "../../report/html/assets/dom.js";
 import { formatted } from "../../report/html/assets/figures.js";
 import { notifyOf } from "./elements.js";
 import { oneAtATime } from "./events.js";
+import { normalized } from "./quantity.js";
 import { editModel, endGesture, outlined } from "./session.js";
 
 /** The factors that the slider stops at, in fine steps around 1. */
@@ -12,7 +13,7 @@ const LOAD_FACTORS = [
   6, 7, 8, 9, 10,
 ];
 
-const loadSlider = /** @type {HTMLInputElement} */ (one("#load"));
+const loadSlider = /** @type {HTMLInputElement} */ (one("#load")), loadField = /** @type {HTMLInputElement} */ (one("#load-value"));
 /** @type {Outline["load"]} As it was before the slider was moved. */
 let restingLoad = null;
 let isDragged = false, isMoving = false;
@@ -22,27 +23,26 @@ const loadInWords = factor => restingLoad?.rate ? formatted("rate", restingLoad.
 
 /** @param {number} factor */
 function showFactor(factor) {
-  const times = restingLoad?.rate ? [make("small", {}, ` ${formatted("count", factor)}×`)] : [];
-  one("#load-value").replaceChildren(loadInWords(factor), ...times);
-  loadSlider.ariaValueText = loadInWords(factor);
+  one("#load-factor").textContent = restingLoad?.rate ? `${formatted("count", factor)}×` : "";
+  loadField.value = loadSlider.ariaValueText = loadInWords(factor);
 }
 
 /** @param {Outline["load"]} load */
 function showLoad(load) {
   if (isMoving) return;
   restingLoad = load;
-  loadSlider.disabled = !load;
+  loadSlider.disabled = loadField.disabled = !load;
   const factor = load?.factor ?? 1, distances = LOAD_FACTORS.map(stop => Math.abs(stop - factor));
   loadSlider.valueAsNumber = distances.indexOf(Math.min(...distances));
   if (load) showFactor(factor);
-  else one("#load-value").textContent = "fixed";
+  else loadField.value = "fixed";
 }
 
 const writeLoad = oneAtATime(async () => {
   if (!restingLoad || !isMoving) return;
   const factor = LOAD_FACTORS[loadSlider.valueAsNumber];
   const inWords = `load ${loadInWords(restingLoad.factor)} → ${loadInWords(factor)}`;
-  const failure = await editModel([{ id: "run.load", value: `${factor}x` }], inWords, "load");
+  const failure = await editModel([{ id: "run.load", value: `${factor}x` }], inWords, { gesture: "load", kind: "condition" });
   if (failure) notifyOf("The load cannot be changed.", failure);
   if (isDragged || factor !== LOAD_FACTORS[loadSlider.valueAsNumber]) return;
   isMoving = false;
@@ -50,7 +50,18 @@ const writeLoad = oneAtATime(async () => {
   showLoad(failure ? restingLoad : { ...restingLoad, factor });
 });
 
+async function writeTypedLoad() {
+  const old = loadInWords(restingLoad?.factor ?? 1);
+  const value = normalized("rate", loadField.value.replace(/,(?=\d{3})/g, ""), restingLoad?.rate ? "/s" : "x") || "1x";
+  const failure = await editModel([{ id: "run.load", value }], `load ${old} → ${value}`, { kind: "condition" });
+  if (!failure) return;
+  notifyOf("The load cannot be changed.", failure);
+  showLoad(restingLoad);
+}
+
 export function enableLoad() {
+  loadField.onchange = writeTypedLoad;
+  loadField.onfocus = () => loadField.select();
   loadSlider.max = String(LOAD_FACTORS.length - 1);
   outlined.listen(({ outline }) => showLoad(outline.load));
   loadSlider.onpointerdown = () => { isDragged = true; };

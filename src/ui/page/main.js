@@ -1,15 +1,22 @@
-// Starts the parts of the page, and opens the model of the link or of the file, or else the gallery.
+// Starts the parts of the page, and opens the draft, the model of the link or of the file, or else the gallery.
 import { enableTheme } from "../../report/html/assets/theme.js";
 import { enableCompletion } from "./completion.js";
 import { enableControls } from "./controls.js";
+import { enableCures } from "./cures.js";
+import { enableDiagnosis } from "./diagnosis.js";
 import { enableDiagnostics } from "./diagnostics.js";
 import { enableDiagram } from "./diagram.js";
 import { enableDifference } from "./difference.js";
+import { enableDraft, openDraft } from "./draft.js";
+import { enableDrawing } from "./drawing.js";
 import { enableEditor } from "./editor.js";
 import { notifyOf } from "./elements.js";
-import { enableGallery, openOwn, showGallery } from "./gallery.js";
+import { enableFile } from "./file.js";
+import { enableGallery, examples, openOwn, showGallery } from "./gallery.js";
 import { enableImport } from "./importer.js";
 import { enableLoad } from "./load.js";
+import { enableMachines } from "./machines.js";
+import { enableObjectives } from "./objectives.js";
 import { enableParts } from "./parts.js";
 import { enableResults } from "./results.js";
 import { enableRuns } from "./runs.js";
@@ -18,6 +25,7 @@ import { enableSharing, unpacked } from "./share.js";
 import { enableTimeline } from "./timeline.js";
 import { enableToolbar } from "./toolbar.js";
 import { fromLink, start } from "./transport.js";
+import { enableVariants } from "./variants.js";
 
 /** @returns {Promise<boolean>} whether the address has a model */
 async function openLink() {
@@ -28,19 +36,32 @@ async function openLink() {
   return !("error" in linked);
 }
 
-const startModel = start.name === null || start.text === null ? undefined : unpacked({ ...start, name: start.name, text: start.text });
+/** A file that is not there yet starts as the blank model. */
+function openGiven() {
+  if (start.name === null || start.text === null) return showGallery(true);
+  const given = unpacked({ ...start, name: start.name, text: start.text });
+  openOwn({ ...given, text: given.text || examples[0].text, isFile: start.transport === "server" });
+}
 
 enableTheme();
 enableGallery();
-enableToolbar(start.canSave ? startModel : undefined);
+enableToolbar();
+enableFile();
+enableDraft();
 enableRuns();
-// The diagram is drawn before its selection is marked, and the parts are known before results link to them.
+// These two have the new outline before the selection is sent.
 enableDiagram();
+enableMachines();
 enableParts();
+enableDiagnosis();
+enableCures();
 enableResults();
 enableDifference();
 enableTimeline();
 enableControls();
+enableDrawing();
+enableObjectives();
+enableVariants();
 enableLoad();
 enableEditor();
 enableCompletion();
@@ -50,7 +71,4 @@ enableImport();
 enableSharing();
 
 addEventListener("hashchange", openLink);
-if (!await openLink()) {
-  if (startModel) openOwn(startModel);
-  else showGallery(true);
-}
+if (!openDraft() && !await openLink()) openGiven();

@@ -1,20 +1,27 @@
-// The services, calls and faults of the model, and which of them is selected.
-import { button } from "./elements.js";
+// The boxes, arrows, nodes and faults of the model, and which of them is selected.
+import { all } from "../../report/html/assets/dom.js";
+import { parsed } from "./elements.js";
 import { Topic } from "./events.js";
 import { viewed } from "./runs.js";
 import { opened, outlined } from "./session.js";
 
 /**
  * @typedef {object} Part
- * @property {string} key stays the same while the model is edited
+ * @property {string} key stays the same while the model is edited; that of a box or a fault is its path
  * @property {string} kind
  * @property {string} name
- * @property {string} note
+ * @property {string} [note]
  * @property {number | null} line
  * @property {Control[]} controls
- * @property {Outline["nodes"][number]["actions"]} actions
- * @property {string[]} near the keys of its calls, or of those along the same arrow
+ * @property {Control[]} [more]
+ * @property {Action[]} [actions] add faults
+ * @property {Change} [removal]
+ * @property {number[]} [boxes] its own, or those at its ends, as positions in the outline
+ * @property {string[]} [near] the keys of its calls, or of those along the same arrow
  */
+
+/** With more endpoints than this, their times are among the further settings. */
+const MAX_TIMES = 3;
 
 /** @type {Part[]} */
 export let parts = [];
@@ -25,44 +32,62 @@ export const selected = new Topic();
 let selectedKey;
 
 /** @param {{kind: string, name: string}} node */
-export const keyOfNode = ({ kind, name }) => `${kind} ${name}`;
+export const keyOfNode = ({ kind, name }) => `${kind}s.${name}`;
 /** @param {{name: string}} call */
-export const keyOfCall = ({ name }) => `call ${name}`;
+const keyOfCall = ({ name }) => `call ${name}`;
+export const selectedPart = () => parts.find(part => part.key === selectedKey) ?? parts.find(part => part.kind === "service");
 
 /**
  * @param {Outline} outline
  * @returns {Part[]}
  */
-function partsOf({ nodes, links, faults }) {
-  const callsAt = nodes.map(() => /** @type {string[]} */ ([]));
-  for (const { from, to, calls } of links) new Set([from, to]).forEach(end => callsAt[end].push(...calls.map(keyOfCall)));
-  return [
-    ...nodes.map((node, at) => ({ ...node, key: keyOfNode(node), note: "", near: callsAt[at] })),
-    ...links.flatMap(({ calls }) => calls.map(call => ({
-      ...call, key: keyOfCall(call), kind: "call", name: call.name.replace("->", " → "), actions: [],
-      line: call.controls.find(control => control.line)?.line ?? null,
-      near: calls.filter(other => other !== call).map(keyOfCall),
-    }))),
-    ...faults.map(fault => ({
-      ...fault, key: fault.id, kind: "fault", name: fault.label, note: "", near: [],
-      actions: [{ label: "Remove", id: fault.id, value: "" }],
-    })),
-  ];
-}
+const boxesOf = ({ nodes, links }) => nodes.map((node, at) => {
+  const key = keyOfNode(node), { name, line, times } = node, isFew = times.length <= MAX_TIMES;
+  /** @type {Control} */
+  const naming = { id: `rename ${key}`, value: name, label: "name", kind: "name", options: [], optional: false, assumed: null, line };
+  return {
+    ...node, key, boxes: [at], removal: { id: `remove ${key}`, value: "" },
+    note: node.kind === "workload" && !node.controls.length ? "Their rate changes over time; Load scales it." : "",
+    controls: [naming, ...isFew ? times : [], ...node.controls], more: [...node.more, ...isFew ? [] : times],
+    near: links.filter(({ from, to }) => from === at || to === at).flatMap(({ calls }) => calls.map(keyOfCall)),
+  };
+});
+
+/**
+ * @param {Outline} outline
+ * @returns {Part[]}
+ */
+const arrowsOf = ({ nodes, links, diagram }) => all("g.link", parsed(diagram)).flatMap(/** @returns {Part[]} */ ({ dataset }) => {
+  const boxes = [Number(dataset.from), Number(dataset.to)], [from, to] = boxes.map(at => nodes[at]);
+  const [owner, other] = from.kind === "store" ? [to, from] : [from, to], name = `${from.name} → ${to.name}`;
+  const removal = owner.kind === "service" ? { id: `disconnect ${keyOfNode(owner)}`, value: keyOfNode(other) } : undefined;
+  const calls = links.find(link => link.from === boxes[0] && link.to === boxes[1])?.calls ?? [];
+  const note = removal ? "" : `To move it, drag from ${from.name} to another service.`;
+  if (!calls.length) return [{ key: `arrow ${name}`, kind: "arrow", name, note, line: owner.line, controls: [], removal, boxes }];
+  return calls.map(call => ({
+    ...call, key: keyOfCall(call), kind: "call", name: call.name.replace("->", " → "), removal, boxes,
+    line: call.controls.find(control => control.line)?.line ?? null,
+    near: calls.filter(each => each !== call).map(keyOfCall),
+  }));
+});
+
+/** @param {Outline} outline */
+const partsOf = outline => [
+  ...boxesOf(outline),
+  ...arrowsOf(outline),
+  ...outline.faults.map(fault => ({ ...fault, key: fault.id, kind: "fault", name: fault.label, removal: { id: fault.id, value: "" } })),
+  ...outline.machines.map(machine => ({ ...machine, key: `node ${machine.name}`, kind: "node" })),
+];
 
 /** @param {string | undefined} key */
 export function select(key, isByUser = true) {
   selectedKey = key;
-  selected.send({ part: parts.find(part => part.key === key) ?? parts.find(part => part.kind === "service"), isByUser });
+  selected.send({ part: selectedPart(), isByUser });
 }
 
-/**
- * A button that shows the control of a path in the model, if there is one.
- * @param {string} path
- */
-export function controlLink(path) {
-  const part = parts.find(({ controls }) => controls.some(({ id }) => id === path || id.startsWith(path + ".")));
-  return part && button(path, () => select(part.key), { className: "link", title: `Show the controls of ${part.name}` });
+/** @param {string} key of a part that the next outline will have */
+export function selectNext(key) {
+  selectedKey = key;
 }
 
 export function enableParts() {
@@ -74,11 +99,11 @@ export function enableParts() {
     parts = partsOf(outline);
     select(selectedKey, false);
   });
-  // Until the user chooses, the service that is busiest at its peak is shown.
+  // Until the user chooses, the box with the trouble is shown, or else the service that is busiest at its peak.
   viewed.listen(({ view, setting: { outline } }) => {
-    if (selectedKey) return;
+    if (selectedKey || document.activeElement?.closest("#controls")) return;
     const peaks = view.timeline.nodes.map(({ busy }) => Math.max(-1, ...busy.map(Number)));
-    const busiest = outline.nodes[peaks.indexOf(Math.max(...peaks))];
-    if (busiest) select(keyOfNode(busiest), false);
+    const first = outline.nodes[view.diagnosis?.path[0] ?? peaks.indexOf(Math.max(...peaks))];
+    if (first) select(keyOfNode(first), false);
   });
 }

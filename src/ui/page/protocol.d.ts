@@ -35,12 +35,20 @@ interface Reply {
 
 interface Results {
   outline: Outline;
-  edit: { text: string };
+  edit: { text: string; removed: string[] };
+  cures: Cures;
+  proof: object;
+  export: { diff: string; apply: string; changes: FileChange[]; by_hand: { value: string; why: string }[]; notes: string[] };
+  review: Advised;
   complete: { typed: string; items: { text: string; about: string }[] };
   view: View;
   run: object;
-  compare: object;
-  import: { model: string; notes: { about: string; text: string }[] };
+  compare: Advised;
+  import: {
+    model: string;
+    notes: { about: string; text: string }[];
+    check: { agreement: { figures: { metric: string; expected: number }[] } | null };
+  };
   capacity: Advised;
   size: Advised;
   weakest: Advised;
@@ -55,8 +63,30 @@ interface Advised {
   export?: { diff: string };
   /** What was tried where no number is enough. */
   remedy?: Advised | null;
+  cases?: { capacity?: number | null; bottleneck?: { service: string } | null }[];
   weaknesses?: { scenario: { name: string; yaml: string } | null }[];
 }
+
+interface Cures {
+  outcome: string;
+  cures: { change: string; result: string; is_enough: boolean; details: string[]; drawbacks: string[]; text: string | null }[];
+  notes: string[];
+}
+
+interface FileChange {
+  file: string;
+  line: number;
+  name: string;
+  old: string | null;
+  new: string;
+}
+
+interface Variant {
+  name: string;
+  changes: Change[];
+}
+
+type Action = Change & { label: string };
 
 interface Change {
   id: string;
@@ -65,7 +95,7 @@ interface Change {
 
 interface Control extends Change {
   label: string;
-  kind: "count" | "duration" | "switch" | "choice";
+  kind: "count" | "duration" | "switch" | "choice" | "rate" | "share" | "name";
   options: string[];
   optional: boolean;
   assumed: string | null;
@@ -77,14 +107,21 @@ interface Outline {
   warnings: Diagnostic[];
   assumed: { path: string; line: number; value: string; range: string; see: string | null }[];
   diagram: string;
+  drawn: number[];
   nodes: {
     name: string;
     kind: "workload" | "service" | "queue" | "store";
     line: number | null;
     controls: Control[];
-    actions: (Change & { label: string })[];
+    times: Control[];
+    more: Control[];
+    actions: Action[];
   }[];
-  links: { from: number; to: number; calls: { name: string; note: string; controls: Control[] }[] }[];
+  links: { from: number; to: number; calls: { name: string; note: string; controls: Control[]; more: Control[] }[] }[];
+  objectives: Control[];
+  has_objectives: boolean;
+  machines: { name: string; line: number | null; instances: Record<string, number>; controls: Control[]; actions: Action[] }[];
+  scenarios: Variant[];
   load: { factor: number; rate: number | null } | null;
   faults: { id: string; label: string; line: number | null; controls: Control[] }[];
 }
@@ -98,6 +135,7 @@ interface Timeline {
   faults: { label: string; from_s: number; to_s: number }[];
   nodes: { busy: Series; queue: Series; failing: Series; down: Series; rate: Series }[];
   links: { from: number; to: number; rate: Series; attempts: Series; failing: Series; open: Series }[];
+  machines: Record<string, { busy: Series } | undefined>;
 }
 
 interface View {
@@ -106,6 +144,10 @@ interface View {
   verdict: string;
   charts: string;
   why: string;
+  diagnosis: { cause: string; effect: string; path: number[]; at_s: number | null } | null;
+  needs_cure: boolean;
+  availability: number | null;
+  p99_ms: number | null;
   plots: PlotData[];
   snapshot: unknown;
   timeline: Timeline;

@@ -3,14 +3,12 @@ import { enableCharts, readAt, zoom } from "../../report/html/assets/charts.js";
 import { all, make, one } from "../../report/html/assets/dom.js";
 import { enableTables } from "../../report/html/assets/tables.js";
 import { explained, parsed, plural } from "./elements.js";
-import { controlLink } from "./parts.js";
 import { runFailed, runMore, stopRuns, viewed, working } from "./runs.js";
 import { changed, model, opened, refused } from "./session.js";
 import { scrubbed } from "./timeline.js";
 
 /** The weakest come first. The others are folded, so that the charts are on the first screen. */
 const SHOWN_OBJECTIVES = 3;
-const ADVISED_PATHS = "dd > div > code:first-child";
 
 /** @type {import("../../report/html/assets/charts.js").Plot[]} */
 let shownPlots = [];
@@ -29,8 +27,6 @@ function showView({ view, setting }) {
   one("#charts").replaceChildren(...all("figure", parsed(view.charts)));
   one("#why").replaceChildren(...view.why ? parsed(view.why).children : [make("p", { className: "soft" }, "No request failed.")]);
   enableTables(one("#why"));
-  for (const code of all(ADVISED_PATHS, one("#why"))) code.replaceChildren(controlLink(code.textContent) ?? code.textContent);
-  one("#burst").replaceChildren(...largestBurst(one("#why")));
   all("#charts figcaption small").forEach(about => { about.title = about.textContent; });
   shownPlots = enableCharts(one("#charts"), view.plots);
   // More replications, or another setting, leave the reader where they were.
@@ -56,25 +52,6 @@ function foldObjectives(verdict) {
 function foldNotes(figures) {
   const notes = all(".note:not(.bad)", figures);
   if (notes.length > 1) figures.append(make("details", {}, make("summary", { className: "warn" }, `${notes.length} notes on this run`), ...notes));
-}
-
-/**
- * How the largest burst of failures ended, and what its explanation advises to change.
- * @param {HTMLElement} why
- */
-function largestBurst(why) {
-  const bursts = all("h3 + dl", why).flatMap(list => {
-    const [, times, failed] = list.previousElementSibling?.textContent.match(/^(.+?): ([\d,]+)/) ?? [];
-    const end = all("dt", list).find(term => term.textContent === "end")?.nextElementSibling?.textContent;
-    return times && end ? [{ list, times, end, failed: Number(failed.replaceAll(",", "")) }] : [];
-  });
-  const [burst] = bursts.sort((a, b) => b.failed - a.failed);
-  if (!burst) return [];
-  const advice = all(ADVISED_PATHS, burst.list).flatMap(code => controlLink(code.textContent) ?? []);
-  return [
-    make("span", {}, `Failures at ${burst.times}: `, make("b", {}, burst.end)),
-    ...advice.length ? [make("span", { className: "chips" }, make("span", {}, "Try to change"), ...advice.slice(0, 2))] : [],
-  ];
 }
 
 /** @param {Failure} failure */
@@ -105,7 +82,7 @@ function setStale(isStale) {
 }
 
 function clearResults() {
-  all("#verdict, #burst, #figures, #charts, #why, #ran, #trouble").forEach(part => part.replaceChildren());
+  all("#verdict, #figures, #charts, #why, #ran, #trouble").forEach(part => part.replaceChildren());
   delete one("#result").dataset.fingerprint;
   shownPlots = [];
   shownSetting = undefined;

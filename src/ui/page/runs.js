@@ -1,6 +1,6 @@
 // Runs the model after each change: one replication at once, then more of it and of the setting before.
 import { oneAtATime, pause, Topic, unlessCancelled } from "./events.js";
-import { askAbout, changed, model, opened, outlined } from "./session.js";
+import { askAbout, changed, changesOf, model, opened, outlined } from "./session.js";
 
 /**
  * What is run: a text, and the one that it is compared with.
@@ -30,6 +30,7 @@ const snapshots = new Map();
 /** @type {Setting | undefined} */
 let wanted;
 let firstRun = new AbortController(), laterRuns = new AbortController();
+let urgentWork = Promise.resolve();
 let runMs = 0, shownReplications = 0, isTyped = false, isAgainstOpened = false;
 
 /**
@@ -114,6 +115,9 @@ async function refine(setting, isAsked) {
     if (!await showRun(setting, replications, signal)) break;
     // The engine still has these replications.
     await showDifference(setting, replications, signal);
+    if (!isWorthMore()) break;
+    working.send(null);
+    await urgentWork;
   }
   signal.throwIfAborted();
   working.send(null);
@@ -132,12 +136,31 @@ const runWanted = oneAtATime(async () => {
   clearInterval(overdue);
 });
 
+/**
+ * The steps since the text that the model is compared with.
+ * @param {boolean} isWhole whether all settings that were tried under the same conditions count as the last change
+ * @returns {import("./session.js").Step[]}
+ */
+export function comparedSteps(isWhole) {
+  const { steps, outside, text } = model;
+  if (outside?.after === text) return [{ text: outside.before, change: "edited in another program" }];
+  if (isAgainstOpened) return steps;
+  if (!isWhole) return steps.slice(-1).filter(step => step.kind !== "plain");
+  const last = steps.findLastIndex(step => step.kind !== "plain");
+  const first = steps.findIndex((step, at) => step.kind !== "plain" && steps.slice(at).every(later => later.kind !== "condition"));
+  return last < 0 ? [] : steps.slice(first < 0 ? last : first);
+}
+
 /** @param {{text: string, outline: Outline}} current */
 function runSetting({ text, outline }) {
-  const steps = model.steps.slice(isAgainstOpened ? 0 : -1), before = steps[0]?.text;
-  const changes = steps.map(step => step.change);
+  const steps = comparedSteps(false), before = steps[0]?.text, changes = changesOf(steps);
   wanted = { name: model.name, files: model.files, text, outline, before: before === text ? undefined : before, changes };
   runWanted();
+}
+
+/** @param {Promise<void>} work that gets the processor before more than the first replications do */
+export function giveWayTo(work) {
+  urgentWork = work;
 }
 
 /** Stops all runs; what is shown stays. */

@@ -1,18 +1,22 @@
 // The questions that take many runs: each has a tab, which starts it and shows its report.
 import { enableCharts } from "../../report/html/assets/charts.js";
 import { all, make, one } from "../../report/html/assets/dom.js";
+import { formatted } from "../../report/html/assets/figures.js";
 import { enableTables } from "../../report/html/assets/tables.js";
+import { remarkOnSearch } from "./diagnosis.js";
 import { button, download, explained, notifyOf, parsed } from "./elements.js";
 import { unlessCancelled } from "./events.js";
+import { select } from "./parts.js";
 import { askAbout, changed, editModel, model, opened } from "./session.js";
 import { fileStem } from "./share.js";
+import { textWithoutVariant, variants } from "./variants.js";
 
-/** @typedef {"capacity" | "size" | "weakest" | "stability"} SearchName */
+/** @typedef {"capacity" | "size" | "weakest" | "stability" | "review" | "compare"} SearchName */
 
 /** The worst ones get a button. */
 const MAX_WEAKNESSES = 3;
 
-/** @type {Map<SearchName, {text: string, stop: AbortController}>} What each search was asked about. */
+/** @type {Map<string, {text: string, stop: AbortController, result?: Advised}>} What each search was asked about. */
 const askedSearches = new Map();
 
 /** @param {string} name */
@@ -22,6 +26,13 @@ function showTab(name) {
     one(`#${tab.dataset.tab}`).hidden = tab.dataset.tab !== name;
   }
   one("#runs").hidden = name !== "result";
+  // The diagram's figures are those of the run, and not of a search.
+  one("#system").classList.toggle("idle", name !== "result");
+  const asked = askedSearches.get(name), { capacity, bottleneck } = asked?.text === model.text && asked.result?.cases?.[0] || {};
+  if (!capacity || !bottleneck) return remarkOnSearch(undefined);
+  const key = `services.${bottleneck.service}`;
+  select(key, false);
+  remarkOnSearch({ key, cause: `${bottleneck.service} is the bottleneck`, effect: `at about ${formatted("rate", capacity)}.`, tone: "" });
 }
 
 /**
@@ -29,8 +40,13 @@ function showTab(name) {
  * @param {HTMLElement} panel
  */
 function requestOf(panel) {
-  const options = /** @type {HTMLInputElement[]} */ (all(".options [name]", panel));
-  return Object.fromEntries(options.map(({ name, type, checked, value }) => [name, type === "checkbox" ? checked : value || null]));
+  if (panel.id === "compare") {
+    const each = variants.map(({ name, changes }) => `${name.replace(/[:=]/g, " ")}: ${changes.map(({ id, value }) => `${id}=${value}`).join("; ")}`);
+    return { with: each, as_assumed: true };
+  }
+  const options = /** @type {HTMLInputElement[]} */ (all(".options [name]", panel)).filter(({ value }) => value);
+  return Object.fromEntries(options.map(({ name, type, checked, value, dataset }) =>
+    [name, type === "checkbox" ? checked : "number" in dataset ? Number(value) : value.replaceAll(" ", "")]));
 }
 
 /** @param {SearchName} name */
@@ -51,10 +67,13 @@ async function search(name) {
     if (fraction > 0) bar.value = fraction;
     state.textContent = `Searching for ${Math.round((performance.now() - began) / 1000)} s`;
   };
-  const reply = await askAbout(name, requestOf(panel), model, { signal: stop.signal, onProgress, render: ["report"] });
+  const about = { ...model, text: name === "compare" ? textWithoutVariant() : text };
+  const reply = await askAbout(name, requestOf(panel), about, { signal: stop.signal, onProgress, render: ["report"] });
   stop.signal.throwIfAborted();
-  if (reply.error) output.replaceChildren(...reply.error.diagnostics.map(reason => make("p", { className: "note" }, explained(reason))));
-  else showReport(name, reply.result, reply.report ?? "");
+  if (reply.error) return output.replaceChildren(...reply.error.diagnostics.map(reason => make("p", { className: "note" }, explained(reason))));
+  askedSearches.set(name, { text, stop, result: reply.result });
+  showReport(name, reply.result, reply.report ?? "");
+  if (!panel.hidden) showTab(name);
 }
 
 /** @param {SearchName} name */
@@ -68,7 +87,7 @@ const startSearch = name => unlessCancelled(search(name));
 function offersOf(name, result) {
   /** @type {(label: string, inWords: string, values: [string, unknown][]) => HTMLElement} */
   const offer = (label, inWords, values) => button(label, async () => {
-    const failure = await editModel(values.map(([id, value]) => ({ id, value: String(value) })), inWords);
+    const failure = await editModel(values.map(([id, value]) => ({ id, value: String(value) })), inWords, name === "weakest" ? { kind: "condition" } : {});
     if (failure) notifyOf("This cannot be written into the text.", failure);
   });
   const { patch, settings, export: files } = result.remedy ?? result;

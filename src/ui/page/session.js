@@ -9,15 +9,27 @@ import { ask } from "./transport.js";
  * @property {Files} files the data that it names
  * @property {string | null} title
  * @property {string} saved the text that the user has elsewhere
- * @property {{text: string, change: string}[]} steps earlier texts, each with what was done to it
+ * @property {Step[]} steps earlier texts
+ * @property {Step[]} undone later ones, the next one last
+ * @property {boolean} [isFile] whether the server has its file
+ * @property {{before: string, after: string}} [outside] the last change by another program
+ * @property {Message["files"]} [sources] the configuration that it was imported from
+ * @property {string[]} [story]
+ * @property {Variant[]} [variants]
  */
+/**
+ * A text, and what was done to it. A `condition`, such as a fault or the load, is what settings are tried under; what is
+ * `plain`, such as a name or an objective, changes no figure.
+ * @typedef {{text: string, change: string, kind?: "condition" | "plain", gesture?: string}} Step
+ */
+/** @typedef {Pick<Step, "kind" | "gesture">} Manner */
 /** @typedef {import("./transport.js").AskOptions} AskOptions */
 
 /**
  * @param {{name: string, text: string, files?: Files, title?: string | null}} source
  * @returns {Model}
  */
-export const modelOf = ({ name, text, files = {}, title = null }) => ({ name, text, files, title, saved: text, steps: [] });
+export const modelOf = ({ name, text, files = {}, title = null }) => ({ name, text, files, title, saved: text, steps: [], undone: [] });
 
 export let model = modelOf({ name: "model.yaml", text: "" });
 
@@ -29,6 +41,8 @@ export const changed = new Topic();
 export const outlined = new Topic();
 /** @type {Topic<Failure>} The text cannot be run. */
 export const refused = new Topic();
+/** @type {Topic<string[]>} What had to go with a part that was removed. */
+export const pruned = new Topic();
 
 /** @type {string | undefined} Changes of one gesture, such as a drag, are one step. */
 let openGesture;
@@ -41,7 +55,7 @@ let waitingEdits = 0;
  * @template {keyof Results} Name
  * @param {Name} name
  * @param {object} request
- * @param {Pick<Model, "name" | "text" | "files">} about
+ * @param {{name: string, text: string, files: Message["files"]}} about
  * @param {AskOptions & {render?: string[]}} [options]
  * @returns {Promise<{result: Results[Name], report?: string, error?: undefined} | {error: Failure}>}
  */
@@ -73,14 +87,15 @@ export function openModel(next) {
 /**
  * @param {string} text
  * @param {string} change in words
- * @param {string} [gesture]
+ * @param {Manner} [manner]
  */
-export function setText(text, change, gesture) {
+export function setText(text, change, { gesture, kind } = {}) {
   if (text === model.text) return;
   const last = model.steps.at(-1);
   // A text with mistakes is no setting to compare with, or to go back to.
   if (last && (isRefused || (gesture && gesture === openGesture))) last.change = change;
-  else model.steps.push({ text: model.text, change });
+  else if (!isRefused) model.steps.push({ text: model.text, change, kind, gesture });
+  model.undone = [];
   openGesture = gesture;
   model.text = text;
   changed.send(gesture);
@@ -90,12 +105,35 @@ export function endGesture() {
   openGesture = undefined;
 }
 
-export function undo() {
-  const last = model.steps.pop();
-  if (!last) return;
-  model.text = last.text;
+/**
+ * @param {Step[]} from
+ * @param {Step[]} to
+ */
+function travel(from, to) {
+  const step = from.pop();
+  if (!step) return;
+  to.push({ ...step, text: model.text });
+  model.text = step.text;
+  isRefused = false;
   endGesture();
   changed.send(undefined);
+}
+
+export const undo = () => travel(model.steps, model.undone);
+export const redo = () => travel(model.undone, model.steps);
+
+/**
+ * The changes of these steps; `8 → 16` and `16 → 32` of one value become `8 → 32`.
+ * @param {Step[]} steps
+ */
+export function changesOf(steps) {
+  /** @type {Map<string, [string?, string?]>} */
+  const values = new Map();
+  for (const { change } of steps) {
+    const [, what = change, from, to] = change.match(/^(.*) (\S+) → (\S+)$/) ?? [];
+    values.set(what, [values.get(what)?.[0] ?? from, to]);
+  }
+  return [...values].flatMap(([what, [from, to]]) => !from ? what : from === to ? [] : `${what} ${from} → ${to}`);
 }
 
 export const isEditing = () => waitingEdits > 0;
@@ -104,10 +142,10 @@ export const isEditing = () => waitingEdits > 0;
  * Has the engine write changes into the text, after those that were asked for earlier.
  * @param {Change[]} changes
  * @param {string} inWords
- * @param {string} [gesture]
+ * @param {Manner} [manner]
  * @returns {Promise<Failure | undefined>} why the text stays as it is
  */
-export function editModel(changes, inWords, gesture) {
+export function editModel(changes, inWords, manner) {
   const asked = model;
   waitingEdits++;
   const edit = edits.then(async () => {
@@ -118,7 +156,8 @@ export function editModel(changes, inWords, gesture) {
       reply = await askAbout("edit", { changes }, asked);
     } while (text !== asked.text);
     waitingEdits--;
-    if (!reply.error && asked === model) setText(reply.result.text, inWords, gesture);
+    if (!reply.error && asked === model) setText(reply.result.text, inWords, manner);
+    if (!reply.error && reply.result.removed.length) pruned.send(reply.result.removed);
     return reply.error;
   });
   edits = edit.then(() => {});

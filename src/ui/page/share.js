@@ -1,19 +1,26 @@
 // Sends a model on, as a link or a file, and opens what was sent.
-import { one } from "../../report/html/assets/dom.js";
-import { button, download, notify, notifyOf } from "./elements.js";
-import { askAbout, model, modelOf } from "./session.js";
+import { make, one } from "../../report/html/assets/dom.js";
+import { button, download, listOf, notify, notifyOf, prose } from "./elements.js";
+import { comparedSteps } from "./runs.js";
+import { askAbout, changesOf, model, modelOf } from "./session.js";
 import { exportPage, start, toLink } from "./transport.js";
 
-/** The reader sees the difference, too: this file has the changes in one line, and then the text as it was opened. */
+/** The reader sees the difference, too: this file has the changes in one line, and then the text before them. */
 const HISTORY_FILE = "as-opened.txt";
 
 /** The name of the model's file, without folder and ending. */
 export const fileStem = () => model.name.replace(/^.*[/\\]|\.[^.]*$/g, "") || "model";
 
+/**
+ * The files of configuration that a model was imported from, which it lists in a comment.
+ * @param {string} text
+ */
+export const sourceNames = text => [...text.matchAll(/^# {3}file \S+ (.+)$/gm)].map(([, name]) => name);
+
 function packed() {
-  const { name, text, title, files, steps } = model;
+  const { name, text, title, files } = model, steps = comparedSteps(true);
   if (!steps.length) return { name, text, title, files };
-  const changes = steps.map(step => step.change).join(" · ");
+  const changes = changesOf(steps).join(" · ");
   return { name, text, title, files: { ...files, [HISTORY_FILE]: `${changes}\n${steps[0].text}` } };
 }
 
@@ -22,6 +29,27 @@ export function unpacked(source) {
   const { [HISTORY_FILE]: earlier = "", ...files } = source.files ?? {};
   const [change, ...lines] = earlier.split("\n");
   return { ...modelOf({ ...source, files }), steps: lines.length ? [{ text: lines.join("\n"), change }] : [] };
+}
+
+async function shareProof() {
+  const name = `${fileStem()}-proof.html`, steps = comparedSteps(true), bar = make("progress");
+  const request = { before: steps[0].text, changes: changesOf(steps), replications: Math.max(8, Number(one("#result").dataset.replications ?? 0)) };
+  notify("warn", "Running the model before and after the change… ", bar);
+  const reply = await askAbout("proof", request, model, { render: ["report"], onProgress: fraction => { bar.value = fraction; } });
+  if (reply.error) return notifyOf("The proof cannot be made.", reply.error);
+  download(name, reply.report ?? "");
+  notify("good", `Downloaded ${name}. It opens in any browser, also offline.`);
+}
+
+async function shareDiff() {
+  const reply = await askAbout("export", {}, { ...model, files: { ...model.files, ...model.sources } });
+  if (reply.error) return notifyOf("The diff cannot be made.", reply.error);
+  const { diff, apply, changes, by_hand, notes } = reply.result;
+  if (diff) download("files.patch", diff);
+  const headline = diff ? `Downloaded files.patch. Apply it in the folder of your files with \`${apply} files.patch\`.` : "None of your changes can be written into your files.";
+  notify(diff ? "good" : "warn", ...prose(headline),
+    listOf([...changes.map(it => `${it.file}:${it.line}: \`${it.name}\` ${it.old ?? "none"} → ${it.new}`), ...notes]),
+    ...by_hand.length ? [make("b", {}, "To change by hand"), listOf(by_hand.map(({ value, why }) => `\`${value}\`: ${why}`))] : []);
 }
 
 async function sharePage() {
@@ -57,7 +85,15 @@ function downloadModel() {
 
 export function enableSharing() {
   one("#share-link").hidden = start.transport !== "wasm" || !location.protocol.startsWith("http");
-  for (const [id, action] of Object.entries({ link: shareLink, page: sharePage, report: shareReport, model: downloadModel })) {
+  one("#share-page").hidden = !start.canExport;
+  one("#share").onbeforetoggle = () => {
+    const changes = changesOf(comparedSteps(true));
+    one("#share-proof").hidden = !changes.length;
+    one("#share-proof b").replaceChildren(...prose(changes.join(" · ")));
+    one("#share-diff").hidden = !sourceNames(model.text).length;
+  };
+  const actions = { proof: shareProof, diff: shareDiff, link: shareLink, page: sharePage, report: shareReport, model: downloadModel };
+  for (const [id, action] of Object.entries(actions)) {
     one(`#share-${id}`).onclick = () => {
       one("#share").hidePopover();
       action();

@@ -56,19 +56,30 @@ const waitingTotals = ({ windows, nodes }) =>
 const failureSteps = timeline =>
   "M0 1" + failedShares(timeline).map((share, at) => `V${1 - Math.sqrt(share)}H${(at + 1) * timeline.window_s}`).join("");
 
-/** @param {{view: View, setting: {outline: Outline}, before?: Timeline}} run */
-function showStrip({ view: { timeline }, setting: { outline }, before }) {
-  const { windows, window_s, faults } = timeline, failing = failedShares(timeline), seconds = windows * window_s;
-  shownRun = { timeline, outline, failing };
-  one("#timeline").hidden = !windows;
-  if (!windows) return;
+/**
+ * Faults, failures and queues over time.
+ * @param {Element} svg
+ * @param {Timeline} timeline
+ * @param {Timeline} [before]
+ */
+export function drawStrip(svg, timeline, before) {
+  const { windows, window_s, faults } = timeline, seconds = windows * window_s;
   const waiting = waitingTotals(timeline), longest = Math.max(LONG_QUEUE, ...waiting);
-  one("#strip svg").setAttribute("viewBox", `0 -.25 ${seconds} 1.25`);
-  one("#strip svg").replaceChildren(
+  svg.setAttribute("viewBox", `0 -.25 ${seconds} 1.25`);
+  svg.replaceChildren(
     ...faults.map(({ from_s, to_s }) => drawn("rect", { x: from_s, y: -.25, width: Math.max(to_s - from_s, seconds / 300), height: .17 })),
     drawn("path", { d: failureSteps(timeline) + "V1Z" }),
     drawn("path", { class: "waiting", d: "M" + waiting.map((count, at) => `${(at + .5) * window_s} ${1 - count / longest}`).join("L") }),
     ...before ? [drawn("path", { class: "before", d: failureSteps(before) })] : []);
+}
+
+/** @param {{view: View, setting: {outline: Outline}, before?: Timeline}} run */
+function showStrip({ view: { timeline, diagnosis }, setting: { outline }, before }) {
+  const { windows, window_s, faults } = timeline, failing = failedShares(timeline);
+  shownRun = { timeline, outline, failing };
+  one("#timeline").hidden = !windows;
+  if (!windows) return;
+  drawStrip(one("#strip svg"), timeline, before);
   const firsts = faults.filter((fault, at) => faults.findIndex(other => other.label === fault.label) === at);
   one("#strip .bands").replaceChildren(...firsts.map(({ label, from_s }) => {
     const name = make("span", {}, label);
@@ -77,8 +88,8 @@ function showStrip({ view: { timeline }, setting: { outline }, before }) {
   }));
   layOutStrip();
   scrubber.max = String(windows - 1);
-  const worst = failing.some(Boolean) ? failing : waiting;
-  scrubber.valueAsNumber = chosenSecond === undefined ? worst.lastIndexOf(Math.max(...worst)) : Math.floor(chosenSecond / window_s);
+  const duringFault = faults.length ? (faults[0].from_s + faults[0].to_s) / 2 : undefined;
+  scrubber.valueAsNumber = Math.floor((chosenSecond ?? diagnosis?.at_s ?? duringFault ?? windows * window_s / 2) / window_s + 1e-6);
   showFrame();
 }
 
@@ -111,7 +122,7 @@ function scrub() {
 function setPlaying(isPlaying) {
   clearInterval(player);
   player = undefined;
-  one("#play").classList.toggle("playing", isPlaying);
+  one("#system").classList.toggle("playing", isPlaying);
   one("#play").ariaLabel = isPlaying ? "Pause" : "Play";
   if (!isPlaying) return;
   const windows = Number(scrubber.max) + 1, began = performance.now();

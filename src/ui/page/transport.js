@@ -17,14 +17,12 @@ const embedded = id => JSON.parse(document.getElementById(id)?.textContent ?? "n
 const givenModel = embedded("start-model");
 /** The page before anything is shown in it. */
 const blankPage = /** @type {HTMLElement} */ (document.documentElement.cloneNode(true));
-/** What the page last knew to be in the file. */
-let textOnDisk = givenModel?.text;
 
 export const start = {
   ...givenModel ?? { name: null, text: null, files: {}, title: null },
   transport: hasEngine ? "wasm" : "server",
-  canSave: !hasEngine && givenModel !== null,
-  /** @type {{name: string, question: string, text: string, files: Files}[]} */
+  canExport: hasEngine || Boolean(embedded("can-export")),
+  /** @type {{name: string, group: string, question: string, story: string[], variants: string[], text: string, files: Files}[]} */
   gallery: embedded("start-gallery"),
 };
 
@@ -69,22 +67,17 @@ export async function ask(message, options = {}) {
   });
 }
 
-/**
- * Writes the model's file, unless another program has changed it.
- * @param {string} text
- * @param {{force?: boolean}} [options]
- * @returns {Promise<{saved: string} | {error: Failure}>}
- */
-export async function save(text, { force } = {}) {
-  const reply = await post("/save", JSON.stringify({ text, expected: force ? null : textOnDisk }));
-  if (!reply.error) textOnDisk = text;
-  return reply;
-}
-
-/** @param {string} text that the user has taken over from the file after a conflict */
-export function acceptFile(text) {
-  textOnDisk = text;
-}
+/** The model files of the server. */
+export const disk = {
+  /** @type {(name: string, text: string, expected: string) => Promise<{saved: string} | {error: Failure}>} */
+  save: (name, text, expected) => post("/save", JSON.stringify({ name, text, expected })),
+  /** @type {(name: string, text: string) => Promise<{saved: string} | {error: Failure}>} */
+  create: (name, text) => post("/create", JSON.stringify({ name, text })),
+  /** @type {(name: string) => Promise<{text?: string}>} */
+  read: name => post("/read", JSON.stringify({ name })),
+  /** @type {(baseOursTheirs: string[][]) => Promise<{text: string, conflicts: string[][]}[] | {error: Failure}>} */
+  merge: baseOursTheirs => post("/merge", JSON.stringify(baseOursTheirs)),
+};
 
 /**
  * The page with this model and the engine, as one file.

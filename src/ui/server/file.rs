@@ -1,10 +1,9 @@
-//! The model's file: the only one that the server writes.
+//! The file of a model, which is written whole or not at all.
 
 use crate::Error;
 use std::fs::{self, File};
 use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, PoisonError};
 
 /// The largest model, in bytes.
 const MAX_FILE: u64 = 8 << 20;
@@ -14,7 +13,6 @@ pub(super) struct ModelFile {
     pub(super) name: String,
     /// Without symbolic links, so that saving keeps them.
     path: PathBuf,
-    saving: Mutex<()>,
 }
 
 /// What came of saving.
@@ -25,12 +23,21 @@ pub(super) enum Saved {
 }
 
 impl ModelFile {
+    /// A YAML file need not be there yet, but its folder must.
     pub(super) fn open(path: &Path) -> Result<Self, Error> {
+        let name = crate::model::file_name(path);
         let open = || {
+            if is_yaml(&name)
+                && path
+                    .symlink_metadata()
+                    .is_err_and(|it| it.kind() == io::ErrorKind::NotFound)
+            {
+                let path = path.with_file_name(".").canonicalize()?.join(&name);
+                return Ok(Self { name, path });
+            }
             let file = Self {
-                name: crate::model::file_name(path),
+                name,
                 path: path.canonicalize()?,
-                saving: Mutex::default(),
             };
             file.text().map(|_| file)
         };
@@ -58,7 +65,6 @@ impl ModelFile {
     /// Writes the whole text or nothing, unless the file no longer has the text `expected`. Its line ends and
     /// permissions stay. A file that was removed is written again.
     pub(super) fn save(&self, text: &str, expected: Option<&str>) -> io::Result<Saved> {
-        let _alone = self.saving.lock().unwrap_or_else(PoisonError::into_inner);
         let old = match self.read() {
             Err(error) if error.kind() == io::ErrorKind::NotFound => None,
             found => Some(found?),
@@ -96,4 +102,8 @@ impl ModelFile {
         // An error while cleaning up would hide the cause.
         written.inspect_err(|_| drop(fs::remove_file(&part)))
     }
+}
+
+pub(super) fn is_yaml(name: &str) -> bool {
+    name.ends_with(".yaml") || name.ends_with(".yml")
 }

@@ -4,20 +4,25 @@
 //! | --- | --- | --- |
 //! | `GET /` | | the page |
 //! | `POST /ask` | a message of `api` | lines with the share that is done, then the reply; closing the connection stops the work |
-//! | `POST /save` | `{text, expected}` | `{saved}` or `{error}` |
+//! | `POST /save` | `{text, expected}`, and a `name` unless it is the first model | `{saved}` or `{error}` |
+//! | `POST /create` | `{name, text}` | the same, for a model file that is not there yet |
+//! | `POST /read` | `{name}` of a file that it may save | `{text}` or `{error}` |
+//! | `POST /merge` | a list of `[base, ours, theirs]` | a list of `{text, conflicts}` |
 //! | `POST /export` | `{name, text, files, title}` | `{html}` or `{error}` |
 
 mod file;
 mod guard;
 mod http;
+mod merge;
+mod models;
 
 use crate::{Error, Model, document};
 use api::study::ReplicationCache;
 use api::{Progress, Project};
-use file::{ModelFile, Saved};
 use guard::Guard;
 use http::{Connection, Head, Refusal};
-use serde::Deserialize;
+use models::ModelFiles;
+use serde::de::DeserializeOwned;
 use serde_json::{Value as Json, json};
 use std::fmt::Display;
 use std::io::{self, Read};
@@ -41,30 +46,22 @@ pub struct Server {
     guard: Guard,
     project: Project,
     cache: ReplicationCache,
-    file: Option<ModelFile>,
-}
-
-/// The body of `/save`.
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct Save {
-    text: String,
-    /// The text that the page has last read or saved; `null` overwrites any.
-    #[serde(deserialize_with = "Option::deserialize")]
-    expected: Option<String>,
+    files: ModelFiles,
 }
 
 impl Server {
     /// Listens on a port of 127.0.0.1; 0 is any free one. It can read only the folder of the model, and without a model
-    /// no file at all.
+    /// no file at all. A model that is not there starts blank.
     ///
     /// # Errors
     /// The model cannot be read, or the port is taken.
     pub fn bind(port: u16, model: Option<&Path>) -> Result<Self, Error> {
-        let file = model.map(ModelFile::open).transpose()?;
-        let project = match (&file, model.and_then(Path::parent)) {
-            (Some(file), Some(folder)) => Project::in_folder(folder)?.with_main(&file.name),
-            _ => Project::default(),
+        let files = ModelFiles::new(model)?;
+        let project = match model.zip(model.and_then(Path::parent)) {
+            Some((file, folder)) => {
+                Project::in_folder(folder)?.with_main(crate::model::file_name(file))
+            }
+            None => Project::default(),
         };
         let taken = |error| {
             Error::System(format!(
@@ -79,7 +76,7 @@ impl Server {
             guard,
             project,
             cache: ReplicationCache::default(),
-            file,
+            files,
         })
     }
 
@@ -136,20 +133,8 @@ impl Server {
                 let message = connection.body(head)?;
                 return Ok(self.ask(&message, connection));
             }
-            ("POST", "/save") => {
-                let save = serde_json::from_str(&connection.body(head)?);
-                (
-                    "application/json",
-                    self.save(&save.map_err(Refusal::invalid)?).to_string(),
-                )
-            }
-            ("POST", "/export") => {
-                let model = serde_json::from_str(&connection.body(head)?);
-                let reply = match self.export(model.map_err(Refusal::invalid)?) {
-                    Ok(html) => json!({"html": html}),
-                    Err(Error::Model(error)) => json!({"error": error}),
-                    Err(error) => failure("system", error),
-                };
+            ("POST", "/save" | "/create" | "/read" | "/merge" | "/export") => {
+                let reply = self.reply(&head.path, &connection.body(head)?)?;
                 ("application/json", reply.to_string())
             }
             _ => return Err(Refusal::new("404 Not Found", "there is nothing here")),
@@ -160,14 +145,26 @@ impl Server {
 
     /// With the file as it is now, so that reloading shows what an editor has changed.
     fn page(&self) -> Result<String, Refusal> {
-        let model = |file: &ModelFile| {
-            let unreadable = |error| {
-                let message = format!("cannot read `{}`: {error}", file.name);
-                Refusal::new("500 Internal Server Error", message)
-            };
-            Ok(Model::new(&file.name, file.text().map_err(unreadable)?))
-        };
-        Ok(document::served(self.file.as_ref().map(model).transpose()?))
+        let unreadable = |error| Refusal::new("500 Internal Server Error", error);
+        Ok(document::served(self.files.first().map_err(unreadable)?))
+    }
+
+    fn reply(&self, path: &str, body: &str) -> Result<Json, Refusal> {
+        Ok(match path {
+            "/save" => self.files.save(&parsed(body)?),
+            "/create" => self.files.create(&parsed(body)?),
+            "/read" => self.files.read(&parsed(body)?),
+            "/merge" => {
+                let all = parsed::<Vec<[String; 3]>>(body)?.into_iter();
+                all.map(|[base, ours, theirs]| json!(merge::merge(&base, &ours, &theirs)))
+                    .collect()
+            }
+            _ => match self.export(parsed(body)?) {
+                Ok(html) => json!({"html": html}),
+                Err(Error::Model(error)) => json!({"error": error}),
+                Err(error) => failure("system", error),
+            },
+        })
     }
 
     fn ask(&self, message: &str, connection: &Connection<'_>) -> io::Result<()> {
@@ -196,23 +193,6 @@ impl Server {
         }
     }
 
-    fn save(&self, save: &Save) -> Json {
-        let Some(file) = &self.file else {
-            return failure("input", "this page was not opened with a file");
-        };
-        let name = &file.name;
-        match file.save(&save.text, save.expected.as_deref()) {
-            Ok(Saved::Yes) => json!({"saved": name}),
-            Ok(Saved::Conflict(text)) => {
-                let why = format!("`{name}` was changed by another program; nothing was written");
-                let mut reply = failure("conflict", why);
-                reply["error"]["text"] = text.into();
-                reply
-            }
-            Err(error) => failure("system", format!("cannot write `{name}`: {error}")),
-        }
-    }
-
     fn export(&self, mut model: Model) -> Result<String, Error> {
         let mut project = self.project.clone().with_main(&model.name);
         for (name, text) in model.files.iter().chain([(&model.name, &model.text)]) {
@@ -221,6 +201,10 @@ impl Server {
         model.files.extend(project.data_files()?);
         document::standalone(Some(model))
     }
+}
+
+fn parsed<T: DeserializeOwned>(body: &str) -> Result<T, Refusal> {
+    serde_json::from_str(body).map_err(Refusal::invalid)
 }
 
 /// Sends the progress until there is a reply, and then that.

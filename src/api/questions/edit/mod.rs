@@ -1,13 +1,18 @@
 //! Changes of a model, written into its text.
 
+mod drawing;
 mod policy;
+mod references;
+mod time;
 
 pub(super) use model::Document;
 pub(super) use policy::{Policies, Setting};
+pub(super) use time::own_time;
 
 use crate::request::request;
 use crate::{Answer, Error, Job, Project, Question, Render, Set, Style};
-use model::Template;
+use model::{Template, WrittenValue};
+use references::Draft;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -27,7 +32,8 @@ request! {
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Change {
-    /// A path of the model, or an id from its outline.
+    /// A path of the model, or an id from its outline. Or `add`, `connect`, `disconnect`, `rename` or `remove`, a space, and a
+    /// part such as `services.web`.
     pub id: String,
     /// As YAML; an empty text removes the value.
     pub value: String,
@@ -39,6 +45,8 @@ pub struct Change {
 pub struct EditedModel {
     /// Its text.
     pub text: String,
+    /// What had to go with a part that was removed.
+    pub removed: Vec<String>,
 }
 
 impl Change {
@@ -59,7 +67,8 @@ impl Change {
     /// Why it cannot be written. The model may know better what is wrong.
     fn refusal(&self, template: &Template) -> Error {
         let Self { id, value } = self;
-        let is_path = !value.is_empty() && id != NEW_FAULT && !id.starts_with("calls.");
+        let is_path =
+            !value.is_empty() && id != NEW_FAULT && !id.starts_with("calls.") && !id.contains(' ');
         if is_path && let Err(report) = template.loaded(&[Set::new(id, value)]) {
             return report.into();
         }
@@ -72,7 +81,7 @@ impl Change {
         if let Some((policy, setting)) = Setting::of(id, "policies")
             && document.layers(policy).is_some()
         {
-            document.with_setting(policy, setting, value)
+            document.with_setting(policy, setting, if value == "null" { "" } else { value })
         } else if let Some((call, setting)) = Setting::of(id, "calls") {
             let (document, policy) = document.with_policy_for(call)?;
             document.with_setting(&policy, setting, value)
@@ -90,21 +99,47 @@ impl Question for EditRequest {
     type Result = EditedModel;
 
     fn prepare(self, project: &Project) -> Result<Job<EditedModel>, Error> {
-        let file = &project.file;
-        let mut text = project.text(file)?;
-        let mut template = project.template_of(text.clone(), file)?;
+        let mut draft = Draft::of(project)?;
         for change in &self.changes {
-            let document = Document::new(text).filter(|_| change.is_one_value(project));
-            let written = document.and_then(|document| change.write(document));
-            text = written
-                .ok_or_else(|| change.refusal(&template))?
-                .into_text();
-            template = project.template_of(text.clone(), file)?;
+            let template = draft.template()?;
+            let document =
+                Document::new(draft.text.clone()).filter(|_| change.is_one_value(project));
+            let document = document.ok_or_else(|| change.refusal(&template))?;
+            match change
+                .id
+                .split_once(' ')
+                .filter(|(verb, _)| !verb.contains('.'))
+            {
+                Some((verb, part)) => draft.draw(verb, part, change.value.trim())?,
+                None => {
+                    let written = change.write(document);
+                    draft.text = written
+                        .ok_or_else(|| change.refusal(&template))?
+                        .into_text();
+                }
+            }
         }
-        template.loaded(&project.sets)?;
-        let work = |_: &_| Ok(Answer::plain(EditedModel { text }));
+        draft.template()?.loaded(&project.sets)?;
+        let Draft { text, removed, .. } = draft;
+        let work = |_: &_| Ok(Answer::plain(EditedModel { text, removed }));
         Ok(Job::unsaved(Vec::new(), work))
     }
+}
+
+/// The paths of the values at and below `path` that pass a test, in the order of the text.
+pub(super) fn find(
+    document: &Document,
+    path: &str,
+    is_wanted: &dyn Fn(&WrittenValue) -> bool,
+) -> Vec<String> {
+    let mut open = Vec::from_iter(document.get(path).map(|node| (path.to_owned(), node)));
+    let mut found = Vec::new();
+    while let Some((path, node)) = open.pop() {
+        let children = node.children().into_iter().rev();
+        open.extend(children.map(|(key, child)| (format!("{path}.{key}"), child)));
+        found.extend(is_wanted(&node).then_some(path));
+    }
+    found
 }
 
 /// The new text.

@@ -1,5 +1,6 @@
-//! The timeout, the attempts and the breaker of a call: where they are in its policy, and where a missing one belongs.
+//! The timeout, the attempts, the breaker and the fallback of a call: where they are in its policy, and where a missing one belongs.
 
+use super::find;
 use model::{Document, WrittenValue};
 use std::rc::Rc;
 
@@ -12,10 +13,11 @@ pub(crate) enum Setting {
     Timeout,
     Attempts,
     Breaker,
+    Fallback,
 }
 
 impl Setting {
-    pub(crate) const ALL: [Self; 3] = [Self::Timeout, Self::Attempts, Self::Breaker];
+    const ALL: [Self; 4] = [Self::Timeout, Self::Attempts, Self::Breaker, Self::Fallback];
 
     /// Its path within a policy.
     pub(crate) fn path(self) -> &'static str {
@@ -23,6 +25,7 @@ impl Setting {
             Self::Timeout => "timeout",
             Self::Attempts => "retry.attempts",
             Self::Breaker => "circuit_breaker",
+            Self::Fallback => "fallback",
         }
     }
 
@@ -78,9 +81,9 @@ impl Policies for Document {
     fn with_setting(self, policy: &str, setting: Setting, value: &str) -> Option<Self> {
         match (self.layer_of(policy, setting), setting, value) {
             (Some(layer), _, "") => self.remove(&layer),
-            (None, _, "") | (None, Setting::Attempts, "1") | (Some(_), Setting::Breaker, "on") => {
-                Some(self)
-            }
+            (None, _, "")
+            | (None, Setting::Attempts, "1")
+            | (Some(_), Setting::Breaker | Setting::Fallback, "on") => Some(self),
             (Some(layer), Setting::Breaker, _) => {
                 self.set(&layer, &format!("{{circuit_breaker: {value}}}"))
             }
@@ -92,6 +95,7 @@ impl Policies for Document {
     fn with_layer(self, policy: &str, setting: Setting, value: &str) -> Option<Self> {
         let layers = self.layers(policy)?;
         let (at, value) = match setting {
+            Setting::Fallback => (0, if value == "on" { "{}" } else { value }.to_owned()),
             Setting::Timeout => (layers.len(), value.to_owned()),
             Setting::Attempts => (
                 layers.iter().take_while(|key| *key == "fallback").count(),
@@ -115,9 +119,10 @@ impl Policies for Document {
             (format!("workloads.{caller}"), "target"),
             (format!("services.{caller}.endpoints"), "call"),
         ] {
-            if let Some(node) = self.get(&path) {
-                bare_calls(&node, &path, (key, target), &mut places);
-            }
+            let is_bare = |node: &WrittenValue| {
+                node.get(key).is_some_and(|it| it.word() == target) && node.get("policy").is_none()
+            };
+            places.extend(find(&self, &path, &is_bare));
         }
         places.first()?;
         let stem = format!("{caller}_to_{}", target.split('.').next()?);
@@ -127,15 +132,5 @@ impl Policies for Document {
         let new = self.set(&format!("policies.{name}"), "[]")?;
         let named = |new: Self, place: &String| new.set(&format!("{place}.policy"), &name);
         Some((places.iter().try_fold(new, named)?, name))
-    }
-}
-
-/// Collects the paths of the maps that have this key and value, and no policy.
-fn bare_calls(node: &WrittenValue, path: &str, wanted: (&str, &str), found: &mut Vec<String>) {
-    if node.get(wanted.0).is_some_and(|it| it.word() == wanted.1) && node.get("policy").is_none() {
-        found.push(path.to_owned());
-    }
-    for (key, child) in node.children() {
-        bare_calls(&child, &format!("{path}.{key}"), wanted, found);
     }
 }

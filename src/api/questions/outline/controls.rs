@@ -1,9 +1,7 @@
-//! The values that a page offers to change: of services, calls and faults.
+//! The values that a page offers to change, and those of its boxes.
 
-use crate::questions::edit::{Document, NEW_FAULT, Policies, Setting};
-use clock::Duration;
-use model::{Abandoned, Loaded, Policy, Service, Warmup};
-use policy::config::{LayerConfig, Role};
+use crate::questions::edit::{Document, own_time};
+use model::{Abandoned, Endpoint, Loaded, Pool, Service, Threading};
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -11,35 +9,29 @@ use serde::Serialize;
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 pub(super) struct Control {
     /// Its id in the request `edit`.
-    id: String,
-    label: &'static str,
+    pub(super) id: String,
+    label: String,
     kind: Kind,
     /// Empty if there is none; a switch is `on` or empty.
-    value: String,
-    /// The values of a choice.
-    options: &'static [&'static str],
+    pub(super) value: String,
+    /// The values of a choice; of a switch, the value that turns it on, unless that is `on`.
+    pub(super) options: &'static [&'static str],
     /// Whether it may be empty.
-    optional: bool,
+    pub(super) optional: bool,
     /// If it is assumed: what else it may be.
     assumed: Option<String>,
-    line: Option<usize>,
+    pub(super) line: Option<usize>,
 }
 
 #[derive(Clone, Copy, Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
-enum Kind {
+pub(super) enum Kind {
     Count,
     Duration,
     Switch,
     Choice,
-}
-
-/// A change for the request `edit`, with a name.
-#[derive(Clone, Debug, Serialize, JsonSchema)]
-pub(super) struct Action {
-    label: &'static str,
-    id: &'static str,
-    value: String,
+    Rate,
+    Share,
 }
 
 /// A model, as it is read and as it is written.
@@ -54,9 +46,9 @@ impl Controls<'_> {
     }
 
     /// Of the value at a path; it is optional if it has no default.
-    fn control(
+    pub(super) fn control(
         &self,
-        label: &'static str,
+        label: &str,
         kind: Kind,
         path: String,
         default: Option<String>,
@@ -72,7 +64,7 @@ impl Controls<'_> {
         let mut assumptions = sources.assumptions().iter();
         let assumption = assumptions.find(|it| it.paths.iter().any(is_here));
         Control {
-            label,
+            label: label.to_owned(),
             kind,
             optional: default.is_none(),
             value: sources.value(&path).or(default).unwrap_or_default(),
@@ -104,107 +96,126 @@ impl Controls<'_> {
         ]
     }
 
-    /// Faults that start after a third of the measured time, and last a tenth of it.
-    pub(super) fn actions(&self, service: &Service) -> Vec<Action> {
-        let run = &self.loaded.model.run;
-        let warmup = match run.warmup {
-            Warmup::Fixed(warmup) => warmup,
-            Warmup::Auto => Duration::ZERO,
-        };
-        let measured = run.duration.saturating_sub(warmup).as_nanos();
-        let at = warmup.saturating_add(round(measured / 3));
-        let (lasts, name) = (round(measured / 10), &service.name);
-        let action = |label, fault: String| Action {
-            label,
-            id: NEW_FAULT,
-            value: format!("{{at: {at}, for: {lasts}, {fault}}}"),
-        };
-        let all = format!("crash: {{service: {name}}}");
-        let slow = action(
-            "Slow down",
-            format!("slow: {{service: {name}, factor: 10}}"),
-        );
-        if service.instances <= 1 {
-            return vec![action("Crash", all), slow];
-        }
-        let one = action("Crash one", format!("crash: {{instance: {name}-1}}"));
-        vec![one, action("Crash all", all), slow]
-    }
-
-    pub(super) fn of_fault(&self, path: &str) -> Vec<Control> {
-        let control = |label, kind, key| {
-            self.control(label, kind, format!("{path}.{key}"), Some(String::new()))
-        };
-        let mut controls = vec![
-            control("starts at", Kind::Duration, "at"),
-            control("factor", Kind::Count, "slow.factor"),
-            control("factor", Kind::Count, "surge.factor"),
-        ];
-        controls.retain(|control| !control.value.is_empty());
-        if self.line(&format!("{path}.at")).is_some() {
-            let lasts = self.control("lasts", Kind::Duration, format!("{path}.for"), None);
-            controls.insert(1, lasts);
-        }
-        controls
-    }
-
-    /// `None` for a setting that the policy has from a preset or a layer of another crate.
-    pub(super) fn of_call(
-        &self,
-        call: &str,
-        policy: Option<&Policy>,
-        setting: Setting,
-    ) -> Option<Control> {
-        let (label, kind) = match setting {
-            Setting::Timeout => ("timeout", Kind::Duration),
-            Setting::Attempts => ("attempts", Kind::Count),
-            Setting::Breaker => ("circuit breaker", Kind::Switch),
-        };
-        let owner = match policy {
-            Some(policy) => format!("policies.{}", policy.name),
-            None => format!("calls.{call}"),
-        };
-        let layers = policy.iter().flat_map(|policy| &policy.config.layers);
-        let now = layers.rev().find_map(|it| value_in(&it.config, setting));
-        let layer = policy.and_then(|policy| self.document.layer_of(&policy.name, setting));
-        if now.is_some() && layer.is_none() {
-            return None;
-        }
-        let (place, key) = (layer.as_ref().unwrap_or(&owner), setting.path());
-        let mut control = self.control(label, kind, format!("{place}.{key}"), None);
-        match setting {
-            Setting::Timeout => {}
-            Setting::Attempts => {
-                (control.value, control.optional) = (now.unwrap_or("1".to_owned()), false)
+    /// The own time of each endpoint.
+    pub(super) fn times(&self, service: &Service) -> Vec<Control> {
+        let time = |endpoint: &Endpoint| {
+            let path = format!("services.{}.endpoints.{}", service.name, endpoint.name);
+            let label = match service.endpoints.len() {
+                1 => "time per request".to_owned(),
+                _ => format!("time of {}", endpoint.name),
+            };
+            Control {
+                id: format!("time {path}"),
+                value: own_time(&endpoint.steps).to_string(),
+                ..self.control(&label, Kind::Duration, path, Some(String::new()))
             }
-            Setting::Breaker => control.value = now.unwrap_or_default(),
-        }
-        (control.id, control.line) = (format!("{owner}.{key}"), self.line(place));
-        Some(control)
+        };
+        service.endpoints.iter().map(time).collect()
     }
-}
 
-/// `None` if the layer is of another kind; a timeout, which may be a distribution, has no value here.
-fn value_in(layer: &LayerConfig, setting: Setting) -> Option<String> {
-    let role = match layer {
-        LayerConfig::Timeout(_) => return (setting == Setting::Timeout).then(String::new),
-        LayerConfig::Retry(retry) => Role::Retry(retry.clone()),
-        LayerConfig::CircuitBreaker(breaker) => Role::CircuitBreaker(*breaker),
-        LayerConfig::Custom(custom) => custom.role.clone(),
-        _ => return None,
-    };
-    match (role, setting) {
-        (Role::Retry(retry), Setting::Attempts) => Some(retry.attempts.to_string()),
-        (Role::CircuitBreaker(_), Setting::Breaker) => Some("on".to_owned()),
-        _ => None,
+    pub(super) fn more_of_service(&self, service: &Service) -> Vec<Control> {
+        let path = |key| format!("services.{}.{key}", service.name);
+        let now = if service.threading == Threading::Async {
+            "async"
+        } else {
+            "blocking"
+        };
+        let mut threading = self.control(
+            "threading",
+            Kind::Choice,
+            path("threading"),
+            Some(now.into()),
+        );
+        threading.options = &["blocking", "async"];
+        let own = [
+            self.control("cores", Kind::Count, path("cores"), None),
+            threading,
+        ];
+        let pools = service
+            .pools
+            .iter()
+            .flat_map(|pool| self.of_pool(service, pool));
+        own.into_iter().chain(pools).collect()
     }
-}
 
-/// Whole hours, whole minutes, or else one digit; rounded down.
-fn round(nanoseconds: u64) -> Duration {
-    let nanoseconds = nanoseconds.max(1);
-    let mut clock = [3_600_000_000_000, 60_000_000_000].into_iter();
-    let step = clock.find(|step| nanoseconds >= *step);
-    let step = step.unwrap_or(10_u64.pow(nanoseconds.ilog10()));
-    Duration::from_nanos(nanoseconds / step * step)
+    pub(super) fn of_pool(&self, service: &Service, pool: &Pool) -> [Control; 2] {
+        let (name, size) = (&pool.name, Some(pool.size.to_string()));
+        let path = |key| format!("services.{}.pools.{name}.{key}", service.name);
+        [
+            self.control(
+                &format!("pool {name}: connections"),
+                Kind::Count,
+                path("size"),
+                size,
+            ),
+            self.control(
+                &format!("pool {name}: longest wait"),
+                Kind::Duration,
+                path("max_wait"),
+                None,
+            ),
+        ]
+    }
+
+    /// Those of these values below a path that the model has, each as one word.
+    pub(super) fn written(&self, path: &str, all: &[(&str, Kind, &str)]) -> Vec<Control> {
+        let all = all.iter().map(|(label, kind, key)| {
+            self.control(label, *kind, format!("{path}.{key}"), Some(String::new()))
+        });
+        Vec::from_iter(all.filter(|it| !it.value.is_empty() && !it.value.starts_with(['{', '['])))
+    }
+
+    pub(super) fn of_workload(&self, name: &str) -> Vec<Control> {
+        let all = [
+            ("rate", Kind::Rate, "poisson.rate"),
+            ("rate", Kind::Rate, "deterministic.rate"),
+            ("size of a batch", Kind::Count, "batch.size"),
+        ];
+        let closed = [
+            ("users", Kind::Count, "users"),
+            ("think time", Kind::Duration, "think"),
+            ("think time", Kind::Duration, "think.exponential.mean"),
+        ];
+        let path = |key| format!("workloads.{name}.{key}");
+        [
+            self.written(&path("arrivals"), &all),
+            self.written(&path("closed"), &closed),
+        ]
+        .concat()
+    }
+
+    pub(super) fn of_queue(&self, name: &str) -> Vec<Control> {
+        let count =
+            |label, key, now| self.control(label, Kind::Count, format!("queues.{name}.{key}"), now);
+        let delay = format!("slo.queues.{name}.delay.p99");
+        let queue = self.loaded.model.queues.iter().find(|it| it.name == name);
+        vec![
+            count("capacity", "capacity", None),
+            count(
+                "partitions",
+                "partitions",
+                queue.map(|it| it.partitions.to_string()),
+            ),
+            count("most deliveries", "max_deliveries", None),
+            self.control("objective: p99 of the delay", Kind::Duration, delay, None),
+        ]
+    }
+
+    /// `path` is `slo`, or that of one workload within it.
+    pub(super) fn objectives(&self, path: &str) -> Vec<Control> {
+        vec![
+            self.control(
+                "objective: availability",
+                Kind::Share,
+                format!("{path}.availability"),
+                None,
+            ),
+            self.control(
+                "objective: p99",
+                Kind::Duration,
+                format!("{path}.latency.p99"),
+                None,
+            ),
+        ]
+    }
 }

@@ -1,18 +1,22 @@
 //! A model as an interactive page shows it before it runs: its diagram, and what can be changed in it.
 
+mod calls;
 mod controls;
+mod faults;
 
-use super::edit::{Document, Setting};
+use super::edit::{Change, Document};
 use crate::error::diagnostics;
 use crate::project::Input;
 use crate::request::request;
 use crate::{Answer, Diagnostic, Error, ErrorKind, Job, Project, Question, Render, Set, Style};
-use controls::{Action, Control, Controls};
-use model::{LoadLevel, Loaded, Model, Occurrence, PolicyId, Source, Step, Target};
+use calls::{Calls, links};
+use controls::{Control, Controls, Kind};
+use faults::{Action, FaultPart};
+use model::{LoadLevel, Loaded, Model, Place, Scenario, Source};
 use schemars::JsonSchema;
 use serde::Serialize;
-use std::collections::BTreeSet;
-use study::record::{LinkKind, Node, NodeKind, Topology};
+use std::collections::BTreeMap;
+use study::record::{Link, Node, NodeKind, Topology};
 
 /// The most boxes and arrows of a diagram.
 const MAX_PARTS: usize = 150;
@@ -22,7 +26,10 @@ const MAX_REQUESTS: f64 = 100e6;
 
 request! {
     /// Describes the model for an interactive page, without running it. A model that is too large for one is refused.
-    OutlineRequest {}
+    OutlineRequest {
+        /// The names of the parts that are drawn; by default all.
+        only: Vec<String>,
+    }
 }
 
 /// The parts of a model, and what can be changed in them.
@@ -32,14 +39,21 @@ pub struct ModelOutline {
     /// Settings that are valid, but probably unintended.
     warnings: Vec<Diagnostic>,
     assumed: Vec<Guess>,
-    /// HTML; `data-node`, `data-from` and `data-to` are positions in `nodes`.
+    /// HTML; `data-node`, `data-from` and `data-to` are positions in `drawn`.
     diagram: String,
+    /// The boxes of the diagram, as positions in `nodes`.
+    drawn: Vec<usize>,
     nodes: Vec<Part>,
     /// One for each pair of caller and callee.
     links: Vec<Calls>,
     /// `None` if no workload can be scaled.
     load: Option<LoadNow>,
     faults: Vec<FaultPart>,
+    /// Those of all workloads, and the length of the run.
+    objectives: Vec<Control>,
+    has_objectives: bool,
+    machines: Vec<Machine>,
+    scenarios: Vec<ScenarioPart>,
 }
 
 /// An assumed value.
@@ -62,24 +76,11 @@ struct Part {
     kind: &'static str,
     line: Option<usize>,
     controls: Vec<Control>,
+    /// Of each endpoint of a service.
+    times: Vec<Control>,
+    /// Values that are needed less often.
+    more: Vec<Control>,
     actions: Vec<Action>,
-}
-
-/// The calls along an arrow.
-#[derive(Clone, Debug, Serialize, JsonSchema)]
-struct Calls {
-    from: usize,
-    to: usize,
-    calls: Vec<Call>,
-}
-
-/// The calls of one endpoint by one caller, with one policy.
-#[derive(Clone, Debug, Serialize, JsonSchema)]
-struct Call {
-    name: String,
-    /// About its policy.
-    note: String,
-    controls: Vec<Control>,
 }
 
 /// The value of `run.load`.
@@ -90,13 +91,22 @@ struct LoadNow {
     rate: Option<f64>,
 }
 
-/// A fault; `edit` removes it by its id.
+/// A node, and the instances that share it at the start.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
-struct FaultPart {
-    id: String,
-    label: String,
+struct Machine {
+    name: String,
     line: Option<usize>,
+    /// By service, the number of its instances.
+    instances: BTreeMap<String, u32>,
     controls: Vec<Control>,
+    actions: Vec<Action>,
+}
+
+/// A scenario, as changes for the request `edit`.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+struct ScenarioPart {
+    name: String,
+    changes: Vec<Change>,
 }
 
 impl Question for OutlineRequest {
@@ -119,15 +129,35 @@ impl Question for OutlineRequest {
             range: it.range.to_string(),
             see: it.see.clone(),
         });
+        let mut warnings = [input.warnings(), diagnostics(&model::lint(&loaded))].concat();
+        let scenarios = input.template.scenarios(&loaded).unwrap_or_else(|report| {
+            warnings.extend(diagnostics(report.diagnostics()));
+            Vec::new()
+        });
+        let is_drawn =
+            |at: &usize| self.only.is_empty() || self.only.contains(&topology.nodes[*at].name);
+        let drawn = Vec::from_iter((0..topology.nodes.len()).filter(is_drawn));
+        let duration = Some(loaded.model.run.duration.to_string());
+        let duration = controls.control(
+            "length of the run",
+            Kind::Duration,
+            "run.duration".into(),
+            duration,
+        );
         let outline = ModelOutline {
             name: loaded.model.name.clone(),
-            warnings: [input.warnings(), diagnostics(&model::lint(&loaded))].concat(),
+            warnings,
             assumed: guesses.collect(),
-            diagram: report::view::diagram(&topology),
+            diagram: report::view::diagram(&excerpt(&topology, &drawn)),
+            drawn,
             nodes: Vec::from_iter(topology.nodes.iter().map(|node| part(node, &controls))),
             links: links(&topology, &controls),
             load: load(project, &input, &loaded)?,
-            faults: faults(&controls),
+            faults: controls.faults(),
+            objectives: [controls.objectives("slo"), vec![duration]].concat(),
+            has_objectives: loaded.model.slo != model::Slo::default(),
+            machines: machines(&controls),
+            scenarios: scenarios.into_iter().map(scenario).collect(),
         };
         let work = |_: &_| Ok(Answer::plain(outline));
         Ok(Job::unsaved(input.warnings(), work))
@@ -181,63 +211,30 @@ fn part(node: &Node, controls: &Controls<'_>) -> Part {
     };
     let mut services = controls.loaded.model.services.iter();
     let service = services.find(|it| node.kind == NodeKind::Service && it.name == node.name);
-    Part {
-        name: node.name.clone(),
-        kind,
-        line: controls.line(&format!("{kind}s.{}", node.name)),
-        controls: service.map_or(Vec::new(), |it| controls.of_service(it)),
-        actions: service.map(|it| controls.actions(it)).unwrap_or_default(),
-    }
-}
-
-/// Each `caller->service.endpoint` with each policy that it has somewhere.
-fn calls(model: &Model) -> BTreeSet<(String, Option<PolicyId>)> {
-    let name = |caller: &str, target: Target| format!("{caller}->{}", model.target_name(target));
-    let workloads = model.workloads.iter();
-    let mut calls = BTreeSet::from_iter(workloads.map(|it| (name(&it.name, it.target), it.policy)));
-    for service in &model.services {
-        for endpoint in &service.endpoints {
-            Step::walk(&endpoint.steps, &mut |step| {
-                if let Step::Call { target, policy, .. } = step {
-                    calls.insert((name(&service.name, *target), *policy));
-                }
-            });
-        }
-    }
-    calls
-}
-
-fn links(topology: &Topology, controls: &Controls<'_>) -> Vec<Calls> {
-    let model = &controls.loaded.model;
-    let all = calls(model);
-    let call = |(edge, id): &(String, Option<PolicyId>)| {
-        let policy = id.map(|id| &model.policies[id]);
-        let own = Setting::ALL.map(|setting| controls.of_call(edge, policy, setting));
-        let others = all.iter().filter(|(_, other)| other == id).count() - 1;
-        let mut note = match (policy.map(|it| &it.name), others) {
-            (None, _) => "no policy".to_owned(),
-            (Some(name), 0) => format!("policy `{name}`"),
-            (Some(name), 1) => format!("policy `{name}`, shared with 1 other call"),
-            (Some(name), _) => format!("policy `{name}`, shared with {others} other calls"),
-        };
-        if own.iter().any(Option::is_none) {
-            note.push_str("; what a preset or a custom layer sets is changed in the text");
-        }
-        let is_alone = all.iter().filter(|(other, _)| other == edge).count() == 1;
-        let named = policy.filter(|_| !is_alone);
-        Call {
-            name: named.map_or(edge.clone(), |it| format!("{edge} ({})", it.name)),
-            note,
-            controls: own.into_iter().flatten().collect(),
-        }
+    let name = &node.name;
+    let (own, more, actions) = match (service, node.kind) {
+        (Some(it), _) => (
+            controls.of_service(it),
+            controls.more_of_service(it),
+            controls.actions(it),
+        ),
+        (_, NodeKind::Workload) => (
+            controls.of_workload(name),
+            controls.objectives(&format!("slo.workloads.{name}")),
+            vec![controls.action("Surge", format!("surge: {{workload: {name}, factor: 3}}"))],
+        ),
+        (_, NodeKind::Queue) => (controls.of_queue(name), Vec::new(), Vec::new()),
+        _ => Default::default(),
     };
-    let links = topology.links.iter().filter(|it| it.kind == LinkKind::Call);
-    let links = links.map(|link| Calls {
-        from: link.from,
-        to: link.to,
-        calls: Vec::from_iter(all.iter().filter(|it| link.edges.contains(&it.0)).map(call)),
-    });
-    links.collect()
+    Part {
+        name: name.clone(),
+        kind,
+        line: controls.line(&format!("{kind}s.{name}")),
+        controls: own,
+        times: service.map(|it| controls.times(it)).unwrap_or_default(),
+        more,
+        actions,
+    }
 }
 
 fn load(project: &Project, input: &Input, loaded: &Loaded) -> Result<Option<LoadNow>, Error> {
@@ -260,21 +257,66 @@ fn load(project: &Project, input: &Input, loaded: &Loaded) -> Result<Option<Load
     Ok(Some(LoadNow { factor, rate }))
 }
 
-fn faults(controls: &Controls<'_>) -> Vec<FaultPart> {
+/// Empty if the model names no zones.
+fn machines(controls: &Controls<'_>) -> Vec<Machine> {
     let model = &controls.loaded.model;
-    let faults = model.faults.iter().enumerate().map(|(at, fault)| {
-        let (id, what) = (format!("faults.{at}"), fault.kind.label(model));
-        FaultPart {
-            label: match fault.when {
-                Occurrence::Once { at, .. } => {
-                    format!("{what} at {}", at.since(clock::Instant::ZERO))
-                }
-                Occurrence::Renewal { .. } => format!("{what}, repeatedly"),
-            },
-            line: controls.line(&id),
-            controls: controls.of_fault(&id),
-            id,
+    let mut placed = BTreeMap::<_, BTreeMap<_, u32>>::new();
+    for (service, number, node) in model.instances_at(Place::Part(model::Part::default())) {
+        let service = &model.services[service];
+        if let Some(node) = node.filter(|(zone, _)| model.zones[*zone].nodes.is_some())
+            && number < service.initial_instances()
+        {
+            *placed
+                .entry(node)
+                .or_default()
+                .entry(service.name.clone())
+                .or_default() += 1;
+        }
+    }
+    let machines = placed.into_iter().map(|(node, instances)| {
+        let (name, zone) = (model.node_name(node), &model.zones[node.0].name);
+        let count = |label, key, now| {
+            controls.control(label, Kind::Count, format!("zones.{zone}.{key}"), now)
+        };
+        Machine {
+            line: controls.line(&format!("zones.{zone}")),
+            instances,
+            controls: vec![
+                count("nodes in its zone", "nodes", Some("1".to_owned())),
+                count("cores of each", "cores", None),
+            ],
+            actions: vec![
+                controls.action("Crash", format!("crash: {{node: {name}}}")),
+                controls.action("Crash its zone", format!("crash: {{zone: {zone}}}")),
+            ],
+            name,
         }
     });
-    faults.collect()
+    machines.collect()
+}
+
+fn scenario(scenario: Scenario) -> ScenarioPart {
+    let sets = scenario.sets.into_iter().filter(|set| set.path != "name");
+    let changes = sets.map(|set| Change::new(set.path, set.value)).collect();
+    ScenarioPart {
+        name: scenario.name,
+        changes,
+    }
+}
+
+/// The boxes at these positions, and the arrows between them.
+fn excerpt(topology: &Topology, drawn: &[usize]) -> Topology {
+    let position = |at| drawn.iter().position(|own| *own == at);
+    let link = |link: &Link| {
+        let (from, to) = (position(link.from)?, position(link.to)?);
+        Some(Link {
+            from,
+            to,
+            ..link.clone()
+        })
+    };
+    Topology {
+        nodes: drawn.iter().map(|at| topology.nodes[*at].clone()).collect(),
+        links: topology.links.iter().filter_map(link).collect(),
+    }
 }

@@ -216,7 +216,7 @@ fn the_headline_is_the_weakest_of_its_lines() {
     };
     assert_says(
         &page("{p50: 20ms, p99: 200ms}"),
-        "✓ m: all 2 objectives are met",
+        "✓ m: both objectives are met",
     );
     assert_says(
         &page("{p50: 20ms, p99: 92.1ms}"),

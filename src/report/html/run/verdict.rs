@@ -64,7 +64,7 @@ fn tiles(record: &RunRecord, before: &Snapshot) -> Markup {
     };
     html! {
         @if record.workloads.len() > 1 { p.about { "Figures of " b { (name) } ", the worst workload." } }
-        div.tiles { @for (at, [what, value, more]) in figures(&record.workloads[name]).iter().enumerate() {
+        div.tiles { @for (at, [what, value, more]) in figures(&record.workloads[name], record.replications).iter().enumerate() {
             div.tile {
                 span { (what) } b { (value) } small { (more) }
                 @if let Some(old) = before.figure(name, at) { small.before { "before: " (old) } }
@@ -74,7 +74,8 @@ fn tiles(record: &RunRecord, before: &Snapshot) -> Markup {
 }
 
 /// The name, the value and a remark of each tile of a workload.
-pub(crate) fn figures(w: &Entry) -> [[String; 3]; 6] {
+pub(crate) fn figures(w: &Entry, replications: u32) -> [[String; 3]; 6] {
+    let per_run = |all: u64| count(all.div_ceil(replications.max(1).into()));
     let figure = |what: &str, key: &str, format: ValueFormat, text: fn(f64) -> String| {
         let figure = w.estimate(key);
         let half = figure.half_width().filter(|half| *half > 0.0);
@@ -95,9 +96,9 @@ pub(crate) fn figures(w: &Entry) -> [[String; 3]; 6] {
         latency("p99.9", "latency_ms.p99_9"),
         figure("throughput", "throughput", ValueFormat::Rate, rate),
         [
-            "requests".to_owned(),
-            count(w.count("issued")),
-            format!("{} failed", count(w.failed())),
+            "requests per run".to_owned(),
+            per_run(w.count("issued")),
+            format!("{} failed", per_run(w.failed())),
         ],
     ]
 }

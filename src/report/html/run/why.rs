@@ -8,15 +8,20 @@ use crate::style::Tone;
 use crate::text::explain::{ended, onset, origin, remarks, title, worst};
 use crate::units::{clock, count};
 use maud::{Markup, html};
-use study::explain::{Burst, explain};
+use study::explain::{Burst, Explanation, explain};
 use study::record::RunRecord;
 
 /// If there are more chains than this, the others are folded.
 const MAX_CHAINS: usize = 5;
 
-/// The explanation; `None` if every request got a full answer, and nothing else is wrong.
+/// The explanation of a run, and where to get its cures.
 pub(crate) fn draw(record: &RunRecord) -> Option<Markup> {
-    let it = explain(record);
+    let hint = "`stormglass explain` tries changes of the model, and shows those that help.";
+    Some(html! { (of(&explain(record))?) p.about { (prose(hint)) } })
+}
+
+/// `None` if every request got a full answer, and nothing else is wrong.
+pub(crate) fn of(it: &Explanation) -> Option<Markup> {
     if it.bursts.is_empty()
         && it.background.failed == 0
         && it.degraded.is_none()
@@ -30,8 +35,7 @@ pub(crate) fn draw(record: &RunRecord) -> Option<Markup> {
             h3 { (finding.at) }
             dl.why { dt { "problem" } dd { b { (finding.words) } }  }
         }
-        @for (tone, text) in remarks(&it) { p.about[tone == Tone::Faint] { (text) } }
-        p.about { (prose("`stormglass explain` tries changes of the model, and shows those that help.")) }
+        @for (tone, text) in remarks(it) { p.about[tone == Tone::Faint] { (text) } }
     })
 }
 

@@ -13,9 +13,11 @@ pub(super) fn curve(path: &[(f64, f64)], wide: f64) -> Shape {
     let last = path.len() - 1;
     let right = path[last].0 > path[0].0;
     let direction = if right { 1.0 } else { -1.0 };
+    // An arrow that leads back is lower, so that both halves of a cycle are seen.
+    let level = HEIGHT / 2.0 + if right { 0.0 } else { 12.0 };
     let middle = |at: usize| {
         let (x, y) = corner(path[at]);
-        (x + wide / 2.0, y + HEIGHT / 2.0)
+        (x + wide / 2.0, y + level)
     };
     let start = (middle(0).0 + direction * wide / 2.0, middle(0).1);
     let end = (

@@ -5,6 +5,7 @@ use crate::chart::plot::{Axis, Color, Curve, CurveKind, Plot, ValueFormat, add, 
 use crate::chart::workloads::{colored_workloads, worst_first};
 use crate::chart::{availability, latency, over_time, queues};
 use crate::html::run::verdict::figures;
+use crate::units::milliseconds;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use study::record::{RunRecord, WorkloadSeries};
@@ -39,7 +40,7 @@ impl Snapshot {
         };
         let workloads = record.series.workloads.iter().filter_map(|(name, series)| {
             let workload = Workload {
-                figures: figures(record.workloads.get(name)?)
+                figures: figures(record.workloads.get(name)?, record.replications)
                     .map(|[_, value, _]| value)
                     .into(),
                 availability: known(&by_window(series)),
@@ -91,6 +92,10 @@ pub(super) fn of(record: &RunRecord, before: &Snapshot) -> Vec<Plot> {
     let worst = worst_first(record, record.workloads.keys())
         .first()
         .copied();
+    shares.about += " · windows that differ only by chance are pooled";
+    if let Some(name) = worst {
+        agree_with_tile(&mut times, record, name);
+    }
     if let Some((name, old)) = worst.and_then(|name| before.workloads.get_key_value(name)) {
         let whose = if workloads.len() > 1 {
             format!("{name} ")
@@ -113,6 +118,30 @@ pub(super) fn of(record: &RunRecord, before: &Snapshot) -> Vec<Plot> {
     let mut plots = vec![shares, times, throughput(record, before)];
     plots.extend((!record.series.queues.is_empty()).then(|| queues::backlog(&record.series)));
     plots
+}
+
+/// Adds the p99 of a workload's tile. That of a window with few requests is only its slowest one, and so mostly lower.
+fn agree_with_tile(times: &mut Plot, record: &RunRecord, workload: &str) {
+    let figure = |key| record.workloads.get(workload)?.mean(key);
+    let (Some(p99), Some(rate)) = (figure("latency_ms.p99"), figure("throughput")) else {
+        return;
+    };
+    let per_window = rate * record.series.window_s;
+    if per_window < 1000.0 {
+        times.curves.retain(|it| it.name != measure::P99_9.name);
+    }
+    if per_window < 100.0 {
+        times.about = format!(
+            "too few requests for a p99 of each window · {}",
+            times.about
+        );
+    }
+    let label = format!("p99 of the whole run: {}", milliseconds(p99));
+    let ends = vec![record.series.warmup_s, times.x.high];
+    let whole = Curve::new(label, Color::Grey, CurveKind::Line, vec![p99; 2]);
+    times.curves.push(whole.at(ends));
+    let objectives = times.rules.iter().map(|rule| rule.y);
+    times.y = Axis::of_latencies(values(&times.curves).chain(objectives));
 }
 
 fn throughput(record: &RunRecord, before: &Snapshot) -> Plot {

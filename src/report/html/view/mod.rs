@@ -1,17 +1,26 @@
 //! Parts of a report for an interactive page, which puts them together itself and asks for new ones after each change.
 
 mod charts;
+mod cures;
+mod diagnosis;
+mod pooled;
+mod proof;
 mod timeline;
 
 pub use super::script::json;
 pub use super::shell::{shared_script, shared_style};
 pub use charts::Snapshot;
+pub use cures::Offers;
+pub use proof::proof;
 
 use super::plot::Plots;
 use super::run::{graph, queues, verdict, why};
 use super::topology::{self, Edge, NodeBox};
+use diagnosis::Diagnosis;
 use maud::{Markup, html};
 use serde::Serialize;
+use study::explain::explain;
+use study::objectives::Verdict;
 use study::record::{Link, LinkKind, Node, RunRecord, Topology};
 use timeline::Timeline;
 
@@ -31,6 +40,13 @@ pub struct View {
     plots: serde_json::Value,
     /// Markup: why requests failed; empty if none did.
     why: String,
+    /// The worst trouble; `None` if there is none.
+    diagnosis: Option<Diagnosis>,
+    /// Whether an objective is not surely met; without objectives, whether there is trouble.
+    needs_cure: bool,
+    /// The lowest availability and the highest p99 of the workloads.
+    availability: Option<f64>,
+    p99_ms: Option<f64>,
     timeline: Timeline,
     snapshot: Snapshot,
 }
@@ -38,6 +54,10 @@ pub struct View {
 impl View {
     /// Of a run, beside an earlier one.
     pub fn new(record: &RunRecord, before: &Snapshot) -> Self {
+        let explanation = explain(record);
+        let diagnosis = Diagnosis::of(record, &explanation);
+        let record = &pooled::without_noise(record);
+        let each = |key| record.workloads.values().filter_map(move |it| it.mean(key));
         let mut plots = Plots::default();
         let charts = html! { @for plot in charts::of(record, before) { (plots.draw(&plot)) } };
         Self {
@@ -47,9 +67,14 @@ impl View {
                 .into_string(),
             charts: charts.into_string(),
             plots: serde_json::from_str(&plots.data()).expect("the data of plots is JSON"),
-            why: why::draw(record)
+            why: why::of(&explanation)
                 .map(Markup::into_string)
                 .unwrap_or_default(),
+            needs_cure: record.slo.iter().any(|it| it.verdict() != Verdict::Met)
+                || record.slo.is_empty() && diagnosis.is_some(),
+            diagnosis,
+            availability: each("availability").reduce(f64::min),
+            p99_ms: each("latency_ms.p99").reduce(f64::max),
             timeline: Timeline::of(record),
             snapshot: Snapshot::of(record),
         }

@@ -4,6 +4,7 @@ use crate::chart::over_time::windows;
 use crate::chart::plot::add;
 use crate::html::script::short;
 use serde::Serialize;
+use std::collections::BTreeMap;
 use study::record::{FaultSpan, Link, LinkKind, Node, NodeKind, RunRecord, Series};
 
 #[derive(Clone, Debug, Serialize)]
@@ -15,6 +16,15 @@ pub(super) struct Timeline {
     nodes: Vec<NodeState>,
     /// One for each pair of caller and callee.
     links: Vec<LinkState>,
+    /// The nodes that have `cores`, by name.
+    machines: BTreeMap<String, MachineState>,
+}
+
+#[derive(Clone, Debug, Serialize)]
+struct MachineState {
+    /// The share of its cores.
+    #[serde(serialize_with = "short")]
+    busy: Vec<f64>,
 }
 
 #[derive(Clone, Debug, Default, Serialize)]
@@ -71,7 +81,12 @@ impl Timeline {
                 ..NodeState::of(series, node).unwrap_or_default()
             }
         };
+        let machines = series.nodes.iter().map(|(name, own)| {
+            let busy = own.utilization.clone();
+            (name.clone(), MachineState { busy })
+        });
         Self {
+            machines: machines.collect(),
             window_s: series.window_s,
             windows: windows(series),
             faults: series.faults.clone(),

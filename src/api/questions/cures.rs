@@ -1,0 +1,54 @@
+//! The cures of a model as an interactive page offers them.
+
+use super::outline::check_size;
+use crate::request::request;
+use crate::{Answer, Error, ExplainRequest, Job, Project, Question, Render, Style};
+use report::view::Offers;
+use schemars::JsonSchema;
+use serde::Serialize;
+use study::explain::{Cure, Explanation};
+
+request! {
+    /// Searches for cures as `explain` does, and words them for an interactive page.
+    CuresRequest {}
+}
+
+/// Each cure in words, and with the text of the cured model.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+pub struct CuresResult {
+    #[serde(flatten)]
+    #[schemars(with = "std::collections::BTreeMap<String, serde_json::Value>")]
+    offers: Offers,
+    #[serde(skip)]
+    explanation: Explanation,
+}
+
+impl Question for CuresRequest {
+    type Result = CuresResult;
+
+    fn prepare(self, project: &Project) -> Result<Job<CuresResult>, Error> {
+        let input = project.input()?;
+        check_size(&input.model(&project.sets)?.model)?;
+        let job = ExplainRequest::default().prepare(project)?;
+        Ok(Job::unsaved(input.warnings(), move |progress| {
+            let explanation = job.answer(progress)?.result;
+            let search = explanation.search.clone().unwrap_or_default();
+            let apply = |cure: &Cure| model::edited(input.template.text(), cure.advice.sets());
+            let offers = Offers::new(&explanation.cures, &search, &apply);
+            Ok(Answer::new(
+                search.violations,
+                true,
+                CuresResult {
+                    offers,
+                    explanation,
+                },
+            ))
+        }))
+    }
+}
+
+impl Render for CuresResult {
+    fn page(&self, style: &Style) -> String {
+        self.explanation.page(style)
+    }
+}

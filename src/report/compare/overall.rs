@@ -1,0 +1,69 @@
+//! The title of a change. It follows from what users get, and from the objectives; counters within the system do not count.
+
+use super::sentences::{harm, is_doubtful, is_load, is_significant};
+use crate::style::Tone;
+use study::compare::{Comparison, Difference, SettingRecord, Verdict};
+use study::is_of_workload;
+use study::objectives::Verdict::{Met, Missed};
+
+/// The differences of a setting in a few words.
+pub(super) fn overall(
+    record: &Comparison,
+    setting: &SettingRecord,
+    all: &[&Difference],
+) -> (Tone, String) {
+    let is_felt = |d: &Difference| {
+        let is_delay = d.metric.starts_with("queues.") && d.metric.contains(".delay.");
+        is_of_workload(&d.metric) || harm(&d.metric).is_some() || is_delay
+    };
+    // Whoever compares only counters means them.
+    let has_felt = all.iter().any(|d| is_felt(d));
+    let counted = Vec::from_iter(all.iter().filter(|d| is_felt(d) || !has_felt));
+    let with = |verdict| {
+        let all = counted.iter().filter(move |d| d.verdict == verdict);
+        Vec::from_iter(all.filter(|d| !is_doubtful(record, d) && !is_load(record, d)))
+    };
+    let (gains, losses) = (with(Verdict::Better), with(Verdict::Worse));
+    let [before, now] =
+        [&record.settings[0], setting].map(|it| Some(it.objectives.as_ref()?.verdict));
+    let is_latency = |d: &Difference| d.metric.contains(".latency.");
+    // Fewer failures are worth a latency that stays within its objective.
+    let is_worth_it = gains.iter().any(|d| !is_latency(d))
+        && losses
+            .iter()
+            .all(|d| is_latency(d) && is_in_time(setting, d));
+    let (tone, words) = match (!gains.is_empty(), !losses.is_empty()) {
+        (true, false) => (Tone::Good, "better"),
+        (false, true) => (Tone::Bad, "worse"),
+        (true, true) if (before, now) == (Some(Met), Some(Missed)) => (Tone::Bad, "worse"),
+        (true, true) if (before, now) == (Some(Missed), Some(Met)) || is_worth_it => {
+            (Tone::Good, "better")
+        }
+        (true, true) => (Tone::Plain, "better in some ways, worse in others"),
+        _ if counted.iter().any(|d| is_significant(d)) => {
+            (Tone::Plain, "different, but not clearly better or worse")
+        }
+        _ if all.iter().any(|d| is_significant(d)) => {
+            (Tone::Plain, "no significant difference for users")
+        }
+        _ => (Tone::Plain, "no significant difference"),
+    };
+    match now {
+        Some(Missed) if tone == Tone::Good => (
+            Tone::Warning,
+            format!("{words}, but it misses an objective"),
+        ),
+        Some(Missed) => (Tone::Bad, format!("{words}; it misses an objective")),
+        _ => (tone, words.to_owned()),
+    }
+}
+
+/// Whether the workload of a latency has objectives for its latencies, and meets them.
+fn is_in_time(setting: &SettingRecord, latency: &Difference) -> bool {
+    let (stem, _) = latency.metric.rsplit_once('.').unwrap_or_default();
+    let all = setting.objectives.iter().flat_map(|of| &of.objectives);
+    let mut own = all
+        .filter(|it| it.objective.metric().starts_with(stem))
+        .peekable();
+    own.peek().is_some() && own.all(|it| it.verdict == Met)
+}

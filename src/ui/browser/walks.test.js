@@ -1,0 +1,93 @@
+// Four tasks of a new user, from the gallery, on a small screen, and without typing YAML.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { copyFileSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { addBox, dragArrow, enter, press, sees, share } from "./hands.js";
+import { answered, change, launch, ROOT, withPage } from "./support.js";
+
+const viewport = { width: 1280, height: 720 };
+const browser = await launch();
+after(() => browser.close());
+
+const walk = (name, use) => test(`walk: ${name}`, { timeout: 600_000 }, () => withPage(browser, { transport: "server", viewport }, (page, more) => {
+  page.setDefaultTimeout(300_000);
+  return use(page, more);
+}));
+
+async function isOnFirstScreen(page, selector) {
+  const { top, bottom } = await page.evaluate(own => document.querySelector(own).getBoundingClientRect().toJSON(), selector);
+  assert.ok(top > 0 && bottom + await page.evaluate(() => scrollY) <= viewport.height, `${selector} ends at ${bottom}`);
+}
+
+const namesNoFlag = async page => assert.doesNotMatch(await page.textContent("#stage") + await page.textContent("#notice"), /.{0,60}[\s(`]--(?!unidiff)[a-z].{0,60}/);
+
+walk("`checkout` says why it fails, and the second click cures it", async page => {
+  await press(page, /^checkout/);
+  await sees(page, "#cause", /payment slow x8.*runs out of workers/);
+  await sees(page, "#diagram .blamed", "payment");
+  await sees(page, "#cures", /workers of payment.*meets all objectives/);
+  await press(page, "Apply");
+  await sees(page, "#judgement strong", /^Better$/);
+  await sees(page, "#verdict", "All 3 objectives are met");
+  await isOnFirstScreen(page, "#charts .plot");
+  await press(page, "Nodes");
+  await sees(page, "#machines button", /a-1.*gateway.*shipping/);
+});
+
+walk("a gateway, two services and a database are drawn, and have the capacity of the database", async page => {
+  await press(page, "New");
+  await answered(page);
+  await change(page, () => enter(page, "name", "gateway"));
+  await addBox(page, "Service", "orders");
+  await addBox(page, "Service", "stock");
+  await addBox(page, "Database", "db");
+  await change(page, () => enter(page, "time per request", "20 ms"));
+  for (const [from, to] of [["gateway", "orders"], ["gateway", "stock"], ["orders", "db"], ["stock", "db"]]) await dragArrow(page, from, to);
+  await press(page, "Capacity");
+  await sees(page, "#cause", "db is the bottleneck");
+  // Four workers, and two queries of 20 ms for each request, serve at most 100/s.
+  const capacity = Number((await page.textContent("#cause")).match(/([\d.]+)\/s/)[1]);
+  assert.ok(capacity > 80 && capacity < 100, String(capacity));
+  await namesNoFlag(page);
+  await press(page, "Review");
+  await sees(page, "#review", "Download this report");
+  await namesNoFlag(page);
+});
+
+walk("the shop is imported, slowed, cured, saved, and sent as a diff and a proof", async (page, { folder }) => {
+  const [traces, compose] = ["traces/calm.json.gz", "app/docker-compose.yml"].map(name => join(ROOT, "benches/prediction/shop", name));
+  await sees(page, "#gallery", "Draw your own");
+  await page.setInputFiles("#chooser", [traces, compose]);
+  await sees(page, "#ran", "16 replications");
+  // 2.5 % of the calls of the catalogue fail, and a checkout has no retry.
+  await sees(page, "#cause", /[23]\.\d+\s% of the requests of POST_checkout fail all the time/);
+  await sees(page, "#moment", /0\.\d+ % fail/);
+  await namesNoFlag(page);
+  await press(page, "Close this message");
+  await press(page, "service postgres");
+  await change(page, () => press(page, "Slow down"));
+  await sees(page, "#cause", "postgres slow");
+  await change(page, () => press(page, "Apply"));
+  await sees(page, "#judgement strong", /^Better/);
+  await page.keyboard.press("Control+s");
+  await page.keyboard.type("shop\n");
+  await sees(page, "#save", "Saved");
+  assert.equal(readFileSync(join(folder, "shop.yaml"), "utf8"), await page.inputValue("#text"));
+  await page.reload();
+  copyFileSync(compose, join(folder, "docker-compose.yml"));
+  execFileSync("git", ["apply", "--unidiff-zero"], { cwd: folder, input: await share(page, /the diff/) });
+  assert.notEqual(readFileSync(join(folder, "docker-compose.yml"), "utf8"), readFileSync(compose, "utf8"));
+  assert.match(await share(page, /the proof/), /after against before: better.*Before: .*postgres slow/s);
+});
+
+walk("the first screen of `train_ticket` names its cycle", async page => {
+  await press(page, /^train_ticket/);
+  await sees(page, "#cause", /Deadlock.*ts-travel-service wait for ts-seat-service, whose workers wait for ts-travel-service/);
+  await page.getByRole("button", { name: "call from ts-seat-service to ts-travel-service" }).waitFor({ state: "attached" });
+  assert.ok(await page.locator("#diagram .node").count() <= 5);
+  await isOnFirstScreen(page, "#cause");
+  await press(page, /more boxes/);
+  await sees(page, "#diagram .node", "ts-food-service");
+});

@@ -1,0 +1,63 @@
+// Searches for cures while the user looks at a result, and offers those that it has tried.
+import { make, one } from "../../report/html/assets/dom.js";
+import { button, explained, fold, listOf, plural, prose } from "./elements.js";
+import { pause, unlessCancelled } from "./events.js";
+import { giveWayTo, viewed } from "./runs.js";
+import { askAbout, changed, model, opened, setText } from "./session.js";
+
+/** How long a text must stay before the search starts. */
+const SETTLE_MS = 400;
+
+/** @type {Map<string, Cures>} By the text of the model. */
+const knownCures = new Map();
+/** @type {AbortController | undefined} Of the search for the present text. */
+let cureSearch;
+
+/** @param {Cures["cures"][number]} cure */
+function cureRow({ change, result, is_enough, details, drawbacks, text }) {
+  const summary = make("summary", {}, make("b", {}, ...prose(change)), ": ", make("span", { className: is_enough ? "good" : "warn" }, result),
+    ...drawbacks.length ? [make("span", { className: "warn" }, ` · ${plural(drawbacks.length, "caveat")}`)] : []);
+  const apply = text ? button("Apply", () => setText(text, change), { className: "primary" }) : make("small", {}, "Change it in the text");
+  return make("div", { className: "cure" }, apply, make("details", {}, summary, listOf([...details, ...drawbacks.map(words => `but ${words}`)])));
+}
+
+/** @param {Cures} found */
+function showCures({ outcome, cures, notes }) {
+  const [first, ...others] = cures.map(cureRow);
+  const title = others.length ? `${plural(others.length, "other cure")}, and what else was tried` : "What was tried";
+  one("#cures").replaceChildren(...outcome ? [make("p", {}, outcome + ".")] : [], ...first ? [first] : [],
+    ...notes.length ? [fold(title, ...others, listOf(notes))] : []);
+}
+
+async function searchCures() {
+  const { text } = model, known = knownCures.get(text), own = cureSearch = new AbortController(), began = performance.now();
+  if (known) return showCures(known);
+  const state = make("span", {}, "Trying cures"), stop = button("Stop", () => {
+    own.abort();
+    one("#cures").replaceChildren(make("p", { className: "cure" }, button("Try cures", () => unlessCancelled(searchCures()))));
+  });
+  one("#cures").replaceChildren(make("p", { className: "cure soft" }, state, stop));
+  await pause(SETTLE_MS);
+  const onProgress = () => { state.textContent = `Trying cures for ${Math.round((performance.now() - began) / 1000)} s…`; };
+  const reply = await askAbout("cures", {}, { ...model, text }, { signal: own.signal, onProgress });
+  own.signal.throwIfAborted();
+  if (reply.error) return one("#cures").replaceChildren(make("p", {}, "No cure was tried: ", explained(reply.error.diagnostics[0])));
+  knownCures.set(text, reply.result);
+  showCures(reply.result);
+}
+
+function forgetCures() {
+  cureSearch?.abort();
+  cureSearch = undefined;
+  one("#cures").replaceChildren();
+}
+
+export function enableCures() {
+  opened.listen(() => knownCures.clear());
+  changed.listen(forgetCures);
+  viewed.listen(({ view, setting }) => {
+    if (setting.text !== model.text) return;
+    if (!view.needs_cure) forgetCures();
+    else if (!cureSearch) giveWayTo(unlessCancelled(searchCures()));
+  });
+}

@@ -1,0 +1,47 @@
+// The cause of the worst trouble, at the box that has it; while the capacity is shown, its bottleneck.
+import { all, make, one } from "../../report/html/assets/dom.js";
+import { redrawn } from "./diagram.js";
+import { prose, rebuild } from "./elements.js";
+import { keyOfNode } from "./parts.js";
+import { viewed } from "./runs.js";
+import { opened } from "./session.js";
+
+/** @typedef {{key?: string, cause: string, effect: string, tone: string}} Remark */
+
+/** @type {{run?: Remark, search?: Remark}} */
+let remarks = {};
+
+function showRemark() {
+  const remark = one("#result").hidden ? remarks.search : remarks.run, callout = one("#diagnosis");
+  callout.hidden = !remark;
+  callout.className = remark?.tone ?? "";
+  rebuild(one("#cause"), remark, () => remark ? [make("b", {}, ...prose(remark.cause)), " ", remark.effect.replace(" %", "\u00a0%")] : []);
+  const [box] = all("#diagram g.node").filter(group => group.classList.toggle("blamed", group.dataset.key === remark?.key));
+  const own = box?.querySelector(".box")?.getBoundingClientRect(), { left, top, right } = callout.getBoundingClientRect();
+  const isInSight = Boolean(own && own.right > left && own.right < right && own.bottom < top && own.top > one("#diagram").getBoundingClientRect().top);
+  callout.classList.toggle("pointing", isInSight);
+  if (own) callout.style.cssText = `--left: ${own.right - left}px; --height: ${top - own.bottom + 6}px`;
+}
+
+/** @param {Remark | undefined} remark about the tab that is now shown */
+export function remarkOnSearch(remark) {
+  remarks.search = remark;
+  showRemark();
+}
+
+export function enableDiagnosis() {
+  opened.listen(() => {
+    remarks = {};
+    showRemark();
+  });
+  viewed.listen(({ view: { diagnosis, needs_cure }, setting: { outline } }) => {
+    const box = diagnosis && outline.nodes[diagnosis.path[0]];
+    const { cause = "An objective is not surely met.", effect = "" } = diagnosis ?? {};
+    remarks.run = needs_cure ? { key: box ? keyOfNode(box) : undefined, cause, effect, tone: "bad" }
+      : diagnosis ? { cause: "All objectives are met.", effect: `What remains: ${cause} ${effect}`, tone: "good" } : undefined;
+    showRemark();
+  });
+  redrawn.listen(showRemark);
+  new ResizeObserver(() => requestAnimationFrame(showRemark)).observe(one("#system"));
+  one("#diagram").addEventListener("scroll", showRemark, true);
+}
