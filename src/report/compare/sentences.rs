@@ -191,19 +191,15 @@ pub(super) fn is_load(record: &Comparison, d: &Difference) -> bool {
     let Some(workload) = d.metric.strip_suffix("throughput") else {
         return false;
     };
-    let verdicts = |figure: &'static str| {
-        let is_own = move |other: &&Difference| {
+    let own = |figure: &'static str| {
+        record.differences.iter().filter(move |other| {
             let rest = other.metric.strip_prefix(workload);
             other.setting == d.setting && rest.is_some_and(|rest| rest.starts_with(figure))
-        };
-        record
-            .differences
-            .iter()
-            .filter(is_own)
-            .map(|it| it.verdict)
+        })
     };
-    let mut both = verdicts("availability").chain(verdicts("latency."));
-    verdicts("availability").next().is_some() && both.all(|verdict| verdict != d.verdict)
+    let relative = |d: &Difference| Some(d.mean? / d.baseline?);
+    let by_failures = own("availability").find_map(|it| Some(relative(it)? / relative(d)?));
+    by_failures.is_some_and(|part| part < 0.1) && own("latency.").all(|it| it.verdict != d.verdict)
 }
 
 /// Whether a latency is that of a setting in which more requests fail.

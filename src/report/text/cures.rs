@@ -121,7 +121,7 @@ pub(crate) fn figures(cure: &Cure) -> Vec<String> {
     Vec::from_iter(shown.map(|it| change(&it.objective, [it.before, it.after])))
 }
 
-pub(crate) fn drawbacks(cure: &Cure) -> Vec<String> {
+fn drawbacks(cure: &Cure) -> Vec<String> {
     let not_if = |set| format!("not enough with `{set}`");
     let own = cure.drawbacks.iter().cloned();
     own.chain(cure.not_if.iter().map(not_if)).collect()

@@ -25,7 +25,7 @@ function cureRow({ change, result, is_enough, details, drawbacks, text }) {
 function showCures({ outcome, cures, notes }) {
   const [first, ...others] = cures.map(cureRow);
   const title = others.length ? `${plural(others.length, "other cure")}, and what else was tried` : "What was tried";
-  one("#cures").replaceChildren(...outcome ? [make("p", {}, outcome + ".")] : [], ...first ? [first] : [],
+  one("#cures").replaceChildren(...outcome ? [make("p", {}, outcome + ".", notes.length ? " The objectives may ask for more than this load or fault allows." : "")] : [], ...first ? [first] : [],
     ...notes.length ? [fold(title, ...others, listOf(notes))] : []);
 }
 

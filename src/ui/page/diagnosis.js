@@ -36,9 +36,9 @@ export function enableDiagnosis() {
   });
   viewed.listen(({ view: { diagnosis, needs_cure }, setting: { outline } }) => {
     const box = diagnosis && outline.nodes[diagnosis.path[0]];
-    const { cause = "An objective is not surely met.", effect = "" } = diagnosis ?? {};
+    const { cause = "An objective is missed; the cause is not known.", effect = "" } = diagnosis ?? {};
     remarks.run = needs_cure ? { key: box ? keyOfNode(box) : undefined, cause, effect, tone: "bad" }
-      : diagnosis ? { cause: "All objectives are met.", effect: `What remains: ${cause} ${effect}`, tone: "good" } : undefined;
+      : diagnosis ? { cause: "No objective is missed.", effect: `What remains: ${cause} ${effect}`, tone: "good" } : undefined;
     showRemark();
   });
   redrawn.listen(showRemark);

@@ -54,12 +54,15 @@ async function modelAmong(dropped) {
 const encoded = async dropped => Object.fromEntries(await Promise.all(dropped.map(async ({ path, file }) => [path, await encodeFile(file)])));
 
 /**
- * Objectives from the worst figures that were recorded; none if the files have no latencies.
+ * Objectives from the figures that were recorded; none if the files have no latencies.
  * @param {Results["import"]} imported
  */
 function objectivesOf({ check }) {
-  const recorded = (/** @type {string} */ name) => check.agreement?.figures.filter(it => it.metric.includes(name)).map(it => it.expected) ?? [];
-  return recorded(".latency.").length ? proposedObjectives(Math.min(1, ...recorded(".availability")), Math.max(...recorded(".latency."))) : [];
+  const recorded = (/** @type {string} */ name) => check.agreement?.figures.filter(({ metric }) => metric.includes(name)) ?? [];
+  // Of a load test, the first step counts: later ones may be overloads.
+  const firsts = (/** @type {string} */ name) => [...new Map(recorded(name).toReversed().map(({ metric, expected }) => [metric, expected]))];
+  const times = firsts(".latency.").map(([, ms]) => ms);
+  return times.length ? proposedObjectives(firsts(".availability").map(([metric, share]) => [metric.split(".")[0], share]), Math.max(...times)) : [];
 }
 
 /**
@@ -89,7 +92,7 @@ async function importFiles(added, earlier = [], namespaces = []) {
   wanted.onchange = () => unlessCancelled(importFiles(dropped, [], wanted.value.match(/[^\s,]+/g) ?? []));
   const choice = namespaces.length || imported.notes.some(note => note.text.includes("--namespace")) ? [make("label", {}, "Namespaces ", wanted)] : [];
   notify("good", `Imported ${what}${alone.length ? ", with those from before, as a new model" : ""}. Values that they do not give are marked as assumed. `,
-    text === imported.model ? "" : "The objectives are a proposal: about twice the failures and the latency that were recorded. ", ...alone,
+    text === imported.model ? "" : "The objectives are proposed from what was recorded, with room to spare. ", ...alone,
     ...notes.length ? [fold(`${plural(notes.length, "note")} on what was left out or guessed`, make("ul", {}, ...notes), ...choice)] : [],
     ...page?.trim() ? [fold("How well the model agrees with the files", make("pre", {}, ...prose(page)))] : []);
 }

@@ -2,21 +2,29 @@
 import { one } from "../../report/html/assets/dom.js";
 import { button, notifyOf } from "./elements.js";
 import { changeInWords, fieldsIn } from "./field.js";
+import { keyOfNode, select } from "./parts.js";
 import { PERCENTS, ROUND_NUMBERS } from "./quantity.js";
 import { viewed } from "./runs.js";
 import { editModel, outlined } from "./session.js";
 
+/** A short recording cannot show that a higher availability is met. */
+const MAX_PROPOSED = 99.5;
+
 /**
- * Round objectives that allow about twice the failures and twice the p99 that were seen.
- * @param {number} availability
+ * Round objectives with room for half as many failures again, and for twice the latency. A workload that fails more than
+ * the others gets its own, so that it does not lower theirs.
+ * @param {[workload: string, share: number][]} availabilities
  * @param {number} p99 in milliseconds
  * @returns {Change[]}
  */
-export function proposedObjectives(availability, p99) {
-  const least = Math.min(99.9, 100 - 180 * (1 - availability)), most = ROUND_NUMBERS.find(stop => stop >= 2 * p99) ?? Math.ceil(2 * p99);
+export function proposedObjectives(availabilities, p99) {
+  const leastOf = (/** @type {number} */ share) => PERCENTS.findLast(stop => stop <= Math.max(90, Math.min(MAX_PROPOSED, 100 - 150 * (1 - share))));
+  const usual = leastOf(availabilities.length ? Math.max(...availabilities.map(([, share]) => share)) : 1);
+  const most = ROUND_NUMBERS.find(stop => stop >= 2 * p99) ?? Math.ceil(2 * p99);
   return [
-    { id: "slo.availability", value: `${Math.max(90, PERCENTS.findLast(stop => stop <= least) ?? 0)}%` },
+    { id: "slo.availability", value: `${usual}%` },
     { id: "slo.latency.p99", value: most < 1000 ? `${most}ms` : `${most / 1000}s` },
+    ...availabilities.flatMap(([name, share]) => leastOf(share) === usual ? [] : { id: `slo.workloads.${name}.availability`, value: `${leastOf(share)}%` }),
   ];
 }
 
@@ -31,11 +39,14 @@ export function enableObjectives() {
   });
   outlined.listen(({ outline }) => {
     show(controls = outline.objectives);
-    if (outline.has_objectives) one("#objectives p").replaceChildren();
+    const special = outline.nodes.filter(({ more }) => more.some(({ id, value }) => id.startsWith("slo.") && value));
+    const links = special.slice(0, 3).map(node => button(node.name, () => select(keyOfNode(node)), { className: "link" }));
+    one("#objectives p").replaceChildren(...links.length ? ["With their own:", ...links, special.length > 3 ? "…" : ""] : []);
   });
   viewed.listen(({ view: { availability, p99_ms }, setting }) => {
-    if (setting.outline.has_objectives || availability === null || p99_ms === null) return;
-    const changes = proposedObjectives(availability, p99_ms), set = () => editModel(changes, "objectives set", { kind: "plain" });
+    if (setting.outline.has_objectives || p99_ms === null) return;
+    const changes = proposedObjectives(Object.entries(availability), p99_ms);
+    const set = () => editModel(changes, "objectives set", { kind: "plain" });
     one("#objectives p").replaceChildren("Proposed from this run: ", button(`set ${changes[0].value} and ${changes[1].value}`, set, { className: "link" }));
   });
 }

@@ -43,12 +43,14 @@ export const selectedPart = () => parts.find(part => part.key === selectedKey) ?
  */
 const boxesOf = ({ nodes, links }) => nodes.map((node, at) => {
   const key = keyOfNode(node), { name, line, times } = node, isFew = times.length <= MAX_TIMES;
+  const isMain = (/** @type {Control} */ { id }) => id.startsWith("slo.") || id.endsWith(".size");
   /** @type {Control} */
   const naming = { id: `rename ${key}`, value: name, label: "name", kind: "name", options: [], optional: false, assumed: null, line };
   return {
     ...node, key, boxes: [at], removal: { id: `remove ${key}`, value: "" },
     note: node.kind === "workload" && !node.controls.length ? "Their rate changes over time; Load scales it." : "",
-    controls: [naming, ...isFew ? times : [], ...node.controls], more: [...node.more, ...isFew ? [] : times],
+    controls: [naming, ...isFew ? times : [], ...node.controls, ...node.more.filter(isMain)],
+    more: [...node.more.filter(control => !isMain(control)), ...isFew ? [] : times],
     near: links.filter(({ from, to }) => from === at || to === at).flatMap(({ calls }) => calls.map(keyOfCall)),
   };
 });

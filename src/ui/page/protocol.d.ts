@@ -146,7 +146,7 @@ interface View {
   why: string;
   diagnosis: { cause: string; effect: string; path: number[]; at_s: number | null } | null;
   needs_cure: boolean;
-  availability: number | null;
+  availability: Record<string, number>;
   p99_ms: number | null;
   plots: PlotData[];
   snapshot: unknown;

@@ -115,7 +115,7 @@ async function refine(setting, isAsked) {
     if (!await showRun(setting, replications, signal)) break;
     // The engine still has these replications.
     await showDifference(setting, replications, signal);
-    if (!isWorthMore()) break;
+    if (!isWorthMore() || 2 * runMs < QUICK_MS) continue;
     working.send(null);
     await urgentWork;
   }

@@ -15,7 +15,7 @@ export const fileStem = () => model.name.replace(/^.*[/\\]|\.[^.]*$/g, "") || "m
  * The files of configuration that a model was imported from, which it lists in a comment.
  * @param {string} text
  */
-export const sourceNames = text => [...text.matchAll(/^# {3}file \S+ (.+)$/gm)].map(([, name]) => name);
+export const sourceNames = text => [...text.matchAll(/^# {3}(?:file|found|part) \S+ (.+)$/gm)].map(([, name]) => name);
 
 function packed() {
   const { name, text, title, files } = model, steps = comparedSteps(true);

@@ -81,10 +81,7 @@ impl Controls<'_> {
         let all = if one.is_some() { "Crash all" } else { "Crash" };
         Vec::from_iter(one.into_iter().chain([
             self.action(all, format!("crash: {{service: {name}}}")),
-            self.action(
-                "Slow down",
-                format!("slow: {{service: {name}, factor: 10}}"),
-            ),
+            self.action("Slow down", format!("slow: {{service: {name}, factor: 4}}")),
             self.action("Errors", format!("errors: {{service: {name}, ratio: 20%}}")),
         ]))
     }

@@ -1,6 +1,8 @@
 //! The questions of an interactive page.
 
+mod drawing;
 mod edit;
+mod judging;
 
 use super::{MODEL, ask, assert_near, result, send};
 use serde_json::{Value, json};

@@ -209,6 +209,66 @@ fn the_file_is_written_on_request_and_not_over_the_change_of_an_editor() {
 }
 
 #[test]
+fn new_files_are_models_beside_the_first_and_replace_nothing() {
+    let dir = folder(&FILES);
+    let server = Server::start(dir.path(), "new.yaml");
+    let text = |name| fs::read_to_string(dir.path().join(name)).ok();
+    assert!(
+        server
+            .response(&server.head("GET /", 0), "")
+            .starts_with("HTTP/1.1 200")
+    );
+    assert_eq!(text("new.yaml"), None);
+    server.post("/save", &json!({"text": "first", "expected": ""}));
+    assert_eq!(text("new.yaml").unwrap(), "first");
+
+    fs::create_dir(dir.path().join("inner")).unwrap();
+    for name in [
+        "web.yaml",
+        "inner/a.yaml",
+        "inner/../a.yaml",
+        ".a.yaml",
+        "a.sh",
+        "",
+    ] {
+        for path in ["/create", "/save", "/read"] {
+            let reply = server.post(path, &json!({"name": name, "text": "", "expected": null}));
+            assert_eq!(reply["error"]["kind"], "input", "{path} {name}");
+        }
+    }
+    server.post("/create", &json!({"name": "my shop.yaml", "text": "one"}));
+    server.post(
+        "/save",
+        &json!({"name": "my shop.yaml", "text": "two", "expected": "one"}),
+    );
+    assert_eq!(
+        server.post("/read", &json!({"name": "my shop.yaml"})),
+        json!({"text": "two"})
+    );
+    assert_eq!(text("web.yaml").unwrap(), MODEL);
+    assert_eq!(fs::read_dir(dir.path()).unwrap().count(), 5);
+}
+
+#[test]
+fn only_changes_of_the_same_line_conflict() {
+    let dir = folder(&[]);
+    let server = Server::start(dir.path(), "");
+    let lines = |letters: &str| String::from_iter(letters.chars().flat_map(|it| [it, '\n']));
+    for (ours, theirs, merged, conflicts) in [
+        ("aBcd", "abCd", "aBCd", 0),
+        ("aBcd", "aBcde", "aBcde", 0),
+        ("abcdx", "abcdy", "abcdxy", 0),
+        ("acd", "xabcD", "xacD", 0),
+        ("aBcd", "axcD", "aBcD", 1),
+        ("ad", "abxcd", "ad", 1),
+    ] {
+        let found = &server.post("/merge", &json!([(["abcd", ours, theirs].map(lines))]))[0];
+        assert_eq!(found["text"], lines(merged), "{ours} {theirs}");
+        assert_eq!(found["conflicts"].as_array().unwrap().len(), conflicts);
+    }
+}
+
+#[test]
 fn long_work_tells_its_progress_and_stops_with_its_connection() {
     let dir = folder(&FILES);
     let server = Server::start(dir.path(), "web.yaml");
@@ -227,16 +287,35 @@ fn long_work_tells_its_progress_and_stops_with_its_connection() {
 }
 
 #[test]
-fn the_gallery_has_every_shipped_model() {
+fn the_gallery_has_every_shipped_model_with_a_story_and_variants_that_fit() {
     let dir = folder(&[]);
     let server = Server::start(dir.path(), "");
     let page = server.response(&server.head("GET /", 0), "");
+    let (_, list) = page
+        .split_once(r#"id="start-gallery" type="application/json">"#)
+        .unwrap();
+    let gallery: Vec<Value> =
+        serde_json::from_str(list.split_once("</script>").unwrap().0).unwrap();
     let models = fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../models")).unwrap();
-    for name in models.map(|file| file.unwrap().file_name().into_string().unwrap()) {
-        assert!(
-            !name.ends_with(".yaml") || page.contains(&format!(r#""name":"{name}""#)),
-            "{name}"
-        );
+    let names = models.map(|file| file.unwrap().file_name().into_string().unwrap());
+    for name in names.filter(|name| name.ends_with(".yaml")) {
+        let example = gallery.iter().find(|it| it["name"] == name).expect(&name);
+        assert_eq!(example["story"].as_array().unwrap().len(), 3, "{name}");
+        let variants = example["variants"].as_array().unwrap();
+        assert!(!variants.is_empty() || example["text"].as_str().unwrap().contains("\nscenarios:"));
+        let mut files = example["files"].clone();
+        files["model.yaml"] = example["text"].clone();
+        for variant in variants {
+            let (_, sets) = variant.as_str().unwrap().split_once(": ").unwrap();
+            let sets = sets.split("; ").map(|set| set.split_once('=').unwrap());
+            let changes =
+                Value::from_iter(sets.map(|(id, value)| json!({"id": id, "value": value})));
+            let reply = server.post(
+                "/ask",
+                &json!({"request": {"edit": {"changes": changes}}, "files": files}),
+            );
+            assert!(reply["answer"].is_object(), "{name}, {variant}: {reply}");
+        }
     }
 }
 

@@ -1,7 +1,7 @@
 //! Cures as a page offers them: a line each, with the text that applies it.
 
 use crate::html::capital;
-use crate::text::cures::{drawbacks, figures, no_help, outcome, price, tried, verdict};
+use crate::text::cures::{figures, no_help, outcome, price, tried, verdict};
 use crate::units::significant;
 use serde::Serialize;
 use study::explain::{Cure, CureOutcome, CureSearch};
@@ -41,12 +41,17 @@ impl Offers {
                 verdict(cure).to_owned(),
                 format!("price: {}", price(&cure.price)),
             );
+            let not_if = format!(
+                "not enough if an assumed value is otherwise: `{}`",
+                cure.not_if.join("`, `")
+            );
+            let not_if = (!cure.not_if.is_empty()).then_some(not_if);
             Offer {
                 change: capital(&cure.change),
                 result: result(cure, search.has_objectives),
                 is_enough: cure.is_sure && !cure.hides,
                 details: [vec![first], figures(cure), vec![last]].concat(),
-                drawbacks: drawbacks(cure),
+                drawbacks: cure.drawbacks.iter().cloned().chain(not_if).collect(),
                 text: apply(cure),
             }
         };

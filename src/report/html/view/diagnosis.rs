@@ -2,11 +2,11 @@
 
 use crate::chart::plot::highest;
 use crate::text::explain::ended;
-use crate::text::verdict::{harms, measured, missed, name};
+use crate::text::verdict::{harms, is_without_data, measured, name};
 use crate::units::{clock, count, percent};
 use serde::Serialize;
 use study::explain::{Burst, Explanation, FindingKind, RootKind};
-use study::record::{NodeKind, RunRecord};
+use study::record::{NodeKind, ObjectiveRecord, RunRecord};
 
 /// A smaller share of steady failures is trouble only if an objective says so.
 const NOTICED: f64 = 0.001;
@@ -130,7 +130,8 @@ impl Diagnosis {
             (Some(fault), Some(queue)) => format!("{}: {queue}", fault.label),
             (Some(fault), None) => format!("Requests are slowest during {}", fault.label),
             (None, Some(queue)) => format!("When it is slowest, {queue}"),
-            (None, None) => "Requests are slow, although they hardly wait for workers".to_owned(),
+            (None, None) => throttled(record)
+                .unwrap_or("Requests are slow, although they hardly wait for workers".to_owned()),
         };
         let effect = format!(
             "The {} of {workload} is {}.",
@@ -157,6 +158,24 @@ impl Diagnosis {
             at_s: None,
         }
     }
+}
+
+/// The objectives whose figures miss them, even if that may be chance.
+pub(super) fn missed(record: &RunRecord) -> impl Iterator<Item = &ObjectiveRecord> {
+    (record.slo.iter()).filter(|it| !it.met && !is_without_data(record, it))
+}
+
+/// The service that reaches its CPU limit most often, if any does.
+fn throttled(record: &RunRecord) -> Option<String> {
+    let shares =
+        (record.services.iter()).filter_map(|(name, it)| Some((name, it.mean("quota.throttled")?)));
+    let (name, share) = shares.max_by(|a, b| a.1.total_cmp(&b.1))?;
+    (share >= NOTICED).then(|| {
+        format!(
+            "{name} is stopped by its CPU limit in {} of the periods",
+            percent(share)
+        )
+    })
 }
 
 /// The boxes of places such as `db`, `db.read` and `web->db.read`, callees first.

@@ -19,8 +19,8 @@ use super::topology::{self, Edge, NodeBox};
 use diagnosis::Diagnosis;
 use maud::{Markup, html};
 use serde::Serialize;
+use std::collections::BTreeMap;
 use study::explain::explain;
-use study::objectives::Verdict;
 use study::record::{Link, LinkKind, Node, RunRecord, Topology};
 use timeline::Timeline;
 
@@ -42,10 +42,11 @@ pub struct View {
     why: String,
     /// The worst trouble; `None` if there is none.
     diagnosis: Option<Diagnosis>,
-    /// Whether an objective is not surely met; without objectives, whether there is trouble.
+    /// Whether a figure misses its objective; without objectives, whether there is trouble.
     needs_cure: bool,
-    /// The lowest availability and the highest p99 of the workloads.
-    availability: Option<f64>,
+    /// By workload.
+    availability: BTreeMap<String, f64>,
+    /// That of the slowest workload.
     p99_ms: Option<f64>,
     timeline: Timeline,
     snapshot: Snapshot,
@@ -57,7 +58,10 @@ impl View {
         let explanation = explain(record);
         let diagnosis = Diagnosis::of(record, &explanation);
         let record = &pooled::without_noise(record);
-        let each = |key| record.workloads.values().filter_map(move |it| it.mean(key));
+        let each = |key| {
+            (record.workloads.iter())
+                .filter_map(move |(name, it)| Some((name.clone(), it.mean(key)?)))
+        };
         let mut plots = Plots::default();
         let charts = html! { @for plot in charts::of(record, before) { (plots.draw(&plot)) } };
         Self {
@@ -70,11 +74,11 @@ impl View {
             why: why::of(&explanation)
                 .map(Markup::into_string)
                 .unwrap_or_default(),
-            needs_cure: record.slo.iter().any(|it| it.verdict() != Verdict::Met)
+            needs_cure: diagnosis::missed(record).next().is_some()
                 || record.slo.is_empty() && diagnosis.is_some(),
             diagnosis,
-            availability: each("availability").reduce(f64::min),
-            p99_ms: each("latency_ms.p99").reduce(f64::max),
+            availability: each("availability").collect(),
+            p99_ms: each("latency_ms.p99").map(|(_, ms)| ms).reduce(f64::max),
             timeline: Timeline::of(record),
             snapshot: Snapshot::of(record),
         }

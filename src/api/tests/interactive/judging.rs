@@ -1,0 +1,87 @@
+//! What a page says of a run, and of a change.
+
+use super::about;
+use crate::send;
+use serde_json::json;
+
+/// One call in twenty fails, and the workers are never all busy.
+const FLAKY: &str = "\
+run: {duration: 2m}
+slo: {availability: 99%, latency: {p99: 1s}}
+policies: {p: [{retry: {attempts: 1, backoff: 50ms}}]}
+services:
+  web: {workers: 99, endpoints: {page: [{call: db.get, policy: p}]}}
+  db: {workers: 99, endpoints: {get: [{compute: 10ms}, {fail: 5%}]}}
+workloads: {users: {target: web.page, arrivals: {deterministic: {rate: 10/s}}}}
+";
+
+#[test]
+fn the_title_of_a_change_follows_from_what_users_get() {
+    let retried = &*FLAKY.replace("attempts: 1", "attempts: 3");
+    for (before, after, title) in [
+        // More attempts and a longer p99 are the price of the answers.
+        (FLAKY, retried, "better<"),
+        (retried, FLAKY, "worse;"),
+        (
+            retried,
+            &retried.replace("10/s", "20/s"),
+            "different, but not clearly better",
+        ),
+    ] {
+        let request = json!({"proof": {"before": before}});
+        let reply = send(
+            &json!({"request": request, "files": {"model.yaml": after}, "render": ["report"]}),
+        );
+        let (_, found) = reply["report"]
+            .as_str()
+            .unwrap()
+            .split_once("after against before: ")
+            .unwrap();
+        assert!(found.starts_with(title), "{found:.400}");
+    }
+}
+
+#[test]
+fn steady_failures_are_no_incident_and_counts_are_those_of_one_run() {
+    let found = about(FLAKY, json!({"view": {"replications": 2}}));
+    let diagnosis = &found["diagnosis"];
+    assert_eq!(diagnosis["cause"], "db fails by itself.");
+    assert_eq!(
+        json!([diagnosis["path"], diagnosis["at_s"]]),
+        json!([[2, 0], null])
+    );
+    // Four standard errors of 2,400 requests. A single window has ten.
+    for share in found["timeline"]["nodes"][0]["failing"].as_array().unwrap() {
+        assert!((share.as_f64().unwrap() - 0.05).abs() < 0.018, "{share}");
+    }
+    let verdict = found["verdict"].as_str().unwrap();
+    assert!(
+        ["1,199", "1,200"]
+            .iter()
+            .any(|count| verdict.contains(&format!("per run</span><b>{count}<")))
+    );
+}
+
+/// Timeouts free the workers, but the next requests take them. `rare` has too few requests to show when they fail.
+#[test]
+fn services_that_wait_for_each_other_are_a_deadlock_from_the_surge_on() {
+    let cycle = "\
+run: {duration: 2m}
+policies: {p: [{timeout: 1s}]}
+services:
+  a: {workers: 4, endpoints: {search: [{call: b.seats, policy: p}], kind: [{compute: 1ms}]}}
+  b: {workers: 2, endpoints: {seats: [{compute: 10ms}, {call: a.kind, policy: p}]}}
+workloads:
+  users: {target: a.search, policy: p, arrivals: {deterministic: {rate: 20/s}}}
+  rare: {target: a.search, policy: p, arrivals: {deterministic: {rate: 6/min}}}
+faults: [{at: 60s, for: 2s, surge: {workload: users, factor: 20}}]
+";
+    let diagnosis = about(cycle, json!({"view": {}}))["diagnosis"].to_string();
+    for words in [
+        "the workers of a wait for b, whose workers wait for a",
+        "begins with users surge",
+        "from 1:0",
+    ] {
+        assert!(diagnosis.contains(words), "{diagnosis}");
+    }
+}
