@@ -27,3 +27,8 @@ pub(crate) fn method(record: &RunRecord) -> &str {
         _ => "replications",
     }
 }
+
+/// Half of the width of an interval, if it has any.
+pub(crate) fn half_width(of: Estimate) -> Option<f64> {
+    of.half_width().filter(|half| *half > 0.0)
+}

@@ -41,8 +41,8 @@ pub use change::{change_document, change_files, change_html, change_markdown, ch
 pub use compare::{compare_document, compare_files, compare_html, compare_markdown, compare_page};
 pub use document::{Document, code_block};
 pub use export::{export_document, export_page};
-pub use html::{About, html, review_html, view};
-pub use review::{review_document, review_files, review_page};
+pub use html::{About, html, view};
+pub use review::{review_document, review_files, review_html, review_page};
 pub use size::{size_document, size_files, size_html, size_page};
 pub use stability::{stability_document, stability_files, stability_html, stability_page};
 pub use style::Style;

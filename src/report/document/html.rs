@@ -1,13 +1,15 @@
 //! Writes a document as an HTML report. Its head has the facts, what stands before the first section, and the warnings.
 
-use super::table::Grid;
+use super::table::{Cell, Column, Grid};
 use super::{Block, Document, Media, Role, Text};
 use crate::html::plot::Plots;
 use crate::html::shell::{Section, page};
-use crate::html::table::{Cell, HtmlTable};
 use crate::html::{About, capital, command, picture, prose, source};
 use crate::style::Tone;
 use maud::{Markup, html};
+
+/// Tables with more rows than this have a search field.
+const MANY_ROWS: usize = 12;
 
 impl Document {
     pub(crate) fn html(&self, about: &About) -> String {
@@ -31,7 +33,7 @@ impl Document {
             }
         }
         let head = html! {
-            div.facts { @for fact in facts { span { (fact) } } }
+            @if !facts.is_empty() { div.facts { @for fact in facts { span { (fact) } } } }
             (head)
             (draw(&warnings, &mut plots))
         };
@@ -101,7 +103,8 @@ fn first(blocks: &[&Block], plots: &mut Plots) -> (Markup, usize) {
             Role::Command => command(&text.words),
             _ => html! { p { (prose(&text.words)) } },
         },
-        [Block::Table(grid), ..] => table(&grid.part(Media::HTML)),
+        [Block::Table(grid), ..] => table(grid),
+        [Block::Html(markup), ..] => markup.clone(),
         [Block::Pictures(pictures), ..] => picture::draw(pictures, plots),
         [Block::File(name, text), ..] => source::file(name, text),
         [Block::Drawing(lines), ..] => html! { pre { (lines) } },
@@ -137,15 +140,44 @@ fn list(mut items: &[&Text]) -> Markup {
     html! { ul { @for line in lines { (line) } } }
 }
 
-fn table(grid: &Grid) -> Markup {
-    let mut table = HtmlTable::of(0..grid.rows.len());
-    for column in &grid.columns {
-        let has_figures = column.cells.iter().any(|cell| cell.value.is_some());
-        table = table.column(&column.name(), has_figures.then_some(column.about), &|row| {
-            let cell = &column.cells[row];
-            let shown = html! { (prose(&cell.text)) @if let Some(half) = &cell.half { small { " ± " (half) } } };
-            Cell::labelled(shown, cell.value).toned(cell.tone)
-        });
+/// A table that can be sorted; nothing if it has no rows.
+pub(super) fn table(grid: &Grid) -> Markup {
+    let grid = grid.part(Media::HTML);
+    let id = Some(&grid.id).filter(|id| !id.is_empty());
+    let has_figures = |column: &Column| column.cells.iter().any(|cell| cell.value.is_some());
+    let columns = Vec::from_iter(grid.columns.iter().map(|it| (it, has_figures(it))));
+    html! {
+        @if grid.rows.len() > MANY_ROWS && id.is_some() {
+            div.controls { label { "show rows with " input type="search" data-filter=[id] placeholder="words"; } }
+        }
+        @if !grid.rows.is_empty() {
+            div.scroll { table.sorts id=[id] {
+                thead { tr { @for &(column, has_figures) in &columns {
+                    @let hint = Some(&column.about).filter(|about| has_figures && !about.is_empty());
+                    th.n[has_figures] scope="col" aria-sort="none" title=[hint] {
+                        button type="button" { (column.name()) }
+                    }
+                } } }
+                tbody { @for row in 0..grid.rows.len() { tr {
+                    @for (at, &(column, has_figures)) in columns.iter().enumerate() {
+                        @let cell = &column.cells[row];
+                        @if has_figures {
+                            td.n.(cell.tone.class()) data-v=[cell.value.filter(|it| it.is_finite())] { (content(cell)) }
+                        } @else if at == 0 {
+                            th scope="row" { (content(cell)) }
+                        } @else {
+                            td.(cell.tone.class()) { (content(cell)) }
+                        }
+                    }
+                } } }
+            } }
+        }
     }
-    table.draw(&grid.id)
+}
+
+fn content(cell: &Cell) -> Markup {
+    html! {
+        @if cell.is_command { (source::copied(&cell.text)) } @else { (prose(&cell.text)) }
+        @if let Some(half) = &cell.half { small { " ± " (half) } }
+    }
 }

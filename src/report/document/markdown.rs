@@ -28,7 +28,7 @@ impl Document {
                 (Block::Table(grid), _) => writer.table(&grid.part(Media::MARKDOWN)),
                 (Block::Drawing(lines), _) => writer.block(&code_block("text", lines)),
                 (Block::Gap, _) => writer.open.clear(),
-                (Block::Pictures(_) | Block::File(..) | Block::Fold(_), _) => {}
+                (Block::Pictures(_) | Block::File(..) | Block::Fold(_) | Block::Html(_), _) => {}
             }
         }
         writer.text

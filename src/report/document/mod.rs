@@ -15,6 +15,7 @@ pub(crate) use table::{Cell, Table};
 use crate::chart::Picture;
 use crate::page::{Page, more};
 use crate::style::{Style, Tone};
+use maud::Markup;
 use table::Grid;
 
 /// A result, laid out for people.
@@ -64,6 +65,8 @@ enum Block {
     File(&'static str, String),
     /// The label under which HTML folds the rest of a verdict or a section.
     Fold(String),
+    /// A part of the HTML with a layout of its own.
+    Html(Markup),
 }
 
 #[derive(Clone)]
@@ -178,6 +181,11 @@ impl Document {
         self.text(Role::Paragraph, tone, indent, text);
     }
 
+    /// Adds a plain paragraph.
+    pub(crate) fn say(&mut self, text: &str) {
+        self.paragraph(Tone::Plain, 2, text);
+    }
+
     pub(crate) fn item(&mut self, tone: Tone, indent: usize, text: &str) {
         self.text(Role::Item, tone, indent, text);
     }
@@ -250,8 +258,8 @@ impl Document {
     }
 
     /// Adds charts to the HTML.
-    pub(crate) fn pictures(&mut self, pictures: Vec<Picture>) {
-        self.add(Block::Pictures(pictures));
+    pub(crate) fn pictures(&mut self, pictures: impl IntoIterator<Item = Picture>) {
+        self.add(Block::Pictures(Vec::from_iter(pictures)));
     }
 
     /// Adds the content of a file to the HTML.
@@ -259,9 +267,18 @@ impl Document {
         self.add(Block::File(name, text.to_owned()));
     }
 
-    /// Folds what follows in the verdict or the section of the HTML, which are so many things.
+    /// Folds what follows in the verdict or the section of the HTML.
+    pub(crate) fn fold_under(&mut self, label: &str) {
+        self.add(Block::Fold(label.to_owned()));
+    }
+
+    /// Folds so many things that follow.
     pub(crate) fn fold(&mut self, count: usize) {
-        self.add(Block::Fold(format!("{count} more")));
+        self.fold_under(&format!("{count} more"));
+    }
+
+    pub(crate) fn embed(&mut self, markup: Markup) {
+        self.add(Block::Html(markup));
     }
 }
 

@@ -2,8 +2,10 @@
 
 use super::{Block, Document, Media};
 use crate::chart::plot::ValueFormat;
+use crate::interval::half_width;
 use crate::style::{Style, Tone};
 use crate::units::{NOTHING, count};
+use maud::Markup;
 use study::record::Estimate;
 
 /// A table with a row for each `R`. Its first column has names.
@@ -35,7 +37,7 @@ pub(super) struct Column {
     /// It may have several lines.
     pub(super) heading: String,
     /// What the column has, if the heading does not say it.
-    pub(super) about: &'static str,
+    pub(super) about: String,
     pub(super) cells: Vec<Cell>,
     media: Media,
 }
@@ -51,10 +53,12 @@ pub(super) struct Row {
 pub(crate) struct Cell {
     pub(super) text: String,
     pub(super) tone: Tone,
-    /// The exact figure, by which HTML sorts.
+    /// The exact figure, by which HTML sorts; NaN if it was not measured.
     pub(super) value: Option<f64>,
     /// Half of its interval, for which the terminal has no room.
     pub(super) half: Option<String>,
+    /// Whether HTML shows only a button that copies the text.
+    pub(super) is_command: bool,
 }
 
 impl Cell {
@@ -64,6 +68,26 @@ impl Cell {
         Self::from(value.map(format)).sorted_by(value)
     }
 
+    /// A figure as values of its kind are written.
+    pub(crate) fn of(kind: ValueFormat, value: impl Into<Option<f64>>) -> Self {
+        let value = value.into().unwrap_or(f64::NAN);
+        Self::from(kind.text(value)).sorted_by(Some(value))
+    }
+
+    /// A mean with its interval, and with enough digits to see on which side of a target it is.
+    pub(crate) fn beside(kind: ValueFormat, of: Estimate, target: Option<f64>) -> Self {
+        let mean = of.mean.unwrap_or(f64::NAN);
+        let cell = Self::from(kind.beside(mean, target)).sorted_by(Some(mean));
+        cell.within(half_width(of).map(|half| kind.width(half)))
+    }
+
+    pub(crate) fn command(line: String) -> Self {
+        Self {
+            is_command: true,
+            ..line.into()
+        }
+    }
+
     pub(crate) fn count(n: impl Into<u64>) -> Self {
         let n = n.into();
         Self::from(count(n)).sorted_by(Some(n as f64))
@@ -71,8 +95,7 @@ impl Cell {
 
     /// A mean in this format, with its interval as values of this kind have it.
     pub(crate) fn estimate(format: fn(f64) -> String, kind: ValueFormat, of: Estimate) -> Self {
-        let half = of.half_width().filter(|half| *half > 0.0);
-        Self::number(format, of.mean).within(half.map(|half| kind.width(half)))
+        Self::number(format, of.mean).within(half_width(of).map(|half| kind.width(half)))
     }
 
     pub(crate) fn sorted_by(self, value: Option<f64>) -> Self {
@@ -86,6 +109,16 @@ impl Cell {
     pub(crate) fn toned(self, tone: Tone) -> Self {
         Self { tone, ..self }
     }
+
+    pub(crate) fn bad_if(self, is_bad: bool) -> Self {
+        if is_bad { self.toned(Tone::Bad) } else { self }
+    }
+}
+
+impl From<&str> for Cell {
+    fn from(text: &str) -> Self {
+        text.to_owned().into()
+    }
 }
 
 impl From<String> for Cell {
@@ -95,6 +128,7 @@ impl From<String> for Cell {
             tone: Tone::Plain,
             value: None,
             half: None,
+            is_command: false,
         }
     }
 }
@@ -148,7 +182,7 @@ impl<R: Copy> Table<R> {
     fn with_cells(mut self, media: Media, heading: &str, cell: &dyn Fn(R) -> Cell) -> Self {
         self.grid.columns.push(Column {
             heading: heading.to_owned(),
-            about: "",
+            about: String::new(),
             cells: self.rows.iter().copied().map(cell).collect(),
             media,
         });
@@ -156,9 +190,9 @@ impl<R: Copy> Table<R> {
     }
 
     /// Says what the last column has: a hint in HTML, and the heading in Markdown and HTML if it has none.
-    pub(crate) fn about(mut self, text: &'static str) -> Self {
+    pub(crate) fn about(mut self, text: &str) -> Self {
         if let Some(column) = self.grid.columns.last_mut() {
-            column.about = text;
+            column.about = text.to_owned();
         }
         self
     }
@@ -229,6 +263,11 @@ impl<R: Copy> Table<R> {
         doc.add(Block::Table(self.grid));
     }
 
+    /// The table as a part of a report that has its own layout.
+    pub(crate) fn markup(self) -> Markup {
+        super::html::table(&self.grid)
+    }
+
     /// Adds the table under a heading, unless it has no rows.
     pub(crate) fn section(self, heading: &str, doc: &mut Document) {
         if !self.rows.is_empty() {
@@ -254,7 +293,7 @@ impl Grid {
             let notes = part.rows.iter().map(|row| row.note.replace('\n', ". "));
             part.columns.push(Column {
                 heading: "notes".to_owned(),
-                about: "",
+                about: String::new(),
                 cells: notes.map(Cell::from).collect(),
                 media: medium,
             });
@@ -279,7 +318,7 @@ impl Column {
     /// Its heading in Markdown and HTML.
     pub(super) fn name(&self) -> String {
         if self.heading.is_empty() {
-            self.about.to_owned()
+            self.about.clone()
         } else {
             self.in_one_line()
         }

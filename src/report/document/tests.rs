@@ -161,3 +161,21 @@ fn a_run_has_tables_in_markdown_and_its_sparklines_as_code() {
         assert!(markdown.contains(part), "no {part:?} in\n{markdown}");
     }
 }
+
+#[test]
+fn a_cell_has_a_sort_value_unless_it_is_empty() {
+    let estimate = study::record::Estimate {
+        mean: Some(1500.0),
+        low: Some(1400.0),
+        high: Some(1600.0),
+    };
+    let kind = study::Unit::Milliseconds.into();
+    let table = Table::of([("a<b", estimate), ("b", Default::default())])
+        .column("name", |(name, _)| name)
+        .column("p99", |(_, value)| Cell::beside(kind, value, None));
+    let text = table.markup().into_string();
+    assert!(text.contains("<th scope=\"row\">a&lt;b</th>"), "{text}");
+    assert!(text.contains("data-v=\"1500\""), "{text}");
+    assert_eq!(text.matches("data-v").count(), 1, "{text}");
+    assert!(text.contains("1.5 s<small> ± 100 ms</small>"), "{text}");
+}

@@ -7,19 +7,15 @@
 pub(crate) mod layered;
 pub(crate) mod picture;
 pub(crate) mod plot;
-mod review;
 mod run;
 mod script;
 pub(crate) mod shell;
 pub(crate) mod source;
-mod sweep;
-pub(crate) mod table;
 mod topology;
 pub mod view;
 
-pub use review::review_html;
-
 use crate::chart::plot::value_format;
+use crate::sweep::sweep_report;
 use crate::units::count;
 use crate::{capacity_html, compare_html, stability_html};
 use maud::{Markup, html as markup};
@@ -40,7 +36,7 @@ pub struct About {
 pub fn html(found: &SavedResult, about: &About) -> String {
     match found {
         SavedResult::Run(run) => run::report(run, about),
-        SavedResult::Sweep(sweep) => sweep::report(sweep, about),
+        SavedResult::Sweep(sweep) => sweep_report(&sweep.outline, &sweep.record).html(about),
         SavedResult::Comparison(record) => compare_html(record, about),
         SavedResult::Capacity(record) => capacity_html(record, about),
         SavedResult::Stability(record) => stability_html(record, about),
@@ -77,7 +73,7 @@ fn verdict_mark(verdict: Option<Verdict>) -> Markup {
 }
 
 /// The number of broken invariants, if there are any, and warnings.
-fn notes<'a>(violations: u64, warnings: impl IntoIterator<Item = &'a String>) -> Markup {
+pub(crate) fn notes(violations: u64, warnings: &[String]) -> Markup {
     markup! {
         @if let Some(text) = broken_invariants(violations) { p.note.bad { (text) } }
         @for warning in warnings { p.note { (prose(warning)) } }

@@ -1,5 +1,8 @@
 //! A capacity review as a document, and as files. `summary` words its first screen, and `words` the rest.
 
+mod findings;
+mod first_screen;
+mod recommendations;
 pub(crate) mod summary;
 pub(crate) mod words;
 
@@ -7,12 +10,23 @@ use crate::chart::{self, Chart};
 use crate::columns::DataTable;
 use crate::document::{Document, Media, Role, Table};
 use crate::style::{Style, Tone, verdict_mark};
-use crate::{About, Error, File, review_html};
+use crate::{About, Error, File};
 use study::review::Review;
 
 /// [`review_document`] for the terminal.
 pub fn review_page(record: &Review, style: &Style) -> String {
     review_document(record).page(style)
+}
+
+/// The report about a review: one screen for those who decide, and seven parts for the meeting.
+pub fn review_html(record: &Review, about: &About) -> String {
+    let report = Document::write(|doc| {
+        doc.title(&summary::title(record));
+        doc.embed(first_screen::draw(record));
+        findings::write(record, doc);
+        recommendations::write(record, doc);
+    });
+    report.html(about)
 }
 
 /// The first screen, the objectives by load and case, and how to try the changes.
@@ -33,12 +47,8 @@ pub fn review_document(record: &Review) -> Document {
         let mut table = Table::of(&record.loads)
             .column("", |row| words::level(record, row))
             .about("load");
-        for (at, cell) in record
-            .loads
-            .iter()
-            .take(1)
-            .flat_map(|row| row.cells.iter().enumerate())
-        {
+        let cases = record.loads.iter().take(1).flat_map(|row| &row.cells);
+        for (at, cell) in cases.enumerate() {
             table = table.column(cell.case.name().replace('_', " ").as_str(), |row| {
                 verdict_mark(row.cells.get(at).map(|it| it.trial.verdict))
             });
@@ -70,10 +80,8 @@ pub fn review_document(record: &Review) -> Document {
 /// # Errors
 /// When one cannot be formed, which is a defect of this crate.
 pub fn review_files(record: &Review) -> Result<Vec<File>, Error> {
-    let mut files = vec![File::new(
-        "review.html",
-        review_html(record, &About::default()).into_bytes(),
-    )];
+    let report = review_html(record, &About::default());
+    let mut files = vec![File::new("review.html", report.into_bytes())];
     files.extend(crate::export::patches(&record.advice, 1));
     let table = DataTable::of(&record.recommendations)
         .text("against", |it| it.against.name())

@@ -4,8 +4,8 @@ use crate::units::{amount, joined, plural, seconds, significant};
 use study::capacity::{Bottleneck, Limit, Resource};
 use study::explain::Price;
 use study::review::{
-    Case, Concern, Effect, Level, LoadRow, NodesAtPeak, NotRecommended, Overload, Recommendation,
-    Rejection, Retries, Review,
+    Case, Concern, Dependency, Effect, Level, LoadRow, NodesAtPeak, NotRecommended, Overload,
+    Recommendation, Rejection, Retries, Review,
 };
 
 pub(crate) use crate::units::rate as load;
@@ -105,6 +105,11 @@ pub(crate) fn effect(it: &Effect) -> (usize, String) {
     } else {
         (0, "·".to_owned())
     }
+}
+
+/// Whether its loss fails most requests of a workload.
+pub(crate) fn is_fatal(dependency: &Dependency) -> bool {
+    dependency.effects.iter().any(|it| it.failed >= 0.5)
 }
 
 /// The retries that add to an overload.

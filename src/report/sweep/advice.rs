@@ -2,6 +2,7 @@
 
 use super::names::Names;
 use super::ranking::{Criterion, Ranking, Setting, objectives};
+use crate::document::Document;
 use crate::style::Tone;
 use crate::units::{self, bound, figure, objective_name, percent};
 use study::objectives::Verdict;
@@ -14,13 +15,6 @@ const MAX_NAMED: usize = 3;
 /// Failures that no objective limits are mentioned from this share on.
 const NOTABLE: f64 = 0.01;
 
-/// A sentence, and what else one should know before following it.
-pub(crate) struct Advice {
-    pub(crate) tone: Tone,
-    pub(crate) headline: String,
-    pub(crate) details: Vec<String>,
-}
-
 /// What the sentences are made of.
 struct Sweep<'a> {
     outline: &'a Outline,
@@ -29,33 +23,31 @@ struct Sweep<'a> {
     names: Names,
 }
 
-impl Advice {
-    /// `None` if there is neither a choice nor an objective.
-    pub(crate) fn of(outline: &Outline, record: &SweepRecord, ranking: &Ranking) -> Option<Self> {
-        let names = Names::of(outline);
-        let sweep = Sweep {
-            outline,
-            record,
-            ranking,
-            names,
-        };
-        let Some(best) = ranking.settings.first() else {
-            return sweep.tally();
-        };
-        let (tone, headline) = sweep.headline(best);
-        let details = [
-            sweep.set(best),
-            sweep.misses(best),
-            sweep.meets(best),
-            sweep.as_good(best),
-            sweep.unwatched(best),
-        ];
-        Some(Self {
-            tone,
-            headline,
-            details: details.into_iter().flatten().collect(),
-        })
-    }
+/// Adds a verdict, and what else one should know before following it; nothing without a choice or an objective.
+pub(super) fn write(
+    outline: &Outline,
+    record: &SweepRecord,
+    ranking: &Ranking,
+    doc: &mut Document,
+) {
+    let sweep = Sweep {
+        outline,
+        record,
+        ranking,
+        names: Names::of(outline),
+    };
+    let Some(best) = ranking.settings.first() else {
+        return sweep.tally(doc);
+    };
+    let details = [
+        sweep.set(best),
+        sweep.misses(best),
+        sweep.meets(best),
+        sweep.as_good(best),
+        sweep.unwatched(best),
+    ];
+    let details = Vec::from_iter(details.into_iter().flatten());
+    doc.verdict(sweep.headline(best), &details);
 }
 
 impl Sweep<'_> {
@@ -114,7 +106,7 @@ impl Sweep<'_> {
     }
 
     /// How many cells meet the objectives, where none can be chosen.
-    fn tally(&self) -> Option<Advice> {
+    fn tally(&self, doc: &mut Document) {
         let all = self.record.results.len();
         let count = |verdict| {
             (0..all)
@@ -123,7 +115,7 @@ impl Sweep<'_> {
         };
         let [met, missed, unclear] = [Verdict::Met, Verdict::Missed, Verdict::Unclear].map(count);
         let tone = match (met, missed, unclear) {
-            (0, 0, 0) => return None,
+            (0, 0, 0) => return,
             (_, 0, 0) => Tone::Good,
             (0, _, 0) => Tone::Bad,
             _ => Tone::Plain,
@@ -136,13 +128,9 @@ impl Sweep<'_> {
         let is_unfair = !self.ranking.choices.is_empty();
         let why =
             "no setting is called the best, as they were not all tried under the same conditions";
-        Some(Advice {
-            tone,
-            headline: format!(
-                "the objectives are met in {met} of {all} cells, missed in {missed}{unclear}"
-            ),
-            details: Vec::from_iter(is_unfair.then(|| why.to_owned())),
-        })
+        let text =
+            format!("the objectives are met in {met} of {all} cells, missed in {missed}{unclear}");
+        doc.verdict((tone, text), is_unfair.then(|| why.to_owned()).as_slice());
     }
 
     fn name(&self, setting: &Setting) -> String {

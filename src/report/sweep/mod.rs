@@ -1,4 +1,4 @@
-//! A sweep as tables and as a page for the terminal.
+//! A sweep as tables, as a page for the terminal, and as a report.
 
 mod advice;
 mod choice;
@@ -7,15 +7,15 @@ pub(crate) mod fixture;
 mod names;
 mod page;
 mod ranking;
+mod report;
 mod tables;
 mod values;
 
-pub(crate) use advice::Advice;
 pub(crate) use choice::by_interest;
 pub(crate) use names::{Names, ending};
-pub(crate) use page::warnings;
 pub use page::{sweep_document, sweep_page};
 pub(crate) use ranking::{Ranking, objectives};
+pub(crate) use report::sweep_report;
 pub use tables::sweep_files;
 
 #[cfg(test)]

@@ -3,7 +3,7 @@
 //! tables below.
 
 use super::choice::by_interest;
-use super::{Advice, Names, Ranking, objectives};
+use super::{Names, Ranking, objectives};
 use crate::Style;
 use crate::document::{Document, Role, Table, WIDE};
 use crate::shorten::distinct;
@@ -58,9 +58,7 @@ fn layout(outline: &Outline, record: &SweepRecord, style: &Style) -> Document {
             runs.unwrap_or_default()
         );
         doc.text(Role::Title, Tone::Plain, 0, &title);
-        if let Some(advice) = Advice::of(outline, record, &ranking) {
-            doc.verdict((advice.tone, advice.headline), &advice.details);
-        }
+        super::advice::write(outline, record, &ranking, doc);
         let (names, rows, style) = (Names::of(outline), ranking.order(), *style);
         Tables {
             outline,

@@ -2,8 +2,8 @@
 //! p99 is 21 ms ± 2.5 there and 1.7 times as long for each step.
 
 use super::fixture::{Axis, breakers, grid, judged, swept};
-use super::{Advice, Ranking, sweep_document, sweep_page};
-use crate::Style;
+use super::{Ranking, sweep_document, sweep_page};
+use crate::{Document, Style};
 use study::sweep::{Outline, SweepRecord, ValueType};
 
 const ATTEMPTS: Axis<'_> = (
@@ -18,10 +18,16 @@ fn advice((outline, mut record): (Outline, SweepRecord), targets: &[(&str, f64)]
     if !targets.is_empty() {
         judged(&mut record, targets);
     }
-    let advice = Advice::of(&outline, &record, &Ranking::of(&outline, &record));
-    advice.map_or_else(String::new, |advice| {
-        [vec![advice.headline], advice.details].concat().join("\n")
-    })
+    let ranking = Ranking::of(&outline, &record);
+    let advice = Document::write(|doc| super::advice::write(&outline, &record, &ranking, doc));
+    let page = advice.page(&Style {
+        width: 1000,
+        ..Style::default()
+    });
+    let lines = page
+        .lines()
+        .map(|line| line.trim_start_matches([' ', '✓', '✗', '·']));
+    Vec::from_iter(lines).join("\n")
 }
 
 #[test]

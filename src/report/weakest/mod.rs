@@ -105,12 +105,7 @@ fn causes(record: &Weakest, groups: &[Group<'_>], doc: &mut Document) {
 /// The rates of failure, and the scenarios.
 fn inputs(record: &Weakest, doc: &mut Document) {
     doc.section("rates", "Rates");
-    Table::of(&record.rates)
-        .id("rates-table")
-        .column("key", |rate| rate.key.clone())
-        .column("happens", frequency)
-        .column("from", origin)
-        .write(doc);
+    rates(record).id("rates-table").write(doc);
     if let Some(text) = &record.scenarios {
         doc.section("scenarios", "Scenarios");
         doc.file("scenarios.yaml", text);

@@ -1,6 +1,7 @@
 //! The weakest points in words.
 
 use crate::capacity::bottleneck;
+use crate::document::Table;
 use crate::size::measured;
 use crate::style::Tone;
 use crate::units::{NOTHING, count, listed, period, plural, seconds, significant, three_digits};
@@ -371,18 +372,18 @@ fn turn(turn: &Turn) -> String {
     format!("if `{}` is {value}: {}", turn.path, changes.join("; "))
 }
 
-/// Where a rate comes from.
-pub(crate) fn origin(rate: &Rate) -> String {
-    match &rate.source {
-        Some(source) => format!("assumed: {source}"),
-        None if rate.assumed => "assumed, without a source".to_owned(),
-        None => "the model".to_owned(),
-    }
-}
-
-/// `every 90 days for 30 min`.
-pub(crate) fn frequency(rate: &Rate) -> String {
-    format!("every {} for {}", period(rate.mtbf_s), seconds(rate.mttr_s))
+/// How often each fault happens, and where that figure comes from.
+pub(crate) fn rates(record: &Weakest) -> Table<&Rate> {
+    Table::of(&record.rates)
+        .column("key", |rate| &*rate.key)
+        .column("happens", |rate| {
+            format!("every {} for {}", period(rate.mtbf_s), seconds(rate.mttr_s))
+        })
+        .column("from", |rate| match &rate.source {
+            Some(source) => format!("assumed: {source}"),
+            None if rate.assumed => "assumed, without a source".to_owned(),
+            None => "the model".to_owned(),
+        })
 }
 
 pub(crate) fn facts(record: &Weakest) -> String {

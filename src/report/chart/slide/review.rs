@@ -148,8 +148,7 @@ pub(in crate::chart) fn system(record: &Review) -> Option<Result<Chart, Error>> 
         let is_entry = links
             .iter()
             .any(|(from, to)| *to == number && parts[*from].kind == NodeKind::Workload);
-        let is_needed =
-            is_entry || own.any(|it| it.effects.iter().any(|effect| effect.failed >= 0.5));
+        let is_needed = is_entry || own.any(words::is_fatal);
         draw_part(
             &sheet,
             part,

@@ -57,7 +57,7 @@ pub(super) fn report(run: &RunFolder, about: &About) -> String {
             Some(users::workloads(record, &mut plots)),
         );
     }
-    add("tables", "Tables", Some(tables::of(record)));
+    add("tables", "Tables", Some(tables::of(record).markup()));
     sections.extend(about.sources(Some(&run.model)));
     let head = html! { (facts(run)) (verdict::draw(record, &Snapshot::default())) (queues::alarms(record)) };
     page(&about.title(&record.model), &head, &sections, &plots)

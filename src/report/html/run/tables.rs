@@ -1,12 +1,12 @@
 //! Everything that a run measured, as tables.
 
-use crate::html::table::{Cell, HtmlTable};
+use crate::document::{Cell, Document, Table};
 use crate::html::value_format::ValueFormat;
 use crate::units::count;
-use maud::{Markup, html};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use study::figures::{ComponentKind, Row, kind};
+use study::objectives::Verdict;
 use study::record::{Entry, RunRecord, Value};
 
 /// The kinds of components that have tables, and the titles.
@@ -32,73 +32,68 @@ const MAX_ROWS: usize = 500;
 const MAX_METRICS: usize = 10_000;
 
 /// A heading and a table for each kind of component in the run.
-pub(super) fn of(record: &RunRecord) -> Markup {
-    let workloads = kind("workloads");
-    let is_latency = |row: &Row| row.key.starts_with("latency_ms.");
-    let mut tables = vec![
-        (
-            "Workloads",
-            table("workloads", record, workloads, |row| !is_latency(row)),
-        ),
-        (
-            "Latency of successes",
-            table("latencies", record, workloads, is_latency),
-        ),
-        ("Failures by kind", failures(record)),
-    ];
-    let others = TABLES.into_iter();
-    tables.extend(others.map(|(key, title)| (title, table(key, record, kind(key), |_| true))));
-    html! {
-        p.about { "Click a column header to sort. ± is half of the 95 % interval." }
-        @for (title, table) in &tables { @if !table.0.is_empty() { h3 { (title) } (table) } }
-        @let metrics = metrics(record);
-        @if !metrics.0.is_empty() {
-            details { summary { "All figures by metric name" } (metrics) }
+pub(super) fn of(record: &RunRecord) -> Document {
+    Document::write(|doc| {
+        doc.note("Click a column header to sort. ± is half of the 95 % interval.");
+        let workloads = kind("workloads");
+        let is_latency = |row: &Row| row.key.starts_with("latency_ms.");
+        let requests = ("workloads", "Workloads");
+        table(requests, record, workloads, |row| !is_latency(row), doc);
+        let latencies = ("latencies", "Latency of successes");
+        table(latencies, record, workloads, is_latency, doc);
+        failures(record, doc);
+        for (key, title) in TABLES {
+            table((key, title), record, kind(key), |_| true, doc);
         }
-    }
+        if !record.metrics.is_empty() {
+            doc.fold_under("All figures by metric name");
+            metrics(record, doc);
+        }
+    })
 }
 
 /// A row for each component of a kind, and a column for each of the wanted figures that at least one of them has.
 fn table(
-    id: &str,
+    (id, title): (&str, &str),
     record: &RunRecord,
     kind: &ComponentKind,
     is_wanted: impl Fn(&Row) -> bool,
-) -> Markup {
-    let (entries, note) = most_notable(record.of(kind));
-    let mut table = HtmlTable::of(&entries).words(kind.singular, |(name, _)| name);
-    for row in kind.rows.iter().filter(|row| is_wanted(row)) {
-        let help = match entries.iter().find_map(|(_, entry)| entry.get(&row.key)) {
-            None => continue,
-            Some(Value::Word(_) | Value::Flag(_)) => None,
-            Some(_) => Some(row.meaning()),
-        };
+    doc: &mut Document,
+) {
+    let entries = most_notable(title, record.of(kind), doc);
+    let mut table = Table::of(&entries).column(kind.singular, |(name, _)| name.clone());
+    let is_there = |row: &Row| entries.iter().any(|it| it.1.get(&row.key).is_some());
+    for row in kind.rows.iter().filter(|it| is_wanted(it) && is_there(it)) {
         let heading = row.name.replace(['.', '_'], " ").replace("p99 9", "p99.9");
-        table = table.column(&heading, help.as_deref(), &|(name, entry)| {
+        table = table.column(&heading, |(name, entry)| {
             cell(record, &kind.metric(name, row), row, entry)
         });
+        table = table.about(&row.meaning());
     }
-    html! { (note) (table.draw(id)) }
+    table.id(id).write(doc);
 }
 
-/// Of too many rows, those with the most failures and then the most traffic, and a note that says so.
-fn most_notable<N>(mut rows: Vec<(N, &Entry)>) -> (Vec<(N, &Entry)>, Markup) {
-    let all = rows.len();
-    if all <= MAX_ROWS {
-        return (rows, html! {});
+/// Adds the title, if there are rows. Of too many, keeps those with the most failures and then the most traffic.
+fn most_notable<'a, N>(
+    title: &str,
+    mut rows: Vec<(N, &'a Entry)>,
+    doc: &mut Document,
+) -> Vec<(N, &'a Entry)> {
+    if !rows.is_empty() {
+        doc.heading(title);
     }
-    rows.sort_by_cached_key(|(_, entry)| {
-        let traffic = ["issued", "arrivals", "calls"].map(|key| entry.count(key));
-        Reverse((entry.failed() + entry.count("refused"), traffic))
-    });
-    rows.truncate(MAX_ROWS);
-    let note = html! {
-        p.about {
-            "The " (MAX_ROWS) " of " (count(all as u64))
-            " with the most failures, then the most traffic. result.json has all."
-        }
-    };
-    (rows, note)
+    if rows.len() > MAX_ROWS {
+        let all = count(rows.len() as u64);
+        doc.note(&format!(
+            "The {MAX_ROWS} of {all} with the most failures, then the most traffic. result.json has all."
+        ));
+        rows.sort_by_cached_key(|(_, entry)| {
+            let traffic = ["issued", "arrivals", "calls"].map(|key| entry.count(key));
+            Reverse((entry.failed() + entry.count("refused"), traffic))
+        });
+        rows.truncate(MAX_ROWS);
+    }
+    rows
 }
 
 /// A figure. If it has an objective, it has enough digits to see whether it was met, and is marked if not.
@@ -113,56 +108,57 @@ fn cell(record: &RunRecord, metric: &str, row: &Row, entry: &Entry) -> Cell {
             let mut objectives = record.slo.iter();
             let objective =
                 objectives.find(|o| format!("{}.{}", o.workload, o.objective) == metric);
-            let cell = Cell::estimate(format, estimate, objective.map(|o| o.target));
-            cell.bad_if(
-                objective.is_some_and(|o| o.verdict() == study::objectives::Verdict::Missed),
-            )
+            let cell = Cell::beside(format, *estimate, objective.map(|o| o.target));
+            cell.bad_if(objective.is_some_and(|o| o.verdict() == Verdict::Missed))
         }
         Some(Value::Count(n)) => {
             let is_alarming = *n > 0 && ALARMING.contains(&row.key.as_str());
             Cell::count(*n).bad_if(is_alarming)
         }
         Some(Value::Kinds(_)) => Cell::count(entry.failed()).bad_if(entry.failed() > 0),
-        Some(Value::Number(number)) => Cell::number(format, *number),
-        Some(Value::Word(word)) => Cell::labelled(word, None),
-        Some(Value::Flag(flag)) => Cell::labelled(if *flag { "yes" } else { "no" }, None),
-        None => Cell::number(format, None),
+        Some(Value::Number(number)) => Cell::of(format, *number),
+        Some(Value::Word(word)) => Cell::from(&**word),
+        Some(Value::Flag(flag)) => Cell::from(if *flag { "yes" } else { "no" }),
+        None => Cell::of(format, None),
     }
 }
 
 /// Workloads and calls with failures, a column for each kind of failure.
-fn failures(record: &RunRecord) -> Markup {
+fn failures(record: &RunRecord, doc: &mut Document) {
     let all = record.workloads.iter().chain(&record.calls);
-    let (rows, note) = most_notable(all.filter(|(_, entry)| entry.failed() > 0).collect());
+    let failing = all.filter(|(_, entry)| entry.failed() > 0);
+    let rows = most_notable("Failures by kind", failing.collect(), doc);
     let kinds = rows.iter().filter_map(|(_, entry)| entry.kinds("failed"));
     let kinds: BTreeSet<&String> = kinds.flat_map(BTreeMap::keys).collect();
-    let mut table = HtmlTable::of(rows)
-        .words("workload or call", |(name, _)| name)
-        .figures("failed", "", |(_, entry)| Cell::count(entry.failed()))
-        .figures("share", "failed ÷ (succeeded + failed)", |(_, entry)| {
+    let mut table = Table::of(rows)
+        .column("workload or call", |(name, _)| name.clone())
+        .column("failed", |(_, entry)| Cell::count(entry.failed()))
+        .column("share", |(_, entry)| {
             let ended = (entry.failed() + entry.count("succeeded")) as f64;
-            Cell::number(ValueFormat::Share, Some(entry.failed() as f64 / ended))
-        });
+            Cell::of(ValueFormat::Share, Some(entry.failed() as f64 / ended))
+        })
+        .about("failed ÷ (succeeded + failed)");
     for kind in kinds {
         let of = |entry: &Entry| entry.kinds("failed")?.get(kind).copied();
-        table = table.figures(kind, "", |(_, entry)| Cell::count(of(entry).unwrap_or(0)));
+        table = table.column(kind, |(_, entry)| Cell::count(of(entry).unwrap_or(0)));
     }
-    html! { (note) (table.draw("failures")) }
+    table.id("failures").write(doc);
 }
 
-fn metrics(record: &RunRecord) -> Markup {
+fn metrics(record: &RunRecord, doc: &mut Document) {
     if record.metrics.len() > MAX_METRICS {
         let all = count(record.metrics.len() as u64);
-        return html! { p.about { "All " (all) " are in result.json, under " code { "metrics" } "." } };
+        return doc.note(&format!("All {all} are in result.json, under `metrics`."));
     }
     // Folders of format 1 lack the units of metrics; the name is enough for most of them.
     let rows = record.metrics.iter();
-    HtmlTable::of(rows.map(|(name, of)| (name, of.unit.map_or_else(|| unit(name), Into::into), of)))
-        .words("metric", |(name, ..)| name)
-        .figures("mean", "", |(_, format, of)| Cell::number(format, of.mean))
-        .figures("low", "", |(_, format, of)| Cell::number(format, of.low))
-        .figures("high", "", |(_, format, of)| Cell::number(format, of.high))
-        .draw("metrics")
+    Table::of(rows.map(|(name, of)| (name, of.unit.map_or_else(|| unit(name), Into::into), of)))
+        .column("metric", |(name, ..)| name.clone())
+        .column("mean", |(_, format, of)| Cell::of(format, of.mean))
+        .column("low", |(_, format, of)| Cell::of(format, of.low))
+        .column("high", |(_, format, of)| Cell::of(format, of.high))
+        .id("metrics")
+        .write(doc);
 }
 
 /// The unit that a metric's name implies.
@@ -187,6 +183,11 @@ mod tests {
     use super::*;
     use crate::fixture;
 
+    fn html_of(key: &str, record: &RunRecord) -> String {
+        let doc = Document::write(|doc| table((key, ""), record, kind(key), |_| true, doc));
+        doc.markup().into_string()
+    }
+
     #[test]
     fn every_kind_of_component_has_a_table() {
         for kind in study::figures::kinds() {
@@ -204,7 +205,7 @@ mod tests {
             (format!("s{n}x"), Entry::from_iter(figures))
         };
         record.services = (0..=MAX_ROWS as u64).map(service).collect();
-        let text = table("services", &record, kind("services"), |_| true).into_string();
+        let text = html_of("services", &record);
         assert!(text.contains("The 500 of 501 "), "{text}");
         let shown = ["s0x", "s1x", "s2x"].map(|name| text.contains(name));
         assert_eq!(shown, [true, false, true]);
@@ -220,8 +221,7 @@ mod tests {
             ("down_detected_ms.mean", fixture::within(1500.0, 0.0).into()),
         ]);
         record.discovery = BTreeMap::from([("pay".to_owned(), service)]);
-        let table = table("discovery", &record, kind("discovery"), |_| true);
-        let text = table.into_string();
+        let text = html_of("discovery", &record);
         for part in ["kind", "known", "down detected count", "down detected mean"] {
             assert!(
                 text.contains(&format!(">{part}</button>")),

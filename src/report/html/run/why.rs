@@ -1,8 +1,8 @@
 //! Why requests failed: for each burst of failures the root cause, how it reached the users, what was affected,
 //! and how much work was wasted at its peak. [`study::explain`] finds all of that.
 
+use crate::document::{Cell, Table};
 use crate::html::prose;
-use crate::html::table::{Cell, HtmlTable};
 use crate::html::value_format::ValueFormat;
 use crate::style::Tone;
 use crate::text::explain::{ended, onset, origin, remarks, title, worst};
@@ -72,24 +72,27 @@ fn burst(burst: &Burst, at: usize) -> Markup {
 /// The affected services and workloads, in order of time.
 fn impact(burst: &Burst, at: usize) -> Markup {
     let kind = |is_workload| if is_workload { "workload" } else { "service" };
-    HtmlTable::of(&burst.impact)
-        .words("affected", |hit| &hit.name)
-        .words("kind", |hit| kind(hit.workload))
-        .figures("since", "first window in which over 5 % failed", |hit| {
-            Cell::written(clock, hit.from_s)
+    Table::of(&burst.impact)
+        .id(&format!("blast-{at}"))
+        .column("affected", |hit| &*hit.name)
+        .column("kind", |hit| kind(hit.workload))
+        .column("since", |hit| Cell::number(clock, hit.from_s))
+        .about("first window in which over 5 % failed")
+        .column("worst window", |hit| {
+            Cell::of(ValueFormat::Share, hit.worst)
         })
-        .figures("worst window", "share of its requests that failed", |hit| {
-            Cell::number(ValueFormat::Share, Some(hit.worst))
-        })
-        .draw(&format!("blast-{at}"))
+        .about("share of its requests that failed")
+        .markup()
 }
 
 fn chains(burst: &Burst, at: usize) -> Markup {
-    let table = HtmlTable::of(&burst.chains)
-        .figures("failed", "requests", |chain| Cell::count(chain.failed))
-        .words("workload", |chain| &chain.workload)
-        .words("chain of causes, from the user down", |chain| &chain.words)
-        .draw(&format!("chains-{at}"));
+    let table = Table::of(&burst.chains)
+        .id(&format!("chains-{at}"))
+        .column("failed", |chain| Cell::count(chain.failed))
+        .about("requests")
+        .column("workload", |chain| &*chain.workload)
+        .column("chain of causes, from the user down", |chain| &*chain.words)
+        .markup();
     match burst.chains.len() {
         ..=MAX_CHAINS => table,
         all => html! { details { summary { "all " (all) " chains of causes" } (table) } },
