@@ -4,7 +4,8 @@
 use super::graph::{Graph, Part};
 use super::over_time::{self, per_window};
 use super::picture::{Body, Group, Picture, Strips};
-use super::plot::{Axis, Curve, CurveKind, Measure, Plot, highest, mean, measure};
+use super::plot::{Curve, CurveKind, Measure, Plot, highest, mean, measure};
+use itertools::Itertools;
 use std::collections::BTreeMap;
 use study::record::{RunRecord, Series, ServiceSeries};
 
@@ -16,10 +17,7 @@ const MAX_WORKLOADS: usize = 2;
 /// `None` if no service did anything.
 pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
     let graph = Graph::of(record);
-    let groups = groups(record, &graph);
-    if groups.iter().all(|group| group.is_workload) {
-        return None;
-    }
+    let groups = groups(record, &graph)?;
     let title = if graph.parts.iter().any(|part| highest(&part.failing) > 0.0) {
         "Anatomy of an outage"
     } else {
@@ -34,50 +32,28 @@ pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
     } else {
         ""
     };
-    let groups = groups.into_iter().map(|group| Group {
-        name: group.name,
-        is_quiet: group.is_quiet,
-        strips: group.strips,
-    });
-    Some(Picture {
-        name: "anatomy",
-        of: None,
-        title: title.to_owned(),
-        about: per_window("", record) + dark,
-        source: record.model.clone(),
-        body: Body::Strips(Strips {
-            groups: groups.collect(),
-            arrows: Vec::new(),
-        }),
-    })
+    let (about, arrows) = (per_window("", record) + dark, Vec::new());
+    let body = Body::Strips(Strips { groups, arrows });
+    Some(Picture::new("anatomy", title, &about, body).with_source(&record.model))
 }
 
-/// A service or a workload with its strips.
-struct Ranked {
-    name: String,
-    is_workload: bool,
-    strips: Vec<Plot>,
-    /// How badly it was hit.
-    trouble: f64,
-    /// Whether nothing failed or waited, and it was never full.
-    is_quiet: bool,
-}
+/// A service or a workload, and how badly it was hit.
+type Ranked = (Group, f64);
 
-/// The workloads first, then the services; each with the worst hit first.
-fn groups(record: &RunRecord, graph: &Graph<'_>) -> Vec<Ranked> {
+/// The workloads first, then the services; each with the worst hit first. `None` without a service.
+fn groups(record: &RunRecord, graph: &Graph<'_>) -> Option<Vec<Group>> {
     let failing = graph.parts.iter().map(|part| highest(&part.failing));
     // All strips have the scale of the worst.
     let most = failing.fold(0.01, f64::max);
     let series = &record.series;
     let workloads = graph.parts.iter().filter(|part| part.is_workload);
     let workloads = workloads.filter_map(|part| {
-        Some(Ranked {
+        let group = Group {
             name: part.name.to_owned(),
-            is_workload: true,
-            strips: vec![failures(series, &part.failing, most)?],
-            trouble: mean(&part.failing),
             is_quiet: false,
-        })
+            strips: vec![failures(series, &part.failing, most)?],
+        };
+        Some((group, mean(&part.failing)))
     });
     let parts = graph.parts.iter().filter(|part| !part.is_workload);
     let parts = BTreeMap::from_iter(parts.map(|part| (part.name, part)));
@@ -85,15 +61,11 @@ fn groups(record: &RunRecord, graph: &Graph<'_>) -> Vec<Ranked> {
         let part = parts.get(name.as_str()).copied();
         of_service(series, name, service, part, most)
     });
-    let by_trouble = |mut groups: Vec<Ranked>| {
-        groups.sort_by(|a, b| (a.is_quiet.cmp(&b.is_quiet)).then(b.trouble.total_cmp(&a.trouble)));
-        groups
-    };
-    let mut groups = by_trouble(workloads.collect());
-    groups.truncate(MAX_WORKLOADS);
-    let services = services.filter(|service| !service.strips.is_empty());
-    groups.extend(by_trouble(services.collect()));
-    groups
+    let order = |a: &Ranked, b: &Ranked| a.0.is_quiet.cmp(&b.0.is_quiet).then(b.1.total_cmp(&a.1));
+    let services = services.filter(|(service, _)| !service.strips.is_empty());
+    let services = Some(services.sorted_by(order)).filter(|all| all.len() > 0)?;
+    let workloads = workloads.sorted_by(order).take(MAX_WORKLOADS);
+    Some(workloads.chain(services).map(|(group, _)| group).collect())
 }
 
 fn of_service(
@@ -134,13 +106,12 @@ fn of_service(
     let full = service.utilization.iter().filter(|busy| **busy > 0.95);
     let full = full.count() as f64 / service.utilization.len().max(1) as f64;
     let load = mean(&service.utilization) * 0.2 + mean(&service.wasted) + full;
-    Ranked {
+    let group = Group {
         name: name.to_owned(),
-        is_workload: false,
-        strips,
-        trouble: mean(failing) * 2.0 + load,
         is_quiet,
-    }
+        strips,
+    };
+    (group, mean(failing) * 2.0 + load)
 }
 
 /// `None` if less than one in a thousand failed.
@@ -153,16 +124,7 @@ fn failures(series: &Series, failing: &[f64], most: f64) -> Option<Plot> {
 /// long it lasted.
 fn strip(series: &Series, what: Measure, values: &[f64], most: f64) -> Plot {
     let [mean, peak] = [mean(values), highest(values)].map(|value| what.format.text(value));
-    let curves = vec![Curve::of(what, CurveKind::Area, values.to_vec())];
-    let y = Axis {
-        fixed: true,
-        ..Axis::linear(what.format, 0.0, most)
-    };
-    Plot {
-        about: format!("mean {mean}, at most {peak}"),
-        lane: true,
-        ..over_time::plot(series, what.name, y, curves)
-    }
+    over_time::strip(series, what, values, most).about(format!("mean {mean}, at most {peak}"))
 }
 
 #[cfg(test)]
@@ -173,7 +135,7 @@ mod tests {
     #[test]
     fn the_worst_hit_come_first_and_strips_that_say_nothing_are_left_out() {
         let record = checkout();
-        let groups = groups(&record, &Graph::of(&record));
+        let groups = groups(&record, &Graph::of(&record)).unwrap();
         let names: Vec<&str> = groups.iter().map(|p| p.name.as_str()).collect();
         // All are as busy as each other here; the calls to them fail for as long, and differ in share.
         let services = ["payment", "order", "gateway", "inventory"];

@@ -6,6 +6,7 @@ use super::plot::{Axis, Curve, Plot, Rule, measure, values};
 use super::traffic;
 use super::workloads::{ColoredWorkload, colored_workloads, remark, title_suffix};
 use crate::availability;
+use itertools::Itertools;
 use study::record::RunRecord;
 
 pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
@@ -38,15 +39,13 @@ pub(crate) fn plot(record: &RunRecord, workloads: &[ColoredWorkload<'_>]) -> Plo
 /// The objectives of the workloads; equal targets are drawn once.
 fn objectives(record: &RunRecord, workloads: &[ColoredWorkload<'_>]) -> Vec<Rule> {
     let of_them = |name: &str| workloads.iter().any(|colored| colored.name == name);
-    let mut targets: Vec<f64> = record
-        .slo
-        .iter()
-        .filter(|o| o.objective == "availability" && of_them(&o.workload))
-        .map(|o| o.target)
-        .filter(|target| (0.0..=1.0).contains(target))
-        .collect();
-    targets.sort_by(f64::total_cmp);
-    targets.dedup();
+    let own = record.slo.iter().filter(|it| of_them(&it.workload));
+    let targets = own.filter(|it| it.is_least()).map(|it| it.target);
+    let targets = targets.filter(|target| (0.0..=1.0).contains(target));
     let rule = |target| Rule::of("availability", target);
-    targets.into_iter().map(rule).collect()
+    targets
+        .sorted_by(f64::total_cmp)
+        .dedup()
+        .map(rule)
+        .collect()
 }

@@ -5,11 +5,12 @@ use super::picture::{Body, Picture};
 use super::plot::axis::{extent, plottable};
 use super::plot::{
     Axis, Band, Color, Curve, CurveKind, FAILING, Plot, Rule, Shade, ValueFormat, failing_up_to,
-    measure, values,
+    measure, places, values,
 };
 use super::round::round_log_range;
 use crate::capacity::{FARTHEST, misses_at_any_load, name};
 use crate::units;
+use itertools::Itertools;
 use study::Unit;
 use study::capacity::{Bounded, Capacity, Case, LoadRecord, Outcome};
 use study::objectives::Objective;
@@ -21,7 +22,7 @@ const MAX_FIGURES: usize = 2;
 const FAR_BEYOND: f64 = 8.0;
 
 /// What a plot shows: `latency.p99` of `shoppers`.
-#[derive(Clone, Copy, PartialEq)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
 struct Figure<'a> {
     workload: &'a str,
     name: &'a str,
@@ -35,43 +36,27 @@ pub(crate) fn pictures(record: &Capacity) -> Vec<Picture> {
     } else {
         ""
     };
-    let picture = |name, plots: Vec<Plot>| Picture {
-        name,
-        of: None,
-        title: match &plots[..] {
+    let about = format!("ribbons: 95 % intervals{shaded}");
+    let picture = |name, unit, usual, plot: fn(&Capacity, Figure<'_>) -> Plot| {
+        let figures = limiting(record, unit, usual).into_iter();
+        let plots = Vec::from_iter(figures.map(|figure| plot(record, figure)));
+        let title = match &plots[..] {
             [one, other] if one.title != other.title => "What limits the load".to_owned(),
             _ => plots[0].title.clone(),
-        },
-        about: format!("ribbons: 95 % intervals{shaded}"),
-        source: record.model.clone(),
-        body: Body::Column(plots),
+        };
+        Picture::new(name, &title, &about, Body::Column(plots)).with_source(&record.model)
     };
-    let times = limiting(record, Unit::Milliseconds, "latency.p99").into_iter();
-    let shares = limiting(record, Unit::Ratio, "availability").into_iter();
     vec![
-        picture(
-            "latency_load",
-            times.map(|figure| of_time(record, figure)).collect(),
-        ),
-        picture(
-            "availability_load",
-            shares.map(|figure| of_share(record, figure)).collect(),
-        ),
+        picture("latency_load", Unit::Milliseconds, "latency.p99", of_time),
+        picture("availability_load", Unit::Ratio, "availability", of_share),
     ]
 }
 
 /// The figures in this unit that limit the load, that of the complete system first. If none does, the usual one.
 fn limiting<'a>(record: &'a Capacity, unit: Unit, usual: &'a str) -> Vec<Figure<'a>> {
-    let mut figures = Vec::new();
-    for case in &record.cases {
-        let worst = case.limits.iter().find(|limit| limit.unit == unit);
-        figures.extend(
-            worst
-                .map(Figure::of)
-                .filter(|figure| !figures.contains(figure)),
-        );
-    }
-    figures.truncate(MAX_FIGURES);
+    let worst = |case: &'a Case| case.limits.iter().find(|limit| limit.unit == unit);
+    let figures = record.cases.iter().filter_map(worst).map(Figure::of);
+    let mut figures = Vec::from_iter(figures.unique().take(MAX_FIGURES));
     if figures.is_empty() {
         figures.push(Figure {
             workload: &record.workload,
@@ -116,9 +101,7 @@ fn of_time(record: &Capacity, figure: Figure<'_>) -> Plot {
     let target = rules.first().map_or(f64::INFINITY, |rule| rule.y);
     let what = units::objective_name(figure.name);
     for (case, color) in colored(record) {
-        let line = curve(record, case, (&what, color), |point| {
-            figure.at(record, point)
-        });
+        let line = curve(record, case, (&what, color), |it| figure.at(record, it));
         knees.extend(case.knee.and_then(|knee| cross(&line, knee)));
         let name = line.name.clone() + &failing(case).unwrap_or_default();
         curves.push(Curve { name, ..line });
@@ -130,16 +113,9 @@ fn of_time(record: &Capacity, figure: Figure<'_>) -> Plot {
             _ => ("latency.p50", "p50"),
         };
         let other = Figure { name, ..figure };
-        let line = curve(record, case, (label, measure::P50.color), |point| {
-            other.at(record, point)
-        });
-        curves.insert(
-            0,
-            Curve {
-                kind: CurveKind::Line,
-                ..line
-            },
-        );
+        let (look, kind) = ((label, measure::P50.color), CurveKind::Line);
+        let line = curve(record, case, look, |it| other.at(record, it));
+        curves.insert(0, Curve { kind, ..line });
         rules.extend(other.rule(record));
     }
     curves.extend(knees);
@@ -175,8 +151,8 @@ fn failing(case: &Case) -> Option<String> {
 fn of_share(record: &Capacity, figure: Figure<'_>) -> Plot {
     let is_availability = figure.name == "availability";
     let mut curves = Vec::from_iter(colored(record).map(|(case, color)| {
-        curve(record, case, (figure.name, color), |point| {
-            figure.at(record, point)
+        curve(record, case, (figure.name, color), |it| {
+            figure.at(record, it)
         })
     }));
     let is_degraded = |point: &LoadRecord| point.degraded.mean.is_some_and(|share| share > 0.0);
@@ -266,33 +242,20 @@ fn plot(
     curves: Vec<Curve>,
     rules: Vec<Rule>,
 ) -> Plot {
-    let line = |label: String, load: f64, color| Band {
-        label,
-        from: load,
-        to: load,
-        what: Shade::Line(color),
-    };
+    let line = |label: String, load, color| Band::new(&label, [load; 2], Shade::Line(color));
     let today = format!("today {}", units::load(record.own_load));
     let mut bands = vec![line(today, record.own_load, Color::Black)];
     for (case, color) in colored(record) {
         if let (Some(low), Some(high), Outcome::Found) = (case.low, case.high, case.outcome) {
-            bands.push(Band {
-                label: String::new(),
-                from: low,
-                to: high,
-                what: Shade::Interval(color),
-            });
+            bands.push(Band::new("", [low, high], Shade::Interval(color)));
         }
         let name = match record.cases.len() {
             1 => "capacity".to_owned(),
             _ => name(case),
         };
         if let Some(capacity) = case.capacity {
-            bands.push(line(
-                format!("{name} {}", units::load(capacity)),
-                capacity,
-                color,
-            ));
+            let label = format!("{name} {}", units::load(capacity));
+            bands.push(line(label, capacity, color));
         } else if misses_at_any_load(case) {
             let label = match case.without.as_str() {
                 "" => "no capacity".to_owned(),
@@ -301,8 +264,7 @@ fn plot(
             bands.push(line(label, 0.0, color));
         }
     }
-    let loads = curves.iter().flat_map(|curve| curve.x.iter().flatten());
-    let most = loads.copied().chain(bands.iter().map(|band| band.to));
+    let most = places(&curves).chain(bands.iter().map(|band| band.to));
     let x = Axis::from_zero(ValueFormat::Rate, most);
     let x = x.named(format!("load of {}", record.grown()));
     let title = format!("{what} of {} against load", figure.workload);

@@ -4,8 +4,9 @@
 use super::graph::{Graph, crossings};
 use super::over_time::{self, per_window, total};
 use super::picture::{Body, Group, Picture, Strips};
-use super::plot::{Axis, Band, Curve, CurveKind, FAILING, Plot, Shade, highest, measure};
+use super::plot::{Axis, Band, FAILING, Plot, Shade, highest, measure};
 use crate::units::seconds;
+use itertools::Itertools;
 use study::record::{RunRecord, Series};
 
 /// A service or workload that failed.
@@ -32,61 +33,31 @@ pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
     let series = &record.series;
     let began = |row: usize| (row, rows[row].spans[0].0 as f64 * series.window_s);
     let arrows = arrows(&graph, &rows).into_iter();
-    let arrows: Vec<_> = arrows
-        .map(|(callee, caller)| [began(callee), began(caller)])
-        .collect();
+    let arrows = Vec::from_iter(arrows.map(|(callee, caller)| [callee, caller].map(began)));
     let x = around(&rows, series);
     let groups = rows.iter().map(|row| Group {
         name: row.name.to_owned(),
         is_quiet: false,
         strips: vec![row.strip(series, &x)],
     });
-    Some(Picture {
-        name: "cascade",
-        of: None,
-        title,
-        about: format!(
-            "shaded: more than 5 % of its calls failed · {}",
-            per_window("", record)
-        ),
-        source: record.model.clone(),
-        body: Body::Strips(Strips {
-            groups: groups.collect(),
-            arrows,
-        }),
-    })
+    let (groups, window) = (groups.collect(), per_window("", record));
+    let about = format!("shaded: more than 5 % of its calls failed · {window}");
+    let body = Body::Strips(Strips { groups, arrows });
+    Some(Picture::new("cascade", &title, &about, body).with_source(&record.model))
 }
 
 impl Row<'_> {
     /// The share that failed, with the spans above the threshold shaded: `29 s · up to 87 %`.
     fn strip(&self, series: &Series, x: &Axis) -> Plot {
         let windows: usize = self.spans.iter().map(|(from, to)| to - from).sum();
-        let spans = self.spans.iter().map(|(from, to)| Band {
-            label: String::new(),
-            from: *from as f64 * series.window_s,
-            to: *to as f64 * series.window_s,
-            what: Shade::Failing,
-        });
-        let what = measure::CALLS_FAILING;
-        let curve = Curve::of(what, CurveKind::Area, self.failing.to_vec());
-        let y = Axis {
-            fixed: true,
-            ..Axis::linear(what.format, 0.0, 1.0)
-        };
-        let mut plot = over_time::plot(series, what.name, y, vec![curve]);
-        plot.bands.extend(spans);
-        Plot {
-            about: format!(
-                "{} · up to {:.0} %",
-                seconds(windows as f64 * series.window_s),
-                highest(self.failing) * 100.0
-            ),
-            lane: true,
-            // Its time axis differs from that of the other charts.
-            group: "cascade",
-            x: x.clone(),
-            ..plot
-        }
+        let time = |windows: usize| windows as f64 * series.window_s;
+        let band = |&(from, to)| Band::new("", [from, to].map(time), Shade::Failing);
+        let mut plot = over_time::strip(series, measure::CALLS_FAILING, self.failing, 1.0);
+        plot.bands.extend(self.spans.iter().map(band));
+        // Its time axis differs from that of the other charts.
+        (plot.group, plot.x) = ("cascade", x.clone());
+        let (length, peak) = (seconds(time(windows)), highest(self.failing) * 100.0);
+        plot.about(format!("{length} · up to {peak:.0} %"))
     }
 }
 
@@ -120,18 +91,13 @@ fn rows<'a>(graph: &'a Graph<'_>) -> Vec<Row<'a>> {
 /// Pairs of rows, callee and caller, in which the callee was failing when its caller began to fail.
 fn arrows(graph: &Graph<'_>, rows: &[Row<'_>]) -> Vec<(usize, usize)> {
     let row = |part: usize| rows.iter().position(|row| row.part == part);
-    let calls = graph.calls.iter();
-    let mut arrows: Vec<(usize, usize)> = calls
-        .filter_map(|(from, to)| {
-            let (caller, callee) = (row(*from)?, row(*to)?);
-            let (began, _) = rows[caller].spans[0];
-            let (first, last) = rows[callee].spans[0];
-            (first <= began && began <= last && caller != callee).then_some((callee, caller))
-        })
-        .collect();
-    arrows.sort_unstable();
-    arrows.dedup();
-    arrows
+    let arrows = graph.calls.iter().filter_map(|(from, to)| {
+        let (caller, callee) = (row(*from)?, row(*to)?);
+        let (began, _) = rows[caller].spans[0];
+        let (first, last) = rows[callee].spans[0];
+        (first <= began && began <= last && caller != callee).then_some((callee, caller))
+    });
+    arrows.sorted().dedup().collect()
 }
 
 #[cfg(test)]

@@ -1,7 +1,7 @@
 //! What a change does to shares and to times, in the cases in which it does most.
 
 use super::differences::around_zero;
-use super::picture::{Body, Column, Interval, Intervals, Picture};
+use super::picture::{Body, Column, Interval, Picture};
 use super::plot::{Color, measure};
 use crate::change::{difference, headline, title};
 use study::Unit;
@@ -13,11 +13,8 @@ const ROWS: usize = 10;
 pub(crate) fn picture(record: &Change) -> Picture {
     let cases = &record.cases[..record.cases.len().min(ROWS)];
     let column = |(name, unit, is_harm): (&str, Unit, bool)| {
-        let deciding = cases.iter().map(|case| {
-            case.figures
-                .iter()
-                .find(|it| it.unit == unit && it.harm().is_some() == is_harm)
-        });
+        let decides = |it: &&ChangedFigure| it.unit == unit && it.harm().is_some() == is_harm;
+        let deciding = cases.iter().map(|case| case.figures.iter().find(decides));
         let cells = Vec::from_iter(deciding.map(|one| one.map(interval)));
         let ends = cells.iter().flatten().flat_map(|it| [it.low, it.high]);
         let far = ends.map(f64::abs).reduce(f64::max)?;
@@ -33,20 +30,12 @@ pub(crate) fn picture(record: &Change) -> Picture {
         ("wrong, lost or stuck", Unit::Ratio, true),
         ("latency", Unit::Milliseconds, false),
     ];
-    Picture {
-        name: "change",
-        of: None,
-        title: format!("{}: {}", title(record), headline(record)),
-        about: "the share and the percentile that decide · difference and its 95 % interval · green: better, orange: \
-                worse, hollow: unclear"
-            .to_owned(),
-        source: String::new(),
-        body: Body::Intervals(Intervals {
-            rows: cases.iter().map(|case| case.name.clone()).collect(),
-            verdicts: vec![None; cases.len()],
-            columns: columns.into_iter().filter_map(column).collect(),
-        }),
-    }
+    let title = format!("{}: {}", title(record), headline(record));
+    let about = "the share and the percentile that decide · difference and its 95 % interval · green: better, orange: \
+                worse, hollow: unclear";
+    let rows = cases.iter().map(|case| (case.name.clone(), None));
+    let columns = columns.into_iter().filter_map(column).collect();
+    Picture::new("change", &title, about, Body::intervals(rows, columns))
 }
 
 fn interval(one: &ChangedFigure) -> Interval {

@@ -1,12 +1,13 @@
 //! The differences of a comparison, with their intervals. Each metric has its own scale, as milliseconds and
 //! percentage points cannot share one; zero is in the middle of each.
 
-use super::picture::{Body, Column, Interval, Intervals, Picture};
+use super::picture::{Body, Column, Interval, Picture};
 use super::plot::{Axis, Color, measure};
 use super::round::{decimals, multiples, round_step};
 use crate::compare::changes;
 use crate::compare::sentences::{Amount, is_doubtful, metric, scale, several, with_unit};
 use crate::units::listed;
+use itertools::Itertools;
 use study::Unit;
 use study::compare::{Comparison, Difference, SettingRecord, Verdict};
 
@@ -22,14 +23,9 @@ pub(crate) fn picture(record: &Comparison) -> Picture {
         0 | 1 => "difference and its 95 % interval".to_owned(),
         n => format!("differences with simultaneous 95 % intervals ({n} of them)"),
     };
-    let mut metrics: Vec<&str> = Vec::new();
-    for difference in &record.differences {
-        if !metrics.contains(&&*difference.metric) {
-            metrics.push(&difference.metric);
-        }
-    }
+    let metrics = record.differences.iter().map(|it| &*it.metric).unique();
     let several = several(record);
-    let columns = metrics.into_iter().map(|name| {
+    let columns = metrics.map(|name| {
         let of = |setting: &&str| {
             let mut all = record.differences.iter();
             all.find(|d| d.metric == name && d.setting == **setting)
@@ -39,44 +35,22 @@ pub(crate) fn picture(record: &Comparison) -> Picture {
             name: metric(name, several),
             axis: axis(&differences),
             target: None,
-            cells: differences
-                .into_iter()
-                .map(|d| interval(record, d?))
-                .collect(),
+            cells: Vec::from_iter(differences.into_iter().map(|d| interval(record, d?))),
         }
     });
-    let any = |is: &dyn Fn(&Difference) -> bool, words| {
-        if record.differences.iter().any(is) {
-            words
-        } else {
-            ""
-        }
-    };
-    let neither = any(
-        &|d| matches!(d.verdict, Verdict::More | Verdict::Less),
-        ", blue: neither",
-    );
-    let doubtful = any(
-        &|d| is_doubtful(record, d),
-        ", grey: only by degraded or missing answers",
-    );
-    let verdicts = record.settings.iter().skip(1);
-    Picture {
-        name: "differences",
-        of: None,
-        title,
-        about: format!(
-            "{what} · green: better, orange: worse{neither}{doubtful}, hollow: not significant"
-        ),
-        source: String::new(),
-        body: Body::Intervals(Intervals {
-            rows,
-            verdicts: verdicts
-                .map(|setting| Some(setting.objectives.as_ref()?.verdict))
-                .collect(),
-            columns: columns.collect(),
-        }),
+    let mut about = format!("{what} · green: better, orange: worse");
+    let is_neither = |it: &Difference| matches!(it.verdict, Verdict::More | Verdict::Less);
+    if record.differences.iter().any(is_neither) {
+        about += ", blue: neither";
     }
+    if record.differences.iter().any(|it| is_doubtful(record, it)) {
+        about += ", grey: only by degraded or missing answers";
+    }
+    about += ", hollow: not significant";
+    let others = record.settings.iter().skip(1);
+    let verdicts = others.map(|setting| Some(setting.objectives.as_ref()?.verdict));
+    let body = Body::intervals(rows.into_iter().zip(verdicts), columns.collect());
+    Picture::new("differences", &title, &about, body)
 }
 
 /// The name of a setting. One that has only a letter gets its changes, too: `B (timeout=50ms)`.

@@ -29,10 +29,8 @@ pub(crate) fn plot(record: &RunRecord, workloads: &[ColoredWorkload<'_>]) -> Opt
     let y = Axis::from_zero(ValueFormat::Rate, stacked(&curves).into_iter());
     let y = y.named("failures per second");
     let title = format!("Failures {}", title_suffix(workloads));
-    Some(Plot {
-        about: per_window("by kind, with each kind's share of the total,", record),
-        ..over_time::plot(&record.series, title, y, curves)
-    })
+    let about = per_window("by kind, with each kind's share of the total,", record);
+    Some(over_time::plot(&record.series, title, y, curves).about(about))
 }
 
 /// The most frequent kind first, which is at the bottom of the stack; each with its share of all failures.

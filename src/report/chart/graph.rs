@@ -2,8 +2,9 @@
 //! time. Drawing is done elsewhere.
 
 use super::plot::add;
+use itertools::{Itertools, chain};
 use std::collections::{BTreeMap, VecDeque};
-use study::record::{LinkKind, NodeKind, RunRecord};
+use study::record::{LinkKind, NodeKind, RunRecord, Topology};
 
 /// Workloads and services, and the calls between them.
 pub(super) struct Graph<'a> {
@@ -26,7 +27,7 @@ pub(super) struct Part<'a> {
 
 impl<'a> Graph<'a> {
     pub(super) fn of(record: &'a RunRecord) -> Self {
-        let topology = &record.topology;
+        let (topology, depths) = (&record.topology, depths(&record.topology));
         // From the index of a node to the index of its part.
         let mut numbers: BTreeMap<usize, usize> = BTreeMap::new();
         let mut parts: Vec<Part<'a>> = Vec::new();
@@ -36,13 +37,14 @@ impl<'a> Graph<'a> {
                 parts.push(Part {
                     name: &node.name,
                     is_workload: node.kind == NodeKind::Workload,
-                    depth: usize::MAX,
+                    depth: depths[at],
                     failing: Vec::new(),
                     open: Vec::new(),
                 });
             }
         }
-        let mut failed = vec![Ended::default(); parts.len()];
+        // By part and window: the calls a second that succeeded there, and those that failed.
+        let mut ended = vec![[Vec::new(), Vec::new()]; parts.len()];
         let mut calls = Vec::new();
         for link in &topology.links {
             let ends = (numbers.get(&link.from), numbers.get(&link.to));
@@ -52,9 +54,10 @@ impl<'a> Graph<'a> {
             calls.push((from, to));
             for edge in &link.edges {
                 if let Some(series) = record.series.edges.get(edge) {
-                    failed[to].add(&series.succeeded, series.failed.values());
-                    if parts[from].is_workload {
-                        failed[from].add(&series.succeeded, series.failed.values());
+                    for part in chain([to], parts[from].is_workload.then_some(from)) {
+                        let [succeeded, failed] = &mut ended[part];
+                        add(succeeded, &series.succeeded);
+                        series.failed.values().for_each(|kind| add(failed, kind));
                     }
                 }
                 if let Some(open) = record.series.breakers.get(edge) {
@@ -62,70 +65,39 @@ impl<'a> Graph<'a> {
                 }
             }
         }
-        for (part, ended) in parts.iter_mut().zip(&failed) {
-            part.failing = ended.share();
+        for (part, [succeeded, mut failed]) in parts.iter_mut().zip(ended) {
+            failed.resize(succeeded.len(), 0.0);
+            let windows = succeeded.iter().zip(failed);
+            part.failing = windows.map(|(good, bad)| bad / (good + bad)).collect();
         }
-        let mut graph = Self { parts, calls };
-        graph.measure_depth(record, &numbers);
-        graph
-    }
-
-    /// Measures depth breadth first from the workloads. A consumer is one deeper than the publisher to its
-    /// queue. Parts that no workload reaches are deepest.
-    fn measure_depth(&mut self, record: &RunRecord, numbers: &BTreeMap<usize, usize>) {
-        let nodes = &record.topology.nodes;
-        let mut depths = vec![usize::MAX; nodes.len()];
-        let workloads = nodes.iter().enumerate();
-        let mut next: VecDeque<usize> = workloads
-            .filter(|(_, node)| node.kind == NodeKind::Workload)
-            .map(|(at, _)| at)
-            .collect();
-        for at in &next {
-            depths[*at] = 0;
-        }
-        let mut targets = vec![Vec::new(); nodes.len()];
-        for link in &record.topology.links {
-            let carries = !matches!(link.kind, LinkKind::Read | LinkKind::Write);
-            if carries && let Some(targets) = targets.get_mut(link.from) {
-                targets.push(link.to);
-            }
-        }
-        while let Some(at) = next.pop_front() {
-            for &to in &targets[at] {
-                if depths.get(to) == Some(&usize::MAX) {
-                    depths[to] = depths[at] + 1;
-                    next.push_back(to);
-                }
-            }
-        }
-        for (node, part) in numbers {
-            self.parts[*part].depth = depths[*node];
-        }
+        Self { parts, calls }
     }
 }
 
-/// Calls that ended at a part, per second, by window.
-#[derive(Clone, Default)]
-struct Ended {
-    succeeded: Vec<f64>,
-    failed: Vec<f64>,
-}
-
-impl Ended {
-    fn add<'v>(&mut self, succeeded: &[f64], failed: impl Iterator<Item = &'v Vec<f64>>) {
-        add(&mut self.succeeded, succeeded);
-        for kind in failed {
-            add(&mut self.failed, kind);
+/// By node: its depth, breadth first from the workloads. A consumer is one deeper than the publisher to its queue.
+/// Nodes that no workload reaches are deepest.
+fn depths(Topology { nodes, links }: &Topology) -> Vec<usize> {
+    let mut depths = vec![usize::MAX; nodes.len()];
+    let mut next = VecDeque::from_iter(nodes.iter().positions(|it| it.kind == NodeKind::Workload));
+    for at in &next {
+        depths[*at] = 0;
+    }
+    let mut targets = vec![Vec::new(); nodes.len()];
+    for link in links {
+        let carries = !matches!(link.kind, LinkKind::Read | LinkKind::Write);
+        if carries && let Some(targets) = targets.get_mut(link.from) {
+            targets.push(link.to);
         }
     }
-
-    fn share(&self) -> Vec<f64> {
-        let failed = |window: usize| self.failed.get(window).copied().unwrap_or(0.0);
-        let succeeded = self.succeeded.iter().enumerate();
-        succeeded
-            .map(|(window, good)| failed(window) / (good + failed(window)))
-            .collect()
+    while let Some(at) = next.pop_front() {
+        for &to in &targets[at] {
+            if depths.get(to) == Some(&usize::MAX) {
+                depths[to] = depths[at] + 1;
+                next.push_back(to);
+            }
+        }
     }
+    depths
 }
 
 /// The spans of windows in which a share is above a threshold, as the first window and the one after the last.

@@ -2,7 +2,7 @@
 
 use super::over_time::{self, per_window};
 use super::picture::Picture;
-use super::plot::{Axis, Color, Curve, CurveKind, Plot, ValueFormat, values};
+use super::plot::{Color, Curve, CurveKind};
 use super::traffic;
 use super::workloads::colored_workloads;
 use study::record::RunRecord;
@@ -21,18 +21,12 @@ pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
         [(_, name, _)] => format!("Concurrency limit of {name}"),
         _ => "Concurrency limits".to_owned(),
     };
-    let curves = limits
-        .into_iter()
-        .zip(Color::OWN)
-        .map(|((_, name, limit), color)| {
-            Curve::new(name.as_str(), color, CurveKind::Line, limit.clone())
-        });
-    let curves: Vec<Curve> = curves.collect();
-    let y = Axis::from_zero(ValueFormat::Count, values(&curves)).named("requests at a time");
-    let plot = Plot {
-        about: per_window("the limit of one instance, read once", record),
-        ..over_time::plot(&record.series, title, y, curves)
-    };
+    let colored = limits.into_iter().zip(Color::OWN);
+    let curves =
+        colored.map(|((_, name, it), color)| Curve::new(name, color, CurveKind::Line, it.clone()));
+    let (series, what) = (&record.series, "requests at a time");
+    let plot = over_time::counts(series, &title, what, curves.collect());
+    let plot = plot.about(per_window("the limit of one instance, read once", record));
     let load = traffic::strip(record, &colored_workloads(record));
     over_time::column("limits", record, vec![plot, load])
 }

@@ -172,18 +172,10 @@ pub fn weakest(record: &Weakest) -> Result<Chart, Error> {
 /// # Errors
 /// When one cannot be drawn, which is a defect of this crate.
 pub fn review(record: &Review) -> Result<Vec<Chart>, Error> {
-    let own = [
-        Some(slide::review::decision(record)),
-        slide::review::system(record),
-    ];
-    own.into_iter()
-        .flatten()
-        .chain(
-            review::pictures(record)
-                .iter()
-                .map(|it| slide::draw(it, "")),
-        )
-        .collect()
+    let mut all = vec![slide::review::decision(record)?];
+    all.extend(slide::review::system(record).transpose()?);
+    all.extend(slides(&review::pictures(record), "")?);
+    Ok(all)
 }
 
 /// The charts of a sweep: `lines` or `rows` against one axis, and for each of its first metrics

@@ -2,7 +2,7 @@
 
 use super::over_time::{self, per_window};
 use super::picture::Picture;
-use super::plot::{Axis, Color, Curve, CurveKind, Plot, ValueFormat, add, mean};
+use super::plot::{Axis, Color, Curve, CurveKind, ValueFormat, add, mean};
 use study::record::{NodeSeries, RunRecord};
 
 /// `None` without a node that has cores.
@@ -15,32 +15,22 @@ pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
         1 => format!("Who uses the cores of node {name}"),
         all => format!("Who uses the cores of {name}, the busiest of {all} nodes"),
     };
-    let mut plots = vec![Plot {
-        about: per_window("busy cores by service", record),
-        ..over_time::plot(&record.series, title, of_cores(), services(busiest))
-    }];
+    let (series, about) = (&record.series, per_window("busy cores by service", record));
+    let first = over_time::plot(series, title, of_cores(), services(busiest)).about(about);
     let lines = |of: fn(&NodeSeries) -> &Vec<f64>| {
         let line = |((name, node), color): (&(&String, &NodeSeries), Color)| {
             Curve::new(name.as_str(), color, CurveKind::Line, of(node).clone())
         };
         Vec::from_iter(nodes.iter().zip(Color::OWN).map(line))
     };
-    let (title, y, curves) = if nodes.len() > 1 {
-        (
-            "The busiest nodes",
-            of_cores(),
-            lines(|node| &node.utilization),
-        )
+    let second = if nodes.len() > 1 {
+        let curves = lines(|node| &node.utilization);
+        over_time::plot(series, "The busiest nodes", of_cores(), curves)
     } else {
-        let y = Axis::from_zero(ValueFormat::Count, busiest.waiting.iter().copied());
-        (
-            "Work that waits for a core",
-            y.named("cores that work waits for"),
-            lines(|node| &node.waiting),
-        )
+        let (title, what) = ("Work that waits for a core", "cores that work waits for");
+        over_time::counts(series, title, what, lines(|node| &node.waiting))
     };
-    plots.push(over_time::plot(&record.series, title, y, curves));
-    over_time::column("nodes", record, plots)
+    over_time::column("nodes", record, vec![first, second])
 }
 
 /// The largest services of a node, and the sum of the others.

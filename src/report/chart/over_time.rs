@@ -1,7 +1,7 @@
 //! Common parts of all charts over the time of a run: the axis and the shaded spans.
 
 use super::picture::{Body, Picture};
-use super::plot::{Axis, Band, Curve, Plot, Shade, ValueFormat};
+use super::plot::{Axis, Band, Curve, CurveKind, Measure, Plot, Shade, ValueFormat, values};
 use crate::units::seconds;
 use study::record::{FaultSpan, RunRecord, Series};
 
@@ -17,6 +17,21 @@ pub(crate) fn plot(series: &Series, title: impl Into<String>, y: Axis, curves: V
         bands: bands(series),
         ..Plot::new(title, x, y, curves)
     }
+}
+
+/// A chart of counts from zero up, with the name of what is counted.
+pub(super) fn counts(series: &Series, title: &str, what: &str, curves: Vec<Curve>) -> Plot {
+    let y = Axis::from_zero(ValueFormat::Count, values(&curves)).named(what);
+    plot(series, title, y, curves)
+}
+
+/// A low strip of one measure, on a fixed scale up to `most`.
+pub(super) fn strip(series: &Series, what: Measure, values: &[f64], most: f64) -> Plot {
+    let curves = vec![Curve::of(what, CurveKind::Area, values.to_vec())];
+    let y = Axis::linear(what.format, 0.0, most);
+    let mut strip = plot(series, what.name, y, curves);
+    (strip.lane, strip.y.fixed) = (true, true);
+    strip
 }
 
 /// The time of the whole run.
@@ -44,36 +59,20 @@ pub(crate) fn total(series: &Series) -> f64 {
 
 /// Spans for the warm-up, faults, changes and times without a leader.
 pub(crate) fn bands(series: &Series) -> Vec<Band> {
-    let warmup = (series.warmup_s > 0.0).then(|| Band {
-        label: "warm-up".into(),
-        from: 0.0,
-        to: series.warmup_s,
-        what: Shade::Warmup,
-    });
-    let band = |span: &FaultSpan, what| Band {
-        label: span.label.clone(),
-        from: span.from_s,
-        to: span.to_s,
-        what,
-    };
+    let warmup = Band::new("warm-up", [0.0, series.warmup_s], Shade::Warmup);
+    let band = |span: &FaultSpan, what| Band::new(&span.label, [span.from_s, span.to_s], what);
     let faults = series.faults.iter().map(|span| band(span, Shade::Fault));
     let leaderless = series.leaderless.iter();
     let leaderless = leaderless.map(|span| band(span, Shade::Leaderless));
-    let warmup = warmup.into_iter();
+    let warmup = (series.warmup_s > 0.0).then_some(warmup).into_iter();
     warmup.chain(faults).chain(leaderless).collect()
 }
 
 /// A chart of plots above each other; the first one is the subject and gives the title.
 pub(crate) fn column(name: &'static str, record: &RunRecord, plots: Vec<Plot>) -> Option<Picture> {
     let subject = plots.first()?;
-    Some(Picture {
-        name,
-        of: None,
-        title: subject.title.clone(),
-        about: subject.about.clone(),
-        source: record.model.clone(),
-        body: Body::Column(plots),
-    })
+    let (title, about) = (subject.title.clone(), subject.about.clone());
+    Some(Picture::new(name, &title, &about, Body::Column(plots)).with_source(&record.model))
 }
 
 /// `p99 per window of 1 s · mean of 8 replications`.

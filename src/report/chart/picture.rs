@@ -3,7 +3,9 @@
 
 use super::plot::{Axis, Color, Plot};
 use paint::color::Rgb;
+use study::Unit;
 use study::objectives::Verdict;
+use study::record::Estimate;
 
 /// A chart.
 #[derive(Clone, PartialEq, Debug)]
@@ -21,6 +23,22 @@ pub(crate) struct Picture {
 }
 
 impl Picture {
+    pub(super) fn new(name: &'static str, title: &str, about: &str, body: Body) -> Self {
+        Self {
+            name,
+            of: None,
+            title: title.to_owned(),
+            about: about.to_owned(),
+            source: String::new(),
+            body,
+        }
+    }
+
+    pub(super) fn with_source(self, name: &str) -> Self {
+        let source = name.to_owned();
+        Self { source, ..self }
+    }
+
     /// Charts of one group are zoomed together.
     pub(crate) fn group(&self) -> &'static str {
         let plot = match &self.body {
@@ -45,6 +63,21 @@ pub(crate) enum Body {
     Maps(Maps),
     /// Means with their intervals, in rows and columns.
     Intervals(Intervals),
+}
+
+impl Body {
+    /// Each row has a name, and a verdict if it has objectives.
+    pub(super) fn intervals(
+        rows: impl Iterator<Item = (String, Option<Verdict>)>,
+        columns: Vec<Column>,
+    ) -> Self {
+        let (rows, verdicts) = rows.unzip();
+        Self::Intervals(Intervals {
+            rows,
+            verdicts,
+            columns,
+        })
+    }
 }
 
 /// Strips of several services or workloads.
@@ -111,6 +144,17 @@ pub(crate) struct Cell {
     pub(crate) is_missed: bool,
 }
 
+impl Cell {
+    pub(super) fn new(text: String, more: Option<String>, color: Rgb) -> Self {
+        Self {
+            text,
+            more: more.unwrap_or_default(),
+            color,
+            is_missed: false,
+        }
+    }
+}
+
 /// Means with their intervals. Each column has a scale of its own.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Intervals {
@@ -130,6 +174,24 @@ pub(crate) struct Column {
     pub(crate) cells: Vec<Option<Interval>>,
 }
 
+impl Column {
+    /// With an axis that includes all intervals, and the target.
+    pub(super) fn of(
+        name: &str,
+        unit: Unit,
+        target: Option<f64>,
+        cells: Vec<Option<Interval>>,
+    ) -> Self {
+        let ends = cells.iter().flatten().flat_map(|it| [it.low, it.high]);
+        Self {
+            name: name.to_owned(),
+            axis: Axis::of(unit, ends.chain(target)),
+            target,
+            cells,
+        }
+    }
+}
+
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Interval {
     pub(crate) mean: f64,
@@ -140,4 +202,24 @@ pub(crate) struct Interval {
     pub(crate) color: Color,
     /// Whether the mark is hollow: the difference may be chance.
     pub(crate) is_hollow: bool,
+}
+
+impl Interval {
+    pub(super) fn new([low, mean, high]: [f64; 3], text: String, color: Color) -> Self {
+        Self {
+            mean,
+            low,
+            high,
+            text,
+            color,
+            is_hollow: false,
+        }
+    }
+
+    /// `None` if nothing was measured.
+    pub(super) fn of(value: Estimate, text: String, color: Color) -> Option<Self> {
+        let mean = value.mean?;
+        let [low, high] = [value.low, value.high].map(|end| end.unwrap_or(mean));
+        Some(Self::new([low, mean, high], text, color))
+    }
 }

@@ -1,10 +1,13 @@
 //! The backlog of message queues over time: how many messages wait, how old the oldest one is, when none was
 //! acknowledged, and how long it took to drain the queue.
 
+use super::graph::crossings;
 use super::over_time::{self, per_window};
 use super::picture::Picture;
 use super::plot::{Axis, Band, Color, Curve, CurveKind, Plot, Shade, ValueFormat, highest, values};
 use crate::units::{seconds, three_digits};
+use itertools::Itertools;
+use std::cmp::Reverse;
 use study::record::{QueueSeries, RunRecord, Series};
 
 /// A smaller backlog is part of normal operation.
@@ -64,21 +67,11 @@ fn usual(depth: &[f64]) -> f64 {
 
 /// The longest time in which messages waited and none was acknowledged.
 fn standstill(queue: &QueueSeries, window: f64) -> Option<(f64, f64)> {
-    let mut longest: Option<(usize, usize)> = None;
-    let mut from = None;
     let windows = queue.depth.iter().zip(&queue.acknowledged);
-    for (at, (depth, acknowledged)) in windows.enumerate() {
-        if *depth < 1.0 || *acknowledged > 0.0 {
-            from = None;
-            continue;
-        }
-        let from = *from.get_or_insert(at);
-        if longest.is_none_or(|(a, b)| at + 1 - from > b - a) {
-            longest = Some((from, at + 1));
-        }
-    }
-    let (from, to) = longest.filter(|(from, to)| to - from >= STILL)?;
-    Some((from as f64 * window, to as f64 * window))
+    let still = windows.map(|(depth, acknowledged)| *depth >= 1.0 && *acknowledged <= 0.0);
+    let spans = crossings(&Vec::from_iter(still.map(f64::from)), 0.0, 0).into_iter();
+    let (from, to) = spans.min_by_key(|(from, to)| Reverse(to - from))?;
+    (to - from >= STILL).then_some((from as f64 * window, to as f64 * window))
 }
 
 /// `None` if no queue ever held a message.
@@ -88,10 +81,8 @@ pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
     if !queues.any(|queue| highest(&queue.depth) > 0.0) {
         return None;
     }
-    let mut plots = vec![Plot {
-        about: per_window("messages waiting and the age of the oldest,", record),
-        ..backlog(series)
-    }];
+    let about = per_window("messages waiting and the age of the oldest,", record);
+    let mut plots = vec![backlog(series).about(about)];
     plots.extend(oldest(series));
     let picture = over_time::column("queues", record, plots)?;
     let title = match peak_backlogs(series).first() {
@@ -116,12 +107,8 @@ pub(crate) fn peak_backlogs(series: &Series) -> Vec<(&str, PeakBacklog)> {
 fn colored(series: &Series) -> Vec<(&str, &QueueSeries, Color)> {
     let mut all: Vec<(&String, &QueueSeries)> = series.queues.iter().collect();
     all.sort_by(|a, b| highest(&b.1.depth).total_cmp(&highest(&a.1.depth)));
-    let mut chosen: Vec<&String> = all
-        .iter()
-        .take(Color::OWN.len())
-        .map(|queue| queue.0)
-        .collect();
-    chosen.sort();
+    let largest = all.iter().take(Color::OWN.len());
+    let chosen = Vec::from_iter(largest.map(|queue| queue.0).sorted());
     let color = |name| Color::among(&chosen, name);
     let all = all.into_iter().rev();
     all.map(|(name, queue)| (name.as_str(), queue, color(name)))
@@ -137,9 +124,8 @@ pub(crate) fn backlog(series: &Series) -> Plot {
     let curves = colored(series).into_iter();
     let curves =
         curves.map(|(name, queue, color)| Curve::new(name, color, kind, queue.depth.clone()));
-    let curves: Vec<Curve> = curves.collect();
-    let y = Axis::from_zero(ValueFormat::Count, values(&curves)).named("messages waiting");
-    with_standstills(series, over_time::plot(series, "Backlog", y, curves))
+    let plot = over_time::counts(series, "Backlog", "messages waiting", curves.collect());
+    with_standstills(series, plot)
 }
 
 /// The age of the oldest message in each queue; `None` if it was not measured.
@@ -162,23 +148,14 @@ fn oldest(series: &Series) -> Option<Plot> {
 /// Puts the spans without an acknowledgement before other bands: of two bands that begin at the same time, the
 /// label of the first is nearer to the data.
 fn with_standstills(series: &Series, mut plot: Plot) -> Plot {
-    plot.bands.splice(0..0, still(series));
-    plot
-}
-
-/// The spans in which a queue had no acknowledgement, as bands.
-fn still(series: &Series) -> Vec<Band> {
     let backlogs = peak_backlogs(series).into_iter();
-    let bands = backlogs.filter_map(|(name, peak_backlog)| {
-        let (from, to) = peak_backlog.still?;
-        Some(Band {
-            label: format!("{name}: none acknowledged for {}", seconds(to - from)),
-            from,
-            to,
-            what: Shade::Standstill,
-        })
+    let bands = backlogs.filter_map(|(name, backlog)| {
+        let (from, to) = backlog.still?;
+        let label = format!("{name}: none acknowledged for {}", seconds(to - from));
+        Some(Band::new(&label, [from, to], Shade::Standstill))
     });
-    bands.collect()
+    plot.bands.splice(0..0, bands);
+    plot
 }
 
 #[cfg(test)]

@@ -1,7 +1,7 @@
 //! The number of attempts per call: above 1, retries and hedges add load.
 
 use super::over_time;
-use super::plot::{Axis, Color, Curve, CurveKind, Plot, ValueFormat, values};
+use super::plot::{Color, Curve, CurveKind, Plot};
 use study::record::{EdgeSeries, RunRecord};
 
 /// Windows with fewer calls than this are left out: their attempts per call are mostly chance.
@@ -36,9 +36,5 @@ pub(super) fn plot(record: &RunRecord) -> Option<Plot> {
             Curve::new(name.as_str(), color, CurveKind::Line, each.collect())
         });
     let curves: Vec<Curve> = curves.collect();
-    if curves.is_empty() {
-        return None;
-    }
-    let y = Axis::from_zero(ValueFormat::Count, values(&curves)).named("attempts per call");
-    Some(over_time::plot(series, "Retries", y, curves))
+    (!curves.is_empty()).then(|| over_time::counts(series, "Retries", "attempts per call", curves))
 }

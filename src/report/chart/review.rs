@@ -1,7 +1,7 @@
 //! The charts of a review, one for each part that has figures.
 
-use super::picture::{Body, Cell, Column, Interval, Intervals, Map, Maps, Picture};
-use super::plot::{Axis, Band, Color, Curve, CurveKind, Plot, Shade, ValueFormat};
+use super::picture::{Body, Cell, Column, Interval, Map, Maps, Picture};
+use super::plot::{Axis, Band, Color, Curve, CurveKind, Plot, Shade, ValueFormat, mean, values};
 use crate::review::words::{self, load, months, whole_percent};
 use crate::size::metric;
 use crate::units::figure;
@@ -53,17 +53,6 @@ pub(crate) fn risks(record: &Review) -> Option<Picture> {
     })
 }
 
-fn picture(record: &Review, name: &'static str, title: &str, about: &str, body: Body) -> Picture {
-    Picture {
-        name,
-        of: None,
-        title: title.to_owned(),
-        about: about.to_owned(),
-        source: record.model.clone(),
-        body,
-    }
-}
-
 /// The verdict at each load, in each case.
 pub(crate) fn objectives(record: &Review) -> Option<Picture> {
     let cases = Vec::from_iter(record.loads.first()?.cells.iter().map(|it| it.case));
@@ -91,13 +80,8 @@ pub(crate) fn objectives(record: &Review) -> Option<Picture> {
         key: None,
     };
     let about = "the worst place of each kind, once callers have noticed its loss · margin: what is left of the closest objective";
-    Some(picture(
-        record,
-        "objectives",
-        "Do the objectives hold?",
-        about,
-        Body::Maps(maps),
-    ))
+    let (title, body) = ("Do the objectives hold?", Body::Maps(maps));
+    Some(Picture::new("objectives", title, about, body).with_source(&record.model))
 }
 
 fn verdict(cell: &review::Cell, has_objectives: bool) -> Cell {
@@ -113,20 +97,17 @@ fn verdict(cell: &review::Cell, has_objectives: bool) -> Cell {
         );
         format!("{} {value}", metric(&it.objective))
     });
-    Cell {
-        text: if cell.trial.holds && has_objectives {
-            format!("{mark}, margin {}", whole_percent(cell.margin))
-        } else {
-            mark.to_owned()
-        },
-        more: closest.unwrap_or_default(),
-        color: match cell.trial.verdict {
-            Verdict::Met => MET,
-            Verdict::Unclear => HARM[1],
-            Verdict::Missed => HARM[2],
-        },
-        is_missed: false,
-    }
+    let text = if cell.trial.holds && has_objectives {
+        format!("{mark}, margin {}", whole_percent(cell.margin))
+    } else {
+        mark.to_owned()
+    };
+    let color = match cell.trial.verdict {
+        Verdict::Met => MET,
+        Verdict::Unclear => HARM[1],
+        Verdict::Missed => HARM[2],
+    };
+    Cell::new(text, closest, color)
 }
 
 /// The load at which each resource is full.
@@ -137,63 +118,39 @@ pub(crate) fn headroom(record: &Review) -> Option<Picture> {
         .fills
         .iter()
         .filter(|it| it.full_at <= FAR * first.full_at.max(peak));
-    let fills = Vec::from_iter(near.take(MAX_ROWS));
-    let cell = |at: f64, left: Option<f64>, color| {
+    let bar = |at: f64, left: Option<f64>, color| {
         let date = left.map(|left| format!(", {}", months(left)));
-        Some(Interval {
-            mean: at,
-            low: 0.0,
-            high: at,
-            text: format!("{}{}", load(at), date.unwrap_or_default()),
-            color,
-            is_hollow: false,
-        })
+        let text = load(at) + &date.unwrap_or_default();
+        Some(Interval::new([0.0, at, at], text, color))
     };
-    let limit = headroom.limit().filter(|_| !headroom.is_open());
-    let missed = limit.map(|it| cell(it, headroom.months, Color::Black));
-    let cells = missed.into_iter().chain(fills.iter().map(|it| {
-        cell(
-            it.full_at,
-            it.months,
-            if it.fixed.is_some() {
-                Color::Vermilion
-            } else {
-                Color::Blue
-            },
-        )
-    }));
+    let (mut rows, mut cells) = (Vec::new(), Vec::new());
+    if let Some(limit) = headroom.limit().filter(|_| !headroom.is_open()) {
+        rows.push("capacity: objectives are missed".to_owned());
+        cells.push(bar(limit, headroom.months, Color::Black));
+    }
+    for fill in near.take(MAX_ROWS) {
+        let name = words::resource(&fill.used).replace('`', "");
+        let color = match fill.fixed {
+            Some(_) => Color::Vermilion,
+            None => Color::Blue,
+        };
+        rows.push(name.replacen("the ", "", 1));
+        cells.push(bar(fill.full_at, fill.months, color));
+    }
+    let loads = cells.iter().flatten().map(|it| it.high).chain([peak]);
     let column = Column {
         name: "load at which it is full".to_owned(),
-        axis: Axis::from_zero(
-            ValueFormat::Rate,
-            fills.iter().map(|it| it.full_at).chain([peak]).chain(limit),
-        ),
+        axis: Axis::from_zero(ValueFormat::Rate, loads),
         target: Some(peak),
-        cells: cells.collect(),
+        cells,
     };
-    let name = |it: &&review::Fill| {
-        words::resource(&it.used)
-            .replace('`', "")
-            .replacen("the ", "", 1)
-    };
-    let missed = limit.map(|_| "capacity: objectives are missed".to_owned());
-    let rows = Vec::from_iter(missed.into_iter().chain(fills.iter().map(name)));
-    let body = Body::Intervals(Intervals {
-        verdicts: vec![None; rows.len()],
-        rows,
-        columns: vec![column],
-    });
+    let body = Body::intervals(rows.into_iter().map(|name| (name, None)), vec![column]);
     let about = format!(
         "if use grows in proportion to the load · dashed: the peak of {} · orange: more instances do not help",
         load(peak)
     );
-    Some(picture(
-        record,
-        "headroom",
-        "The order in which things fill",
-        &about,
-        body,
-    ))
+    let title = "The order in which things fill";
+    Some(Picture::new("headroom", title, &about, body).with_source(&record.model))
 }
 
 /// What each trouble of the `most` harmful dependencies does to each workload.
@@ -204,12 +161,7 @@ pub(crate) fn dependencies(record: &Review, most: usize) -> Option<Picture> {
         let mut effects = of.effects.iter();
         let (harm, text) =
             words::effect(effects.find(|it| it.trouble == trouble && it.workload == workload)?);
-        Some(Cell {
-            text,
-            more: String::new(),
-            color: HARM[harm],
-            is_missed: false,
-        })
+        Some(Cell::new(text, None, HARM[harm]))
     };
     let workloads = Vec::from_iter(record.workloads.iter().map(|it| it.name.clone()));
     let map = |trouble: Trouble| {
@@ -239,13 +191,8 @@ pub(crate) fn dependencies(record: &Review, most: usize) -> Option<Picture> {
         key: None,
     };
     let about = "all its instances, at the peak, in one run each · the most harmful first · slower: the median · a dot: no effect";
-    Some(picture(
-        record,
-        "dependencies",
-        "What users lose with each dependency",
-        about,
-        Body::Maps(maps),
-    ))
+    let (title, body) = ("What users lose with each dependency", Body::Maps(maps));
+    Some(Picture::new("dependencies", title, about, body).with_source(&record.model))
 }
 
 /// The answers in time during and after each surge; the hardest first, and also with the changes.
@@ -259,13 +206,11 @@ pub(crate) fn overload(record: &Review) -> Option<Picture> {
         surge(it, changed.filter(|_| at == last))
     });
     let about = "requests per second that are answered in time · mean over replications";
-    Some(picture(
-        record,
-        "overload",
+    let (title, body) = (
         "Twice the load, and after it",
-        about,
         Body::Panels(plots.collect()),
-    ))
+    );
+    Some(Picture::new("overload", title, about, body).with_source(&record.model))
 }
 
 fn surge(today: &Overload, changed: Option<&Overload>) -> Plot {
@@ -273,40 +218,21 @@ fn surge(today: &Overload, changed: Option<&Overload>) -> Plot {
     const POINTS: usize = 50;
     let windows = (today.offered.len() / POINTS).max(1);
     let curve = |name: &str, color, kind, values: &[f64]| {
-        let means = values
-            .chunks_exact(windows)
-            .map(|part| part.iter().sum::<f64>() / windows as f64);
+        let means = values.chunks_exact(windows).map(mean);
         Curve::new(name, color, kind, means.collect())
     };
     let mut curves = vec![
         curve("requests", Color::Grey, CurveKind::Dash, &today.offered),
         curve("answered", Color::Blue, CurveKind::Strong, &today.answered),
     ];
-    curves.extend(changed.map(|it| {
-        curve(
-            "with all changes",
-            Color::Green,
-            CurveKind::Line,
-            &it.answered,
-        )
-    }));
-    let x = Axis::linear(
-        ValueFormat::Clock,
-        0.0,
-        today.from_s + today.lasts_s + today.watched_s,
-    );
-    let y = Axis::from_zero(
-        ValueFormat::Rate,
-        curves.iter().flat_map(|it| it.y.iter().copied()),
-    );
+    let changed = changed.map(|it| &it.answered);
+    curves.extend(changed.map(|it| curve("with all changes", Color::Green, CurveKind::Line, it)));
+    let end = today.from_s + today.lasts_s;
+    let x = Axis::linear(ValueFormat::Clock, 0.0, end + today.watched_s);
+    let y = Axis::from_zero(ValueFormat::Rate, values(&curves));
     Plot {
         window: today.window_s * windows as f64,
-        bands: vec![Band {
-            label: "surge".to_owned(),
-            from: today.from_s,
-            to: today.from_s + today.lasts_s,
-            what: Shade::Fault,
-        }],
+        bands: vec![Band::new("surge", [today.from_s, end], Shade::Fault)],
         ..Plot::new(format!("From {}", load(today.load)), x, y, curves)
     }
 }

@@ -34,22 +34,17 @@ pub(crate) fn picture(record: &Stability) -> Picture {
         cells: triggers.iter().map(|(_, trigger)| row(trigger)).collect(),
         lines: lines.collect(),
     };
-    let trigger = record.trigger.join(" and ");
-    Picture {
-        name: "stability",
-        of: None,
-        title: format!("Time to recover after {trigger}"),
-        about: "full: overloaded without a trigger · vertical lines: hidden capacity".to_owned(),
-        source: record.model.clone(),
-        body: Body::Maps(Maps {
-            down: "trigger duration".to_owned(),
-            across: format!("load of {}", record.grown()),
-            rows: triggers.iter().map(|(s, t)| name(record, s, t)).collect(),
-            columns: record.loads.iter().map(|rate| load(*rate)).collect(),
-            maps: vec![map],
-            key: None,
-        }),
-    }
+    let maps = Maps {
+        down: "trigger duration".to_owned(),
+        across: format!("load of {}", record.grown()),
+        rows: triggers.iter().map(|(s, t)| name(record, s, t)).collect(),
+        columns: record.loads.iter().map(|rate| load(*rate)).collect(),
+        maps: vec![map],
+        key: None,
+    };
+    let title = format!("Time to recover after {}", record.trigger.join(" and "));
+    let about = "full: overloaded without a trigger · vertical lines: hidden capacity";
+    Picture::new("stability", &title, about, Body::Maps(maps)).with_source(&record.model)
 }
 
 fn name(record: &Stability, setting: &SettingRecord, trigger: &TriggerRecord) -> String {
@@ -84,12 +79,7 @@ fn cell(cell: &stability::Cell, slowest: f64) -> Cell {
         Outcome::Metastable => (NEVER, outcome(cell).0),
         Outcome::Overloaded => (OVERLOADED, "full".to_owned()),
     };
-    Cell {
-        text,
-        more: String::new(),
-        color,
-        is_missed: false,
-    }
+    Cell::new(text, None, color)
 }
 
 /// The position of a boundary between the columns. A load is at the middle of its column; positions between two

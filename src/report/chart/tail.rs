@@ -4,7 +4,7 @@
 use super::over_time;
 use super::picture::Picture;
 use super::plot::axis::plottable;
-use super::plot::{Axis, Color, Curve, CurveKind, Plot, Rule, ValueFormat, values};
+use super::plot::{Axis, Color, Curve, CurveKind, Plot, Rule, ValueFormat, places, values};
 use super::workloads::{ColoredWorkload, colored_workloads, remark, title_suffix};
 use crate::units::three_digits;
 use study::record::{ObjectiveRecord, RunRecord};
@@ -32,24 +32,15 @@ pub(super) fn ccdf(record: &RunRecord) -> Option<Picture> {
         .marked(marks.collect());
     let (what, remark) = (counted(record), remark(&workloads));
     let about = format!("share of {what} slower than a latency, after the warm-up{remark}");
-    let plot = Plot::new(
-        format!("Latency tail {}", title_suffix(&workloads)),
-        x,
-        y,
-        curves,
-    )
-    .about(about);
+    let title = format!("Latency tail {}", title_suffix(&workloads));
+    let plot = Plot::new(title, x, y, curves).about(about);
     over_time::column("ccdf", record, vec![plot])
 }
 
 /// Latency by percentile, in the form that is usual for HDR histograms.
 pub(super) fn percentiles(record: &RunRecord) -> Option<Picture> {
-    let workloads = colored_workloads(record);
-    over_time::column(
-        "percentiles",
-        record,
-        vec![by_percentile(record, &workloads)],
-    )
+    let plot = by_percentile(record, &colored_workloads(record));
+    over_time::column("percentiles", record, vec![plot])
 }
 
 /// Latency by percentile, where each further nine takes the same space: the x value is 1 for all answers, 10
@@ -76,12 +67,6 @@ fn counted(record: &RunRecord) -> &'static str {
     } else {
         "successes"
     }
-}
-
-fn places(curves: &[Curve]) -> impl Iterator<Item = f64> {
-    curves
-        .iter()
-        .flat_map(|curve| curve.x.iter().flatten().copied())
 }
 
 /// The power of ten down to which the shares reach.

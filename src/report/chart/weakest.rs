@@ -1,6 +1,6 @@
 //! The weaknesses with most bad minutes a year, and the share of requests that each loses.
 
-use super::picture::{Body, Column, Interval, Intervals, Picture};
+use super::picture::{Body, Column, Interval, Picture};
 use super::plot::{Axis, Color, ValueFormat};
 use crate::style::Tone;
 use crate::units::percent;
@@ -14,20 +14,13 @@ pub(crate) fn picture(record: &Weakest) -> Picture {
     let rows = Vec::from_iter(groups.iter().take(ROWS).map(|group| Group(group)));
     let column = |name: &str, format, cell: &dyn Fn(Group<'_>) -> ([f64; 3], String)| {
         let cells = rows.iter().map(|group| {
-            let ([low, mean, high], text) = cell(*group);
+            let (values, text) = cell(*group);
             let color = if group.tone() == Tone::Bad {
                 Color::Vermilion
             } else {
                 Color::Blue
             };
-            Some(Interval {
-                mean,
-                low,
-                high,
-                text,
-                color,
-                is_hollow: false,
-            })
+            Some(Interval::new(values, text, color))
         });
         let cells = Vec::from_iter(cells);
         Column {
@@ -49,28 +42,14 @@ pub(crate) fn picture(record: &Weakest) -> Picture {
     let budget = record.budget_minutes_per_year;
     let budget = budget.map(|minutes| format!(", with a budget of {}", few_digits(minutes)));
     let is_assumed = record.rates.iter().any(|rate| rate.assumed);
-    Picture {
-        name: "weakest",
-        of: None,
-        title: format!(
-            "{}: {} bad minutes a year{}",
-            title(record),
-            few_digits(record.bad_minutes_per_year),
-            budget.unwrap_or_default()
-        ),
-        about: format!(
-            "at {} rates of failure · mean and 95 % interval · orange: above a quarter of the budget · (+N): N more \
-             like it",
-            if is_assumed { "assumed" } else { "the model's" }
-        ),
-        source: String::new(),
-        body: Body::Intervals(Intervals {
-            rows: rows
-                .iter()
-                .map(|group| group.counted(plainly(group.first())))
-                .collect(),
-            verdicts: vec![None; rows.len()],
-            columns: vec![minutes, loss],
-        }),
-    }
+    let (title, total) = (title(record), few_digits(record.bad_minutes_per_year));
+    let title = format!("{title}: {total} bad minutes a year") + &budget.unwrap_or_default();
+    let about = format!(
+        "at {} rates of failure · mean and 95 % interval · orange: above a quarter of the budget · (+N): N more \
+         like it",
+        if is_assumed { "assumed" } else { "the model's" }
+    );
+    let names = rows.iter().map(|it| it.counted(plainly(it.first())));
+    let body = Body::intervals(names.map(|name| (name, None)), vec![minutes, loss]);
+    Picture::new("weakest", &title, &about, body)
 }

@@ -72,6 +72,17 @@ pub(crate) struct Band {
     pub(crate) what: Shade,
 }
 
+impl Band {
+    pub(crate) fn new(label: &str, [from, to]: [f64; 2], what: Shade) -> Self {
+        Self {
+            label: label.to_owned(),
+            from,
+            to,
+            what,
+        }
+    }
+}
+
 /// The meaning of a band.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Shade {
@@ -311,6 +322,11 @@ pub(crate) fn add(sum: &mut Vec<f64>, more: &[f64]) {
 /// All values that the y axis of these curves must include.
 pub(crate) fn values(curves: &[Curve]) -> impl Iterator<Item = f64> {
     curves.iter().flat_map(|curve| curve.y.iter().copied())
+}
+
+/// All x values of curves that have their own.
+pub(crate) fn places(curves: &[Curve]) -> impl Iterator<Item = f64> {
+    curves.iter().flat_map(|it| it.x.iter().flatten().copied())
 }
 
 /// The upper edge of a series that is stacked on another; a gap adds nothing.

@@ -37,17 +37,7 @@ impl Bands {
         (left, right): (f64, f64),
     ) -> Self {
         // The labels decide where frames begin, so this one has all of the height.
-        let frame = Frame::new(
-            sheet,
-            x,
-            x,
-            Area {
-                left,
-                top: 0.0,
-                right,
-                bottom: HEIGHT,
-            },
-        );
+        let frame = Frame::new(sheet, x, x, Area::new((left, right), (0.0, HEIGHT)));
         // From right to left: a label without room moves up, and the line from it to its band runs left of the
         // labels below.
         let mut taken = [f64::INFINITY; ROWS];

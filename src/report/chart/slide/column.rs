@@ -23,15 +23,8 @@ pub(super) fn draw(sheet: &Sheet<'_>, plots: &[Plot]) -> String {
     let part = |plot: &Plot| if plot.lane { STRIP } else { 1.0 };
     let all: f64 = plots.iter().map(part).sum();
     let ticks = |plot: &Plot| if plot.lane { 2 } else { 6 };
-    let names: Vec<Vec<names::Name<'_>>> = (0..plots.len())
-        .map(|at| {
-            if has_names(plots, at) {
-                names::of(&plots[at])
-            } else {
-                Vec::new()
-            }
-        })
-        .collect();
+    let names = |at| has_names(plots, at).then(|| names::of(&plots[at]));
+    let names = Vec::from_iter((0..plots.len()).map(|at| names(at).unwrap_or_default()));
     let widths = plots
         .iter()
         .map(|plot| y_width(&plot.y, ticks(plot), LABEL));
@@ -43,12 +36,7 @@ pub(super) fn draw(sheet: &Sheet<'_>, plots: &[Plot]) -> String {
     let room = bottom - top - BETWEEN * (plots.len() - 1) as f64;
     bands.name(sheet, top);
     for (at, plot) in plots.iter().enumerate() {
-        let place = Area {
-            left,
-            top,
-            right,
-            bottom: top + room * part(plot) / all,
-        };
+        let place = Area::new((left, right), (top, top + room * part(plot) / all));
         let above = if at == 0 { HEAD - 20.0 } else { top - 28.0 };
         let soft = &regular(SOFT, LABEL, HPos::Left);
         sheet.text((MARGIN, above), &plot.y.name, soft);

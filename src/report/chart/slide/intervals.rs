@@ -71,12 +71,7 @@ fn list(sheet: &Sheet<'_>, intervals: &Intervals, head: f64) -> String {
         if head > 0.0 {
             heading(sheet, (MARGIN, top - head / 2.0), &column.name, WIDTH / 2.0);
         }
-        let place = Area {
-            left,
-            top,
-            right,
-            bottom,
-        };
+        let place = Area::new((left, right), (top, bottom));
         let frame = draw_column(sheet, column, (intervals.rows.len(), 0.5), place, 6);
         for (row, cell) in column.cells.iter().enumerate() {
             let y = frame.y(-0.5 - row as f64);
@@ -150,12 +145,7 @@ fn table(sheet: &Sheet<'_>, intervals: &Intervals) -> String {
                     &bold(TEXT, SMALL),
                 );
             }
-            let place = Area {
-                left,
-                top,
-                right: left + wide,
-                bottom,
-            };
+            let place = Area::new((left, left + wide), (top, bottom));
             table_column(sheet, column, rows.len(), place, ground);
         }
         for row in 1..=rows.len() {
@@ -229,28 +219,13 @@ fn draw_column<'a>(
         frame.dashes(upright(target), stroke(SOFT, 2.0));
     }
     for (row, cell) in column.cells.iter().take(rows).enumerate() {
-        let Some(Interval {
-            low,
-            mean,
-            high,
-            color,
-            is_hollow,
-            ..
-        }) = *cell
-        else {
-            continue;
-        };
-        let (y, style) = (-down - row as f64, stroke(color.rgb(), 3.5).filled());
-        frame.draw([ErrorBar::new_horizontal(
-            y,
-            low,
-            mean,
-            high,
-            style,
-            fine(13.0) as u32,
-        )]);
-        if is_hollow {
-            sheet.dot(frame.at((mean, y)), 3.5, WHITE);
+        let Some(cell) = cell else { continue };
+        let (y, style) = (-down - row as f64, stroke(cell.color.rgb(), 3.5).filled());
+        let width = fine(13.0) as u32;
+        let bar = ErrorBar::new_horizontal(y, cell.low, cell.mean, cell.high, style, width);
+        frame.draw([bar]);
+        if cell.is_hollow {
+            sheet.dot(frame.at((cell.mean, y)), 3.5, WHITE);
         }
     }
     frame

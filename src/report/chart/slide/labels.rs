@@ -150,6 +150,15 @@ pub(crate) struct Area {
 }
 
 impl Area {
+    pub(crate) fn new((left, right): (f64, f64), (top, bottom): (f64, f64)) -> Self {
+        Self {
+            left,
+            top,
+            right,
+            bottom,
+        }
+    }
+
     pub(crate) fn middle(&self) -> (f64, f64) {
         (
             (self.left + self.right) / 2.0,

@@ -38,12 +38,7 @@ struct Sizes {
 
 pub(super) fn draw(sheet: &Sheet<'_>, maps: &Maps) -> String {
     let right = WIDTH - MARGIN - if maps.key.is_some() { BAR } else { 0.0 };
-    let whole = Area {
-        left: MARGIN,
-        top: TOP,
-        right,
-        bottom: HEIGHT - 24.0,
-    };
+    let whole = Area::new((MARGIN, right), (TOP, HEIGHT - 24.0));
     let places = split(maps.maps.len(), whole, (36.0, 30.0));
     let Some(first) = places.first() else {
         return String::new();
@@ -69,12 +64,7 @@ pub(super) fn draw(sheet: &Sheet<'_>, maps: &Maps) -> String {
 fn bar(sheet: &Sheet<'_>, key: &Axis, top: f64, bottom: f64) {
     const PIECES: u32 = 64;
     let left = WIDTH - MARGIN - BAR + 24.0;
-    let place = Area {
-        left,
-        top,
-        right: left + 20.0,
-        bottom,
-    };
+    let place = Area::new((left, left + 20.0), (top, bottom));
     let shares = Axis::linear(ValueFormat::Share, 0.0, 1.0);
     let mut frame = Frame::new(sheet, &shares, &shares, place);
     // Each piece reaches up to the top, so that no seams show.
@@ -220,12 +210,8 @@ impl Sizes {
         let down = every(self.label * 1.1, high);
         let y = named(maps.rows.iter().rev(), down, self.label, self.names - 14.0);
         let top = place.top + LINE;
-        let place = Area {
-            left: place.left + self.names,
-            top,
-            right: place.right,
-            bottom: top + maps.rows.len() as f64 * high,
-        };
+        let bottom = top + maps.rows.len() as f64 * high;
+        let place = Area::new((place.left + self.names, place.right), (top, bottom));
         let mut frame = Frame::new(sheet, &x, &y, place);
         frame.x_axis(x.marks.len(), self.label, Marks::Nothing);
         frame.y_axis(y.marks.len(), self.label, Marks::Nothing);

@@ -33,12 +33,8 @@ pub(super) fn draw(sheet: &Sheet<'_>, plots: &[Plot]) -> String {
     }
     // If all plots have the same x axis, its name is shown once below them.
     let shared = plots.iter().all(|plot| plot.x.name == first.x.name);
-    let whole = Area {
-        left: MARGIN,
-        top,
-        right: WIDTH - MARGIN,
-        bottom: HEIGHT - if shared { 66.0 } else { 30.0 },
-    };
+    let foot = if shared { 66.0 } else { 30.0 };
+    let whole = Area::new((MARGIN, WIDTH - MARGIN), (top, HEIGHT - foot));
     let size = if plots.len() > 2 { 17.0 } else { 20.0 };
     let places = split(plots.len(), whole, (44.0, 40.0));
     let room = places[0].right - places[0].left - widest(plots.iter().map(remark), size) - 24.0;
@@ -133,12 +129,7 @@ pub(super) fn split(count: usize, whole: Area, (across, down): (f64, f64)) -> Ve
     let place = |at: usize| {
         let left = whole.left + (at % columns) as f64 * (wide + across);
         let top = whole.top + (at / columns) as f64 * (high + down);
-        Area {
-            left,
-            top,
-            right: left + wide,
-            bottom: top + high,
-        }
+        Area::new((left, left + wide), (top, top + high))
     };
     (0..count).map(place).collect()
 }

@@ -66,29 +66,15 @@ pub(super) fn draw(sheet: &Sheet<'_>, strips: &Strips) -> String {
         let start = y;
         heading(sheet, (MARGIN, y + tall / 2.0), &group.name, WIDEST_NAME);
         for strip in &group.strips {
-            let place = Area {
-                left,
-                top: y,
-                right,
-                bottom: y + tall,
-            };
+            let place = Area::new((left, right), (y, y + tall));
             draw_strip(sheet, strip, place, named);
             y += tall + GAP;
         }
         edges.push((start, y - GAP));
         y += gap - GAP;
     }
-    let mut frame = Frame::new(
-        sheet,
-        &first.x,
-        &first.y,
-        Area {
-            left,
-            top,
-            right,
-            bottom,
-        },
-    );
+    let whole = Area::new((left, right), (top, bottom));
+    let mut frame = Frame::new(sheet, &first.x, &first.y, whole);
     for [(from, began), (to, reached)] in &strips.arrows {
         let (Some(below), Some(above)) = (edges.get(*from), edges.get(*to)) else {
             continue;

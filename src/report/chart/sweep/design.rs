@@ -6,6 +6,7 @@ use crate::chart::plot::axis::extent;
 use crate::chart::plot::{Axis, ValueFormat};
 use crate::shorten::shorten;
 use crate::sweep::{Names, Ranking, by_interest, objectives};
+use itertools::Itertools;
 use std::collections::BTreeMap;
 use study::Unit;
 use study::objectives::{Objective, Verdict};
@@ -273,17 +274,9 @@ impl Dimension {
         if self.levels.len() != other.levels.len() {
             return false;
         }
-        let mut partners = vec![None; self.levels.len()];
-        let one_to_one = self
-            .of_cell
-            .iter()
-            .zip(&other.of_cell)
-            .all(|(mine, theirs)| *partners[*mine].get_or_insert(*theirs) == *theirs);
-        let partners: Vec<usize> = partners.into_iter().flatten().collect();
-        let mut distinct = partners.clone();
-        distinct.sort_unstable();
-        distinct.dedup();
-        if !one_to_one || distinct.len() != self.levels.len() {
+        let pairs = self.of_cell.iter().zip(&other.of_cell).sorted().dedup();
+        let partners = Vec::from_iter(pairs.map(|(_, theirs)| *theirs));
+        if partners.len() != self.levels.len() || !partners.iter().all_unique() {
             return false;
         }
         let samples = self.levels.len() == self.of_cell.len();

@@ -9,7 +9,7 @@ mod rows;
 mod scatter;
 
 use super::picture::{Body, Picture};
-use crate::units::{availability, joined, milliseconds, percent, rate, three_digits};
+use crate::units::{availability, joined, listed, milliseconds, percent, rate, three_digits};
 use design::Design;
 use study::Unit;
 use study::record::Estimate;
@@ -51,14 +51,7 @@ fn picture(
     about: &[String],
     body: Body,
 ) -> Picture {
-    Picture {
-        name,
-        of: None,
-        title,
-        about: joined(about, " · "),
-        source: design.name.to_owned(),
-        body,
-    }
+    Picture::new(name, &title, &joined(about, " · "), body).with_source(design.name)
 }
 
 /// A figure with few digits: `99.93 %`, `212 ms`.
@@ -86,14 +79,8 @@ fn half_width(unit: Unit, estimate: Estimate) -> Option<String> {
 /// `only duration 2m, workers 3`: the axes that a chart does not vary, with their first value.
 fn held(design: &Design<'_>, from: usize) -> String {
     let rest = design.axes.iter().skip(from);
-    let words: Vec<String> = rest
-        .map(|axis| format!("{} {}", axis.name, axis.levels[0].label))
-        .collect();
-    if words.is_empty() {
-        String::new()
-    } else {
-        format!("only {}", words.join(", "))
-    }
+    let words = rest.map(|axis| format!("{} {}", axis.name, axis.levels[0].label));
+    listed(words, usize::MAX, ", ").map_or(String::new(), |words| format!("only {words}"))
 }
 
 #[cfg(test)]

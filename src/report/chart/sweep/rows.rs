@@ -3,8 +3,8 @@
 
 use super::design::Design;
 use super::shown;
-use crate::chart::picture::{Body, Column, Interval, Intervals, Picture};
-use crate::chart::plot::{Axis, Color};
+use crate::chart::picture::{Body, Column, Interval, Picture};
+use crate::chart::plot::Color;
 
 pub(super) fn picture(design: &Design<'_>) -> Picture {
     let axis = &design.axes[0];
@@ -14,43 +14,17 @@ pub(super) fn picture(design: &Design<'_>) -> Picture {
         let (name, unit) = design.figure(*figure);
         let interval = |cell: &usize| {
             let estimate = design.estimate(*cell, *figure)?;
-            let mean = estimate.mean?;
-            Some(Interval {
-                mean,
-                low: estimate.low.unwrap_or(mean),
-                high: estimate.high.unwrap_or(mean),
-                text: shown(name, unit, mean),
-                color: design
-                    .judged(*cell, *figure)
-                    .map_or(Color::Blue, |(_, verdict)| Color::of(verdict)),
-                is_hollow: false,
-            })
+            let judged = design.judged(*cell, *figure);
+            let color = judged.map_or(Color::Blue, |(_, verdict)| Color::of(verdict));
+            Interval::of(estimate, shown(name, unit, estimate.mean?), color)
         };
-        let cells: Vec<Option<Interval>> = rows.iter().map(interval).collect();
         let target = design.objective(*figure).map(|objective| objective.target);
-        let ends = cells
-            .iter()
-            .flatten()
-            .flat_map(|cell| [cell.low, cell.high]);
-        Column {
-            name: name.to_owned(),
-            axis: Axis::of(unit, ends.chain(target)),
-            target,
-            cells,
-        }
+        Column::of(name, unit, target, rows.iter().map(interval).collect())
     });
-    let intervals = Intervals {
-        rows: rows
-            .iter()
-            .map(|cell| axis.levels[axis.of_cell[*cell]].label.clone())
-            .collect(),
-        verdicts: rows.iter().map(|cell| design.verdict(*cell)).collect(),
-        columns: columns.collect(),
-    };
-    let has_objective = intervals
-        .columns
-        .iter()
-        .any(|column| column.target.is_some());
+    let columns = Vec::from_iter(columns);
+    let label = |cell: usize| axis.levels[axis.of_cell[cell]].label.clone();
+    let rows = rows.iter().map(|it| (label(*it), design.verdict(*it)));
+    let has_objective = columns.iter().any(|column| column.target.is_some());
     let about = [
         "mean and 95 % interval, each column on its own scale".to_owned(),
         if has_objective {
@@ -67,5 +41,6 @@ pub(super) fn picture(design: &Design<'_>) -> Picture {
         ""
     };
     let title = format!("{} settings of {}{order}", axis.levels.len(), axis.name);
-    super::picture(design, "rows", title, &about, Body::Intervals(intervals))
+    let body = Body::intervals(rows, columns);
+    super::picture(design, "rows", title, &about, body)
 }

@@ -4,6 +4,7 @@
 use super::design::{Design, Dimension};
 use crate::chart::picture::{Body, Picture};
 use crate::chart::plot::{Axis, Color, Curve, CurveKind, Plot};
+use itertools::Itertools;
 
 /// The largest number of axes that are drawn.
 const MAX_AXES: usize = 6;
@@ -59,13 +60,11 @@ fn correlation(design: &Design<'_>, dimension: &Dimension, figure: usize) -> Opt
     if !dimension.is_numeric() {
         return None;
     }
-    let pairs: Vec<(f64, f64)> = (0..design.cells())
-        .filter_map(|cell| {
-            let x = dimension.levels[dimension.of_cell[cell]].number?;
-            Some((x, design.estimate(cell, figure)?.mean?))
-        })
-        .collect();
-    let (x, y): (Vec<f64>, Vec<f64>) = pairs.into_iter().unzip();
+    let pairs = (0..design.cells()).filter_map(|cell| {
+        let x = dimension.levels[dimension.of_cell[cell]].number?;
+        Some((x, design.estimate(cell, figure)?.mean?))
+    });
+    let (x, y): (Vec<f64>, Vec<f64>) = pairs.unzip();
     spearman(&x, &y)
 }
 
@@ -83,19 +82,10 @@ fn spearman(x: &[f64], y: &[f64]) -> Option<f64> {
 
 /// The ranks of values, from 1; equal values get the mean of their ranks.
 fn ranks(values: &[f64]) -> Vec<f64> {
-    let mut order: Vec<usize> = (0..values.len()).collect();
-    order.sort_by(|a, b| values[*a].total_cmp(&values[*b]));
-    let mut ranks = vec![0.0; values.len()];
-    let mut from = 0;
-    while from < order.len() {
-        let same = |at: &&usize| values[**at] == values[order[from]];
-        let count = order[from..].iter().take_while(same).count().max(1);
-        for at in &order[from..from + count] {
-            ranks[*at] = from as f64 + (count as f64 + 1.0) / 2.0;
-        }
-        from += count;
-    }
-    ranks
+    let sorted = Vec::from_iter(values.iter().copied().sorted_by(f64::total_cmp));
+    let first = |value: &f64| sorted.partition_point(|other| other < value) + 1;
+    let last = |value: &f64| sorted.partition_point(|other| other <= value);
+    Vec::from_iter(values.iter().map(|it| (first(it) + last(it)) as f64 / 2.0))
 }
 
 #[cfg(test)]
