@@ -3,7 +3,7 @@
 use crate::compare::sentences::{Amount, metric};
 use crate::document::{Document, Media, Role};
 use crate::style::{Style, Tone};
-use crate::units::{NOTHING, figure, listed, load, plural};
+use crate::units::{NOTHING, figure, listed, load, only_if, plural};
 use maud::Markup;
 use study::assumptions::{AssumedValue, Dependence, FigureRange, Ranges, Subject, Threshold};
 use study::capacity::{Capacity, Case};
@@ -122,11 +122,7 @@ fn lines(ranges: &Ranges) -> Vec<Line> {
         lines.push((Tone::Warning, 0, format!("? {}", verdict(one))));
         for on in &one.depends_on {
             let see = see(&on.path, on.see.as_deref(), &mut told);
-            lines.push((
-                Tone::Plain,
-                1,
-                format!("{}{see}", threshold(on, &one.otherwise)),
-            ));
+            lines.push((Tone::Plain, 1, threshold(on, &one.otherwise) + &see));
         }
         lines.extend(more(one.more as usize, 0, "values"));
     }
@@ -151,21 +147,9 @@ fn lines(ranges: &Ranges) -> Vec<Line> {
 }
 
 fn values<'r>(ranges: &'r Ranges, most: usize, told: &mut Vec<&'r str>) -> Vec<Line> {
-    let line = |value: &'r AssumedValue| {
-        let effect = value.effect.as_ref()?;
-        let [from, to] = [effect.from, effect.to].map(|one| amount(&effect.subject, one));
-        let to = effect
-            .to
-            .map_or("is not measured".to_owned(), |_| format!("is {to}"));
-        let (path, name) = (&value.path, name(&effect.subject));
-        let (at, assumed, with) = (&effect.at, &value.assumed, with(&effect.with));
-        Some((
-            value,
-            format!("{path}: at {at} instead of {assumed}{with}, {name} {to} instead of {from}"),
-        ))
-    };
     let mut all: Vec<(&AssumedValue, String)> = Vec::new();
-    for (value, text) in ranges.values.iter().filter_map(line) {
+    for value in &ranges.values {
+        let Some(text) = effect(value) else { continue };
         // An effect of several values is told once.
         let partner = all.iter().find(|(other, _)| is_same_effect(value, other));
         let short =
@@ -174,14 +158,23 @@ fn values<'r>(ranges: &'r Ranges, most: usize, told: &mut Vec<&'r str>) -> Vec<L
     }
     let more = all.len().saturating_sub(most);
     let shown = all.into_iter().take(most).map(|(value, text)| {
-        (
-            Tone::Plain,
-            0,
-            text + &see(&value.path, value.see.as_deref(), told),
-        )
+        let see = see(&value.path, value.see.as_deref(), told);
+        (Tone::Plain, 0, text + &see)
     });
     let more = (more > 0).then(|| (Tone::Faint, 0, format!("… and {more} more values")));
     shown.chain(more).collect()
+}
+
+/// The largest effect of an assumed value, if it has any.
+fn effect(value: &AssumedValue) -> Option<String> {
+    let effect = value.effect.as_ref()?;
+    let [from, to] = [effect.from, effect.to].map(|one| amount(&effect.subject, one));
+    let to = effect.to.map_or("not measured", |_| &to);
+    let (path, name) = (&value.path, name(&effect.subject));
+    let (at, assumed, with) = (&effect.at, &value.assumed, with(&effect.with));
+    Some(format!(
+        "{path}: at {at} instead of {assumed}{with}, {name} is {to} instead of {from}"
+    ))
 }
 
 /// Whether two values have their largest effect together.
@@ -199,31 +192,26 @@ fn is_same_effect(a: &AssumedValue, b: &AssumedValue) -> bool {
 /// `p99 of shoppers is met as assumed, but depends on`.
 fn verdict(one: &Dependence) -> String {
     let (name, is) = (name(&one.subject), &one.as_assumed);
-    let what = if one.is_objective() {
-        "the objective for "
-    } else {
-        ""
-    };
-    let load = if one.subject.metric == "capacity" {
-        " for the model's own load"
-    } else {
-        ""
-    };
+    let what = only_if(one.is_objective(), "the objective for ");
+    let is_capacity = one.subject.metric == "capacity";
+    let load = only_if(is_capacity, " for the model's own load");
     format!("{what}{name} is {is}{load} as assumed, but depends on")
 }
 
 /// `services.web.workers: missed below 12`.
 fn threshold(on: &Threshold, otherwise: &str) -> String {
-    let place = match (&on.below, &on.above) {
-        (Some(value), _) => format!("below {value}"),
-        (_, Some(value)) => format!("above {value}"),
-        _ => format!("with {}", on.turns_at),
-    };
+    let place = side(&on.below, &on.above).unwrap_or_else(|| format!("with {}", on.turns_at));
     format!("{}: {otherwise} {place}{}", on.path, with(&on.with))
 }
 
+/// The values of an assumption that have another answer: `below 12`. `None` if they have no order.
+pub(crate) fn side(below: &Option<String>, above: &Option<String>) -> Option<String> {
+    let below = below.as_ref().map(|value| format!("below {value}"));
+    below.or(above.as_ref().map(|value| format!("above {value}")))
+}
+
 fn with(others: &[String]) -> String {
-    let named = listed(others.iter().cloned(), MAX_NAMED, " and ");
+    let named = listed(others, MAX_NAMED, " and ");
     named.map_or_else(String::new, |named| format!(" if {named}"))
 }
 

@@ -5,7 +5,7 @@ use crate::columns::DataTable;
 use crate::compare::sentences::{Amount, metric};
 use crate::document::{Document, Media, Table};
 use crate::style::{Style, Tone};
-use crate::units::{figure, listed, plural};
+use crate::units::{figure, listed, only_if, plural};
 use crate::{About, Error, File};
 use study::change::{Change, ChangeCase, ChangeOutcome, ChangedFigure};
 
@@ -128,11 +128,7 @@ pub(crate) fn headline(record: &Change) -> String {
     let alike = record.cases.chunk_by(|a, b| a.outcome == b.outcome);
     let differing = alike.filter(|cases| cases[0].outcome != ChangeOutcome::Same);
     let counts = differing.enumerate().map(|(at, cases)| {
-        let of = if at == 0 {
-            format!(" of {all}")
-        } else {
-            String::new()
-        };
+        let of = only_if(at == 0, format!(" of {all}"));
         format!("{} in {}{of}", cases[0].outcome.name(), cases.len())
     });
     match (listed(counts, 3, ", "), record.outcome) {
@@ -191,21 +187,11 @@ fn facts(record: &Change) -> String {
 }
 
 fn warnings(record: &Change) -> Vec<String> {
-    let names = listed(record.not_run.iter().cloned(), 2, ", ");
+    let names = listed(&record.not_run, 2, ", ");
     let is_stopped = record.warnings.iter().any(|it| it.starts_with("stopped"));
-    let why = if is_stopped {
-        ""
-    } else {
-        ", to keep this quick"
-    };
+    let why = only_if(!is_stopped, ", to keep this quick");
     let not_run = names.map(|names| format!("not run{why}: {names}"));
-    let not_judged = listed(record.not_judged.iter().cloned(), SHOWN, "; ")
-        .map(|it| format!("not judged: {it}"));
-    record
-        .warnings
-        .iter()
-        .cloned()
-        .chain(not_run)
-        .chain(not_judged)
-        .collect()
+    let not_judged = listed(&record.not_judged, SHOWN, "; ").map(|it| format!("not judged: {it}"));
+    let own = record.warnings.iter().cloned();
+    own.chain(not_run).chain(not_judged).collect()
 }

@@ -37,21 +37,20 @@ fn change(it: &FileChange) -> String {
     }
 }
 
-/// Each with its label.
+/// The edits, what is left to do by hand, and the notes, each with its label.
 pub(crate) fn lines(export: &Export) -> Vec<(&'static str, Tone, String)> {
-    let changes = export.changes.iter();
-    let by_hand = export.by_hand.iter();
-    let notes = export.notes.iter();
-    (changes.map(|it| ("edit", Tone::Plain, change(it))))
-        .chain(by_hand.map(|it| {
-            (
-                "by hand",
-                Tone::Warning,
-                format!("{}: {}", it.value, it.why),
-            )
-        }))
-        .chain(notes.map(|it| ("note", Tone::Faint, it.clone())))
-        .collect()
+    let mut lines = Vec::new();
+    for one in &export.changes {
+        lines.push(("edit", Tone::Plain, change(one)));
+    }
+    for one in &export.by_hand {
+        let text = format!("{}: {}", one.value, one.why);
+        lines.push(("by hand", Tone::Warning, text));
+    }
+    for note in &export.notes {
+        lines.push(("note", Tone::Faint, note.clone()));
+    }
+    lines
 }
 
 /// Adds the changes, and how to apply the diff of the advice with this number.

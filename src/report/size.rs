@@ -1,14 +1,18 @@
 //! The fewest instances in words, as a document, and as files.
 
+use crate::assumptions::side;
 use crate::capacity::bottleneck;
 use crate::chart::{self, Chart};
 use crate::columns::{Cells, DataTable};
 use crate::document::{Document, Table};
 use crate::style::{Style, Tone};
 use crate::units::{
-    NOTHING, amount, bound, figure, listed, load, objective_name, plural, seconds, three_digits,
+    NOTHING, amount, figure, listed, load, objective_name, only_if, plural, quoted, required,
+    seconds, three_digits,
 };
 use crate::{About, Error, File};
+use itertools::Itertools;
+use serde_json::Value;
 use study::advice::Advice;
 use study::objectives::{Harm, Objective, ObjectiveVerdict, Verdict};
 use study::size::{Cores, Remedy, Size, SizeOutcome, SizedValue, Trial, Turn};
@@ -91,11 +95,7 @@ pub(crate) fn changed(cores: Cores) -> String {
 
 /// `1 core`, `2.5 cores`.
 pub(crate) fn cores(count: f64) -> String {
-    format!(
-        "{} core{}",
-        amount(count),
-        if count == 1.0 { "" } else { "s" }
-    )
+    format!("{} core{}", amount(count), only_if(count != 1.0, "s"))
 }
 
 /// The patch, the table and the chart.
@@ -126,7 +126,7 @@ pub fn size_files(record: &Size) -> Result<Vec<File>, Error> {
     Ok(files)
 }
 
-/// That of the answer, or else that of the remedy.
+/// The advice of the answer, or else that of the remedy.
 pub(crate) fn advice(record: &Size) -> &Advice {
     let remedy = record.remedy.as_ref();
     remedy.map_or(&record.advice, |remedy| &remedy.advice)
@@ -175,33 +175,24 @@ fn numbers(record: &Size) -> String {
             each.filter_map(|it| Some(format!("{} = {}", name(&it.path), it.best.as_ref()?)));
         return listed(each, 3, ", ").unwrap_or_default();
     }
-    let cost = record.cost.map(|it| {
-        format!(
-            ", at a cost of {} (today {})",
-            amount(it.best),
-            amount(it.today)
-        )
+    let cost = record.cost.map(|cost| {
+        let [best, today] = [cost.best, cost.today].map(amount);
+        format!(", at a cost of {best} (today {today})")
     });
     let scales = record
         .values
         .iter()
         .any(|it| it.path.ends_with(".autoscale.max"));
+    let most = only_if(scales, "up to ");
     let counts = [
         (record.nodes, "", "node"),
-        (
-            record.instances,
-            if scales { "up to " } else { "" },
-            "instance",
-        ),
+        (record.instances, most, "instance"),
     ];
-    let counts = counts.into_iter().filter_map(|(count, most, what)| {
-        Some(format!(
-            "{most}{} (today {most}{})",
-            plural(count?.best as u64, what),
-            count?.today
-        ))
+    let mut counts = counts.into_iter().filter_map(|(count, most, what)| {
+        let (best, today) = (plural(count?.best as u64, what), count?.today);
+        Some(format!("{most}{best} (today {most}{today})"))
     });
-    Vec::from_iter(counts).join(" with ") + &cost.unwrap_or_default()
+    counts.join(" with ") + &cost.unwrap_or_default()
 }
 
 /// What the numbers do, what else helps, what the answer depends on, and what today's numbers do.
@@ -215,20 +206,7 @@ fn details(record: &Size) -> Vec<String> {
         };
         lines.push(format!("{about}: {}", what(best)));
         if best.holds && best.verdict == Verdict::Unclear {
-            let mut unclear = best
-                .objectives
-                .iter()
-                .filter(|it| it.verdict == Verdict::Unclear);
-            lines.push(
-                match unclear.find_map(|it| Some((it, it.doubt.as_ref()?))) {
-                    Some((one, why)) if one.value.mean.is_none() => format!("not met: {why}"),
-                    Some((_, why)) => format!(
-                        "met on average, but not with 95 % confidence: {}",
-                        why.split(';').next().unwrap_or(why)
-                    ),
-                    None => "met on average, but not with 95 % confidence".to_owned(),
-                },
-            );
+            lines.push(doubt(best));
         }
     }
     if record.outcome == SizeOutcome::NoNumberIsEnough {
@@ -245,7 +223,7 @@ fn details(record: &Size) -> Vec<String> {
 three_digits(used), amount(all.today)
 ));
     }
-    lines.extend(record.depends.iter().map(turn));
+    lines.extend(record.depends.iter().map(dependence));
     let today = match record.today.verdict {
         _ if !record.today.holds => "miss",
         Verdict::Met => "meet",
@@ -254,6 +232,18 @@ three_digits(used), amount(all.today)
     let what = what(&record.today);
     lines.push(format!("today's numbers {today} the objectives: {what}"));
     lines
+}
+
+/// Why it is not certain that a trial meets the objectives.
+fn doubt(trial: &Trial) -> String {
+    let unsure = "met on average, but not with 95 % confidence";
+    let all = trial.objectives.iter();
+    let mut unclear = all.filter(|it| it.verdict == Verdict::Unclear);
+    match unclear.find_map(|it| Some((it, it.doubt.as_ref()?))) {
+        Some((one, why)) if one.value.mean.is_none() => format!("not met: {why}"),
+        Some((_, why)) => format!("{unsure}: {}", why.split(';').next().unwrap_or(why)),
+        None => unsure.to_owned(),
+    }
 }
 
 fn remedy(remedy: Option<&Remedy>) -> String {
@@ -269,26 +259,39 @@ fn remedy(remedy: Option<&Remedy>) -> String {
 }
 
 /// `or api 14 if db.workers is below 8 (sized for 4)`.
-fn turn(turn: &Turn) -> String {
-    let each = turn.settings.iter().map(|(path, value)| {
-        let value = value
-            .as_str()
-            .map_or_else(|| value.to_string(), str::to_owned);
-        format!("{} {value}", name(path))
-    });
-    let answer = match turn.outcome {
+fn dependence(of: &Turn) -> String {
+    let each = of
+        .settings
+        .iter()
+        .map(|(path, value)| setting(&name(path), value));
+    let answer = match of.outcome {
         SizeOutcome::NoNumberIsEnough => Some("no number".to_owned()),
         _ => listed(each, 4, ", "),
     };
-    let sized = answer.as_ref().map(|_| format!(" (sized for {})", turn.at));
-    let sized = sized.unwrap_or_default();
-    let value = match (&turn.below, &turn.above) {
-        (Some(below), _) => format!("below {below}{sized}"),
-        (_, Some(above)) => format!("above {above}{sized}"),
-        _ => turn.at.clone(),
-    };
-    let answer = answer.unwrap_or_else(|| "another answer".to_owned());
-    format!("or {answer} if `{}` is {value}", turn.path)
+    let side = side(&of.below, &of.above);
+    other_answer(answer, &of.path, side, "sized", &of.at)
+}
+
+/// `timeout 60ms`.
+pub(crate) fn setting(name: &str, value: &Value) -> String {
+    match value {
+        Value::String(text) => format!("{name} {text}"),
+        _ => format!("{name} {value}"),
+    }
+}
+
+/// The answer on one `side` of an assumed value, which was `found` for the value `at`.
+pub(crate) fn other_answer(
+    answer: Option<String>,
+    path: &str,
+    side: Option<String>,
+    found: &str,
+    at: &str,
+) -> String {
+    let found = only_if(answer.is_some(), format!(" ({found} for {at})"));
+    let value = side.map_or(at.to_owned(), |side| side + &found);
+    let answer = answer.as_deref().unwrap_or("another answer");
+    format!("or {answer} if `{path}` is {value}")
 }
 
 /// Why the next lower value fails.
@@ -325,7 +328,7 @@ pub(crate) fn measured(one: &ObjectiveVerdict) -> String {
     let objective = &one.objective;
     let (unit, target) = (objective.unit, objective.target);
     let value = figure(one.value.mean.unwrap_or(f64::NAN), unit, Some(target));
-    let bound = bound(objective.is_least(), target, unit, objective.period_s);
+    let bound = required(objective);
     match (objective.harm(), one.value.mean) {
         (Some(Harm::Growth), _) => format!("the backlog of {} keeps growing", objective.workload),
         (_, None) => format!("{}: nothing measured", metric(objective)),
@@ -335,15 +338,12 @@ pub(crate) fn measured(one: &ObjectiveVerdict) -> String {
 
 /// `shoppers p99`.
 pub(crate) fn metric(objective: &Objective) -> String {
-    format!(
-        "{} {}",
-        objective.workload,
-        objective_name(&objective.objective)
-    )
+    let name = objective_name(&objective.objective);
+    format!("{} {name}", objective.workload)
 }
 
 fn cause(trial: &Trial) -> Option<String> {
-    let names = |names: &[String]| listed(names.iter().map(|it| format!("`{it}`")), 3, ", ");
+    let names = |names: &[String]| quoted(names, 3);
     let lost = names(&trial.lost).map(|names| format!("no instance of {names} is left"));
     let lost =
         lost.or(names(&trial.no_majority).map(|names| format!("{names} has no majority left")));

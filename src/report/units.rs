@@ -4,7 +4,10 @@
 //! Use [`figure`] for a figure beside an objective: it has enough digits to see on which side of the objective
 //! it is.
 
+use itertools::Itertools;
+use std::fmt::Display;
 use study::Unit;
+use study::objectives::Objective;
 
 /// Shown in place of a figure that was not measured.
 pub(crate) const NOTHING: &str = "–";
@@ -316,24 +319,43 @@ pub(crate) fn bound(is_least: bool, value: f64, unit: Unit, period_s: Option<f64
     format!("{sign} {}{}", target(value, unit), over.unwrap_or_default())
 }
 
+/// The [`bound`] of an objective.
+pub(crate) fn required(of: &Objective) -> String {
+    bound(of.is_least(), of.target, of.unit, of.period_s)
+}
+
+/// A part of a sentence, which is empty unless it applies.
+pub(crate) fn only_if<T: Default>(applies: bool, text: T) -> T {
+    if applies { text } else { T::default() }
+}
+
 /// The texts that are not empty, with a separator between them.
 pub(crate) fn joined(texts: &[impl AsRef<str>], separator: &str) -> String {
     let texts = texts.iter().map(AsRef::as_ref);
-    Vec::from_iter(texts.filter(|text| !text.is_empty())).join(separator)
+    texts.filter(|text| !text.is_empty()).join(separator)
 }
 
 /// The first `most` texts and the number of the others: `a, b and 3 more`. `None` if there are none.
 pub(crate) fn listed(
-    texts: impl IntoIterator<Item = String>,
+    texts: impl IntoIterator<Item = impl Display>,
     most: usize,
     separator: &str,
 ) -> Option<String> {
     let mut texts = texts.into_iter();
-    let named = Vec::from_iter(texts.by_ref().take(most)).join(separator);
+    let named = texts.by_ref().take(most).join(separator);
     match texts.count() {
         0 => (!named.is_empty()).then_some(named),
         more => Some(format!("{named} and {more} more")),
     }
+}
+
+/// The first `most` names as code, and the number of the others. `None` if there are none.
+pub(crate) fn quoted(names: impl IntoIterator<Item = impl Display>, most: usize) -> Option<String> {
+    listed(
+        names.into_iter().map(|name| format!("`{name}`")),
+        most,
+        ", ",
+    )
 }
 
 #[cfg(test)]

@@ -47,33 +47,19 @@ pub fn summary(comparisons: &[CheckedFigure], undecided: usize, style: &Style) -
     let out: Vec<&CheckedFigure> = comparisons.iter().filter(|c| !c.agrees()).collect();
     Page::write(style, |page| {
         if comparisons.is_empty() {
-            return page.line(
-                Tone::Warning,
-                0,
-                "not checked: the traces have too few requests",
-            );
+            let text = "not checked: the traces have too few requests";
+            return page.line(Tone::Warning, 0, text);
         }
         let (mark, tone) = mark(out.is_empty());
-        let rest = if undecided > 0 {
-            format!("; {undecided} more cannot be judged")
-        } else {
-            String::new()
-        };
-        page.line(
-            tone,
-            0,
-            &format!("{mark} against the traces, {}{rest}", headline(comparisons)),
-        );
+        let mut text = format!("{mark} against the traces, {}", headline(comparisons));
+        if undecided > 0 {
+            text += &format!("; {undecided} more cannot be judged");
+        }
+        page.line(tone, 0, &text);
         for comparison in out.iter().take(SHOWN) {
-            let [traced, simulated, _] = cells(comparison);
-            page.line(
-                Tone::Plain,
-                2,
-                &format!(
-                    "{}: {traced} traced, {simulated} in the model",
-                    comparison.known.what
-                ),
-            );
+            let (what, [traced, simulated, _]) = (&comparison.known.what, cells(comparison));
+            let text = format!("{what}: {traced} traced, {simulated} in the model");
+            page.line(Tone::Plain, 2, &text);
         }
     })
 }
@@ -86,7 +72,8 @@ fn mark(agrees: bool) -> (&'static str, Tone) {
 /// The number of figures that agree, and the errors.
 fn headline(comparisons: &[CheckedFigure]) -> String {
     let agree = comparisons.iter().filter(|c| c.agrees()).count();
-    let median = median_error(comparisons).map_or(NOTHING.into(), |error| percent(error, false));
+    let percent = |error: f64| format!("{:.1} %", error * 100.0);
+    let median = median_error(comparisons).map_or(NOTHING.into(), percent);
     format!(
         "{agree} of {} figures agree; the median error is {median}",
         comparisons.len()
@@ -120,21 +107,11 @@ fn cells(comparison: &CheckedFigure) -> [String; 3] {
             shown(value)
         }
     };
+    let simulated = |mean| with(mean, comparison.half.unwrap_or(0.0));
+    let percent = |error: f64| format!("{:+.1} %", error * 100.0);
     [
         with(known.expected, known.spread),
-        comparison.simulated.map_or(NOTHING.into(), |mean| {
-            with(mean, comparison.half.unwrap_or(0.0))
-        }),
-        comparison
-            .error()
-            .map_or(NOTHING.into(), |error| percent(error, true)),
+        comparison.simulated.map_or(NOTHING.into(), simulated),
+        comparison.error().map_or(NOTHING.into(), percent),
     ]
-}
-
-fn percent(share: f64, signed: bool) -> String {
-    if signed {
-        format!("{:+.1} %", share * 100.0)
-    } else {
-        format!("{:.1} %", share * 100.0)
-    }
 }

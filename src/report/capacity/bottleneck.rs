@@ -1,6 +1,6 @@
 //! The bottleneck of a capacity in words.
 
-use crate::units::percent;
+use crate::units::{only_if, percent};
 use study::capacity::{Bottleneck, Limit, Resource};
 
 /// A service is called full from this share of busy workers on.
@@ -27,11 +27,7 @@ pub(crate) fn words(it: &Bottleneck) -> String {
             let text = format!(
                 "node `{node}` is {role}: {busy} of its cores are busy, most of all with `{service}`"
             );
-            if it.busy >= FULL {
-                format!("{text}; more instances on it do not help")
-            } else {
-                text
-            }
+            text + only_if(it.busy >= FULL, "; more instances on it do not help")
         }
         (Resource::Cores, _) => of_service(it, "cores"),
         (Resource::Connections, _) if it.queue.is_some() => format!(
@@ -91,9 +87,5 @@ fn of_service(it: &Bottleneck, what: &str) -> String {
             "no service is saturated: `{service}` is the busiest, with {busy} of its {what}"
         ),
     };
-    if it.is_full {
-        format!("{text}, and its queue is full")
-    } else {
-        text
-    }
+    text + only_if(it.is_full, ", and its queue is full")
 }

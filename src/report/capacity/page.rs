@@ -4,10 +4,11 @@ use crate::chart::plot::ValueFormat;
 use crate::compare::sentences::Amount;
 use crate::document::{Cell, Document, Media, Role, Table};
 use crate::html::capital;
+use crate::interval::half_width;
 use crate::style::{Tone, verdict_mark};
 use crate::units::{
-    self, availability, bound, figure, joined, load, load_between, load_so_far, milliseconds,
-    objective_name, percent, rate, seconds, three_digits,
+    self, availability, figure, joined, load, load_between, load_so_far, milliseconds,
+    objective_name, only_if, percent, quoted, rate, required, seconds, three_digits,
 };
 use crate::{About, Style, chart};
 use study::Unit;
@@ -95,8 +96,10 @@ pub(crate) fn answer(record: &Capacity, case: &Case) -> ((Tone, String), Vec<Str
         .bottleneck
         .as_ref()
         .filter(|_| case.lost.is_empty() && (case.unaware.is_empty() || !misses_at_any_load(case)));
-    let lost = quoted(&case.lost).map(|names| format!("no instance of {names} is left"));
-    let unaware = quoted(case.unaware.iter().filter(|name| !case.lost.contains(name))).map(|names| {
+    let lost =
+        quoted(&case.lost, usize::MAX).map(|names| format!("no instance of {names} is left"));
+    let unaware = case.unaware.iter().filter(|name| !case.lost.contains(name));
+    let unaware = quoted(unaware, usize::MAX).map(|names| {
         format!("callers send to instances of {names} that are down until `discovery` or `outlier_ejection` removes them")
     });
     let left = case.left.map(|span| {
@@ -156,11 +159,8 @@ fn shortfall(record: &Capacity, case: &Case) -> Option<String> {
     let limit = case.limits.first()?;
     let at = record.objectives.iter().position(|known| known == limit)?;
     let mut values = case.loads.iter().filter_map(|point| {
-        let value = figure(
-            point.objectives.get(at)?.value.mean?,
-            limit.unit,
-            Some(limit.target),
-        );
+        let mean = point.objectives.get(at)?.value.mean?;
+        let value = figure(mean, limit.unit, Some(limit.target));
         Some(format!("{value} at {}", load(point.load)))
     });
     let ends = [values.next()?, values.next_back().unwrap_or_default()];
@@ -179,7 +179,7 @@ fn remedy(case: &Case) -> Option<String> {
     let is_unaware = case.unaware.iter().any(|name| !case.lost.contains(name));
     let discovery =
         is_unaware.then(|| "give these services a `discovery` with a `health_check`".to_owned());
-    let instances = quoted(&case.lost).map(|names| {
+    let instances = quoted(&case.lost, usize::MAX).map(|names| {
         if case.without.contains("service:") {
             format!("give the callers of {names} a `fallback`")
         } else {
@@ -234,11 +234,6 @@ fn headline(record: &Capacity, case: &Case) -> (Tone, String) {
     }
 }
 
-fn quoted<'a>(services: impl IntoIterator<Item = &'a String>) -> Option<String> {
-    let names = services.into_iter().map(|name| format!("`{name}`"));
-    names.reduce(|all, name| format!("{all}, {name}"))
-}
-
 /// The first of some objectives in words, and the number of the others.
 fn listed<'a>(
     record: &Capacity,
@@ -288,17 +283,10 @@ fn curve<'a>(record: &Capacity, case: &'a Case) -> Table<&'a LoadRecord> {
         .collect();
     let is_limit =
         |name: &str| (case.limits.iter()).any(|limit| is_own(limit) && limit.objective == name);
-    let optional = [
-        ("p50", "latency.p50"),
-        ("available", "availability"),
-        ("degraded", "degraded"),
-    ];
-    let optional = optional.into_iter().filter(|(_, name)| !is_limit(name));
-    let mut optional = Vec::from_iter(
-        ["runs"]
-            .into_iter()
-            .chain(optional.map(|(heading, _)| heading)),
-    );
+    let mut optional = vec!["runs"];
+    optional.extend((!is_limit("latency.p50")).then_some("p50"));
+    optional.extend((!is_limit("availability")).then_some("available"));
+    optional.extend((!is_limit("degraded")).then_some("degraded"));
     for (at, heading, unit) in limits.iter().take(MAX_COLUMNS) {
         optional.push(heading);
         table = table.column(heading, |point| {
@@ -330,7 +318,7 @@ fn curve<'a>(record: &Capacity, case: &'a Case) -> Table<&'a LoadRecord> {
 
 /// A latency with the half-width of its interval.
 fn latency(value: Estimate) -> Cell {
-    let half = value.half_width().filter(|half| *half > 0.0);
+    let half = half_width(value);
     let text = value.mean.map(|mean| match half {
         None => milliseconds(mean),
         // Rounded to so wide an interval, the value would have no digit left.
@@ -342,27 +330,14 @@ fn latency(value: Estimate) -> Cell {
 
 /// `p99 ≤ 150 ms`, `robots: availability ≥ 99.9 % over 30 days`.
 pub(crate) fn objective_text(record: &Capacity, objective: &Objective) -> String {
-    let bound = bound(
-        objective.is_least(),
-        objective.target,
-        objective.unit,
-        objective.period_s,
-    );
-    format!("{} {bound}", measured(record, objective))
+    format!("{} {}", measured(record, objective), required(objective))
 }
 
 /// `p99`, `robots: availability`.
 fn measured(record: &Capacity, objective: &Objective) -> String {
     let is_own = |objective: &Objective| objective.workload == record.workload;
-    if record.objectives.iter().all(is_own) {
-        objective_name(&objective.objective)
-    } else {
-        format!(
-            "{}: {}",
-            objective.workload,
-            objective_name(&objective.objective)
-        )
-    }
+    let has_others = !record.objectives.iter().all(is_own);
+    only_if(has_others, format!("{}: ", objective.workload)) + &objective_name(&objective.objective)
 }
 
 /// How the figures were measured, and how certain they are.

@@ -5,6 +5,7 @@ use super::graph::{Graph, Part};
 use super::over_time::{self, per_window};
 use super::picture::{Body, Group, Picture, Strips};
 use super::plot::{Curve, CurveKind, Measure, Plot, highest, mean, measure};
+use crate::units::only_if;
 use itertools::Itertools;
 use std::collections::BTreeMap;
 use study::record::{RunRecord, Series, ServiceSeries};
@@ -27,11 +28,7 @@ pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
     let wasted = strips
         .flat_map(|strip| &strip.curves)
         .any(|c| c.color == measure::WASTED.color);
-    let dark = if wasted {
-        " · dark: work for callers that had given up"
-    } else {
-        ""
-    };
+    let dark = only_if(wasted, " · dark: work for callers that had given up");
     let (about, arrows) = (per_window("", record) + dark, Vec::new());
     let body = Body::Strips(Strips { groups, arrows });
     Some(Picture::new("anatomy", title, &about, body).with_source(&record.model))

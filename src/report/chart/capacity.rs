@@ -10,6 +10,7 @@ use super::plot::{
 use super::round::round_log_range;
 use crate::capacity::{FARTHEST, misses_at_any_load, name};
 use crate::units;
+use crate::units::only_if;
 use itertools::Itertools;
 use study::Unit;
 use study::capacity::{Bounded, Capacity, Case, LoadRecord, Outcome};
@@ -31,11 +32,7 @@ struct Figure<'a> {
 /// Latency and availability.
 pub(crate) fn pictures(record: &Capacity) -> Vec<Picture> {
     let has_interval = record.cases.iter().any(|it| it.outcome == Outcome::Found);
-    let shaded = if has_interval {
-        " · shaded: interval of the capacity"
-    } else {
-        ""
-    };
+    let shaded = only_if(has_interval, " · shaded: interval of the capacity");
     let about = format!("ribbons: 95 % intervals{shaded}");
     let picture = |name, unit, usual, plot: fn(&Capacity, Figure<'_>) -> Plot| {
         let figures = limiting(record, unit, usual).into_iter();

@@ -10,7 +10,7 @@ use crate::html::{capital, prose};
 use crate::size::what;
 use crate::style::verdict_mark;
 use crate::units::{
-    bound, figure, listed, milliseconds, objective_name, percent, seconds, three_digits,
+    figure, listed, milliseconds, objective_name, percent, required, seconds, three_digits,
 };
 use crate::weakest::{Group, cause, plainly, rates};
 use itertools::Itertools;
@@ -45,13 +45,7 @@ fn assumed(record: &Review, doc: &mut Document) {
     doc.say("The workloads at their peak, with everything up and without the model's own faults:");
     let objectives = |name: &str| {
         let own = record.objectives.iter().filter(|it| it.workload == name);
-        let each = own.map(|it| {
-            format!(
-                "{} {}",
-                objective_name(&it.objective),
-                bound(it.is_least(), it.target, it.unit, it.period_s)
-            )
-        });
+        let each = own.map(|it| format!("{} {}", objective_name(&it.objective), required(it)));
         listed(each, usize::MAX, ", ").unwrap_or_else(|| "none".to_owned())
     };
     let heading = if record.has_objectives {
@@ -150,9 +144,9 @@ fn objectives(record: &Review, doc: &mut Document) {
         .column("closest objective, and cause", |(_, it)| what(&it.trial))
         .write(doc);
     if let Some(own) = &record.own_faults {
-        let missed = listed(own.missed.iter().cloned(), 4, ", ").unwrap_or("no objective".into());
+        let missed = listed(&own.missed, 4, ", ").unwrap_or("no objective".into());
         let mut text = format!("As the model is written, with its own faults, it misses {missed}.");
-        let causes = listed(own.causes.iter().cloned(), 4, "; ");
+        let causes = listed(&own.causes, 4, "; ");
         text.extend(causes.map(|it| format!(" Requests fail because of: {it}.")));
         doc.say(&text);
     }

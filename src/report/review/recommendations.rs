@@ -47,7 +47,7 @@ fn recommendation(record: &Review, it: &Recommendation) -> Markup {
         b { (prose(&capital(&it.change))) }
         dl.why {
             dt { "gain" } dd { (words::gain(record, it)) @if let Some(interval) = words::interval(it) { " " small.soft { "(" (interval) ")" } } }
-            dt { "price" } dd { (words::price((it.instances, it.nodes, it.cores), it.cost, it.drawback.as_deref())) }
+            dt { "price" } dd { (words::price(it)) }
             @if let Some(values) = not_if { dt { "unless" } dd { (prose(&values)) ": with that instead of the assumed value, it gains less than half as much" } }
         }
         (advice(&it.advice))
@@ -95,8 +95,7 @@ fn together(record: &Review, all: &Together, doc: &mut Document) {
         let both = [Some(surge), all.overload.as_ref()].map(|it| it.map(words::comes_back));
         add(&format!("a surge from {}", load(surge.load)), both);
     }
-    let price = words::price((all.instances, all.nodes, all.cores), all.cost, None);
-    add("price", [None, Some(price)]);
+    add("price", [None, Some(words::price_of_all(all))]);
     Table::of(&rows)
         .id("together")
         .column("", |(name, _)| name.clone())

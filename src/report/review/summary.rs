@@ -1,10 +1,13 @@
 //! The first screen of a review, in words for those who do not know the model.
 
 use super::words::{
-    amplified, comes_back, gain, load, minutes, months, price, resource, whole_percent,
+    amplified, case, comes_back, gain, load, minutes, months, price, price_of_all, resource,
+    whole_percent,
 };
 use crate::style::Tone;
-use crate::units::{joined, listed, plural, significant};
+use crate::units::{joined, listed, only_if, plural, quoted, significant};
+use crate::weakest::has_assumed_rates;
+use itertools::{Itertools, chain};
 use study::objectives::Verdict;
 use study::review::{Concern, Level, Review, ReviewOutcome};
 use study::weakest::{Kind, Scope, Weakest, Weakness};
@@ -37,21 +40,13 @@ pub(crate) fn headline(record: &Review) -> (Tone, String) {
     } else {
         ("keeps up", "does not keep up")
     };
+    let holds = format!("the system {holds} {at}");
     match record.outcome {
-        ReviewOutcome::Holds if record.calm_loss().is_some() => (
-            Tone::Warning,
-            format!("the system {holds} {at}, but loses requests"),
-        ),
-        ReviewOutcome::Holds => (Tone::Good, format!("the system {holds} {at}")),
-        ReviewOutcome::AtRisk => (
-            Tone::Warning,
-            format!("the system {holds} {at}, but is at risk"),
-        ),
+        ReviewOutcome::Holds if record.calm_loss().is_none() => (Tone::Good, holds),
+        ReviewOutcome::Holds => (Tone::Warning, format!("{holds}, but loses requests")),
+        ReviewOutcome::AtRisk => (Tone::Warning, format!("{holds}, but is at risk")),
         ReviewOutcome::Misses => (Tone::Bad, format!("the system {misses} {at}")),
-        ReviewOutcome::Unclear => (
-            Tone::Warning,
-            format!("it is not clear whether the system {holds} {at}"),
-        ),
+        ReviewOutcome::Unclear => (Tone::Warning, format!("it is not clear whether {holds}")),
         ReviewOutcome::Unfinished => (
             Tone::Warning,
             "the review was stopped: it has only the parts that were finished".to_owned(),
@@ -62,12 +57,8 @@ pub(crate) fn headline(record: &Review) -> (Tone, String) {
 /// A sentence for each thing that is wrong.
 pub(crate) fn concerns(record: &Review) -> Vec<String> {
     let calm = record.peak().and_then(|row| row.cells.first());
-    let depends = record
-        .assumptions
-        .iter()
-        .flat_map(|it| &it.depends)
-        .flat_map(|it| &it.depends_on);
-    let depends = listed(depends.map(|it| format!("`{}`", it.path)), 2, ", ");
+    let depends = record.assumptions.iter().flat_map(|it| &it.depends);
+    let depends = quoted(depends.flat_map(|it| &it.depends_on).map(|it| &it.path), 2);
     let depends =
         depends.map(|paths| format!("That depends on values that were assumed: {paths}."));
     let each = record.concerns.iter().filter_map(|concern| {
@@ -79,45 +70,44 @@ pub(crate) fn concerns(record: &Review) -> Vec<String> {
                     months(record.headroom.as_ref()?.months?)
                 ),
             },
-            Concern::Outages => {
-                let risks = record.risks.as_ref();
-                let times = risks
-                    .and_then(|it| Some(it.bad_minutes_per_year / it.budget_minutes_per_year?));
-                let loss = risks
-                    .and_then(crate::weakest::loss)
-                    .map(|it| format!("{}.", it.replacen("faults", "Faults", 1)));
-                let downtime = match times {
-                    Some(..=1.0) => return loss,
-                    None if loss.is_some() => return loss,
-                    Some(times) if times.is_finite() => format!(
-                        "Failures would cost about {} times the downtime that the objectives allow{}.",
-                        significant(times, if times < 3.0 { 2 } else { 1 }),
-if risks.iter().flat_map(|it| &it.rates).any(|it| it.assumed) { ", at guessed rates of failure" } else { "" }
-),
-Some(_) => {
-                        "Failures would cost downtime, and the objectives allow none.".to_owned()
-                    }
-                    None => "The loss of a single instance can stop it.".to_owned(),
-                };
-                joined(&[downtime, loss.unwrap_or_default()], " ")
-            }
+            Concern::Outages => cost_of_failures(record.risks.as_ref())?,
             Concern::Overload => return None,
             Concern::OwnFaults => {
-                let causes = listed(record.own_faults.as_ref()?.causes.iter().cloned(), 2, "; ");
+                let causes = listed(&record.own_faults.as_ref()?.causes, 2, "; ");
                 let causes = causes
                     .map(|causes| format!(" ({causes})"))
                     .unwrap_or_default();
-                format!("It misses its objectives under the faults that the model describes{causes}.")
+                format!(
+                    "It misses its objectives under the faults that the model describes{causes}."
+                )
             }
-            Concern::Deployments => "It misses its objectives while new versions are deployed.".to_owned(),
+            Concern::Deployments => {
+                "It misses its objectives while new versions are deployed.".to_owned()
+            }
         })
     });
-    let first = [fails_in_calm(record), depends].into_iter().flatten();
-    first
-        .chain(each)
-        .chain(stops(record))
-        .chain(stays_down(record))
-        .collect()
+    let last = chain(stops(record), stays_down(record));
+    chain!(fails_in_calm(record), depends, each, last).collect()
+}
+
+/// The downtime, if it is more than the objectives allow, and the harm that lasts.
+fn cost_of_failures(risks: Option<&Weakest>) -> Option<String> {
+    let times = risks.and_then(|it| Some(it.bad_minutes_per_year / it.budget_minutes_per_year?));
+    let loss = risks.and_then(crate::weakest::loss);
+    let loss = loss.map(|it| format!("{}.", it.replacen("faults", "Faults", 1)));
+    let is_guess = risks.is_some_and(has_assumed_rates);
+    let downtime = match times {
+        Some(..=1.0) => return loss,
+        None if loss.is_some() => return loss,
+        Some(times) if times.is_finite() => format!(
+            "Failures would cost about {} times the downtime that the objectives allow{}.",
+            significant(times, if times < 3.0 { 2 } else { 1 }),
+            only_if(is_guess, ", at guessed rates of failure")
+        ),
+        Some(_) => "Failures would cost downtime, and the objectives allow none.".to_owned(),
+        None => "The loss of a single instance can stop it.".to_owned(),
+    };
+    Some(joined(&[downtime, loss.unwrap_or_default()], " "))
 }
 
 /// `1 in 40 requests of checkout fails today`: no fault costs as much as what fails all year.
@@ -159,40 +149,21 @@ fn stops(record: &Review) -> Option<String> {
 fn stays_down(record: &Review) -> Option<String> {
     let at = record.overloads.iter().position(|it| !it.comes_back())?;
     let surge = &record.overloads[at];
-    let retry = amplified(surge).next().map(|it| {
-        format!(
-            ": retries of `{}` add to it",
-            it.call.split(['>', '.']).nth(1).unwrap_or(&it.call)
-        )
+    let retry = amplified(surge).next().map_or(String::new(), |retry| {
+        let callee = retry.call.split(['>', '.']).nth(1).unwrap_or(&retry.call);
+        format!(": retries of `{callee}` add to it")
     });
-    let retry = retry.unwrap_or_default();
-    Some(if at == 0 {
-        format!("After a short overload it does not come back{retry}.")
-    } else {
-        format!(
-            "At {} it would not come back after a short overload{retry}.",
-            load(surge.load)
-        )
+    let from = load(surge.load);
+    Some(match at {
+        0 => format!("After a short overload it does not come back{retry}."),
+        _ => format!("At {from} it would not come back after a short overload{retry}."),
     })
 }
 
 /// The parts that were finished, each as one figure.
 pub(crate) fn tiles(record: &Review) -> Vec<Tile> {
-    let all = [
-        today(record),
-        headroom(record),
-        outages(record),
-        overload(record),
-    ];
-    all.into_iter().flatten().collect()
-}
-
-fn tone(record: &Review, concern: Concern) -> Tone {
-    if record.concerns.contains(&concern) {
-        Tone::Bad
-    } else {
-        Tone::Good
-    }
+    let parts = [today, headroom, outages, overload];
+    parts.iter().filter_map(|tile| tile(record)).collect()
 }
 
 fn today(record: &Review) -> Option<Tile> {
@@ -200,11 +171,7 @@ fn today(record: &Review) -> Option<Tile> {
     let (calm, losses) = row.cells.split_first()?;
     let names = |holds: bool| {
         let cells = losses.iter().filter(|it| it.trial.holds == holds);
-        listed(
-            cells.map(|it| super::words::case(it.case).to_owned()),
-            usize::MAX,
-            ", ",
-        )
+        listed(cells.map(|it| case(it.case)), usize::MAX, ", ")
     };
     let (value, tone) = match calm.trial.verdict {
         Verdict::Met if names(false).is_some() || record.calm_loss().is_some() => {
@@ -266,11 +233,11 @@ fn headroom(record: &Review) -> Option<Tile> {
         .filter(|_| !is_open && times > 1.0)
         .zip(record.growth.as_ref());
     let notes = [
-        Some(if is_open {
-            format!("no limit up to {}", load(limit))
-        } else {
-            format!("up to {}", load(limit))
-        }),
+        Some(format!(
+            "{}up to {}",
+            only_if(is_open, "no limit "),
+            load(limit)
+        )),
         range.map(|(low, high)| format!("{} to {} with other assumptions", load(low), load(high))),
         date.map(|(left, growth)| format!("reached {} at {growth}", months(left))),
         case.bottleneck
@@ -278,11 +245,12 @@ fn headroom(record: &Review) -> Option<Tile> {
             .filter(|_| !is_open)
             .map(|it| format!("first to fill: {}", resource(it))),
     ];
+    let is_short = record.concerns.contains(&Concern::Capacity);
     Some(Tile {
         name,
         value,
         notes: notes.into_iter().flatten().collect(),
-        tone: tone(record, Concern::Capacity),
+        tone: if is_short { Tone::Bad } else { Tone::Good },
     })
 }
 
@@ -294,7 +262,7 @@ fn outages(record: &Review) -> Option<Tile> {
         format!("the objectives allow {}", minutes(it))
     })];
     notes.extend(crate::weakest::whose(risks));
-    if risks.rates.iter().any(|rate| rate.assumed) {
+    if has_assumed_rates(risks) {
         notes.push(format!(
             "a guess from assumed rates of failure: {low} to {high}"
         ));
@@ -368,117 +336,65 @@ pub(crate) fn risks(record: &Review) -> Vec<Item> {
     let Some(risks) = &record.risks else {
         return Vec::new();
     };
-    let each = events(risks)
+    let costly = events(risks)
         .into_iter()
-        .filter(|(_, all)| total(all) > 0.0)
-        .map(|(event, all)| {
-            let mut places: Vec<String> = Vec::new();
-            for part in all.iter().flat_map(|it| &it.parts) {
-                let place = part.service.as_ref().map(|name| format!("`{name}`"));
-                places.extend(place.filter(|it| !places.contains(it)));
-            }
-            let share = whole_percent(total(&all) / risks.bad_minutes_per_year);
-            let size = format!(
-                "{} bad minutes a year, {share} of all",
-                minutes(total(&all))
-            );
-            let places = listed(places.into_iter().take(SHOWN), SHOWN, ", ")
-                .map(|names| format!("worst with {names}"));
-            (event.to_owned(), [size].into_iter().chain(places).collect())
-        });
+        .filter(|(_, all)| total(all) > 0.0);
+    let each = costly.map(|(event, all)| {
+        let cost = total(&all);
+        let share = whole_percent(cost / risks.bad_minutes_per_year);
+        let size = format!("{} bad minutes a year, {share} of all", minutes(cost));
+        let parts = all.iter().flat_map(|it| &it.parts);
+        let places = parts.filter_map(|part| part.service.as_ref()).unique();
+        let places = quoted(places.take(SHOWN), SHOWN).map(|names| format!("worst with {names}"));
+        (event.to_owned(), [size].into_iter().chain(places).collect())
+    });
     each.take(SHOWN).collect()
 }
 
 pub(crate) fn changes(record: &Review) -> Vec<Item> {
     let enough = record.together.as_ref().and_then(|it| it.within_budget);
-    let (mut items, shown) = (
-        Vec::<Item>::new(),
-        enough.map_or(SHOWN, |it| SHOWN.max(it.changes)),
-    );
-    for one in &record.recommendations {
-        if items.len() < shown && items.iter().all(|(known, _)| *known != one.change) {
-            let price = price(
-                (one.instances, one.nodes, one.cores),
-                one.cost,
-                one.drawback.as_deref(),
-            );
-            items.push((
-                one.change.clone(),
-                vec![
-                    format!("gain: {}", gain(record, one)),
-                    format!("price: {price}"),
-                ],
-            ));
-        }
-    }
-    items
+    let shown = enough.map_or(SHOWN, |it| SHOWN.max(it.changes));
+    let different = record.recommendations.iter().unique_by(|it| &it.change);
+    let items = different.take(shown).map(|one| {
+        let gain = format!("gain: {}", gain(record, one));
+        let price = format!("price: {}", price(one));
+        (one.change.clone(), vec![gain, price])
+    });
+    items.collect()
 }
 
 /// What all changes do together.
 pub(crate) fn together(record: &Review) -> Option<String> {
-    let all = record
-        .together
-        .as_ref()
-        .filter(|_| record.recommendations.len() > 1)?;
-    let figures = [
-        all.capacity.filter(|it| *it > 0.0).map(|it| {
-            let each = record
-                .recommendations
-                .iter()
-                .filter(|one| one.against == Concern::Capacity);
-            let best = each.map(|one| one.after).fold(0.0, f64::max);
-            let less = if it < 0.9 * best {
-                " (the others cost some of it)"
-            } else {
-                ""
-            };
-            format!("a capacity of {}{less}", load(it))
-        }),
-        all.bad_minutes_per_year
-            .map(|it| format!("{} bad minutes a year", minutes(it))),
-        Some(price((all.instances, all.nodes, all.cores), all.cost, None)),
-    ];
-    let changes = plural(record.recommendations.len() as u64, "recommendation");
-    let budget = record
-        .risks
-        .as_ref()
-        .and_then(|it| it.budget_minutes_per_year);
-    let is_over = all
-        .bad_minutes_per_year
-        .zip(budget)
-        .is_some_and(|(left, budget)| left > budget);
-    let over = if is_over {
-        " That is still above the budget."
-    } else {
-        ""
-    };
-    let enough = all
-        .within_budget
-        .filter(|it| it.changes < record.recommendations.len());
-    let enough = enough.map_or(String::new(), |enough| {
-        let (count, left) = (enough.changes, enough.bad_minutes_per_year);
-        let first = if count == 1 {
-            "first change meets".to_owned()
-        } else {
-            format!("first {count} changes meet")
-        };
-        format!(
-            "The {first} the budget, with {} bad minutes a year. ",
-            minutes(left)
-        )
+    let (changes, risks) = (&record.recommendations, record.risks.as_ref());
+    let all = record.together.as_ref().filter(|_| changes.len() > 1)?;
+    let capacity = all.capacity.filter(|it| *it > 0.0).map(|capacity| {
+        let each = changes.iter().filter(|it| it.against == Concern::Capacity);
+        let best = each.map(|one| one.after).fold(0.0, f64::max);
+        let less = only_if(capacity < 0.9 * best, " (the others cost some of it)");
+        format!("a capacity of {}{less}", load(capacity))
     });
-    Some(format!(
-        "{enough}With all {changes}: {}.{over}",
-        listed(figures.into_iter().flatten(), usize::MAX, ", ")?
-    ))
+    let left = all.bad_minutes_per_year;
+    let downtime = left.map(|it| format!("{} bad minutes a year", minutes(it)));
+    let figures = chain!(capacity, downtime, [price_of_all(all)]).join(", ");
+    let budget = risks.and_then(|it| it.budget_minutes_per_year);
+    let is_over = left.zip(budget).is_some_and(|(left, budget)| left > budget);
+    let over = only_if(is_over, " That is still above the budget.");
+    let enough = all.within_budget.filter(|it| it.changes < changes.len());
+    let enough = enough.map_or(String::new(), |enough| {
+        let first = match enough.changes {
+            1 => "first change meets".to_owned(),
+            count => format!("first {count} changes meet"),
+        };
+        let left = minutes(enough.bad_minutes_per_year);
+        format!("The {first} the budget, with {left} bad minutes a year. ")
+    });
+    let changes = plural(changes.len() as u64, "recommendation");
+    Some(format!("{enough}With all {changes}: {figures}.{over}"))
 }
 
 /// What is missing, in a line.
 pub(crate) fn lacks(record: &Review) -> Option<String> {
-    let names = record
-        .lacks
-        .iter()
-        .filter_map(|it| Some(it.split_once(':')?.0.to_owned()));
-    let names = listed(names, usize::MAX, ", ")?;
+    let names = record.lacks.iter().filter_map(|it| it.split_once(':'));
+    let names = listed(names.map(|(name, _)| name), usize::MAX, ", ")?;
     Some(format!("this review lacks {names}"))
 }

@@ -5,7 +5,7 @@ use study::capacity::{Bottleneck, Limit, Resource};
 use study::explain::Price;
 use study::review::{
     Case, Concern, Dependency, Effect, Level, LoadRow, NodesAtPeak, NotRecommended, Overload,
-    Recommendation, Rejection, Retries, Review,
+    Recommendation, Rejection, Retries, Review, Together,
 };
 
 pub(crate) use crate::units::rate as load;
@@ -184,20 +184,20 @@ pub(crate) fn interval(it: &Recommendation) -> Option<String> {
     (low != high).then(|| format!("{low} to {high} with it"))
 }
 
-pub(crate) fn price(
-    (instances, nodes, cores): (u32, u32, f64),
-    cost: Option<f64>,
-    drawback: Option<&str>,
-) -> String {
+/// The hardware that a change needs, and its drawback.
+pub(crate) fn price(it: &Recommendation) -> String {
+    let hardware = hardware(it.instances, it.nodes, it.cores, it.cost);
+    joined(&[hardware, it.drawback.clone().unwrap_or_default()], "; ")
+}
+
+pub(crate) fn price_of_all(all: &Together) -> String {
+    hardware(all.instances, all.nodes, all.cores, all.cost)
+}
+
+fn hardware(instances: u32, nodes: u32, cores: f64, cost: Option<f64>) -> String {
     let mut price = Price::default();
     (price.instances, price.nodes, price.cores, price.cost) = (instances, nodes, cores, cost);
-    joined(
-        &[
-            &crate::text::cures::price(&price),
-            drawback.unwrap_or_default(),
-        ],
-        "; ",
-    )
+    crate::text::cures::price(&price)
 }
 
 pub(crate) fn rejection(record: &Review, it: &NotRecommended) -> String {
@@ -222,11 +222,8 @@ pub(crate) fn facts(record: &Review) -> String {
 /// `6 nodes with 24 cores, at a cost of 720; 41 % busy at the peak, the busiest 63 %`; `None` without nodes of a size.
 pub(crate) fn nodes(record: &Review) -> Option<String> {
     let sum = |of: fn(&NodesAtPeak) -> Option<f64>| -> Option<f64> {
-        record
-            .nodes
-            .iter()
-            .map(|it| Some(of(it)? * f64::from(it.count)))
-            .sum()
+        let pools = record.nodes.iter();
+        pools.map(|it| Some(of(it)? * f64::from(it.count))).sum()
     };
     let count = sum(|_| Some(1.0)).filter(|count| *count > 0.0)?;
     let mut text = plural(count as u64, "node");
@@ -235,15 +232,8 @@ pub(crate) fn nodes(record: &Review) -> Option<String> {
     text.extend(sum(|it| it.price).map(|it| format!(", at a cost of {}", amount(it))));
     let busy = sum(|it| Some(it.cores? * it.utilization?)).zip(cores);
     text.extend(busy.map(|(busy, all)| format!("; {} busy", whole_percent(busy / all))));
-    let busiest = record
-        .nodes
-        .iter()
-        .filter_map(|it| it.busiest)
-        .reduce(f64::max);
-    text.extend(
-        busiest
-            .filter(|_| count > 1.0)
-            .map(|it| format!(", the busiest {}", whole_percent(it))),
-    );
+    let busiest = record.nodes.iter().filter_map(|it| it.busiest);
+    let busiest = busiest.reduce(f64::max).filter(|_| count > 1.0);
+    text.extend(busiest.map(|it| format!(", the busiest {}", whole_percent(it))));
     Some(text)
 }

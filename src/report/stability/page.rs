@@ -115,20 +115,12 @@ fn answer(record: &Stability, setting: &SettingRecord) -> [(Tone, String); 3] {
     } else {
         words(setting.capacity)
     };
-    [
-        hidden,
-        (
-            Tone::Plain,
-            format!("capacity without a trigger {capacity}"),
-        ),
-        (
-            tone,
-            format!(
-                "the model's own load of {} is {text}",
-                load(record.own_load)
-            ),
-        ),
-    ]
+    let capacity = format!("capacity without a trigger {capacity}");
+    let own = format!(
+        "the model's own load of {} is {text}",
+        load(record.own_load)
+    );
+    [hidden, (Tone::Plain, capacity), (tone, own)]
 }
 
 /// The load up to which the system recovers, and how good its answers are then.

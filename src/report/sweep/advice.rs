@@ -3,8 +3,10 @@
 use super::names::Names;
 use super::ranking::{Criterion, Ranking, Setting, objectives};
 use crate::document::Document;
+use crate::size::metric;
 use crate::style::Tone;
-use crate::units::{self, bound, figure, objective_name, percent};
+use crate::units::{self, figure, only_if, percent, required};
+use itertools::Itertools;
 use study::objectives::Verdict;
 use study::record::Estimate;
 use study::sweep::{Outline, SweepRecord};
@@ -62,15 +64,10 @@ impl Sweep<'_> {
                 ),
             );
         }
-        let conditions = Vec::from_iter(
-            self.ranking
-                .conditions
-                .iter()
-                .map(|axis| &*self.names.axes[*axis]),
-        );
-        let goal = match &conditions[..] {
-            [] => "the objectives".to_owned(),
-            all => format!("the objectives at every {}", all.join(" and ")),
+        let axes = self.ranking.conditions.iter();
+        let goal = match &*axes.map(|axis| &self.names.axes[*axis]).join(" and ") {
+            "" => "the objectives".to_owned(),
+            conditions => format!("the objectives at every {conditions}"),
         };
         if best.missed > 0 {
             return (
@@ -85,15 +82,10 @@ impl Sweep<'_> {
             return (Tone::Warning, text);
         }
         let all = &self.ranking.settings;
-        let known = if all.iter().any(|one| one.missed == 0 && one.unclear > 0) {
-            "clearly "
-        } else {
-            ""
-        };
-        let reason = match (
-            all.iter().filter(|one| one.is_met()).count(),
-            self.ranking.by,
-        ) {
+        let has_unclear = all.iter().any(|one| one.missed == 0 && one.unclear > 0);
+        let known = only_if(has_unclear, "clearly ");
+        let met = all.iter().filter(|one| one.is_met()).count();
+        let reason = match (met, self.ranking.by) {
             (1, _) => format!("no other setting {known}meets {goal}"),
             (n, Criterion::Size) => {
                 format!("the smallest of the {n} settings that {known}meet {goal}")
@@ -108,11 +100,8 @@ impl Sweep<'_> {
     /// How many cells meet the objectives, where none can be chosen.
     fn tally(&self, doc: &mut Document) {
         let all = self.record.results.len();
-        let count = |verdict| {
-            (0..all)
-                .filter(|cell| self.record.verdict(*cell) == Some(verdict))
-                .count()
-        };
+        let verdicts = (0..all).filter_map(|cell| self.record.verdict(cell));
+        let count = |verdict| verdicts.clone().filter(|it| *it == verdict).count();
         let [met, missed, unclear] = [Verdict::Met, Verdict::Missed, Verdict::Unclear].map(count);
         let tone = match (met, missed, unclear) {
             (0, 0, 0) => return,
@@ -120,11 +109,7 @@ impl Sweep<'_> {
             (0, _, 0) => Tone::Bad,
             _ => Tone::Plain,
         };
-        let unclear = if unclear > 0 {
-            format!(", unclear in {unclear}")
-        } else {
-            String::new()
-        };
+        let unclear = only_if(unclear > 0, format!(", unclear in {unclear}"));
         let is_unfair = !self.ranking.choices.is_empty();
         let why =
             "no setting is called the best, as they were not all tried under the same conditions";
@@ -142,14 +127,11 @@ impl Sweep<'_> {
         let (at, choices) = (setting.cells[0], self.ranking.choices.iter());
         let cell = &self.outline.cells[at];
         let is_short = |axis: &usize| self.names.label(at, *axis) != cell.labels[*axis];
-        let sets = choices.clone().map(|axis| {
+        let mut sets = choices.clone().map(|axis| {
             let set = format!("{}={}", self.outline.axes[*axis].path, cell.values[*axis]);
             shell_line(["--set", &*set])
         });
-        choices
-            .clone()
-            .any(is_short)
-            .then(|| Vec::from_iter(sets).join(" "))
+        choices.clone().any(is_short).then(|| sets.join(" "))
     }
 
     /// What it misses under the first condition under which it misses anything.
@@ -161,12 +143,7 @@ impl Sweep<'_> {
         let missed = listed(missed.map(|one| {
             let of = &one.objective;
             let value = figure(one.value.mean.unwrap_or(f64::NAN), of.unit, Some(of.target));
-            let wanted = bound(of.is_least(), of.target, of.unit, of.period_s);
-            format!(
-                "{} {} {value} (wanted {wanted})",
-                of.workload,
-                objective_name(&of.objective)
-            )
+            format!("{} {value} (wanted {})", metric(of), required(of))
         }))?;
         Some(match &self.ranking.conditions[..] {
             [] => format!("it misses: {missed}"),
@@ -205,11 +182,9 @@ impl Sweep<'_> {
         let overlap =
             |(a, b): (&Estimate, &Estimate)| ends(a).0 <= ends(b).1 && ends(b).0 <= ends(a).1;
         let alike = self.ranking.settings[1..].iter().filter(|other| {
+            let others = other.estimates(self.record, by);
             (other.missed, other.unclear) == (best.missed, best.unclear)
-                && own
-                    .iter()
-                    .zip(&other.estimates(self.record, by))
-                    .all(overlap)
+                && own.iter().zip(&others).all(overlap)
         });
         let alike = listed(alike.map(|other| self.name(other)))?;
         Some(format!("as good, within the intervals: {alike}"))
@@ -219,31 +194,16 @@ impl Sweep<'_> {
     fn unwatched(&self, setting: &Setting) -> Option<String> {
         let shares = setting.cells.iter().flat_map(|cell| {
             let result = &self.record.results[*cell];
-            result
-                .figures
-                .iter()
-                .enumerate()
-                .filter_map(|(at, figure)| {
-                    let workload = figure
-                        .name
-                        .strip_suffix(".availability")
-                        .filter(|_| is_of_workload(&figure.name))?;
-                    let is_free = result
-                        .compliance
-                        .as_ref()
-                        .is_none_or(|of| of.target(&figure.name).is_none());
-                    Some((
-                        workload,
-                        1.0 - result.estimate(at).mean.filter(|_| is_free)?,
-                    ))
-                })
+            let figures = result.figures.iter().map(|it| &it.name).enumerate();
+            figures.filter_map(|(at, name)| {
+                let workload = name.strip_suffix(".availability")?;
+                let target = result.compliance.as_ref().and_then(|of| of.target(name));
+                let failed = 1.0 - result.estimate(at).mean?;
+                (is_of_workload(name) && target.is_none()).then_some((workload, failed))
+            })
         });
         let (workload, share) = shares.max_by(|a, b| a.1.total_cmp(&b.1))?;
-        let most = if setting.cells.len() > 1 {
-            "up to "
-        } else {
-            ""
-        };
+        let most = only_if(setting.cells.len() > 1, "up to ");
         (share >= NOTABLE).then(|| {
             format!(
                 "it fails {most}{} of the requests of {workload}, which no objective limits",

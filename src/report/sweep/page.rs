@@ -8,7 +8,7 @@ use crate::Style;
 use crate::document::{Document, Role, Table, WIDE};
 use crate::shorten::distinct;
 use crate::style::{Tone, verdict_mark};
-use crate::units::{NOTHING, figure, figure_within, plural};
+use crate::units::{NOTHING, figure, figure_within, only_if, plural};
 use std::collections::BTreeSet;
 use study::objectives::Verdict;
 use study::sweep::{CellResult, Outline, SweepRecord};
@@ -46,11 +46,7 @@ fn layout(outline: &Outline, record: &SweepRecord, style: &Style) -> Document {
     Document::write(|doc| {
         let cells = plural(record.results.len() as u64, "cell");
         let ranking = Ranking::of(outline, record);
-        let order = if ranking.is_ranked() {
-            ", best first"
-        } else {
-            ""
-        };
+        let order = only_if(ranking.is_ranked(), ", best first");
         let runs = same_runs(record).map(|runs| format!(" of {}", plural(runs as u64, "run")));
         let title = format!(
             "{}: {cells}{}{order}",

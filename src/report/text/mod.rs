@@ -16,7 +16,7 @@ mod workloads;
 use crate::document::{Document, WIDE};
 use crate::page::Page;
 use crate::style::{Style, Tone};
-use crate::units::{count, plural, seconds};
+use crate::units::{count, only_if, plural, seconds};
 use study::record::{RunRecord, Violation, Withheld};
 
 pub use cures::cure_files;
@@ -135,11 +135,8 @@ pub(crate) fn violation(violation: &Violation) -> String {
 fn facts(record: &RunRecord, doc: &mut Document) {
     doc.heading("Run");
     let times = plural(record.replications.into(), "replication");
-    let warmup = if record.warmup_s > 0.0 {
-        format!(" (warm-up {})", seconds(record.warmup_s))
-    } else {
-        String::new()
-    };
+    let warmup = format!(" (warm-up {})", seconds(record.warmup_s));
+    let warmup = only_if(record.warmup_s > 0.0, warmup);
     let text = format!(
         "{} · seed {} · {times} of {}{warmup} · {} events in {} · fingerprint {}",
         record.model,

@@ -7,7 +7,7 @@ use crate::page::Page;
 use crate::shorten::shorten;
 use crate::sparkline::{Fold, fold, line, mark};
 use crate::style::{Style, Tone};
-use crate::units::{amount, availability, clock, milliseconds, rate, seconds};
+use crate::units::{amount, availability, clock, milliseconds, only_if, rate, seconds};
 use study::record::{FaultSpan, MAX_FAULT_SPANS, RunRecord, WorkloadSeries};
 use unicode_width::UnicodeWidthStr;
 
@@ -224,11 +224,8 @@ fn recurring(spans: &[&FaultSpan], all: &[FaultSpan]) -> String {
         active += (span.to_s - span.from_s.max(end)).max(0.0);
         end = span.to_s.max(end);
     }
-    let until = if all.len() >= MAX_FAULT_SPANS {
-        format!(" until {}; later ones are not recorded", clock(end.ceil()))
-    } else {
-        String::new()
-    };
+    let until = format!(" until {}; later ones are not recorded", clock(end.ceil()));
+    let until = only_if(all.len() >= MAX_FAULT_SPANS, until);
     let (label, times) = (&spans[0].label, spans.len());
     format!("{label}: {times} times, {} in all{until}", seconds(active))
 }

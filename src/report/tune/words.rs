@@ -1,10 +1,13 @@
 //! The best setting in words, for the terminal, the report and the charts.
 
+use crate::assumptions::side;
 use crate::compare::sentences::Amount;
-use crate::size::{measured, metric, missing_patch};
+use crate::interval::half_width;
+use crate::size::{measured, metric, missing_patch, other_answer, setting};
 use crate::style::Tone;
 use crate::sweep::ending;
-use crate::units::{NOTHING, bound, count, figure, figure_within, listed, plural};
+use crate::units::{NOTHING, bound, count, figure, figure_within, listed, only_if, plural};
+use itertools::Itertools;
 use study::advice::Advice;
 use study::objectives::Verdict;
 use study::tune::{Dependence, Standing, Tested, Tune, TuneOutcome};
@@ -12,22 +15,18 @@ use study::tune::{Dependence, Standing, Tested, Tune, TuneOutcome};
 /// The most settings or paths that a sentence names.
 const MAX_LISTED: usize = 4;
 
-/// That of the answer, or else that of the nearest setting.
+/// The advice of the answer, or else that of the nearest setting.
 pub(crate) fn advice(record: &Tune) -> &Advice {
     record.nearest.as_ref().unwrap_or(&record.advice)
 }
 
 /// `Tuning of shop: lowest cost, highest users.availability`.
 pub(crate) fn title(record: &Tune) -> String {
-    let goals = record.goals.iter().map(|goal| {
+    let mut goals = record.goals.iter().map(|goal| {
         let end = if goal.maximize { "highest" } else { "lowest" };
         format!("{end} {}", goal.name)
     });
-    format!(
-        "Tuning of {}: {}",
-        record.experiment,
-        Vec::from_iter(goals).join(", ")
-    )
+    format!("Tuning of {}: {}", record.experiment, goals.join(", "))
 }
 
 pub(crate) fn headline(record: &Tune) -> (Tone, String) {
@@ -58,11 +57,7 @@ pub(crate) fn headline(record: &Tune) -> (Tone, String) {
             } else {
                 "today's setting"
             };
-            let tried = if is_complete(record) {
-                ""
-            } else {
-                " that was tried"
-            };
+            let tried = only_if(!is_complete(record), " that was tried");
             (
                 Tone::Bad,
                 format!("nothing{tried} meets the objectives; nearest is {nearest}"),
@@ -83,10 +78,8 @@ fn is_complete(record: &Tune) -> bool {
 /// The figures of the best setting and of today's, ties, bounds, and what the answer depends on.
 pub(crate) fn details(record: &Tune) -> Vec<String> {
     let (today, best) = (&record.today, record.best.as_ref().unwrap_or(&record.today));
-    let (goals, is_today) = (
-        record.goals.iter().enumerate(),
-        best.settings == today.settings,
-    );
+    let goals = record.goals.iter().enumerate();
+    let is_today = best.settings == today.settings;
     let is_advised = is_today || is_changed(record) || record.outcome == TuneOutcome::Unfinished;
     let which = if is_advised { "" } else { "best tried: " };
     let mut lines = Vec::from_iter(goals.map(|(at, goal)| {
@@ -116,54 +109,35 @@ fn remarks(record: &Tune, best: &Tested) -> impl Iterator<Item = String> {
     };
     let paths = names(record).into_iter().zip(&record.paths);
     let bounds = paths.filter_map(|(name, it)| Some(format!("{name} ({})", it.bound?.name())));
+    let wider = "on a bound of the space; a wider one may have a better setting";
+    let unsure = "better, but not sure to meet the objectives";
     let remarks = [
-        ("as good with", others(&record.ties)),
-        (
-            "better, but not sure to meet the objectives, with",
-            others(&record.unsure),
-        ),
-        (
-            "on a bound of the space; a wider one may have a better setting:",
-            listed(bounds, usize::MAX, ", "),
-        ),
+        others(&record.ties).map(|it| format!("as good with {it}")),
+        others(&record.unsure).map(|it| format!("{unsure}, with {it}")),
+        listed(bounds, usize::MAX, ", ").map(|it| format!("{wider}: {it}")),
     ];
-    remarks
-        .into_iter()
-        .filter_map(|(what, which)| Some(format!("{what} {}", which?)))
+    remarks.into_iter().flatten()
 }
 
 /// `88.4 % (today 82 %): +6.4 ± 2.0 points on fresh seeds`.
 fn gain(record: &Tune, best: &Tested, at: usize) -> String {
-    let goal = &record.goals[at];
-    let today = record.today.goals[at]
-        .mean
-        .map(|it| figure(it, goal.unit, best.goals[at].mean));
-    let today = today.map(|it| format!(" (today {it})")).unwrap_or_default();
-    let difference = record.differences.get(at).and_then(|it| {
-        let half = it.estimate.half_width().filter(|half| *half > 0.0);
-        let amount = Amount::of(goal.unit, it.estimate.mean?, half).signed();
-        let tie = if it.verdict == Standing::Tie {
-            ", a tie"
-        } else {
-            ""
-        };
-        half.map(|_| format!(": {amount} on fresh seeds{tie}"))
-    });
-    let own = figure(
-        best.goals[at].mean.unwrap_or(f64::NAN),
-        goal.unit,
-        record.today.goals[at].mean,
-    );
-    format!("{own}{today}{}", difference.unwrap_or_default())
+    let unit = record.goals[at].unit;
+    let (old, new) = (record.today.goals[at].mean, best.goals[at].mean);
+    let mut text = figure(new.unwrap_or(f64::NAN), unit, old);
+    text.extend(old.map(|it| format!(" (today {})", figure(it, unit, new))));
+    text.extend(record.differences.get(at).and_then(|difference| {
+        let half = half_width(difference.estimate)?;
+        let amount = Amount::of(unit, difference.estimate.mean?, Some(half)).signed();
+        let tie = only_if(difference.verdict == Standing::Tie, ", a tie");
+        Some(format!(": {amount} on fresh seeds{tie}"))
+    }));
+    text
 }
 
 /// The value of a goal with its interval.
 pub(crate) fn value(record: &Tune, tested: &Tested, goal: usize) -> String {
     let (estimate, unit) = (tested.goals[goal], record.goals[goal].unit);
-    match (
-        estimate.mean,
-        estimate.half_width().filter(|half| *half > 0.0),
-    ) {
+    match (estimate.mean, half_width(estimate)) {
         (Some(mean), Some(half)) => figure_within(mean, half, unit, None),
         (Some(mean), None) => figure(mean, unit, None),
         (None, _) => NOTHING.to_owned(),
@@ -204,32 +178,15 @@ fn objectives(record: &Tune, tested: &Tested) -> String {
 /// `or timeout 60ms if db.time is above 8ms (tuned for 20ms)`.
 fn dependence(record: &Tune, of: &Dependence) -> String {
     let named = names(record).into_iter().zip(&record.paths);
-    let each = named.filter_map(|(name, it)| {
-        let value = of.settings.get(&it.path)?;
-        Some(format!(
-            "{name} {}",
-            value
-                .as_str()
-                .map_or_else(|| value.to_string(), str::to_owned)
-        ))
-    });
+    let each = named.filter_map(|(name, it)| Some(setting(&name, of.settings.get(&it.path)?)));
     let answer = match of.outcome {
         TuneOutcome::Found => listed(each, usize::MAX, ", "),
         TuneOutcome::KeepToday => Some("today's setting".to_owned()),
         TuneOutcome::NothingMeets => Some("no setting".to_owned()),
         TuneOutcome::Unfinished => None,
     };
-    let tuned = answer
-        .as_ref()
-        .map(|_| format!(" (tuned for {})", of.at))
-        .unwrap_or_default();
-    let value = match (&of.below, &of.above) {
-        (Some(below), _) => format!("below {below}{tuned}"),
-        (_, Some(above)) => format!("above {above}{tuned}"),
-        _ => of.at.clone(),
-    };
-    let answer = answer.unwrap_or_else(|| "another answer".to_owned());
-    format!("or {answer} if `{}` is {value}", of.path)
+    let side = side(&of.below, &of.above);
+    other_answer(answer, &of.path, side, "tuned", &of.at)
 }
 
 /// The shortest end of each path that tells it from the others.
@@ -276,7 +233,7 @@ pub(crate) fn facts(record: &Tune) -> String {
     )
 }
 
-/// Also the guards that a setting has missed.
+/// The warnings of the search, and the guards that a setting has missed.
 pub(crate) fn warnings(record: &Tune) -> Vec<String> {
     let all = record
         .tried
@@ -289,12 +246,9 @@ pub(crate) fn warnings(record: &Tune) -> Vec<String> {
             .iter()
             .any(|it| it.metric() == guard.metric() && it.period_s.is_none())
     });
-    let guards = guards.map(|it| {
-        format!(
-            "{} {}",
-            metric(it),
-            bound(it.is_least(), it.target, it.unit, None)
-        )
+    let guards = guards.map(|guard| {
+        let bound = bound(guard.is_least(), guard.target, guard.unit, None);
+        format!("{} {bound}", metric(guard))
     });
     let guards = listed(guards, MAX_LISTED, ", ").map(|guards| {
         format!("settings that fail or degrade more requests than today's are left out ({guards}); to allow that, set your own limits under `slo`")

@@ -1,10 +1,14 @@
 //! The weakest points in words.
 
+use crate::assumptions::side;
 use crate::capacity::bottleneck;
 use crate::document::Table;
 use crate::size::measured;
 use crate::style::Tone;
-use crate::units::{NOTHING, count, listed, period, plural, seconds, significant, three_digits};
+use crate::units::{
+    NOTHING, count, listed, only_if, period, plural, seconds, significant, three_digits,
+};
+use itertools::Itertools;
 use study::weakest::{Kind, Part, Rate, Turn, Weakest, WeakestOutcome, Weakness};
 
 /// One risk that uses more of the error budget is too much, as in Google's risk analysis.
@@ -63,13 +67,10 @@ impl<'a> Group<'a> {
     pub(crate) fn details(self, record: &Weakest) -> Vec<String> {
         let first = self.first();
         let mut lines = Vec::from_iter(listed(first.objectives.iter().map(measured), 2, ", "));
-        let is_of_other = first.workload != record.workload && self.minutes() > 0.0;
-        lines.extend(is_of_other.then(|| {
-            format!(
-                "its bad minutes and its budget are those of {}",
-                first.workload
-            )
-        }));
+        let own = &first.workload;
+        if *own != record.workload && self.minutes() > 0.0 {
+            lines.push(format!("its bad minutes and its budget are those of {own}"));
+        }
         lines.extend(cause(first).map(|cause| format!("why: {cause}")));
         lines.extend(first.smallest.as_ref().map(|name| {
             if first.hurts_at_any_size {
@@ -96,12 +97,8 @@ impl<'a> Group<'a> {
         }
         let times = self.times_per_year();
         let enough = self.share().filter(|share| *share > 0.0);
-        let enough = enough.map(|share| {
-            format!(
-                "; {} a year would use up the budget",
-                few_digits(times / share)
-            )
-        });
+        let enough = enough.map(|share| few_digits(times / share));
+        let enough = enough.map(|times| format!("; {times} a year would use up the budget"));
         lines.push(format!(
             "frequency: {} a year, for {}{}{}",
             few_digits(times),
@@ -145,11 +142,8 @@ pub(crate) fn plainly(weakness: &Weakness) -> String {
             _ => return None,
         })
     };
-    let parts = weakness
-        .parts
-        .iter()
-        .map(|it| part(it).unwrap_or(it.name.clone()));
-    Vec::from_iter(parts).join(" + ")
+    let name = |it: &Part| part(it).unwrap_or(it.name.clone());
+    weakness.parts.iter().map(name).join(" + ")
 }
 
 pub(crate) fn few_digits(value: f64) -> String {
@@ -168,6 +162,10 @@ fn share(share: f64) -> String {
     } else {
         format!("{} %", significant(100.0 * share, 2))
     }
+}
+
+pub(crate) fn has_assumed_rates(record: &Weakest) -> bool {
+    record.rates.iter().any(|rate| rate.assumed)
 }
 
 pub(crate) fn title(record: &Weakest) -> String {
@@ -189,16 +187,14 @@ pub(crate) fn headline(record: &Weakest) -> (Tone, String) {
             three_digits(budget)
         ),
     });
-    let is_assumed = record.rates.iter().any(|rate| rate.assumed);
     let text = format!(
         "{sets}: {} bad minutes a year{}{}{}",
         few_digits(minutes),
-        if record.budgets.len() > 1 {
+        only_if(
+            record.budgets.len() > 1,
             format!(" for {}", record.workload)
-        } else {
-            String::new()
-        },
-        if is_assumed { " at assumed rates" } else { "" },
+        ),
+        only_if(has_assumed_rates(record), " at assumed rates"),
         of_budget.unwrap_or_default()
     );
     let is_over = |minutes| budget.is_some_and(|budget| minutes > budget);
@@ -230,42 +226,36 @@ pub(crate) fn whose(record: &Weakest) -> Vec<String> {
     let calm = record
         .budgets
         .first()
-        .map(|it| it.calm_minutes_per_year)
-        .filter(|it| *it > 0.0);
+        .and_then(|it| in_calm(it.calm_minutes_per_year));
     let whose =
         (record.budgets.len() > 1).then(|| format!("for {}, which fares worst", record.workload));
-    let calm = calm.map(|it| format!("{} of them with everything up", few_digits(it)));
     whose.into_iter().chain(calm).collect()
+}
+
+fn in_calm(minutes: f64) -> Option<String> {
+    (minutes > 0.0).then(|| format!("{} of them with everything up", few_digits(minutes)))
 }
 
 /// The bad minutes of each workload and queue, unless the headline has said it all.
 fn budgets(record: &Weakest) -> Vec<String> {
-    let each = record.budgets.iter().map(|it| {
-        let budget = it
-            .budget_minutes_per_year
-            .map(|it| format!(" of {}", three_digits(it)));
-        let calm = (it.calm_minutes_per_year > 0.0).then(|| {
-            format!(
-                ", {} of them with everything up",
-                few_digits(it.calm_minutes_per_year)
-            )
-        });
-        let (minutes, [budget, calm]) = (
-            few_digits(it.bad_minutes_per_year),
-            [budget, calm].map(Option::unwrap_or_default),
-        );
-        format!("{}: {minutes}{budget}{calm}", it.workload)
+    let each = record.budgets.iter().map(|own| {
+        let mut text = format!("{}: {}", own.workload, few_digits(own.bad_minutes_per_year));
+        let budget = own.budget_minutes_per_year.map(three_digits);
+        text.extend(budget.map(|it| format!(" of {it}")));
+        text.extend(in_calm(own.calm_minutes_per_year).map(|it| format!(", {it}")));
+        text
     });
     each.filter(|_| !whose(record).is_empty()).collect()
 }
 
 /// All but the ranking: headings with their lines.
 pub(crate) fn sections(record: &Weakest) -> Vec<(&'static str, Vec<String>)> {
+    let depends = record.depends.iter().map(dependence);
     let mut sections = vec![
         ("Bad minutes a year", budgets(record)),
         ("Other faults", others(record)),
         ("How sure the total is", uncertainty(record)),
-        ("Assumed values", record.depends.iter().map(turn).collect()),
+        ("Assumed values", depends.collect()),
     ];
     sections.retain(|(_, lines)| !lines.is_empty());
     sections
@@ -282,28 +272,18 @@ fn others(record: &Weakest) -> Vec<String> {
     let minutes = few_digits(tolerated.clone().map(|it| it.bad_minutes_per_year).sum());
     let tolerated =
         tolerated.map(|it| format!("{} ({})", it.name, few_digits(it.bad_minutes_per_year)));
+    let costly = format!(
+        "break no objective once callers have reacted, but cost {minutes} bad minutes a year"
+    );
+    let degrading = listed(&record.degrading, 3, ", ");
     let lines = [
-        ("hurt only from this size".to_owned(), listed(from, 8, ", ")),
-        (
-            "harmless even at this size".to_owned(),
-            listed(never, 4, ", "),
-        ),
-        (
-            format!(
-                "break no objective once callers have reacted, but cost {minutes} bad minutes a year"
-            ),
-            listed(tolerated, 3, ", "),
-        ),
-        (
-            "break no objective, but degrade answers".to_owned(),
-            listed(record.degrading.iter().cloned(), 3, ", "),
-        ),
-        (
-            "too close to call".to_owned(),
-            listed(record.unclear.iter().cloned(), 3, ", "),
-        ),
+        ("hurt only from this size", listed(from, 8, ", ")),
+        ("harmless even at this size", listed(never, 4, ", ")),
+        (&costly, listed(tolerated, 3, ", ")),
+        ("break no objective, but degrade answers", degrading),
+        ("too close to call", listed(&record.unclear, 3, ", ")),
     ];
-    let line = |(what, names): (String, Option<String>)| Some(format!("{what}: {}", names?));
+    let line = |(what, names): (&str, Option<String>)| Some(format!("{what}: {}", names?));
     lines.into_iter().filter_map(line).collect()
 }
 
@@ -343,33 +323,24 @@ fn uncertainty(record: &Weakest) -> Vec<String> {
             "sets not run: {} more if each stopped all requests; tried were {}{}",
             few_digits(uncertainty.not_run),
             listed(coverage, usize::MAX, ", ").unwrap_or_else(|| "nothing".to_owned()),
-            if is_partial {
-                "; a higher `--effort` tries more"
-            } else {
-                ""
-            }
+            only_if(is_partial, "; a higher `--effort` tries more")
         ),
         format!("noise: {}", range(uncertainty.noise)),
     ]
 }
 
 /// ``if `db.workers` is below 8 (tried 4): users surge x2 hurts, too``.
-fn turn(turn: &Turn) -> String {
-    let value = match (&turn.below, &turn.above) {
-        (Some(below), _) => format!("below {below} (tried {})", turn.at),
-        (_, Some(above)) => format!("above {above} (tried {})", turn.at),
-        _ => turn.at.clone(),
-    };
-    let names = |names: &[String]| listed(names.iter().cloned(), 3, ", ");
+fn dependence(of: &Turn) -> String {
+    let side = side(&of.below, &of.above);
+    let value = side.map_or(of.at.clone(), |side| format!("{side} (tried {})", of.at));
     let changes = [
-        (turn.missed_without_faults).then(|| "the objectives are missed without faults".to_owned()),
-        names(&turn.adds).map(|names| format!("{names} would hurt, too")),
-        names(&turn.removes).map(|names| format!("{names} would not hurt")),
-        (turn.bad_minutes_per_year)
-            .map(|minutes| format!("{} bad minutes a year", few_digits(minutes))),
+        (of.missed_without_faults).then(|| "the objectives are missed without faults".to_owned()),
+        listed(&of.adds, 3, ", ").map(|names| format!("{names} would hurt, too")),
+        listed(&of.removes, 3, ", ").map(|names| format!("{names} would not hurt")),
+        (of.bad_minutes_per_year).map(|it| format!("{} bad minutes a year", few_digits(it))),
     ];
-    let changes = Vec::from_iter(changes.into_iter().flatten());
-    format!("if `{}` is {value}: {}", turn.path, changes.join("; "))
+    let changes = changes.iter().flatten().join("; ");
+    format!("if `{}` is {value}: {changes}", of.path)
 }
 
 /// How often each fault happens, and where that figure comes from.
@@ -387,18 +358,16 @@ pub(crate) fn rates(record: &Weakest) -> Table<&Rate> {
 }
 
 pub(crate) fn facts(record: &Weakest) -> String {
-    let silent = (record.reaction_to_silence_s > record.reaction_s).then(|| {
-        format!(
-            " ({} if it is silent)",
-            seconds(record.reaction_to_silence_s)
-        )
-    });
+    let silent = format!(
+        " ({} if it is silent)",
+        seconds(record.reaction_to_silence_s)
+    );
     format!(
         "{} · judged for {}, from {} after a fault begins{} · (+N): N more like it, at other instances, nodes or zones · seed {}",
         plural(record.runs.into(), "run"),
         seconds(record.measured_s),
         seconds(record.reaction_s),
-        silent.unwrap_or_default(),
+        only_if(record.reaction_to_silence_s > record.reaction_s, silent),
         record.seed
     )
 }

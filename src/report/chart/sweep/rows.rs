@@ -5,6 +5,7 @@ use super::design::Design;
 use super::shown;
 use crate::chart::picture::{Body, Column, Interval, Picture};
 use crate::chart::plot::Color;
+use crate::units::only_if;
 
 pub(super) fn picture(design: &Design<'_>) -> Picture {
     let axis = &design.axes[0];
@@ -27,19 +28,10 @@ pub(super) fn picture(design: &Design<'_>) -> Picture {
     let has_objective = columns.iter().any(|column| column.target.is_some());
     let about = [
         "mean and 95 % interval, each column on its own scale".to_owned(),
-        if has_objective {
-            "dashed: objective"
-        } else {
-            ""
-        }
-        .to_owned(),
+        only_if(has_objective, "dashed: objective").to_owned(),
         design.left_out(),
     ];
-    let order = if design.ranking.is_ranked() {
-        ", best first"
-    } else {
-        ""
-    };
+    let order = only_if(design.ranking.is_ranked(), ", best first");
     let title = format!("{} settings of {}{order}", axis.levels.len(), axis.name);
     let body = Body::intervals(rows, columns);
     super::picture(design, "rows", title, &about, body)
