@@ -70,6 +70,18 @@ impl File {
     }
 }
 
+/// The items with the same key, in the order in which the keys first occur.
+fn by_key<K: PartialEq, T>(items: impl IntoIterator<Item = (K, T)>) -> Vec<(K, Vec<T>)> {
+    let mut groups: Vec<(K, Vec<T>)> = Vec::new();
+    for (key, item) in items {
+        match groups.iter_mut().find(|(known, _)| *known == key) {
+            Some((_, all)) => all.push(item),
+            None => groups.push((key, vec![item])),
+        }
+    }
+    groups
+}
+
 /// Why a file could not be created; always a defect of this crate.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {

@@ -1,7 +1,9 @@
 //! Names cut to a width, so that different ones stay different.
 
 use crate::Style;
-use std::collections::{BTreeMap, BTreeSet};
+use crate::units::only_if;
+use itertools::Itertools;
+use std::collections::BTreeMap;
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 /// The number of letters beside a difference that are kept with it.
@@ -14,59 +16,42 @@ pub(crate) fn shorten(text: &str, width: usize, style: &Style) -> String {
     if text.width() <= width {
         return text;
     }
-    let ellipsis = if style.unicode { "…" } else { "~" };
     let room = width.saturating_sub(1);
-    let head_room = room.div_ceil(2);
-    let mut head = String::new();
-    let mut used = 0;
-    for letter in text.chars() {
-        let w = letter.width().unwrap_or(0);
-        if used + w > head_room {
+    let (head, used) = fitting(text.chars(), room.div_ceil(2));
+    let (tail, _) = fitting(text.chars().rev(), room - used);
+    head + ellipsis(style) + &String::from_iter(tail.chars().rev())
+}
+
+/// The first letters that fit into so many columns, and their width.
+fn fitting(letters: impl Iterator<Item = char>, room: usize) -> (String, usize) {
+    let (mut text, mut used) = (String::new(), 0);
+    for letter in letters {
+        let width = letter.width().unwrap_or(0);
+        if used + width > room {
             break;
         }
-        head.push(letter);
-        used += w;
+        text.push(letter);
+        used += width;
     }
-    let mut tail = Vec::new();
-    for letter in text.chars().rev() {
-        let w = letter.width().unwrap_or(0);
-        if used + w > room {
-            break;
-        }
-        tail.push(letter);
-        used += w;
-    }
-    head.push_str(ellipsis);
-    head.extend(tail.iter().rev());
-    head
+    (text, used)
+}
+
+fn ellipsis(style: &Style) -> &'static str {
+    if style.unicode { "…" } else { "~" }
 }
 
 /// Shortens each name to at most `width` columns. Names that differ only in their middle keep what differs; if there is
 /// no room for that, they begin with the number of their first appearance, such as `#2`.
 pub(crate) fn distinct(names: &[String], width: usize, style: &Style) -> Vec<String> {
     let names: Vec<String> = names.iter().map(|name| clean(name)).collect();
-    let mut places: BTreeMap<&str, usize> = BTreeMap::new();
-    let mut all: Vec<&str> = Vec::new();
-    for name in &names {
-        places.entry(name).or_insert_with(|| {
-            all.push(name);
-            all.len() - 1
-        });
-    }
+    let all = Vec::from_iter(names.iter().map(String::as_str).unique());
     let shorts = [by_ends, by_difference, without_common_ends]
         .into_iter()
         .map(|shorten_all| shorten_all(&all, width, style))
-        .find(|shorts| are_different(shorts))
+        .find(|shorts| shorts.iter().all_unique())
         .unwrap_or_else(|| numbered(&all, width, style));
-    names
-        .iter()
-        .map(|name| shorts[places[&**name]].clone())
-        .collect()
-}
-
-fn are_different(texts: &[String]) -> bool {
-    let different: BTreeSet<&String> = texts.iter().collect();
-    different.len() == texts.len()
+    let shorts = BTreeMap::from_iter(all.into_iter().zip(shorts));
+    names.iter().map(|name| shorts[&**name].clone()).collect()
 }
 
 fn by_ends(names: &[&str], width: usize, style: &Style) -> Vec<String> {
@@ -103,24 +88,15 @@ fn by_difference(names: &[&str], width: usize, style: &Style) -> Vec<String> {
 fn without_common_ends(names: &[&str], width: usize, style: &Style) -> Vec<String> {
     let letters: Vec<Vec<char>> = names.iter().map(|name| name.chars().collect()).collect();
     let (start, end) = common_ends(&letters);
-    let ellipsis = if style.unicode { "…" } else { "~" };
+    let ellipsis = ellipsis(style);
     let short = |(name, letters): (&&str, &Vec<char>)| {
         if name.width() <= width {
             return (*name).to_owned();
         }
-        let mut short = if start > 0 {
-            ellipsis.to_owned()
-        } else {
-            String::new()
-        };
-        let own = &letters[start..letters.len() - end];
-        for letter in own {
-            if short.width() + letter.width().unwrap_or(0) + 1 > width {
-                break;
-            }
-            short.push(*letter);
-        }
-        short + ellipsis
+        let cut = only_if(start > 0, ellipsis);
+        let own = letters[start..letters.len() - end].iter().copied();
+        let (own, _) = fitting(own, width.saturating_sub(cut.width() + 1));
+        format!("{cut}{own}{ellipsis}")
     };
     names.iter().zip(&letters).map(short).collect()
 }
@@ -148,9 +124,7 @@ fn alike(texts: &[String]) -> Vec<Vec<usize>> {
 /// The numbers of letters at the beginning and at the end that all names have in common.
 fn common_ends(names: &[Vec<char>]) -> (usize, usize) {
     let shortest = names.iter().map(Vec::len).min().unwrap_or(0);
-    let is_same = |letter: &dyn Fn(&[char]) -> char| {
-        names.iter().all(|name| letter(name) == letter(&names[0]))
-    };
+    let is_same = |letter: &dyn Fn(&[char]) -> char| names.iter().map(|it| letter(it)).all_equal();
     let start = (0..shortest)
         .take_while(|at| is_same(&|name| name[*at]))
         .count();
@@ -160,7 +134,7 @@ fn common_ends(names: &[Vec<char>]) -> (usize, usize) {
 
 /// The letters from `from` to `to`, and as much of the name's ends as there is room for; nothing if there is none.
 fn with_ends(name: &[char], from: usize, to: usize, width: usize, style: &Style) -> Option<String> {
-    let ellipsis = if style.unicode { "…" } else { "~" };
+    let ellipsis = ellipsis(style);
     let text = |head: usize, tail: usize| {
         let mut text: String = name[..head].iter().collect();
         text.push_str(if head < from { ellipsis } else { "" });

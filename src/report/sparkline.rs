@@ -5,29 +5,16 @@ use crate::style::Style;
 const BLOCKS: [char; 8] = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
 const ASCII: [char; 8] = ['_', '.', '-', '=', '+', '*', '#', '@'];
 
-/// How to combine the windows that share a column: the worst one must stay visible.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Fold {
-    /// The lowest: for availability.
-    Lowest,
-    /// The highest: for latencies.
-    Highest,
-}
-
-/// One value per column, with at most `columns` of them; NaN if no window of a column has a value.
-pub(crate) fn fold(series: &[f64], columns: usize, how: Fold) -> Vec<f64> {
+/// One value per column, with at most `columns` of them: the `worst` of its windows, or NaN if none has a value.
+pub(crate) fn fold(series: &[f64], columns: usize, worst: fn(f64, f64) -> f64) -> Vec<f64> {
     let columns = columns.min(series.len());
-    (0..columns)
-        .map(|column| {
-            let from = column * series.len() / columns;
-            let to = (column + 1) * series.len() / columns;
-            let finite = || series[from..to].iter().copied().filter(|v| v.is_finite());
-            match how {
-                Fold::Lowest => finite().fold(f64::NAN, f64::min),
-                Fold::Highest => finite().fold(f64::NAN, f64::max),
-            }
-        })
-        .collect()
+    let values = (0..columns).map(|column| {
+        let from = column * series.len() / columns;
+        let to = (column + 1) * series.len() / columns;
+        let finite = series[from..to].iter().copied().filter(|v| v.is_finite());
+        finite.fold(f64::NAN, worst)
+    });
+    values.collect()
 }
 
 /// The line, from `low` at the bottom to `high` at the top; a space if there is no value.
@@ -53,11 +40,8 @@ pub(crate) fn mark(from: f64, to: f64, total: f64, columns: usize, style: &Style
     let place = |t: f64| (t / total * columns as f64).clamp(0.0, columns as f64);
     let start = (place(from).floor() as usize).min(columns.saturating_sub(1));
     let end = (place(to).ceil() as usize).clamp(start + 1, columns.max(start + 1));
-    let sign = if style.unicode { '━' } else { '=' };
-    let mut line = " ".repeat(start);
-    line.extend(std::iter::repeat_n(sign, end - start));
-    line.push_str(&" ".repeat(columns.saturating_sub(end)));
-    line
+    let marks = if style.unicode { "━" } else { "=" }.repeat(end - start);
+    format!("{:columns$}", " ".repeat(start) + &marks)
 }
 
 #[cfg(test)]
@@ -77,11 +61,11 @@ mod tests {
     #[test]
     fn windows_share_columns() {
         let series = [1.0, 3.0, f64::NAN, 5.0, f64::NAN, f64::NAN];
-        assert_eq!(fold(&series, 3, Fold::Lowest)[..2], [1.0, 5.0]);
-        assert_eq!(fold(&series, 3, Fold::Highest)[..2], [3.0, 5.0]);
-        assert!(fold(&series, 3, Fold::Lowest)[2].is_nan());
-        assert!(fold(&series, 3, Fold::Highest)[2].is_nan());
-        assert_eq!(fold(&series, 80, Fold::Lowest).len(), 6);
+        assert_eq!(fold(&series, 3, f64::min)[..2], [1.0, 5.0]);
+        assert_eq!(fold(&series, 3, f64::max)[..2], [3.0, 5.0]);
+        assert!(fold(&series, 3, f64::min)[2].is_nan());
+        assert!(fold(&series, 3, f64::max)[2].is_nan());
+        assert_eq!(fold(&series, 80, f64::min).len(), 6);
     }
 
     #[test]

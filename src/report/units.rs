@@ -147,21 +147,14 @@ pub(crate) fn milliseconds(ms: f64) -> String {
 
 /// The factor for milliseconds, and the unit that it leads to. What rounds to 1,000 of a unit is 1 of the next.
 fn time_scale(ms: f64) -> (f64, &'static str) {
-    let size = ms.abs();
-    if size == 0.0 {
-        (1.0, " ms")
-    } else if size < 0.000_999_5 {
-        (1e6, " ns")
-    } else if size < 0.999_5 {
-        (1e3, " µs")
-    } else if size < 999.5 {
-        (1.0, " ms")
-    } else if size < 120e3 {
-        (1.0 / 1e3, " s")
-    } else if size < 7200e3 {
-        (1.0 / 60e3, " min")
-    } else {
-        (1.0 / 3600e3, " h")
+    match ms.abs() {
+        0.0 => (1.0, " ms"),
+        ..0.000_999_5 => (1e6, " ns"),
+        ..0.999_5 => (1e3, " µs"),
+        ..999.5 => (1.0, " ms"),
+        ..120e3 => (1.0 / 1e3, " s"),
+        ..7200e3 => (1.0 / 60e3, " min"),
+        _ => (1.0 / 3600e3, " h"),
     }
 }
 

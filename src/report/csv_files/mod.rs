@@ -10,6 +10,7 @@ mod timeseries;
 pub use timeseries::timeseries;
 
 use crate::csv_writer::CsvWriter;
+use crate::units::only_if;
 use crate::{Error, File, interval};
 use study::figures::{ComponentKind, Row, kind};
 use study::record::{Estimate, RunRecord, Value};
@@ -67,11 +68,10 @@ fn by_figure(record: &RunRecord, keys: &[&str]) -> Result<Vec<u8>, Error> {
             let mut write = |metric: &str, estimate: Estimate, unit: &str| {
                 let cell = |value: Option<f64>| value.map_or(String::new(), number);
                 let [mean, low, high] = [estimate.mean, estimate.low, estimate.high].map(cell);
-                let method = if low.is_empty() && high.is_empty() {
-                    ""
-                } else {
-                    interval::method(record)
-                };
+                let method = only_if(
+                    !low.is_empty() || !high.is_empty(),
+                    interval::method(record),
+                );
                 let row = [
                     kind.singular,
                     &name,

@@ -132,14 +132,9 @@ fn figures(widths: &[usize]) -> usize {
 
 fn line(widths: &[usize], cells: impl Iterator<Item = Cell>, page: &mut Page) {
     let (mut text, style) = (String::new(), page.style);
-    for (
-        column,
-        Cell {
-            text: cell, tone, ..
-        },
-    ) in cells.enumerate()
-    {
-        let cell = shorten(&style.printable(&cell), widths[column], &style);
+    for (column, cell) in cells.enumerate() {
+        let tone = cell.tone;
+        let cell = shorten(&style.printable(&cell.text), widths[column], &style);
         let padding = " ".repeat(widths[column].saturating_sub(cell.width()));
         text += &match column {
             0 => format!("{}{padding}", style.paint(tone, &cell)),

@@ -4,6 +4,7 @@ use super::words::{
     amplified, case, comes_back, gain, load, minutes, months, price, price_of_all, resource,
     whole_percent,
 };
+use crate::by_key;
 use crate::style::Tone;
 use crate::units::{joined, listed, only_if, plural, quoted, significant};
 use crate::weakest::has_assumed_rates;
@@ -301,26 +302,20 @@ fn overload(record: &Review) -> Option<Tile> {
 
 /// The weaknesses by the kind of event, the most costly first.
 pub(crate) fn events(risks: &Weakest) -> Vec<(&'static str, Vec<&Weakness>)> {
-    let mut events: Vec<(&str, Vec<&Weakness>)> = Vec::new();
-    for weakness in &risks.weaknesses {
-        let event = match weakness.parts.first().map(|part| (part.kind, part.place)) {
-            Some((_, Some(Scope::Instance))) => "one instance fails",
-            Some((_, Some(Scope::Node))) => "a node fails",
-            Some((_, Some(Scope::Zone))) => "a zone fails",
-            Some((_, Some(Scope::Part))) => "a part of a service fails",
-            Some((Kind::Slow, Some(_))) => "a whole service is slow",
-            Some((_, Some(_))) => "a whole service fails",
-            Some((Kind::BadPush, _)) => "a bad version is released",
-            Some((Kind::Restart, _)) => "a service is restarted",
-            Some((Kind::Failover, _)) => "a database fails over",
-            Some((Kind::Surge, _)) => "the load surges",
-            _ => "a fault that the model describes",
-        };
-        match events.iter_mut().find(|(known, _)| *known == event) {
-            Some((_, all)) => all.push(weakness),
-            None => events.push((event, vec![weakness])),
-        }
-    }
+    let event = |weakness: &Weakness| match weakness.parts.first().map(|it| (it.kind, it.place)) {
+        Some((_, Some(Scope::Instance))) => "one instance fails",
+        Some((_, Some(Scope::Node))) => "a node fails",
+        Some((_, Some(Scope::Zone))) => "a zone fails",
+        Some((_, Some(Scope::Part))) => "a part of a service fails",
+        Some((Kind::Slow, Some(_))) => "a whole service is slow",
+        Some((_, Some(_))) => "a whole service fails",
+        Some((Kind::BadPush, _)) => "a bad version is released",
+        Some((Kind::Restart, _)) => "a service is restarted",
+        Some((Kind::Failover, _)) => "a database fails over",
+        Some((Kind::Surge, _)) => "the load surges",
+        _ => "a fault that the model describes",
+    };
+    let mut events = by_key(risks.weaknesses.iter().map(|it| (event(it), it)));
     events.sort_by(|a, b| total(&b.1).total_cmp(&total(&a.1)));
     events
 }

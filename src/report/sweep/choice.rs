@@ -1,7 +1,7 @@
 //! Which figures of a sweep come first if the experiment names none.
 
 use study::is_of_workload;
-use study::sweep::SweepRecord;
+use study::sweep::{Outline, SweepRecord};
 
 /// What most people ask for, of each workload.
 const USUAL: [&str; 4] = [
@@ -28,4 +28,13 @@ pub(crate) fn by_interest(record: &SweepRecord) -> (Vec<usize>, usize) {
     order.sort_by_key(rank);
     let first = order.iter().filter(|at| rank(at) <= USUAL.len()).count();
     (order, first)
+}
+
+/// The figures that the experiment names, or else all [`by_interest`]; and how many of them come first.
+pub(super) fn in_order(outline: &Outline, record: &SweepRecord) -> (Vec<usize>, usize) {
+    if outline.metrics.is_empty() {
+        by_interest(record)
+    } else {
+        ((0..record.figures.len()).collect(), record.figures.len())
+    }
 }

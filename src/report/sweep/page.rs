@@ -2,13 +2,14 @@
 //! as `mean ± half-width` of its 95 % interval. If the page is too narrow for all, the other metrics are in further
 //! tables below.
 
-use super::choice::by_interest;
+use super::choice::in_order;
 use super::{Names, Ranking, objectives};
 use crate::Style;
 use crate::document::{Document, Role, Table, WIDE};
 use crate::shorten::distinct;
 use crate::style::{Tone, verdict_mark};
 use crate::units::{NOTHING, figure, figure_within, only_if, plural};
+use itertools::Itertools;
 use std::collections::BTreeSet;
 use study::objectives::Verdict;
 use study::sweep::{CellResult, Outline, SweepRecord};
@@ -113,11 +114,7 @@ impl Tables<'_> {
     fn write(mut self, doc: &mut Document) {
         let (outline, record) = (self.outline, self.record);
         // All metrics, and how many of them are worth more than one table.
-        let (order, wanted) = if outline.metrics.is_empty() {
-            by_interest(record)
-        } else {
-            ((0..record.figures.len()).collect(), record.figures.len())
-        };
+        let (order, wanted) = in_order(outline, record);
         let (mut shown, mut tables) = self.tables(&order, wanted);
         if tables.len() > FEW_TABLES {
             self.has_intervals = false;
@@ -218,13 +215,11 @@ impl Tables<'_> {
             let mut missed = objectives(record, cell)
                 .iter()
                 .filter(|one| one.verdict == Verdict::Missed);
+            let figure = shown(record, cell, at, self.has_intervals);
             if missed.any(|one| one.objective.metric() == *metric) {
-                (
-                    format!("✗ {}", shown(record, cell, at, self.has_intervals)),
-                    Tone::Bad,
-                )
+                (format!("✗ {figure}"), Tone::Bad)
             } else {
-                (shown(record, cell, at, self.has_intervals), Tone::Plain)
+                (figure, Tone::Plain)
             }
         }));
         let width = figures.iter().map(|(figure, _)| figure.width()).max();
@@ -235,28 +230,21 @@ impl Tables<'_> {
 
 /// The number of replications, if all cells have the same and none needs more.
 fn same_runs(record: &SweepRecord) -> Option<usize> {
-    let runs = record.results.first()?.values.len();
-    let is_same = record
-        .results
-        .iter()
-        .all(|result| result.values.len() == runs);
-    (is_same && record.imprecise() == 0).then_some(runs)
+    let mut runs = record.results.iter().map(|result| result.values.len());
+    let same = runs.all_equal_value().ok();
+    same.filter(|_| record.imprecise() == 0)
 }
 
 /// How to see the metrics that are not on the page.
 fn left_out(outline: &Outline, record: &SweepRecord, order: &[usize]) -> String {
     let count = order.len();
     let metrics = if count == 1 { "metric" } else { "metrics" };
+    let more = format!("… and {count} more {metrics} in sweep.csv");
     if outline.metrics.is_empty() {
-        return format!(
-            "… and {count} more {metrics} in sweep.csv; `metrics` in the experiment chooses those to show"
-        );
+        return format!("{more}; `metrics` in the experiment chooses those to show");
     }
-    let names: Vec<&str> = order.iter().map(|at| &*record.figures[*at].name).collect();
-    format!(
-        "… and {count} more {metrics} in sweep.csv, or on a wider terminal: {}",
-        names.join(", ")
-    )
+    let names = order.iter().map(|at| &record.figures[*at].name).join(", ");
+    format!("{more}, or on a wider terminal: {names}")
 }
 
 /// The name of a metric in lines of about this width, broken between its words.

@@ -3,7 +3,8 @@
 //! An axis is either a choice, such as a timeout, or an external condition, such as the load. A setting is a
 //! combination of choices, and is judged under all conditions.
 
-use super::choice::by_interest;
+use super::choice::in_order;
+use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 use study::figures::kinds;
 use study::objectives::{ObjectiveVerdict, Verdict};
@@ -85,26 +86,17 @@ impl Ranking {
         };
         let mut settings = Vec::new();
         if let Some(by) = by.filter(|_| is_fair && groups.len() > 1) {
-            settings.extend(
-                groups
-                    .into_values()
-                    .map(|cells| Setting::of(cells, record, by)),
-            );
+            for cells in groups.into_values() {
+                settings.push(Setting::of(cells, record, by));
+            }
             let key = |one: &Setting| {
                 let size = size(one.cells[0]).filter(|_| by == Criterion::Size && one.is_met());
-                [
-                    one.missed as f64,
-                    one.unclear as f64,
-                    size.unwrap_or(0.0),
-                    one.score,
-                    one.cells[0] as f64,
-                ]
+                (one.missed, one.unclear, size.unwrap_or(0.0))
             };
             settings.sort_by(|a, b| {
-                let mut orders = key(a).into_iter().zip(key(b)).map(|(a, b)| a.total_cmp(&b));
-                orders
-                    .find(|order| order.is_ne())
-                    .unwrap_or(std::cmp::Ordering::Equal)
+                let order = key(a).partial_cmp(&key(b)).unwrap_or(Ordering::Equal);
+                let order = order.then(a.score.total_cmp(&b.score));
+                order.then(a.cells[0].cmp(&b.cells[0]))
             });
         }
         let by = by.unwrap_or(Criterion::Objectives);
@@ -137,12 +129,8 @@ impl Ranking {
 
 impl Setting {
     fn of(cells: Vec<usize>, record: &SweepRecord, by: Criterion) -> Self {
-        let count = |verdict| {
-            cells
-                .iter()
-                .filter(|cell| record.verdict(**cell) == Some(verdict))
-                .count()
-        };
+        let verdicts = Vec::from_iter(cells.iter().filter_map(|cell| record.verdict(*cell)));
+        let count = |verdict| verdicts.iter().filter(|it| **it == verdict).count();
         let score = |cell: &usize| match by {
             Criterion::Figure(figure, better) => {
                 let sign = if better == Better::More { -1.0 } else { 1.0 };
@@ -190,15 +178,11 @@ fn used(judged: &ObjectiveVerdict) -> f64 {
     /// What an objective counts as allowing if it allows nothing.
     const MIN_TARGET: f64 = 1e-9;
     let objective = &judged.objective;
-    let bad = |value: f64| {
-        if objective.is_least() {
-            1.0 - value
-        } else {
-            value
-        }
-    };
     match judged.value.mean {
-        Some(value) => bad(value) / bad(objective.target).max(MIN_TARGET),
+        Some(value) if objective.is_least() => {
+            (1.0 - value) / (1.0 - objective.target).max(MIN_TARGET)
+        }
+        Some(value) => value / objective.target.max(MIN_TARGET),
         None if judged.verdict == Verdict::Met => 0.0,
         None => f64::INFINITY,
     }
@@ -206,11 +190,7 @@ fn used(judged: &ObjectiveVerdict) -> f64 {
 
 /// The first figure that can be better or worse, and is not the same in all cells.
 fn first_figure(outline: &Outline, record: &SweepRecord) -> Option<Criterion> {
-    let order = if outline.metrics.is_empty() {
-        by_interest(record).0
-    } else {
-        (0..record.figures.len()).collect()
-    };
+    let (order, _) = in_order(outline, record);
     order.into_iter().find_map(|at| {
         let better =
             better(&record.figures[at].name).filter(|better| *better != Better::Neither)?;

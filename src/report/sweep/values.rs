@@ -3,6 +3,7 @@
 
 use super::names::ending;
 use crate::units::significant;
+use itertools::Itertools;
 use std::collections::BTreeSet;
 
 /// Names are made shorter until they have at most this many letters, if they can.
@@ -54,13 +55,12 @@ pub(super) fn names(values: &[&str]) -> Vec<String> {
     let ways = ways.into_iter().map(|(chosen, word)| {
         let name = |leaves: &Vec<&Leaf>| match &leaves[..] {
             [] => lacking(&paths),
-            leaves => Vec::from_iter(leaves.iter().map(|leaf| word(leaf))).join(", "),
+            leaves => leaves.iter().map(|leaf| word(leaf)).join(", "),
         };
         Vec::from_iter(chosen.iter().map(name))
     });
     // Lists that differ only in their order have the same leaves.
-    let ways =
-        Vec::from_iter(ways.filter(|names| BTreeSet::from_iter(names).len() == values.len()));
+    let ways = Vec::from_iter(ways.filter(|names| names.iter().all_unique()));
     let fits = |names: &&Vec<String>| names.iter().all(|name| name.chars().count() <= LONGEST);
     let best = ways.iter().find(fits).or(ways.last());
     best.cloned().unwrap_or_else(as_written)
@@ -70,29 +70,20 @@ pub(super) fn names(values: &[&str]) -> Vec<String> {
 fn rounded(values: &[&str]) -> Option<Vec<String>> {
     const LONG: usize = 8;
     let numbers = values.iter().map(|value| {
-        let (digits, unit) = value.split_at(
-            value
-                .find(|c: char| c != '.' && !c.is_ascii_digit())
-                .unwrap_or(value.len()),
-        );
-        Some((
-            digits.parse::<f64>().ok()?,
-            unit,
-            digits.len() > LONG && digits.contains('.'),
-        ))
+        let unit = value.trim_start_matches(|c: char| c == '.' || c.is_ascii_digit());
+        let digits = value.strip_suffix(unit)?;
+        let is_long = digits.len() > LONG && digits.contains('.');
+        Some((digits.parse::<f64>().ok()?, unit, is_long))
     });
     let numbers: Vec<(f64, &str, bool)> = numbers.collect::<Option<_>>()?;
     numbers.iter().find(|(.., is_long)| *is_long)?;
     let with = |digits| {
-        Vec::from_iter(
-            numbers
-                .iter()
-                .map(|(number, unit, _)| significant(*number, digits).replace(',', "") + unit),
-        )
+        let short = |number| significant(number, digits).replace(',', "");
+        Vec::from_iter(numbers.iter().map(|&(it, unit, _)| short(it) + unit))
     };
     (3..LONG as i32)
         .map(with)
-        .find(|names| BTreeSet::from_iter(names).len() == values.len())
+        .find(|names| names.iter().all_unique())
 }
 
 fn words(path: &str, value: &str) -> String {
@@ -118,15 +109,11 @@ fn telling<'a>(one: &[&'a Leaf], all: &[Vec<&'a Leaf>]) -> Vec<&'a Leaf> {
         let shared = |leaf: &&Leaf| alike.iter().filter(|other| other.contains(leaf)).count();
         match one.iter().copied().min_by_key(shared) {
             Some(leaf) if shared(&leaf) < alike.len() => chosen.push(leaf),
-            _ => {
-                return one
-                    .iter()
-                    .copied()
-                    .filter(|leaf| chosen.contains(leaf))
-                    .collect();
-            }
+            _ => break,
         }
     }
+    let in_order = one.iter().filter(|leaf| chosen.contains(leaf));
+    in_order.copied().collect()
 }
 
 /// The leaves of a value in flow style. Places in lists are no part of paths.
@@ -151,8 +138,7 @@ fn leaves(text: &str) -> Vec<Leaf> {
             ',' | '}' | ']' => {
                 let value = std::mem::take(&mut word).trim().to_owned();
                 if !value.is_empty() || matches!(before, '{' | '[') {
-                    let path = Vec::from_iter(keys.iter().filter(|key| !key.is_empty()).cloned())
-                        .join(".");
+                    let path = keys.iter().filter(|key| !key.is_empty()).join(".");
                     leaves.push(Leaf { path, value });
                 }
                 if letter != ',' && keys.len() > 1 {

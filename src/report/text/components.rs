@@ -3,6 +3,7 @@
 use super::columns::{Named, counts, failures, table};
 use crate::document::Document;
 use crate::units::{count, milliseconds, percent, three_digits};
+use itertools::chain;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use study::record::{Entry, Value};
@@ -34,42 +35,35 @@ pub(super) fn services(all: &Entries, doc: &mut Document) {
         rows.sort_by_cached_key(|(_, s)| Reverse(s.mean("utilization_peak").map(f64::to_bits)));
         rows.truncate(MAX_SERVICES);
     }
-    let scaling = |(_, s): Named<'_>| {
-        Some(format!(
-            "{} instances on average, {} at most; scaled up {}, down {} times",
-            three_digits(s.mean("instances.mean")?),
-            three_digits(s.mean("instances.max")?),
-            count(s.count("instances.scaled_up")),
-            count(s.count("instances.scaled_down")),
-        ))
-    };
     let table = table(("services", "service"), rows, &columns);
-    let memory = |(_, s): Named<'_>| {
-        Some(format!(
-            "memory: {} of the limit at most",
-            percent(s.mean("memory.peak")?)
-        ))
-    };
     let starts = [
         ("killed for lack of memory", "memory.kills"),
         ("waited for an instance", "instances.awaited"),
         ("failed starts", "failed_starts"),
         ("nodes added", "nodes_added"),
     ];
-    let notes = |row: Named<'_>| {
-        let own = [
-            scaling(row),
-            busiest_instance(row.1),
-            memory(row),
-            batches(row.1),
-            core_wait(row.1),
-        ]
-        .into_iter()
-        .flatten();
-        Vec::from_iter(own.chain(counts(row.1, &starts)))
+    let notes = |(_, service): Named<'_>| {
+        let own = [scaling, busiest_instance, memory, batches, core_wait];
+        let own = own.into_iter().filter_map(|note| note(service));
+        Vec::from_iter(own.chain(counts(service, &starts)))
     };
     table.notes(notes).section("Services", doc);
     doc.more(all.len(), MAX_SERVICES, "in summary.csv");
+}
+
+fn scaling(service: &Entry) -> Option<String> {
+    Some(format!(
+        "{} instances on average, {} at most; scaled up {}, down {} times",
+        three_digits(service.mean("instances.mean")?),
+        three_digits(service.mean("instances.max")?),
+        count(service.count("instances.scaled_up")),
+        count(service.count("instances.scaled_down")),
+    ))
+}
+
+fn memory(service: &Entry) -> Option<String> {
+    let peak = percent(service.mean("memory.peak")?);
+    Some(format!("memory: {peak} of the limit at most"))
 }
 
 /// `busiest: web-3 at 98 %`.
@@ -243,12 +237,7 @@ pub(super) fn queues(all: &Entries, doc: &mut Document) {
         })
     };
     table(("queues", "queue"), all, &columns)
-        .notes(|(_, q)| {
-            [drain(q), busiest_partition(q)]
-                .into_iter()
-                .flatten()
-                .chain(counts(q, &problems))
-        })
+        .notes(|(_, q)| chain!(drain(q), busiest_partition(q), counts(q, &problems)))
         .section("Queues", doc);
 }
 

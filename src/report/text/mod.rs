@@ -13,10 +13,12 @@ mod timeline;
 pub(crate) mod verdict;
 mod workloads;
 
+use crate::by_key;
 use crate::document::{Document, WIDE};
 use crate::page::Page;
 use crate::style::{Style, Tone};
 use crate::units::{count, only_if, plural, seconds};
+use itertools::Itertools;
 use study::record::{RunRecord, Violation, Withheld};
 
 pub use cures::cure_files;
@@ -77,22 +79,15 @@ fn layout(record: &RunRecord, folder: Option<&str>, style: &Style) -> Document {
 /// The list of a run's files: the folder as it is to be shown, and their names. Names that differ only in their
 /// ending are shown as one: `latency.{svg,png}`.
 pub fn files(folder: &str, names: &[String], style: &Style) -> String {
-    let mut endings: Vec<(&str, Vec<&str>)> = Vec::new();
-    for name in names {
-        let (stem, ending) = name.rsplit_once('.').unwrap_or((name, ""));
-        match endings.iter_mut().find(|(known, _)| *known == stem) {
-            Some((_, list)) => list.push(ending),
-            None => endings.push((stem, vec![ending])),
-        }
-    }
-    let shown: Vec<String> = endings
+    let parts = names
         .iter()
-        .map(|(stem, list)| match list.as_slice() {
-            [""] => (*stem).to_owned(),
-            [ending] => format!("{stem}.{ending}"),
-            several => format!("{stem}.{{{}}}", several.join(",")),
-        })
-        .collect();
+        .map(|it| it.rsplit_once('.').unwrap_or((it, "")));
+    let stems = by_key(parts).into_iter();
+    let mut shown = stems.map(|(stem, endings)| match &endings[..] {
+        [""] => stem.to_owned(),
+        [ending] => format!("{stem}.{ending}"),
+        several => format!("{stem}.{{{}}}", several.join(",")),
+    });
     Page::write(style, |page| {
         page.blank();
         page.line(Tone::Heading, 0, "Files");
@@ -162,25 +157,14 @@ fn facts(record: &RunRecord, doc: &mut Document) {
         None => return,
     };
     doc.paragraph(Tone::Faint, 2, &text);
-    let is_withheld = |why| {
-        record
-            .metrics
-            .values()
-            .any(|metric| metric.withheld == Some(why))
-    };
+    let is_withheld = |why| record.metrics.values().any(|it| it.withheld == Some(why));
     if is_withheld(Withheld::FewRequests) {
-        doc.paragraph(
-            Tone::Faint,
-            2,
-            "a percentile has no ± if too few requests are above it",
-        );
+        let text = "a percentile has no ± if too few requests are above it";
+        doc.paragraph(Tone::Faint, 2, text);
     }
     if is_withheld(Withheld::RareFault) {
-        doc.paragraph(
-            Tone::Faint,
-            2,
-            "a figure has no ± if a fault that changes it struck too seldom",
-        );
+        let text = "a figure has no ± if a fault that changes it struck too seldom";
+        doc.paragraph(Tone::Faint, 2, text);
     }
 }
 

@@ -1,13 +1,13 @@
 //! A run over time in a few lines: load, availability and p99 of each workload, the backlog of each message
 //! queue, concurrency limits that change, and where the faults were.
 
-use crate::availability;
 use crate::document::Document;
 use crate::page::Page;
 use crate::shorten::shorten;
-use crate::sparkline::{Fold, fold, line, mark};
+use crate::sparkline::{fold, line, mark};
 use crate::style::{Style, Tone};
 use crate::units::{amount, availability, clock, milliseconds, only_if, rate, seconds};
+use crate::{availability, by_key};
 use study::record::{FaultSpan, MAX_FAULT_SPANS, RunRecord, WorkloadSeries};
 use unicode_width::UnicodeWidthStr;
 
@@ -64,7 +64,7 @@ impl Layout {
 
     /// A sparkline from 0 to the highest value.
     fn sparkline(self, label: &str, values: &[f64], format: fn(f64) -> String, page: &mut Page) {
-        let (top, folded) = (highest(values), fold(values, self.columns, Fold::Highest));
+        let (top, folded) = (highest(values), fold(values, self.columns, f64::max));
         let range = if top.is_finite() {
             format!("0 … {}", format(top))
         } else {
@@ -149,11 +149,7 @@ fn highest(values: &[f64]) -> f64 {
 
 fn workload(series: &WorkloadSeries, layout: Layout, page: &mut Page) {
     layout.sparkline("load", &series.issued, rate, page);
-    let shares = fold(
-        &availability::by_window(series),
-        layout.columns,
-        Fold::Lowest,
-    );
+    let shares = fold(&availability::by_window(series), layout.columns, f64::min);
     let lowest = shares.iter().copied().fold(f64::NAN, f64::min);
     let floor = availability::floor(lowest);
     let range = if lowest.is_finite() {
@@ -168,37 +164,20 @@ fn workload(series: &WorkloadSeries, layout: Layout, page: &mut Page) {
 
 fn faults(record: &RunRecord, total: f64, layout: Layout, page: &mut Page) {
     let (series, style) = (&record.series, &{ page.style });
+    let mark = |from, to| mark(from, to, total, layout.columns, style);
     if series.warmup_s > 0.0 {
-        let marks = mark(
-            0.0,
-            series.warmup_s.min(total),
-            total,
-            layout.columns,
-            style,
-        );
+        let marks = mark(0.0, series.warmup_s.min(total));
         layout.row("", &style.paint(Tone::Faint, &marks), "warm-up", page);
     }
-    let mut faults: Vec<Vec<&FaultSpan>> = Vec::new();
-    for span in &series.faults {
-        match faults.iter_mut().find(|spans| spans[0].label == span.label) {
-            Some(spans) => spans.push(span),
-            None => faults.push(vec![span]),
-        }
-    }
-    for spans in faults.iter().take(MAX_FAULTS) {
-        let marks = spans
-            .iter()
-            .map(|it| mark(it.from_s, it.to_s, total, layout.columns, style));
+    let faults = by_key(series.faults.iter().map(|span| (&span.label, span)));
+    for (label, spans) in faults.iter().take(MAX_FAULTS) {
+        let marks = spans.iter().map(|it| mark(it.from_s, it.to_s));
         let marks = marks.reduce(overlaid).unwrap_or_default();
-        let label = style.printable(&spans[0].label);
+        let label = style.printable(label);
         if spans.len() > 1 {
             // Its marks leave no room for so many words.
             let left = layout.left;
-            page.line(
-                Tone::Plain,
-                left,
-                &style.paint(Tone::Warning, marks.trim_end()),
-            );
+            page.line(Tone::Warning, left, marks.trim_end());
             page.paragraph(Tone::Plain, left, &recurring(spans, &series.faults));
         } else if layout.narrow {
             layout.row("", &style.paint(Tone::Warning, &marks), &label, page);

@@ -87,26 +87,19 @@ impl TimeAxis {
 
 /// What took most of the time of a column, for a row that lasts as long as `row`.
 fn most(column: (u64, u64), row: (u64, u64), activities: &[(u64, u64, Activity)]) -> Activity {
+    use Activity::{Below, Network, Queue, Rest, Wait, Work};
     let within = (column.0.max(row.0), column.1.min(row.1));
-    let mut times = [
-        (Activity::Below, 0),
-        (Activity::Work, 0),
-        (Activity::Queue, 0),
-        (Activity::Wait, 0),
-        (Activity::Network, 0),
-        (Activity::Rest, 0),
-    ];
-    let mut covered = 0;
-    for &(from, to, activity) in activities {
-        let time = overlap(within, (from, to));
-        covered += time;
-        if let Some((_, sum)) = times.iter_mut().find(|(known, _)| *known == activity) {
-            *sum += time;
-        }
-    }
-    times[0].1 = within.1.saturating_sub(within.0).saturating_sub(covered);
-    let best = times.iter().rev().max_by_key(|(_, time)| *time);
-    best.map_or(Activity::Below, |(activity, _)| *activity)
+    let spent = |kind: Activity| {
+        let own = activities.iter().filter(|(.., it)| *it == kind);
+        let times = own.map(|&(from, to, _)| overlap(within, (from, to)));
+        (kind, times.sum::<u64>())
+    };
+    // The later one wins a tie.
+    let times = [Rest, Network, Wait, Queue, Work].map(spent);
+    let covered: u64 = times.iter().map(|(_, time)| time).sum();
+    let below = (Below, overlap(column, row).saturating_sub(covered));
+    let best = times.iter().chain([&below]).max_by_key(|(_, time)| *time);
+    best.map_or(Below, |(activity, _)| *activity)
 }
 
 fn overlap(a: (u64, u64), b: (u64, u64)) -> u64 {

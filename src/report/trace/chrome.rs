@@ -5,7 +5,7 @@
 use super::lanes::{Lane, lanes};
 use serde::Serialize;
 use serde_json::{Map, Value, json};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use study::trace::record::{Span, SpanKind, Trace, Traces};
 
 /// The bytes of the file.
@@ -82,15 +82,12 @@ fn threads<'a>(traces: &Traces, lanes: &[Vec<Lane<'a>>]) -> BTreeMap<Lane<'a>, (
     let mut order = Vec::from_iter(firsts.keys().copied());
     order.sort_by_key(|service| firsts[service]);
     let pids: BTreeMap<&str, u32> = order.into_iter().zip(1..).collect();
-    let mut threads: BTreeMap<Lane<'a>, (u32, u32)> = BTreeMap::new();
-    for lane in lanes.iter().flatten() {
-        threads.insert(*lane, (pids[lane.service], 0));
-    }
-    let mut next: BTreeMap<u32, u32> = BTreeMap::new();
-    for (pid, tid) in threads.values_mut() {
-        let next = next.entry(*pid).or_default();
-        *next += 1;
-        *tid = *next;
+    let lanes = Vec::from_iter(BTreeSet::from_iter(lanes.iter().flatten().copied()));
+    let mut threads = BTreeMap::new();
+    for own in lanes.chunk_by(|a, b| a.service == b.service) {
+        for (lane, tid) in own.iter().zip(1..) {
+            threads.insert(*lane, (pids[lane.service], tid));
+        }
     }
     threads
 }
@@ -130,13 +127,10 @@ fn names(threads: &BTreeMap<Lane<'_>, (u32, u32)>) -> Vec<Event> {
 
 /// The label of a span.
 fn label(span: &Span) -> String {
-    match span.kind {
-        SpanKind::Attempt if span.hedge => format!("{} (hedge)", span.name),
-        SpanKind::Attempt => match span.attempt {
-            Some(attempt) if attempt > 0 => format!("{} (retry {attempt})", span.name),
-            _ => span.name.clone(),
-        },
-        SpanKind::Publish => format!("publish {}", span.name),
+    match (span.kind, span.attempt) {
+        (SpanKind::Attempt, _) if span.hedge => format!("{} (hedge)", span.name),
+        (SpanKind::Attempt, Some(attempt @ 1..)) => format!("{} (retry {attempt})", span.name),
+        (SpanKind::Publish, _) => format!("publish {}", span.name),
         _ => span.name.clone(),
     }
 }
@@ -145,25 +139,19 @@ fn args(trace: &Trace, index: usize) -> Map<String, Value> {
     let span = &trace.spans[index];
     let mut args = Map::new();
     let mut say = |key: &str, value: Value| {
-        args.insert(key.to_owned(), value);
+        if !value.is_null() {
+            args.insert(key.to_owned(), value);
+        }
     };
     say("trace", json!(trace.id));
     if index == 0 {
         say("workload", json!(trace.workload));
         say("request", json!(trace.number));
     }
-    if let Some(outcome) = &span.outcome {
-        say("outcome", json!(outcome));
-    }
-    if let Some(to) = &span.to {
-        say("to", json!(to));
-    }
-    if let Some(by) = &span.refused_by {
-        say("refused by", json!(by));
-    }
-    if let Some(delivery) = span.delivery {
-        say("delivery", json!(delivery));
-    }
+    say("outcome", json!(span.outcome));
+    say("to", json!(span.to));
+    say("refused by", json!(span.refused_by));
+    say("delivery", json!(span.delivery));
     for event in &span.events {
         let at = us(event.at_ns);
         say(&event.what, json!(format!("at {at} µs")));

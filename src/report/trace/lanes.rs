@@ -2,6 +2,7 @@
 //! other, as viewers show one stack per thread.
 
 use std::collections::BTreeMap;
+use std::iter::successors;
 use study::trace::record::{Span, Traces};
 
 /// An instance, and one of its lanes, counted from 0.
@@ -23,47 +24,38 @@ pub(super) fn lanes(traces: &Traces) -> Vec<Vec<Lane<'_>>> {
         .flat_map(|(trace, one)| (0..one.spans.len()).map(move |span| (trace, span)))
         .collect();
     let span = |(trace, index): (usize, usize)| -> &Span { &traces.traces[trace].spans[index] };
-    let depths: Vec<Vec<usize>> = traces.traces.iter().map(|t| depths(&t.spans)).collect();
     // If spans begin at the same time, a parent comes before its children, which may end after it.
-    order.sort_by_key(|&which| {
-        let (span, depth) = (span(which), depths[which.0][which.1]);
+    order.sort_by_cached_key(|&which| {
+        let (span, depth) = (span(which), ancestors(traces, which).count());
         (span.start_ns, depth, core::cmp::Reverse(span.end_ns), which)
     });
-    let mut placed: Vec<Vec<usize>> = traces
-        .traces
-        .iter()
-        .map(|trace| vec![0; trace.spans.len()])
-        .collect();
+    let first_lanes = |trace: usize| {
+        let lanes = traces.traces[trace].spans.iter().map(|span| Lane {
+            service: &span.service,
+            instance: span.instance,
+            number: 0,
+        });
+        Vec::from_iter(lanes)
+    };
+    let mut placed = Vec::from_iter((0..traces.traces.len()).map(first_lanes));
     // The open spans of each lane, by instance, the innermost last.
     let mut open: BTreeMap<(&str, Option<u32>), Vec<Open>> = BTreeMap::new();
     for which in order {
         let this = span(which);
         let (trace, index) = which;
         let lanes = open.entry((&this.service, this.instance)).or_default();
+        let has_ended = |top: &mut (usize, usize)| span(*top).end_ns <= this.start_ns;
         for lane in lanes.iter_mut() {
-            while lane
-                .last()
-                .is_some_and(|&top| span(top).end_ns <= this.start_ns)
-            {
-                lane.pop();
-            }
+            while lane.pop_if(has_ended).is_some() {}
         }
-        let fits = |lane: &Open| match lane.last() {
-            None => true,
-            Some(&top) => {
-                span(top).end_ns >= this.end_ns
-                    && top.0 == trace
-                    && is_ancestor(top.1, index, &traces.traces[trace].spans)
-            }
+        let encloses = |top: &(usize, usize)| {
+            span(*top).end_ns >= this.end_ns && ancestors(traces, which).any(|it| it == *top)
         };
-        let of_parent = this
-            .parent
-            .filter(|&parent| {
-                let parent = &traces.traces[trace].spans[parent as usize];
-                (&parent.service, parent.instance) == (&this.service, this.instance)
-            })
-            .map(|parent| placed[trace][parent as usize]);
+        let fits = |lane: &Open| lane.last().is_none_or(encloses);
+        let of_parent = this.parent.map(|parent| placed[trace][parent as usize]);
         let lane = of_parent
+            .filter(|it| (it.service, it.instance) == (&this.service, this.instance))
+            .map(|it| it.number)
             .filter(|&lane| fits(&lanes[lane]))
             .or_else(|| lanes.iter().position(fits))
             .unwrap_or(lanes.len());
@@ -71,39 +63,15 @@ pub(super) fn lanes(traces: &Traces) -> Vec<Vec<Lane<'_>>> {
             lanes.push(Vec::new());
         }
         lanes[lane].push(which);
-        placed[trace][index] = lane;
+        placed[trace][index].number = lane;
     }
-    let numbered = traces.traces.iter().zip(placed);
-    numbered
-        .map(|(trace, numbers)| {
-            let spans = trace.spans.iter().zip(numbers);
-            spans
-                .map(|(span, number)| Lane {
-                    service: &span.service,
-                    instance: span.instance,
-                    number,
-                })
-                .collect()
-        })
-        .collect()
+    placed
 }
 
-/// The number of ancestors of each span.
-fn depths(spans: &[Span]) -> Vec<usize> {
-    let mut depths: Vec<usize> = Vec::with_capacity(spans.len());
-    for span in spans {
-        // Parents come before their children.
-        depths.push(span.parent.map_or(0, |parent| depths[parent as usize] + 1));
-    }
-    depths
-}
-
-fn is_ancestor(above: usize, mut below: usize, spans: &[Span]) -> bool {
-    while let Some(parent) = spans[below].parent {
-        below = parent as usize;
-        if below == above {
-            return true;
-        }
-    }
-    false
+/// The spans above a span, by trace and index.
+fn ancestors(traces: &Traces, of: (usize, usize)) -> impl Iterator<Item = (usize, usize)> {
+    let parent = |&(trace, index): &(usize, usize)| {
+        Some((trace, traces.traces[trace].spans[index].parent? as usize))
+    };
+    successors(parent(&of), parent)
 }

@@ -60,6 +60,10 @@ fn span_json<'a>(traces: &'a Traces, trace: &'a Trace, index: usize) -> SpanJson
             attributes.integer("stormglass.dropped_spans", trace.dropped);
         }
     }
+    let events = span.events.iter().map(|event| EventJson {
+        time_unix_nano: event.at_ns.to_string(),
+        name: &event.what,
+    });
     SpanJson {
         trace_id: &trace.id,
         span_id: &span.id,
@@ -69,21 +73,11 @@ fn span_json<'a>(traces: &'a Traces, trace: &'a Trace, index: usize) -> SpanJson
         start_time_unix_nano: span.start_ns.to_string(),
         end_time_unix_nano: span.end_ns.to_string(),
         attributes,
-        events: span
-            .events
-            .iter()
-            .map(|event| EventJson {
-                time_unix_nano: event.at_ns.to_string(),
-                name: &event.what,
-            })
-            .collect(),
-        links: link
-            .map(|link| Link {
-                trace_id: &trace.id,
-                span_id: &link.id,
-            })
-            .into_iter()
-            .collect(),
+        events: events.collect(),
+        links: Vec::from_iter(link.map(|link| Link {
+            trace_id: &trace.id,
+            span_id: &link.id,
+        })),
         status: span.failed().then(|| Status {
             message: span.outcome.as_deref().unwrap_or_default(),
             code: ERROR,
@@ -118,14 +112,10 @@ fn attributes(span: &Span, link: Option<&Span>) -> Attributes {
         if let Some(to) = &span.to {
             attributes.text("stormglass.server.instance", to);
         }
-        match span.attempt {
-            Some(attempt) if attempt > 0 && !span.hedge => {
-                attributes.integer("http.request.resend_count", attempt.into());
-            }
-            _ => {}
-        }
         if span.hedge {
             attributes.yes("stormglass.hedge");
+        } else if let Some(attempt @ 1..) = span.attempt {
+            attributes.integer("http.request.resend_count", attempt.into());
         }
     }
     if let Some(message) = span.message {

@@ -1,6 +1,7 @@
 //! The rows of a waterfall. A request at an instance shares a row with the attempt that led there; the activities
 //! of its bar show what it does. A call has its own row only if it made several attempts.
 
+use std::iter::successors;
 use study::trace::record::{Span, SpanKind, Trace};
 
 /// What a part of a row's bar shows.
@@ -52,27 +53,17 @@ pub(super) fn rows(trace: &Trace) -> Vec<Row> {
     let mut left: Vec<(usize, Option<usize>)> = vec![(0, None)];
     while let Some((index, above)) = left.pop() {
         let span = &trace.spans[index];
-        let row = match activity(span.kind) {
-            Some(activity) => {
-                if let Some(above) = above {
-                    rows[above]
-                        .activities
-                        .push((span.start_ns, span.end_ns, activity));
-                }
-                above
-            }
-            None if joins_its_parent(span, &children[index]) => {
-                if let Some(above) = above {
-                    join(&mut rows[above], span);
-                }
-                above
-            }
-            None => {
+        let mut own = above;
+        match (activity(span.kind), above.map(|above| &mut rows[above])) {
+            (None, _) if !joins_its_parent(span, &children[index]) => {
+                own = Some(rows.len());
                 rows.push(row(span, above, &rows));
-                Some(rows.len() - 1)
             }
-        };
-        left.extend(children[index].iter().rev().map(|&child| (child, row)));
+            (None, Some(row)) => join(row, span),
+            (Some(what), Some(row)) => row.activities.push((span.start_ns, span.end_ns, what)),
+            (_, None) => {}
+        }
+        left.extend(children[index].iter().rev().map(|&child| (child, own)));
     }
     rows
 }
@@ -186,13 +177,9 @@ pub(super) fn folded(rows: &[Row], most: usize) -> (Vec<usize>, Vec<(usize, usiz
     by_length.sort_by_key(|&index| (core::cmp::Reverse(rows[index].to - rows[index].from), index));
     let mut shown = vec![false; rows.len()];
     let mut count = 0;
-    for mut index in by_length {
-        let mut path = vec![index];
-        while let Some(parent) = rows[index].parent {
-            index = parent;
-            path.push(index);
-        }
-        path.retain(|&index| !shown[index]);
+    for index in by_length {
+        let path = successors(Some(index), |&index| rows[index].parent);
+        let path = Vec::from_iter(path.filter(|&index| !shown[index]));
         if count + path.len() <= most {
             count += path.len();
             path.into_iter().for_each(|index| shown[index] = true);

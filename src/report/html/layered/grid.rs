@@ -1,6 +1,7 @@
 //! The order of the boxes within each layer, and their heights.
 
 use super::{Spacing, rising};
+use itertools::Itertools;
 use std::collections::BTreeMap;
 
 /// The number of sweeps over all layers in each direction; more sweeps changed nothing on the largest models.
@@ -75,9 +76,7 @@ impl Grid {
     fn walk(&self) -> Vec<usize> {
         let mut seen = vec![false; self.layer.len()];
         let mut all = Vec::with_capacity(self.layer.len());
-        let mut starts: Vec<usize> = (0..self.layer.len()).collect();
-        starts.sort_by_key(|cell| self.layer[*cell]);
-        for start in starts {
+        for start in (0..self.layer.len()).sorted_by_key(|cell| self.layer[*cell]) {
             let mut stack = vec![start];
             while let Some(cell) = stack.pop() {
                 if !std::mem::replace(&mut seen[cell], true) {
@@ -93,17 +92,13 @@ impl Grid {
     pub(super) fn order(&mut self) {
         let mut best = (self.crossings(), self.rows.clone());
         for sweep in 0..2 * SWEEPS {
-            let last = self.rows.len();
-            let rows: Vec<usize> = match sweep % 2 {
-                0 => (1..last).collect(),
-                _ => (0..last.saturating_sub(1)).rev().collect(),
-            };
+            let is_forward = sweep % 2 == 0;
             let mut place = self.places();
-            for row in rows {
-                let beside = if sweep % 2 == 0 {
-                    &self.before
+            for step in 1..self.rows.len() {
+                let (row, beside) = if is_forward {
+                    (step, &self.before)
                 } else {
-                    &self.behind
+                    (self.rows.len() - 1 - step, &self.behind)
                 };
                 let weight = |cell: usize| {
                     let sum: f64 = beside[cell].iter().map(|other| place[*other]).sum();
@@ -112,12 +107,7 @@ impl Grid {
                         n => sum / n as f64,
                     }
                 };
-                let mut weighed: Vec<(f64, usize)> = self.rows[row]
-                    .iter()
-                    .map(|cell| (weight(*cell), *cell))
-                    .collect();
-                weighed.sort_by(|a, b| a.0.total_cmp(&b.0));
-                self.rows[row] = weighed.into_iter().map(|(_, cell)| cell).collect();
+                self.rows[row].sort_by(|a, b| weight(*a).total_cmp(&weight(*b)));
                 self.exchange(row, &mut place);
             }
             let crossings = self.crossings();
@@ -169,20 +159,38 @@ impl Grid {
 
     fn crossings(&self) -> usize {
         let place = self.places();
-        let in_row = |cells: &Vec<usize>| -> usize {
-            let pairs = cells
-                .iter()
-                .enumerate()
-                .flat_map(|(at, a)| cells[at + 1..].iter().map(move |b| (*a, *b)));
-            pairs
-                .map(|(a, b)| pairs_crossed(&self.behind[a], &self.behind[b], &place))
-                .sum()
-        };
-        self.rows.iter().map(in_row).sum()
+        let rows = self.rows.iter();
+        let pairs = rows.flat_map(|cells| cells.iter().copied().array_combinations());
+        let crossed = |[a, b]: [usize; 2]| pairs_crossed(&self.behind[a], &self.behind[b], &place);
+        pairs.map(crossed).sum()
     }
 
     /// Sets the heights: each cell as near to the mean of its neighbours as order and distance allow.
     pub(super) fn place(&mut self, spacing: Spacing) {
+        let offsets = Vec::from_iter(self.rows.iter().map(|row| self.offsets(row, spacing)));
+        let mut rows = Vec::from_iter(self.rows.iter().zip(&offsets));
+        for &(row, offsets) in &rows {
+            for (cell, offset) in row.iter().zip(offsets) {
+                // Centred around zero.
+                self.y[*cell] = offset - offsets[row.len() - 1] / 2.0;
+            }
+        }
+        for _ in 0..4 * SWEEPS {
+            for &(row, offsets) in &rows {
+                // The wanted positions minus the space of the cells before: then only the order must be kept.
+                let wanted = row.iter().map(|cell| self.wanted(*cell)).zip(offsets);
+                let wanted = wanted.map(|((y, weight), offset)| (y - offset, weight));
+                let levels = rising(&Vec::from_iter(wanted));
+                for ((cell, level), offset) in row.iter().zip(levels).zip(offsets) {
+                    self.y[*cell] = level + offset;
+                }
+            }
+            rows.reverse();
+        }
+    }
+
+    /// The least distance of each cell of a layer from the first one.
+    fn offsets(&self, row: &[usize], spacing: Spacing) -> Vec<f64> {
         let room = |cell: usize| {
             if cell < self.nodes {
                 spacing.node
@@ -190,57 +198,26 @@ impl Grid {
                 spacing.edge
             }
         };
-        for row in &self.rows {
-            let mut y = 0.0;
-            for (at, cell) in row.iter().enumerate() {
-                if at > 0 {
-                    y += (room(row[at - 1]) + room(*cell)) / 2.0;
-                }
-                self.y[*cell] = y;
-            }
-            // Centred around zero.
-            for cell in row {
-                self.y[*cell] -= y / 2.0;
-            }
+        let mut offsets = vec![0.0];
+        for at in 1..row.len() {
+            offsets.push(offsets[at - 1] + (room(row[at - 1]) + room(row[at])) / 2.0);
         }
-        for sweep in 0..4 * SWEEPS {
-            let mut rows: Vec<&Vec<usize>> = self.rows.iter().collect();
-            if sweep % 2 == 1 {
-                rows.reverse();
-            }
-            for row in rows {
-                // The wanted positions minus the space of the cells before: then only the order must be kept.
-                let mut offset = 0.0;
-                let mut wanted = Vec::with_capacity(row.len());
-                for (at, cell) in row.iter().enumerate() {
-                    if at > 0 {
-                        offset += (room(row[at - 1]) + room(*cell)) / 2.0;
-                    }
-                    let near = self.before[*cell].iter().chain(&self.behind[*cell]);
-                    // Straight edges are more important than boxes near their neighbours.
-                    let straight = |other: usize| {
-                        if *cell >= self.nodes && other >= self.nodes {
-                            8.0
-                        } else {
-                            1.0
-                        }
-                    };
-                    let (sum, weight) = near.fold((0.0, 0.0), |(sum, weight), other| {
-                        let one = straight(*other);
-                        (sum + one * self.y[*other], weight + one)
-                    });
-                    let mean = if weight > 0.0 {
-                        sum / weight
-                    } else {
-                        self.y[*cell]
-                    };
-                    wanted.push((mean - offset, weight.max(0.1), offset));
-                }
-                let levels = rising(&wanted.iter().map(|w| (w.0, w.1)).collect::<Vec<_>>());
-                for ((cell, level), (.., offset)) in row.iter().zip(levels).zip(wanted) {
-                    self.y[*cell] = level + offset;
-                }
-            }
+        offsets
+    }
+
+    /// The mean height of a cell's neighbours, and how much it matters.
+    fn wanted(&self, cell: usize) -> (f64, f64) {
+        let (mut sum, mut weight) = (0.0, 0.0);
+        for &other in self.before[cell].iter().chain(&self.behind[cell]) {
+            // Straight edges are more important than boxes near their neighbours.
+            let is_within_edge = cell >= self.nodes && other >= self.nodes;
+            let one = if is_within_edge { 8.0 } else { 1.0 };
+            sum += one * self.y[other];
+            weight += one;
+        }
+        match weight {
+            0.0 => (self.y[cell], 0.1),
+            _ => (sum / weight, weight),
         }
     }
 }

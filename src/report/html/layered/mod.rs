@@ -8,6 +8,7 @@
 mod grid;
 
 use grid::Grid;
+use itertools::Itertools;
 
 /// Distances, in the units of the drawing.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -40,15 +41,10 @@ pub(crate) fn layout(count: usize, edges: &[(usize, usize)], spacing: Spacing) -
     let mut grid = Grid::new(count, edges, &turned, layer);
     grid.order();
     grid.place(spacing);
-    let lowest = grid.y.iter().copied().fold(f64::INFINITY, f64::min);
-    let highest = grid.y.iter().copied().fold(f64::NEG_INFINITY, f64::max);
-    let lowest = if lowest.is_finite() { lowest } else { 0.0 };
-    let at = |cell: usize| {
-        (
-            grid.layer[cell] as f64 * spacing.layer,
-            grid.y[cell] - lowest,
-        )
-    };
+    let heights = grid.y.iter().copied();
+    let (lowest, highest) = heights.minmax().into_option().unwrap_or_default();
+    let x = |cell: usize| grid.layer[cell] as f64 * spacing.layer;
+    let at = |cell: usize| (x(cell), grid.y[cell] - lowest);
     let through = grid.paths.iter().zip(&turned).map(|(path, turned)| {
         let mut points: Vec<(f64, f64)> = path.iter().map(|cell| at(*cell)).collect();
         if *turned {
@@ -60,7 +56,7 @@ pub(crate) fn layout(count: usize, edges: &[(usize, usize)], spacing: Spacing) -
         nodes: (0..count).map(at).collect(),
         edges: through.collect(),
         layers: grid.rows.len(),
-        height: (highest - lowest).max(0.0),
+        height: highest - lowest,
     }
 }
 
@@ -75,8 +71,7 @@ fn turned(count: usize, edges: &[(usize, usize)]) -> Vec<bool> {
             entered[*to] += 1;
         }
     }
-    let mut starts: Vec<usize> = (0..count).collect();
-    starts.sort_by_key(|node| entered[*node] > 0);
+    let starts = (0..count).sorted_by_key(|node| entered[*node] > 0);
     let mut turned = vec![false; edges.len()];
     // 0: not visited, 1: on the current path, 2: done.
     let mut state = vec![0u8; count];

@@ -2,7 +2,7 @@
 
 use crate::chart::plot::{Axis, Band, Curve, CurveKind, Plot, ValueFormat};
 use crate::html::script::short;
-use serde::{Serialize, Serializer};
+use serde::Serialize;
 
 #[derive(Serialize)]
 pub(super) struct Data<'a> {
@@ -27,9 +27,9 @@ struct Range<'a> {
     low: f64,
     #[serde(rename = "hi")]
     high: f64,
-    #[serde(skip_serializing_if = "is_not")]
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
     log: bool,
-    #[serde(rename = "fix", skip_serializing_if = "is_not")]
+    #[serde(rename = "fix", skip_serializing_if = "std::ops::Not::not")]
     fixed: bool,
     #[serde(rename = "t", skip_serializing_if = "<[_]>::is_empty")]
     marks: &'a [(f64, String)],
@@ -51,17 +51,8 @@ struct Values<'a> {
     missed: Vec<usize>,
 }
 
-struct Numbers<'a>(&'a [f64]);
-
-impl Serialize for Numbers<'_> {
-    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
-        short(self.0, to)
-    }
-}
-
-fn is_not(flag: &bool) -> bool {
-    !flag
-}
+#[derive(Serialize)]
+struct Numbers<'a>(#[serde(serialize_with = "short")] &'a [f64]);
 
 impl<'a> Data<'a> {
     pub(super) fn of(plot: &'a Plot) -> Self {
