@@ -7,13 +7,14 @@
 //! Work that waits for a core of its node keeps all of these taken, so a node comes first if it is busier than they would
 //! be without that wait.
 
+use crate::Variant;
 use crate::measure::drain::at_once;
 use crate::measure::figures::busiest::{is_hot_partition, stands_out};
 use crate::measure::metrics::Metric;
 use crate::measure::observed::per;
 use crate::record::bottleneck::{Bottleneck, Limit, Resource};
 use crate::record::edge;
-use crate::record::replication::{ReplicationResult, summary};
+use crate::record::replication::summary;
 use crate::trials::pilot::fixed_warmup;
 use model::{MessageQueue, Model, Scheduling, Service, Sharing, Threading};
 use policy::config::{AdmissionLayer, RateAlgorithm};
@@ -51,28 +52,34 @@ impl Candidate {
             found,
         }
     }
+
+    /// A limit of a service's throughput, of which this share is `used`.
+    fn of_limit(service: &Service, limit: Limit, used: f64) -> Self {
+        let found = Bottleneck::new(&service.name, Resource::Workers, used.min(1.0));
+        let limit = Some(limit);
+        Self {
+            is_short: used >= HIGH_SHARE,
+            waits: false,
+            ..Self::of_slots(Bottleneck { limit, ..found })
+        }
+    }
 }
 
 /// All resources, each with the share that is taken as `busy`.
-pub(crate) fn resources(
-    model: &Model,
-    metrics: &[Metric],
-    runs: &[ReplicationResult],
-) -> Vec<Bottleneck> {
-    let all = candidates(model, metrics, runs).into_iter().flatten();
+pub(crate) fn resources(variant: &Variant<'_>) -> Vec<Bottleneck> {
+    let all = candidates(variant).into_iter().flatten();
     let taken = all.map(|it| Bottleneck {
         busy: it.taken,
         ..it.found
     });
-    taken
-        .chain(busiest_nodes(model, &means(metrics, runs)))
-        .collect()
+    let nodes = busiest_nodes(&variant.model, &means(variant));
+    taken.chain(nodes).collect()
 }
 
 /// The mean of a metric by its name.
-fn means(metrics: &[Metric], runs: &[ReplicationResult]) -> impl Fn(&str) -> Option<f64> {
-    let positions = BTreeMap::from_iter(metrics.iter().map(|metric| &*metric.name).zip(0..));
-    move |name: &str| summary(runs, *positions.get(name)?).mean()
+fn means(variant: &Variant<'_>) -> impl Fn(&str) -> Option<f64> {
+    let positions = BTreeMap::from_iter(variant.metrics().iter().map(|it| &*it.name).zip(0..));
+    move |name: &str| summary(&variant.runs, *positions.get(name)?).mean()
 }
 
 /// The busiest node of each zone that has cores.
@@ -84,11 +91,10 @@ fn busiest_nodes(model: &Model, mean: &impl Fn(&str) -> Option<f64>) -> Vec<Bott
             busiest.insert(node.0, (node, busy));
         }
     }
-    let places = if busiest.is_empty() {
-        Vec::new()
-    } else {
-        model.places()
-    };
+    if busiest.is_empty() {
+        return Vec::new();
+    }
+    let places = model.places();
     let found = busiest.into_values().filter_map(|(node, busy)| {
         let used = model.services.iter().zip(&places).map(|(service, places)| {
             let here = places.iter().filter(|it| **it == Some(node)).count() as f64;
@@ -105,50 +111,31 @@ fn busiest_nodes(model: &Model, mean: &impl Fn(&str) -> Option<f64>) -> Vec<Bott
 }
 
 /// The resources that may be the bottleneck: those of services, and all others.
-fn candidates(
-    model: &Model,
-    metrics: &[Metric],
-    runs: &[ReplicationResult],
-) -> [Vec<Candidate>; 2] {
-    let mean = &means(metrics, runs);
-    let mut services = Vec::from_iter(
-        model
-            .services
-            .iter()
-            .map(|service| of_service(service, mean)),
-    );
-    let queues = model.queues.iter().zip(at_once(model));
-    let queues =
-        queues.filter_map(|(queue, at_once)| of_queue(model, queue, at_once, &mut services, mean));
-    let queues = Vec::from_iter(queues);
-    let pools = metrics.iter();
-    let pools = pools.filter_map(|metric| of_pool(metric, mean).or_else(|| of_locks(metric, mean)));
-    let seconds = model
-        .run
-        .duration
-        .saturating_sub(fixed_warmup(model))
-        .as_secs_f64();
-    let limits = model
-        .services
-        .iter()
-        .flat_map(|it| [of_rate_limit(it, seconds, mean), of_contention(it, mean)]);
-    [
-        services,
-        pools.chain(queues).chain(limits.flatten()).collect(),
-    ]
+fn candidates(variant: &Variant<'_>) -> [Vec<Candidate>; 2] {
+    let (model, mean) = (&*variant.model, &means(variant));
+    let mut services = Vec::from_iter(model.services.iter().map(|it| of_service(it, mean)));
+    let mut others = Vec::new();
+    for metric in variant.metrics() {
+        others.extend(of_pool(metric, mean).or_else(|| of_locks(metric, mean)));
+    }
+    for (queue, at_once) in model.queues.iter().zip(at_once(model)) {
+        others.extend(of_queue(model, queue, at_once, &mut services, mean));
+    }
+    let measured = model.run.duration.saturating_sub(fixed_warmup(model));
+    for service in &model.services {
+        others.extend(of_rate_limit(service, measured.as_secs_f64(), mean));
+        others.extend(of_contention(service, mean));
+    }
+    [services, others]
 }
 
 /// `None` if no service did anything.
-pub(crate) fn bottleneck(
-    model: &Model,
-    metrics: &[Metric],
-    runs: &[ReplicationResult],
-) -> Option<Bottleneck> {
-    let found = of_services(model, metrics, runs);
+pub(crate) fn bottleneck(variant: &Variant<'_>) -> Option<Bottleneck> {
+    let (model, found) = (&variant.model, of_services(variant));
     if !model.has_limited_nodes() {
         return found;
     }
-    let mean = means(metrics, runs);
+    let mean = means(variant);
     let own = found.as_ref().map_or(0.0, |it| {
         it.busy * (1.0 - mean(&format!("services.{}.cpu.wait", it.service)).unwrap_or(0.0))
     });
@@ -159,12 +146,8 @@ pub(crate) fn bottleneck(
 }
 
 /// The bottleneck, without regard to nodes.
-fn of_services(
-    model: &Model,
-    metrics: &[Metric],
-    runs: &[ReplicationResult],
-) -> Option<Bottleneck> {
-    let [services, mut pools] = candidates(model, metrics, runs);
+fn of_services(variant: &Variant<'_>) -> Option<Bottleneck> {
+    let [services, mut pools] = candidates(variant);
     pools.retain(|pool| pool.is_short);
     let worst = services.iter().max_by(|a, b| a.weight.total_cmp(&b.weight));
     let worst = worst.filter(|it| it.found.busy > 0.0 || it.found.waiting > 0.0);
@@ -180,7 +163,7 @@ fn of_services(
     let mut at = pool.or(worst)?;
     let mut exhausted: Vec<&Candidate> = services.iter().chain(&pools).collect();
     exhausted.retain(|it| it.taken >= EVERY || it.taken >= HIGH_SHARE && it.is_short);
-    let calls = calls(metrics);
+    let calls = calls(variant.metrics());
     loop {
         exhausted.retain(|it| !std::ptr::eq(*it, at));
         let called = called(&at.found, &calls);
@@ -239,18 +222,6 @@ fn of_service(service: &Service, mean: impl Fn(&str) -> Option<f64>) -> Candidat
     }
 }
 
-impl Candidate {
-    fn of_limit(service: &Service, limit: Limit, used: f64, is_short: bool) -> Self {
-        let found = Bottleneck::new(&service.name, Resource::Workers, used.min(1.0));
-        let limit = Some(limit);
-        Self {
-            is_short,
-            waits: false,
-            ..Self::of_slots(Bottleneck { limit, ..found })
-        }
-    }
-}
-
 /// The lowest rate limit that all requests of a service share, in a run that is measured for so many seconds.
 fn of_rate_limit(
     service: &Service,
@@ -271,12 +242,9 @@ fn of_rate_limit(
     let mean = |what: &str| mean(&format!("services.{}.{what}", service.name));
     let most = rates.reduce(f64::min)? * mean("instances_up").unwrap_or(service.instances.into());
     let used = per(mean("arrivals")?, most * seconds)?;
-    Some(Candidate::of_limit(
-        service,
-        Limit::RateLimit,
-        used,
-        used >= HIGH_SHARE || mean("refused") > Some(0.0),
-    ))
+    let mut limit = Candidate::of_limit(service, Limit::RateLimit, used);
+    limit.is_short |= mean("refused") > Some(0.0);
+    Some(limit)
 }
 
 fn per_second(algorithm: &RateAlgorithm) -> f64 {
@@ -302,12 +270,7 @@ fn of_contention(service: &Service, mean: impl Fn(&str) -> Option<f64>) -> Optio
     let speed = |requests: f64| requests / contention.slowdown(requests.max(1.0));
     let peak = contention.peak().max(1.0);
     let used = speed(at_once.min(peak)) / speed(peak);
-    Some(Candidate::of_limit(
-        service,
-        Limit::Contention,
-        used,
-        used >= HIGH_SHARE,
-    ))
+    Some(Candidate::of_limit(service, Limit::Contention, used))
 }
 
 /// The `bulkhead` or the pool whose utilization a metric is. It is short if requests had to wait for it or were refused.
@@ -399,11 +362,8 @@ fn of_queue(
         // Twice the depth of one server that is as busy as the workers: messages keep their slots without a worker.
         let is_held = depth * (1.0 - own.taken) > 2.0 * own.taken;
         if is_low || is_held && own.taken < HIGH_SHARE {
-            return Some(Candidate::of_slots(found(
-                consumer,
-                Resource::Prefetch,
-                depth.min(1.0),
-            )));
+            let prefetch = found(consumer, Resource::Prefetch, depth.min(1.0));
+            return Some(Candidate::of_slots(prefetch));
         } else if own.waits && own.taken >= HIGH_SHARE && own.found.busy < own.taken {
             let backlog = (waiting - slots as f64).max(0.0);
             own.found.waiting += backlog;
@@ -449,7 +409,7 @@ fn called<'a>(
 mod tests {
     use super::*;
     use crate::measure::wanted::Wanted;
-    use crate::{Options, Progress, Variant, testing};
+    use crate::{Options, Progress, testing};
     use std::borrow::Cow;
 
     /// The bottleneck of a model whose users all have the same key, at 90 requests a second.
@@ -464,12 +424,10 @@ workloads: {{u: {{target: api.e, keys: {{count: 1}}, arrivals: {{deterministic: 
         ));
         let (options, progress) = (Options::default(), Progress::new());
         let [by_all, by_few] = [Wanted::ALL, Wanted::RESOURCES].map(|wanted| {
-            let variant = Variant::of(Cow::Borrowed(&model), wanted, &options, &progress).unwrap();
-            let (metrics, runs) = (variant.metrics(), [variant.run(0).unwrap()]);
-            (
-                bottleneck(&model, metrics, &runs),
-                resources(&model, metrics, &runs),
-            )
+            let mut variant =
+                Variant::of(Cow::Borrowed(&model), wanted, &options, &progress).unwrap();
+            variant.run_up_to(1).unwrap();
+            (bottleneck(&variant), resources(&variant))
         });
         assert_eq!(by_few, by_all);
         by_few.0.unwrap()

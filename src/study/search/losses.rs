@@ -1,11 +1,9 @@
 //! Effects of a loss beyond less capacity: services without any instance, and callers that still send to lost
 //! instances.
 
-use crate::StudyError;
-use crate::measure::metrics::Metric;
 use crate::record::edge;
-use crate::record::replication::ReplicationResult;
 use crate::trials::loss::Loss;
+use crate::{StudyError, Variant};
 use cluster::World;
 use itertools::Itertools;
 use model::{Loaded, Model, Place, ReplicationProtocol, Service};
@@ -18,11 +16,10 @@ pub(crate) fn gone(model: &Model, loss: &Loss) -> Result<[Vec<String>; 2], Study
     let places = loss.places(model)?;
     let world = World::new(model, model.run.seed, 0);
     let mut left = world.instances_outside(&places);
-    for service in (0..left.len())
-        .filter(|it| left[*it] == 0 && moves(model, *it, &places))
-        .collect_vec()
-    {
-        left[service] = 1;
+    for (service, left) in left.iter_mut().enumerate() {
+        if *left == 0 && moves(model, service, &places) {
+            *left = 1;
+        }
     }
     let is_called = |name: &str| {
         let mut targets = world.edges().iter().map(|edge| edge.target.as_str());
@@ -82,25 +79,19 @@ pub(crate) fn no_room(model: &Model) -> Vec<String> {
 
 /// The warning for an answer that relies on instances which move at once, as the model does not say how long it takes.
 pub(crate) fn moves_at_once(Loaded { model, sources }: &Loaded) -> Option<String> {
-    let (zone, _) = model
-        .limited_nodes()
-        .nth(1)
-        .and(model.limited_nodes().find(|(zone, _)| {
-            sources
-                .value(&format!(
-                    "zones.{}.reschedule_after",
-                    model.zones[*zone].name
-                ))
-                .is_none()
-        }))?;
+    // With a single node, they have nowhere to go.
+    model.limited_nodes().nth(1)?;
+    let path = |zone: usize| format!("zones.{}.reschedule_after", model.zones[zone].name);
+    let mut paths = model.limited_nodes().map(|(zone, _)| path(zone));
+    let path = paths.find(|path| sources.value(path).is_none())?;
     Some(format!(
-        "the instances of a lost node start on others at once here, but Kubernetes waits about 6 minutes by default; set `zones.{}.reschedule_after`",
-        model.zones[zone].name
+        "the instances of a lost node start on others at once here, but Kubernetes waits about 6 minutes by default; set `{path}`"
     ))
 }
 
 /// Services whose callers sent a considerable share of their attempts to instances that were down.
-pub(crate) fn unaware(runs: &[ReplicationResult], metrics: &[Metric]) -> Vec<String> {
+pub(crate) fn unaware(variant: &Variant<'_>) -> Vec<String> {
+    let (metrics, runs) = (variant.metrics(), &variant.runs);
     let unaware = metrics.iter().enumerate().filter_map(|(at, metric)| {
         let call = metric.name.strip_suffix(".sent_to_dead")?;
         let is_much = runs.iter().any(|run| run.values[at] > Some(FOUND_OUT));

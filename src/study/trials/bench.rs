@@ -160,6 +160,11 @@ impl<'a> Bench<'a> {
         variant.judge(&self.guards, self.error)
     }
 
+    /// Runs these replications of a model, and judges them.
+    pub(crate) fn test(&self, model: Model, numbers: Range<u32>) -> Result<Judgement, StudyError> {
+        Ok(self.judge(&self.screen(model, numbers)?))
+    }
+
     /// Doubles the replications within a range, until the verdict is clear or the search knows enough by so many.
     pub(crate) fn confirm(
         &self,

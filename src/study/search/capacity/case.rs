@@ -164,13 +164,9 @@ impl Search<'_> {
             limits: limit.map_or_else(Vec::new, |point| missed_objectives(&point.judgement)),
             headroom: headroom(),
             left: None,
-            bottleneck: fullest.and_then(|point| {
-                bottleneck(&point.variant.model, &runner.metrics, &point.variant.runs)
-            }),
+            bottleneck: fullest.and_then(|point| bottleneck(&point.variant)),
             lost: Vec::new(),
-            unaware: shows.map_or_else(Vec::new, |point| {
-                losses::unaware(&point.variant.runs, &runner.metrics)
-            }),
+            unaware: shows.map_or_else(Vec::new, |point| losses::unaware(&point.variant)),
             // If hardly anything is served, the curve has no meaningful knee.
             knee: knee(&loads).filter(|_| outcome != Outcome::Below),
             loads,

@@ -92,8 +92,7 @@ fn fill(record: &mut Capacity, bench: &mut Bench<'_>) -> Result<(), StudyError> 
         }
         let helps = |service: &String| change.levers().any(|it| is_at(it, service));
         if !helps(&proposed.service) {
-            let pressed = run(&today.model, 0..4)?;
-            let all = resources(&pressed.model, pressed.metrics(), &pressed.runs).into_iter();
+            let all = resources(&run(&today.model, 0..4)?).into_iter();
             let own = all.filter(|it| helps(&it.service) && it.busy >= BUSY);
             if let Some(fullest) = own.max_by(|a, b| a.busy.total_cmp(&b.busy)) {
                 *proposed = fullest;

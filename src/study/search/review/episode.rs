@@ -72,23 +72,18 @@ pub(super) fn episode(
     };
     bench.run([&mut variant], numbers.len() as u32, Some(&read))?;
     let courses = courses.into_inner().unwrap_or_else(PoisonError::into_inner);
-    let bottleneck = bottleneck(&variant.model, variant.metrics(), &variant.runs);
     let is_harm = |it: &Judged| it.one.objective.harm().is_some() && it.margin < 0.0;
+    let harms = bench.judge(&variant).only(is_harm).shown();
     let schedule = Schedule::of(&variant.model, variant.warmup());
     let workloads = variant.model.workloads.iter();
     let degraded = workloads.filter_map(|it| variant.mean(&format!("{}.degraded", it.name)));
     Ok(Episode {
         degraded: degraded.fold(0.0, f64::max),
-        harm: bench
-            .judge(&variant)
-            .only(is_harm)
-            .shown()
-            .into_iter()
-            .next(),
+        harm: harms.into_iter().next(),
 
         courses: courses.into_values().collect(),
         window_s: schedule.window.as_secs_f64(),
-        bottleneck,
+        bottleneck: bottleneck(&variant),
         retries: retries(&variant),
     })
 }

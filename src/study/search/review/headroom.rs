@@ -11,6 +11,7 @@ use crate::search::capacity::{
     relieve,
 };
 use crate::search::rounded;
+use itertools::izip;
 use model::{Loaded, Model, Set};
 
 /// The width of the interval of a capacity, as a share of it.
@@ -76,13 +77,10 @@ pub(super) fn bounds(found: &Capacity) -> Option<[f64; 3]> {
     let next = case.loads.iter().find(|point| point.load > low);
     // Where the first mean crosses its target.
     let between = last.zip(next).map_or(low, |(last, next)| {
-        let each = found
-            .objectives
-            .iter()
-            .zip(last.objectives.iter().zip(&next.objectives));
-        let shares = each.filter_map(|(it, (last, next))| {
+        let each = izip!(&found.objectives, &last.objectives, &next.objectives);
+        let shares = each.filter_map(|(objective, last, next)| {
             let (from, to) = last.value.mean.zip(next.value.mean)?;
-            (!it.is_met_by(to)).then(|| (it.target - from) / (to - from))
+            (!objective.is_met_by(to)).then(|| (objective.target - from) / (to - from))
         });
         low + shares.reduce(f64::min).unwrap_or(0.5) * (next.load - low)
     });
@@ -126,10 +124,7 @@ pub(super) fn with(
         let load = rounded((low * high).sqrt());
         let model =
             setup.valid(&[&sets[..], &[Set::new("run.load", format!("{load}/s"))]].concat())?;
-        let holds = setup
-            .bench
-            .judge(&setup.bench.screen(model, 0..WITH_CHANGES)?)
-            .holds();
+        let holds = setup.bench.test(model, 0..WITH_CHANGES)?.holds();
         *if holds { &mut low } else { &mut high } = load;
         estimate = f64::midpoint(low, high);
     }
@@ -165,7 +160,7 @@ fn search(setup: &Setup<'_>, model: &Model, plan: &CapacityPlan) -> Result<Capac
 fn fills(setup: &Setup<'_>, peak: f64, factor: f64) -> Result<Vec<Fill>, StudyError> {
     let model = setup.valid(&[setup.at(factor, &[]), scaled_out(&setup.model)].concat())?;
     let variant = setup.bench.screen(model, 0..4)?;
-    let all = resources(&variant.model, variant.metrics(), &variant.runs).into_iter();
+    let all = resources(&variant).into_iter();
     let fills = all.filter(|it| it.busy * AMPLE > factor).map(|used| Fill {
         full_at: factor * peak / used.busy,
         months: None,

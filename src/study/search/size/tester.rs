@@ -76,13 +76,9 @@ impl Demand {
         let (model, mut it) = (&*variant.model, Self::default());
         for (at, service) in model.services.iter().enumerate() {
             let mean = |figure: &str| variant.mean(&format!("services.{}.{figure}", service.name));
-            let [busy, waits, cores, throttled] = [
-                "utilization",
-                "cpu.wait",
-                "cpu.used",
-                "quota.throttled_time",
-            ]
-            .map(|it| mean(it).unwrap_or(0.0));
+            let [busy, waits, cores] =
+                ["utilization", "cpu.wait", "cpu.used"].map(|it| mean(it).unwrap_or(0.0));
+            let throttled = mean("quota.throttled_time").unwrap_or(0.0);
             let instances = mean("instances.mean").unwrap_or(service.instances.into());
             // An instance uses no more than one node.
             let nodes = node_cores(model, at).map_or(0.0, |node| cores / node);
@@ -198,7 +194,7 @@ fn tested(
     without: Option<&Loss>,
     variant: &Variant<'_>,
 ) -> Result<Tested, StudyError> {
-    let (model, metrics, runs) = (&*variant.model, variant.metrics(), &variant.runs);
+    let (model, runs) = (&*variant.model, &variant.runs);
     let [lost, no_majority] = without
         .map(|loss| gone(model, loss))
         .transpose()?
@@ -217,10 +213,10 @@ fn tested(
             longer_s: None,
             objectives: judgement.shown(),
             cut: variant.cut(),
-            bottleneck: bottleneck(model, metrics, runs),
+            bottleneck: bottleneck(variant),
             lost,
             no_majority,
-            unaware: unaware(runs, metrics),
+            unaware: unaware(variant),
             no_room: no_room(model),
         },
     })

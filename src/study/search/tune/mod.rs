@@ -152,18 +152,13 @@ fn side_effects(problem: &Problem<'_>, sets: &[Set]) -> Result<Vec<String>, Stud
     let worse = CommonCases::new(bench, loaded).worst(sets, &places_of(&loaded.model, sets))?;
     let mut all = Vec::from_iter(worse.map(|it| format!("with this setting, {}", it.words)));
     if let Some(model) = bench.model(&[sets, &[slower(loaded)]].concat()) {
-        let judgement = bench.judge(&bench.screen(model, 0..4)?);
-        let missed = judgement
-            .shown()
-            .into_iter()
-            .next()
-            .filter(|_| !judgement.holds());
-        all.extend(missed.map(|it| {
-            format!(
-                "with this setting, `{}` is missed if work takes 20 % longer",
-                it.objective.metric()
-            )
-        }));
+        let judgement = bench.test(model, 0..4)?;
+        if let Some(missed) = judgement.shown().first().filter(|_| !judgement.holds()) {
+            let metric = missed.objective.metric();
+            all.push(format!(
+                "with this setting, `{metric}` is missed if work takes 20 % longer"
+            ));
+        }
     }
     Ok(all)
 }

@@ -63,12 +63,11 @@ impl<'a> Staged<'a> {
         let is_missed = judgement.verdict == Verdict::Missed;
         let is_guard = |it: &Judged| self.guards.contains(&it.one.objective);
         let guarded = variant.judge(&self.guards, self.bench.error);
-        let bottleneck = || bottleneck(&variant.model, variant.metrics(), &variant.runs);
         Tested {
             degrades: !guarded.only(is_guard).holds(),
             judgement,
             replications: variant.runs.len() as u32,
-            bottleneck: is_missed.then(bottleneck).flatten(),
+            bottleneck: is_missed.then(|| bottleneck(&variant)).flatten(),
         }
     }
 
