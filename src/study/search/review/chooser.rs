@@ -19,11 +19,13 @@ const NEARLY: f64 = 0.75;
 /// A change is harmful if this share of a workload's requests fails because of it, with everything up.
 const HARM: f64 = 0.002;
 
+/// The gain of a change; `None` if the model is not valid with it.
+pub(super) type Gauged = Result<Option<Gain>, StudyError>;
+
 /// Measures what a change does to a concern.
 pub(super) trait Gauge {
-    /// With and without the change, the model has the `given` sets. `None` if it is not valid.
-    fn gain(&self, change: &Proposal, given: &[Set], on: Seeds)
-    -> Result<Option<Gain>, StudyError>;
+    /// With and without the change, the model has the `given` sets.
+    fn gain(&self, change: &Proposal, given: &[Set], on: Seeds) -> Gauged;
 }
 
 /// The replications on which a change is measured.

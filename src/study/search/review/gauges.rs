@@ -1,6 +1,6 @@
 //! How the gain of a change is measured: in capacity, in bad minutes, or in lost requests.
 
-use super::chooser::{Gain, Gauge, Seeds};
+use super::chooser::{Gain, Gauge, Gauged, Seeds};
 use super::episode::Episode;
 use super::headroom;
 use super::proposal::Proposal;
@@ -23,7 +23,7 @@ const FRESH: u32 = 2000;
 const TOGETHER: usize = 48;
 
 impl Seeds {
-    /// Their numbers, if a search takes so many, and a confirmation two more.
+    /// The numbers of the replications, if a search takes so many, and a confirmation two more.
     fn numbers(self, count: u32) -> Range<u32> {
         match self {
             Self::Search => LOOKS..LOOKS + count,
@@ -62,11 +62,8 @@ pub(super) struct OfCapacity<'a> {
 
 impl<'a> OfCapacity<'a> {
     pub(super) fn new(setup: &'a Setup<'a>, today: &Capacity, likely: f64) -> Self {
-        let kept = BTreeMap::from([(
-            key(&[], 0),
-            Some(headroom::bounds(today).unwrap_or_default()),
-        )])
-        .into();
+        let today = headroom::bounds(today).unwrap_or_default();
+        let kept = BTreeMap::from([(key(&[], 0), Some(today))]).into();
         Self {
             setup,
             likely,
@@ -74,7 +71,7 @@ impl<'a> OfCapacity<'a> {
         }
     }
 
-    /// The lowest that it may be with these changes, its estimate, and the highest; all 0 if no load meets the objectives.
+    /// The lowest that the capacity may be with these changes, its estimate, and the highest; all 0 if no load meets the objectives.
     pub(super) fn with(&self, changes: &[Set]) -> Result<Option<[f64; 3]>, StudyError> {
         kept(&self.kept, key(changes, 0), || {
             headroom::with(self.setup, self.likely, changes)
@@ -83,7 +80,7 @@ impl<'a> OfCapacity<'a> {
 }
 
 impl Gauge for OfCapacity<'_> {
-    fn gain(&self, change: &Proposal, given: &[Set], _: Seeds) -> Result<Option<Gain>, StudyError> {
+    fn gain(&self, change: &Proposal, given: &[Set], _: Seeds) -> Gauged {
         let changed = [given, &change.sets].concat();
         let both = self.with(given)?.zip(self.with(&changed)?);
         Ok(both.map(|(before, after)| Gain {
@@ -99,7 +96,7 @@ impl Gauge for OfCapacity<'_> {
 pub(super) struct OfOutages<'a> {
     setup: &'a Setup<'a>,
     pub(super) classes: Classes,
-    /// Whose minutes they are.
+    /// The workload or queue whose minutes are counted.
     workload: String,
     today: f64,
     /// By class, then by replication.
@@ -107,10 +104,10 @@ pub(super) struct OfOutages<'a> {
 }
 
 impl<'a> OfOutages<'a> {
-    pub(super) fn new(setup: &'a Setup<'a>, classes: Classes, today: &Weakest) -> Self {
+    pub(super) fn new(setup: &'a Setup<'a>, today: &Weakest) -> Self {
         Self {
             setup,
-            classes,
+            classes: Classes::of(setup.own, today),
             workload: today.workload.clone(),
             today: today.bad_minutes_per_year,
             kept: Kept::default(),
@@ -158,12 +155,7 @@ impl<'a> OfOutages<'a> {
 }
 
 impl Gauge for OfOutages<'_> {
-    fn gain(
-        &self,
-        change: &Proposal,
-        given: &[Set],
-        on: Seeds,
-    ) -> Result<Option<Gain>, StudyError> {
+    fn gain(&self, change: &Proposal, given: &[Set], on: Seeds) -> Gauged {
         let classes = self.classes.for_change(change);
         let before = self.minutes(given, &classes, on.numbers(1))?;
         let after = self.minutes(&[given, &change.sets].concat(), &classes, on.numbers(1))?;
@@ -196,12 +188,7 @@ impl<'a> OfEpisode<'a> {
 }
 
 impl Gauge for OfEpisode<'_> {
-    fn gain(
-        &self,
-        change: &Proposal,
-        given: &[Set],
-        on: Seeds,
-    ) -> Result<Option<Gain>, StudyError> {
+    fn gain(&self, change: &Proposal, given: &[Set], on: Seeds) -> Gauged {
         let lost = |changes: &[Set]| {
             kept(&self.kept, key(changes, on.numbers(2).start), || {
                 let episode = (self.run)(changes, on.numbers(2))?;

@@ -12,7 +12,7 @@ use crate::search::capacity::{
 };
 use crate::search::rounded;
 use itertools::izip;
-use model::{Loaded, Model, Set};
+use model::{Model, Set};
 
 /// The width of the interval of a capacity, as a share of it.
 const WITHIN: f64 = 0.08;
@@ -89,13 +89,9 @@ pub(super) fn bounds(found: &Capacity) -> Option<[f64; 3]> {
 }
 
 /// Tries the ranges of the assumed values on the capacity.
-pub(super) fn over_assumptions(
-    setup: &Setup<'_>,
-    own: &Loaded,
-    headroom: &Headroom,
-) -> Option<Ranges> {
+pub(super) fn over_assumptions(setup: &Setup<'_>, headroom: &Headroom) -> Option<Ranges> {
     let sets = setup.sets(&conditions(setup, headroom.factor(), &[]));
-    let assumed = Assumed::new(setup.bench.template, &sets, own);
+    let assumed = Assumed::new(setup.bench.template, &sets, setup.own);
     let mut found = headroom.capacity.clone();
     if found.cases[0].outcome == Outcome::Below {
         found.cases[0].capacity = headroom.limit();

@@ -9,7 +9,7 @@ use crate::search::size::Survive;
 use crate::trials::load::Load;
 use crate::trials::quantity::significant;
 use clock::Duration;
-use model::{Loaded, Model, Set};
+use model::{Model, Set};
 
 /// The months ahead that a review looks.
 const MONTHS: f64 = 12.0;
@@ -19,11 +19,11 @@ const MORE: f64 = 1.5;
 const LOWER: f64 = 0.9;
 
 /// The loads of the table, as multiples of the peak.
-pub(super) fn levels(setup: &Setup<'_>, own: &Loaded, growth: Option<Growth>) -> Vec<(Level, f64)> {
+pub(super) fn levels(setup: &Setup<'_>, growth: Option<Growth>) -> Vec<(Level, f64)> {
     let Some(peak) = setup.peak else {
         return vec![(Level::Today, 1.0)];
     };
-    let mean = setup.model(&Stage::of(own, catalogue::Level::Mean).calm);
+    let mean = setup.model(&Stage::of(setup.own, catalogue::Level::Mean).calm);
     let mean = mean.and_then(|model| Load::of(&model, None).ok());
     let mean = mean.map_or(1.0, |load| load.own() / peak);
     let mut levels = if mean < LOWER {
@@ -53,7 +53,6 @@ fn cases(model: &Model) -> Vec<Case> {
 /// Tests the model with these changes at a multiple of the peak.
 pub(super) fn row(
     setup: &Setup<'_>,
-    own: &Loaded,
     (level, factor): (Level, f64),
     changes: &[Set],
 ) -> Result<LoadRow, StudyError> {
@@ -66,7 +65,7 @@ pub(super) fn row(
             Case::Instance => setup.test(&model, Some(Survive::Instance))?,
             Case::Node => setup.test(&model, Some(Survive::Node))?,
             Case::Zone => setup.test(&model, Some(Survive::Zone))?,
-            Case::Deployment => match setup.model(&deploying(setup, own, factor, changes)) {
+            Case::Deployment => match setup.model(&deploying(setup, factor, changes)) {
                 Some(model) if !model.deployments.is_empty() => setup.test(&model, None)?,
                 _ => continue,
             },
@@ -84,10 +83,10 @@ pub(super) fn row(
 }
 
 /// The changes of a run in which each service is restarted once, one after the other.
-pub(super) fn deploying(setup: &Setup<'_>, own: &Loaded, factor: f64, changes: &[Set]) -> Vec<Set> {
+pub(super) fn deploying(setup: &Setup<'_>, factor: f64, changes: &[Set]) -> Vec<Set> {
     let changed = setup.bench.loaded(changes);
     let is_restart = |kind, _| kind == Kind::Restart;
-    let restarts = catalogue(changed.as_ref().unwrap_or(own), &is_restart);
+    let restarts = catalogue(changed.as_ref().unwrap_or(setup.own), &is_restart);
     let gap = setup.seconds(factor) / (restarts.len() + 1) as f64;
     let each = restarts.iter().zip(0..).flat_map(|(restart, turn)| {
         let at = significant(setup.warmup_s + gap * (f64::from(turn) + 0.5), 4);

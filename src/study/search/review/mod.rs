@@ -2,7 +2,7 @@
 //!
 //! All parts share one `setup`. `loads`, `headroom` and `risks` ask the searches of `size`, `capacity` and `weakest`;
 //! `dependencies` and `overload` have runs of their own. Then `recommend` has a `proposal` sought for each concern, or
-//! takes the `safeguards`; `choice` measures and confirms them with the `gauges`. `gaps` says what is left open.
+//! takes the `safeguards`; the `chooser` measures and confirms them with the `gauges`. `gaps` says what is left open.
 
 mod chooser;
 mod dependencies;
@@ -91,7 +91,7 @@ pub fn review(
         seed: loaded.model.run.seed,
         ..Review::default()
     };
-    match fill(&mut record, &setup, loaded, plan, Suspects::of(&run)) {
+    match fill(&mut record, &setup, plan, Suspects::of(&run)) {
         Ok(()) => record.outcome = outcome(&record),
         Err(StudyError::Stopped) => record.concerns = concerns(&record),
         Err(error) => return Err(error),
@@ -108,17 +108,16 @@ pub fn review(
 fn fill(
     record: &mut Review,
     setup: &Setup<'_>,
-    own: &Loaded,
     plan: &ReviewPlan,
     suspects: Suspects,
 ) -> Result<(), StudyError> {
     let growth = plan.growth.as_ref().map(|it| it.0);
     setup.begin(Part::Loads);
-    for level in loads::levels(setup, own, growth) {
-        record.loads.push(loads::row(setup, own, level, &[])?);
+    for level in loads::levels(setup, growth) {
+        record.loads.push(loads::row(setup, level, &[])?);
     }
     let mut repeats_own = true;
-    if has_own_faults(&own.model) {
+    if has_own_faults(&setup.own.model) {
         let (found, events) = own_faults(setup)?;
         (record.own_faults, repeats_own) = (found, events as f64 <= MAX_OWN_EVENTS * setup.effort);
     }
@@ -128,13 +127,13 @@ fn fill(
     }
     if record.assumptions.is_some() && !plan.as_assumed {
         record.assumptions =
-            assumptions(setup, own, record.headroom.as_ref())?.or(record.assumptions.take());
+            assumptions(setup, record.headroom.as_ref())?.or(record.assumptions.take());
         setup.bench.progress.go_on()?;
     }
     setup.begin(Part::Dependencies);
     let (dependencies, untried) = dependencies::dependencies(setup)?;
     record.dependencies = dependencies;
-    record.not_covered = gaps::not_covered(own, untried, repeats_own);
+    record.not_covered = gaps::not_covered(setup.own, untried, repeats_own);
     setup.begin(Part::Risks);
     record.risks = risks::risks(setup)?;
     setup.begin(Part::Overloads);
@@ -143,17 +142,15 @@ fn fill(
         record.overloads.extend(surge.overload(setup, &[])?);
     }
     if let Some(headroom) = &record.headroom {
-        record
-            .overloads
-            .iter_mut()
-            .for_each(|it| overload::blame(it, &headroom.fills));
+        for overload in &mut record.overloads {
+            overload::blame(overload, &headroom.fills);
+        }
     }
     setup.begin(Part::AgainstCapacity);
     record.concerns = concerns(record);
     let (surge, as_assumed) = (surges.last().copied(), plan.as_assumed);
     Adviser {
         setup,
-        own,
         surge,
         repeats_own,
         as_assumed,
@@ -224,15 +221,14 @@ fn own_faults(setup: &Setup<'_>) -> Result<(Option<OwnFaults>, u64), StudyError>
 /// What the capacity owes to the assumed values; without one, what the objectives do.
 fn assumptions(
     setup: &Setup<'_>,
-    own: &Loaded,
     headroom: Option<&Headroom>,
 ) -> Result<Option<Ranges>, StudyError> {
     if let Some(headroom) = headroom {
-        return Ok(headroom::over_assumptions(setup, own, headroom));
+        return Ok(headroom::over_assumptions(setup, headroom));
     }
     let (changes, progress) = (setup.at(1.0, &[]), setup.bench.progress);
     let record = run(&setup.valid(&changes)?, &Options::default(), progress)?;
-    let assumed = Assumed::new(setup.bench.template, &setup.sets(&changes), own);
+    let assumed = Assumed::new(setup.bench.template, &setup.sets(&changes), setup.own);
     Ok(of_run(&assumed, &record, progress))
 }
 
@@ -252,14 +248,11 @@ fn concerns(record: &Review) -> Vec<Concern> {
         || risks.is_some_and(|it| it.worst_loss().is_some());
     let is_stuck = |it: &Overload| it.load <= record.highest_load() && !it.comes_back();
     let is_hurt = record.own_faults.iter().any(|it| !it.missed.is_empty());
+    let stays_down = record.overloads.iter().any(is_stuck);
     let all = [
         is_short.then_some(Concern::Capacity),
         has_outages.then_some(Concern::Outages),
-        record
-            .overloads
-            .iter()
-            .any(is_stuck)
-            .then_some(Concern::Overload),
+        stays_down.then_some(Concern::Overload),
         (holds.is_some() && is_hurt).then_some(Concern::OwnFaults),
         misses_only(Case::Deployment).then_some(Concern::Deployments),
     ];

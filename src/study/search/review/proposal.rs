@@ -7,7 +7,7 @@ use crate::search::catalogue::DEPLOYMENTS;
 use crate::search::cure::{Budget, Change, Lever, Outcome, Search, Suspects};
 use crate::trials::quantity::number;
 use itertools::Itertools;
-use model::{Loaded, Model, Set};
+use model::{Model, Set};
 
 /// The events of a search at the usual effort, once it has a cure and at most.
 const WORK: (f64, f64) = (15e6, 36e6);
@@ -76,62 +76,41 @@ impl Proposal {
     }
 }
 
-/// Where a search looks.
-pub(super) struct Quest<'a> {
-    /// The model with some changes, under the conditions in which it has trouble; `None` if it is not valid.
-    pub(super) model: &'a (dyn Fn(&[Set]) -> Option<Model> + Sync),
-    /// Runs such a model; 0 if all is well.
-    pub(super) harm: &'a (dyn Fn(Model) -> Result<f64, StudyError> + Sync),
-    /// Whether hardware may be added, and further levers to the first.
-    pub(super) may_grow: bool,
-}
+/// The model with some changes, under the conditions in which it has trouble; `None` if it is not valid.
+pub(super) type Troubled<'a> = dyn Fn(&[Set]) -> Option<Model> + Sync + 'a;
 
-impl Quest<'_> {
-    /// The best changes without a drawback.
-    pub(super) fn proposals(
-        &self,
-        setup: &Setup<'_>,
-        own: &Loaded,
-    ) -> Result<Vec<Proposal>, StudyError> {
-        let Some(today) = (self.model)(&[]) else {
-            return Ok(Vec::new());
-        };
-        let suspects = Suspects::of(&setup.bench.record(&today, Some(1))?);
-        let measure = |sets: &[Set]| {
-            (self.model)(sets)
-                .map(|it| (self.harm)(it).map(Outcome::of))
-                .transpose()
-        };
-        let [usual, most] = [WORK.0, WORK.1].map(|it| (it * setup.effort) as u64);
-        let is_allowed = |it: &&Lever| {
-            let grows = Kind::of(it) == Kind::Capacity || it.key == "redundancy";
-            // More zones are against outages, and not a way to get more nodes.
-            it.is_plain() && it.key != "zone" && (self.may_grow || !grows)
-        };
-        let allows = |levers: &[&Lever]| levers.iter().all(is_allowed);
-        let mut search = Search::new(
-            (&setup.bench, own),
-            &suspects,
-            &measure,
-            Budget { usual, most },
-        );
-        search.allows = &allows;
-        if !self.may_grow {
-            search.depth = 1;
-        }
-        let found = search.run()?.into_iter();
-        let all = found.filter_map(|it| Proposal::of(setup, &it.change));
-        // The best of each kind before the second of any.
-        let all = all.collect_vec();
-        let turn = |at: usize| {
-            all[..at]
-                .iter()
-                .filter(|it| it.kind == all[at].kind)
-                .count()
-        };
-        let order = (0..all.len()).sorted_by_key(|at| turn(*at) > 0 && *at > 1);
-        Ok(order.take(FINALISTS).map(|at| all[at].clone()).collect())
+/// The best changes without a drawback. `harm` runs a model, and is 0 if all is well. If it `may_grow`, hardware may be
+/// added, and further levers to the first.
+pub(super) fn proposals(
+    setup: &Setup<'_>,
+    model: &Troubled<'_>,
+    harm: &(dyn Fn(Model) -> Result<f64, StudyError> + Sync),
+    may_grow: bool,
+) -> Result<Vec<Proposal>, StudyError> {
+    let Some(today) = model(&[]) else {
+        return Ok(Vec::new());
+    };
+    let suspects = Suspects::of(&setup.bench.record(&today, Some(1))?);
+    let measure = |sets: &[Set]| Ok(model(sets).map(harm).transpose()?.map(Outcome::of));
+    let [usual, most] = [WORK.0, WORK.1].map(|it| (it * setup.effort) as u64);
+    let is_allowed = |lever: &&Lever| {
+        let grows = Kind::of(lever) == Kind::Capacity || lever.key == "redundancy";
+        // More zones are against outages, and not a way to get more nodes.
+        lever.is_plain() && lever.key != "zone" && (may_grow || !grows)
+    };
+    let allows = |levers: &[&Lever]| levers.iter().all(is_allowed);
+    let budget = Budget { usual, most };
+    let mut search = Search::new((&setup.bench, setup.own), &suspects, &measure, budget);
+    search.allows = &allows;
+    if !may_grow {
+        search.depth = 1;
     }
+    let found = search.run()?.into_iter();
+    let all = Vec::from_iter(found.filter_map(|it| Proposal::of(setup, &it.change)));
+    // The best of each kind before the second of any.
+    let is_second = |at: usize| all[..at].iter().any(|it| it.kind == all[at].kind);
+    let order = (0..all.len()).sorted_by_key(|at| is_second(*at) && *at > 1);
+    Ok(order.take(FINALISTS).map(|at| all[at].clone()).collect())
 }
 
 /// The sets of several changes. Of two values for one path the higher counts, or else the first. A change that does not
@@ -140,29 +119,25 @@ pub(super) fn merged<'p>(
     setup: &Setup<'_>,
     proposals: impl Iterator<Item = &'p Proposal>,
 ) -> Vec<Set> {
-    proposals.fold(Vec::<Set>::new(), |known, next| {
+    let is_within = |a: &Set, b: &Set| format!("{}.", a.path).starts_with(&format!("{}.", b.path));
+    let mut known = Vec::<Set>::new();
+    for next in proposals {
         let mut all = known.clone();
         for set in &next.sets {
-            let is_nested = |a: &Set, b: &Set| a.path.starts_with(&format!("{}.", b.path));
-            match all
-                .iter()
-                .position(|it| it.path == set.path || is_nested(it, set) || is_nested(set, it))
-            {
-                Some(at)
-                    if all[at].path == set.path && number(&set.value) > number(&all[at].value) =>
-                {
-                    all[at] = set.clone()
+            let overlaps = |it: &&mut Set| is_within(it, set) || is_within(set, it);
+            match all.iter_mut().find(overlaps) {
+                Some(old) if old.path == set.path && number(&set.value) > number(&old.value) => {
+                    *old = set.clone()
                 }
                 Some(_) => {}
                 None => all.push(set.clone()),
             }
         }
         if setup.model(&all).is_some() {
-            all
-        } else {
-            known
+            known = all;
         }
-    })
+    }
+    known
 }
 
 /// A deployment that was only added to try a rollback is no part of it.

@@ -4,12 +4,12 @@ use super::chooser::{Chooser, Chosen};
 use super::episode::episode;
 use super::gauges::{OfCapacity, OfEpisode, OfOutages};
 use super::overload::Surge;
-use super::proposal::{Proposal, Quest, advice, merged};
+use super::proposal::{Proposal, Troubled, advice, merged, proposals};
 use super::risks::Classes;
-use super::safeguards::Safeguards;
 use super::setup::{Part, Setup};
 use super::{
     Case, Concern, Headroom, Recommendation, Review, Together, WithinBudget, headroom, loads,
+    safeguards,
 };
 use crate::StudyError;
 use crate::measure::explain::Price;
@@ -19,10 +19,11 @@ use crate::search::cure::{Hardware, Suspects};
 use crate::search::size::Trial;
 use crate::search::weakest::Weakest;
 use crate::trials::bench::SEARCHING;
+use itertools::Itertools;
 
 use clock::Instant;
 
-use model::{Assumption, Loaded, Model, Set};
+use model::{Assumption, Set};
 use std::ops::Range;
 
 /// A change aims at a capacity of this many times the load of the last row.
@@ -43,8 +44,7 @@ const MAX_DOUBTS: usize = 2;
 /// Finds the recommendations for what a review has found.
 pub(super) struct Adviser<'a> {
     pub(super) setup: &'a Setup<'a>,
-    pub(super) own: &'a Loaded,
-    /// The hardest one.
+    /// The hardest surge.
     pub(super) surge: Option<Surge>,
     /// Whether the model as it is written is short enough to be run often.
     pub(super) repeats_own: bool,
@@ -60,13 +60,12 @@ impl<'a> Adviser<'a> {
         // Outages are measured at the peak, so the objectives must hold there.
         let holds = record.peak().is_some_and(|row| row.cells[0].trial.holds);
         let risks = record.risks.as_ref().filter(|_| holds);
-        let outages = risks.map(|it| OfOutages::new(self.setup, Classes::of(self.own, it), it));
+        let outages = risks.map(|it| OfOutages::new(self.setup, it));
         let limited = record.headroom.as_ref().filter(|it| !it.is_open());
         let capacity =
             limited.map(|it| OfCapacity::new(self.setup, &it.capacity, 1.5 * it.factor()));
         let searched = self.search(record, &mut chooser, capacity.as_ref(), outages.as_ref());
-        let mut chosen = chooser.chosen;
-        in_order(&mut chosen, record);
+        let mut chosen = in_order(chooser.chosen, record);
         record.not_recommended = chooser.rejected;
         record.recommendations = chosen.iter().map(|it| self.recommendation(it)).collect();
         let all = merged(self.setup, chosen.iter().map(|it| &it.change));
@@ -93,7 +92,7 @@ impl<'a> Adviser<'a> {
             let whole = merged(self.setup, chosen.iter().map(|it| &it.change));
             let capacity = capacity.map_or(Ok(None), |it| it.with(&whole))?;
             record.together = Some(Together {
-                peak: loads::row(self.setup, self.own, (peak.level, 1.0), &all)?,
+                peak: loads::row(self.setup, (peak.level, 1.0), &all)?,
                 capacity: capacity.map(|[_, estimate, _]| estimate),
                 bad_minutes_per_year: minutes,
                 within_budget,
@@ -169,24 +168,21 @@ impl<'a> Adviser<'a> {
             chooser.among(Concern::Outages, proposed, gauge)?;
         }
         setup.begin(Part::AgainstOthers);
-        let run = |model: Option<Model>, numbers| {
-            model
-                .map(|it| episode(setup, it, Instant::ZERO, numbers))
-                .transpose()
+        let mut against = |concern, model: &Troubled<'_>| {
+            let run = |sets: &[Set], numbers| {
+                let run = |model| episode(setup, model, Instant::ZERO, numbers);
+                model(sets).map(run).transpose()
+            };
+            let proposed = self.against_losses(model, MIN_LOST.1, true)?;
+            chooser.among(concern, proposed, &OfEpisode::new(&run))
         };
-        let has_losses =
-            record.concerns.contains(&Concern::OwnFaults) || record.calm_loss().is_some();
-        if has_losses && self.repeats_own {
-            let model = |sets: &[Set]| setup.bench.model(sets);
-            let run = |sets: &[Set], numbers: Range<u32>| run(model(sets), numbers);
-            let proposed = self.against_losses(&model, MIN_LOST.1, true)?;
-            chooser.among(Concern::OwnFaults, proposed, &OfEpisode::new(&run))?;
+        let has = |concern| record.concerns.contains(&concern);
+        if (has(Concern::OwnFaults) || record.calm_loss().is_some()) && self.repeats_own {
+            against(Concern::OwnFaults, &|sets| setup.bench.model(sets))?;
         }
-        if record.concerns.contains(&Concern::Deployments) {
-            let model = |sets: &[Set]| setup.model(&loads::deploying(setup, self.own, 1.0, sets));
-            let run = |sets: &[Set], numbers| run(model(sets), numbers);
-            let proposed = self.against_losses(&model, MIN_LOST.1, true)?;
-            chooser.among(Concern::Deployments, proposed, &OfEpisode::new(&run))?;
+        if has(Concern::Deployments) {
+            let model = |sets: &[Set]| setup.model(&loads::deploying(setup, 1.0, sets));
+            against(Concern::Deployments, &model)?;
         }
         Ok(())
     }
@@ -201,32 +197,17 @@ impl<'a> Adviser<'a> {
         let wanted = |limit: f64| (RESERVE * record.highest_load()).max(CLOSE * limit);
         let factor = headroom.limit().map_or(1.0, |limit| wanted(limit) / peak);
         let model = |sets: &[Set]| {
-            setup.model(
-                &[
-                    setup.at(factor, sets),
-                    headroom::conditions(setup, factor, sets),
-                ]
-                .concat(),
-            )
+            let conditions = headroom::conditions(setup, factor, sets);
+            setup.model(&[setup.at(factor, sets), conditions].concat())
         };
-        let harm = |model| {
-            Ok(setup
-                .bench
-                .judge(&setup.bench.screen(model, SEARCHING..SEARCHING + 1)?)
-                .harm())
-        };
-        Quest {
-            model: &model,
-            harm: &harm,
-            may_grow: true,
-        }
-        .proposals(setup, self.own)
+        let harm = |model| Ok(setup.bench.test(model, SEARCHING..SEARCHING + 1)?.harm());
+        proposals(setup, &model, &harm, true)
     }
 
     /// What lowers the share of requests that fail or are late, down to one that is `small`.
     fn against_losses(
         &self,
-        model: &(dyn Fn(&[Set]) -> Option<Model> + Sync),
+        model: &Troubled<'_>,
         small: f64,
         may_grow: bool,
     ) -> Result<Vec<Proposal>, StudyError> {
@@ -240,17 +221,11 @@ impl<'a> Adviser<'a> {
             let degraded = (found.degraded - today - DEGRADED).max(0.0);
             Ok((found.lost() - small).max(0.0) + degraded + f64::from(found.harm.is_some()))
         };
-        Quest {
-            model,
-            harm: &harm,
-            may_grow,
-        }
-        .proposals(self.setup, self.own)
+        proposals(self.setup, model, &harm, may_grow)
     }
 
     fn for_outages(&self, record: &Review, classes: &Classes) -> Vec<Proposal> {
-        let (setup, own) = (self.setup, self.own);
-        let safeguards = Safeguards { setup, own };
+        let (setup, own) = (self.setup, self.setup.own);
         let hurt = classes.services(own, |kind| kind != Kind::BadPush);
         let pushed = classes.services(own, |kind| kind == Kind::BadPush);
         // What is left after a loss may be too little.
@@ -261,17 +236,11 @@ impl<'a> Adviser<'a> {
         // What fills first does the main work.
         let first = record.headroom.as_ref().and_then(|it| it.fills.first());
         let is_minor = |name: &&&str| first.is_none_or(|it| it.used.service != **name);
-        let fallbacks = hurt
-            .iter()
-            .filter(is_minor)
-            .filter_map(|it| safeguards.fallback(it));
-        let mut all = safeguards.common(&hurt);
-        all.extend(
-            safeguards
-                .more(&short)
-                .into_iter()
-                .chain(safeguards.rollback(&pushed)),
-        );
+        let minor = hurt.iter().filter(is_minor);
+        let fallbacks = minor.filter_map(|it| safeguards::fallback(own, it));
+        let mut all = safeguards::common(setup, &hurt);
+        all.extend(safeguards::more(setup, &short));
+        all.extend(safeguards::rollback(own, &pushed));
         all.extend(fallbacks.take(MAX_FALLBACKS));
         all
     }
@@ -281,7 +250,7 @@ impl<'a> Adviser<'a> {
         let ranges = record.assumptions.iter().filter(|_| !self.as_assumed);
         let values = ranges.flat_map(|it| &it.values);
         let values = values.filter(|it| it.effect.is_some() || !it.or.is_empty());
-        let all = self.own.sources.assumptions();
+        let all = self.setup.own.sources.assumptions();
         let found = values.filter_map(|value| all.iter().find(|it| it.path() == value.path));
         found.take(MAX_DOUBTS).collect()
     }
@@ -309,7 +278,7 @@ impl<'a> Adviser<'a> {
     fn price(&self, changes: &[Set]) -> Price {
         let changed = self.setup.model(changes);
         changed
-            .map(|it| Hardware::between(self.own, &it, &self.suspects).price)
+            .map(|it| Hardware::between(self.setup.own, &it, &self.suspects).price)
             .unwrap_or_default()
     }
 }
@@ -321,7 +290,7 @@ fn full(trial: &Trial) -> Option<&Bottleneck> {
 
 /// First what today's load needs with everything up, then the fewest changes that bring the bad minutes within the
 /// budget, then the best change against each other concern. What is for no concern comes last.
-fn in_order(chosen: &mut Vec<Chosen>, record: &Review) {
+fn in_order(chosen: Vec<Chosen>, record: &Review) -> Vec<Chosen> {
     let risks = record.risks.as_ref();
     let mut over = risks
         .and_then(|it| Some(it.bad_minutes_per_year - it.budget_minutes_per_year?))
@@ -334,11 +303,9 @@ fn in_order(chosen: &mut Vec<Chosen>, record: &Review) {
             .filter(|it| it.against == one.against)
             .count();
         let is_needed = one.against == Concern::Outages && over > 0.0;
-        over -= if is_needed {
-            one.gain.before - one.gain.after
-        } else {
-            0.0
-        };
+        if is_needed {
+            over -= one.gain.before - one.gain.after;
+        }
         let urgency = match one.against {
             Concern::Capacity if misses && turn == 0 => 0,
             Concern::OwnFaults if record.calm_loss().is_some() && turn == 0 => 0,
@@ -348,7 +315,6 @@ fn in_order(chosen: &mut Vec<Chosen>, record: &Review) {
         };
         ranks.push((urgency, turn, one.against));
     }
-    let mut all = Vec::from_iter(ranks.into_iter().zip(chosen.drain(..)));
-    all.sort_by_key(|(rank, _)| *rank);
-    chosen.extend(all.into_iter().map(|(_, it)| it));
+    let ranked = ranks.into_iter().zip(chosen).sorted_by_key(|it| it.0);
+    ranked.map(|(_, it)| it).collect()
 }

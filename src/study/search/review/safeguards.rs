@@ -8,6 +8,7 @@ use crate::record::edge;
 use crate::search::capacity::Bottleneck;
 use crate::search::catalogue::{self, DEPLOYMENTS, catalogue, yaml};
 use crate::search::cure::{Lever, call_paths, listed, moved};
+use itertools::Itertools;
 use model::{Loaded, RollbackMode, Set, Step};
 
 const ROLLBACK: &str = "{mode: automatic, detect: {error_rate: 10%, over: 10s}}";
@@ -18,189 +19,155 @@ const MORE: f64 = 1.5;
 /// An endpoint whose name begins with one of these only reads, so that an answer without it may still be of use.
 const READS: [&str; 5] = ["get", "list", "search", "recommend", "suggest"];
 
-/// Proposes safeguards for a model as it is written.
-#[derive(Clone, Copy)]
-pub(super) struct Safeguards<'a> {
-    pub(super) setup: &'a Setup<'a>,
-    pub(super) own: &'a Loaded,
+/// Health checks, second instances, timeouts, ejection and a better balancer for these services.
+pub(super) fn common(setup: &Setup<'_>, hurt: &[&str]) -> Vec<Proposal> {
+    let own = setup.own;
+    let is_hurt = |it: &Lever| it.places.iter().any(|place| hurt.contains(&&**place));
+    let is_check =
+        |it: &Lever| it.key == "discovery" && it.sets[0].value.starts_with("{health_check");
+    let is_blind = |it: &Lever| {
+        let balancer = own.sources.value(&it.sets[0].path);
+        let mut services = own.model.services.iter();
+        balancer.is_none_or(|it| it == "random" || it == "round_robin")
+            && services.any(|service| service.name == it.owner && service.instances > 1)
+    };
+    let is_own_call = |it: &Lever| {
+        it.sets
+            .iter()
+            .all(|set| !set.path.starts_with("workloads."))
+    };
+    let changes = [
+        moved(own, 1.0, is_check),
+        moved(own, 1.0, |it| {
+            is_check(it) || it.key == "redundancy" && is_hurt(it)
+        }),
+        moved(own, PATIENT, |it| {
+            it.key == "timeout" && it.adds() && is_hurt(it) && is_own_call(it)
+        }),
+        moved(own, 1.0, |it| {
+            it.key == "outlier_ejection" && it.is_plain() && is_hurt(it)
+        }),
+        moved(own, 1.0, |it| {
+            it.key == "balancer"
+                && it.sets[0].value == "least_requests"
+                && is_hurt(it)
+                && is_blind(it)
+        }),
+    ];
+    let mut all = Vec::from_iter(changes.iter().filter_map(|it| Proposal::of(setup, it)));
+    all.dedup_by(|a, b| a.is_like(b));
+    all
 }
 
-impl Safeguards<'_> {
-    /// Health checks, second instances, timeouts, ejection and a better balancer for these services.
-    pub(super) fn common(self, hurt: &[&str]) -> Vec<Proposal> {
-        let is_hurt = |it: &Lever| it.places.iter().any(|place| hurt.contains(&&**place));
-        let is_check =
-            |it: &Lever| it.key == "discovery" && it.sets[0].value.starts_with("{health_check");
-        let is_blind = |it: &Lever| {
-            let balancer = self.own.sources.value(&it.sets[0].path);
-            let mut services = self.own.model.services.iter();
-            balancer.is_none_or(|it| it == "random" || it == "round_robin")
-                && services.any(|service| service.name == it.owner && service.instances > 1)
-        };
-        let is_own_call = |it: &Lever| {
-            it.sets
-                .iter()
-                .all(|set| !set.path.starts_with("workloads."))
-        };
-        let changes = [
-            moved(self.own, 1.0, is_check),
-            moved(self.own, 1.0, |it| {
-                is_check(it) || it.key == "redundancy" && is_hurt(it)
-            }),
-            moved(self.own, PATIENT, |it| {
-                it.key == "timeout" && it.adds() && is_hurt(it) && is_own_call(it)
-            }),
-            moved(self.own, 1.0, |it| {
-                it.key == "outlier_ejection" && it.is_plain() && is_hurt(it)
-            }),
-            moved(self.own, 1.0, |it| {
-                it.key == "balancer"
-                    && it.sets[0].value == "least_requests"
-                    && is_hurt(it)
-                    && is_blind(it)
-            }),
-        ];
-        let mut all = Vec::from_iter(changes.iter().filter_map(|it| Proposal::of(self.setup, it)));
-        all.dedup_by(|a, b| a.is_like(b));
-        all
-    }
+/// More instances of what is short, or more nodes.
+pub(super) fn more(setup: &Setup<'_>, short: &[&Bottleneck]) -> Option<Proposal> {
+    let adds_to = |it: &Lever, short: &Bottleneck| match short
+        .node
+        .as_ref()
+        .and_then(|it| it.rsplit_once('-'))
+    {
+        Some((zone, _)) => it.key == "nodes" && it.owner == zone && it.sets.len() > 1,
+        None => {
+            it.owner == short.service
+                && ["instances", "autoscale.max"].contains(&&*it.key)
+                && it.sets.len() == 1
+        }
+    };
+    let change = moved(setup.own, MORE, |it| {
+        short.iter().any(|short| adds_to(it, short))
+    });
+    Proposal::of(setup, &change)
+}
 
-    /// More instances of what is short, or more nodes.
-    pub(super) fn more(self, short: &[&Bottleneck]) -> Option<Proposal> {
-        let adds_to = |it: &Lever, short: &Bottleneck| match short
-            .node
-            .as_ref()
-            .and_then(|it| it.rsplit_once('-'))
-        {
-            Some((zone, _)) => it.key == "nodes" && it.owner == zone && it.sets.len() > 1,
+/// An automatic rollback for the deployments of these services. A model states one with a deployment, so those that
+/// have none get one that changes nothing.
+pub(super) fn rollback(own: &Loaded, services: &[&str]) -> Option<Proposal> {
+    let stated =
+        Vec::from_iter((0..).map_while(|at| own.sources.value(&format!("{DEPLOYMENTS}.{at}"))));
+    let (mut names, mut added, mut sets) = (Vec::new(), Vec::new(), Vec::new());
+    for restart in catalogue(own, &|kind, _| kind == catalogue::Kind::Restart) {
+        let Some(at) = restart.service else { continue };
+        let name = &own.model.services[at].name;
+        let mut deployments = own.model.deployments.iter().zip(0..);
+        match deployments.find(|(it, _)| it.service == at) {
+            _ if !services.contains(&&**name) => continue,
+            Some((it, _)) if it.restart || it.rollback.mode == RollbackMode::Automatic => {
+                continue;
+            }
+            Some((_, number)) => sets.push(Set::new(
+                format!("{DEPLOYMENTS}.{number}.rollback"),
+                ROLLBACK,
+            )),
             None => {
-                it.owner == short.service
-                    && ["instances", "autoscale.max"].contains(&&*it.key)
-                    && it.sets.len() == 1
-            }
-        };
-        let change = moved(self.own, MORE, |it| {
-            short.iter().any(|short| adds_to(it, short))
-        });
-        Proposal::of(self.setup, &change)
-    }
-
-    /// An automatic rollback for the deployments of these services. A model states one with a deployment, so those that
-    /// have none get one that changes nothing.
-    pub(super) fn rollback(self, services: &[&str]) -> Option<Proposal> {
-        let own = Vec::from_iter(
-            (0..).map_while(|at| self.own.sources.value(&format!("{DEPLOYMENTS}.{at}"))),
-        );
-        let (mut names, mut added, mut sets) = (Vec::new(), Vec::new(), Vec::new());
-        for restart in catalogue(self.own, &|kind, _| kind == catalogue::Kind::Restart) {
-            let Some(at) = restart.service else { continue };
-            let name = &self.own.model.services[at].name;
-            let mut deployments = self.own.model.deployments.iter().zip(0..);
-            match deployments.find(|(it, _)| it.service == at) {
-                _ if !services.contains(&&**name) => continue,
-                Some((it, _)) if it.restart || it.rollback.mode == RollbackMode::Automatic => {
-                    continue;
-                }
-                Some((_, number)) => sets.push(Set::new(
-                    format!("{DEPLOYMENTS}.{number}.rollback"),
-                    ROLLBACK,
-                )),
-                None => {
-                    let elements = restart.elements(
-                        DEPLOYMENTS,
-                        self.own.model.run.duration.mul_f64(0.5),
-                        None,
+                let middle = own.model.run.duration.mul_f64(0.5);
+                for element in restart.elements(DEPLOYMENTS, middle, None) {
+                    let more = format!(", change: {{slow: 1}}, rollback: {ROLLBACK}}}");
+                    added.extend(
+                        yaml(&element)
+                            .strip_suffix('}')
+                            .map(|keys| format!("{keys}{more}")),
                     );
-                    added.extend(elements.iter().filter_map(|it| {
-                        Some(format!(
-                            "{}, change: {{slow: 1}}, rollback: {ROLLBACK}}}",
-                            yaml(it).strip_suffix('}')?
-                        ))
-                    }));
                 }
             }
-            names.push(format!("`{name}`"));
         }
-        if !added.is_empty() {
-            sets.insert(
-                0,
-                Set::new(
-                    DEPLOYMENTS,
-                    format!("[{}]", [own, added].concat().join(", ")),
-                ),
-            );
-        }
-        let words = format!("roll back bad releases of {} automatically", listed(names));
-        let drawback = "the pipeline must watch the errors of each release. A patch adds no deployment to the model";
-        proposal(Kind::Rollback, words, sets, drawback)
+        names.push(format!("`{name}`"));
     }
+    if !added.is_empty() {
+        let all = [stated, added].concat().join(", ");
+        sets.insert(0, Set::new(DEPLOYMENTS, format!("[{all}]")));
+    }
+    let words = format!("roll back bad releases of {} automatically", listed(names));
+    let drawback = "the pipeline must watch the errors of each release. A patch adds no deployment to the model";
+    proposal(Kind::Rollback, words, sets, drawback)
+}
 
-    /// Makes the calls of a service optional, if it seems to only read and no user asks for it alone.
-    pub(super) fn fallback(self, service: &str) -> Option<Proposal> {
-        let at = self
-            .own
-            .model
-            .services
-            .iter()
-            .position(|it| it.name == service)?;
-        let it = &self.own.model.services[at];
-        let calls = calls(&self.own.model);
-        let mut own = calls
-            .iter()
-            .filter(|(call, _)| edge::callee(call) == service);
-        if own.all(|(_, it)| it.layers.iter().any(|layer| layer == "fallback")) {
-            return None;
-        }
-        let reads = |name: &str| {
-            READS
-                .iter()
-                .any(|verb| name.to_lowercase().starts_with(verb))
-        };
-        if !it.endpoints.iter().all(|endpoint| reads(&endpoint.name))
-            || self.is_needed_alone(service)
-        {
-            return None;
-        }
-        let steps = call_paths(self.own).into_iter();
-        let steps = steps
-            .filter(|it| it.path.starts_with("services.") && edge::service(&it.target) == service);
-        let paths = steps.map(|step| format!("{}.optional", step.path));
-        let sets = paths
-            .filter(|path| self.own.sources.value(path).is_none())
-            .map(|path| Set::new(path, "true"));
-        let words = format!("answer without `{service}` when it fails");
-        proposal(
-            Kind::Fallback(at),
-            words,
-            sets.collect(),
-            "users get less, so the product must allow it",
-        )
+/// Makes the calls of a service optional, if it seems to only read and no user asks for it alone.
+pub(super) fn fallback(own: &Loaded, service: &str) -> Option<Proposal> {
+    let mut services = own.model.services.iter();
+    let (at, callee) = services.find_position(|it| it.name == service)?;
+    let calls = calls(&own.model);
+    let mut to_it = calls
+        .iter()
+        .filter(|(call, _)| edge::callee(call) == service);
+    if to_it.all(|(_, it)| it.layers.iter().any(|layer| layer == "fallback")) {
+        return None;
     }
+    let reads = |name: &str| {
+        READS
+            .iter()
+            .any(|verb| name.to_lowercase().starts_with(verb))
+    };
+    if !callee.endpoints.iter().all(|it| reads(&it.name)) || is_needed_alone(own, service) {
+        return None;
+    }
+    let steps = call_paths(own).into_iter();
+    let steps =
+        steps.filter(|it| it.path.starts_with("services.") && edge::service(&it.target) == service);
+    let paths = steps.map(|step| format!("{}.optional", step.path));
+    let sets = paths
+        .filter(|path| own.sources.value(path).is_none())
+        .map(|path| Set::new(path, "true"));
+    let words = format!("answer without `{service}` when it fails");
+    let drawback = "users get less, so the product must allow it";
+    proposal(Kind::Fallback(at), words, sets.collect(), drawback)
+}
 
-    /// Whether an endpoint does nothing but call this service, or calls it while it holds a connection.
-    fn is_needed_alone(self, service: &str) -> bool {
-        let callees = |steps: &[Step]| {
-            let mut callees = Vec::new();
-            Step::walk(steps, &mut |step| {
-                if let Step::Call { target, .. } = step {
-                    callees.push(self.own.model.services[target.service].name == service);
-                }
-            });
-            callees
-        };
-        let mut endpoints = self.own.model.services.iter().flat_map(|it| &it.endpoints);
-        endpoints.any(|endpoint| {
-            let mut writes = false;
-            Step::walk(&endpoint.steps, &mut |step| {
-                writes |= matches!(
-                    step,
-                    Step::Hold { .. } | Step::Write { .. } | Step::Transaction(_)
-                );
-            });
-            let callees = callees(&endpoint.steps);
-            callees.contains(&true) && (writes || !callees.contains(&false))
-        })
-    }
+/// Whether an endpoint does nothing but call this service, or calls it while it holds a connection.
+fn is_needed_alone(own: &Loaded, service: &str) -> bool {
+    let services = &own.model.services;
+    let mut endpoints = services.iter().flat_map(|it| &it.endpoints);
+    endpoints.any(|endpoint| {
+        let (mut calls_it, mut calls_others, mut writes) = (false, false, false);
+        Step::walk(&endpoint.steps, &mut |step| match step {
+            Step::Call { target, .. } if services[target.service].name == service => {
+                calls_it = true
+            }
+            Step::Call { .. } => calls_others = true,
+            Step::Hold { .. } | Step::Write { .. } | Step::Transaction(_) => writes = true,
+            _ => {}
+        });
+        calls_it && (writes || !calls_others)
+    })
 }
 
 /// `None` if it changes nothing.

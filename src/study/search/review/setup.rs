@@ -44,17 +44,18 @@ pub(super) enum Part {
     End,
 }
 
-/// The runs that the progress expects of each.
+/// The runs that the progress expects of each part.
 const USUAL_RUNS: [u64; 11] = [150, 60, 40, 700, 15, 100, 50, 700, 60, 400, 0];
 
 /// Makes the models of a review.
 pub(super) struct Setup<'a> {
-    /// With the model as it is written.
+    /// The model as it is written, and a bench with it.
+    pub(super) own: &'a Loaded,
     pub(super) bench: Bench<'a>,
     pub(super) file: ModelFile<'a>,
     /// What makes the model calm and steady.
     steady: Vec<Set>,
-    /// The model with those, at its peak.
+    /// The calm and steady model, at its peak.
     pub(super) model: Model,
     /// The requests per second of the peak; `None` if no workload has a rate.
     pub(super) peak: Option<f64>,
@@ -62,7 +63,7 @@ pub(super) struct Setup<'a> {
     pub(super) is_derived: bool,
     /// By service: the instances that its autoscaler wants at the peak, not rounded.
     wanted: Vec<f64>,
-    /// In a simulated second at the peak.
+    /// The events in a simulated second at the peak.
     events: f64,
     pub(super) warmup_s: f64,
     /// The times of runs with a fault that lasts.
@@ -77,21 +78,21 @@ impl<'a> Setup<'a> {
     /// Runs the model once, to see how much work a run is.
     pub(super) fn new(
         template: &'a Template,
-        loaded: &Loaded,
+        own: &'a Loaded,
         file: ModelFile<'a>,
         effort: f64,
         progress: &'a Progress,
     ) -> Result<Self, StudyError> {
-        let own = &loaded.model;
-        let stage = Stage::of(loaded, Level::Peak);
+        let stage = Stage::of(own, Level::Peak);
         let mut steady = stage.calm.clone();
         // The objectives keep their period, and each run says which deployments it has.
         steady.retain(|set| set.path != "slo.period" && set.path != DEPLOYMENTS);
         let mut setup = Self {
+            own,
             bench: Bench::new(template, file.sets, None, progress),
             file,
             steady,
-            model: own.clone(),
+            model: own.model.clone(),
             peak: None,
             is_derived: false,
             wanted: Vec::new(),
@@ -203,10 +204,8 @@ impl<'a> Setup<'a> {
     pub(super) fn begin(&self, part: Part) {
         let once = Duration::from_secs_f64(self.warmup_s + self.seconds(2.0));
         let time = |runs: &[u64]| once.saturating_mul(runs.iter().sum());
-        let (done, next) = (
-            self.parts.swap(part as usize + 1, Relaxed),
-            part as usize + 1,
-        );
+        let next = part as usize + 1;
+        let done = self.parts.swap(next, Relaxed);
         if done == 0 {
             self.bench.progress.expect(time(&USUAL_RUNS));
         }
