@@ -59,3 +59,8 @@ pub(crate) fn price(loaded: &Loaded, service: &Service) -> Option<f64> {
 pub(crate) fn rounded(load: f64) -> f64 {
     significant(load, 4)
 }
+
+/// A point of a search with another value at one position.
+pub(crate) fn with<T: Clone>(point: &[T], at: usize, value: T) -> Vec<T> {
+    [&point[..at], &[value], &point[at + 1..]].concat()
+}

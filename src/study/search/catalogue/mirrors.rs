@@ -1,6 +1,6 @@
 //! Tells which sets of faults are mirror images: they do the same to instances that only differ in their numbers.
 
-use super::{Entry, Hit, Kind, Scope};
+use super::{Entry, Hit, Kind};
 use model::{Discovery, Model, ServiceId, Sharing};
 use policy::config::BalancerConfig;
 use std::collections::BTreeMap;
@@ -27,15 +27,10 @@ impl Mirrors {
         let (places, zones_differ) = (model.places(), zones_differ(model));
         let alike = Vec::from_iter((0..model.services.len()).map(|at| are_alike(model, at)));
         // Instances on nodes with a size are alike only among the same neighbours.
-        let mut nodes = BTreeMap::from_iter(model.limited_nodes().map(|it| {
-            let size = model.node_size(it.0);
-            (
-                it,
-                mix(
-                    size.cores.unwrap_or(0.0).to_bits(),
-                    size.memory.unwrap_or(0),
-                ),
-            )
+        let mut nodes = BTreeMap::from_iter(model.limited_nodes().map(|node| {
+            let size = model.node_size(node.0);
+            let cores = size.cores.unwrap_or(0.0).to_bits();
+            (node, mix(cores, size.memory.unwrap_or(0)))
         }));
         for (service, own) in places.iter().enumerate() {
             for place in own.iter().flatten() {
@@ -61,7 +56,7 @@ impl Mirrors {
         let numbered = |entry: &Entry| {
             let next = mix(2, effects.len() as u64);
             // The instances of a lost node start elsewhere, and those that crash by themselves do not.
-            let moves = !nodes.is_empty() && matches!(entry.scope, Some(Scope::Node | Scope::Zone));
+            let moves = !nodes.is_empty() && entry.is_of_machines();
             Numbered {
                 effect: *effects.entry((entry.whole_effect(), moves)).or_insert(next),
                 kind: entry.kind,

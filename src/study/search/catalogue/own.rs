@@ -8,7 +8,7 @@ use clock::Duration;
 use model::{CrashMode, FaultKind, Loaded, Model, Occurrence, Sources};
 use serde_json::Value;
 
-/// Each with whether it recurs, and so has a rate.
+/// The model's own entries, each with whether it recurs, and so has a rate.
 pub(super) fn entries(Loaded { model, sources }: &Loaded) -> Vec<(Entry, bool)> {
     let mut entries = Vec::new();
     for (at, (fault, keys)) in model.faults.iter().zip(list(sources, FAULTS)).enumerate() {

@@ -1,7 +1,6 @@
 //! Figures that were measured under another load than that of the model.
 
-use super::search::Figure;
-use super::{Target, comparisons};
+use super::Target;
 use crate::StudyError;
 use crate::measure::metrics::{Unit, require_metric};
 use crate::measure::wanted::Wanted;
@@ -68,7 +67,7 @@ impl MeasuredLoad {
         &self,
         model: &Model,
         progress: &Progress,
-    ) -> Result<(Vec<Figure>, u64), StudyError> {
+    ) -> Result<(Vec<CheckedFigure>, u64), StudyError> {
         let mut model = model.clone();
         for (workload, source) in model.workloads.iter_mut().zip(&self.sources) {
             workload.source = source.clone();
@@ -81,27 +80,20 @@ impl MeasuredLoad {
         let mut figures = Vec::new();
         for (target, terms) in self.targets.iter().zip(&self.terms) {
             let unit = metrics[require_metric(metrics, &target.known.metric)?].unit;
-            let mut sum = Figure {
-                mean: Some(if unit == Unit::Milliseconds {
-                    self.delay_ms
-                } else {
-                    0.0
-                }),
-                half: Some(0.0),
-                unit,
-            };
+            let is_time = unit == Unit::Milliseconds;
+            let mut simulated = Some(if is_time { self.delay_ms } else { 0.0 });
+            let mut half = Some(0.0);
             for (metric, factor) in terms {
                 let values = summary(&variant.runs, require_metric(metrics, metric)?);
-                sum.mean = sum
-                    .mean
-                    .zip(values.mean())
-                    .map(|(sum, own)| sum + factor * own);
-                sum.half = sum
-                    .half
-                    .zip(values.half_width(0.95))
-                    .map(|(sum, own)| sum + factor.abs() * own);
+                simulated = simulated.and_then(|sum| Some(sum + factor * values.mean()?));
+                half = half.and_then(|sum| Some(sum + factor.abs() * values.half_width(0.95)?));
             }
-            figures.push(sum);
+            figures.push(CheckedFigure {
+                known: target.known.clone(),
+                simulated,
+                half,
+                unit,
+            });
         }
         Ok((figures, variant.events()))
     }
@@ -120,9 +112,6 @@ pub fn compare(
     loads: &[MeasuredLoad],
     progress: &Progress,
 ) -> Result<Vec<(Vec<CheckedFigure>, u64)>, StudyError> {
-    let compared = each(loads, |load| {
-        let (figures, events) = load.measure(model, progress)?;
-        Ok((comparisons(&load.targets, &figures), events))
-    });
+    let compared = each(loads, |load| load.measure(model, progress));
     compared.into_iter().collect()
 }

@@ -24,7 +24,7 @@ use crate::trials::variant::Variant;
 use clock::Duration;
 use model::{Model, Set};
 use schemars::JsonSchema;
-use search::{Figure, Search};
+use search::Search;
 use serde::Serialize;
 use std::collections::BTreeMap;
 
@@ -135,10 +135,8 @@ pub fn fit_with_loads(
         let others = under(loads, sets, model_with, progress)?;
         Ok(own.zip(others).map(|(own, others)| [own, others].concat()))
     };
-    let (fitted, together) = with_loads(&plan.fitted, loads);
-    let (held_back, _) = with_loads(&plan.held_back, other_loads);
     let of_fitted = |sets: &[Set]| measure(sets, &plan.fitted, loads);
-    let mut search = Search::new(&plan.unknowns, &fitted, together, &of_fitted, progress);
+    let mut search = Search::new(&plan.unknowns, &plan.fitted, loads, &of_fitted, progress);
     let mut name = String::new();
     if let Some(model) = model_with(&[]) {
         name.clone_from(&model.name);
@@ -147,20 +145,16 @@ pub fn fit_with_loads(
         for target in plan.fitted.iter().chain(&plan.held_back) {
             require_metric(&metrics, &target.known.metric)?;
         }
-        let runs = if plan.fitted.is_empty() {
-            0
-        } else {
-            plan.replications
-        };
-        let own = model.run.duration.saturating_mul(runs.into());
-        for time in loads.iter().map(MeasuredLoad::time).chain([own]) {
+        let own = model.run.duration.saturating_mul(plan.replications.into());
+        let own = (!plan.fitted.is_empty()).then_some(own);
+        for time in loads.iter().map(MeasuredLoad::time).chain(own) {
             progress.reserve(time.saturating_mul(USUAL_TRIES * plan.unknowns.len() as u64));
         }
     }
     search.spread()?;
     let mut fits = false;
     let walked = search.walk().and_then(|()| {
-        let compared = comparisons(&fitted, &search.result().1.figures);
+        let compared = search.best_figures();
         let mut figures = compared.iter().zip(search.is_off());
         fits = compared.iter().any(CheckedFigure::agrees)
             && figures.all(|(figure, is_off)| figure.agrees() || !is_off);
@@ -171,18 +165,18 @@ pub fn fit_with_loads(
         other => other.map(|()| false)?,
     };
     progress.reserve_at_most(Duration::ZERO);
-    let (found, best) = search.result();
-    let mut comparisons = comparisons(&fitted, &best.figures);
-    if !stopped && !held_back.is_empty() {
-        let judged = measure(&best.sets, &plan.held_back, other_loads)?.unwrap_or_default();
-        comparisons.extend(self::comparisons(&held_back, &judged));
+    let mut comparisons = search.best_figures().to_vec();
+    let has_others = other_loads.iter().any(|load| !load.targets.is_empty());
+    if !stopped && (has_others || !plan.held_back.is_empty()) {
+        let judged = measure(&search.best_sets(), &plan.held_back, other_loads)?;
+        comparisons.extend(judged.unwrap_or_default());
     }
     Ok(Fit {
         stopped: stopped.then(|| "stopped by the user".to_owned()),
         model: name,
         replications: plan.replications,
         fits,
-        found,
+        found: search.values(),
         comparisons,
         tried: search.tried(),
     })
@@ -200,30 +194,16 @@ pub fn calibrate(
     models: usize,
     progress: &Progress,
 ) -> Result<Vec<FittedValue>, StudyError> {
-    let (targets, together) = with_loads(&[], loads);
     let measure = |sets: &[Set]| under(loads, sets, model_with, progress);
-    let mut search = Search::new(unknowns, &targets, together, &measure, progress);
+    let mut search = Search::new(unknowns, &[], loads, &measure, progress);
     for load in loads {
         progress.reserve(load.time().saturating_mul(models as u64));
     }
     search.few(models)?;
     progress.reserve_at_most(Duration::ZERO);
-    let (mut found, _) = search.result();
+    let mut found = search.values();
     found.retain(|value| !value.best.is_empty());
     Ok(found)
-}
-
-/// These targets and those of the loads, and the most of them that err together.
-fn with_loads(own: &[Target], loads: &[MeasuredLoad]) -> (Vec<Target>, usize) {
-    let parts = Vec::from_iter(
-        [own]
-            .into_iter()
-            .chain(loads.iter().map(|load| &*load.targets)),
-    );
-    (
-        parts.concat(),
-        parts.into_iter().map(together).max().unwrap_or(1),
-    )
 }
 
 /// The simulated figures of these loads; `None` if there is no such model.
@@ -232,7 +212,7 @@ fn under(
     sets: &[Set],
     model_with: &(dyn Fn(&[Set]) -> Option<Model> + Sync),
     progress: &Progress,
-) -> Result<Option<Vec<Figure>>, StudyError> {
+) -> Result<Option<Vec<CheckedFigure>>, StudyError> {
     let mut figures = Vec::new();
     if !loads.is_empty() {
         let Some(model) = model_with(sets) else {
@@ -258,7 +238,7 @@ fn measure(
     replications: u32,
     model_with: &(dyn Fn(&[Set]) -> Option<Model> + Sync),
     progress: &Progress,
-) -> Result<Option<Vec<Figure>>, StudyError> {
+) -> Result<Option<Vec<CheckedFigure>>, StudyError> {
     let mut figures = Vec::with_capacity(targets.len());
     // Targets of the same part of the run are measured together.
     for part in targets.chunk_by(|a, b| a.during == b.during) {
@@ -276,25 +256,15 @@ fn measure(
         for target in part {
             let at = require_metric(metrics, &target.known.metric)?;
             let values = summary(&variant.runs, at);
-            figures.push(Figure {
-                mean: values.mean(),
+            figures.push(CheckedFigure {
+                known: target.known.clone(),
+                simulated: values.mean(),
                 half: values.half_width(0.95),
                 unit: metrics[at].unit,
             });
         }
     }
     Ok(Some(figures))
-}
-
-fn comparisons(targets: &[Target], figures: &[Figure]) -> Vec<CheckedFigure> {
-    let pairs = targets.iter().zip(figures);
-    let comparison = |(target, figure): (&Target, &Figure)| CheckedFigure {
-        known: target.known.clone(),
-        simulated: figure.mean,
-        half: figure.half,
-        unit: figure.unit,
-    };
-    pairs.map(comparison).collect()
 }
 
 /// The most figures of the same requests, such as the mean, p50 and p95 of a workload. They err together, so that at

@@ -54,7 +54,7 @@ pub(super) struct SizedKnob {
     pub(super) kind: Kind,
     pub(super) low: u32,
     pub(super) high: u32,
-    /// As the model writes it.
+    /// Today's value, as the model writes it.
     pub(super) today: Option<String>,
     /// The price of one step, if the model has prices.
     pub(super) price: Option<f64>,
@@ -136,16 +136,11 @@ impl SizedKnob {
         let high = ends.and_then(|ends| steps(ends.1));
         let high = high.unwrap_or((TIMES_TODAY * value / step).max(STEPS));
         Ok(Self {
-            path: of.path.clone(),
-            kind: Kind::Other,
             low: low.ceil() as u32,
             high: high.max(low.ceil()) as u32,
             today,
-            price: None,
-            weight: 1.0,
-            request: None,
-            limit: None,
             step: (dimension, step),
+            ..Self::counting(of.path.clone(), Kind::Other, 0)
         })
     }
 }
@@ -184,26 +179,17 @@ pub(super) fn knobs(
         knobs.push(knob.within(named));
     }
     for (at, zone) in loaded.model.zones.iter().enumerate() {
-        let (path, size) = (
-            format!("zones.{}.nodes", zone.name),
-            loaded.model.node_size(at),
-        );
+        let path = format!("zones.{}.nodes", zone.name);
+        let size = loaded.model.node_size(at);
         let named = others
             .iter()
             .position(|one| one.path == path && size.is_limited());
         let named = named.map(|position| others.remove(position));
         if named.is_some() || varied.is_empty() && size.is_limited() {
-            let knob = SizedKnob::counting(path, Kind::Nodes(at), zone.nodes.unwrap_or(1));
-            let (high, weight) = (MAX_NODES, size.cores.unwrap_or(1.0));
-            knobs.push(
-                SizedKnob {
-                    high,
-                    weight,
-                    price: size.price,
-                    ..knob
-                }
-                .within(named),
-            );
+            let mut knob = SizedKnob::counting(path, Kind::Nodes(at), zone.nodes.unwrap_or(1));
+            (knob.high, knob.price) = (MAX_NODES, size.price);
+            knob.weight = size.cores.unwrap_or(1.0);
+            knobs.push(knob.within(named));
         }
     }
     warnings.extend(weigh(&mut knobs));
@@ -219,13 +205,8 @@ pub(super) fn knobs(
 
 /// Sets the weights of instances, and of nodes, which have their cores as weights before. Says if a price is missing.
 fn weigh(knobs: &mut [SizedKnob]) -> Option<String> {
-    let is_nodes = |knob: &SizedKnob| matches!(knob.kind, Kind::Nodes(_));
-    let nodes = Vec::from_iter(
-        knobs
-            .iter()
-            .filter(|it| is_nodes(it))
-            .map(|it| (it.price, it.weight)),
-    );
+    let nodes = knobs.iter().filter(|it| matches!(it.kind, Kind::Nodes(_)));
+    let nodes = Vec::from_iter(nodes.map(|it| (it.price, it.weight)));
     let warning = match nodes.iter().filter(|it| it.0.is_none()).count() {
         _ if nodes.is_empty() => fill_prices(knobs),
         0 => None,
@@ -286,12 +267,8 @@ pub(super) fn sets(knobs: &[SizedKnob], point: &Point) -> Vec<Set> {
             sets.push(Set::new(start, knob.text(count)));
         }
         sets.push(Set::new(&knob.path, knob.text(count)));
-        sets.extend(
-            knob.request
-                .iter()
-                .map(|it| it.of(count))
-                .chain(knob.limit.clone()),
-        );
+        sets.extend(knob.request.iter().map(|it| it.of(count)));
+        sets.extend(knob.limit.clone());
     }
     sets
 }

@@ -1,7 +1,7 @@
 //! The steps of the search that concern nodes: room for all instances, and fewer nodes for the same work.
 
 use super::knobs::{Kind, Point};
-use super::search::{Found, Search, with};
+use super::search::{Found, Search};
 use itertools::Itertools;
 
 /// The share of its nodes that each zone keeps in a large step.
@@ -86,13 +86,11 @@ impl Search<'_> {
         if self.demand.cores.iter().sum::<f64>() > cores {
             return Vec::new();
         }
+        let heavy = HEAVY * cores / f64::from(count);
+        let is_heavy = |service: usize| self.demand.cores.get(service) > Some(&heavy);
         let even = |round: &dyn Fn(u32) -> u32| {
             self.point(|at, knob| match knob.kind {
-                Kind::Instances(of)
-                    if self.demand.cores.get(of) > Some(&(HEAVY * cores / f64::from(count))) =>
-                {
-                    round(point[at])
-                }
+                Kind::Instances(of) if is_heavy(of) => round(point[at]),
                 _ => point[at],
             })
         };
@@ -106,7 +104,7 @@ impl Search<'_> {
                 .iter()
                 .position(|it| it.kind == Kind::Instances(service));
             if let Some(at) = at.filter(|at| fitted[*at] > self.knobs[*at].low) {
-                fitted = with(&fitted, at, fitted[at] - 1);
+                fitted[at] -= 1;
             }
         }
         vec![point, more, fewer, fitted, most]

@@ -10,6 +10,7 @@ use super::knobs::{Kind, Point, SizedKnob, sets, valid};
 use super::tester::{Demand, Effort, Tested, Tester};
 use crate::StudyError;
 use crate::measure::objectives::Verdict;
+use crate::search::with;
 use model::{Model, Set};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -37,14 +38,14 @@ pub(super) struct Search<'a> {
     pub(super) knobs: &'a [SizedKnob],
     /// Other changes of the model.
     changes: Vec<Set>,
-    /// `None` if the model is not valid there.
+    /// The test of each point; `None` if the model is not valid there.
     tried: BTreeMap<Point, Option<Tested>>,
     confirmed: BTreeSet<Point>,
     /// The points that held by a quick test, and not by a thorough one. Quick tests of lower ones would mislead, too.
     surprises: Vec<Point>,
     /// By knob: lower counts were hopeless, and only the last step tries them again.
     floors: Point,
-    /// With ample instances.
+    /// What the work needs with ample instances.
     pub(super) demand: Demand,
 }
 
@@ -230,7 +231,7 @@ impl<'a> Search<'a> {
         Ok(best)
     }
 
-    /// From a point that holds. The minimums of autoscalers come last: until then they equal their maximums.
+    /// Makes a point that holds cheaper. The minimums of autoscalers come last: until then they equal their maximums.
     fn improve(&mut self, mut best: Point) -> Found<Point> {
         let nodes = self.node_knobs();
         let mut order = Vec::from_iter((0..best.len()).filter(|at| !nodes.contains(at)));
@@ -378,7 +379,7 @@ impl<'a> Search<'a> {
         [self.changes.clone(), sets(self.knobs, point)].concat()
     }
 
-    /// `None` if it is not valid.
+    /// The model at a point; `None` if it is not valid.
     pub(super) fn model(&self, point: &Point) -> Option<Model> {
         self.tester.bench.model(&self.sets(point))
     }
@@ -394,12 +395,6 @@ impl<'a> Search<'a> {
         self.tried.insert(valid(self.knobs, point), tested);
         Ok(())
     }
-}
-
-pub(super) fn with(point: &Point, at: usize, count: u32) -> Point {
-    let mut point = point.clone();
-    point[at] = count;
-    point
 }
 
 /// The instances or nodes that the work keeps busy; `None` for other knobs, and while that is not known.

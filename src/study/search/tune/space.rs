@@ -7,6 +7,7 @@ use super::{Bound, refused};
 use crate::StudyError;
 use crate::search::points::is_condition;
 use crate::search::points::{holds, latin_hypercube, points};
+use crate::search::with;
 use crate::trials::quantity::{ValueType, number, significant};
 use itertools::Itertools;
 use model::{Axis, Experiment, Sampling, Set};
@@ -172,7 +173,7 @@ impl<'a> Space<'a> {
                 other != at && (!dimension.is_ordered || other.abs_diff(*at) == step)
             };
             for other in (0..dimension.len).filter(is_next) {
-                all.push([&point[..of], &[other], &point[of + 1..]].concat());
+                all.push(with(point, of, other));
             }
         }
         all

@@ -4,6 +4,7 @@
 
 use super::{CHANCE, Point, STAYS, Search};
 use crate::StudyError;
+use crate::search::with;
 
 /// The most values that are changed.
 const MOST: usize = 3;
@@ -51,7 +52,7 @@ impl Search<'_> {
         }
         self.best = self.settled(self.best.clone(), &FINE, None)?;
         // What the model cannot explain makes its values less sure.
-        self.chance *= (self.loss(&self.best) / self.targets.len() as f64).max(1.0);
+        self.chance *= (self.loss(&self.best) / self.targets as f64).max(1.0);
         for number in 0..self.unknowns.len() {
             if self.best[number] != STAYS {
                 self.rough_interval(number, 2 * most)?;
@@ -78,11 +79,8 @@ impl Search<'_> {
         let mut effects =
             Vec::from_iter(effects.enumerate().filter(|(_, effect)| *effect > CHANCE));
         effects.sort_by(|a, b| b.1.total_cmp(&a.1));
-        Ok(effects
-            .into_iter()
-            .take(CANDIDATES)
-            .map(|(number, _)| number)
-            .collect())
+        effects.truncate(CANDIDATES);
+        Ok(effects.into_iter().map(|(number, _)| number).collect())
     }
 
     /// The best point with each choice of a value, or with its ends and these positions.
@@ -91,12 +89,8 @@ impl Search<'_> {
         if positions.is_empty() {
             positions = [between, &[0.0, 1.0]].concat();
         }
-        let with = |at| {
-            let mut point = self.best.clone();
-            point[number] = at;
-            point
-        };
-        positions.into_iter().map(with).collect()
+        let moved = |at| with(&self.best, number, at);
+        positions.into_iter().map(moved).collect()
     }
 
     /// Ends an interval at the first position that the figures exclude. After `most` models, only the ends of the range are tried.
@@ -107,19 +101,15 @@ impl Search<'_> {
                 self.possible[number].push(unknown.text(at));
             }
         }
-        for (side, sign) in [-1.0, 1.0]
-            .into_iter()
-            .enumerate()
-            .filter(|_| unknown.choices.is_empty())
-        {
+        if !unknown.choices.is_empty() {
+            return Ok(());
+        }
+        for (side, sign) in [(0, -1.0), (1, 1.0)] {
             let mut good = self.best.clone();
             let (best, end) = (self.best[number], f64::midpoint(1.0, sign));
             let near = DISTANCES.map(|distance| best + sign * distance);
-            for at in near
-                .into_iter()
-                .filter(|at| (0.0..1.0).contains(at))
-                .chain([end])
-            {
+            let near = near.into_iter().filter(|at| (0.0..1.0).contains(at));
+            for at in near.chain([end]) {
                 if at == best || at != end && self.tried() > most {
                     continue;
                 }

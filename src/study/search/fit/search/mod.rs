@@ -2,23 +2,16 @@
 
 mod few;
 
-use super::{FittedValue, Target, least_error};
+use super::{FittedValue, MeasuredLoad, Target, least_error, together};
 use crate::StudyError;
 use crate::measure::metrics::Unit;
+use crate::search::validation::CheckedFigure;
+use crate::search::with;
 use crate::trials::evaluate::{fill, missing};
 use crate::trials::knob::Knob;
 use crate::trials::progress::Progress;
 use model::Set;
 use std::collections::BTreeMap;
-
-/// A simulated figure.
-#[derive(Clone, PartialEq, Debug)]
-pub(super) struct Figure {
-    pub(super) mean: Option<f64>,
-    /// Half of its 95 % interval.
-    pub(super) half: Option<f64>,
-    pub(super) unit: Unit,
-}
 
 /// The first points, for each unknown value.
 const FIRST: usize = 12;
@@ -40,24 +33,19 @@ const STAYS: f64 = -1.0;
 /// In a rough search, no figure counts as more precise than so many times its least error.
 const ROUGH: f64 = 2.0;
 
-type Measure<'a> = dyn Fn(&[Set]) -> Result<Option<Vec<Figure>>, StudyError> + Sync + 'a;
+type Measure<'a> = dyn Fn(&[Set]) -> Result<Option<Vec<CheckedFigure>>, StudyError> + Sync + 'a;
 
 /// A point of the search: a position in the range of each unknown value.
 type Point = Vec<f64>;
 
-/// The best model.
-pub(super) struct Best {
-    pub(super) sets: Vec<Set>,
-    pub(super) figures: Vec<Figure>,
-}
-
 pub(super) struct Search<'a> {
     unknowns: &'a [Knob],
-    targets: &'a [Target],
+    /// The number of measured figures.
+    targets: usize,
     measure: &'a Measure<'a>,
     progress: &'a Progress,
-    /// By the values as they are written.
-    tried: BTreeMap<Vec<String>, Option<Vec<Figure>>>,
+    /// The figures of each model, by its values as they are written.
+    tried: BTreeMap<Vec<String>, Option<Vec<CheckedFigure>>>,
     /// The variance of each difference: of the measured figure, and of the simulated one.
     variances: Vec<f64>,
     best: Point,
@@ -72,17 +60,18 @@ pub(super) struct Search<'a> {
 }
 
 impl<'a> Search<'a> {
-    /// At most so many of the targets err `together`.
+    /// A search for the `own` targets of a model, and those of other loads.
     pub(super) fn new(
         unknowns: &'a [Knob],
-        targets: &'a [Target],
-        together: usize,
+        own: &[Target],
+        loads: &[MeasuredLoad],
         measure: &'a Measure<'a>,
         progress: &'a Progress,
     ) -> Self {
+        let parts = loads.iter().map(|load| &*load.targets).chain([own]);
         Self {
             unknowns,
-            targets,
+            targets: parts.clone().map(<[_]>::len).sum(),
             measure,
             progress,
             tried: BTreeMap::new(),
@@ -90,7 +79,7 @@ impl<'a> Search<'a> {
             best: vec![0.5; unknowns.len()],
             ends: vec![[None, None]; unknowns.len()],
             possible: vec![Vec::new(); unknowns.len()],
-            chance: CHANCE * together as f64,
+            chance: CHANCE * parts.map(together).max().unwrap_or(1) as f64,
             is_rough: false,
         }
     }
@@ -106,17 +95,14 @@ impl<'a> Search<'a> {
             .map(|number| (0..dimensions).map(|d| halton(number, d)).collect())
             .collect();
         self.try_all(&points)?;
-        self.begin_at(&points);
-        // The noise of the simulation is known now.
-        self.begin_at(&points);
-        Ok(())
-    }
-
-    fn begin_at(&mut self, points: &[Point]) {
-        if let Some(best) = self.best_of(points) {
-            self.best = best;
+        // The second time, the noise of the simulation is known.
+        for _ in 0..2 {
+            if let Some(best) = self.best_of(&points) {
+                self.best = best;
+            }
+            self.variances = self.variances();
         }
-        self.variances = self.variances();
+        Ok(())
     }
 
     /// Walks to the best point, in smaller and smaller steps.
@@ -152,26 +138,32 @@ impl<'a> Search<'a> {
         squares.map(|square| square > FAR * FAR).collect()
     }
 
-    pub(super) fn result(&self) -> (Vec<FittedValue>, Best) {
-        let texts = self.texts(&self.best);
-        let all = self.unknowns.iter().zip(&texts).zip(&self.ends);
-        let found = all
-            .zip(&self.possible)
-            .map(|(((unknown, best), [low, high]), possible)| FittedValue {
-                path: unknown.path.clone(),
-                best: best.clone(),
-                low: low.clone(),
-                high: high.clone(),
-                range: unknown.range.clone().into(),
-                choices: unknown.choices.clone(),
-                possible: possible.clone(),
-            });
-        let figures = self.tried.get(&texts).cloned().flatten();
-        let best = Best {
-            sets: sets(self.unknowns, &texts),
-            figures: figures.unwrap_or_default(),
-        };
-        (found.collect(), best)
+    /// The values of the best point, with their intervals.
+    pub(super) fn values(&self) -> Vec<FittedValue> {
+        let all = self.unknowns.iter().zip(self.texts(&self.best)).enumerate();
+        let found = all.map(|(number, (unknown, best))| FittedValue {
+            path: unknown.path.clone(),
+            best,
+            low: self.ends[number][0].clone(),
+            high: self.ends[number][1].clone(),
+            range: unknown.range.clone().into(),
+            choices: unknown.choices.clone(),
+            possible: self.possible[number].clone(),
+        });
+        found.collect()
+    }
+
+    pub(super) fn best_sets(&self) -> Vec<Set> {
+        sets(self.unknowns, &self.texts(&self.best))
+    }
+
+    pub(super) fn best_figures(&self) -> &[CheckedFigure] {
+        self.figures(&self.best).unwrap_or_default()
+    }
+
+    /// The figures at a point; `None` if it was not tried, or has no model.
+    fn figures(&self, point: &Point) -> Option<&[CheckedFigure]> {
+        self.tried.get(&self.texts(point))?.as_deref()
     }
 
     /// The furthest position of one value towards an edge that chance still allows, with the others adjusted; `None`
@@ -197,10 +189,8 @@ impl<'a> Search<'a> {
 
     /// Whether chance explains the disagreement with one value at this position. If so, `good` moves there.
     fn is_allowed(&mut self, good: &mut Point, number: usize, at: f64) -> Result<bool, StudyError> {
-        let mut point = good.clone();
-        point[number] = at;
         let steps = if self.is_rough { &ADJUST[..1] } else { &ADJUST };
-        let point = self.settled(point, steps, Some(number))?;
+        let point = self.settled(with(good, number, at), steps, Some(number))?;
         let allowed = self.loss(&point) <= self.loss(&self.best) + self.chance;
         if allowed {
             *good = point;
@@ -224,9 +214,7 @@ impl<'a> Search<'a> {
                         continue;
                     }
                     for at in unknown.around(point[number], *step) {
-                        let mut neighbour = point.clone();
-                        neighbour[number] = at;
-                        around.push(neighbour);
+                        around.push(with(&point, number, at));
                     }
                 }
                 self.try_all(&around)?;
@@ -269,17 +257,16 @@ impl<'a> Search<'a> {
         self.squares(point).map_or(f64::INFINITY, Iterator::sum)
     }
 
-    /// Its part of each figure; `None` if there is no such model.
+    /// Each figure's part of the disagreement; `None` if there is no such model.
     fn squares(&self, point: &Point) -> Option<impl Iterator<Item = f64> + use<'_, 'a>> {
         /// For a figure that was not measured at all.
         const NOTHING: f64 = 1e6;
-        let figures = self.tried.get(&self.texts(point))?.as_ref()?;
-        let all = figures.iter().zip(self.targets).enumerate();
-        let squares = all.map(|(number, (figure, target))| {
-            let expected = target.known.expected;
+        let all = self.figures(point)?.iter().enumerate();
+        let squares = all.map(|(number, figure)| {
+            let expected = figure.known.expected;
             let variance = self.variances.get(number).copied();
-            let variance = variance.unwrap_or_else(|| self.measured_variance(target, figure.unit));
-            let square = match figure.mean {
+            let variance = variance.unwrap_or_else(|| self.measured_variance(figure));
+            let square = match figure.simulated {
                 // A factor counts the same in both directions.
                 Some(mean) if figure.unit != Unit::Ratio && mean > 0.0 && expected > 0.0 => {
                     libm::log(mean / expected).powi(2) * expected * expected / variance
@@ -299,26 +286,22 @@ impl<'a> Search<'a> {
 
     /// The variances, with the noise of the simulation at the best point.
     fn variances(&self) -> Vec<f64> {
-        let Some(Some(figures)) = self.tried.get(&self.texts(&self.best)) else {
-            return Vec::new();
-        };
-        let variance = |(figure, target): (&Figure, &Target)| {
+        let variance = |figure: &CheckedFigure| {
             // Times and rates are compared by their ratio, so their noise is a share of them.
             let mean = figure
-                .mean
+                .simulated
                 .filter(|mean| figure.unit != Unit::Ratio && *mean > 0.0);
-            let scale = mean.map_or(1.0, |mean| target.known.expected / mean);
+            let scale = mean.map_or(1.0, |mean| figure.known.expected / mean);
             let scale = if scale > 0.0 { scale } else { 1.0 };
             let noise = scale * figure.half.unwrap_or(0.0) / HALF;
-            self.measured_variance(target, figure.unit) + noise * noise
+            self.measured_variance(figure) + noise * noise
         };
-        figures.iter().zip(self.targets).map(variance).collect()
+        self.best_figures().iter().map(variance).collect()
     }
 
-    fn measured_variance(&self, target: &Target, unit: Unit) -> f64 {
-        let known = &target.known;
+    fn measured_variance(&self, CheckedFigure { known, unit, .. }: &CheckedFigure) -> f64 {
         let spread = known.spread / HALF;
-        let least = least_error(known.expected, unit) * if self.is_rough { ROUGH } else { 1.0 };
+        let least = least_error(known.expected, *unit) * if self.is_rough { ROUGH } else { 1.0 };
         let least = least.max(f64::MIN_POSITIVE.sqrt());
         spread * spread + least * least
     }
