@@ -15,7 +15,7 @@ use itertools::Itertools;
 use serde_json::Value;
 use study::advice::Advice;
 use study::objectives::{Harm, Objective, ObjectiveVerdict, Verdict};
-use study::size::{Cores, Remedy, Size, SizeOutcome, SizedValue, Trial, Turn};
+use study::size::{Cores, Dependence, Remedy, Size, SizeOutcome, SizedValue, Trial};
 
 /// The name of the patch in a result folder.
 pub(crate) const PATCH: &str = "model.patch";
@@ -259,7 +259,7 @@ fn remedy(remedy: Option<&Remedy>) -> String {
 }
 
 /// `or api 14 if db.workers is below 8 (sized for 4)`.
-fn dependence(of: &Turn) -> String {
+fn dependence(of: &Dependence) -> String {
     let each = of
         .settings
         .iter()

@@ -9,7 +9,7 @@ use crate::units::{
     NOTHING, count, listed, only_if, period, plural, seconds, significant, three_digits,
 };
 use itertools::Itertools;
-use study::weakest::{Kind, Part, Rate, Turn, Weakest, WeakestOutcome, Weakness};
+use study::weakest::{Dependence, Kind, Part, Rate, Weakest, WeakestOutcome, Weakness};
 
 /// One risk that uses more of the error budget is too much, as in Google's risk analysis.
 const TOO_MUCH: f64 = 0.25;
@@ -330,7 +330,7 @@ fn uncertainty(record: &Weakest) -> Vec<String> {
 }
 
 /// ``if `db.workers` is below 8 (tried 4): users surge x2 hurts, too``.
-fn dependence(of: &Turn) -> String {
+fn dependence(of: &Dependence) -> String {
     let side = side(&of.below, &of.above);
     let value = side.map_or(of.at.clone(), |side| format!("{side} (tried {})", of.at));
     let changes = [

@@ -7,7 +7,7 @@ mod cases;
 mod judge;
 mod record;
 
-pub use record::{Change, ChangeCase, ChangeOutcome, ChangedFigure, OtherOutcome};
+pub use record::{Change, ChangeCase, ChangeOutcome, ChangedFigure, Dependence, OtherOutcome};
 
 use crate::StudyError;
 use crate::measure::wanted::Wanted;
@@ -142,7 +142,7 @@ struct Study<'a> {
     benches: [Bench<'a>; 2],
     error: f64,
     tried: Vec<Tried<'a>>,
-    depends: Vec<OtherOutcome>,
+    depends: Vec<Dependence>,
     warnings: Vec<String>,
 }
 
@@ -335,7 +335,7 @@ impl<'a> Study<'a> {
                 .map(|it| it.outcome());
             let other = other.filter(|it| ![outcome, ChangeOutcome::Unclear].contains(it));
             let (path, value, case) = (end.path(), end.value.to_owned(), case.name);
-            depends.extend(other.map(|outcome| OtherOutcome {
+            depends.extend(other.map(|outcome| Dependence {
                 path,
                 value,
                 case,

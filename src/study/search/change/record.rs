@@ -89,8 +89,9 @@ pub struct ChangedFigure {
 
 /// The verdict on a case with another assumed value.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "OtherOutcome")]
 #[non_exhaustive]
-pub struct OtherOutcome {
+pub struct Dependence {
     /// The path of the value.
     pub path: String,
     /// The other value.
@@ -100,6 +101,9 @@ pub struct OtherOutcome {
     /// Its verdict then.
     pub outcome: ChangeOutcome,
 }
+
+/// The name of [`Dependence`] in version 0.1.0.
+pub type OtherOutcome = Dependence;
 
 impl ChangedFigure {
     /// The difference in tolerances; above 0 if the figure got worse.

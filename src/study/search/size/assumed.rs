@@ -3,7 +3,7 @@
 use super::knobs::{Point, SizedKnob, sets};
 use super::search::Search;
 use super::tester::{Effort, Tester};
-use super::{SizeOutcome, Turn};
+use super::{Dependence, SizeOutcome};
 use crate::StudyError;
 use crate::search::assumptions::try_ends;
 use model::{Assumption, Set};
@@ -13,13 +13,13 @@ const BUDGET: u64 = 80_000_000;
 /// The number of ends for which the model is sized again.
 const MAX_SIZED: usize = 3;
 
-/// Adds the turns of the answer `best`, which `held` or not. Returns the warning about assumptions that were not tried.
-pub(super) fn turns(
+/// Adds what the answer `best`, which `held` or not, depends on. Returns the warning about untried assumptions.
+pub(super) fn depends(
     tester: &Tester<'_>,
     knobs: &[SizedKnob],
     (best, held): (&Point, bool),
     (assumptions, as_assumed): (&[&Assumption], bool),
-    turns: &mut Vec<Turn>,
+    found: &mut Vec<Dependence>,
 ) -> Result<Option<String>, StudyError> {
     let numbers = sets(knobs, best);
     let differs = |assumed: Vec<Set>, effort| {
@@ -32,7 +32,7 @@ pub(super) fn turns(
             return Ok(());
         }
         let (mut outcome, mut other) = (SizeOutcome::Unfinished, Vec::new());
-        if turns.len() < MAX_SIZED {
+        if found.len() < MAX_SIZED {
             let mut search = Search::new(tester, knobs, end.sets());
             let point = search.solve()?;
             outcome = SizeOutcome::NoNumberIsEnough;
@@ -41,7 +41,7 @@ pub(super) fn turns(
                 other.retain(|set| !held || !numbers.contains(set));
             }
         }
-        turns.push(end.other_answer(|sets| differs(sets, Effort::Quick), (outcome, other))?);
+        found.push(end.other_answer(|sets| differs(sets, Effort::Quick), (outcome, other))?);
         Ok(())
     })
 }

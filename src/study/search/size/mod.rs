@@ -17,7 +17,7 @@ mod tester;
 pub use crate::search::catalogue::Survive;
 pub use knobs::Varied;
 pub use record::{
-    Container, Cores, Fewer, Remedy, Size, SizeOutcome, SizedValue, Totals, Trial, Turn,
+    Container, Cores, Dependence, Fewer, Remedy, Size, SizeOutcome, SizedValue, Totals, Trial, Turn,
 };
 pub(crate) use tester::{Effort, Tester};
 
@@ -75,10 +75,8 @@ pub fn size(
     progress: &Progress,
 ) -> Result<Size, StudyError> {
     let model = &loaded.model;
-    let (mut bench, mut warnings) = (
-        Bench::new(template, file.sets, plan.seed, progress),
-        Vec::new(),
-    );
+    let mut bench = Bench::new(template, file.sets, plan.seed, progress);
+    let mut warnings = Vec::new();
     let knobs = knobs::knobs(loaded, &plan.vary, &bench, &mut warnings)?;
     if let Some(objectives) = saturation::derived_set(model, &bench)? {
         bench.sets.push(objectives);
@@ -234,14 +232,8 @@ impl Sizing<'_> {
         let is_sized = |one: &&Assumption| self.knobs.iter().any(|knob| knob.path == one.path());
         let assumptions = self.loaded.sources.assumptions().iter();
         let assumptions = Vec::from_iter(assumptions.filter(|one| !is_sized(one)));
-        let (answer, turns) = ((best, holds), &mut record.depends);
-        let untried = assumed::turns(
-            self.tester,
-            self.knobs,
-            answer,
-            (&assumptions, as_assumed),
-            turns,
-        )?;
+        let (asked, found) = ((&*assumptions, as_assumed), &mut record.depends);
+        let untried = assumed::depends(self.tester, self.knobs, (best, holds), asked, found)?;
         record.warnings.extend(untried);
         Ok(())
     }

@@ -192,4 +192,7 @@ pub struct Remedy {
 }
 
 /// An assumed value with which the answer would be another.
+pub type Dependence = OtherAnswer<SizeOutcome>;
+
+/// The name of [`Dependence`] in version 0.1.0.
 pub type Turn = OtherAnswer<SizeOutcome>;

@@ -4,7 +4,7 @@
 use super::minutes::{Ledger, total_of};
 use super::search::{Effect, Faults, Search, effect_of};
 use super::staged::Staged;
-use super::{Turn, Weakest, WeakestPlan, name};
+use super::{Dependence, Weakest, WeakestPlan, name};
 use crate::StudyError;
 use crate::search::assumptions::{End, try_ends};
 use crate::search::catalogue::{Entry, SECTION};
@@ -17,8 +17,8 @@ const BUDGET: f64 = 60e6;
 /// At least so many sets are tried at each end.
 const MIN_SETS: usize = 4;
 
-/// Adds the turns, and warnings about what was not tried.
-pub(super) fn turns(
+/// Adds what the result depends on, and warnings about what was not tried.
+pub(super) fn depends(
     search: &Search<'_>,
     loaded: &Loaded,
     plan: &WeakestPlan,
@@ -52,7 +52,7 @@ pub(super) fn turns(
         ));
     }
     let untried = try_ends(&staged.bench, &assumptions, budget, |end| {
-        record.depends.extend(retry.turn(end)?);
+        record.depends.extend(retry.dependence(end)?);
         Ok(())
     })?;
     record.warnings.extend(untried);
@@ -63,7 +63,7 @@ struct Retry<'a> {
     search: &'a Search<'a>,
     plan: &'a WeakestPlan,
     sets: &'a [Faults],
-    /// Whose total is given.
+    /// The workload or queue whose total is given.
     workload: String,
 }
 
@@ -103,30 +103,30 @@ impl<'a> Retry<'a> {
         Ok(confirmed.is_some_and(|it| effect_of(&it) == other_harm))
     }
 
-    fn turn(&self, end: &End<'_>) -> Result<Option<Turn>, StudyError> {
+    fn dependence(&self, end: &End<'_>) -> Result<Option<Dependence>, StudyError> {
         let (assumed, at) = (end.sets(), end.value.to_owned());
-        let mut turn = Turn {
+        let mut found = Dependence {
             path: end.path(),
             at,
-            ..Turn::default()
+            ..Dependence::default()
         };
         let is_rate = |key| ["mtbf", "mttr", "manual_recovery"].contains(&key);
-        if turn.path.split('.').any(is_rate)
+        if found.path.split('.').any(is_rate)
             && let (_, Some((entries, loaded))) = self.with(&assumed)
         {
             let ledgers = Ledger::all(self.search, &entries, &loaded.sources, 1.0);
-            turn.bad_minutes_per_year = Some(total_of(&ledgers, &self.workload));
-            return Ok(Some(turn));
+            found.bad_minutes_per_year = Some(total_of(&ledgers, &self.workload));
+            return Ok(Some(found));
         }
-        turn.missed_without_faults = self.flips(&assumed, &[], true)?;
-        let mut first = turn.missed_without_faults.then_some(&[][..]);
+        found.missed_without_faults = self.flips(&assumed, &[], true)?;
+        let mut first = found.missed_without_faults.then_some(&[][..]);
         let sets = if first.is_some() { &[] } else { self.sets };
         for (set, flips) in zip(sets, each(sets, |set| self.flips(&assumed, set, true))) {
             if flips? {
                 let name = name(self.search.examiner.entries(set));
                 match self.search.effect(set) {
-                    Some(Effect::Hurts) => turn.removes.push(name),
-                    _ => turn.adds.push(name),
+                    Some(Effect::Hurts) => found.removes.push(name),
+                    _ => found.adds.push(name),
                 }
                 first.get_or_insert(set);
             }
@@ -134,7 +134,7 @@ impl<'a> Retry<'a> {
         let Some(first) = first else {
             return Ok(None);
         };
-        (turn.below, turn.above) = end.threshold(|assumed| self.flips(&assumed, first, false))?;
-        Ok(Some(turn))
+        (found.below, found.above) = end.threshold(|assumed| self.flips(&assumed, first, false))?;
+        Ok(Some(found))
     }
 }

@@ -20,7 +20,7 @@ mod watch;
 pub use crate::search::catalogue::{Kind, Rate, Scope};
 pub(crate) use costs::costs;
 pub use record::{
-    Budget, Coverage, Part, Scenario, Threshold, Tolerated, Turn, Uncertainty, Weakest,
+    Budget, Coverage, Dependence, Part, Scenario, Threshold, Tolerated, Turn, Uncertainty, Weakest,
     WeakestOutcome, Weakness,
 };
 
@@ -171,7 +171,7 @@ fn fill(
     }
     ranking.deepen(record, &sets)?;
     ranking.thresholds(record)?;
-    assumed::turns(search, loaded, plan, record)
+    assumed::depends(search, loaded, plan, record)
 }
 
 /// The record before any fault was tried.

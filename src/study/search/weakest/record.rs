@@ -285,8 +285,9 @@ pub struct Coverage {
 
 /// An assumed value with which the result would be another.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "Turn")]
 #[non_exhaustive]
-pub struct Turn {
+pub struct Dependence {
     /// The assumption.
     pub path: String,
     /// The end of its range, or the alternative, that was tried.
@@ -304,3 +305,6 @@ pub struct Turn {
     /// For a rate: the total there.
     pub bad_minutes_per_year: Option<f64>,
 }
+
+/// The name of [`Dependence`] in version 0.1.0.
+pub type Turn = Dependence;
