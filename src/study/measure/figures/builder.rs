@@ -80,16 +80,15 @@ impl<S: 'static> Table<S> {
         })
     }
 
-    /// A count that is part of another one. The metric is the share.
+    /// A count, and the one of which it is a part. The metric is the share.
     pub(super) fn share(
         &mut self,
         key: &str,
         better: Better,
-        count: fn(&S) -> u64,
-        denominator: fn(&S) -> u64,
+        counts: fn(&S) -> (u64, u64),
     ) -> Declared<'_> {
-        let denominator = self.value(move |s| Some(denominator(s) as f64));
-        let row = self.sum(key, better, count);
+        let denominator = self.value(move |s| Some(counts(s).1 as f64));
+        let row = self.sum_if(key, better, move |s| Some(counts(s).0));
         (row.0[0].unit, row.0[0].denominator) = (Unit::Ratio, Some(denominator));
         row
     }
@@ -123,6 +122,11 @@ impl<S: 'static> Table<S> {
         value: fn(&S) -> Option<f64>,
     ) -> Declared<'_> {
         self.row(key, unit, better, Aggregation::Mean, value)
+    }
+
+    /// A mean time in milliseconds, of which less is better.
+    pub(super) fn time(&mut self, key: &str, value: fn(&S) -> Option<f64>) -> Declared<'_> {
+        self.mean(key, Unit::Milliseconds, Less, value)
     }
 
     /// A figure that is computed for all replications together.

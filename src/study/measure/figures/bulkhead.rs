@@ -8,7 +8,7 @@ use super::service::ServiceTotals;
 use super::{ModelParts, Table};
 use crate::measure::exhausted::Owner;
 use crate::measure::metrics::Better::{Less, Neither};
-use crate::measure::metrics::Unit::{Count, Milliseconds, Ratio};
+use crate::measure::metrics::Unit::{Count, Ratio};
 use crate::measure::observed::per;
 use crate::record::{Resource, Value};
 use clock::Instant;
@@ -145,7 +145,7 @@ pub(super) fn declare(t: &mut Table<Call>) {
         .help("Peak number of slots in use");
     t.sum_if("bulkhead.waited", Less, |c| Some(c.bulkhead?.waited))
         .help("Calls that had to wait for a slot");
-    t.mean("bulkhead.wait_ms", Milliseconds, Less, |c| c.bulkhead?.wait)
+    t.time("bulkhead.wait_ms", |c| c.bulkhead?.wait)
         .help("Mean wait for a slot, of the calls that had to wait");
     t.sum_if("bulkhead.refused", Less, |c| Some(c.bulkhead?.refused))
         .help("Calls that got no slot: at once, or after `max_wait`");

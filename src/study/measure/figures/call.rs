@@ -65,12 +65,9 @@ pub(super) fn kind() -> ComponentKind {
         .help("Calls made");
     t.sum("attempts", Neither, |c| c.counts.attempts)
         .help("Attempts sent; a call without a known instance has none");
-    t.share(
-        "sent_to_dead",
-        Less,
-        |c| c.counts.sent_to_dead,
-        |c| c.counts.attempts,
-    )
+    t.share("sent_to_dead", Less, |c| {
+        (c.counts.sent_to_dead, c.counts.attempts)
+    })
     .help("Attempts sent after the warm-up to an instance that was down")
     .only("where faults make instances crash", |parts, _| {
         can_crash(parts.model)
@@ -84,12 +81,9 @@ pub(super) fn kind() -> ComponentKind {
     );
     t.sum("succeeded", Neither, |c| c.counts.succeeded())
         .help("Calls answered, degraded answers included");
-    t.share(
-        "degraded",
-        Less,
-        |c| c.counts.degraded(),
-        |c| c.counts.all_ended(),
-    )
+    t.share("degraded", Less, |c| {
+        (c.counts.degraded(), c.counts.all_ended())
+    })
     .help("Answers with a missing part or a fallback value");
     t.sum("in_flight", Neither, |c| c.counts.in_flight())
         .help("Calls unfinished at the end of the run, including those of crashed callers");

@@ -81,11 +81,6 @@ impl Deployment {
         }
     }
 
-    /// Milliseconds between two times; `None` if one of them was not reached.
-    fn time(from: Option<Instant>, to: Option<Instant>) -> Option<f64> {
-        Some(to?.since(from?).as_millis_f64())
-    }
-
     /// Requests that failed from its beginning until it was complete.
     fn failed_meanwhile(&self) -> u64 {
         self.failed[1] - self.failed[0]
@@ -116,37 +111,29 @@ pub(super) fn kind() -> ComponentKind {
         .help("How often it did not begin, because an earlier one was being rolled back");
     t.sum("failed_probes", Less, |d| d.failed_probes)
         .help("How often the restored version failed its probes");
-    t.mean("detected_s", Milliseconds, Less, |d| since_start(d.alarm))
+    t.time("detected_s", |d| since_start(d.alarm))
         .help("Time of the alarm")
         .named("detected_at");
-    t.mean("rolled_back_s", Milliseconds, Less, |d| {
+    t.time("rolled_back_s", |d| {
         since_start(d.restored.filter(|_| d.ended.is_some()))
     })
     .help("Time at which all instances were restored")
     .named("rolled_back_at");
-    t.mean("verified_s", Milliseconds, Less, |d| {
+    t.time("verified_s", |d| {
         since_start(d.ended.filter(|_| d.verified))
     })
     .help("Time at which probes confirmed the rollback")
     .named("verified_at");
-    t.mean("detect_s", Milliseconds, Less, |d| {
-        Deployment::time(d.began, d.alarm)
-    })
-    .help("From the beginning of the change to the alarm");
-    t.mean("react_s", Milliseconds, Less, |d| {
-        Deployment::time(d.alarm, d.acts)
-    })
-    .help("From the alarm to the first step of the rollback: the operator's reaction time");
-    t.mean("execute_s", Milliseconds, Less, |d| {
-        Deployment::time(d.acts, d.restored)
-    })
+    t.time("detect_s", |d| between(d.began, d.alarm))
+        .help("From the beginning of the change to the alarm");
+    t.time("react_s", |d| between(d.alarm, d.acts))
+        .help("From the alarm to the first step of the rollback: the operator's reaction time");
+    t.time("execute_s", |d| between(d.acts, d.restored))
     .help(
         "From the first step of the rollback until all instances were restored, including probes between batches",
     );
-    t.mean("verify_s", Milliseconds, Less, |d| {
-        Deployment::time(d.restored, d.ended)
-    })
-    .help("From the last restored instance to the end: final probes and replay of queues");
+    t.time("verify_s", |d| between(d.restored, d.ended))
+        .help("From the last restored instance to the end: final probes and replay of queues");
     declare_outcome(&mut t);
     ComponentKind {
         key: "deployments",
@@ -182,10 +169,8 @@ fn declare_outcome(t: &mut Table<Deployment>) {
     t.mean("began_s", Milliseconds, Neither, |d| since_start(d.began))
         .help("Start time")
         .named("began_at");
-    t.mean("rollout_s", Milliseconds, Less, |d| {
-        Deployment::time(d.began, d.everywhere)
-    })
-    .help("From the start until it reached all instances");
+    t.time("rollout_s", |d| between(d.began, d.everywhere))
+        .help("From the start until it reached all instances");
     t.sum("failed_requests", Less, Deployment::failed_meanwhile)
         .help(
             "Requests of workloads that failed until it was superseded, or had settled after its rollout or rollback: \
@@ -195,18 +180,21 @@ fn declare_outcome(t: &mut Table<Deployment>) {
         Some(Value::Word(name(parts, change)?.label().into()))
     })
     .help("Label in charts: `web version 1`, `web restart`");
-    t.mean("total_s", Milliseconds, Less, |d| {
-        Deployment::time(d.began, d.ended)
-    })
-    .help("From the beginning of the change to the end of the rollback");
+    t.time("total_s", |d| between(d.began, d.ended))
+        .help("From the beginning of the change to the end of the rollback");
     t.mean("wrong_writes_left", Count, Less, |d| {
         Some(d.wrong_writes as f64 - d.undone_wrong_writes as f64)
     })
     .help("Wrong records that were not undone");
 }
 
+/// Milliseconds between two times; `None` if one of them was not reached.
+fn between(from: Option<Instant>, to: Option<Instant>) -> Option<f64> {
+    Some(to?.since(from?).as_millis_f64())
+}
+
 fn since_start(moment: Option<Instant>) -> Option<f64> {
-    Deployment::time(Some(Instant::ZERO), moment)
+    between(Some(Instant::ZERO), moment)
 }
 
 fn name(parts: &ModelParts<'_>, change: usize) -> Option<ChangeName> {

@@ -2,7 +2,7 @@
 
 use super::{ComponentKind, Table};
 use crate::measure::metrics::Better::{Less, Neither};
-use crate::measure::metrics::Unit::{Count, Milliseconds};
+use crate::measure::metrics::Unit::Count;
 use crate::measure::observed::per;
 use crate::record::Value;
 use clock::Instant;
@@ -102,11 +102,11 @@ pub(super) fn kind() -> ComponentKind {
         .help("Instances that a caller knew of, mean over time and callers");
     t.sum("down_detected_ms.count", Neither, |d| d.counts.detected)
         .help("How often a caller removed a crashed instance while it was still down");
-    t.mean("down_detected_ms.mean", Milliseconds, Less, |d| {
+    t.time("down_detected_ms.mean", |d| {
         per(d.counts.detected_ns as f64, d.counts.detected as f64).map(|ns| ns / 1e6)
     })
     .help("Time from a crash to its detection");
-    t.mean("down_detected_ms.max", Milliseconds, Less, |d| {
+    t.time("down_detected_ms.max", |d| {
         (d.counts.detected > 0).then(|| d.counts.slowest_ns as f64 / 1e6)
     })
     .help("Longest time from a crash to its detection");

@@ -200,12 +200,8 @@ pub(super) fn kind() -> ComponentKind {
         .help("Requests that found the buffer full, or for which no leader came in time");
     t.sum("stale_reads", Less, |g| g.counts.stale_reads)
         .help("Reads that missed writes which had been acknowledged");
-    t.pooled_times(
-        "staleness_ms",
-        &[Statistic::Mean, Statistic::P99, Statistic::Max],
-        |g| g.staleness,
-    )
-    .help("Staleness of stale reads: time since the first missed write was acknowledged");
+    t.pooled_times("staleness_ms", &Statistic::FEW, |g| g.staleness)
+        .help("Staleness of stale reads: time since the first missed write was acknowledged");
     t.sum("messages", Less, |g| g.counts.messages)
         .help("Messages that the instances sent each other");
     t.sum("forced_writes", Less, |g| g.counts.forced_writes)
@@ -215,7 +211,7 @@ pub(super) fn kind() -> ComponentKind {
     let first = t.len();
     t.sum("read_only.writes", Less, |g| g.counts.read_only)
         .help("Writes that failed because they reached an old primary");
-    t.mean("read_only.last_ms", Milliseconds, Less, |g| {
+    t.time("read_only.last_ms", |g| {
         Some(g.counts.read_only_for.as_millis_f64())
     })
     .help("Time from the failure of a primary to the last of these writes; the longest of a run");

@@ -165,12 +165,8 @@ pub(super) fn kind() -> ComponentKind {
         about: "A node with `cores` or `memory`, after the warm-up",
         rows: t.finish(),
         names: |parts| {
-            Vec::from_iter(
-                parts
-                    .nodes
-                    .iter()
-                    .map(|it| Some(parts.model.node_name(*it))),
-            )
+            let names = parts.nodes.iter().map(|it| parts.model.node_name(*it));
+            names.map(Some).collect()
         },
     }
 }

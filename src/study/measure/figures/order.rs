@@ -58,9 +58,10 @@ pub(super) fn kind() -> ComponentKind {
     .help("Confirmed ÷ placed");
     let wrong = |orders: &Orders| {
         let states = [S::Duplicated, S::Corrupt, S::Lost, S::Stuck];
-        states.iter().map(|state| orders[*state as usize]).sum()
+        let wrong = states.iter().map(|state| orders[*state as usize]);
+        (wrong.sum(), orders.iter().sum())
     };
-    t.share("wrong", Less, wrong, |orders| orders.iter().sum())
+    t.share("wrong", Less, wrong)
         .help("Orders that are `duplicated`, `corrupt`, `lost` or `stuck`");
     ComponentKind {
         key: "orders",

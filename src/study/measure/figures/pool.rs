@@ -4,7 +4,7 @@ use super::bulkhead::{Bulkhead, Slots};
 use super::{ComponentKind, Table};
 use crate::measure::exhausted::Owner;
 use crate::measure::metrics::Better::{Less, Neither};
-use crate::measure::metrics::Unit::{Count, Milliseconds, Ratio};
+use crate::measure::metrics::Unit::{Count, Ratio};
 use crate::record::{Resource, Value};
 
 pub(super) fn kind() -> ComponentKind {
@@ -20,7 +20,7 @@ pub(super) fn kind() -> ComponentKind {
         .help("Peak number of connections in use");
     t.sum("waited", Less, |p| p.waited)
         .help("Requests that had to wait for a connection");
-    t.mean("wait_ms", Milliseconds, Less, |p| p.wait)
+    t.time("wait_ms", |p| p.wait)
         .help("Mean wait for a connection, of the requests that had to wait");
     t.sum("refused", Less, |p| p.refused)
         .help("Requests that failed because no connection was free within `max_wait`");

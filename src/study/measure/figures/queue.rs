@@ -9,7 +9,7 @@ use crate::measure::counters::counters;
 use crate::measure::drain::Draining;
 use crate::measure::growth::Growth;
 use crate::measure::metrics::Better::{Less, Neither};
-use crate::measure::metrics::Unit::{Count, Milliseconds, Ratio};
+use crate::measure::metrics::Unit::{Count, Ratio};
 use crate::measure::observed::per;
 use clock::{Duration, Instant};
 use cluster::MessageFact;
@@ -276,7 +276,7 @@ pub(super) fn kind() -> ComponentKind {
          length of the run, or twice the objective if that is longer. \
          Objectives and the page use this figure",
     );
-    t.mean("drain.time_ms", Milliseconds, Less, |q| {
+    t.time("drain.time_ms", |q| {
         q.drain.map(|(time, _)| time.as_millis_f64())
     })
     .help(
@@ -291,7 +291,7 @@ pub(super) fn kind() -> ComponentKind {
     .help("Replications that ended before the queue drained")
     .only_measured("where messages ever had to wait");
     t.extend(busiest::of_queues());
-    t.share("lost", Less, |q| q.lost.0, |q| q.lost.1)
+    t.share("lost", Less, |q| q.lost)
         .help("Messages that were dropped, expired or became dead letters, including those of the warm-up");
     t.mean("growth", Ratio, Less, |q| Some(q.growth))
         .help("The share of the last messages by which the backlog still grows at the end; 0 if it does not")

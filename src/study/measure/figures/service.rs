@@ -6,7 +6,7 @@ use super::{ComponentKind, ModelParts, Table, busiest, limit, named};
 use crate::measure::counters::counters;
 use crate::measure::exhausted::Owner;
 use crate::measure::metrics::Better::{Less, Neither};
-use crate::measure::metrics::Unit::{Count, Milliseconds, Ratio};
+use crate::measure::metrics::Unit::{Count, Ratio};
 use crate::measure::observed::per;
 use crate::record::Resource;
 use clock::Instant;
@@ -224,7 +224,7 @@ pub(super) fn kind() -> ComponentKind {
             Scheduling::ProcessorSharing { .. }
         )
     });
-    t.mean("service_time_ms", Milliseconds, Less, |s| {
+    t.time("service_time_ms", |s| {
         per(s.totals.busy as f64 / 1e6, s.totals.completed as f64)
     })
     .help(
@@ -310,12 +310,9 @@ fn quota(t: &mut Table<Service>) {
     let first = t.len();
     t.sum("quota.periods", Neither, |s| s.totals.quota_periods)
         .help("Periods in which an instance computed");
-    t.share(
-        "quota.throttled",
-        Less,
-        |s| s.totals.quota_used_up,
-        |s| s.totals.quota_periods,
-    )
+    t.share("quota.throttled", Less, |s| {
+        (s.totals.quota_used_up, s.totals.quota_periods)
+    })
     .help("Periods in which an instance used up its quota");
     t.mean("quota.throttled_time", Ratio, Less, |s| {
         per(s.totals.throttled as f64, s.totals.up as f64)

@@ -56,12 +56,8 @@ pub(super) fn kind() -> ComponentKind {
         per(s.stale as f64, s.reads as f64)
     })
     .help("Stale reads ÷ reads");
-    t.pooled_times(
-        "staleness_ms",
-        &[Statistic::Mean, Statistic::P99, Statistic::Max],
-        |s| s.behind,
-    )
-    .help("Staleness of stale reads: time since the first missed write");
+    t.pooled_times("staleness_ms", &Statistic::FEW, |s| s.behind)
+        .help("Staleness of stale reads: time since the first missed write");
     ComponentKind {
         key: "stores",
         singular: "store",

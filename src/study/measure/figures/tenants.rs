@@ -76,12 +76,8 @@ pub(crate) struct Messages {
 
 impl MessageRecorder {
     pub(crate) fn of(model: &Model) -> Self {
-        Self(
-            shared_queues(model)
-                .into_iter()
-                .map(|pair| (pair, Default::default()))
-                .collect(),
-        )
+        let pairs = shared_queues(model).into_iter();
+        Self(pairs.map(|pair| (pair, Default::default())).collect())
     }
 
     /// A message of this age has left its queue as `fact` says; `None`: it is still there at the end.

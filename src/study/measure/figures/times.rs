@@ -38,6 +38,9 @@ impl Statistic {
         Self::Quantile(LatencyQuantile::P99_9),
         Self::Max,
     ];
+    /// The parts for distributions of less interest.
+    pub(super) const FEW: [Self; 3] = [Self::Mean, Self::P99, Self::Max];
+
     pub(super) const P99: Self = Self::Quantile(LatencyQuantile::P99);
 
     pub(super) const fn name(self) -> &'static str {

@@ -135,12 +135,8 @@ pub(super) fn kind() -> ComponentKind {
         .help("Duration of the step for committed transactions");
     t.sum("in_doubt", Less, |tx| tx.in_doubt)
         .help("Participants that had voted and did not know the outcome when the run ended");
-    t.times(
-        "in_doubt_ms",
-        &[Statistic::Mean, Statistic::P99, Statistic::Max],
-        |tx| tx.doubt,
-    )
-    .help("From the vote of a participant until it learned the outcome");
+    t.times("in_doubt_ms", &Statistic::FEW, |tx| tx.doubt)
+        .help("From the vote of a participant until it learned the outcome");
     t.times("lock_ms", &[Statistic::Mean, Statistic::P99], |tx| {
         tx.locked
     })
@@ -150,12 +146,9 @@ pub(super) fn kind() -> ComponentKind {
         .only("with `lock_timeout`", |parts, step| {
             parts.transactions[step].has_lock_timeout
         });
-    t.share(
-        "conflicts",
-        Less,
-        |tx| tx.counts.conflicts,
-        |tx| tx.counts.started,
-    )
+    t.share("conflicts", Less, |tx| {
+        (tx.counts.conflicts, tx.counts.started)
+    })
     .help("Transactions that found a key locked by another one");
     t.sum("messages", Less, |tx| tx.counts.messages)
         .help("Protocol messages between instances, including lost ones");
@@ -175,7 +168,7 @@ pub(super) fn kind() -> ComponentKind {
         per(tx.counts.forced_writes as f64, tx.counts.started as f64)
     })
     .help("Records forced to a log ÷ transactions started");
-    t.share("stuck", Less, |tx| tx.counts.stuck, |tx| tx.counts.started)
+    t.share("stuck", Less, |tx| (tx.counts.stuck, tx.counts.started))
         .help("Transactions whose undo or confirmation still fails at the end, more often than any that succeeded; 0 unless one has failed twice as often as those, and four times");
     t.mean("growth", Ratio, Less, |tx| (tx.counts.aborted + tx.counts.lost > 0).then_some(tx.growth))
         .help("The share of the last aborts by which those that wait for their undo still grow at the end; 0 if they do not")

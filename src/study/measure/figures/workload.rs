@@ -4,7 +4,7 @@ use super::call::CallCounts;
 use super::times::{Statistic, Times};
 use super::{ComponentKind, Table, named, tenants};
 use crate::measure::metrics::Better::{Less, More, Neither};
-use crate::measure::metrics::Unit::{Milliseconds, PerSecond, Ratio};
+use crate::measure::metrics::Unit::{PerSecond, Ratio};
 use crate::measure::observed::per;
 use model::Source;
 
@@ -40,12 +40,9 @@ pub(super) fn kind() -> ComponentKind {
         .help("Requests made");
     t.sum("succeeded", More, |w| w.requests.succeeded())
         .help("Requests answered before their client gave up, degraded answers included");
-    t.share(
-        "degraded",
-        Less,
-        |w| w.requests.degraded(),
-        |w| w.requests.all_ended(),
-    )
+    t.share("degraded", Less, |w| {
+        (w.requests.degraded(), w.requests.all_ended())
+    })
     .help("Answers with a missing part or a fallback value");
     t.sum("in_flight", Neither, |w| w.requests.in_flight())
         .help("Requests unfinished at the end of the run");
@@ -86,7 +83,7 @@ pub(super) fn kind() -> ComponentKind {
 
 /// What the page reports as "this run used …" of the error budget of a period.
 fn error_budgets(t: &mut Table<Workload>) {
-    t.mean("error_budget_used_ms", Milliseconds, Less, |w| {
+    t.time("error_budget_used_ms", |w| {
         Some((1.0 - w.availability()?) * w.seconds * 1e3)
     })
     .help("Error budget used, as time of complete outage: (1 − availability) × measured time")
@@ -98,7 +95,7 @@ fn error_budgets(t: &mut Table<Workload>) {
         },
     )
     .total();
-    t.mean("degraded_budget_used_ms", Milliseconds, Less, |w| {
+    t.time("degraded_budget_used_ms", |w| {
         let (degraded, ended) = (w.requests.degraded(), w.requests.all_ended());
         Some(per(degraded as f64, ended as f64)? * w.seconds * 1e3)
     })
