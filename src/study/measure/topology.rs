@@ -6,132 +6,73 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The parts of a model and their connections.
 pub fn topology(model: &Model) -> Topology {
-    let mut drawing = Drawing::of(model);
-    for (w, workload) in model.workloads.iter().enumerate() {
-        let caller = drawing.node(NodeKind::Workload, w);
-        drawing.call(caller, workload.target);
+    let nodes = nodes(model);
+    // The positions of the parts among the nodes, which begin with the workloads.
+    let service = |s: usize| model.workloads.len() + s;
+    let queue = |q: usize| service(model.services.len()) + q;
+    let store = |s: usize| queue(model.queues.len()) + s;
+    // By ends and kind: the calls of the connection.
+    let mut links: BTreeMap<_, BTreeSet<String>> = BTreeMap::new();
+    let mut link = |from: usize, to, kind, call: Option<Target>| {
+        let name = call.map(|it| format!("{}->{}", nodes[from].name, model.target_name(it)));
+        links.entry((from, to, kind)).or_default().extend(name);
+    };
+    for (at, target) in model.workloads.iter().map(|it| it.target).enumerate() {
+        link(at, service(target.service), LinkKind::Call, Some(target));
     }
-    for (s, service) in model.services.iter().enumerate() {
-        for endpoint in &service.endpoints {
-            let at = drawing.node(NodeKind::Service, s);
-            Step::walk(&endpoint.steps, &mut |step| drawing.step(at, step));
-        }
-    }
-    for (q, queue) in model.queues.iter().enumerate() {
-        let from = drawing.node(NodeKind::Queue, q);
-        for consumer in &queue.consumers {
-            let to = drawing.node(NodeKind::Service, consumer.service);
-            drawing.link(from, to, LinkKind::Consume);
-        }
-        if let Some(dead) = queue.dead_letter {
-            let to = drawing.node(NodeKind::Queue, dead);
-            drawing.link(from, to, LinkKind::DeadLetter);
-        }
-    }
-    drawing.finish()
-}
-
-struct Drawing<'m> {
-    model: &'m Model,
-    nodes: Vec<Node>,
-    /// By ends and kind: the calls of the connection.
-    links: BTreeMap<(usize, usize, LinkKind), Vec<String>>,
-}
-
-impl<'m> Drawing<'m> {
-    fn of(model: &'m Model) -> Self {
-        let node = |name: &str, kind, count| Node {
-            name: name.to_owned(),
-            kind,
-            count,
-            zones: Vec::new(),
-        };
-        let workloads = model.workloads.iter();
-        let services = model.services.iter();
-        let queues = model.queues.iter();
-        let stores = model.stores.iter();
-        let nodes = workloads
-            .map(|w| node(&w.name, NodeKind::Workload, 1))
-            .chain(services.zip(zones(model)).map(|(s, zones)| Node {
-                zones,
-                ..node(&s.name, NodeKind::Service, s.instances)
-            }))
-            .chain(queues.map(|q| node(&q.name, NodeKind::Queue, q.partitions)))
-            .chain(stores.map(|s| node(&s.name, NodeKind::Store, s.replicas)));
-        Self {
-            model,
-            nodes: nodes.collect(),
-            links: BTreeMap::new(),
-        }
-    }
-
-    /// The position of the part with this number among its kind.
-    fn node(&self, kind: NodeKind, number: usize) -> usize {
-        let (workloads, services) = (self.model.workloads.len(), self.model.services.len());
-        number
-            + match kind {
-                NodeKind::Workload => 0,
-                NodeKind::Service => workloads,
-                NodeKind::Queue => workloads + services,
-                NodeKind::Store => workloads + services + self.model.queues.len(),
-            }
-    }
-
-    fn link(&mut self, from: usize, to: usize, kind: LinkKind) -> &mut Vec<String> {
-        self.links.entry((from, to, kind)).or_default()
-    }
-
-    fn call(&mut self, caller: usize, target: Target) {
-        let service = &self.model.services[target.service];
-        let endpoint = &service.endpoints[target.endpoint].name;
-        let name = format!("{}->{}.{endpoint}", self.nodes[caller].name, service.name);
-        let to = self.node(NodeKind::Service, target.service);
-        let edges = self.link(caller, to, LinkKind::Call);
-        if !edges.contains(&name) {
-            edges.push(name);
-        }
-    }
-
-    fn step(&mut self, at: usize, step: &Step) {
-        match step {
-            Step::Call { target, .. } => self.call(at, *target),
-            Step::Read { table, .. } => {
-                let from = self.node(NodeKind::Store, table.store);
-                self.link(from, at, LinkKind::Read);
-            }
-            Step::Write { table, .. } => {
-                let to = self.node(NodeKind::Store, table.store);
-                self.link(at, to, LinkKind::Write);
-            }
-            Step::Transaction(transaction) => {
-                for participant in &transaction.participants {
-                    let to = self.node(NodeKind::Service, participant.work.service);
-                    self.link(at, to, LinkKind::Transaction);
+    for (at, own) in (service(0)..).zip(&model.services) {
+        for step in steps(own) {
+            match step {
+                Step::Call { target, .. } => {
+                    link(at, service(target.service), LinkKind::Call, Some(*target))
                 }
+                Step::Read { table, .. } => link(store(table.store), at, LinkKind::Read, None),
+                Step::Write { table, .. } => link(at, store(table.store), LinkKind::Write, None),
+                Step::Publish(to) => link(at, queue(*to), LinkKind::Publish, None),
+                Step::Transaction(transaction) => {
+                    for one in &transaction.participants {
+                        link(at, service(one.work.service), LinkKind::Transaction, None);
+                    }
+                }
+                _ => {}
             }
-            Step::Publish(queue) => {
-                let to = self.node(NodeKind::Queue, *queue);
-                self.link(at, to, LinkKind::Publish);
-            }
-            _ => {}
         }
     }
+    for (at, own) in (queue(0)..).zip(&model.queues) {
+        for consumer in &own.consumers {
+            link(at, service(consumer.service), LinkKind::Consume, None);
+        }
+        if let Some(dead) = own.dead_letter {
+            link(at, queue(dead), LinkKind::DeadLetter, None);
+        }
+    }
+    let links = Vec::from_iter(links.into_iter().map(|((from, to, kind), edges)| Link {
+        from,
+        to,
+        kind,
+        edges: Vec::from_iter(edges),
+    }));
+    Topology { nodes, links }
+}
 
-    fn finish(self) -> Topology {
-        let links = self.links.into_iter().map(|((from, to, kind), mut edges)| {
-            edges.sort();
-            Link {
-                from,
-                to,
-                kind,
-                edges,
-            }
-        });
-        Topology {
-            nodes: self.nodes,
-            links: links.collect(),
-        }
-    }
+fn nodes(model: &Model) -> Vec<Node> {
+    let node = |name: &str, kind, count| Node {
+        name: name.to_owned(),
+        kind,
+        count,
+        zones: Vec::new(),
+    };
+    let (workloads, services) = (model.workloads.iter(), model.services.iter());
+    let (queues, stores) = (model.queues.iter(), model.stores.iter());
+    workloads
+        .map(|w| node(&w.name, NodeKind::Workload, 1))
+        .chain(services.zip(zones(model)).map(|(s, zones)| Node {
+            zones,
+            ..node(&s.name, NodeKind::Service, s.instances)
+        }))
+        .chain(queues.map(|q| node(&q.name, NodeKind::Queue, q.partitions)))
+        .chain(stores.map(|s| node(&s.name, NodeKind::Store, s.replicas)))
+        .collect()
 }
 
 /// By service: the names of the zones of its instances, if the model has several.
@@ -156,6 +97,14 @@ pub(crate) fn steps(service: &model::Service) -> impl Iterator<Item = &Step> {
         Step::walk(&endpoint.steps, &mut |step| all.push(step));
     }
     all.into_iter()
+}
+
+/// The service that each call of a service goes to.
+pub(crate) fn callees(service: &model::Service) -> impl Iterator<Item = usize> {
+    steps(service).filter_map(|step| match step {
+        Step::Call { target, .. } => Some(target.service),
+        _ => None,
+    })
 }
 
 pub(crate) fn has_cache(model: &Model) -> bool {

@@ -2,7 +2,8 @@
 
 use crate::measure::figures::kind;
 use crate::measure::observed::Observed;
-use model::{Model, ServiceId, Source, Step};
+use crate::measure::topology::callees;
+use model::{Model, ServiceId, Source};
 use std::collections::BTreeSet;
 
 /// Slots are near their limit if it is within so many standard deviations of their mean use, as a Poisson count.
@@ -34,19 +35,11 @@ pub(super) fn spell(model: &Model, observed: &Observed, workload: usize) -> f64 
 
 /// The services that a workload calls, directly or not.
 fn reached(model: &Model, workload: usize) -> BTreeSet<ServiceId> {
-    let (mut open, mut reached) = (
-        vec![model.workloads[workload].target.service],
-        BTreeSet::new(),
-    );
+    let mut open = vec![model.workloads[workload].target.service];
+    let mut reached = BTreeSet::new();
     while let Some(service) = open.pop() {
         if reached.insert(service) {
-            for endpoint in &model.services[service].endpoints {
-                Step::walk(&endpoint.steps, &mut |step| {
-                    if let Step::Call { target, .. } = step {
-                        open.push(target.service);
-                    }
-                });
-            }
+            open.extend(callees(&model.services[service]));
         }
     }
     reached

@@ -1,9 +1,9 @@
 //! The places of a model that can fail: how a fault names one, and what it hits there.
 
 use super::entry::{Hit, Scope};
-use crate::measure::topology::steps;
+use crate::measure::topology::callees;
 use itertools::Itertools;
-use model::{Model, Part, Place, ServiceId, Step};
+use model::{Model, Part, Place, ServiceId};
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;
 
@@ -53,10 +53,8 @@ pub(crate) fn dependencies(model: &Model) -> Vec<ServiceId> {
         is_used[workload.target.service] = false;
     }
     for (caller, service) in model.services.iter().enumerate() {
-        for step in steps(service) {
-            if let Step::Call { target, .. } = step {
-                is_used[target.service] |= target.service != caller;
-            }
+        for callee in callees(service) {
+            is_used[callee] |= callee != caller;
         }
     }
     (0..is_used.len()).filter(|at| is_used[*at]).collect()
