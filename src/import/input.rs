@@ -4,7 +4,7 @@
 use crate::config::{Configuration, ParseError};
 use crate::load_tests::{Format, LoadTests};
 use crate::metrics::{self, MetricFiles};
-use crate::notation::checksum;
+use crate::notation::{Words, checksum};
 use crate::traces::{self, Spans};
 use flate2::bufread::MultiGzDecoder;
 use std::collections::BTreeMap;
@@ -180,17 +180,10 @@ pub(crate) fn text(name: &str, content: &mut dyn BufRead) -> Result<String, Stri
 
 /// Whether a file that begins like this contains spans.
 fn is_traces(head: &[u8]) -> bool {
-    const KEYS: [&str; 6] = [
-        "traceId",
-        "traceID",
-        "resourceSpans",
-        "batches",
-        "spanID",
-        "scopeSpans",
-    ];
+    const KEYS: Words = Words("traceId traceID resourceSpans batches spanID scopeSpans");
     let head = &head[comments(head)..];
     let head = String::from_utf8_lossy(&head[..head.len().min(HEAD)]);
-    let has = |key: &&str| head.contains(&format!("\"{key}\""));
+    let has = |key: &str| head.contains(&format!("\"{key}\""));
     head.trim_start().starts_with(['{', '[']) && KEYS.iter().any(has)
 }
 

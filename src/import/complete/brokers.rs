@@ -1,17 +1,10 @@
 //! Turns message brokers into queues. Configuration shows who knows a broker, but not who sends and who receives.
 
+use crate::notation::Words;
 use crate::system::{Queue, Service, Step, System};
 
 /// Words in the names of services that take messages.
-const CONSUMERS: [&str; 7] = [
-    "worker",
-    "consumer",
-    "processor",
-    "listener",
-    "subscriber",
-    "handler",
-    "queue",
-];
+const CONSUMERS: Words = Words("worker consumer processor listener subscriber handler queue");
 
 /// A service that publishes to a queue.
 pub(crate) struct Producer {
@@ -44,7 +37,7 @@ pub(crate) fn add_queues(system: &mut System) -> Vec<Producer> {
             service
                 .name
                 .split(['-', '_'])
-                .any(|word| CONSUMERS.contains(&word))
+                .any(|word| CONSUMERS.has(word))
         };
         let users = system
             .services

@@ -1,8 +1,8 @@
 //! Health checks that send a request. Whether they notice a slow or a failing instance depends on the handler of their
 //! path, which only traces show.
 
-use crate::notation::FlowMap;
 use crate::notation::guess::one_of;
+use crate::notation::{FlowMap, Words};
 use crate::system::routes::path_of;
 use crate::system::{Endpoint, Origin, Sourced, System};
 
@@ -46,15 +46,7 @@ pub(crate) fn find_endpoints(system: &mut System) {
 
 /// Whether a path looks like one that has a handler for health checks only.
 fn is_for_checks(path: &str) -> bool {
-    const WORDS: [&str; 7] = [
-        "health",
-        "ping",
-        "read",
-        "live",
-        "status",
-        "heartbeat",
-        "check",
-    ];
+    const WORDS: Words = Words("health ping read live status heartbeat check");
     let path = path.to_ascii_lowercase();
-    path == "/up" || WORDS.iter().any(|word| path.contains(word))
+    path == "/up" || WORDS.occur_in(&path)
 }

@@ -4,6 +4,7 @@ use super::document::Node;
 use super::document::unread::harmless;
 use super::files::Format;
 use super::{dotnet, envoy, grpc, haproxy, nginx, servers, spring};
+use crate::notation::Words;
 
 const fn of_spring(name: &'static str) -> Format {
     Format {
@@ -53,20 +54,14 @@ pub(super) fn of_lines(text: &str) -> Option<(Node, &'static Format)> {
         return Some((nginx::parse(text), &NGINX));
     }
     let is_setting = |line: &str| {
-        const STARTS: [&str; 6] = [
-            "resilience4j.",
-            "spring.",
-            "feign.",
-            "server.tomcat.",
-            "server.jetty.",
-            "server.undertow.",
-        ];
+        const STARTS: Words =
+            Words("resilience4j. spring. feign. server.tomcat. server.jetty. server.undertow.");
         let key = line
             .split_once('=')
             .or(line.split_once(" : "))
             .map_or("", |(key, _)| key.trim_end());
         // With a colon before it, the sign is in a value of YAML.
-        !key.contains(':') && STARTS.iter().any(|start| key.starts_with(start))
+        !key.contains(':') && STARTS.begin(key)
     };
     if has(is_setting) {
         return Some((spring::properties(text), &RESILIENCE4J));

@@ -2,6 +2,7 @@
 
 use super::secrets;
 use crate::config::{Node, NodeValue, yaml};
+use crate::notation::Words;
 use serde_json::Value as Json;
 
 /// A field of an object that changes.
@@ -27,9 +28,7 @@ pub(super) fn operations(old: &str, new: &str) -> Vec<Operation> {
         let [kind, name, namespace] =
             ["kind", "metadata.name", "metadata.namespace"].map(|path| old.at(path).str());
         let mut add = |field: String, how, value: &Node| {
-            let is_text = ["/value", "/data/", "/args/", "/command/"]
-                .iter()
-                .any(|it| field.contains(it));
+            let is_text = Words("/value /data/ /args/ /command/").occur_in(&field);
             let is_text = is_text && !field.contains("/behavior/");
             all.push(Operation {
                 object: [kind, name].map(str::to_owned),

@@ -9,6 +9,10 @@ impl Words {
         self.0.split_whitespace()
     }
 
+    pub(crate) fn is_empty(self) -> bool {
+        self.0.is_empty()
+    }
+
     /// Whether this is one of them.
     pub(crate) fn has(self, word: &str) -> bool {
         self.iter().any(|own| own == word)
@@ -17,6 +21,11 @@ impl Words {
     /// Whether one of them is a part of a text.
     pub(crate) fn occur_in(self, text: &str) -> bool {
         self.iter().any(|own| text.contains(own))
+    }
+
+    /// Whether a text begins with one of them.
+    pub(crate) fn begin(self, text: &str) -> bool {
+        self.iter().any(|own| text.starts_with(own))
     }
 
     /// Whether a text ends with one of them.

@@ -27,7 +27,7 @@ pub(crate) use settings::{CallSettings, Slot};
 pub(crate) use sites::{Addition, Site, Sites};
 pub(crate) use step::{Endpoint, Step};
 
-use crate::notation::{Distribution, FlowMap};
+use crate::notation::{Distribution, FlowMap, Words};
 use machines::{Machine, Placement, Zone};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -230,21 +230,9 @@ impl Service {
 
     /// Whether it is a store to which applications keep a pool of connections, by its spans or its name.
     pub(crate) fn is_database(&self) -> bool {
-        let has = |words: &[&str]| {
-            self.name
-                .split(['-', '_'])
-                .any(|word| words.iter().any(|known| word.ends_with(known)))
-        };
-        let is_named = has(&[
-            "db",
-            "database",
-            "sql",
-            "postgres",
-            "pg",
-            "pgbouncer",
-            "mongo",
-        ]);
-        (self.is_store || is_named) && !has(&["redis", "valkey", "memcached", "cache"])
+        let has = |words: Words| self.name.split(['-', '_']).any(|word| words.end(word));
+        let is_named = has(Words("db database sql postgres pg pgbouncer mongo"));
+        (self.is_store || is_named) && !has(Words("redis valkey memcached cache"))
     }
 
     /// The value of a key that is copied to the model.

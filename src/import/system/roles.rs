@@ -79,7 +79,7 @@ pub(crate) fn add_role(service: &str, image: &str, system: &mut System) {
 /// Whether a variable with this name tells where traces, metrics or logs go.
 pub(crate) fn is_for_monitoring(variable: &str) -> bool {
     const STARTS: Words = Words("OTEL_ JAEGER_ ZIPKIN_ SENTRY_ DD_");
-    STARTS.iter().any(|start| variable.starts_with(start))
+    STARTS.begin(variable)
 }
 
 /// Whether others are likely to ask this service when they start, and not for each request: a registry of services, or

@@ -2,6 +2,7 @@
 
 use super::operation::QUALIFIER;
 use super::span::{Name, Names, Role, Span, SpanKind, Spans};
+use crate::notation::Words;
 use std::collections::BTreeMap;
 
 /// The traces that were left out, by service and operation of their first span.
@@ -90,21 +91,11 @@ pub(super) fn users_only(spans: &mut Vec<Span>, names: &Names) -> LeftOut {
 
 /// Whether a trace is that of a health check or of monitoring: by who sent it, or by its path.
 fn is_probe(first: &Span, trace: &[Span], names: &Names) -> bool {
-    const CERTAIN: [&str; 11] = [
-        "lbheartbeat",
-        "health",
-        "healthz",
-        "healthcheck",
-        "health-check",
-        "health_check",
-        "livez",
-        "liveness",
-        "readyz",
-        "readiness",
-        "prometheus",
-    ];
+    const CERTAIN: Words = Words(
+        "lbheartbeat health healthz healthcheck health-check health_check livez liveness readyz readiness prometheus",
+    );
     // These could be users' pages, if they call anything.
-    const LIKELY: [&str; 6] = ["live", "alive", "up", "ready", "ping", "metrics"];
+    const LIKELY: Words = Words("live alive up ready ping metrics");
     let name = names.text(first.operation).to_ascii_lowercase();
     let last = name
         .trim_end_matches('/')
@@ -116,6 +107,6 @@ fn is_probe(first: &Span, trace: &[Span], names: &Names) -> bool {
     first.role == Role::Probe
         || name.contains("grpc.health.v1.")
         || name.contains("/actuator/")
-        || is_path && CERTAIN.contains(&last)
-        || is_path && LIKELY.contains(&last) && trace.iter().all(|span| !span.kind.is_outgoing())
+        || is_path && CERTAIN.has(last)
+        || is_path && LIKELY.has(last) && trace.iter().all(|span| !span.kind.is_outgoing())
 }

@@ -9,28 +9,16 @@ mod yarp;
 use super::document::Node;
 use super::files::Files;
 use super::files::addresses::{addresses, is_own_address, names_address, with_port};
-use crate::notation::names;
+use crate::notation::{Words, names};
 use crate::system::roles::is_monitoring;
 use crate::system::{CallSettings, Origin, Route, Slot, System};
 use policies::{add_layers, is_policy, span};
 
 /// Sections about logs, sign-in and the server itself.
-const OTHERS: [&str; 14] = [
-    "logging",
-    "serilog",
-    "kestrel",
-    "applicationinsights",
-    "opentelemetry",
-    "otlp",
-    "authentication",
-    "jwt",
-    "cors",
-    "swagger",
-    "openapi",
-    "healthchecks",
-    "azuread",
-    "identity",
-];
+const OTHERS: Words = Words(
+    "logging serilog kestrel applicationinsights opentelemetry otlp authentication jwt cors swagger openapi \
+     healthchecks azuread identity",
+);
 
 /// The routes of a gateway, each with its place.
 type Routes = Vec<(Route, Origin)>;
@@ -71,20 +59,13 @@ struct Calls<'a> {
 impl<'a> Calls<'a> {
     /// Adds what a section says, and those inside of it.
     fn add(&mut self, name: &'a str, section: &'a Node) {
-        const MONITORING: [&str; 6] = [
-            "otlp",
-            "telemetry",
-            "observab",
-            "tracing",
-            "jaeger",
-            "zipkin",
-        ];
+        const MONITORING: Words = Words("otlp telemetry observab tracing jaeger zipkin");
         let lower = name.to_ascii_lowercase();
-        let observes = MONITORING.iter().any(|word| lower.contains(word));
+        let observes = MONITORING.occur_in(&lower);
         let logs = lower.starts_with("log") && !lower.starts_with("login");
         let is_gateway = matches!(&*lower, "routes" | "reroutes" | "globalconfiguration")
             || section.named("Clusters").exists();
-        if observes || logs || OTHERS.contains(&&*lower) || is_gateway {
+        if observes || logs || OTHERS.has(&lower) || is_gateway {
             return;
         }
         // `Rates: {Resilience: {…}}` is about `Rates`, as is `Resilience: {Rates: {…}}`.
@@ -123,18 +104,9 @@ impl<'a> Calls<'a> {
 
 /// Whether a section has the name of policies, and not of a client.
 fn is_general(name: &str) -> bool {
-    const WORDS: [&str; 8] = [
-        "resilien",
-        "polic",
-        "polly",
-        "pipeline",
-        "standard",
-        "default",
-        "httpclient",
-        "retry",
-    ];
+    const WORDS: Words = Words("resilien polic polly pipeline standard default httpclient retry");
     let name = name.to_ascii_lowercase();
-    WORDS.iter().any(|word| name.contains(word))
+    WORDS.occur_in(&name)
 }
 
 pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut System) {
@@ -163,7 +135,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
         let to = client(name);
         let to = files.similar(&to).unwrap_or(to);
         let mut settings = CallSettings::between(&from, &to);
-        if let Some((span, node)) = span(section, &["timeout"])
+        if let Some((span, node)) = span(section, "timeout")
             && !own.is_some_and(|own| std::ptr::eq(own, *section))
         {
             settings.timeout(Slot::Timeout, Some(span), node.origin());
@@ -244,20 +216,9 @@ fn address(
 
 /// What a service is called by the setting with its address: `Discount` for `DiscountUrl`, `Stock` for `Stock: {Url: …}`.
 fn named_after(section: &str, key: &str) -> String {
-    const ENDS: [&str; 12] = [
-        "ConnectionString",
-        "Connection",
-        "Endpoint",
-        "Address",
-        "Host",
-        "Hosts",
-        "HostName",
-        "Server",
-        "Servers",
-        "Url",
-        "Uri",
-        "Base",
-    ];
+    const ENDS: Words = Words(
+        "ConnectionString Connection Endpoint Address Host Hosts HostName Server Servers Url Uri Base",
+    );
     let mut short = key;
     while let Some(rest) = ENDS.iter().find_map(|end| short.strip_suffix(end)) {
         short = rest;
@@ -297,15 +258,8 @@ fn names_client(name: &str, section: &Node) -> bool {
 
 /// `Notify` of `NotifyOptions`.
 fn client(section: &str) -> String {
-    const ENDS: [&str; 7] = [
-        "RoutingOptions",
-        "ClientOptions",
-        "Options",
-        "Settings",
-        "Configuration",
-        "Client",
-        "Config",
-    ];
+    const ENDS: Words =
+        Words("RoutingOptions ClientOptions Options Settings Configuration Client Config");
     let short = ENDS
         .iter()
         .find_map(|end| section.strip_suffix(end))

@@ -2,25 +2,16 @@
 //! in which unit: `Retry: {Delay: '00:00:02'}`, `RetryDelayInSeconds: 2`.
 
 use crate::config::document::Node;
-use crate::notation::{self, FlowMap, duration, units};
+use crate::notation::{self, FlowMap, Words, duration, units};
 use crate::system::{CallSettings, Slot, System};
 
 /// The kinds of policies, with words in the names of their settings.
-const KINDS: [(&str, &[&str]); 5] = [
-    ("retry", &["retry", "retries"]),
-    (
-        "breaker",
-        &["breaker", "circuit", "durationofbreak", "beforebreak"],
-    ),
-    (
-        "bulkhead",
-        &["bulkhead", "ratelimiter", "concurrencylimiter"],
-    ),
-    (
-        "total",
-        &["totalrequesttimeout", "totaltimeout", "overalltimeout"],
-    ),
-    ("timeout", &["timeout"]),
+const KINDS: [(&str, &str); 5] = [
+    ("retry", "retry retries"),
+    ("breaker", "breaker circuit durationofbreak beforebreak"),
+    ("bulkhead", "bulkhead ratelimiter concurrencylimiter"),
+    ("total", "totalrequesttimeout totaltimeout overalltimeout"),
+    ("timeout", "timeout"),
 ];
 
 /// The settings of one kind of policy in a section.
@@ -46,9 +37,8 @@ fn is_standard(section: &Node) -> bool {
 /// The kind of policy to which a setting with this name belongs.
 fn kind_of(key: &str) -> Option<&'static str> {
     let key = key.to_ascii_lowercase();
-    let kinds = KINDS.iter();
-    let mut kinds = kinds.filter(|(_, words)| words.iter().any(|word| key.contains(word)));
-    kinds.next().map(|(kind, _)| *kind)
+    let found = KINDS.iter().find(|(_, words)| Words(words).occur_in(&key));
+    found.map(|(kind, _)| *kind)
 }
 
 fn options<'a>(section: &'a Node, kind: &str) -> Option<Options<'a>> {
@@ -83,31 +73,28 @@ impl<'a> Options<'a> {
     }
 
     /// The first setting whose name has one of these words, and none of the others.
-    fn find(&self, words: &[&str], without: &[&str]) -> Option<(&str, &'a Node)> {
-        let has = |key: &str, words: &[&str]| words.iter().any(|word| key.contains(word));
-        let mut found = words.iter().filter_map(|word| {
+    fn find(&self, words: &'static str, without: &'static str) -> Option<(&str, &'a Node)> {
+        let mut found = Words(words).iter().filter_map(|word| {
             let mut entries = self.entries.iter();
-            entries.find(|(key, _)| key.contains(word) && !has(key, without))
+            entries.find(|(key, _)| key.contains(word) && !Words(without).occur_in(key))
         });
         found.next().map(|(key, value)| (&**key, *value))
     }
 
-    fn span(&self, words: &[&str], without: &[&str]) -> Option<String> {
+    fn span(&self, words: &'static str, without: &'static str) -> Option<String> {
         let (key, value) = self.find(words, without)?;
         let nanos = time(key, value)?;
         Some(duration(nanos)).filter(|span| span != "0s")
     }
 
-    fn is_on(&self, word: &str) -> bool {
-        let found = self.find(&[word], &[]);
+    fn is_on(&self, word: &'static str) -> bool {
+        let found = self.find(word, "");
         found.is_some_and(|(_, value)| value.is_true())
     }
 
-    fn count(&self, words: &[&str]) -> Option<u32> {
-        const TIMES: [&str; 7] = [
-            "delay", "interval", "duration", "second", "millis", "timeout", "wait",
-        ];
-        self.find(words, &TIMES)?.1.integer()
+    fn count(&self, words: &'static str) -> Option<u32> {
+        const TIMES: &str = "delay interval duration second millis timeout wait";
+        self.find(words, TIMES)?.1.integer()
     }
 }
 
@@ -131,13 +118,10 @@ fn time(key: &str, value: &Node) -> Option<f64> {
 }
 
 /// The first time in a section whose name has one of these words.
-pub(super) fn span<'a>(section: &'a Node, words: &[&str]) -> Option<(String, &'a Node)> {
+pub(super) fn span<'a>(section: &'a Node, words: &'static str) -> Option<(String, &'a Node)> {
     section.entries().iter().find_map(|(key, value)| {
         let key = key.to_ascii_lowercase();
-        let nanos = words
-            .iter()
-            .any(|word| key.contains(word))
-            .then(|| time(&key, value));
+        let nanos = Words(words).occur_in(&key).then(|| time(&key, value));
         let nanos = nanos.flatten().filter(|nanos| *nanos > 0.0)?;
         Some((duration(nanos), value))
     })
@@ -162,7 +146,7 @@ pub(super) fn add_layers(policy: &Node, settings: &mut CallSettings, system: &mu
             "bulkhead" if is_standard => bulkhead(&options).map(|text| (Slot::OuterBulkhead, text)),
             "bulkhead" => bulkhead(&options).map(|text| (Slot::Bulkhead, text)),
             kind => {
-                let span = options.span(&["timeout", "second"], &[]);
+                let span = options.span("timeout second", "");
                 let slot = if kind == "total" {
                     Slot::Timeout
                 } else {
@@ -196,30 +180,20 @@ fn defaults(settings: &mut CallSettings) {
 }
 
 fn retry(options: &Options<'_>, preset: &str, system: &mut System) -> Option<String> {
-    let retries = options.count(&[
-        "maxretry",
-        "maxretries",
-        "retrycount",
-        "count",
-        "retries",
-        "attempts",
-    ]);
+    let retries = options.count("maxretry maxretries retrycount count retries attempts");
     // Some count the first attempt.
     let all = options
-        .find(&["maxattempts"], &[])
+        .find("maxattempts", "")
         .and_then(|(_, value)| value.integer());
     let attempts = retries.filter(|_| all.is_none()).map(notation::attempts);
     let attempts = attempts.or(all);
-    let delay = options.span(
-        &["delay", "sleep", "interval", "wait", "backoff"],
-        &["max", "type", "power"],
-    );
+    let delay = options.span("delay sleep interval wait backoff", "max type power");
     if attempts.is_none() && delay.is_none() && preset != "dotnet" {
         return None;
     }
-    let max = options.find(&["maxdelay", "maxbackoff"], &[]);
+    let max = options.find("maxdelay maxbackoff", "");
     let max = max.and_then(|(key, value)| time(key, value)).map(duration);
-    let kind = options.find(&["backofftype", "backoff", "strategy"], &["power"]);
+    let kind = options.find("backofftype backoff strategy", "power");
     let kind = kind.map_or("", |(_, value)| value.str());
     let is = |name: &str, number: &str| kind.eq_ignore_ascii_case(name) || kind == number;
     let first = delay.as_deref().unwrap_or("2s");
@@ -232,7 +206,7 @@ fn retry(options: &Options<'_>, preset: &str, system: &mut System) -> Option<Str
         Some(FlowMap::new("linear", keys).to_string())
     } else if is("constant", "0") {
         Some(first.to_owned())
-    } else if let (None, Some((_, power))) = (&delay, options.find(&["backoffpower"], &[])) {
+    } else if let (None, Some((_, power))) = (&delay, options.find("backoffpower", "")) {
         let text = "the meaning of `BackoffPower` depends on the application: it is read as that many seconds to the \
                     power of the attempt";
         system.note_at(power, text);
@@ -242,10 +216,10 @@ fn retry(options: &Options<'_>, preset: &str, system: &mut System) -> Option<Str
         delay
     };
     let jitter = options
-        .find(&["jitter"], &[])
+        .find("jitter", "")
         .map(|(_, on)| if on.is_true() { "polly" } else { "none" });
     let heeds = options
-        .find(&["retryafter"], &[])
+        .find("retryafter", "")
         .map(|(_, on)| if on.is_true() { "override" } else { "ignore" });
     let keys = FlowMap::new("preset", preset)
         .with_some("attempts", attempts.map(|n| n.clamp(1, 100)))
@@ -256,44 +230,35 @@ fn retry(options: &Options<'_>, preset: &str, system: &mut System) -> Option<Str
 }
 
 fn breaker(options: &Options<'_>, preset: &str) -> Option<String> {
-    let number = |words: &[&str]| options.find(words, &["duration", "second"])?.1.number();
+    let number = |words| options.find(words, "duration second")?.1.number();
 
     // A threshold may also be a number of failures.
     let share = |number: f64| if number > 1.0 { number / 100.0 } else { number };
-    let ratio = number(&["ratio", "rate", "percent"]).map(share);
-    let ratio = ratio.or(number(&["threshold"]).filter(|ratio| ratio.fract() > 0.0));
+    let ratio = number("ratio rate percent").map(share);
+    let ratio = ratio.or(number("threshold").filter(|ratio| ratio.fract() > 0.0));
     let row = match ratio {
         Some(_) => None,
-        None => options.count(&[
-            "beforebreak",
-            "failures",
-            "exceptions",
-            "threshold",
-            "events",
-        ]),
+        None => options.count("beforebreak failures exceptions threshold events"),
     };
     let keys = FlowMap::new("preset", preset);
     let keys = match row {
         Some(row) => keys.with("window", FlowMap::new("consecutive", row.max(1))),
         None => {
-            let window = options.span(&["sampling", "window"], &[]);
-            let calls = options.count(&["throughput", "minimum"]);
+            let window = options.span("sampling window", "");
+            let calls = options.count("throughput minimum");
             keys.with_some("window", window.map(|time| FlowMap::new("time", time)))
                 .with_some("failure_rate", ratio.map(notation::percent))
                 .with_some("minimum_calls", calls.map(|calls| calls.max(1)))
         }
     };
-    let others = ["sampling", "before", "minimum", "threshold", "failure"];
-    let keys = keys.with_some(
-        "open_for",
-        options.span(&["duration", "break", "open"], &others),
-    );
+    let others = "sampling before minimum threshold failure";
+    let keys = keys.with_some("open_for", options.span("duration break open", others));
     (keys.len() > 1).then(|| format!("circuit_breaker: {keys}"))
 }
 
 fn bulkhead(options: &Options<'_>) -> Option<String> {
-    let most = options.count(&["permit", "parallel", "concurren"])?.max(1);
-    let queue = options.count(&["queu"]).unwrap_or(0);
+    let most = options.count("permit parallel concurren")?.max(1);
+    let queue = options.count("queu").unwrap_or(0);
     Some(format!(
         "bulkhead: {{max_concurrent: {most}, queue: {queue}}}"
     ))

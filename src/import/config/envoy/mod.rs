@@ -8,7 +8,7 @@ pub(super) mod policy;
 use super::document::{Node, Value};
 use super::files::{Files, Proxy};
 use super::proxies::routes::{self, Route, Target};
-use crate::notation::{duration, names, units};
+use crate::notation::{Words, duration, names, units};
 use crate::system::{CallSettings, Origin, Paths, Sourced, System};
 use clusters::{Cluster, socket_addresses};
 use policy::{Conditions, Policy, Retry};
@@ -257,15 +257,9 @@ fn virtual_hosts(listener: &Node) -> impl Iterator<Item = &Node> {
 
 /// What a request must have to take a route, besides its path.
 fn other_condition(condition: &Node) -> Option<&'static str> {
-    const KEYS: [&str; 6] = [
-        "headers",
-        "query_parameters",
-        "runtime_fraction",
-        "cookies",
-        "dynamic_metadata",
-        "filter_state",
-    ];
-    KEYS.into_iter().find(|key| condition.get(key).exists())
+    const KEYS: Words =
+        Words("headers query_parameters runtime_fraction cookies dynamic_metadata filter_state");
+    KEYS.iter().find(|key| condition.get(key).exists())
 }
 
 fn path(condition: &Node) -> Paths {
@@ -334,15 +328,8 @@ pub(super) fn time(node: &Node) -> Option<Sourced<String>> {
 
 /// Notes settings that Envoy would refuse, or that a model cannot have.
 fn note_ineffective(document: &Node, system: &mut System) {
-    const LISTS: [&str; 6] = [
-        "thresholds",
-        "access_log",
-        "filters",
-        "routes",
-        "clusters",
-        "hosts",
-    ];
-    for key in LISTS {
+    const LISTS: Words = Words("thresholds access_log filters routes clusters hosts");
+    for key in LISTS.iter() {
         for node in document.find_all(key) {
             if !node.entries().is_empty() {
                 let text =

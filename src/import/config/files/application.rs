@@ -3,6 +3,7 @@
 use super::Files;
 use super::addresses::names_address;
 use crate::config::document::Node;
+use crate::notation::Words;
 use crate::system::System;
 
 /// The service whose settings a document has. Those in a ConfigMap that no pod mounts may be for all; its routes
@@ -44,9 +45,11 @@ pub(crate) fn add_addresses(
     system: &mut System,
 ) {
     // These are read elsewhere, asked when the application starts, or about itself.
-    const OTHERS: &str = "resilience4j gateway openfeign feign eureka config discovery consul management logging \
-                              server security zipkin springdoc";
-    if OTHERS.split(' ').any(|other| other == name) {
+    const OTHERS: Words = Words(
+        "resilience4j gateway openfeign feign eureka config discovery consul management logging \
+                              server security zipkin springdoc",
+    );
+    if OTHERS.has(name) {
         return;
     }
     for (key, value) in section.entries() {

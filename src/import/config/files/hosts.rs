@@ -2,8 +2,8 @@
 
 use super::{Files, file_name, is_socket};
 use crate::config::document::Node;
-use crate::notation::names;
 use crate::notation::units::letters;
+use crate::notation::{Words, names};
 use crate::system::System;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Deref;
@@ -117,13 +117,7 @@ impl Files {
 
     /// The names under which the service at an address may be known, the most likely first.
     pub(crate) fn keys_of(address: &str) -> Vec<String> {
-        const LOCAL: [&str; 5] = [
-            "localhost",
-            "127.0.0.1",
-            "0.0.0.0",
-            "[::1]",
-            "host.docker.internal",
-        ];
+        const LOCAL: Words = Words("localhost 127.0.0.1 0.0.0.0 [::1] host.docker.internal");
         if is_socket(address) {
             // For a socket, the name of the file.
             let file = file_name(address.trim_end_matches(':'));
@@ -135,7 +129,7 @@ impl Files {
             ];
         }
         let (host, port) = address.rsplit_once(':').unwrap_or((address, ""));
-        if LOCAL.contains(&host) {
+        if LOCAL.has(host) {
             return vec![format!(":{port}")];
         }
         let lower = host.to_ascii_lowercase();

@@ -14,7 +14,7 @@ pub(super) use hosts::local_port;
 pub(super) use program::Program;
 
 use super::document::variables::Variables;
-use crate::notation::names;
+use crate::notation::{Words, names};
 use crate::system::System;
 use hosts::Hosts;
 use std::collections::{BTreeMap, BTreeSet};
@@ -177,9 +177,7 @@ impl Files {
 
 /// Whether an address is a file, as `/run/app.sock`, `unix:/run/app.sock` or HAProxy's `unix@/run/app.sock`.
 pub(super) fn is_socket(address: &str) -> bool {
-    ["/", "unix:", "unix@", "http://unix:"]
-        .iter()
-        .any(|start| address.starts_with(start))
+    Words("/ unix: unix@ http://unix:").begin(address)
 }
 
 /// The last part of a path.

@@ -5,7 +5,7 @@ use crate::config::document::Node;
 use crate::config::files::Files;
 use crate::config::proxies::directives::{Directive, Scope, unread, valid};
 use crate::config::proxies::group::{PLAIN, Server};
-use crate::notation::units;
+use crate::notation::{Words, units};
 use crate::system::System;
 
 /// Active health checks.
@@ -81,16 +81,15 @@ impl<'a> Line<'a> {
 
     fn set(&mut self, options: &[&str], system: &mut System) {
         /// The options without a value, but for those that begin with `no-`, `force-` or `send-proxy`.
-        const FLAGS: &str = "agent-check allow-0rtt backup check check-reuse-pool check-send-proxy check-sni-auto \
+        const FLAGS: Words = Words(
+            "agent-check allow-0rtt backup check check-reuse-pool check-send-proxy check-sni-auto \
                              check-ssl check-via-socks4 disabled enabled ktls non-stick renegotiate sni-auto ssl \
-                             ssl-reuse stick strict-maxconn tfo tls-tickets";
+                             ssl-reuse stick strict-maxconn tfo tls-tickets",
+        );
         let node = self.node;
         let mut words = options.iter().copied();
         while let Some(name) = words.next() {
-            let is_flag = FLAGS.split(' ').any(|flag| flag == name)
-                || ["no-", "force-", "send-proxy"]
-                    .iter()
-                    .any(|start| name.starts_with(start));
+            let is_flag = FLAGS.has(name) || Words("no- force- send-proxy").begin(name);
             let text = if is_flag {
                 ""
             } else {

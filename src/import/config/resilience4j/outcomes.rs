@@ -1,22 +1,15 @@
 //! The outcomes of a model for Java's exceptions and HTTP's status codes.
 
 use crate::config::document::Node;
-use crate::notation::units;
+use crate::notation::{Words, units};
 use std::fmt::{self, Display};
 
 /// A set of failures.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Outcomes(u8);
 
-const NAMES: [&str; 7] = [
-    "timeout",
-    "unavailable",
-    "error",
-    "rejected_by_callee",
-    "rejected_by_caller",
-    "aborted",
-    "conflict",
-];
+const NAMES: Words =
+    Words("timeout unavailable error rejected_by_callee rejected_by_caller aborted conflict");
 
 /// Classes by their simple names; `true` for those that a client throws when its socket times out.
 const CLASSES: [(&str, Outcomes, bool); 10] = [
@@ -112,7 +105,7 @@ impl Outcomes {
         for class in words(list) {
             let name = class.rsplit(['.', '$']).next().unwrap_or(class);
             let mut classes = CLASSES.iter();
-            match classes.find(|(names, ..)| names.split(' ').any(|known| known == name)) {
+            match classes.find(|(names, ..)| Words(names).has(name)) {
                 Some((_, outcomes, true)) if !has_time_limiter => {
                     all = all.with(*outcomes).with(Self::TIMEOUT)
                 }
@@ -140,7 +133,7 @@ impl Display for Outcomes {
             .iter()
             .enumerate()
             .filter(|(at, _)| self.0 >> at & 1 == 1);
-        let names = names.map(|(_, name)| *name).collect::<Vec<_>>().join(", ");
+        let names = names.map(|(_, name)| name).collect::<Vec<_>>().join(", ");
         write!(
             f,
             "[{}]",

@@ -1,13 +1,12 @@
 //! What the parameters of a connection string say: the size of its pool, the wait for it, and the timeout of statements.
 
-use super::names::is_in;
 use super::settings::Settings;
 use super::texts;
 use crate::config::document::Node;
 use crate::config::files::Files;
 use crate::config::files::addresses::addresses;
-use crate::notation::duration;
 use crate::notation::units::{letters, nanos, positive};
+use crate::notation::{Words, duration};
 use crate::system::{CallSettings, Origin, Pool, Slot, Sourced, System};
 
 /// Names of parameters, without punctuation: ADO.NET and MongoDB, Prisma and mysql2, pgx, Rails, Ecto.
@@ -76,8 +75,8 @@ pub(super) fn add_all(settings: &Settings, system: &mut System) {
     for (_, value) in settings.named() {
         add(own, value.peek(), value, settings.files, system);
     }
-    if (settings.has_format(texts::POSTGRESQL) || settings.is_image(&["postgres"]))
-        && let Some((_, value)) = settings.find("POSTGRESQL_", &["statement_timeout"])
+    if (settings.has_format(texts::POSTGRESQL) || settings.is_image(Words("postgres")))
+        && let Some((_, value)) = settings.find("POSTGRESQL_", Words("statement_timeout"))
         && let Some(time) = positive(&settings.text(value), 1e6)
     {
         let mut calls = CallSettings::to(own);
@@ -171,8 +170,8 @@ impl Parameters {
     }
 
     /// The value of the last with one of these names.
-    fn get(&self, names: &str) -> Option<&str> {
-        let found = self.0.iter().rfind(|(name, _)| is_in(names, name));
+    fn get(&self, names: &'static str) -> Option<&str> {
+        let found = self.0.iter().rfind(|(name, _)| Words(names).has(name));
         found.map(|(_, value)| &**value)
     }
 

@@ -2,11 +2,11 @@
 //! `CATALOG_TIMEOUT_MS`, `WORKERS`.
 
 use super::Images;
-use super::names::{BEHAVIOUR, DATABASES, Kind, Naming, STORES, Target, Variable, is_in, words};
+use super::names::{BEHAVIOUR, DATABASES, Kind, Naming, STORES, Target, Variable, words};
 use super::settings::Settings;
 use crate::notation::guess::one_of;
 use crate::notation::units::nanos;
-use crate::notation::{FlowMap, attempts, duration};
+use crate::notation::{FlowMap, Words, attempts, duration};
 use crate::system::{CallSettings, Origin, Pool, Runtime, Slot, Sourced, System};
 
 struct Reader<'a> {
@@ -17,14 +17,7 @@ struct Reader<'a> {
 /// `with_options` is whether the options on its command line are the application's own, too.
 pub(super) fn add(settings: &Settings, with_options: bool, images: &Images, system: &mut System) {
     // A store may share a file of variables with its callers.
-    if settings.is_image(&[
-        "postgres",
-        "postgresql",
-        "mysql",
-        "mariadb",
-        "redis",
-        "valkey",
-    ]) {
+    if settings.is_image(Words("postgres postgresql mysql mariadb redis valkey")) {
         return;
     }
     add_jobs(settings, system);
@@ -73,7 +66,7 @@ fn add_jobs(settings: &Settings, system: &mut System) {
 pub(super) fn note_unknown(settings: &Settings, system: &mut System) {
     for (name, value) in &settings.program.variables {
         let words = words(name);
-        let is_about_load = words.iter().any(|word| is_in(BEHAVIOUR, word)) && words[0] != "OTEL";
+        let is_about_load = words.iter().any(|word| BEHAVIOUR.has(word)) && words[0] != "OTEL";
         if is_about_load
             && (!value.is_used() || value.is_malformed())
             && !value.peek().contains("://")
@@ -255,10 +248,10 @@ impl Reader<'_> {
 }
 
 /// Whether the name or the image of a service has one of these words.
-fn is_any_of(list: &str, service: &str, images: &Images) -> bool {
+fn is_any_of(list: Words, service: &str, images: &Images) -> bool {
     let has = |text: &str| {
         text.split(['/', ':', '-', '_', '.'])
-            .any(|word| is_in(list, word))
+            .any(|word| list.has(word))
     };
     has(service) || images.get(service).is_some_and(|image| has(image))
 }

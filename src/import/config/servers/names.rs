@@ -3,7 +3,7 @@
 use super::settings::Settings;
 use crate::config::document::Node;
 use crate::config::files::addresses::addresses;
-use crate::notation::names;
+use crate::notation::{Words, names};
 use crate::system::Origin;
 
 #[derive(Clone, Copy, PartialEq)]
@@ -77,32 +77,31 @@ const UNITS: [(&str, f64); 4] = [
 ];
 
 /// Words that say that a setting is about calls, without naming the callee.
-const CALLS: &str =
-    "HTTP CLIENT REQUEST REQUESTS UPSTREAM DOWNSTREAM OUTBOUND CALL GRPC RPC API FETCH AXIOS HTTPX";
+const CALLS: Words = Words(
+    "HTTP CLIENT REQUEST REQUESTS UPSTREAM DOWNSTREAM OUTBOUND CALL GRPC RPC API FETCH AXIOS HTTPX",
+);
 /// How the names begin that Spring has for its clients.
-const CLIENTS: [&str; 4] = [
-    "_SPRING_CLOUD_OPENFEIGN_CLIENT_CONFIG",
-    "_FEIGN_CLIENT_CONFIG",
-    "_SPRING_HTTP_CLIENTS",
-    "_SPRING_HTTP_CLIENT",
-];
+const CLIENTS: Words = Words(
+    "_SPRING_CLOUD_OPENFEIGN_CLIENT_CONFIG _FEIGN_CLIENT_CONFIG _SPRING_HTTP_CLIENTS _SPRING_HTTP_CLIENT",
+);
 /// Words that say nothing about the callee.
-const FILLERS: &str =
-    "APP SERVICE SERVICES CLIENTS SVC DEFAULT READ RESPONSE BASE WEB SERVER TOMCAT COMMAND";
-const DATABASE: &str = "DB DATABASE PG POSTGRES POSTGRESQL MYSQL MARIADB SQL SQLALCHEMY JDBC HIKARI DATASOURCE STATEMENT QUERY KNEX SEQUELIZE TYPEORM PRISMA ECTO PGX";
+const FILLERS: Words =
+    Words("APP SERVICE SERVICES CLIENTS SVC DEFAULT READ RESPONSE BASE WEB SERVER TOMCAT COMMAND");
+const DATABASE: Words = Words(
+    "DB DATABASE PG POSTGRES POSTGRESQL MYSQL MARIADB SQL SQLALCHEMY JDBC HIKARI DATASOURCE STATEMENT QUERY KNEX SEQUELIZE TYPEORM PRISMA ECTO PGX",
+);
 /// Words before those that make a setting one of something else.
-const NOT_THE_DATABASE: &str = "MIN MINIMUM INITIAL IDLE READ WRITE REPLICA TEST SLOW REDIS CACHE";
-const ADDRESS: &str = "URL URI HOST HOSTNAME ADDR ADDRESS ENDPOINT DSN TARGET URLS HOSTS";
+const NOT_THE_DATABASE: Words =
+    Words("MIN MINIMUM INITIAL IDLE READ WRITE REPLICA TEST SLOW REDIS CACHE");
+const ADDRESS: Words = Words("URL URI HOST HOSTNAME ADDR ADDRESS ENDPOINT DSN TARGET URLS HOSTS");
 /// Words in the names and images of databases, and of other stores.
-pub(super) const DATABASES: &str =
-    "db database postgres postgresql pg pgbouncer mysql mariadb mssql mongo mongodb";
-pub(super) const STORES: &str = "redis valkey memcached cache kafka rabbitmq nats";
+pub(super) const DATABASES: Words =
+    Words("db database postgres postgresql pg pgbouncer mysql mariadb mssql mongo mongodb");
+pub(super) const STORES: Words = Words("redis valkey memcached cache kafka rabbitmq nats");
 /// Words of names that may be about behaviour under load.
-pub(super) const BEHAVIOUR: &str = "TIMEOUT DEADLINE RETRY RETRIES ATTEMPTS BACKOFF POOL WORKERS THREADS THREAD CONCURRENCY CONNECTIONS CONNS BREAKER BULKHEAD LIMIT GOMAXPROCS CONN BACKLOG CHILDREN";
-
-pub(super) fn is_in(list: &str, word: &str) -> bool {
-    list.split(' ').any(|known| known == word)
-}
+pub(super) const BEHAVIOUR: Words = Words(
+    "TIMEOUT DEADLINE RETRY RETRIES ATTEMPTS BACKOFF POOL WORKERS THREADS THREAD CONCURRENCY CONNECTIONS CONNS BREAKER BULKHEAD LIMIT GOMAXPROCS CONN BACKLOG CHILDREN",
+);
 
 /// Whom a variable is about.
 #[derive(Clone, PartialEq)]
@@ -163,11 +162,13 @@ pub(super) fn words(name: &str) -> Vec<String> {
 /// The words that were joined into this one, as Spring wants it for variables.
 fn parts(mut word: &str) -> Option<Vec<&str>> {
     // A word comes before those with which it begins.
-    const PARTS: &str = "MAXIMUM MAX POOL SIZE OPEN CONNECTIONS CONNECTION CONNS CONN READ TIMEOUT ATTEMPTS RETRIES RETRY \
-                         COUNT DELAY BASE URL THREADS LIMIT PG DB MS SECONDS";
+    const PARTS: Words = Words(
+        "MAXIMUM MAX POOL SIZE OPEN CONNECTIONS CONNECTION CONNS CONN READ TIMEOUT ATTEMPTS RETRIES RETRY \
+                         COUNT DELAY BASE URL THREADS LIMIT PG DB MS SECONDS",
+    );
     let mut parts = Vec::new();
     while !word.is_empty() {
-        let part = PARTS.split(' ').find(|part| word.starts_with(part))?;
+        let part = PARTS.iter().find(|part| word.starts_with(part))?;
         parts.push(part);
         word = &word[part.len()..];
     }
@@ -203,7 +204,7 @@ impl<'a> Naming<'a> {
         let last = words.last()?;
         let unit = UNITS
             .iter()
-            .find(|(names, _)| is_in(names, last))
+            .find(|(names, _)| Words(names).has(last))
             .map(|(_, unit)| *unit);
         if unit.is_some() {
             words.pop();
@@ -223,10 +224,7 @@ impl<'a> Naming<'a> {
         });
         // These could also limit the connections of its own clients.
         let is_bare = self.has_database
-            && is_in(
-                "_MAX_CONNECTIONS _MAX_CONNS _MAX_CONN _CONNECTIONS",
-                &joined,
-            );
+            && Words("_MAX_CONNECTIONS _MAX_CONNS _MAX_CONN _CONNECTIONS").has(&joined);
         let other =
             || (is_bare || is_pool_size(&words)).then_some((Kind::PoolSize, Target::Database));
         let (kind, target) = fitting.next().or_else(other)?;
@@ -252,12 +250,12 @@ impl<'a> Naming<'a> {
         let is_pool = kind.is_of_pool();
         let is_database = |words: &[&str]| {
             let fits = |word: &&str| {
-                is_in(DATABASE, word)
-                    || is_in(FILLERS, word)
+                DATABASE.has(word)
+                    || FILLERS.has(word)
                     || is_pool && *word == "CONNECTION"
                     || is_own(word)
             };
-            words.iter().any(|word| is_in(DATABASE, word)) && words.iter().all(fits)
+            words.iter().any(|word| DATABASE.has(word)) && words.iter().all(fits)
         };
         // Applications mostly retry their first connection, not their statements.
         let database = (is_pool || kind == Kind::Timeout).then_some(Target::Database);
@@ -278,7 +276,7 @@ impl<'a> Naming<'a> {
                 .filter(|_| !is_own(&name))
                 .map(Target::Callee);
         }
-        let is_call = start.iter().any(|word| is_in(CALLS, word));
+        let is_call = start.iter().any(|word| CALLS.has(word));
         match kind {
             _ if start.contains(&"SERVER") || start.contains(&"TOMCAT") => None,
             _ if is_pool => (!is_call && (ending.contains("POOL") || kind == Kind::Overflow))
@@ -295,7 +293,7 @@ impl<'a> Naming<'a> {
             let (last, before) = other.split_last()?;
             let is_same =
                 before == start && !start.is_empty() || stem(before) == name && !name.is_empty();
-            if !is_in(ADDRESS, last) || !is_same {
+            if !ADDRESS.has(last) || !is_same {
                 return None;
             }
             let hosts = addresses(value.peek());
@@ -314,7 +312,7 @@ impl<'a> Naming<'a> {
     fn is_prefix(&self, word: &str) -> bool {
         let begins =
             |(words, _): &&(Vec<String>, _)| words.first().is_some_and(|first| first == word);
-        !is_in(NOT_THE_DATABASE, word) && self.all.iter().filter(begins).count() > 1
+        !NOT_THE_DATABASE.has(word) && self.all.iter().filter(begins).count() > 1
     }
 }
 
@@ -322,24 +320,24 @@ impl<'a> Naming<'a> {
 fn stem(words: &[impl AsRef<str>]) -> String {
     let words = words.iter().map(AsRef::as_ref);
     words
-        .filter(|word| !is_in(CALLS, word) && !is_in(FILLERS, word))
+        .filter(|word| !CALLS.has(word) && !FILLERS.has(word))
         .collect()
 }
 
 /// Whether words in any order name the size of a database's pool: `MAX_DB_CONNECTIONS`, `SHOP_DB_CONN_POOL_MAX`. One
 /// other word may come first, for the application.
 fn is_pool_size(words: &[String]) -> bool {
-    const SIZES: &str = "MAX MAXIMUM SIZE CONNS CONNECTIONS";
-    const POOLS: &str = "POOL CONN CONNS CONNECTION CONNECTIONS JDBC";
-    let has = |list: &str| words.iter().any(|word| is_in(list, word));
+    const SIZES: Words = Words("MAX MAXIMUM SIZE CONNS CONNECTIONS");
+    const POOLS: Words = Words("POOL CONN CONNS CONNECTION CONNECTIONS JDBC");
+    let has = |list: Words| words.iter().any(|word| list.has(word));
     let is_known = |word: &String| {
-        [SIZES, POOLS, DATABASE, "OPEN"]
+        [SIZES, POOLS, DATABASE, Words("OPEN")]
             .iter()
-            .any(|list| is_in(list, word))
+            .any(|list| list.has(word))
     };
     let prefix = usize::from(has(DATABASE) && !has(NOT_THE_DATABASE));
     has(SIZES)
         && has(POOLS)
-        && (has(DATABASE) || has("POOL OPEN"))
+        && (has(DATABASE) || has(Words("POOL OPEN")))
         && words.iter().skip(prefix).all(is_known)
 }

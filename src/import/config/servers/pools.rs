@@ -1,8 +1,8 @@
 //! Pools of connections whose software is known: Spring's and PgBouncer's.
 
-use super::server::Names;
 use super::settings::Settings;
 use super::texts;
+use crate::notation::Words;
 use crate::system::{Origin, Pool, Sourced, System};
 
 struct Library {
@@ -10,9 +10,9 @@ struct Library {
     is_used: fn(&Settings) -> bool,
     /// Whether all that could change its defaults was imported.
     is_complete: fn(&Settings) -> bool,
-    size: (Names, u32),
+    size: (Words, u32),
     /// The names, the unit of a bare number and the default, both in nanoseconds.
-    wait: (Names, f64, Option<f64>),
+    wait: (Words, f64, Option<f64>),
 }
 
 /// With R2DBC, Spring Boot sets up no pool for JDBC.
@@ -21,16 +21,16 @@ const LIBRARIES: [Library; 3] = [
         name: "R2DBC in Spring Boot 3.5",
         is_used: |settings| settings.has_any("spring.r2dbc"),
         is_complete: |settings| settings.has_format(texts::SPRING),
-        size: (&["spring.r2dbc.pool.max-size"], 10),
-        wait: (&["spring.r2dbc.pool.max-acquire-time"], 1e6, None),
+        size: (Words("spring.r2dbc.pool.max-size"), 10),
+        wait: (Words("spring.r2dbc.pool.max-acquire-time"), 1e6, None),
     },
     Library {
         name: "HikariCP 6.0",
         is_used: |settings| settings.has_any("spring.datasource"),
         is_complete: |settings| settings.has_format(texts::SPRING),
-        size: (&["spring.datasource.hikari.maximum-pool-size"], 10),
+        size: (Words("spring.datasource.hikari.maximum-pool-size"), 10),
         wait: (
-            &["spring.datasource.hikari.connection-timeout"],
+            Words("spring.datasource.hikari.connection-timeout"),
             1e6,
             Some(30e9),
         ),
@@ -38,12 +38,12 @@ const LIBRARIES: [Library; 3] = [
     Library {
         name: "PgBouncer 1.25",
         is_used: |settings| {
-            settings.is_image(&["pgbouncer"]) || settings.has_format(texts::PGBOUNCER)
+            settings.is_image(Words("pgbouncer")) || settings.has_format(texts::PGBOUNCER)
         },
         is_complete: |_| true,
-        size: (&["default_pool_size", "$PGBOUNCER_DEFAULT_POOL_SIZE"], 20),
+        size: (Words("default_pool_size $PGBOUNCER_DEFAULT_POOL_SIZE"), 20),
         wait: (
-            &["query_wait_timeout", "$PGBOUNCER_QUERY_WAIT_TIMEOUT"],
+            Words("query_wait_timeout $PGBOUNCER_QUERY_WAIT_TIMEOUT"),
             1e9,
             Some(120e9),
         ),

@@ -4,43 +4,42 @@ use super::settings::Settings;
 use super::table::{NODE, SERVERS, TOMCAT};
 use super::texts;
 use crate::config::document::Node;
+use crate::notation::Words;
 use crate::system::{Origin, Runtime, Sourced, System};
 
 pub(super) struct Server {
     /// With the version whose defaults these are.
     pub(super) name: &'static str,
-    pub(super) programs: &'static [&'static str],
-    pub(super) images: &'static [&'static str],
+    pub(super) programs: Words,
+    pub(super) images: Words,
     /// How the names of settings begin that only this server has.
-    pub(super) marks: &'static [&'static str],
+    pub(super) marks: Words,
     /// The format of its settings file, and the options that name such a file.
     pub(super) format: &'static str,
-    pub(super) file_options: &'static [&'static str],
+    pub(super) file_options: Words,
     /// Whether it is set up in a file that nothing needs to name.
     pub(super) prefers_file: bool,
     /// What the variables begin with that stand for its options.
     pub(super) prefix: &'static str,
     pub(super) processes: Count,
     pub(super) mode: Mode,
-    /// A setting, words in its value, and the mode that they select.
-    pub(super) other_modes: &'static [(Names, Names, Mode)],
+    /// A setting, words in its value (none for any value), and the mode that they select.
+    pub(super) other_modes: &'static [(Words, Words, Mode)],
     /// The same for modes that have one process, whatever `processes` says.
-    pub(super) one_process_modes: &'static [(Names, Names, Mode)],
+    pub(super) one_process_modes: &'static [(Words, Words, Mode)],
     pub(super) one_core: bool,
     /// Whether 0 processes are one for each core of the machine.
     pub(super) zero_is_all_cores: bool,
     /// The setting with the number of requests in a process above which it rejects new ones.
-    pub(super) rejects_above: Names,
+    pub(super) rejects_above: Words,
     /// Whether options on its command line reach the application.
     pub(super) passes_options: bool,
     pub(super) see: &'static str,
 }
 
-/// See [`Settings::find`].
-pub(super) type Names = &'static [&'static str];
-
 pub(super) struct Count {
-    pub(super) names: Names,
+    /// See [`Settings::find`].
+    pub(super) names: Words,
     pub(super) default: Option<u32>,
 }
 
@@ -52,7 +51,7 @@ pub(super) struct Mode {
 
 pub(super) fn is_program(word: &str) -> bool {
     let name = super::command::program(word);
-    SERVERS.iter().any(|server| server.programs.contains(&name))
+    SERVERS.iter().any(|server| server.programs.has(name))
 }
 
 /// The server of a program, and what shows that it is this one.
@@ -154,13 +153,13 @@ impl Server {
     /// The first of these modes that a setting selects, and that setting.
     fn selected<'a>(
         &self,
-        modes: &'static [(Names, Names, Mode)],
+        modes: &'static [(Words, Words, Mode)],
         settings: &'a Settings,
     ) -> Option<(&'static Mode, &'a Node)> {
         for (names, words, mode) in modes {
-            if let Some((_, node)) = settings.find(self.prefix, names) {
+            if let Some((_, node)) = settings.find(self.prefix, *names) {
                 let value = settings.text(node).to_ascii_lowercase();
-                if words.iter().any(|word| value.contains(word)) {
+                if words.is_empty() || words.occur_in(&value) {
                     return Some((mode, node));
                 }
             }

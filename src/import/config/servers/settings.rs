@@ -1,26 +1,21 @@
 //! The settings of a program by name, from its options, its files and its variables.
 
-use super::names::is_in;
 use super::{command, server, texts};
 use crate::config::document::unread::{harmless, note_unread};
 use crate::config::document::{Node, Value};
 use crate::config::files::{Caller, Files, Program, file_name};
+use crate::notation::Words;
 use crate::notation::units::{letters, nanos};
 use crate::system::{Sourced, System};
 
 /// Variables whose values are further options.
-const OPTIONS: [&str; 7] = [
-    "GUNICORN_CMD_ARGS",
-    "JAVA_TOOL_OPTIONS",
-    "JDK_JAVA_OPTIONS",
-    "JAVA_OPTS",
-    "CATALINA_OPTS",
-    "POSTGRESQL_EXTRA_FLAGS",
-    "MYSQL_EXTRA_FLAGS",
-];
+const OPTIONS: Words = Words(
+    "GUNICORN_CMD_ARGS JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS JAVA_OPTS CATALINA_OPTS POSTGRESQL_EXTRA_FLAGS \
+     MYSQL_EXTRA_FLAGS",
+);
 
 /// The sections of Spring's settings that are not an application's own.
-const FRAMEWORK: &str = "spring server resilience4j feign management logging eureka";
+const FRAMEWORK: Words = Words("spring server resilience4j feign management logging eureka");
 
 /// The settings of a program, from all their sources.
 pub(super) struct Settings<'a> {
@@ -53,7 +48,7 @@ impl<'a> Settings<'a> {
             for (path, value) in keys {
                 settings.keys.push((letters(&path), value));
                 let section = path.split('.').next().unwrap_or_default();
-                let is_own = !is_in(FRAMEWORK, section)
+                let is_own = !FRAMEWORK.has(section)
                     || path.starts_with("spring.http.client")
                     || path.starts_with("spring.data")
                         && (path.ends_with("url") || path.ends_with("uri"));
@@ -112,16 +107,13 @@ impl<'a> Settings<'a> {
     }
 
     /// Whether the command has one of these programs, behind whatever wraps it.
-    pub(super) fn runs(&self, programs: &[&str]) -> bool {
+    pub(super) fn runs(&self, programs: Words) -> bool {
         let mut words = self.words.iter().enumerate();
         words.any(|(at, word)| {
             // `--host postgres` and `gosu node` name no program.
             let before = at.checked_sub(1).map_or("", |at| &*self.words[at]);
-            let is_value = matches!(
-                before,
-                "gosu" | "su-exec" | "-h" | "--host" | "--user" | "-u"
-            );
-            !is_value && programs.contains(&command::program(word))
+            let is_value = Words("gosu su-exec -h --host --user -u").has(before);
+            !is_value && programs.has(command::program(word))
         })
     }
 
@@ -133,12 +125,12 @@ impl<'a> Settings<'a> {
     }
 
     /// Whether the image has one of these names; `:fpm` is a word of its tag.
-    pub(super) fn is_image(&self, names: &[&str]) -> bool {
+    pub(super) fn is_image(&self, names: Words) -> bool {
         let image = file_name(&self.program.image);
         let (name, tag) = image.split_once([':', '@']).unwrap_or((image, ""));
         names.iter().any(|known| match known.strip_prefix(':') {
             Some(word) => tag.split('-').any(|part| part == word),
-            None => *known == name,
+            None => known == name,
         })
     }
 
@@ -178,13 +170,13 @@ impl<'a> Settings<'a> {
 
     /// The setting with one of these names, in any spelling: an option, otherwise a key in a file, otherwise a
     /// variable with this prefix. `-w` is an option only, and `$NAME` a variable without the prefix.
-    pub(super) fn find(&self, prefix: &str, names: &[&'static str]) -> Option<(&str, &Node)> {
+    pub(super) fn find(&self, prefix: &str, names: Words) -> Option<(&str, &Node)> {
         let long = names.iter().filter(|name| !name.starts_with(['-', '$']));
-        let long: Vec<(&str, String)> = long.map(|name| (*name, letters(name))).collect();
+        let long: Vec<(&str, String)> = long.map(|name| (name, letters(name))).collect();
         let named = |plain: &str| Some(long.iter().find(|(_, known)| known == plain)?.0);
         let mut found: Vec<(&str, &Node)> = Vec::new();
         for (name, value) in self.options.iter().rev() {
-            if names.contains(&&**name) || named(&letters(name)).is_some() {
+            if names.has(name) || named(&letters(name)).is_some() {
                 found.push((name, value));
             }
         }

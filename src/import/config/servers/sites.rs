@@ -4,6 +4,7 @@
 use super::server::Server;
 use super::settings::Settings;
 use crate::config::document::Node;
+use crate::notation::Words;
 use crate::system::{Addition, System};
 
 /// Programs, the word of the command that options may follow, and the options for threads and processes.
@@ -28,7 +29,10 @@ pub(super) fn add(settings: &Settings, server: Option<&Server>, system: &mut Sys
         let key = (service.clone(), name.clone());
         sites.variables.insert(key, value.peek().to_owned());
     }
-    for (_, word, options) in OPTIONS.iter().filter(|(name, ..)| settings.runs(&[name])) {
+    for (_, word, options) in OPTIONS
+        .iter()
+        .filter(|(name, ..)| settings.runs(Words(name)))
+    {
         let has_word = |part: &&Node| part.peek().split([' ', '/', '\n']).any(|it| it == *word);
         let parts = program.entrypoint.iter().chain(&program.arguments);
         let part = Vec::from_iter(parts.into_iter().rfind(has_word));
@@ -37,7 +41,7 @@ pub(super) fn add(settings: &Settings, server: Option<&Server>, system: &mut Sys
             system.allow(service, &part, Addition::Option(word), &rows);
         }
     }
-    let threads = server.and_then(|server| server.mode.threads.names.first());
+    let threads = server.and_then(|server| server.mode.threads.names.iter().next());
     let threads = threads.filter(|name| name.starts_with("server."));
     for document in settings.of_spring() {
         if let Some(name) = threads {

@@ -3,6 +3,7 @@
 use super::command;
 use crate::config::document::{Node, Value};
 use crate::config::files::{Caller, Format, Program};
+use crate::notation::Words;
 
 pub(super) const DOCKERFILE: &str = "Dockerfile";
 pub(super) const PYTHON: &str = "gunicorn";
@@ -34,32 +35,27 @@ static FORMATS: [(Format, Sign, Parse); 10] = [
     ),
     (
         Format::server(FPM),
-        |line| sets(line, &["pm", "pm.max_children"]),
+        |line| sets(line, "pm pm.max_children"),
         ini,
     ),
     (
         Format::server(POSTGRESQL),
-        |line| {
-            sets(
-                line,
-                &["max_connections", "shared_buffers", "listen_addresses"],
-            )
-        },
+        |line| sets(line, "max_connections shared_buffers listen_addresses"),
         ini,
     ),
     (
         Format::server(PYTHON),
-        |line| sets(line, &["workers", "worker_class", "threads"]),
+        |line| sets(line, "workers worker_class threads"),
         code,
     ),
     (
         Format::server(UNICORN),
-        |line| calls(line, &["worker_processes"]),
+        |line| calls(line, "worker_processes"),
         code,
     ),
     (
         Format::server(PUMA),
-        |line| calls(line, &["threads", "workers"]),
+        |line| calls(line, "threads workers"),
         code,
     ),
 ];
@@ -105,15 +101,15 @@ fn is_from(line: &str) -> bool {
     line.starts_with("FROM ") && line.split_whitespace().count() <= 5 && !line.ends_with(';')
 }
 
-fn sets(line: &str, keys: &[&str]) -> bool {
+fn sets(line: &str, keys: &'static str) -> bool {
     let key = line.split_once('=').map(|(key, _)| key.trim_end());
-    key.is_some_and(|key| keys.contains(&key))
+    key.is_some_and(|key| Words(keys).has(key))
 }
 
 /// Whether a line calls one of these methods of Ruby. nginx has such lines, with a semicolon.
-fn calls(line: &str, methods: &[&str]) -> bool {
+fn calls(line: &str, methods: &'static str) -> bool {
     let call = line.split_once([' ', '(']);
-    call.is_some_and(|(method, _)| methods.contains(&method)) && !line.contains(';')
+    call.is_some_and(|(method, _)| Words(methods).has(method)) && !line.contains(';')
 }
 
 fn entry(key: &str, line: usize, value: &str) -> (String, Node) {
@@ -180,20 +176,16 @@ fn last_argument(arguments: &str) -> &str {
 
 /// The value of an expression that is a literal, an earlier name or a variable with a default; any other stays.
 fn evaluated(expression: &str, earlier: &[(String, Node)]) -> String {
-    const CONVERSIONS: [&str; 11] = [
-        "int", "Integer", "to_i", "str", "os", "environ", "getenv", "get", "ENV", "fetch", "or",
-    ];
+    const CONVERSIONS: Words = Words("int Integer to_i str os environ getenv get ENV fetch or");
     let known = |word: &str| match earlier.iter().rfind(|(name, _)| name == word) {
         Some((_, value)) => value.str().to_owned(),
         None => word.to_owned(),
     };
     let words = expression.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
     let words: Vec<&str> = words
-        .filter(|word| !word.is_empty() && !CONVERSIONS.contains(word))
+        .filter(|word| !word.is_empty() && !CONVERSIONS.has(word))
         .collect();
-    let reads = ["ENV", "environ", "getenv"]
-        .iter()
-        .any(|word| expression.contains(word));
+    let reads = Words("ENV environ getenv").occur_in(expression);
     let computes = expression.contains(['*', '+', '/', '-']);
     match (&*words, reads, computes) {
         ([word], false, false) => known(word),

@@ -4,7 +4,7 @@ use super::{Application, nested};
 use crate::config::document::{Node, Value};
 use crate::config::files::authority;
 use crate::config::resilience4j::{MILLIS, Outcomes};
-use crate::notation::{self, FlowMap};
+use crate::notation::{self, FlowMap, Words};
 use crate::system::routes::prefix_of;
 use crate::system::{CallSettings, Origin, Paths, Route, Slot, Sourced, System};
 
@@ -21,16 +21,7 @@ const SHORT: [(&str, &str); 5] = [
 ];
 
 /// Filters that change only the content of requests and answers.
-const HARMLESS: [&str; 8] = [
-    "Add",
-    "Remove",
-    "Set",
-    "Rewrite",
-    "Dedupe",
-    "Map",
-    "Preserve",
-    "TokenRelay",
-];
+const HARMLESS: Words = Words("Add Remove Set Rewrite Dedupe Map Preserve TokenRelay");
 
 /// What the filters of a route have set so far.
 struct Filters {
@@ -158,7 +149,7 @@ impl Application<'_> {
                 );
                 filter.dismiss_all();
             }
-            _ if HARMLESS.iter().any(|start| name.starts_with(start)) => filter.dismiss_all(),
+            _ if HARMLESS.begin(name) => filter.dismiss_all(),
             _ => {
                 system.note_at(filter, format!("the filter `{name}` is left out"));
                 filter.dismiss_all();
