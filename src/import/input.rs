@@ -71,21 +71,16 @@ pub(crate) fn read(
     metrics: &mut MetricFiles,
     tests: &mut LoadTests,
 ) -> Result<Content, ParseError> {
-    if content
-        .fill_buf()
-        .map_err(ParseError::of_file)?
-        .starts_with(BYTE_ORDER_MARK)
-    {
+    if content.fill_buf()?.starts_with(BYTE_ORDER_MARK) {
         content.consume(BYTE_ORDER_MARK.len());
     }
     let before = spans.all.len();
-    let head = content.fill_buf().map_err(ParseError::of_file)?;
+    let head = content.fill_buf()?;
     if head.starts_with(GZIP) {
         let mut unpacked = BufReader::with_capacity(HEAD, MultiGzDecoder::new(content));
         // The decoder hands out little at a time.
         let mut head = Vec::new();
-        let first = (&mut unpacked).take(HEAD as u64).read_to_end(&mut head);
-        first.map_err(ParseError::of_file)?;
+        (&mut unpacked).take(HEAD as u64).read_to_end(&mut head)?;
         if head.starts_with(GZIP) {
             return Err(ParseError::of_file(
                 "it is compressed twice: unpack it with `gunzip`",
@@ -105,7 +100,7 @@ pub(crate) fn read(
             "it is compressed with zstd: unpack it with `zstd -d`",
         ));
     } else if let Some(format) = Format::of(head).filter(|_| !is_traces(head)) {
-        return add_test(name, format, content, tests);
+        return tests.add(name, format, content).map(Content::Other);
     } else if traces::protobuf::is_protobuf(head) {
         traces::protobuf::read(content, spans).map_err(ParseError::of_file)?;
     } else if is_traces(head) {
@@ -113,10 +108,7 @@ pub(crate) fn read(
     } else {
         let mut start = Vec::new();
         if metrics::is_answer(head) {
-            content
-                .take(MAX_LOOSE)
-                .read_to_end(&mut start)
-                .map_err(ParseError::of_file)?;
+            content.take(MAX_LOOSE).read_to_end(&mut start)?;
             let added = metrics.add_answers(name, &mut (&*start).chain(&mut *content));
             let may_be_loose = |error: &ParseError| {
                 error.message != metrics::CUT_OFF && (start.len() as u64) < MAX_LOOSE
@@ -131,7 +123,9 @@ pub(crate) fn read(
         }
         // Load tests and traces in UTF-16 are recognised only now.
         if let Some(format) = Format::of(text.as_bytes()) {
-            return add_test(name, format, &mut text.as_bytes(), tests);
+            return tests
+                .add(name, format, &mut text.as_bytes())
+                .map(Content::Other);
         } else if let Some(format) = metrics.add_text(name, &text)? {
             return Ok(Content::Other(format));
         } else if !is_traces(text.as_bytes()) {
@@ -145,16 +139,6 @@ pub(crate) fn read(
         add_traces(&mut text.as_bytes(), spans)?;
     }
     Ok(Content::Spans(spans.all.len() - before))
-}
-
-fn add_test(
-    name: &str,
-    format: Format,
-    content: &mut dyn BufRead,
-    tests: &mut LoadTests,
-) -> Result<Content, ParseError> {
-    let added = tests.add(name, format, content).map(Content::Other);
-    added.map_err(|(line, message)| ParseError { line, message })
 }
 
 /// The whole content of a file that has no traces.

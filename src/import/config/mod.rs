@@ -82,12 +82,7 @@ impl Configuration {
         for kustomization in self.kustomizations.iter().rev() {
             let message = templates::render(kustomization);
             if templates::changes_resources(kustomization) || self.manifests.is_empty() {
-                let name = kustomization.file().to_owned();
-                return Err(Unreadable {
-                    name,
-                    line: 0,
-                    message,
-                });
+                return Err(Unreadable::of(kustomization.file(), message));
             }
             system.note(kustomization.file(), message);
         }
@@ -96,14 +91,9 @@ impl Configuration {
         if let Some(missing) =
             chosen.find(|name| !all.is_empty() && !self.namespaces.contains(*name))
         {
-            return Err(Unreadable {
-                name: "--namespace".into(),
-                line: 0,
-                message: format!(
-                    "no object is in `{missing}`; the files have {}",
-                    all.join(", ")
-                ),
-            });
+            let all = all.join(", ");
+            let message = format!("no object is in `{missing}`; the files have {all}");
+            return Err(Unreadable::of("--namespace", message));
         }
         let others = all
             .into_iter()

@@ -21,10 +21,8 @@ pub(super) fn refuse_template(text: &str, documents: &[Node]) -> Result<(), Pars
     if lines.is_empty() || lines.len() <= documents.iter().map(in_files).sum() {
         return Ok(());
     }
-    Err(ParseError {
-        line: lines[0],
-        message: "this is a Helm template: import the output of `helm template`".into(),
-    })
+    let message = "this is a Helm template: import the output of `helm template`";
+    Err(ParseError::at(lines[0], message))
 }
 
 /// Whether this line takes a value that Helm puts in.

@@ -3,7 +3,8 @@
 //! With the settings that JMeter comes with, a time stamp is the start of its request.
 
 use super::log::CUT_OFF;
-use super::{Log, Mistake, Table};
+use super::{Log, Table};
+use crate::system::ParseError;
 use std::io::{BufRead, Read};
 
 pub(super) const COLUMNS: [&str; 4] = ["timeStamp", "elapsed", "label", "success"];
@@ -17,7 +18,7 @@ pub(super) fn lacks_header(line: &str) -> bool {
         if cells.len() == 8 && time.len() == 13 && time.parse::<u64>().is_ok() && elapsed.parse::<u64>().is_ok())
 }
 
-pub(super) fn csv(content: &mut dyn BufRead) -> Result<Log, Mistake> {
+pub(super) fn csv(content: &mut dyn BufRead) -> Result<Log, ParseError> {
     let (mut table, [time, elapsed, label, success]) = Table::new(content, COLUMNS)?;
     let [message, threads, thread, samples] =
         ["responseMessage", "allThreads", "threadName", "SampleCount"]
@@ -62,15 +63,14 @@ pub(super) fn csv(content: &mut dyn BufRead) -> Result<Log, Mistake> {
     Ok(finish(log, parts, table.is_cut_off))
 }
 
-pub(super) fn xml(content: &mut dyn BufRead) -> Result<Log, Mistake> {
+pub(super) fn xml(content: &mut dyn BufRead) -> Result<Log, ParseError> {
     let (mut log, mut bytes, mut line, mut parts) = (Log::default(), Vec::new(), 1, 0);
     // For each sample that is open: whether it is a request, or a part of one.
     let mut open: Vec<bool> = Vec::new();
     loop {
         line += bytes.iter().filter(|byte| **byte == b'\n').count();
         bytes.clear();
-        let read = content.take(16 << 20).read_until(b'<', &mut bytes);
-        if read.map_err(|error| (0, error.to_string()))? == 0 {
+        if content.take(16 << 20).read_until(b'<', &mut bytes)? == 0 {
             return Ok(finish(log, parts, false));
         }
         let text = String::from_utf8_lossy(&bytes);
@@ -115,11 +115,9 @@ pub(super) fn xml(content: &mut dyn BufRead) -> Result<Log, Mistake> {
         let (Some(start), Some(ms), Some(label), Some(success)) =
             (number("ts"), number("t"), attribute("lb"), attribute("s"))
         else {
-            return Err((
-                line,
-                "a sample needs the numbers `ts` and `t`, `lb` and `s`: save the results with them"
-                    .into(),
-            ));
+            let why =
+                "a sample needs the numbers `ts` and `t`, `lb` and `s`: save the results with them";
+            return Err(ParseError::at(line, why));
         };
         let label = label
             .replace("&lt;", "<")

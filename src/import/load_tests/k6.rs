@@ -3,8 +3,8 @@
 //! A point has the time at which its request or iteration ended. No file says whether a scenario is open or closed.
 
 use super::log::CUT_OFF;
-use super::{Found, Log, Mistake, Table, table};
-use crate::system::{LoadStep, Pace, StepRequests};
+use super::{Found, Log, Table, table};
+use crate::system::{LoadStep, Pace, ParseError, StepRequests};
 use serde::Deserialize;
 use serde_json::Value;
 use std::io::{BufRead, Read};
@@ -18,6 +18,9 @@ const METRICS: [&str; 5] = [
     "iteration_duration",
     "dropped_iterations",
 ];
+
+const NO_POINT: &str = "this is no point of k6, which has a time and a value of at least 0: give the file as \
+                        `--out json` writes it, with one in each line";
 
 #[derive(Default, Deserialize)]
 #[serde(default)]
@@ -76,7 +79,7 @@ impl Points {
     }
 }
 
-pub(super) fn json(content: &mut dyn BufRead) -> Result<Log, Mistake> {
+pub(super) fn json(content: &mut dyn BufRead) -> Result<Log, ParseError> {
     #[derive(Deserialize)]
     struct Line {
         metric: String,
@@ -93,8 +96,7 @@ pub(super) fn json(content: &mut dyn BufRead) -> Result<Log, Mistake> {
     let (mut points, mut bytes) = (Points::default(), Vec::new());
     for number in 1.. {
         bytes.clear();
-        let read = content.take(16 << 20).read_until(b'\n', &mut bytes);
-        if read.map_err(|error| (0, error.to_string()))? == 0 {
+        if content.take(16 << 20).read_until(b'\n', &mut bytes)? == 0 {
             break;
         }
         let text = String::from_utf8_lossy(&bytes);
@@ -103,13 +105,7 @@ pub(super) fn json(content: &mut dyn BufRead) -> Result<Log, Mistake> {
         if text.is_empty() || is_whole && !quoted.iter().any(|metric| text.contains(metric)) {
             continue;
         }
-        let wrong = || {
-            let point = "this is no point of k6, which has a time and a value of at least 0";
-            (
-                number,
-                format!("{point}: give the file as `--out json` writes it, with one in each line"),
-            )
-        };
+        let wrong = || ParseError::at(number, NO_POINT);
         let Line {
             metric,
             r#type,
@@ -136,7 +132,7 @@ pub(super) fn json(content: &mut dyn BufRead) -> Result<Log, Mistake> {
     Ok(points.finish(false))
 }
 
-pub(super) fn csv(content: &mut dyn BufRead) -> Result<Log, Mistake> {
+pub(super) fn csv(content: &mut dyn BufRead) -> Result<Log, ParseError> {
     let (mut table, [metric, value, time]) = Table::new(content, COLUMNS)?;
     let tags = [
         "method",
@@ -175,13 +171,10 @@ pub(super) fn csv(content: &mut dyn BufRead) -> Result<Log, Mistake> {
     Ok(points.finish(table.is_cut_off))
 }
 
-pub(super) fn summary(content: &mut dyn BufRead) -> Result<Found, Mistake> {
-    let all: Value = serde_json::from_reader(content.take(64 << 20)).map_err(|error| {
-        (
-            error.line(),
-            "this summary of k6 is not JSON: export it again".to_owned(),
-        )
-    })?;
+pub(super) fn summary(content: &mut dyn BufRead) -> Result<Found, ParseError> {
+    let why = "this summary of k6 is not JSON: export it again";
+    let all: Value = serde_json::from_reader(content.take(64 << 20))
+        .map_err(|error| ParseError::at(error.line(), why))?;
     let figure = |metric: &str, key: &str| {
         let metric = &all["metrics"][metric];
         let figure = metric.get("values").unwrap_or(metric)[key].as_f64();
@@ -190,7 +183,7 @@ pub(super) fn summary(content: &mut dyn BufRead) -> Result<Found, Mistake> {
     let positive = |key| figure("http_reqs", key).filter(|figure| *figure > 0.0);
     let Some((count, rate)) = positive("count").zip(positive("rate")) else {
         let why = "this summary of k6 has no `count` and `rate` of `http_reqs`: run k6 with `--out json=FILE`";
-        return Err((0, why.into()));
+        return Err(ParseError::of_file(why));
     };
     let times = [
         "http_req_duration{expected_response:true}",

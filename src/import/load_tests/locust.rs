@@ -5,8 +5,8 @@
 
 use super::log::CUT_OFF;
 use super::stretches::{self, Tick};
-use super::{Found, Mistake, Table, names};
-use crate::system::{LoadStep, Pace, StepRequests};
+use super::{Found, NO_REQUEST, Table, names};
+use crate::system::{LoadStep, Pace, ParseError, StepRequests};
 use std::collections::BTreeMap;
 use std::io::BufRead;
 
@@ -41,7 +41,7 @@ type Totals = [f64; 3];
 type Quantiles = Vec<(f64, f64)>;
 
 /// The quantiles in the row, from the shortest time on. None if there was no request.
-fn quantiles(table: &Table<'_>, shortest: usize) -> Result<Quantiles, Mistake> {
+fn quantiles(table: &Table<'_>, shortest: usize) -> Result<Quantiles, ParseError> {
     let mut all = Vec::new();
     for percent in PERCENTS {
         let column = table.column(&format!("{percent}%"));
@@ -80,7 +80,7 @@ fn is_all(method: &str, name: &str) -> bool {
 }
 
 /// `NAME_stats.csv`.
-pub(super) fn stats(content: &mut dyn BufRead) -> Result<Found, Mistake> {
+pub(super) fn stats(content: &mut dyn BufRead) -> Result<Found, ParseError> {
     let (mut table, [count, failed, name, method, mean, rate, shortest]) =
         Table::new(content, STATS)?;
     let (mut step, mut all_rates) = (LoadStep::default(), 0.0);
@@ -96,10 +96,7 @@ pub(super) fn stats(content: &mut dyn BufRead) -> Result<Found, Mistake> {
         }
     }
     if all_rates == 0.0 {
-        return Err((
-            0,
-            "it has no request: export the results of a test that has run".into(),
-        ));
+        return Err(ParseError::of_file(NO_REQUEST));
     }
     step.seconds /= all_rates;
     let note = "a summary is taken as one steady load that does not wait for answers: `_stats_history.csv` shows steps and users";
@@ -123,7 +120,7 @@ struct Row {
 }
 
 /// `NAME_stats_history.csv`.
-pub(super) fn history(content: &mut dyn BufRead) -> Result<Found, Mistake> {
+pub(super) fn history(content: &mut dyn BufRead) -> Result<Found, ParseError> {
     let (mut table, [time, users, name, method, count, failed, mean, shortest]) =
         Table::new(content, HISTORY)?;
     let mut series: BTreeMap<[String; 2], (Totals, Vec<Row>)> = BTreeMap::new();
@@ -154,10 +151,9 @@ pub(super) fn history(content: &mut dyn BufRead) -> Result<Found, Mistake> {
         .iter()
         .find(|([method, name], _)| is_all(method, name));
     let Some((_, (_, all))) = all.filter(|(_, (totals, _))| totals[0] > 0.0) else {
-        return Err((
-            0,
-            format!("no row `{ALL}` has a request: export the results of a test that has run"),
-        ));
+        let why =
+            format!("no row `{ALL}` has a request: export the results of a test that has run");
+        return Err(ParseError::of_file(why));
     };
     let is_full = series.len() > 1;
     let tick = |pair: &[Row]| Tick {

@@ -1,8 +1,8 @@
 //! A test of which each request is known.
 
 use super::stretches::{self, Tick};
-use super::{Found, Mistake, names};
-use crate::system::{LoadStep, Pace, StepRequests};
+use super::{Found, NO_REQUEST, names};
+use crate::system::{LoadStep, Pace, ParseError, StepRequests};
 use std::collections::BTreeMap;
 
 /// More names are those of single requests.
@@ -55,13 +55,10 @@ impl Log {
     }
 
     /// Its steps.
-    pub(super) fn steps(mut self) -> Result<Found, Mistake> {
+    pub(super) fn steps(mut self) -> Result<Found, ParseError> {
         self.requests.sort_by(|a, b| a.start.total_cmp(&b.start));
         let Some((first, last)) = self.requests.first().zip(self.requests.last()) else {
-            return Err((
-                0,
-                "it has no request: export the results of a test that has run".into(),
-            ));
+            return Err(ParseError::of_file(NO_REQUEST));
         };
         let tests = self.requests.chunk_by(|a, b| b.start - a.start < PAUSE);
         let steps = Vec::from_iter(tests.flat_map(|test| self.steps_of(test)));

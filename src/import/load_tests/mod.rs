@@ -14,15 +14,14 @@ mod traced;
 pub(crate) use traced::add_traced;
 
 use crate::notation::names::shown;
-use crate::system::{LoadStep, Note, System};
+use crate::system::{LoadStep, Note, ParseError, System};
 use log::Log;
 use std::io::BufRead;
 use table::Table;
 
-/// What is wrong with a file: the line or 0, and the message. No message quotes a value, as any may be a secret.
-pub(crate) type Mistake = (usize, String);
-
 const READ: &str = "results of k6, Locust and JMeter are read";
+
+const NO_REQUEST: &str = "it has no request: export the results of a test that has run";
 
 /// The kind of a file of a load generator.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -120,7 +119,7 @@ impl LoadTests {
         name: &str,
         format: Format,
         content: &mut dyn BufRead,
-    ) -> Result<&'static str, Mistake> {
+    ) -> Result<&'static str, ParseError> {
         let (tool, found) = match format {
             Format::K6Json => ("a load test of k6", k6::json(content)?.steps()?),
             Format::K6Csv => ("a load test of k6", k6::csv(content)?.steps()?),
@@ -130,7 +129,9 @@ impl LoadTests {
             Format::LocustErrors => return Ok("errors of Locust, which are not needed"),
             Format::JmeterCsv => ("a load test of JMeter", jmeter::csv(content)?.steps()?),
             Format::JmeterXml => ("a load test of JMeter", jmeter::xml(content)?.steps()?),
-            Format::Other(what) => return Err((0, format!("this is {what}. Only {READ}"))),
+            Format::Other(what) => {
+                return Err(ParseError::of_file(format!("this is {what}. Only {READ}")));
+            }
         };
         self.0.push((name.to_owned(), found));
         Ok(tool)

@@ -1,7 +1,8 @@
 //! A CSV file of any length, row by row.
 
-use super::Mistake;
 use std::io::{BufRead, Cursor, Read};
+
+use crate::system::ParseError;
 
 /// The lines in which a header is looked for: spreadsheets have titles above it.
 const TITLES: usize = 10;
@@ -43,12 +44,11 @@ impl<'a> Table<'a> {
     pub(super) fn new<const N: usize>(
         content: &'a mut dyn BufRead,
         columns: [&str; N],
-    ) -> Result<(Self, [usize; N]), Mistake> {
+    ) -> Result<(Self, [usize; N]), ParseError> {
         let mut line = Vec::new();
         for skipped in 0..TITLES {
             line.clear();
-            let read = content.take(1 << 20).read_until(b'\n', &mut line);
-            read.map_err(|error| (0, error.to_string()))?;
+            content.take(1 << 20).read_until(b'\n', &mut line)?;
             let Some((_, separator)) = header(&String::from_utf8_lossy(&line), &columns[..2])
             else {
                 continue;
@@ -80,22 +80,14 @@ impl<'a> Table<'a> {
             while table.names.pop_if(|name| name.is_empty()).is_some() {}
             let mut positions = [0; N];
             for (position, name) in positions.iter_mut().zip(columns) {
-                let missing = || {
-                    table.mistake(format!(
-                        "the column `{name}` is missing: export the results with it"
-                    ))
-                };
-                *position = table.column(name).ok_or_else(missing)?;
+                let why = format!("the column `{name}` is missing: export the results with it");
+                *position = table.column(name).ok_or_else(|| table.mistake(why))?;
             }
             return Ok((table, positions));
         }
-        Err((
-            1,
-            format!(
-                "no line names the columns `{}` and `{}`",
-                columns[0], columns[1]
-            ),
-        ))
+        let (first, second) = (columns[0], columns[1]);
+        let why = format!("no line names the columns `{first}` and `{second}`");
+        Err(ParseError::at(1, why))
     }
 
     pub(super) fn column(&self, name: &str) -> Option<usize> {
@@ -103,12 +95,12 @@ impl<'a> Table<'a> {
     }
 
     /// Moves to the next row that has data; `false` at the end.
-    pub(super) fn next(&mut self) -> Result<bool, Mistake> {
+    pub(super) fn next(&mut self) -> Result<bool, ParseError> {
         let mut short = None;
         while self
             .reader
             .read_byte_record(&mut self.row)
-            .map_err(|error| (0, error.to_string()))?
+            .map_err(ParseError::of_file)?
         {
             if self.row.as_slice().trim_ascii().is_empty() {
                 continue;
@@ -144,7 +136,7 @@ impl<'a> Table<'a> {
     }
 
     /// A number that is not negative.
-    pub(super) fn number(&self, column: usize) -> Result<f64, Mistake> {
+    pub(super) fn number(&self, column: usize) -> Result<f64, ParseError> {
         let text = self.text(column);
         let decimals = text.split_once(',').filter(|(whole, rest)| {
             // `1,234` may be a thousand.
@@ -164,7 +156,7 @@ impl<'a> Table<'a> {
     }
 
     /// A number that its tool writes without decimals, so that `1.234` is a thousand.
-    pub(super) fn whole(&self, column: usize) -> Result<f64, Mistake> {
+    pub(super) fn whole(&self, column: usize) -> Result<f64, ParseError> {
         match self.text(column).split_once('.') {
             Some((_, rest)) if rest.len() == 3 => {
                 Err(self.wrong(column, "a whole number without separators of thousands"))
@@ -174,7 +166,7 @@ impl<'a> Table<'a> {
     }
 
     /// A time in seconds.
-    pub(super) fn time(&self, column: usize) -> Result<f64, Mistake> {
+    pub(super) fn time(&self, column: usize) -> Result<f64, ParseError> {
         let text = self.text(column);
         // A spreadsheet has rounded it.
         let is_rounded = text.contains("E+") && text.len() < 14;
@@ -195,15 +187,15 @@ impl<'a> Table<'a> {
         })
     }
 
-    pub(super) fn wrong(&self, column: usize, allowed: &str) -> Mistake {
+    pub(super) fn wrong(&self, column: usize, allowed: &str) -> ParseError {
         self.mistake(format!("`{}` must be {allowed}", self.names[column]))
     }
 
-    fn mistake(&self, message: impl Into<String>) -> Mistake {
+    fn mistake(&self, message: impl Into<String>) -> ParseError {
         // The position of a row is before the empty lines above it.
         let line = self.row.position().map_or(1, csv::Position::line);
         let line = line.max(self.reader.position().line() - 1);
-        (self.skipped + line as usize, message.into())
+        ParseError::at(self.skipped + line as usize, message.into())
     }
 }
 

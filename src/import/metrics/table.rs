@@ -30,8 +30,7 @@ pub(crate) fn is_table(text: &str) -> bool {
 
 /// Adds the series in a table.
 pub(super) fn add(file: &str, text: &str, store: &mut Store) -> Result<(), ParseError> {
-    let whole = |message| ParseError { line: 0, message };
-    let rows = model::csv_rows(text).map_err(whole)?;
+    let rows = model::csv_rows(text).map_err(ParseError::of_file)?;
     let column = |cells: &[String], names: &[&str]| {
         let is_named = |cell: &String| names.iter().any(|name| cell.eq_ignore_ascii_case(name));
         cells.iter().position(is_named)
@@ -41,34 +40,27 @@ pub(super) fn add(file: &str, text: &str, store: &mut Store) -> Result<(), Parse
         .enumerate()
         .find_map(|(at, (_, cells))| Some((at, column(cells, &TIMES)?)));
     let why = "there is no `time` column: request rates need one; use `stormglass fit` for other measurements";
-    let (header, time) = header.ok_or_else(|| whole(why.into()))?;
+    let (header, time) = header.ok_or_else(|| ParseError::of_file(why))?;
     let (names, rows) = (&rows[header].1, &rows[header + 1..]);
     let is_too_long =
         |cells: &[String]| cells.iter().skip(names.len()).any(|cell| !cell.is_empty());
     if let Some((line, _)) = rows.iter().find(|(_, cells)| is_too_long(cells)) {
-        let message =
-            "this row has more cells than the header; numbers with a comma need quotes".into();
-        return Err(ParseError {
-            line: *line as usize,
-            message,
-        });
+        let message = "this row has more cells than the header; numbers with a comma need quotes";
+        return Err(ParseError::at(*line as usize, message));
     }
     let columns = CsvColumns::new(text);
     let times: Vec<_> = rows
         .iter()
         .map(|(line, cells)| (*line, cell(cells, time)))
         .collect();
-    let times = columns.times(&times).map_err(whole)?;
+    let times = columns.times(&times).map_err(ParseError::of_file)?;
     if let Some(((line, _), _)) = rows
         .iter()
         .zip(&times)
         .find(|(_, at)| (*at - times[0]).abs() > LONGEST)
     {
-        let message = "this time is more than five years from the first: correct it".into();
-        return Err(ParseError {
-            line: *line as usize,
-            message,
-        });
+        let message = "this time is more than five years from the first: correct it";
+        return Err(ParseError::at(*line as usize, message));
     }
 
     let rows_of_series = column(names, &["series", "metric"]).zip(column(names, &["value"]));
@@ -114,7 +106,7 @@ pub(super) fn add(file: &str, text: &str, store: &mut Store) -> Result<(), Parse
         .filter(|raw| is_of(raw, "requests"))
         .filter_map(|raw| raw.labels.get("service"));
     if let Some(name) = unnamed.into_iter().find(|name| is_no_service(name)) {
-        return Err(whole(format!(
+        return Err(ParseError::of_file(format!(
             "this is no table of request rates: its column `{name}` names no service. Keep only the time, and a column \
              with the requests per second of each service"
         )));
@@ -157,12 +149,8 @@ fn without_clock_change((times, cells): &mut Series<'_>) -> Result<Option<u64>, 
                 .is_some_and(|other| other != cell)
         {
             let message =
-                "this time has another value above: export the times with seconds, and in UTC"
-                    .into();
-            return Err(ParseError {
-                line: *line as usize,
-                message,
-            });
+                "this time has another value above: export the times with seconds, and in UTC";
+            return Err(ParseError::at(*line as usize, message));
         }
     }
     Ok(change.map(|first| cells[first].0))
@@ -178,10 +166,9 @@ fn raw(
     (times, cells): &Series<'_>,
     columns: CsvColumns,
 ) -> Result<Option<Raw>, ParseError> {
-    let numbers = columns.numbers(cells).map_err(|why| ParseError {
-        line: 0,
-        message: format!("`{name}`: {why}"),
-    })?;
+    let numbers = columns
+        .numbers(cells)
+        .map_err(|why| ParseError::of_file(format!("`{name}`: {why}")))?;
     let Some((_, unit)) = numbers.iter().flatten().next() else {
         return Ok(None);
     };

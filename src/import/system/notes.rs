@@ -32,10 +32,31 @@ pub(crate) struct ParseError {
     pub(crate) message: String,
 }
 
+impl From<std::io::Error> for ParseError {
+    fn from(error: std::io::Error) -> Self {
+        Self::of_file(error)
+    }
+}
+
 impl ParseError {
-    pub(crate) fn of_file(why: impl ToString) -> Self {
+    pub(crate) fn at(line: usize, why: impl ToString) -> Self {
         let message = why.to_string();
-        Self { line: 0, message }
+        Self { line, message }
+    }
+
+    pub(crate) fn of_file(why: impl ToString) -> Self {
+        Self::at(0, why)
+    }
+}
+
+impl Unreadable {
+    /// Of a whole file, or of an option.
+    pub(crate) fn of(name: &str, message: String) -> Self {
+        Self {
+            name: name.to_owned(),
+            line: 0,
+            message,
+        }
     }
 }
 

@@ -19,10 +19,8 @@ pub(crate) fn parse(text: &str) -> Result<Vec<Node>, ParseError> {
     let mut builder = Builder::default();
     for part in appended_json(&text) {
         let lines = builder.lines_before;
-        add(part, &mut builder).map_err(|ParseError { line, message }| ParseError {
-            line: line + lines,
-            message,
-        })?;
+        add(part, &mut builder)
+            .map_err(|error| ParseError::at(error.line + lines, error.message))?;
         builder.lines_before += part.matches('\n').count();
     }
     Ok(builder.documents)
@@ -200,10 +198,7 @@ impl Builder {
         self.nodes += 1;
         if self.nodes > MAX_NODES {
             let message = format!("the file has more than {MAX_NODES} values, aliases expanded");
-            return Err(ParseError {
-                line: node.line,
-                message,
-            });
+            return Err(ParseError::at(node.line, message));
         }
         if anchor != 0 {
             self.anchors.insert(anchor, node.clone());
