@@ -16,7 +16,7 @@ pub(crate) struct Site {
     /// The service that has the value, or that is called with it.
     pub(crate) service: String,
     /// Its path within that service or within a policy, such as `retry.attempts`.
-    pub(crate) value: &'static str,
+    pub(crate) value: String,
     pub(crate) file: String,
     /// It is added at each of them.
     pub(crate) lines: Vec<usize>,

@@ -6,4 +6,5 @@ pub(super) mod unread;
 pub(super) mod variables;
 pub(crate) mod yaml;
 
+pub(crate) use sites::Rows;
 pub(crate) use tree::{Node, ParseError, Value};

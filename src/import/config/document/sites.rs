@@ -1,10 +1,12 @@
 //! The one way in which readers say where a value can be added.
 
+use std::collections::BTreeSet;
+
 use super::tree::{Node, Value};
 use crate::system::{Addition, Site, System};
 
 /// Values of a model, each with what a file has for it: see [`Site`].
-pub(crate) type Rows<'a> = &'a [(&'static str, &'a str)];
+pub(crate) type Rows<'a> = &'a [(&'a str, &'a str)];
 
 impl System {
     /// Lets an export add these texts at all of these nodes, which are in one file.
@@ -12,14 +14,12 @@ impl System {
         let (Some(sites), Some(first)) = (&mut self.sites, at.first()) else {
             return;
         };
-        let mut lines = Vec::from_iter(at.iter().map(|node| node.line));
-        lines.sort_unstable();
-        lines.dedup();
+        let lines = BTreeSet::from_iter(at.iter().map(|node| node.line));
         sites.all.extend(rows.iter().map(|(value, text)| Site {
             service: service.to_owned(),
-            value,
+            value: (*value).to_owned(),
             file: first.file().to_owned(),
-            lines: lines.clone(),
+            lines: lines.iter().copied().collect(),
             addition,
             text: (*text).to_owned(),
         }));
@@ -32,6 +32,14 @@ impl System {
             if let Some((map, rest)) = deepest(map, text) {
                 self.allow(service, &[map], Addition::Key, &[(value, rest)]);
             }
+        }
+    }
+
+    /// The same for rows whose values all begin with `starts[0]`, and whose keys with `starts[1]`.
+    pub(crate) fn allow_below(&mut self, service: &str, map: &Node, starts: [&str; 2], rows: Rows) {
+        for (value, text) in rows {
+            let (value, text) = (starts[0].to_owned() + value, starts[1].to_owned() + text);
+            self.allow_keys(service, map, &[(&value, &text)]);
         }
     }
 }

@@ -10,45 +10,32 @@ use crate::system::roles::is_monitoring;
 use crate::system::{HttpCheck, Sourced, System};
 
 /// What an export may add to a cluster, and to its `outlier_detection`.
-const LIMITS: [(&str, &str); 7] = [
-    (
-        "balancer.least_requests.choices",
-        "least_request_lb_config.choice_count: {}",
-    ),
-    (
-        "outlier_ejection.panic_threshold",
-        "common_lb_config.healthy_panic_threshold.value: {%}",
-    ),
-    (
-        "discovery.health_check.panic_threshold",
-        "common_lb_config.healthy_panic_threshold.value: {%}",
-    ),
-    (
-        "bulkhead.max_concurrent",
-        "circuit_breakers.thresholds[].max_connections: {}",
-    ),
-    (
-        "bulkhead.max_concurrent",
-        "circuit_breakers.thresholds[].max_requests: {}",
-    ),
-    (
-        "bulkhead.queue",
-        "circuit_breakers.thresholds[].max_pending_requests: {}",
-    ),
-    (
-        "retry.budget.envoy.min_concurrency",
-        "circuit_breakers.thresholds[].max_retries: {}",
-    ),
-];
-const EJECTION: [(&str, &str); 4] = [
-    ("outlier_ejection.consecutive", "consecutive_5xx: {}"),
-    ("outlier_ejection.interval", "interval: {seconds}"),
-    (
-        "outlier_ejection.base_ejection_time",
-        "base_ejection_time: {seconds}",
-    ),
-    ("outlier_ejection.max_ejection", "max_ejection_percent: {%}"),
-];
+fn add_sites(service: &str, cluster: &Node, system: &mut System) {
+    let choices = "least_request_lb_config.choice_count: {}";
+    let panic = "common_lb_config.healthy_panic_threshold.value: {%}";
+    let balancing = [
+        ("balancer.least_requests.choices", choices),
+        ("outlier_ejection.panic_threshold", panic),
+        ("discovery.health_check.panic_threshold", panic),
+    ];
+    system.allow_keys(service, cluster, &balancing);
+    let limits = [
+        ("bulkhead.max_concurrent", "max_connections: {}"),
+        ("bulkhead.max_concurrent", "max_requests: {}"),
+        ("bulkhead.queue", "max_pending_requests: {}"),
+        ("retry.budget.envoy.min_concurrency", "max_retries: {}"),
+    ];
+    let starts = ["", "circuit_breakers.thresholds[]."];
+    system.allow_below(service, cluster, starts, &limits);
+    let ejection = [
+        ("consecutive", "consecutive_5xx: {}"),
+        ("interval", "interval: {seconds}"),
+        ("base_ejection_time", "base_ejection_time: {seconds}"),
+        ("max_ejection", "max_ejection_percent: {%}"),
+    ];
+    let detection = cluster.get("outlier_detection");
+    system.allow_below(service, detection, ["outlier_ejection.", ""], &ejection);
+}
 
 pub(super) struct Cluster<'a> {
     node: &'a Node,
@@ -87,8 +74,7 @@ impl<'a> Cluster<'a> {
             let known = system.service(&service);
             known.infer_instances(addresses.len(), node.origin());
         }
-        system.allow_keys(&service, node, &LIMITS);
-        system.allow_keys(&service, node.get("outlier_detection"), &EJECTION);
+        add_sites(&service, node, system);
         let known = system.service(&service).instances.as_ref();
         let hosts = (service != from).then(|| known.map_or(1, |instances| instances.value));
         let cluster = Self {

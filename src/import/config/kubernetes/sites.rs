@@ -10,62 +10,31 @@ const CONTAINER: [(&str, &str); 4] = [
     ("requests.cpu", "resources.requests.cpu: {fraction}"),
     ("requests.memory", "resources.requests.memory: {MiB}Mi"),
 ];
-const READINESS: [(&str, &str); 4] = [
-    (
-        "discovery.kubernetes.readiness.interval",
-        "periodSeconds: {s}",
-    ),
-    (
-        "discovery.kubernetes.readiness.timeout",
-        "timeoutSeconds: {s}",
-    ),
-    (
-        "discovery.kubernetes.readiness.failures",
-        "failureThreshold: {}",
-    ),
-    ("startup", "initialDelaySeconds: {s}"),
+const PROBE: [(&str, &str); 3] = [
+    ("interval", "periodSeconds: {s}"),
+    ("timeout", "timeoutSeconds: {s}"),
+    ("failures", "failureThreshold: {}"),
 ];
-const LIVENESS: [(&str, &str); 3] = [
-    ("liveness.interval", "periodSeconds: {s}"),
-    ("liveness.timeout", "timeoutSeconds: {s}"),
-    ("liveness.failures", "failureThreshold: {}"),
-];
-const AUTOSCALER: [(&str, &str); 2] = [
-    (
-        "autoscale.behavior.up.stabilization",
-        "spec.behavior.scaleUp.stabilizationWindowSeconds: {s}",
-    ),
-    (
-        "autoscale.behavior.down.stabilization",
-        "spec.behavior.scaleDown.stabilizationWindowSeconds: {s}",
-    ),
-];
+const WINDOW: [(&str, &str); 1] = [("stabilization", "stabilizationWindowSeconds: {s}")];
 
 /// A probe is not added: no file says what it would ask for.
 pub(super) fn add(workload: &Workload<'_>, system: &mut System) {
     let (name, main) = (&workload.service, main_container(workload));
     if !matches!(&*workload.object.kind, "Pod" | "DaemonSet") {
-        system.allow_keys(
-            name,
-            &workload.object.node,
-            &[("instances", "spec.replicas: {}")],
-        );
+        let replicas = ("instances", "spec.replicas: {}");
+        system.allow_keys(name, &workload.object.node, &[replicas]);
     }
     system.allow_keys(name, main, &CONTAINER);
-    system.allow_keys(name, main.get("readinessProbe"), &READINESS);
-    system.allow_keys(name, main.get("livenessProbe"), &LIVENESS);
+    let [ready, live] = ["readinessProbe", "livenessProbe"].map(|key| main.get(key));
+    system.allow_below(name, ready, ["discovery.kubernetes.readiness.", ""], &PROBE);
+    system.allow_keys(name, ready, &[("startup", "initialDelaySeconds: {s}")]);
+    system.allow_below(name, live, ["liveness.", ""], &PROBE);
     if main.at("lifecycle.preStop").file().is_empty() {
-        system.allow_keys(
-            name,
-            main,
-            &[("shutdown.pre_stop", "lifecycle.preStop.sleep.seconds: {s}")],
-        );
+        let sleep = ("shutdown.pre_stop", "lifecycle.preStop.sleep.seconds: {s}");
+        system.allow_keys(name, main, &[sleep]);
     }
-    system.allow_keys(
-        name,
-        spec(workload),
-        &[("shutdown.grace", "terminationGracePeriodSeconds: {s}")],
-    );
+    let grace = ("shutdown.grace", "terminationGracePeriodSeconds: {s}");
+    system.allow_keys(name, spec(workload), &[grace]);
     let Some(scaler) = workload.scaler.as_ref().map(|scaler| &scaler.object.node) else {
         return add_autoscaler(workload, system);
     };
@@ -77,7 +46,12 @@ pub(super) fn add(workload: &Workload<'_>, system: &mut System) {
             ];
             return system.allow_keys(name, scaler, &bounds);
         }
-        "autoscaling/v2" | "autoscaling/v2beta2" => system.allow_keys(name, scaler, &AUTOSCALER),
+        "autoscaling/v2" | "autoscaling/v2beta2" => {
+            let up = ["autoscale.behavior.up.", "spec.behavior.scaleUp."];
+            let down = ["autoscale.behavior.down.", "spec.behavior.scaleDown."];
+            system.allow_below(name, scaler, up, &WINDOW);
+            system.allow_below(name, scaler, down, &WINDOW);
+        }
         "autoscaling/v1" => {
             let target = ("autoscale.cpu", "spec.targetCPUUtilizationPercentage: {%}");
             system.allow_keys(name, scaler, &[target]);

@@ -1,81 +1,52 @@
 //! Where an export may add the settings that an instance takes from its configuration, or has by default.
 
 use super::Modules;
+use crate::config::document::Rows;
 use crate::system::System;
 
-/// By module.
-const SETTINGS: [(&str, &str, &str); 18] = [
-    ("retry", "retry.jitter", "randomizedWaitFactor: {fraction}"),
+const RETRY: Rows = &[
+    ("jitter", "randomizedWaitFactor: {fraction}"),
     (
-        "retry",
-        "retry.backoff.exponential.factor",
+        "backoff.exponential.factor",
         "exponentialBackoffMultiplier: {fraction}",
     ),
-    ("retry", "retry.attempts", "maxAttempts: {}"),
-    ("retry", "retry.backoff", "waitDuration: {time}"),
+    ("attempts", "maxAttempts: {}"),
+    ("backoff", "waitDuration: {time}"),
+];
+const CIRCUIT_BREAKER: Rows = &[
+    ("window.count", "slidingWindowSize: {}"),
+    ("minimum_calls", "minimumNumberOfCalls: {}"),
     (
-        "circuitbreaker",
-        "circuit_breaker.window.count",
-        "slidingWindowSize: {}",
-    ),
-    (
-        "circuitbreaker",
-        "circuit_breaker.minimum_calls",
-        "minimumNumberOfCalls: {}",
-    ),
-    (
-        "circuitbreaker",
-        "circuit_breaker.half_open_calls",
+        "half_open_calls",
         "permittedNumberOfCallsInHalfOpenState: {}",
     ),
-    (
-        "circuitbreaker",
-        "circuit_breaker.failure_rate",
-        "failureRateThreshold: {%}",
-    ),
-    (
-        "circuitbreaker",
-        "circuit_breaker.open_for",
-        "waitDurationInOpenState: {time}",
-    ),
-    (
-        "circuitbreaker",
-        "circuit_breaker.slow_call.longer_than",
-        "slowCallDurationThreshold: {time}",
-    ),
-    (
-        "circuitbreaker",
-        "circuit_breaker.slow_call.rate",
-        "slowCallRateThreshold: {%}",
-    ),
-    (
-        "ratelimiter",
-        "rate_limit.cycles.limit",
-        "limitForPeriod: {}",
-    ),
-    (
-        "ratelimiter",
-        "rate_limit.cycles.period",
-        "limitRefreshPeriod: {time}",
-    ),
-    (
-        "ratelimiter",
-        "rate_limit.max_wait",
-        "timeoutDuration: {time}",
-    ),
-    ("timelimiter", "timeout", "timeoutDuration: {time}"),
-    (
-        "bulkhead",
-        "bulkhead.max_concurrent",
-        "maxConcurrentCalls: {}",
-    ),
-    ("bulkhead", "bulkhead.max_wait", "maxWaitDuration: {time}"),
-    (
-        "thread-pool-bulkhead",
-        "bulkhead.queue",
-        "queueCapacity: {}",
-    ),
+    ("failure_rate", "failureRateThreshold: {%}"),
+    ("open_for", "waitDurationInOpenState: {time}"),
+    ("slow_call.longer_than", "slowCallDurationThreshold: {time}"),
+    ("slow_call.rate", "slowCallRateThreshold: {%}"),
 ];
+const RATE_LIMIT: Rows = &[
+    ("cycles.limit", "limitForPeriod: {}"),
+    ("cycles.period", "limitRefreshPeriod: {time}"),
+    ("max_wait", "timeoutDuration: {time}"),
+];
+const BULKHEAD: Rows = &[
+    ("max_concurrent", "maxConcurrentCalls: {}"),
+    ("max_wait", "maxWaitDuration: {time}"),
+];
+
+/// The layer that a module becomes, and its settings.
+fn settings(module: &str) -> (&'static str, Rows<'static>) {
+    match module {
+        "retry" => ("retry.", RETRY),
+        "circuitbreaker" => ("circuit_breaker.", CIRCUIT_BREAKER),
+        "ratelimiter" => ("rate_limit.", RATE_LIMIT),
+        "timelimiter" => ("", &[("timeout", "timeoutDuration: {time}")]),
+        "bulkhead" => ("bulkhead.", BULKHEAD),
+        "thread-pool-bulkhead" => ("bulkhead.", &[("queue", "queueCapacity: {}")]),
+        _ => ("", &[]),
+    }
+}
 
 impl Modules<'_> {
     /// For a module that applies to the calls to a service. No other is added: it would need an annotation in the code.
@@ -90,7 +61,9 @@ impl Modules<'_> {
         (self.0).walk_entries(&mut |key, value| {
             has_dashes |= key.contains('-') && !value.peek().is_empty()
         });
-        for (_, value, text) in SETTINGS.iter().filter(|(own, ..)| *own == module) {
+        let (layer, rows) = settings(module);
+        let path = format!("{module}.{instances}.{name}.");
+        for (value, text) in rows {
             let spelled = |c: char| {
                 if has_dashes && c.is_ascii_uppercase() {
                     format!("-{}", c.to_ascii_lowercase())
@@ -99,11 +72,7 @@ impl Modules<'_> {
                 }
             };
             let text = String::from_iter(text.chars().map(spelled));
-            system.allow_keys(
-                to,
-                self.0,
-                &[(value, &format!("{module}.{instances}.{name}.{text}"))],
-            );
+            system.allow_below(to, self.0, [layer, &path], &[(value, &text)]);
         }
     }
 }

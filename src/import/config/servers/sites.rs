@@ -20,6 +20,15 @@ const OPTIONS: [(&str, &str, &[&str]); 9] = [
     ("mariadbd", "mariadbd", &["--max_connections={}"]),
 ];
 
+const HIKARI: [(&str, &str); 2] = [
+    ("size", "maximum-pool-size: {}"),
+    ("max_wait", "connection-timeout: {}"),
+];
+const R2DBC: [(&str, &str); 2] = [
+    ("size", "max-size: {}"),
+    ("max_wait", "max-acquire-time: {time}"),
+];
+
 pub(super) fn add(settings: &Settings, server: Option<&Server>, system: &mut System) {
     let (program, Some(sites)) = (settings.program, &mut system.sites) else {
         return;
@@ -47,26 +56,11 @@ pub(super) fn add(settings: &Settings, server: Option<&Server>, system: &mut Sys
         if let Some(name) = threads {
             system.allow_keys(service, document, &[("workers", &format!("{name}: {{}}"))]);
         }
-        let pool = [
-            (
-                "pools.size",
-                "spring.datasource.hikari.maximum-pool-size: {}",
-            ),
-            (
-                "pools.max_wait",
-                "spring.datasource.hikari.connection-timeout: {}",
-            ),
-            ("pools.size", "spring.r2dbc.pool.max-size: {}"),
-            (
-                "pools.max_wait",
-                "spring.r2dbc.pool.max-acquire-time: {time}",
-            ),
-        ];
-        let (jdbc, reactive) = pool.split_at(2);
         if settings.has_any("spring.r2dbc") {
-            system.allow_keys(service, document, reactive);
+            system.allow_below(service, document, ["pools.", "spring.r2dbc.pool."], &R2DBC);
         } else if settings.has_any("spring.datasource") {
-            system.allow_keys(service, document, jdbc);
+            let starts = ["pools.", "spring.datasource.hikari."];
+            system.allow_below(service, document, starts, &HIKARI);
         }
     }
 }

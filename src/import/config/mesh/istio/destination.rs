@@ -13,44 +13,25 @@ use crate::system::{Origin, Sourced, System};
 use std::collections::BTreeMap;
 
 /// What an export may add to a rule.
-pub(super) const TRAFFIC: [(&str, &str); 9] = [
-    (
-        "outlier_ejection.panic_threshold",
-        "spec.trafficPolicy.outlierDetection.minHealthPercent: {%}",
-    ),
-    (
-        "bulkhead.max_concurrent",
-        "spec.trafficPolicy.connectionPool.http.http2MaxRequests: {}",
-    ),
-    (
-        "bulkhead.max_concurrent",
-        "spec.trafficPolicy.connectionPool.tcp.maxConnections: {}",
-    ),
-    (
-        "bulkhead.queue",
-        "spec.trafficPolicy.connectionPool.http.http1MaxPendingRequests: {}",
-    ),
-    (
-        "retry.budget.envoy.min_concurrency",
-        "spec.trafficPolicy.connectionPool.http.maxRetries: {}",
-    ),
-    (
-        "outlier_ejection.consecutive",
-        "spec.trafficPolicy.outlierDetection.consecutive5xxErrors: {}",
-    ),
-    (
-        "outlier_ejection.interval",
-        "spec.trafficPolicy.outlierDetection.interval: {time}",
-    ),
-    (
-        "outlier_ejection.base_ejection_time",
-        "spec.trafficPolicy.outlierDetection.baseEjectionTime: {time}",
-    ),
-    (
-        "outlier_ejection.max_ejection",
-        "spec.trafficPolicy.outlierDetection.maxEjectionPercent: {%}",
-    ),
-];
+pub(super) fn add_sites(service: &str, rule: &Node, system: &mut System) {
+    let pool = [
+        ("bulkhead.max_concurrent", "http.http2MaxRequests: {}"),
+        ("bulkhead.max_concurrent", "tcp.maxConnections: {}"),
+        ("bulkhead.queue", "http.http1MaxPendingRequests: {}"),
+        ("retry.budget.envoy.min_concurrency", "http.maxRetries: {}"),
+    ];
+    let starts = ["", "spec.trafficPolicy.connectionPool."];
+    system.allow_below(service, rule, starts, &pool);
+    let ejection = [
+        ("panic_threshold", "minHealthPercent: {%}"),
+        ("consecutive", "consecutive5xxErrors: {}"),
+        ("interval", "interval: {time}"),
+        ("base_ejection_time", "baseEjectionTime: {time}"),
+        ("max_ejection", "maxEjectionPercent: {%}"),
+    ];
+    let starts = ["outlier_ejection.", "spec.trafficPolicy.outlierDetection."];
+    system.allow_below(service, rule, starts, &ejection);
+}
 
 pub(super) struct Destinations<'a> {
     cluster: &'a Cluster<'a>,

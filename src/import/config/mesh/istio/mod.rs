@@ -123,7 +123,7 @@ impl<'a> Istio<'a> {
         let traffic = self.destinations.traffic(service, subset);
         traffic.add_to(service, system);
         if let Some(rule) = self.destinations.ruling(service) {
-            system.allow_keys(service, rule, &destination::TRAFFIC);
+            destination::add_sites(service, rule, system);
         }
         let mut policy = policy.clone();
         if traffic.protocol == Protocol::Tcp {
