@@ -2,7 +2,7 @@
 //! What neither does is written as an assumption with its range.
 
 use super::machines;
-use crate::notation::{Distribution, digits, guess};
+use crate::notation::{digits, guess};
 use crate::system::{CALLERS_LIMIT, CpuShare, Origin, Service, Sourced, Step, System};
 
 /// The workers of a server that has no limit.
@@ -46,10 +46,7 @@ fn add_unseen_work(service: &mut Service, rate: f64) {
     let rest = used.value / rate - service.load.working;
     let time = 1e9 * rest / service.load.requests;
     if rest > 0.05 * service.load.working && time.is_finite() {
-        let step = Step::Compute(Sourced::new(
-            Distribution::Constant(time),
-            used.origin.clone(),
-        ));
+        let step = Step::work(time, used.origin.clone());
         for endpoint in &mut service.endpoints {
             endpoint.steps.insert(0, step.clone());
         }

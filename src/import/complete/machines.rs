@@ -235,7 +235,7 @@ pub(crate) fn work(system: &System) -> Sourced<String> {
         digits(low),
         digits(1.0 + DRIFT)
     );
-    Sourced::new(text, Origin::assumed(why))
+    Sourced::assumed(text, why)
 }
 
 /// The fewest cores with which a machine does what the traces show, and runs what the files ask for.

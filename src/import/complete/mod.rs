@@ -16,7 +16,6 @@ mod splits;
 pub(crate) use concurrency::SEE_CPU;
 pub(crate) use machines::work;
 
-use crate::notation::Distribution;
 use crate::notation::names::{self, UsedNames};
 use crate::system::roles::is_called_at_startup;
 use crate::system::{Endpoint, Origin, Queue, Rate, Service, Sourced, Step, System, Workload};
@@ -95,9 +94,8 @@ fn configured_services(system: &mut System) {
             endpoints.push(Endpoint::new("request".into(), Vec::new()));
         }
         for endpoint in endpoints {
-            let compute = Distribution::Constant(work * cores);
-            let compute = Sourced::new(compute, Origin::assumed("no trace shows this service"));
-            endpoint.steps.push(Step::Compute(compute));
+            let origin = Origin::assumed("no trace shows this service");
+            endpoint.steps.push(Step::work(work * cores, origin));
         }
     }
     for at in silent {
@@ -146,14 +144,9 @@ fn consumers(system: &mut System) {
         made.push((queue.name.clone(), service));
     }
     for (queue, service) in made {
-        let compute = Sourced::new(
-            Distribution::Constant(WORK_NS),
-            Origin::assumed("no consumer was recorded"),
-        );
-        system.service(&service).endpoints.push(Endpoint::new(
-            "request".into(),
-            vec![Step::Compute(compute)],
-        ));
+        let work = Step::work(WORK_NS, Origin::assumed("no consumer was recorded"));
+        let endpoint = Endpoint::new("request".into(), vec![work]);
+        system.service(&service).endpoints.push(endpoint);
         system.note(
             queue,
             format!("no file shows its consumers: {service} is a placeholder"),
@@ -203,16 +196,14 @@ fn workloads(rate: Option<f64>, system: &mut System) {
     let mut taken = UsedNames::default();
     let nothing_calls = called.is_empty() && asked.len() > 1;
     let count: usize = asked.iter().map(|service| service.endpoints.len()).sum();
-    let each = match rate {
-        Some(rate) if count == 1 => {
-            Sourced::new(Rate::Constant(rate), Origin::Declared("--rate".into()))
-        }
-        Some(rate) => Sourced::new(
-            Rate::Constant(rate / count as f64),
+    let (each, origin) = match rate {
+        Some(rate) if count == 1 => (rate, Origin::Declared("--rate".into())),
+        Some(rate) => (
+            rate / count as f64,
             Origin::assumed("an equal share of --rate"),
         ),
-        None => Sourced::new(
-            Rate::Constant(RATE),
+        None => (
+            RATE,
             Origin::assumed("no file gives the request rate: see --rate"),
         ),
     };
@@ -230,7 +221,7 @@ fn workloads(rate: Option<f64>, system: &mut System) {
                     .map(|(_, users)| users.clone()),
                 service: service.name.clone(),
                 endpoint: endpoint.name.clone(),
-                rate: each.clone(),
+                rate: Sourced::new(Rate::Constant(each), origin.clone()),
             });
         }
     }

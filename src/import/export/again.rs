@@ -3,7 +3,6 @@
 use super::record::{Record, Role};
 use super::values::{self, Value, Values, entries, take_calls};
 use crate::config::Configuration;
-use crate::notation::Distribution;
 use crate::system::{Endpoint, Note, Origin, Queue, Rate, Sites, Sourced, Step, System, Workload};
 use crate::{complete, write};
 use model::{Loaded, Set, Sources};
@@ -78,10 +77,7 @@ pub(super) fn shape(record: &Record, sources: &Sources) -> System {
     let traced = |target: &str| traced(target, &services, record, 4);
     for (name, (is_store, aliases)) in &record.traced {
         for (endpoint, steps) in entries(&services[name]["endpoints"]) {
-            let mut own = vec![Step::Compute(Sourced::new(
-                Distribution::Constant(1e6),
-                seen.clone(),
-            ))];
+            let mut own = vec![Step::work(1e6, seen.clone())];
             for target in targets(steps) {
                 let host = target.split('.').next().unwrap_or_default();
                 for (to, endpoint) in traced(&target) {

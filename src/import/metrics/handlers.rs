@@ -75,14 +75,8 @@ impl Evidence<'_> {
                 )
             });
             let time = Distribution::Constant((gap - outside / count).max(0.0));
-            system.links.push((
-                from.to_owned(),
-                to.to_owned(),
-                Sourced::new(
-                    time,
-                    Origin::Recorded("what the caller waits longer".into()),
-                ),
-            ));
+            let time = Sourced::recorded(time, "what the caller waits longer");
+            system.links.push((from.to_owned(), to.to_owned(), time));
         }
         let from_outside: f64 = all
             .iter()
@@ -348,13 +342,8 @@ impl Evidence<'_> {
             } else {
                 "; the spread is assumed"
             };
-            Sourced::new(
-                distribution,
-                Origin::Recorded(format!(
-                    "{what} of {:.0} requests{guess}",
-                    operation.count.max(1.0)
-                )),
-            )
+            let what = format!("{what} of {:.0} requests{guess}", operation.count.max(1.0));
+            Sourced::recorded(distribution, &what)
         };
         let mut steps = vec![Step::Compute(match handler.work {
             Some(work) => time(work, "CPU time"),

@@ -117,11 +117,7 @@ pub(super) fn add(
     for (service, size) in values(Fact::Connections) {
         let pools = &mut system.service(&service).runtime.pools;
         if pools.is_empty() {
-            pools.push(Pool {
-                to: None,
-                size: None,
-                max_wait: None,
-            });
+            pools.push(Pool::new(None, None));
         }
         fill(&mut pools[0].size, whole(size));
     }

@@ -100,10 +100,11 @@ impl Callees {
             let (service, work) = (system.service(callee), self.calls[callee].1);
             let (name, time, mean) = match wait.take_if(|_| service.is_database()) {
                 Some(Sourced { value, .. }) => {
-                    let origin = Origin::assumed("the time in which its caller does not compute");
+                    let why = "the time in which its caller does not compute";
+                    let name = format!("{} {}", operation.service, operation.name);
                     (
-                        names::endpoint(&format!("{} {}", operation.service, operation.name)),
-                        Sourced::new(value, origin),
+                        names::endpoint(&name),
+                        Sourced::assumed(value, why),
                         waiting,
                     )
                 }
@@ -188,13 +189,9 @@ fn add_workers(evidence: &Evidence<'_>, from_outside: f64, system: &mut System) 
                 .into_iter()
                 .for_each(|it| it.steps.push(step.clone()));
         }
-        let origin = Origin::Recorded(
-            "its CPU usage; one job for each request, and the spread, are assumed".into(),
-        );
-        let compute = Step::Compute(Sourced::new(
-            Distribution::Exponential { mean: work },
-            origin,
-        ));
+        let what = "its CPU usage; one job for each request, and the spread, are assumed";
+        let time = Distribution::Exponential { mean: work };
+        let compute = Step::Compute(Sourced::recorded(time, what));
         let service = system.service(&worker);
         service.endpoints = vec![Endpoint::new("job".into(), vec![compute])];
         (service.cpu, service.cpu_used) = (CpuShare::All, None);

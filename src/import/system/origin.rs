@@ -58,4 +58,12 @@ impl<T> Sourced<T> {
     pub(crate) fn new(value: T, origin: Origin) -> Self {
         Self { value, origin }
     }
+
+    pub(crate) fn assumed(value: T, why: &str) -> Self {
+        Self::new(value, Origin::assumed(why))
+    }
+
+    pub(crate) fn recorded(value: T, what: &str) -> Self {
+        Self::new(value, Origin::Recorded(what.into()))
+    }
 }

@@ -46,16 +46,20 @@ pub(crate) struct Pool {
     pub(crate) max_wait: Option<Sourced<f64>>,
 }
 
+impl Pool {
+    /// One for which requests wait without a limit.
+    pub(crate) fn new(to: Option<String>, size: Option<Sourced<u32>>) -> Self {
+        let max_wait = None;
+        Self { to, size, max_wait }
+    }
+}
+
 impl Runtime {
     /// Adds what follows from a language that this `source` names, where nothing else says it.
     pub(crate) fn add_language(&mut self, language: &str, source: &str) {
         if let Some((_, blocks, one_core)) = LANGUAGES.iter().find(|(name, ..)| *name == language) {
-            let shown = |value| {
-                Sourced::new(
-                    value,
-                    Origin::Default(format!("{language}, which the {source} name")),
-                )
-            };
+            let origin = Origin::Default(format!("{language}, which the {source} name"));
+            let shown = |value| Sourced::new(value, origin.clone());
             self.blocks = self.blocks.take().or(blocks.map(shown));
             self.one_core.get_or_insert(shown(*one_core));
         }

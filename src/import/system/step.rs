@@ -1,5 +1,6 @@
 //! The endpoints of services, and their steps.
 
+use super::Origin;
 use super::origin::Sourced;
 use crate::notation::Distribution;
 
@@ -51,6 +52,11 @@ impl Step {
             endpoint: endpoint.to_owned(),
             optional: false,
         }
+    }
+
+    /// Computing that always takes so many nanoseconds.
+    pub(crate) fn work(ns: f64, origin: Origin) -> Self {
+        Self::Compute(Sourced::new(Distribution::Constant(ns), origin))
     }
 
     /// The lists of steps within this one.

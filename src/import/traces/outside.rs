@@ -7,8 +7,7 @@ use super::requests::{Request, Target};
 use super::span::{Name, Place};
 use super::statistics::{median, quantile};
 use super::work::AllWork;
-use crate::notation::Distribution;
-use crate::system::{Origin, Sourced, Step, System};
+use crate::system::{Origin, Step, System};
 use std::collections::BTreeMap;
 
 /// With fewer times, they say too little.
@@ -137,10 +136,7 @@ impl Traces {
             let (Some(time), service) = (gaps.work(), &self.naming.services[&service]) else {
                 continue;
             };
-            let step = Step::Compute(Sourced::new(
-                Distribution::Constant(time as f64),
-                Origin::Measured(gaps.0.len()),
-            ));
+            let step = Step::work(time as f64, Origin::Measured(gaps.0.len()));
             let publish = Step::Publish(self.naming.queues[&queue].clone());
             let services = system
                 .services

@@ -50,14 +50,8 @@ impl Traces {
             if stated.is_none() {
                 let count = all.iter().map(|occupancy| occupancy.stays.len()).sum();
                 let size = Some(Sourced::new(seen, Origin::Measured(count)));
-                service.runtime.pools.insert(
-                    0,
-                    Pool {
-                        to: Some(store.clone()),
-                        size,
-                        max_wait: None,
-                    },
-                );
+                let pool = Pool::new(Some(store.clone()), size);
+                service.runtime.pools.insert(0, pool);
             }
             for (place, occupancy) in places {
                 exhausted.insert((from, to, place), occupancy.time_at(peak));

@@ -189,7 +189,7 @@ impl Processes {
         // Forked workers that never have two requests need no queue to be recognised.
         let is_forked = self.peak() == 1 && seen > 1 && full.held_back >= 20.0;
         if full.is_limit() && !is_forked && self.is_entry && known != Some(threads) {
-            runtime.threads = Some(Sourced::new(threads, Origin::assumed(CALLERS_LIMIT)));
+            runtime.threads = Some(Sourced::assumed(threads, CALLERS_LIMIT));
         } else if full.is_limit() || is_forked {
             runtime.threads = measured(threads);
             runtime.blocks = runtime

@@ -111,8 +111,8 @@ impl Traces {
                     };
                     let why =
                         "no file states them, but services slow each other down as on so many";
-                    machine.cores = (fit.as_ref())
-                        .map(|fit| Sourced::new(fit.guess.cores, Origin::assumed(why)));
+                    machine.cores =
+                        (fit.as_ref()).map(|fit| Sourced::assumed(fit.guess.cores, why));
                     fit
                 }
             };

@@ -82,14 +82,7 @@ pub(super) fn add_software(
         && let Some((name, size)) =
             pools.find_map(|(names, size)| Some((library(SpanKind::Client, names)?, *size)))
     {
-        let size = Some(Sourced::new(
-            size,
-            Origin::Assumed(format!("usual with {name}")),
-        ));
-        runtime.pools.push(Pool {
-            to: None,
-            size,
-            max_wait: None,
-        });
+        let size = Sourced::assumed(size, &format!("usual with {name}"));
+        runtime.pools.push(Pool::new(None, Some(size)));
     }
 }

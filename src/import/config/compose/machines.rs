@@ -54,8 +54,7 @@ pub(super) fn add(services: &[(&Service, &str)], system: &mut System) {
                 .as_ref()
                 .is_none_or(|limit| own <= limit.value);
             if is_lowest {
-                service.cores =
-                    (own < cores.len() as f64).then(|| Sourced::new(own, node.origin()));
+                service.cores = (own < cores.len() as f64).then(|| node.declares(own));
                 service.is_never_throttled = true;
             }
         }
@@ -84,17 +83,15 @@ impl Service {
         ];
         let text = "is a request in the model, although Docker applies it only in a swarm";
         system.note_if_set(cpus, text);
-        let mut cpu = cpu.into_iter().filter_map(|(cores, node)| {
-            Some(Sourced::new(
-                cores.filter(|cores| (0.001..1e4).contains(cores))?,
-                node.origin(),
-            ))
-        });
+        let cpu = cpu
+            .into_iter()
+            .filter_map(|(cores, node)| Some(node.declares(cores?)))
+            .find(|cores| (0.001..1e4).contains(&cores.value));
         let node = reserved.get("memory").or(self.node.get("mem_reservation"));
         let bytes = node.parsed(units::docker_bytes);
         let placement = &mut system.service(name).placement;
-        placement.cpu = placement.cpu.take().or(cpu.next());
-        let bytes = bytes.map(|bytes| Sourced::new(memory::written(bytes as u64), node.origin()));
+        placement.cpu = placement.cpu.take().or(cpu);
+        let bytes = bytes.map(|bytes| node.declares(memory::written(bytes as u64)));
         placement.memory = placement.memory.take().or(bytes);
     }
 }

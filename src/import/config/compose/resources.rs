@@ -96,7 +96,7 @@ impl Service {
     fn instances(&self, system: &mut System) -> Sourced<u32> {
         let (replicas, mode) = (self.replicas(), self.node.at("deploy.mode"));
         let origin = match replicas.integer() {
-            Some(count @ 1..) => return Sourced::new(count, replicas.origin()),
+            Some(count @ 1..) => return replicas.declares(count),
             Some(0) => {
                 system.note_at(replicas, "has no replicas: the model uses one instance");
                 Origin::assumed("its Compose file has none")
@@ -169,7 +169,7 @@ impl Service {
                 system.note_at(limit, text);
             }
             Some(_) => {}
-            none => *none = Some(Sourced::new(cores, limit.origin())),
+            none => *none = Some(limit.declares(cores)),
         }
     }
 

@@ -2,7 +2,7 @@
 
 use crate::notation::{MAX_COUNT, digits, units};
 pub(crate) use crate::system::ParseError;
-use crate::system::{Origin, System};
+use crate::system::{Origin, Sourced, System};
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU8, Ordering};
@@ -86,6 +86,11 @@ impl Node {
 
     pub(crate) fn origin(&self) -> Origin {
         Origin::Declared(self.location())
+    }
+
+    /// A value that this node declares.
+    pub(crate) fn declares<T>(&self, value: T) -> Sourced<T> {
+        Sourced::new(value, self.origin())
     }
 
     /// The items of a list, or the values of a map.

@@ -163,9 +163,7 @@ impl<'a> Cluster<'a> {
             .with("panic_threshold", panic.as_deref().unwrap_or("50%"));
         let service = system.service(&self.service);
         match check.at("http_health_check.path").text().map(str::to_owned) {
-            Some(path) => {
-                service.http_check = Some(Sourced::new(HttpCheck { keys, path }, check.origin()))
-            }
+            Some(path) => service.http_check = Some(check.declares(HttpCheck { keys, path })),
             None => service.set(
                 "discovery",
                 FlowMap::new("health_check", keys),

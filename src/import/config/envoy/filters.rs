@@ -3,7 +3,7 @@
 use super::{Reader, by_default, nanos, other_condition, path, time, virtual_hosts};
 use crate::config::document::Node;
 use crate::notation::{self, FlowMap, digits};
-use crate::system::{CallSettings, Paths, Slot, Sourced, System};
+use crate::system::{CallSettings, Paths, Slot, System};
 
 /// The settings of a filter, in API v3 or v2.
 pub(super) fn settings(filter: &Node) -> &Node {
@@ -103,13 +103,13 @@ impl Reader<'_> {
             let fault = notation::error_fault(self.from, share);
             system
                 .faults
-                .extend(fault.map(|fault| Sourced::new(fault, abort.origin())));
+                .extend(fault.map(|fault| abort.declares(fault)));
         }
         let add = time(delay.get("fixed_delay")).map(|time| time.value);
         let fault = notation::delay_fault(self.from, add, percentage(delay.get("percentage")));
         system
             .faults
-            .extend(fault.map(|fault| Sourced::new(fault, delay.origin())));
+            .extend(fault.map(|fault| delay.declares(fault)));
     }
 
     /// Adds the token bucket of each process (`local_rate_limit.proto`).

@@ -323,7 +323,7 @@ fn nanos(node: &Node) -> Option<f64> {
 /// The same as a model writes it; `None` for 0, which turns limits off.
 pub(super) fn time(node: &Node) -> Option<Sourced<String>> {
     let time = nanos(node).map(duration).filter(|time| time != "0s")?;
-    Some(Sourced::new(time, node.origin()))
+    Some(node.declares(time))
 }
 
 /// Notes settings that Envoy would refuse, or that a model cannot have.

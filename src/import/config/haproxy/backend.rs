@@ -153,10 +153,7 @@ fn method(
                         before 3.3 it took them in turn (`balancer: round_robin`), and no image names the version";
             system.note_at(lines[0].node, text);
         }
-        return Sourced::new(
-            Method::Random(2),
-            Origin::assumed("HAProxy is 3.3 or later"),
-        );
+        return Sourced::assumed(Method::Random(2), "HAProxy is 3.3 or later");
     };
     let method = if version < (3, 3) {
         Method::InTurn
@@ -181,7 +178,7 @@ fn health_checks(lines: &[Line<'_>], scope: &Scope<'_>, service: &str, system: &
     );
     let service = system.service(service);
     if let Some(path) = checked_path(scope).map(str::to_owned) {
-        service.http_check = Some(Sourced::new(HttpCheck { keys, path }, node.origin()));
+        service.http_check = Some(node.declares(HttpCheck { keys, path }));
     } else {
         service.set(
             "discovery",

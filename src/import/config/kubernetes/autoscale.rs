@@ -126,7 +126,7 @@ impl<'a> Scaler<'a> {
             .as_ref()
             .map_or(self.min, |count| count.value.clamp(self.min, self.max));
         let kept = count.filter(|count| count.value == nearest);
-        kept.unwrap_or_else(|| Sourced::new(nearest, self.object.node.origin()))
+        kept.unwrap_or_else(|| self.object.node.declares(nearest))
     }
 
     /// Adds one whose workload is not in the manifests. If they have no workload at all, traces may show it.
@@ -202,7 +202,7 @@ impl<'a> Scaler<'a> {
             return None;
         }
         let share = match target {
-            Target::Cores(cores) => return Some(Sourced::new(cores, node.origin())),
+            Target::Cores(cores) => return Some(node.declares(cores)),
             Target::Share(share) => share,
             Target::Default => 0.8,
         };

@@ -46,7 +46,7 @@ fn add_service(
     if running.is_empty() {
         let text = "has no replicas: the model uses one instance";
         system.note_at(&versions[0].object.node, text);
-        let one = Sourced::new(1, Origin::assumed("its manifest has none"));
+        let one = Sourced::assumed(1, "its manifest has none");
         running.push((versions[0], one));
     }
     let (first, name) = (running[0].0, &versions[0].service);
@@ -103,19 +103,17 @@ impl Workload<'_> {
         let replicas = node
             .at("spec.replicas")
             .or(node.at("status.desiredNumberScheduled"));
-        let count = replicas
-            .integer()
-            .map(|count| Sourced::new(count, replicas.origin()));
+        let count = replicas.integer().map(|count| replicas.declares(count));
         match (&*self.object.kind, count, &self.scaler) {
             (_, count, Some(scaler)) => scaler.within(count),
             (_, Some(count), None) => count,
-            ("Pod", ..) => Sourced::new(1, node.origin()),
+            ("Pod", ..) => node.declares(1),
             ("DaemonSet", ..) => {
                 let text = "runs once on each node, and the number of nodes is unknown: the model has one instance";
                 system.note(self.name(), text);
-                Sourced::new(1, Origin::assumed("one on each node"))
+                Sourced::assumed(1, "one on each node")
             }
-            _ if replicas.exists() => Sourced::new(1, Origin::assumed("`replicas` is no number")),
+            _ if replicas.exists() => Sourced::assumed(1, "`replicas` is no number"),
             _ => {
                 system.note(
                     self.name(),
@@ -160,7 +158,7 @@ impl Workload<'_> {
                     "the kubelet allows at least 1 ms in 100 ms: smaller CPU limits count as 10m";
                 system.note_at(node, text);
             }
-            let limit = Sourced::new(cores.max(MIN_CORES), node.origin());
+            let limit = node.declares(cores.max(MIN_CORES));
             system.service(name).cores.get_or_insert(limit);
         }
         if let Some((bytes, node)) = pods::memory_limit(self, objects) {
@@ -169,10 +167,9 @@ impl Workload<'_> {
         let service = system.service(name);
         let [cpu, bytes] = pods::requests(self, objects);
         service.placement.is_scheduled = true;
-        service.placement.cpu = cpu.map(|(cores, node)| Sourced::new(cores, node.origin()));
-        service.placement.memory = bytes.map(|(bytes, node)| {
-            Sourced::new(crate::config::memory::written(bytes as u64), node.origin())
-        });
+        service.placement.cpu = cpu.map(|(cores, node)| node.declares(cores));
+        service.placement.memory =
+            bytes.map(|(bytes, node)| node.declares(crate::config::memory::written(bytes as u64)));
         // A container that does not run is unready, with or without a probe.
         let (discovery, origin) = match probe(main, "readinessProbe") {
             Some((probe, node)) => (format!("{{readiness: {probe}}}"), node.origin()),

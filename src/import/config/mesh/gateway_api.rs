@@ -10,7 +10,7 @@ use crate::config::envoy::time;
 use crate::config::kubernetes::ROUTES;
 use crate::config::proxies::routes::{self, Layers, Route, Target};
 use crate::notation::{self, FlowMap, guess};
-use crate::system::{Paths, Slot, Sourced, System};
+use crate::system::{Paths, Slot, System};
 
 /// Adds each route, for each of its parents.
 pub(super) fn add<'a>(
@@ -181,7 +181,7 @@ fn as_specified(rule: &Node, system: &mut System) -> Layers {
         )
         .with_some("retry_on", outcomes(retry, "reset", system))
         .with_some("backoff", time(retry.get("backoff")).map(|time| time.value));
-        let layer = Sourced::new(format!("retry: {keys}"), retry.origin());
+        let layer = retry.declares(format!("retry: {keys}"));
         layers.push((Slot::ProxyRetry, layer));
     }
     layers

@@ -119,7 +119,7 @@ impl Ingress<'_> {
                 format!("`{name}` is not a whole number without a unit: ingress-nginx ignores it");
             system.note_at(node, text);
         }
-        Some(Sourced::new(number?, node.origin()))
+        Some(node.declares(number?))
     }
 
     fn is_nginx(&self) -> bool {

@@ -104,17 +104,14 @@ pub(crate) fn add(from: &str, text: &str, place: &Node, files: &Files, system: &
     let time = |(times, usual): (Times, Option<f64>)| {
         let mut set = times.iter();
         let time = match set.find_map(|(names, bare)| Some((parameters.get(names)?, *bare))) {
-            Some((text, bare)) => Sourced::new(nanos(text, bare)?, place.origin()),
+            Some((text, bare)) => place.declares(nanos(text, bare)?),
             None => Sourced::new(usual?, default.clone()?),
         };
         // 0 is no limit.
         Some(time).filter(|time| time.value > 0.0)
     };
     let size = match parameters.get(SIZES) {
-        Some(text) => text
-            .parse()
-            .ok()
-            .map(|size| Sourced::new(size, place.origin())),
+        Some(text) => text.parse().ok().map(|size| place.declares(size)),
         None => driver
             .size
             .zip(default.clone())

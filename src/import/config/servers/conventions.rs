@@ -172,7 +172,7 @@ impl Reader<'_> {
             let mut size = self.count(Kind::PoolSize, target);
             if let Some(more) = self.find(Kind::Overflow, target) {
                 // SQLAlchemy has five connections by default, and no limit with an overflow of -1.
-                let base = size.unwrap_or_else(|| Sourced::new(5, more.value.origin()));
+                let base = size.unwrap_or_else(|| more.value.declares(5));
                 size = self
                     .number(more)
                     .map(|more| Sourced::new(base.value + more.value, base.origin));

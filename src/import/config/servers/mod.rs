@@ -21,7 +21,7 @@ pub(super) use texts::parse;
 
 use super::document::Node;
 use super::files::{Caller, Files, Program, application};
-use crate::system::{Sourced, System};
+use crate::system::System;
 use settings::Settings;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -111,7 +111,7 @@ fn add_cores_of_go(settings: &Settings, system: &mut System) {
         .as_ref()
         .is_none_or(|limit| limit.value >= cores)
     {
-        service.cores = Some(Sourced::new(cores, value.origin()));
+        service.cores = Some(value.declares(cores));
         service.is_never_throttled = true;
     }
 }

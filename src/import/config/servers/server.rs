@@ -113,9 +113,9 @@ impl Server {
         };
         let default =
             |count: &Count| Some(Sourced::new(count.default?, origin(count.names.is_empty())));
-        let unknown = Sourced::new(1, Origin::assumed("the number depends on the machine"));
+        let unknown = Sourced::assumed(1, "the number depends on the machine");
         let processes = match settings.find(self.prefix, self.processes.names) {
-            _ if single.is_some() => chosen.map(|node| Sourced::new(1, node.origin())),
+            _ if single.is_some() => chosen.map(|node| node.declares(1)),
             Some((_, node)) if self.zero_is_all_cores && settings.text(node) == "0" => {
                 Some(unknown)
             }

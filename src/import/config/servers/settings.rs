@@ -243,13 +243,13 @@ impl<'a> Settings<'a> {
             return None;
         };
         // Puma without workers serves in its only process.
-        Some(Sourced::new(count.clamp(1, 1_000_000), value.origin()))
+        Some(value.declares(count.clamp(1, 1_000_000)))
     }
 
     /// Nanoseconds above 0; a number without a unit is in units of `bare` nanoseconds.
     pub(super) fn time(&self, value: &Node, bare: f64) -> Option<Sourced<f64>> {
         let time = nanos(&self.text(value), bare).filter(|time| *time > 0.0);
-        time.map(|time| Sourced::new(time, value.origin()))
+        time.map(|time| value.declares(time))
     }
 }
 

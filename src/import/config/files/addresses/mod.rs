@@ -5,7 +5,7 @@ mod find;
 use super::Files;
 use crate::config::document::Node;
 use crate::notation::{Words, names};
-use crate::system::{Sourced, System, roles};
+use crate::system::{System, roles};
 use find::{Address, SECRETS, find};
 
 impl Files {
@@ -132,7 +132,7 @@ impl Files {
         for (_, value, _) in variables {
             for (address, _) in addresses(value) {
                 if let Some(to) = self.service(address) {
-                    let users = Sourced::new(users, node.origin());
+                    let users = node.declares(users);
                     system.users.push((to.to_owned(), users));
                     return;
                 }

@@ -9,7 +9,7 @@ use crate::config::kubernetes;
 use crate::config::mesh::cluster::{Cluster, namespace};
 use crate::config::proxies::routes::Labels;
 use crate::notation::{Balancer, FlowMap, MAX_COUNT};
-use crate::system::{Origin, Sourced, System};
+use crate::system::{Origin, System};
 use std::collections::BTreeMap;
 
 /// What an export may add to a rule.
@@ -195,8 +195,7 @@ impl Traffic<'_> {
             self.note_pool(pool, hosts, system);
         }
         Limits {
-            bulkhead: bulkhead
-                .map(|(keys, pool)| Sourced::new(format!("bulkhead: {keys}"), pool.origin())),
+            bulkhead: bulkhead.map(|(keys, pool)| pool.declares(format!("bulkhead: {keys}"))),
             of_callee: None,
             budget: budget.or(retries),
         }
