@@ -14,25 +14,9 @@ pub(crate) struct Producer {
 
 /// Replaces the calls to each broker by a queue with its consumers. What traces show of a service stays as it is.
 pub(crate) fn add_queues(system: &mut System) -> Vec<Producer> {
-    let brokers = system
-        .services
-        .iter()
-        .filter(|service| service.is_broker && !service.is_traced());
     let mut all = Vec::new();
-    for broker in brokers
-        .map(|broker| broker.name.clone())
-        .collect::<Vec<_>>()
-    {
-        let knows = |service: &Service, other: &str| {
-            service.callees.iter().any(|callee| callee.value == other)
-        };
-        let is_asked = |service: &Service| {
-            service.entry
-                || system
-                    .services
-                    .iter()
-                    .any(|other| knows(other, &service.name))
-        };
+    for broker in system.names_of(|service| service.is_broker && !service.is_traced()) {
+        let is_asked = |service: &Service| service.entry || system.is_named(&service.name);
         let is_named = |service: &Service| {
             service
                 .name
@@ -42,7 +26,7 @@ pub(crate) fn add_queues(system: &mut System) -> Vec<Producer> {
         let users = system
             .services
             .iter()
-            .filter(|one| knows(one, &broker) && !one.is_traced() && !one.is_broker);
+            .filter(|one| one.names(&broker) && !one.is_traced() && !one.is_broker);
         let (producers, consumers): (Vec<&Service>, Vec<&Service>) =
             users.partition(|one| is_asked(one) && !is_named(one));
         let first = consumers

@@ -121,8 +121,7 @@ pub(crate) fn acyclic_links(system: &mut System) -> Vec<Vec<String>> {
     let mut links = Vec::new();
     for (from, service) in system.services.iter().enumerate() {
         for link in &service.callees {
-            let is_route = service.routes.iter().any(|(to, _)| *to == link.value);
-            links.push((!is_route, from, link.value.clone()));
+            links.push((!service.passes_to(&link.value), from, link.value.clone()));
         }
     }
     links.sort_by_key(|(is_other, _, _)| *is_other);

@@ -40,11 +40,7 @@ pub(crate) fn add(system: &mut System) {
     };
     system.machines.retain(is_used);
     if system.machines.is_empty() {
-        let scheduled = system
-            .services
-            .iter()
-            .filter(|one| one.placement.is_scheduled);
-        let names = Vec::from_iter(scheduled.map(|service| service.name.clone()));
+        let names = system.names_of(|one| one.placement.is_scheduled);
         let text = "no file shows their nodes, so no instance takes CPU from another: add `nodes` to `kubectl get`";
         system.note_list(&names, text);
         return;

@@ -18,7 +18,7 @@ pub(crate) use machines::work;
 
 use crate::notation::names::{self, UsedNames};
 use crate::system::roles::is_called_at_startup;
-use crate::system::{Endpoint, Origin, Queue, Rate, Service, Sourced, Step, System, Workload};
+use crate::system::{Endpoint, Origin, Queue, Rate, Sourced, Step, System, Workload};
 use std::collections::BTreeSet;
 
 /// The work of a request if nothing is known about it, at an instance with a whole core. One with less is taken to
@@ -74,14 +74,8 @@ pub(crate) fn complete(rate: Option<f64>, workers: Option<u32>, system: &mut Sys
 /// Adds an endpoint to services that no trace shows, with the calls that their configuration implies.
 fn configured_services(system: &mut System) {
     let without_cycles = cycles::acyclic_links(system);
-    let unknown = |service: &Service| {
-        service
-            .endpoints
-            .iter()
-            .all(|endpoint| endpoint.steps.is_empty())
-    };
     let silent: Vec<usize> = (0..system.services.len())
-        .filter(|at| unknown(&system.services[*at]))
+        .filter(|at| !system.services[*at].is_traced())
         .collect();
     // All endpoints first, so that they can call each other.
     for at in &silent {

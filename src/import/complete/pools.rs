@@ -9,12 +9,7 @@ const SEE: &str = "pool_size + max_overflow, max, maximumPoolSize";
 
 /// Gives each service the pools that its steps hold, or that its files state.
 pub(crate) fn add(system: &mut System) {
-    let stores: Vec<String> = system
-        .services
-        .iter()
-        .filter(|service| service.is_database())
-        .map(|service| service.name.clone())
-        .collect();
+    let stores = system.names_of(Service::is_database);
     let mut notes = Vec::new();
     for service in &mut system.services {
         hold_stated(service, &stores, &mut notes);

@@ -20,7 +20,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
     let (balancer, origin) = balancer(document, system);
     if !document.get("methodConfig").exists() {
         let to = files.configured_service(file, system);
-        return system.service(&to).set("balancer", balancer, origin);
+        return system.set(&to, "balancer", balancer, origin);
     }
     let place = document.get("methodConfig").location();
     let text = "`timeout` applies to a call with all its attempts. Of the status codes, UNAVAILABLE is `unavailable`, \

@@ -6,7 +6,7 @@ use super::regression::{self, divide};
 use super::series::Period;
 use super::traffic::{self, Traffic};
 use crate::notation::percent;
-use crate::system::{Service, System};
+use crate::system::System;
 use std::collections::BTreeMap;
 
 /// Counts of two services differ by less than this share only because they are scraped at different times.
@@ -273,8 +273,6 @@ pub(super) fn producers(
     front: &[usize],
     system: &System,
 ) -> Vec<usize> {
-    let knows =
-        |service: &Service, other: &str| service.callees.iter().any(|callee| callee.value == other);
     let brokers = system
         .find(worker)
         .map_or(&[][..], |worker| &worker.callees);
@@ -287,7 +285,7 @@ pub(super) fn producers(
     let senders = system
         .services
         .iter()
-        .filter(|it| it.name != worker && brokers.iter().any(|broker| knows(it, &broker.value)));
+        .filter(|it| it.name != worker && brokers.iter().any(|broker| it.names(&broker.value)));
     let senders = senders
         .flat_map(|service| operations.of(&service.name))
         .copied();

@@ -158,11 +158,7 @@ pub(super) fn crowding(
         .iter()
         .filter_map(|(name, usage)| Some((system.find(name)?, usage)))
     {
-        let machines = service
-            .placement
-            .machines
-            .as_ref()
-            .map_or(&[][..], |known| &known.value);
+        let machines = service.placement.names();
         let cores = usage.cores(windows);
         machines
             .iter()

@@ -242,16 +242,7 @@ impl Metrics {
         if crowded > 0.05 * seconds(&timeline.all) {
             system.note("times", format!("{crowded:.0} s of the recording were slow or idle: durations and errors are taken from the rest"));
         }
-        let own = system
-            .services
-            .iter()
-            .filter(|service| !service.is_third_party);
-        if system.machines.is_empty()
-            && own
-                .map(Service::instance_count)
-                .fold(0, u32::saturating_add)
-                > 1
-        {
+        if system.machines.is_empty() && system.instance_count() > 1 {
             system.place_anywhere();
         }
     }

@@ -152,13 +152,8 @@ impl<'a> Naming<'a> {
         let by_kind = || {
             let kind = kind.filter(|_| host.is_none()).or(host)?;
             let is_it = |name: &str| roles::store(name).is_some_and(|kinds| kinds.contains(&kind));
-            let mut all = system
-                .services
-                .iter()
-                .filter(|service| is_it(&service.name));
-            all.next()
-                .filter(|_| all.next().is_none())
-                .map(|service| service.name.clone())
+            let mut all = system.names_of(|service| is_it(&service.name));
+            all.pop().filter(|_| all.is_empty())
         };
         let known = self.peer(series, family).or_else(by_port).or_else(by_kind);
         let new = host

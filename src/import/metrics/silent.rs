@@ -158,18 +158,12 @@ fn add_workers(evidence: &Evidence<'_>, from_outside: f64, system: &mut System) 
     let operations = evidence.operations;
     let front =
         Vec::from_iter((0..operations.all.len()).filter(|at| evidence.calls.outside[*at] > 0.0));
-    let is_named = |name: &str| {
-        system
-            .services
-            .iter()
-            .any(|it| it.callees.iter().any(|callee| callee.value == name))
-    };
     let is_worker = |it: &&Service| {
         !it.is_traced()
             && !it.entry
             && it.routes.is_empty()
             && !it.callees.is_empty()
-            && !is_named(&it.name)
+            && !system.is_named(&it.name)
     };
     let workers = evidence
         .cpu

@@ -53,9 +53,13 @@ pub(crate) struct Zone {
 }
 
 impl Placement {
+    /// Those of its machines.
+    pub(crate) fn names(&self) -> &[String] {
+        self.machines.as_ref().map_or(&[], |known| &known.value)
+    }
+
     pub(crate) fn is_on(&self, machine: &str) -> bool {
-        let mut names = self.machines.iter().flat_map(|known| &known.value);
-        names.any(|name| name == machine)
+        self.names().iter().any(|name| name == machine)
     }
 
     /// Adds a machine to those that it runs on.

@@ -228,6 +228,16 @@ impl Service {
         all.into_iter().map(str::to_owned).collect()
     }
 
+    /// Whether its configuration names this service.
+    pub(crate) fn names(&self, callee: &str) -> bool {
+        self.callees.iter().any(|known| known.value == callee)
+    }
+
+    /// Whether it is a proxy in front of this service.
+    pub(crate) fn passes_to(&self, service: &str) -> bool {
+        self.routes.iter().any(|(to, _)| to == service)
+    }
+
     /// Whether it is a store to which applications keep a pool of connections, by its spans or its name.
     pub(crate) fn is_database(&self) -> bool {
         let has = |words: Words| self.name.split(['-', '_']).any(|word| words.end(word));
@@ -285,6 +295,28 @@ impl System {
             .or_else(|| self.services.iter().find(is_it))
     }
 
+    /// The names of some services.
+    pub(crate) fn names_of(&self, is_wanted: impl Fn(&Service) -> bool) -> Vec<String> {
+        let wanted = self.services.iter().filter(|service| is_wanted(service));
+        wanted.map(|service| service.name.clone()).collect()
+    }
+
+    /// Whether the configuration of any service names this one.
+    pub(crate) fn is_named(&self, callee: &str) -> bool {
+        self.services.iter().any(|service| service.names(callee))
+    }
+
+    /// The instances of all services but those of third parties.
+    pub(crate) fn instance_count(&self) -> u32 {
+        let own = self.services.iter().filter(|one| !one.is_third_party);
+        own.fold(0, |sum, one| sum.saturating_add(one.instance_count()))
+    }
+
+    /// Sets a key of a service.
+    pub(crate) fn set(&mut self, name: &str, key: &'static str, to: impl ToString, origin: Origin) {
+        self.service(name).set(key, to, origin);
+    }
+
     /// The requests per second of all workloads.
     pub(crate) fn rate(&self) -> f64 {
         let workloads = self.workloads.iter();
@@ -295,7 +327,7 @@ impl System {
     pub(crate) fn add_call(&mut self, from: &str, to: &str, origin: Origin) -> bool {
         self.service(to);
         let service = self.service(from);
-        let new = from != to && !service.callees.iter().any(|link| link.value == to);
+        let new = from != to && !service.names(to);
         if new {
             service.callees.push(Sourced::new(to.to_owned(), origin));
         }

@@ -49,15 +49,13 @@ impl Traces {
             let name = &self.naming.services[&to];
             let is_open = system
                 .find(name)
-                .is_some_and(|service| service.keys.iter().all(|(key, _)| *key != "balancer"));
+                .is_some_and(|service| service.get("balancer").is_none());
             if is_open
                 && instances > 1
                 && all / instances >= ENOUGH
                 && 3 * repeats < all / instances
             {
-                system
-                    .service(name)
-                    .set("balancer", "round_robin", Origin::Measured(all));
+                system.set(name, "balancer", "round_robin", Origin::Measured(all));
             }
         }
     }

@@ -51,12 +51,8 @@ impl Traces {
                 service.is_third_party = !service.is_store && service.instances.is_none();
             }
         }
-        let ours = || system.services.iter().filter(|one| !one.is_third_party);
-        let instances = ours()
-            .map(|one| one.instance_count())
-            .fold(0, u32::saturating_add);
         match &*system.machines {
-            [] if instances > 1 => system.place_anywhere(),
+            [] if system.instance_count() > 1 => system.place_anywhere(),
             [only] if matches!(only.kind, Kind::Node(_)) => {
                 for service in system
                     .services

@@ -16,10 +16,8 @@ pub(crate) const WORK_NS: f64 = 100e3;
 /// Leads traced requests through the proxies that are configured in front of their services, and gives each call of
 /// a proxy the settings of its route.
 pub(crate) fn insert(system: &mut System) {
-    let proxies = system.services.iter().filter(|one| !one.routes.is_empty());
-    let proxies: Vec<String> = proxies.map(|proxy| proxy.name.clone()).collect();
-    let mut untraced = proxies.clone();
-    untraced.retain(|proxy| !system.service(proxy).is_traced());
+    let proxies = system.names_of(|one| !one.routes.is_empty());
+    let untraced = system.names_of(|one| !one.routes.is_empty() && !one.is_traced());
     for proxy in &proxies {
         unknown::time_of_servers(proxy, system);
     }
@@ -47,13 +45,7 @@ pub(crate) fn insert(system: &mut System) {
 }
 
 fn passes_to(system: &System, proxy: &str, service: &str) -> bool {
-    system
-        .find(proxy)
-        .is_some_and(|proxy| proxy.routes.iter().any(|(to, _)| to == service))
-}
-
-fn names_callee(service: &Service, callee: &str) -> bool {
-    service.callees.iter().any(|known| known.value == callee)
+    system.find(proxy).is_some_and(|one| one.passes_to(service))
 }
 
 /// The traced method and path of an endpoint.
@@ -67,7 +59,7 @@ fn is_front(proxy: &str, system: &System) -> bool {
     let calls_it = |service: &Service| {
         let is_behind = passes_to(system, proxy, &service.name);
         let is_traced = service.is_traced() && service.routes.is_empty();
-        is_traced && !is_behind && (names_callee(service, proxy) || calls(service, proxy))
+        is_traced && !is_behind && (service.names(proxy) || calls(service, proxy))
     };
     system.find(proxy).is_some_and(|proxy| proxy.entry) || !system.services.iter().any(calls_it)
 }
@@ -154,7 +146,7 @@ fn is_sent_to(proxy: &str, from: &str, to: &str, system: &mut System) -> bool {
         return was_sent_to(proxy);
     }
     let caller = system.service(from);
-    let (knows_proxy, knows_service) = (names_callee(caller, proxy), names_callee(caller, to));
+    let (knows_proxy, knows_service) = (caller.names(proxy), caller.names(to));
     if knows_proxy && knows_service {
         let text = format!(
             "its settings name both {to} and the proxy {proxy}, and its spans name neither: in the model it calls \
@@ -166,7 +158,7 @@ fn is_sent_to(proxy: &str, from: &str, to: &str, system: &mut System) -> bool {
 }
 
 fn redirect(steps: &mut [Step], old: (&str, &str), new: (&str, &str)) {
-    for step in steps {
+    Step::walk(steps, &mut |step| {
         if let Step::Call {
             service, endpoint, ..
         } = step
@@ -174,10 +166,7 @@ fn redirect(steps: &mut [Step], old: (&str, &str), new: (&str, &str)) {
         {
             (*service, *endpoint) = (new.0.to_owned(), new.1.to_owned());
         }
-        for inner in step.inner_mut() {
-            redirect(inner, old, new);
-        }
-    }
+    });
 }
 
 /// The endpoint of a proxy that passes requests on to this one; it is added if necessary.

@@ -1,6 +1,6 @@
 //! The servers behind a proxy, where no trace shows them under the name that the proxy uses.
 
-use super::{is_front, passes_to};
+use super::is_front;
 use crate::notation::names::{self, UsedNames};
 use crate::system::{Route, Service, Step, System, routes};
 
@@ -42,9 +42,8 @@ pub(super) fn names_of_servers(proxy: &str, system: &mut System) {
         !service.is_traced() && service.routes.is_empty()
     });
     for old in unknown {
-        let is_behind_a_proxy = |service: &Service| {
-            (system.services.iter()).any(|one| passes_to(system, &one.name, &service.name))
-        };
+        let is_behind_a_proxy =
+            |service: &Service| (system.services.iter()).any(|one| one.passes_to(&service.name));
         let is_entered =
             |service: &Service| (system.workloads.iter()).any(|one| one.service == service.name);
         // A service with a port of its own needs no proxy.

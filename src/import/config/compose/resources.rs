@@ -230,9 +230,7 @@ impl Service {
         let grace = self.node.get("stop_grace_period");
         if let Some(span) = grace.positive(1e9) {
             let text = format!("{{pre_stop: 0s, grace: {span}}}");
-            system
-                .service(model_name)
-                .set("shutdown", text, grace.origin());
+            system.set(model_name, "shutdown", text, grace.origin());
         }
         let check = self.node.get("healthcheck");
         if !check.exists()
@@ -247,14 +245,11 @@ impl Service {
         if is_swarm {
             let text =
                 format!("{{interval: {interval}, timeout: {timeout}, failures: {failures}}}");
-            system
-                .service(model_name)
-                .set("liveness", text, check.origin());
+            system.set(model_name, "liveness", text, check.origin());
         } else {
             let text = "`healthcheck`: Compose uses it only for the start order, and does not replace an unhealthy \
                         container (Swarm does): it is left out";
-            system.note_at(check, text);
-            check.dismiss_all();
+            system.note_if_set(check, text);
         }
     }
 }

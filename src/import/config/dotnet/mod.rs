@@ -142,9 +142,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
         }
         add_layers(policy, &mut settings, system);
         if files.service(&to).is_none() {
-            system
-                .service(&to)
-                .set("external", "true", section.origin());
+            system.set(&to, "external", "true", section.origin());
         }
         system.add_call(&from, &to, section.origin());
         system.settings.push(settings);

@@ -117,14 +117,10 @@ fn read(options: Options, from: &str, files: &Files, system: &mut System) -> Rou
     if let Some(calls) = least.number().filter(|calls| *calls > 0.0) {
         settings.add(Slot::Breaker, breaker(options, calls), least.origin());
     }
-    if route
-        .named("RateLimitOptions")
-        .named("EnableRateLimiting")
-        .is_true()
-    {
+    let rate_limit = route.named("RateLimitOptions");
+    if rate_limit.named("EnableRateLimiting").is_true() {
         let text = "limits each client: the number of clients is unknown, so it is left out";
-        system.note_at(route.named("RateLimitOptions"), text);
-        route.named("RateLimitOptions").dismiss_all();
+        system.note_if_set(rate_limit, text);
     }
     Route::new(Paths::Prefix(prefix_of(path)), settings)
 }

@@ -132,7 +132,7 @@ impl<'a> Cluster<'a> {
         };
         let window = time(settings.at("slow_start_config.slow_start_window"));
         let text = kind.with_slow_start(window.map(|time| time.value));
-        system.service(&self.service).set("balancer", text, origin);
+        system.set(&self.service, "balancer", text, origin);
     }
 
     /// Adds outlier detection and health checks.
@@ -143,8 +143,7 @@ impl<'a> Cluster<'a> {
         let detection = self.node.get("outlier_detection");
         if detection.exists() {
             let text = ejection::read(detection, panic.clone(), system);
-            let service = system.service(&self.service);
-            service.set("outlier_ejection", text, detection.origin());
+            system.set(&self.service, "outlier_ejection", text, detection.origin());
         }
         let Some(check) = self.node.get("health_checks").items().first() else {
             return;

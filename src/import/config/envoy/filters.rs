@@ -130,8 +130,7 @@ impl Reader<'_> {
         let rate = format!("{}/s", digits(tokens * 1e9 / interval));
         let keys = FlowMap::new("rate", rate).with("burst", burst);
         let text = format!("{{rate_limit: {{token_bucket: {keys}}}}}");
-        let service = system.service(self.from);
-        service.set("admission", text, bucket.origin());
+        system.set(self.from, "admission", text, bucket.origin());
     }
 }
 

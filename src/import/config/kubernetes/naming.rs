@@ -160,9 +160,7 @@ pub(super) fn add_others(objects: &Objects, files: &mut Files, system: &mut Syst
         if let Some(host) = object.node.at("spec.externalName").text() {
             match files.called_by("", host) {
                 Some(known) => known.clone_into(&mut service),
-                None => system
-                    .service(&service)
-                    .set("external", "true", object.node.origin()),
+                None => system.set(&service, "external", "true", object.node.origin()),
             }
         } else if files.is_left_out(name) || is_monitoring(name, None) {
             object.node.dismiss_all();

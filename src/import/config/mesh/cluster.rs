@@ -7,7 +7,7 @@ use crate::config::kubernetes::{self, Objects};
 use crate::config::proxies::routes::Labels;
 use crate::notation::names;
 use crate::system::System;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// The objects of a cluster, with the names of their services in the model.
 pub(crate) struct Cluster<'a> {
@@ -50,12 +50,8 @@ impl<'a> Cluster<'a> {
         }
         let mut callers = BTreeMap::<_, Vec<_>>::new();
         for from in &system.services {
-            let configured = from.callees.iter().map(|callee| &*callee.value);
-            for to in BTreeSet::from_iter(configured.chain(from.calls().map(|(to, _)| to))) {
-                callers
-                    .entry(to.to_owned())
-                    .or_default()
-                    .push(from.name.clone());
+            for to in from.all_callees() {
+                callers.entry(to).or_default().push(from.name.clone());
             }
         }
         Self {

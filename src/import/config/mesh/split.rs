@@ -62,8 +62,8 @@ pub(super) fn among_versions(route: &Route<'_>, to: &str, files: &Files, system:
     if weights.iter().all(|weight| *weight == weights[0]) {
         return;
     }
-    let service = system.service(to);
-    service.set(
+    system.set(
+        to,
         "balancer",
         Balancer::weighted(&weights),
         route.node.origin(),

@@ -82,9 +82,7 @@ impl Group<'_> {
                 balancer = one_of(balancer, self.balancer(method, system), see);
             }
             let origin = self.method.origin.clone();
-            system
-                .service(&self.service)
-                .set("balancer", balancer, origin);
+            system.set(&self.service, "balancer", balancer, origin);
         }
     }
 

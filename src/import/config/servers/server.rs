@@ -133,9 +133,7 @@ impl Server {
                 .value
                 .saturating_mul(processes.as_ref().map_or(1, |count| count.value));
             let text = format!("{{concurrency_limit: {{fixed: {}}}}}", all.min(1_000_000));
-            system
-                .service(&settings.program.service)
-                .set("admission", text, limit.origin);
+            system.set(&settings.program.service, "admission", text, limit.origin);
         }
         Runtime {
             processes,

@@ -139,15 +139,11 @@ impl Application<'_> {
                     "limits each user to {most} requests a second by a bucket in Redis: see `rate_limit` with `keys` in \
                      docs/model/policies.md; the number of users is unknown, so it is left out"
                 );
-                system.note_at(filter, text);
-                filter.dismiss_all();
+                system.note_if_set(filter, text);
             }
             "LocalResponseCache" => {
-                system.note_at(
-                    filter,
-                    "caches answers: the hit ratio is unknown, so it is left out",
-                );
-                filter.dismiss_all();
+                let text = "caches answers: the hit ratio is unknown, so it is left out";
+                system.note_if_set(filter, text);
             }
             _ if HARMLESS.begin(name) => filter.dismiss_all(),
             _ => {

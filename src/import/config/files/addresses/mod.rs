@@ -111,7 +111,7 @@ impl Files {
         let role = if is_inside {
             "a service of the system"
         } else {
-            system.service(&name).set("external", "true", node.origin());
+            system.set(&name, "external", "true", node.origin());
             "a third-party service"
         };
         let text = format!("no file describes `{host}`: it is treated as {role}");

@@ -43,8 +43,7 @@ pub(super) fn add_entries(objects: &Objects, files: &mut Files, system: &mut Sys
         {
             let known = files.hosts.get(host).cloned();
             let name = known.unwrap_or_else(|| names::service(host));
-            let service = system.service(&name);
-            service.set("external", "true", entry.origin());
+            system.set(&name, "external", "true", entry.origin());
             files.hosts.insert(host.to_owned(), name);
         }
     }
@@ -82,9 +81,8 @@ impl<'a> Istio<'a> {
         if !self.has_rules && !self.cluster.has_any_sidecar() {
             return;
         }
-        let names = system.services.iter().map(|service| service.name.clone());
         let mut guessed = Vec::new();
-        for to in names.collect::<Vec<String>>() {
+        for to in system.names_of(|_| true) {
             let mut callers = self.cluster.callers(&to).to_vec();
             callers.retain(|caller| self.routes_calls_of(caller));
             let rule = self.destinations.rule(&to);
