@@ -6,6 +6,7 @@
 use super::log::CUT_OFF;
 use super::stretches::{self, Tick};
 use super::{Found, NO_REQUEST, Table, names};
+use crate::notation::bisect;
 use crate::system::{LoadStep, Pace, ParseError, StepRequests};
 use std::collections::BTreeMap;
 use std::io::BufRead;
@@ -179,17 +180,11 @@ pub(super) fn history(content: &mut dyn BufRead) -> Result<Found, ParseError> {
             .iter()
             .filter(|(name, _)| is_all(&name[0], &name[1]) != is_full)
         {
-            let own = during(rows, from, to);
-            let totals = [0, 1, 2].map(|at| own.iter().map(|row| row.added[at]).sum());
+            let totals = total(during(rows, from, to));
             let windows = during(rows, from + WINDOW - 1.0, to)
                 .iter()
                 .filter(|row| is_full && !row.quantiles.is_empty());
-            let count = |row: &Row| {
-                during(rows, row.time - WINDOW, row.time)
-                    .iter()
-                    .map(|row| row.added[0])
-                    .sum()
-            };
+            let count = |row: &Row| total(during(rows, row.time - WINDOW, row.time))[0];
             let windows = Vec::from_iter(windows.map(|row| (count(row), &row.quantiles)));
             let quantiles = [0.5, 0.95]
                 .into_iter()
@@ -202,14 +197,13 @@ pub(super) fn history(content: &mut dyn BufRead) -> Result<Found, ParseError> {
             .map(|tick| tick.users)
             .sum::<f64>()
             / range.len() as f64;
-        let [count, waited] =
-            [0, 2].map(|at| during(all, from, to).iter().map(|row| row.added[at]).sum());
+        let [count, _, waited] = total(during(all, from, to));
         step.pace = Pace::of_users(users, step.seconds, count, waited);
         steps.extend((!step.requests.is_empty()).then_some(step));
     }
     let used = steps.iter().map(|step| step.rate() * step.seconds).sum();
     let notes = [
-        stretches::left_out(used, all.iter().map(|row| row.added[0]).sum()),
+        stretches::left_out(used, total(all)[0]),
         (!is_full).then(|| "it has only the mean of all requests for each step: `--csv-full-history` adds names and percentiles".into()),
         table.is_cut_off.then(|| CUT_OFF.to_owned()),
     ];
@@ -225,6 +219,10 @@ pub(super) fn history(content: &mut dyn BufRead) -> Result<Found, ParseError> {
 fn during(rows: &[Row], from: f64, to: f64) -> &[Row] {
     let [from, to] = [from.min(to), to].map(|time| rows.partition_point(|row| row.time <= time));
     &rows[from..to]
+}
+
+fn total(rows: &[Row]) -> Totals {
+    [0, 1, 2].map(|at| rows.iter().map(|row| row.added[at]).sum())
 }
 
 /// A quantile of the requests of all windows, each of which has so many. Their distributions are added up: a mean of
@@ -243,18 +241,10 @@ fn pooled(windows: &[(f64, &Quantiles)], share: f64) -> Option<f64> {
     let times = windows
         .iter()
         .flat_map(|(_, quantiles)| quantiles.iter().map(|(_, ms)| *ms));
-    let (mut low, mut high) = (0.0, times.fold(0.0, f64::max));
-    for _ in 0..40 {
-        let middle = f64::midpoint(low, high);
-        let reached: f64 = windows
-            .iter()
-            .map(|(count, own)| count * below(own, middle))
-            .sum();
-        *(if reached < share * all {
-            &mut low
-        } else {
-            &mut high
-        }) = middle;
-    }
+    let is_below = |ms: f64| {
+        let reached = windows.iter().map(|(count, own)| count * below(own, ms));
+        reached.sum::<f64>() < share * all
+    };
+    let (_, high) = bisect((0.0, times.fold(0.0, f64::max)), 40, &is_below);
     (all > 0.0).then_some(high)
 }

@@ -2,6 +2,7 @@
 
 use super::stretches::{self, Tick};
 use super::{Found, NO_REQUEST, names};
+use crate::notation::median;
 use crate::system::{LoadStep, Pace, ParseError, StepRequests};
 use std::collections::BTreeMap;
 
@@ -86,16 +87,14 @@ impl Log {
             tick(requests[requests.len() - 1].start)
         ];
         for request in requests {
-            ticks
-                .get_mut(tick(request.start))
-                .into_iter()
-                .for_each(|tick| tick.requests += 1.0);
+            if let Some(tick) = ticks.get_mut(tick(request.start)) {
+                tick.requests += 1.0;
+            }
         }
         for start in self.parts.values().filter(|start| **start >= origin) {
-            ticks
-                .get_mut(tick(start + 0.5))
-                .into_iter()
-                .for_each(|tick| tick.is_first = true);
+            if let Some(tick) = ticks.get_mut(tick(start + 0.5)) {
+                tick.is_first = true;
+            }
         }
         let seconds = origin as i64..origin as i64 + ticks.len() as i64;
         if self.is_closed(seconds.clone()) {
@@ -185,7 +184,6 @@ fn timeout(requests: &[Request]) -> Option<f64> {
     let late = requests
         .iter()
         .filter(|one| !one.is_ok && one.ms > 0.95 * longest);
-    let mut late = Vec::from_iter(late.map(|one| f64::from(one.ms)));
-    late.sort_by(f64::total_cmp);
-    (late.len() >= 5 && longest >= 100.0).then(|| late[late.len() / 2])
+    let late = Vec::from_iter(late.map(|one| f64::from(one.ms)));
+    (late.len() >= 5 && longest >= 100.0).then(|| median(late))?
 }

@@ -2,6 +2,8 @@
 
 use std::ops::Range;
 
+use crate::notation::median;
+
 /// A step is at least so long, and has so many requests.
 pub(super) const SECONDS: f64 = 5.0;
 pub(super) const REQUESTS: f64 = 20.0;
@@ -50,11 +52,7 @@ pub(super) fn dispersion(ticks: &[Tick]) -> f64 {
     let squares = pairs
         .filter(|(a, b)| a + b > 0.0)
         .map(|(a, b)| (a - b).powi(2) / (a + b));
-    let mut squares = Vec::from_iter(squares);
-    squares.sort_by(f64::total_cmp);
-    squares
-        .get(squares.len() / 2)
-        .map_or(1.0, |median| median / MEDIAN)
+    median(squares.collect()).map_or(1.0, |median| median / MEDIAN)
 }
 
 struct Part {

@@ -1,6 +1,6 @@
 //! Pages in Prometheus' text format, as `/metrics` serves them. A page has totals, so it takes two to show what happened.
 
-use super::series::Labels;
+use super::series::{Labels, extent};
 use super::store::{NAME, Raw, Store};
 use crate::notation::Words;
 use model::CsvColumns;
@@ -160,9 +160,7 @@ pub(super) fn add(pages: Vec<Page>, store: &mut Store) -> bool {
             .push(page);
     }
     let times = processes.values().flatten().filter_map(|page| page.time);
-    let (first, last) = times.fold((f64::MAX, f64::MIN), |(low, high), at| {
-        (low.min(at), high.max(at))
-    });
+    let (first, last) = extent(times.map(|at| (at, at)));
     let mut is_guessed = false;
     for ((service, instance), mut pages) in processes {
         pages.sort_by(|a, b| a.counted().total_cmp(&b.counted()));

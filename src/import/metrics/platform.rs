@@ -3,7 +3,7 @@
 use super::cpu::of_services;
 use super::families::Fact;
 use super::naming::Naming;
-use super::series::{ALWAYS, Series, total};
+use super::series::{ALWAYS, Series, extent, total};
 use super::store::{NAME, Recording};
 use crate::notation::{digits, percent};
 use crate::system::machines::Kind;
@@ -43,10 +43,7 @@ fn of_one_instance(all: &[&Series]) -> Option<Sourced<f64>> {
 
 /// The usual number of instances that have series at a time.
 fn count_instances(all: &[&Series]) -> u32 {
-    let (start, end) = all
-        .iter()
-        .map(|it| it.span())
-        .fold((f64::MAX, f64::MIN), |a, b| (a.0.min(b.0), a.1.max(b.1)));
+    let (start, end) = extent(all.iter().map(|it| it.span()));
     let at = |tenth: u32| {
         let time = start + (end - start) * f64::from(tenth) / 10.0;
         let there = all

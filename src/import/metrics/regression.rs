@@ -83,14 +83,8 @@ pub(super) fn divide(totals: &[f64], kinds: &[&[f64]], guess: &[f64], doubt: f64
         each
     };
     let best = solve(0.0);
-    let left = |at: usize| {
-        changes[at]
-            - mixes
-                .iter()
-                .zip(&best)
-                .map(|(mix, each)| mix[at] * each)
-                .sum::<f64>()
-    };
+    let left =
+        |at: usize| changes[at] - dot(&Vec::from_iter(mixes.iter().map(|mix| mix[at])), &best);
     let noise = (0..totals.len()).map(|at| left(at) * left(at)).sum::<f64>()
         / (totals.len() - count) as f64;
     let mut each = solve(noise);

@@ -1,7 +1,7 @@
 //! One series: its labels, and what it has counted between any two times.
 
 use super::families::{OF_ERROR, OF_FAILURE, OF_GRPC_STATUS, OF_HTTP_STATUS};
-use crate::notation::Words;
+use crate::notation::{Words, median};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
@@ -144,9 +144,7 @@ impl Series {
 
     /// The median of a gauge.
     pub(super) fn usual(&self) -> f64 {
-        let mut values = Vec::from_iter(self.points.iter().map(|(_, value)| *value));
-        values.sort_by(f64::total_cmp);
-        values[values.len() / 2]
+        median(self.points.iter().map(|(_, value)| *value).collect()).expect("it has a point")
     }
 
     pub(super) fn label(&self, name: &str) -> Option<&str> {
@@ -207,4 +205,9 @@ pub(super) fn in_each(all: &[&Series], periods: &[Period]) -> Vec<f64> {
 
 pub(super) fn seconds(periods: &[Period]) -> f64 {
     periods.iter().map(|(from, to)| to - from).sum()
+}
+
+/// From the first start to the last end.
+pub(super) fn extent(periods: impl Iterator<Item = Period>) -> Period {
+    periods.fold((f64::MAX, f64::MIN), |a, b| (a.0.min(b.0), a.1.max(b.1)))
 }

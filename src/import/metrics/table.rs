@@ -3,7 +3,7 @@
 
 use super::series::{LONGEST, Labels};
 use super::store::{NAME, Raw, Store};
-use crate::notation::Words;
+use crate::notation::{Words, median};
 use crate::system::ParseError;
 use model::CsvColumns;
 use std::collections::BTreeMap;
@@ -130,10 +130,8 @@ fn is_no_service(name: &str) -> bool {
 fn without_clock_change((times, cells): &mut Series<'_>) -> Result<Option<u64>, ParseError> {
     const HOUR: f64 = 3600.0;
     let gaps: Vec<f64> = times.windows(2).map(|pair| pair[1] - pair[0]).collect();
-    let mut sorted: Vec<f64> = gaps.iter().copied().filter(|gap| *gap != 0.0).collect();
-    sorted.sort_by(f64::total_cmp);
     // It is below zero if the newest row comes first.
-    let usual = sorted.get(sorted.len() / 2).copied().unwrap_or(0.0);
+    let usual = median(gaps.iter().copied().filter(|gap| *gap != 0.0).collect()).unwrap_or(0.0);
     let hour = HOUR.copysign(usual);
     let is_change =
         |gap: &f64| usual != 0.0 && usual.abs() <= HOUR && (gap + hour - usual).abs() < 1.0;

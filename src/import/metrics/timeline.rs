@@ -1,6 +1,6 @@
 //! Divides a recording into windows, and finds those that were calm, those that were busy, and its levels of load.
 
-use super::series::{Period, Series, in_each, seconds};
+use super::series::{Period, Series, extent, in_each, seconds};
 use super::tally::Tally;
 
 /// The most windows that the estimation looks at.
@@ -21,9 +21,7 @@ pub(super) fn windows(all: &[&Series]) -> Vec<Period> {
         return Vec::new();
     };
     let spans = || all.iter().map(|series| series.span());
-    let (first, last) = spans().fold((f64::MAX, f64::MIN), |all, one| {
-        (all.0.min(one.0), all.1.max(one.1))
-    });
+    let (first, last) = extent(spans());
     let reach = (0.99 * longest.spacing).min((last - first) / 3.0);
     let start = spans()
         .map(|(start, _)| start)

@@ -78,10 +78,7 @@ impl Distribution {
             return Self::Constant(mean);
         }
         let sigma = libm::log1p(spread * spread).sqrt();
-        Self::Lognormal(Lognormal {
-            mu: libm::log(mean) - sigma * sigma / 2.0,
-            sigma,
-        })
+        Self::Lognormal(Lognormal::with_mean(mean, sigma))
     }
 
     /// For a part of something that usually takes `whole`. Its shape does not matter if even its long times are short
@@ -118,16 +115,8 @@ impl Distribution {
                 let below = |x: f64| share * first.below(x) + (1.0 - share) * second.below(x);
                 let ends = [first, second]
                     .map(|part| (part.mu - 9.0 * part.sigma, part.mu + 9.0 * part.sigma));
-                let (mut low, mut high) = (ends[0].0.min(ends[1].0), ends[0].1.max(ends[1].1));
-                for _ in 0..50 {
-                    let middle = f64::midpoint(low, high);
-                    *(if below(middle) < p {
-                        &mut low
-                    } else {
-                        &mut high
-                    }) = middle;
-                }
-                low
+                let range = (ends[0].0.min(ends[1].0), ends[0].1.max(ends[1].1));
+                bisect(range, 50, &|x| below(x) < p).0
             }
         }
     }
@@ -151,6 +140,11 @@ fn logarithms(samples: &[u64]) -> Vec<f64> {
 }
 
 impl Lognormal {
+    fn with_mean(mean: f64, sigma: f64) -> Self {
+        let mu = libm::log(mean) - sigma * sigma / 2.0;
+        Self { mu, sigma }
+    }
+
     /// The least-squares fit to the quantiles, which a few outliers hardly affect.
     fn through(logs: &[f64]) -> Self {
         let probabilities = (1..20).map(|i| f64::from(i) / 20.0);
@@ -178,10 +172,7 @@ impl Lognormal {
             .sigma
             .min(Z_99 - (Z_99 * Z_99 - 2.0 * room).sqrt())
             .max(0.01);
-        Self {
-            mu: libm::log(mean) - sigma * sigma / 2.0,
-            sigma,
-        }
+        Self::with_mean(mean, sigma)
     }
 
     /// The share of logarithms below this one.
@@ -251,13 +242,23 @@ pub(crate) fn normal_below(z: f64) -> f64 {
 
 /// By bisection, as it is only needed for a few fixed values.
 fn normal_quantile(p: f64) -> f64 {
-    let (mut low, mut high) = (-9.0, 9.0);
-    for _ in 0..60 {
-        let middle = f64::midpoint(low, high);
-        let below = normal_below(middle);
-        *(if below < p { &mut low } else { &mut high }) = middle;
+    bisect((-9.0, 9.0), 60, &|z| normal_below(z) < p).0
+}
+
+/// Halves a range so many times, around the point where `is_below` ends.
+pub(crate) fn bisect(range: (f64, f64), times: u32, is_below: &dyn Fn(f64) -> bool) -> (f64, f64) {
+    let (mut low, mut high) = range;
+    for _ in 0..times {
+        let mid = f64::midpoint(low, high);
+        *(if is_below(mid) { &mut low } else { &mut high }) = mid;
     }
-    low
+    (low, high)
+}
+
+/// The value in the middle, or the higher one of two.
+pub(crate) fn median(mut values: Vec<f64>) -> Option<f64> {
+    values.sort_by(f64::total_cmp);
+    values.get(values.len() / 2).copied()
 }
 
 impl Display for Distribution {

@@ -10,7 +10,7 @@ mod settings;
 pub(crate) mod units;
 mod words;
 
-pub(crate) use distribution::{Distribution, normal_below};
+pub(crate) use distribution::{Distribution, bisect, median, normal_below};
 pub(crate) use flow_map::FlowMap;
 pub(crate) use numbers::{digits, duration, percent};
 pub(crate) use settings::{
