@@ -46,6 +46,7 @@ pub(super) fn windows(all: &[&Series]) -> Vec<Period> {
 }
 
 /// Windows in a row that have enough requests for a mean.
+#[derive(Default)]
 struct Block {
     windows: Vec<Period>,
     requests: f64,
@@ -136,11 +137,7 @@ fn blocks(windows: &[Period], requests: &[f64], tallies: &[&Tally<'_>]) -> Vec<B
             .last()
             .is_none_or(|last| last.requests >= BLOCK && left >= BLOCK / 2.0)
         {
-            blocks.push(Block {
-                windows: Vec::new(),
-                requests: 0.0,
-                nanoseconds: 0.0,
-            });
+            blocks.push(Block::default());
         }
         let last = blocks.len() - 1;
         blocks[last].windows.push(windows[at]);

@@ -49,7 +49,7 @@ impl Slot {
 }
 
 /// The settings of calls to a service.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct CallSettings {
     /// The caller; any if the file does not say it.
     pub(crate) from: Option<String>,
@@ -66,11 +66,8 @@ impl CallSettings {
     /// For the calls of any caller.
     pub(crate) fn to(to: &str) -> Self {
         Self {
-            from: None,
             to: to.to_owned(),
-            endpoint: None,
-            layers: Vec::new(),
-            is_exclusive: false,
+            ..Self::default()
         }
     }
 

@@ -4,7 +4,7 @@ use super::file_name;
 use crate::config::document::{Node, Value};
 
 /// The main container of a service.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub(crate) struct Program {
     pub(crate) service: String,
     pub(crate) image: String,
@@ -20,9 +20,7 @@ impl Program {
         Self {
             service: service.to_owned(),
             image: image.to_owned(),
-            entrypoint: Vec::new(),
-            arguments: Vec::new(),
-            variables: Vec::new(),
+            ..Self::default()
         }
     }
 

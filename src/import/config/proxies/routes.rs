@@ -56,7 +56,7 @@ pub(crate) struct Route<'a> {
 }
 
 /// Where a route sends some of its requests.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub(crate) struct Target {
     pub service: String,
     /// Those of the pods that get them; empty for all.
@@ -73,10 +73,8 @@ impl Target {
     pub(crate) fn new(service: &str, layers: Layers) -> Self {
         Self {
             service: service.to_owned(),
-            labels: Vec::new(),
-            weight: None,
             layers,
-            retry_of_writes: None,
+            ..Self::default()
         }
     }
 }
