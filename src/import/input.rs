@@ -32,6 +32,15 @@ pub(crate) enum Content {
     Other(&'static str),
 }
 
+/// What is read so far, by the kind of file.
+#[derive(Default)]
+pub(crate) struct Inputs {
+    pub(crate) spans: Spans,
+    pub(crate) configuration: Configuration,
+    pub(crate) metrics: MetricFiles,
+    pub(crate) tests: LoadTests,
+}
+
 /// A line for each file with its content. Of many files with one format, the first stands for all.
 pub(crate) fn listed(files: &[(String, Content)]) -> Vec<String> {
     const MANY: usize = 10;
@@ -66,11 +75,10 @@ pub(crate) fn listed(files: &[(String, Content)]) -> Vec<String> {
 pub(crate) fn read(
     name: &str,
     content: &mut dyn BufRead,
-    spans: &mut Spans,
-    configuration: &mut Configuration,
-    metrics: &mut MetricFiles,
-    tests: &mut LoadTests,
+    inputs: &mut Inputs,
 ) -> Result<Content, ParseError> {
+    let (spans, metrics, tests) = (&mut inputs.spans, &mut inputs.metrics, &mut inputs.tests);
+    let configuration = &mut inputs.configuration;
     if content.fill_buf()?.starts_with(BYTE_ORDER_MARK) {
         content.consume(BYTE_ORDER_MARK.len());
     }
@@ -87,14 +95,7 @@ pub(crate) fn read(
             ));
         }
         let name = name.trim_end_matches(".gz");
-        return read(
-            name,
-            &mut head.chain(unpacked),
-            spans,
-            configuration,
-            metrics,
-            tests,
-        );
+        return read(name, &mut head.chain(unpacked), inputs);
     } else if head.starts_with(ZSTD) {
         return Err(ParseError::of_file(
             "it is compressed with zstd: unpack it with `zstd -d`",

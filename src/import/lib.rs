@@ -31,7 +31,7 @@ use notation::names;
 use std::cell::RefCell;
 use std::io::{self, BufRead};
 use system::System;
-use traces::{Spans, Traces};
+use traces::Traces;
 
 /// Settings that the files cannot provide.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -161,31 +161,20 @@ fn model_of(
     steps: &mut LoadSteps,
 ) -> Result<Imported, Unreadable> {
     let options = importer.options;
-    let mut tests = load_tests::LoadTests::default();
-    let mut spans = Spans::default();
-    let mut configuration = Configuration::new(&importer.namespaces);
-    let mut metrics = metrics::MetricFiles::default();
+    let mut inputs = input::Inputs {
+        configuration: Configuration::new(&importer.namespaces),
+        ..Default::default()
+    };
     let mut made_of = Vec::new();
     let mut system = System::default();
     let mut unknown = None;
-    for Source {
-        name,
-        content,
-        found,
-    } in sources
-    {
+    for source in sources {
+        let (name, found) = (source.name, source.found);
         if found {
-            configuration.set_found(&name);
+            inputs.configuration.set_found(&name);
         }
-        let before = spans.all.len();
-        let ParseError { line, message } = match input::read(
-            &name,
-            content,
-            &mut spans,
-            &mut configuration,
-            &mut metrics,
-            &mut tests,
-        ) {
+        let before = inputs.spans.all.len();
+        let ParseError { line, message } = match input::read(&name, source.content, &mut inputs) {
             Ok(content) => {
                 made_of.push((name, content));
                 continue;
@@ -201,7 +190,7 @@ fn model_of(
         if !found && is_unknown && config::is_settings_file(&name) {
             made_of.push((name.clone(), Content::Other("not read")));
             unknown.get_or_insert(refusal);
-        } else if !found || spans.all.len() > before {
+        } else if !found || inputs.spans.all.len() > before {
             // Spans that were read cannot be taken back.
             return Err(refusal);
         }
@@ -212,8 +201,9 @@ fn model_of(
         };
         system.note(place, format!("left out: {message}"));
     }
+    let (spans, mut configuration, tests) = (inputs.spans, inputs.configuration, inputs.tests);
     let traces = (!spans.all.is_empty()).then(|| Traces::add(spans, options.rate, &mut system));
-    let metrics = metrics.add(&importer.namespaces, &mut system);
+    let metrics = inputs.metrics.add(&importer.namespaces, &mut system);
     let parts = RefCell::new(Vec::new());
     let open = |path: &str| {
         let text = importer.text(path)?;

@@ -106,18 +106,15 @@ pub(super) fn json(content: &mut dyn BufRead) -> Result<Log, ParseError> {
             continue;
         }
         let wrong = || ParseError::at(number, NO_POINT);
-        let Line {
-            metric,
-            r#type,
-            data,
-        } = match serde_json::from_str(text) {
+        let line: Line = match serde_json::from_str(text) {
             Ok(line) => line,
             Err(error) if error.is_eof() && !bytes.ends_with(b"\n") => {
                 return Ok(points.finish(true));
             }
             Err(_) => return Err(wrong()),
         };
-        if r#type == "Point" && METRICS.contains(&&*metric) {
+        let Line { metric, data, .. } = line;
+        if line.r#type == "Point" && METRICS.contains(&&*metric) {
             let time = data
                 .time
                 .and_then(|time| table::date(&time))

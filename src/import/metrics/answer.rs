@@ -132,12 +132,8 @@ pub(super) fn add(file: &str, answers: Vec<Answer>, store: &mut Store) {
 }
 
 /// The series that a classic histogram with the same buckets has.
-fn as_classic(
-    Values {
-        metric, histograms, ..
-    }: &Values,
-    query: &str,
-) -> Vec<Raw> {
+fn as_classic(values: &Values, query: &str) -> Vec<Raw> {
+    let (metric, histograms) = (&values.metric, &values.histograms);
     if histograms.is_empty() {
         return Vec::new();
     }

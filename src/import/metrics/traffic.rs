@@ -15,6 +15,9 @@ pub(super) const OF_PROBES: Words = Words("target_port route_name rpc_service");
 /// Tallies by route and histogram.
 pub(super) type Routes<'a> = BTreeMap<(String, &'static str), Tally<'a>>;
 
+/// A series, and what it is a part of.
+type Member<'a> = (&'static Family, Part, &'a Series);
+
 #[derive(Default)]
 pub(super) struct Traffic<'a> {
     /// By service; `None` for series that name none.
@@ -26,7 +29,7 @@ pub(super) struct Traffic<'a> {
 }
 
 /// The series of all families. Histograms come first, so that a family with times wins over one that only counts.
-fn all(recording: &Recording) -> Vec<(&'static Family, Part, &Series)> {
+fn all(recording: &Recording) -> Vec<Member<'_>> {
     let mut all = Vec::new();
     for family in FAMILIES {
         for (metric, part) in family.metrics() {
@@ -128,12 +131,7 @@ fn repeats(series: &Series, part: Part, has_destinations: bool) -> Option<&'stat
 }
 
 /// Adds a series, unless another family or metric counts the same.
-fn add<'a>(
-    routes: &mut Routes<'a>,
-    family: &'static Family,
-    part: Part,
-    series: &'a Series,
-) -> bool {
+fn add<'a>(routes: &mut Routes<'a>, (family, part, series): Member<'a>) -> bool {
     let is_rival = |tally: &Tally<'_>| {
         if !std::ptr::eq(tally.family, family) {
             return tally.family.overlaps(family);
@@ -181,7 +179,8 @@ impl<'a> Traffic<'a> {
         let mut traffic = Self::default();
         let mut notes = BTreeSet::new();
         let mut namespaces: BTreeMap<String, BTreeSet<&str>> = BTreeMap::new();
-        for &(family, part, series) in &all {
+        for &member in &all {
+            let (family, part, series) = member;
             let left_out = |why: &str| (series.file.to_string(), format!("{why}: left out"));
             let probe = is_probe(series, family).then_some("probes and scrapes are not users");
             if let Some(why) =
@@ -226,34 +225,17 @@ impl<'a> Traffic<'a> {
                     naming.add_port(series, service);
                 }
                 if let Some(pair) = naming.peer(series, family).zip(service.clone()) {
-                    add(
-                        traffic.received.entry(pair).or_default(),
-                        family,
-                        part,
-                        series,
-                    );
+                    add(traffic.received.entry(pair).or_default(), member);
                 }
-                if !add(
-                    traffic.served.entry(service).or_default(),
-                    family,
-                    part,
-                    series,
-                ) && family.is_guessed()
-                {
+                if !add(traffic.served.entry(service).or_default(), member) && family.is_guessed() {
                     notes.insert(left_out("another metric counts the same already"));
                 }
             } else if let Some(caller) = service.filter(|_| !are_services_open) {
-                match naming.callee(series, family, system) {
-                    Some(callee) => drop(add(
-                        traffic.sent.entry((caller, callee)).or_default(),
-                        family,
-                        part,
-                        series,
-                    )),
-                    None => drop(notes.insert((
-                        caller,
-                        "calls an address that is no service's, such as that of a collector: these calls are left out".into(),
-                    ))),
+                if let Some(callee) = naming.callee(series, family, system) {
+                    add(traffic.sent.entry((caller, callee)).or_default(), member);
+                } else {
+                    let text = "calls an address that is no service's, such as that of a collector: these calls are left out";
+                    notes.insert((caller, text.into()));
                 }
             }
         }

@@ -161,17 +161,9 @@ impl Evidence<'_> {
                 Rate::Profile(steps, _) if steps.len() == 1 => Rate::Constant(steps[0].1),
                 rate => rate,
             };
-            for (
-                _,
-                Operation {
-                    service,
-                    name,
-                    tally,
-                    ..
-                },
-                share,
-            ) in own
-            {
+            for (_, operation, share) in own {
+                let (service, name, tally) =
+                    (&operation.service, &operation.name, &operation.tally);
                 let count = share * tally.count(&merged(windows));
                 let origin = origin
                     .clone()

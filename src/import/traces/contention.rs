@@ -113,11 +113,8 @@ fn dependence(places: &[(Occupancy, Vec<Piece>)], share: f64, cores: u32) -> (f6
     let mut points = Vec::new();
     for (occupancy, pieces) in places {
         let lost = lost(occupancy, share, cores);
-        for Piece {
-            stay: Stay { start, end, .. },
-            step,
-        } in pieces
-        {
+        for Piece { stay, step } in pieces {
+            let Stay { start, end, .. } = stay;
             let Some(step) = step else { continue };
             let crowd = f64::from(occupancy.before(*start) + 1) / f64::from(cores);
             let time = (end - start) as f64;

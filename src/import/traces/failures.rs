@@ -6,7 +6,7 @@ use super::requests::{EndpointId, Target};
 use super::span::Name;
 use super::statistics::median;
 use crate::notation::{digits, duration, guess};
-use crate::system::{CallSettings, Origin, Slot, System};
+use crate::system::{CallSettings, Origin, Slot, Sourced, System};
 use std::collections::BTreeMap;
 
 /// The attempts of one service's calls to an endpoint.
@@ -30,8 +30,7 @@ impl Traces {
             }
         }
         for (call, seen) in retries.iter().filter(|(_, seen)| seen.attempts > 1) {
-            let (text, origin) = retry(seen);
-            self.add_layer(*call, &[Slot::Retry], text, origin, system);
+            self.add_layer(*call, &[Slot::Retry], retry(seen), system);
         }
         for (call, attempts) in self.attempts().iter() {
             if let Some(time) = attempts.timeout() {
@@ -42,13 +41,8 @@ impl Traces {
                     Slot::OuterTimeLimit,
                 ];
                 let origin = Origin::Measured(attempts.answered.len() + attempts.unanswered.len());
-                self.add_layer(
-                    *call,
-                    &slots,
-                    format!("timeout: {}", duration(time)),
-                    origin,
-                    system,
-                );
+                let layer = Sourced::new(format!("timeout: {}", duration(time)), origin);
+                self.add_layer(*call, &slots, layer, system);
             }
         }
     }
@@ -58,8 +52,7 @@ impl Traces {
         &self,
         (from, id): (Name, EndpointId),
         slots: &[Slot],
-        text: String,
-        origin: Origin,
+        layer: Sourced<String>,
         system: &mut System,
     ) {
         let (from, (to, endpoint)) = (
@@ -74,7 +67,7 @@ impl Traces {
         if !layers.any(|(slot, layer)| slots.contains(slot) && !layer.origin.is_assumed()) {
             let mut settings = CallSettings::between(from, &to);
             settings.endpoint = Some(endpoint);
-            settings.add(slots[0], text, origin);
+            settings.layers.push((slots[0], layer));
             system.settings.push(settings);
         }
     }
@@ -135,7 +128,7 @@ impl Attempts {
 }
 
 /// The layer for these retries. Only a call that has failed for good shows how many attempts there are.
-fn retry(seen: &Retries) -> (String, Origin) {
+fn retry(seen: &Retries) -> Sourced<String> {
     let pauses: Vec<f64> = seen
         .pauses
         .iter()
@@ -153,10 +146,8 @@ fn retry(seen: &Retries) -> (String, Origin) {
         _ => String::new(),
     };
     if seen.exhausted == seen.attempts {
-        return (
-            format!("retry: {{attempts: {}{backoff}}}", seen.attempts.min(100)),
-            Origin::Measured(seen.calls as usize),
-        );
+        let text = format!("retry: {{attempts: {}{backoff}}}", seen.attempts.min(100));
+        return Sourced::new(text, Origin::Measured(seen.calls as usize));
     }
     // In the model each attempt fails alike: it needs so many that none of the traced calls would have failed.
     let share = f64::from(seen.failed) / f64::from(seen.calls);
@@ -179,8 +170,5 @@ fn retry(seen: &Retries) -> (String, Origin) {
         "{} attempts were seen, and no call that used up all",
         seen.attempts
     );
-    (
-        format!("retry: {{attempts: {attempts}{backoff}}}"),
-        Origin::Assumed(why),
-    )
+    Sourced::assumed(format!("retry: {{attempts: {attempts}{backoff}}}"), &why)
 }

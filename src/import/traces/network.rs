@@ -33,16 +33,8 @@ impl Traces {
     pub(super) fn add_network(&self, work: &AllWork, system: &mut System) -> BTreeMap<Name, Quota> {
         let transits = self.transits(work);
         let quotas = self.add_quotas(&transits, system);
-        for (
-            (from, to),
-            Transits {
-                mut rest,
-                free,
-                calls,
-                is_crowded,
-            },
-        ) in transits
-        {
+        for ((from, to), transits) in transits {
+            let (mut rest, free) = (transits.rest, transits.free);
             let [caller, callee] = [from, to].map(|name| self.naming.services[&name].clone());
             let [sides, other] = [from, to].map(|name| work.services.get(&name));
             // The handlers of a load generator are not in the model.
@@ -59,7 +51,7 @@ impl Traces {
                     free
                 } else {
                     // Only the shortest have not waited for a core.
-                    if is_crowded {
+                    if transits.is_crowded {
                         rest.sort_unstable();
                         rest.truncate(FEW.max(rest.len() / 10));
                     }
@@ -72,7 +64,7 @@ impl Traces {
                     .iter_mut()
                     .for_each(|time| *time = time.saturating_sub(in_steps).max(*time / 10));
                 Sourced::new(
-                    Distribution::of_part(&mut times, median(calls.into_iter())),
+                    Distribution::of_part(&mut times, median(transits.calls.into_iter())),
                     Origin::Measured(times.len()),
                 )
             };

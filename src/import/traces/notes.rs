@@ -3,7 +3,6 @@
 use super::Traces;
 use super::requests::{Endpoint, Requests, Target};
 use super::span::{Name, Names};
-use super::statistics::Statistics;
 use crate::notation::names;
 use crate::system::System;
 use std::collections::{BTreeMap, BTreeSet};
@@ -13,13 +12,7 @@ const FEW: usize = 8;
 
 impl Traces {
     pub(super) fn add_notes(&self, system: &mut System) {
-        add(
-            &self.requests,
-            &self.stats,
-            &self.naming.services,
-            &self.spans.names,
-            system,
-        );
+        add(self, system);
         left_out(&self.requests, &self.spans.names, system);
     }
 }
@@ -44,13 +37,9 @@ fn left_out(requests: &Requests, names: &Names, system: &mut System) {
     }
 }
 
-fn add(
-    requests: &Requests,
-    stats: &Statistics,
-    services: &BTreeMap<Name, String>,
-    names: &Names,
-    system: &mut System,
-) {
+fn add(traces: &Traces, system: &mut System) {
+    let (requests, stats) = (&traces.requests, &traces.stats);
+    let (services, names) = (&traces.naming.services, &traces.spans.names);
     if stats.roots < FEW {
         let text = "the traces contain only a few requests: too few for distributions, and calls that look \
                     sequential may be parallel";
@@ -85,7 +74,7 @@ fn add(
             system.note(service, text);
         }
     }
-    after_hosts(requests, stats, services, names, system);
+    after_hosts(traces, system);
     for service in &requests.clients {
         if services.get(service).is_none() && service.is_some() {
             let text = "only calls others: it is treated as the client side of the service that handled the request. \
@@ -93,7 +82,7 @@ fn add(
             system.note(names.text(*service), text);
         }
     }
-    messages(requests, stats, services, system);
+    messages(traces, system);
     if !requests.consumers.is_empty() {
         let text =
             "partitions, acknowledgements and redelivery are not in a trace: see docs/queues.md";
@@ -148,18 +137,12 @@ fn spans(requests: &Requests, system: &mut System) {
 }
 
 /// Proxies name their spans after the host and the port of the callee.
-fn after_hosts(
-    requests: &Requests,
-    stats: &Statistics,
-    services: &BTreeMap<Name, String>,
-    names: &Names,
-    system: &mut System,
-) {
+fn after_hosts(traces: &Traces, system: &mut System) {
     let mut all: BTreeSet<&str> = BTreeSet::new();
-    for (_, endpoint) in stats.endpoints(requests) {
-        let operation = names.text(endpoint.operation);
+    for (_, endpoint) in traces.stats.endpoints(&traces.requests) {
+        let operation = traces.spans.names.text(endpoint.operation);
         if operation.contains(':') && names::endpoint(operation) == "request" {
-            all.insert(&services[&endpoint.service]);
+            all.insert(&traces.naming.services[&endpoint.service]);
         }
     }
 
@@ -169,12 +152,8 @@ fn after_hosts(
 }
 
 /// Notes what traces do not show about consumers.
-fn messages(
-    requests: &Requests,
-    stats: &Statistics,
-    services: &BTreeMap<Name, String>,
-    system: &mut System,
-) {
+fn messages(traces: &Traces, system: &mut System) {
+    let (requests, stats, services) = (&traces.requests, &traces.stats, &traces.naming.services);
     for (queue, consumers) in requests.consumers.iter() {
         for id in consumers {
             let service = requests.service_of(*id);
