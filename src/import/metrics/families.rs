@@ -2,6 +2,7 @@
 //! docs/import/metrics.md has the sources.
 
 use crate::notation::Words;
+use Protocol::{Database, Http, Rpc};
 
 /// Metrics of requests that one tool records at one end of a call. Names are as Prometheus stores them.
 pub(super) struct Family {
@@ -108,7 +109,7 @@ const CLIENT: Family = Family {
 /// A family of an application's own instrumentation.
 const fn own(histogram: &'static str, unit: f64, protocol: Protocol, like: Family) -> Family {
     let route = match protocol {
-        Protocol::Rpc => Words("rpc_method"),
+        Rpc => Words("rpc_method"),
         _ => like.route,
     };
     Family {
@@ -205,50 +206,15 @@ pub(super) const GUESSED: Family = Family {
 /// Where several count the same requests, the first is used: those with routes come first, unsampled ones before others.
 pub(super) static FAMILIES: &[Family] = &[
     // OpenTelemetry's conventions, and their older names.
-    own(
-        "http_server_request_duration_seconds",
-        S,
-        Protocol::Http,
-        SERVER,
-    ),
-    own(
-        "http_client_request_duration_seconds",
-        S,
-        Protocol::Http,
-        CLIENT,
-    ),
-    own(
-        "http_server_duration_milliseconds",
-        MS,
-        Protocol::Http,
-        SERVER,
-    ),
-    own(
-        "http_client_duration_milliseconds",
-        MS,
-        Protocol::Http,
-        CLIENT,
-    ),
-    own("rpc_server_call_duration_seconds", S, Protocol::Rpc, SERVER),
-    own("rpc_client_call_duration_seconds", S, Protocol::Rpc, CLIENT),
-    own(
-        "rpc_server_duration_milliseconds",
-        MS,
-        Protocol::Rpc,
-        SERVER,
-    ),
-    own(
-        "rpc_client_duration_milliseconds",
-        MS,
-        Protocol::Rpc,
-        CLIENT,
-    ),
-    own(
-        "db_client_operation_duration_seconds",
-        S,
-        Protocol::Database,
-        CLIENT,
-    ),
+    own("http_server_request_duration_seconds", S, Http, SERVER),
+    own("http_client_request_duration_seconds", S, Http, CLIENT),
+    own("http_server_duration_milliseconds", MS, Http, SERVER),
+    own("http_client_duration_milliseconds", MS, Http, CLIENT),
+    own("rpc_server_call_duration_seconds", S, Rpc, SERVER),
+    own("rpc_client_call_duration_seconds", S, Rpc, CLIENT),
+    own("rpc_server_duration_milliseconds", MS, Rpc, SERVER),
+    own("rpc_client_duration_milliseconds", MS, Rpc, CLIENT),
+    own("db_client_operation_duration_seconds", S, Database, CLIENT),
     Family {
         histogram: "messaging_process_duration_seconds",
         side: Side::Consumer,
@@ -256,8 +222,8 @@ pub(super) static FAMILIES: &[Family] = &[
         ..SERVER
     },
     // Micrometer.
-    own("http_server_requests_seconds", S, Protocol::Http, SERVER),
-    own("http_client_requests_seconds", S, Protocol::Http, CLIENT),
+    own("http_server_requests_seconds", S, Http, SERVER),
+    own("http_client_requests_seconds", S, Http, CLIENT),
     // OpenTelemetry's instrumentation of Celery.
     Family {
         histogram: "flower_task_runtime_seconds",

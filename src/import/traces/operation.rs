@@ -3,6 +3,7 @@
 
 use super::attributes::{Attributes, hashed};
 use super::span::{Role, SpanKind};
+use crate::notation::Words;
 use std::borrow::Cow;
 
 /// The name of the operation. If a span is only named after its HTTP method, the route identifies it; so it does where
@@ -262,31 +263,15 @@ pub(super) fn failed(tags: &Attributes) -> bool {
 /// The data store or broker in an operation's name, for spans without other information about it: `redis` in
 /// `social_graph_redis_get_client`.
 pub(super) fn store_in(name: &str) -> Option<&'static str> {
-    const STORES: [(&str, &str); 16] = [
-        ("redis", "redis"),
-        ("mongo", "mongo"),
-        ("mongodb", "mongo"),
-        ("memcached", "memcached"),
-        ("memcache", "memcached"),
-        ("mysql", "mysql"),
-        ("mariadb", "mariadb"),
-        ("postgres", "postgres"),
-        ("postgresql", "postgres"),
-        ("cassandra", "cassandra"),
-        ("dynamodb", "dynamodb"),
-        ("elasticsearch", "elasticsearch"),
-        ("opensearch", "opensearch"),
-        ("etcd", "etcd"),
-        ("consul", "consul"),
-        ("zookeeper", "zookeeper"),
-    ];
+    const STORES: Words = Words(
+        "redis mongo memcached mysql mariadb postgres cassandra dynamodb elasticsearch opensearch etcd consul zookeeper",
+    );
     let mut words = name.split(|c: char| !c.is_ascii_alphanumeric());
-    words.find_map(|word| {
-        let word = word.to_ascii_lowercase();
-        STORES
-            .iter()
-            .find(|(known, _)| *known == word)
-            .map(|(_, store)| *store)
+    words.find_map(|word| match &*word.to_ascii_lowercase() {
+        "mongodb" => Some("mongo"),
+        "memcache" => Some("memcached"),
+        "postgresql" => Some("postgres"),
+        word => STORES.iter().find(|store| *store == word),
     })
 }
 

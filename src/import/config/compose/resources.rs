@@ -175,39 +175,25 @@ impl Service {
 
     /// Says where an export may add what it leaves out. Containers cannot share a name, or a port of their machine.
     fn add_sites(&self, name: &str, is_swarm: bool, system: &mut System) {
-        const KEYS: [(&str, &str); 6] = [
-            ("instances", "deploy.replicas: {}"),
-            ("cores", "deploy.resources.limits.cpus: \"{fraction}\""),
-            ("memory.limit", "deploy.resources.limits.memory: {MiB}M"),
-            (
-                "requests.cpu",
-                "deploy.resources.reservations.cpus: \"{fraction}\"",
-            ),
-            (
-                "requests.memory",
-                "deploy.resources.reservations.memory: {MiB}M",
-            ),
-            ("shutdown.grace", "stop_grace_period: {time}"),
-        ];
         const CHECK: [(&str, &str); 3] = [
             ("liveness.interval", "interval: {time}"),
             ("liveness.timeout", "timeout: {time}"),
             ("liveness.failures", "retries: {}"),
         ];
         // Compose refuses a value that its older key contradicts.
-        let older = [
-            "scale",
-            "cpus",
-            "mem_limit",
-            "cpu_shares",
-            "mem_reservation",
-            "",
-        ];
-        for (row, older) in KEYS.into_iter().zip(older) {
+        let mut allow = |older: &str, path: &str, row| {
             if self.node.get(older).peek().is_empty() {
-                system.allow_keys(name, &self.node, &[row]);
+                system.allow_below(name, &self.node, ["", path], &[row]);
             }
-        }
+        };
+        let (limits, reserved) = ("deploy.resources.limits.", "deploy.resources.reservations.");
+        let (cpus, memory) = ("cpus: \"{fraction}\"", "memory: {MiB}M");
+        allow("scale", "deploy.", ("instances", "replicas: {}"));
+        allow("cpus", limits, ("cores", cpus));
+        allow("mem_limit", limits, ("memory.limit", memory));
+        allow("cpu_shares", reserved, ("requests.cpu", cpus));
+        allow("mem_reservation", reserved, ("requests.memory", memory));
+        allow("", "", ("shutdown.grace", "stop_grace_period: {time}"));
         system.allow_keys(name, self.node.get("healthcheck"), &CHECK);
         let is_fixed = |port: &&Node| {
             let own = port

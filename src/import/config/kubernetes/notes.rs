@@ -87,23 +87,13 @@ fn note_object(object: &Object, system: &mut System) -> bool {
 
 /// Notes the settings of a Service that change which pod gets a request.
 fn note_service(spec: &Node, system: &mut System) {
+    let by_caller = "lets each caller choose among the pods, and it may keep to one";
+    let local = "keeps requests on their node";
     for (key, value, effect) in [
         ("sessionAffinity", "ClientIP", "keeps a caller with one pod"),
-        (
-            "clusterIP",
-            "None",
-            "lets each caller choose among the pods, and it may keep to one",
-        ),
-        (
-            "internalTrafficPolicy",
-            "Local",
-            "keeps requests on their node",
-        ),
-        (
-            "externalTrafficPolicy",
-            "Local",
-            "keeps requests on their node",
-        ),
+        ("clusterIP", "None", by_caller),
+        ("internalTrafficPolicy", "Local", local),
+        ("externalTrafficPolicy", "Local", local),
     ] {
         if spec.get(key).str() == value {
             let text =
