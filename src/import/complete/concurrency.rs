@@ -104,11 +104,8 @@ fn add_cores(service: &mut Service, rate: f64) {
         (None, own) => {
             let most = own.unwrap_or(machines::LARGE);
             let least = f64::from(service.load.too_few_cores + 1).max(working.ceil());
-            let has_few_workers = threads.is_some_and(|threads| {
-                let processes = service.runtime.processes.as_ref();
-                f64::from(threads.value) * f64::from(processes.map_or(1, |count| count.value))
-                    <= least
-            });
+            let count = f64::from(service.runtime.process_count());
+            let has_few_workers = threads.is_some_and(|it| f64::from(it.value) * count <= least);
             // Nothing is known about the machines of others, such as a payment provider.
             let is_ours = service.load.has_spans || service.is_store;
             if is_ours && working > 0.0 && least < most && !has_few_workers {

@@ -2,7 +2,7 @@
 
 use super::document::Node;
 use super::files::Files;
-use crate::notation::{self, FlowMap, names};
+use crate::notation::{self, Balancer, FlowMap, names};
 use crate::system::{CallSettings, Origin, Slot, System};
 
 /// gRPC treats more attempts as five.
@@ -114,9 +114,7 @@ fn balancer(document: &Node, system: &mut System) -> (String, Origin) {
                 );
                 "round_robin"
             }
-            "least_request" => {
-                &format!("{{least_requests: {{choices: {choices}, with_replacement: true}}}}")
-            }
+            "least_request" => &Balancer::least_of(choices).to_string(),
             "ring_hash" => "{consistent_hash: {}}",
             _ => {
                 system.note_at(

@@ -1,6 +1,6 @@
 //! Finds the format of a file of configuration, and keeps its content for the reader of that format.
 
-use super::document::{Node, ParseError, Value, variables, yaml};
+use super::document::{Node, ParseError, variables, yaml};
 use super::files::{Caller, Format, file_name};
 use super::{Configuration, compose, formats, mesh, templates};
 use crate::notation::Words;
@@ -84,7 +84,7 @@ impl Configuration {
         }
         if document.at("data.resultType").exists() || document.get("errorType").exists() {
             self.answers
-                .push((document.file().to_owned(), json(document).to_string()));
+                .push((document.file().to_owned(), document.json(true).to_string()));
             return Some("Prometheus");
         }
         if templates::is_kustomization(document) {
@@ -122,17 +122,5 @@ impl Configuration {
             Some("gateway.networking.k8s.io") => "Gateway API",
             _ => "Kubernetes",
         }
-    }
-}
-
-fn json(node: &Node) -> serde_json::Value {
-    match &node.value {
-        Value::Null => serde_json::Value::Null,
-        Value::Text(text) => text.as_str().into(),
-        Value::List(items) => items.iter().map(json).collect(),
-        Value::Map(entries) => entries
-            .iter()
-            .map(|(key, value)| (key, json(value)))
-            .collect(),
     }
 }

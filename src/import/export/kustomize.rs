@@ -34,7 +34,7 @@ pub(super) fn operations(old: &str, new: &str) -> Vec<Operation> {
                 object: [kind, name].map(str::to_owned),
                 namespace: namespace.to_owned(),
                 field,
-                change: secrets::is_harmless(value.peek()).then(|| (how, json(value, is_text))),
+                change: secrets::is_harmless(value.peek()).then(|| (how, value.json(is_text))),
             });
         };
         if !kind.is_empty() {
@@ -73,22 +73,6 @@ fn compare(old: &Node, new: &Node, path: &str, add: &mut dyn FnMut(String, &'sta
         }
         _ if old.peek() != new.peek() => add(path.to_owned(), "replace", new),
         _ => {}
-    }
-}
-
-/// `is_text` is whether numbers stay texts.
-fn json(node: &Node, is_text: bool) -> Json {
-    match &node.value {
-        NodeValue::Null => Json::Null,
-        NodeValue::Text(text) => match text.parse::<u64>() {
-            Ok(number) if !is_text => number.into(),
-            _ => text.as_str().into(),
-        },
-        NodeValue::List(items) => items.iter().map(|it| json(it, is_text)).collect(),
-        NodeValue::Map(entries) => {
-            let entry = |(key, value): &(String, Node)| (key.clone(), json(value, is_text));
-            entries.iter().map(entry).collect()
-        }
     }
 }
 

@@ -14,7 +14,6 @@ pub(crate) use distribution::{Distribution, bisect, median, normal_below};
 pub(crate) use flow_map::FlowMap;
 pub(crate) use numbers::{digits, duration, percent};
 pub(crate) use settings::{
-    Balancer, MAX_COUNT, attempts, delay_fault, error_fault, exponential, health_check,
-    outcome_list, probes,
+    Balancer, MAX_COUNT, attempts, delay_fault, error_fault, exponential, outcome_list, probes,
 };
 pub(crate) use words::Words;

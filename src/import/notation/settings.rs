@@ -89,18 +89,7 @@ impl Display for Balancer<'_> {
     }
 }
 
-/// Active health checks.
-pub(crate) fn health_check(
-    interval: &str,
-    timeout: Option<&str>,
-    unhealthy: u32,
-    healthy: u32,
-) -> String {
-    let keys = probes(interval, timeout, unhealthy, healthy);
-    FlowMap::new("health_check", keys).to_string()
-}
-
-/// Their keys. A probe takes no longer than the pause to the next one.
+/// The keys of active health checks. A probe takes no longer than the pause to the next one.
 pub(crate) fn probes(
     interval: &str,
     timeout: Option<&str>,

@@ -257,6 +257,14 @@ impl Service {
         known.origin.is_declared().then_some(&known.value)
     }
 
+    /// A health check, which sends a request if it has a path.
+    pub(crate) fn set_check(&mut self, keys: FlowMap, path: Option<&str>, origin: Origin) {
+        match path.map(str::to_owned) {
+            Some(path) => self.http_check = Some(Sourced::new(HttpCheck { keys, path }, origin)),
+            None => self.set("discovery", FlowMap::new("health_check", keys), origin),
+        }
+    }
+
     /// Sets a key that is copied to the model.
     pub(crate) fn set(&mut self, key: &'static str, value: impl ToString, origin: Origin) {
         let known = Sourced::new(value.to_string(), origin);

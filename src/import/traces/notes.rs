@@ -179,25 +179,17 @@ fn messages(traces: &Traces, system: &mut System) {
 
 /// Consecutive calls without a failure are easily mistaken for retries.
 fn loops(requests: &Requests, services: &BTreeMap<Name, String>, system: &mut System) {
-    let mut most: BTreeMap<(Name, Target), usize> = BTreeMap::new();
+    let mut loops: BTreeMap<(Name, Name), usize> = BTreeMap::new();
     for request in &requests.all {
         let from = requests.service_of(request.endpoint);
         for alike in requests
             .calls(request)
             .chunk_by(|a, b| a.target == b.target && !a.failed)
         {
-            let most = most.entry((from, alike[0].target)).or_default();
-            *most = alike.len().max(*most);
-        }
-    }
-    let mut loops: BTreeMap<(Name, Name), usize> = BTreeMap::new();
-    for ((from, target), times) in most.iter() {
-        if let Target::Endpoint(id) = target
-            && *times > 2
-        {
-            let to = requests.service_of(*id);
-            let most = loops.entry((*from, to)).or_default();
-            *most = (*times).max(*most);
+            if let (Target::Endpoint(id), 3..) = (alike[0].target, alike.len()) {
+                let most = loops.entry((from, requests.service_of(id))).or_default();
+                *most = alike.len().max(*most);
+            }
         }
     }
     for ((from, to), times) in loops.iter() {

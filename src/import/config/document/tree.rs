@@ -326,6 +326,20 @@ impl Node {
         1 + self.children().map(Self::size).sum::<usize>()
     }
 
+    /// As JSON. `is_text` is whether whole numbers stay texts.
+    pub(crate) fn json(&self, is_text: bool) -> serde_json::Value {
+        let values = self.children().map(|child| child.json(is_text));
+        match &self.value {
+            Value::Null => serde_json::Value::Null,
+            Value::Text(text) => match text.parse::<u64>() {
+                Ok(number) if !is_text => number.into(),
+                _ => text.as_str().into(),
+            },
+            Value::List(_) => values.collect(),
+            Value::Map(entries) => entries.iter().map(|(key, _)| key).zip(values).collect(),
+        }
+    }
+
     /// Visits all texts, each with its path.
     pub(crate) fn visit_texts(&mut self, path: &str, each: &mut dyn FnMut(&str, &mut Self)) {
         match &mut self.value {

@@ -94,13 +94,13 @@ fn add_balancing(cluster: &Node, service: &mut Service) {
             .named("Metadata")
             .named("ConsecutiveFailuresHealthPolicy.Threshold")
             .count();
-        let text = notation::health_check(
+        let keys = notation::probes(
             interval.as_deref().unwrap_or("15s"),
             timeout.as_deref().or(Some("10s")),
             failures.unwrap_or(2),
             1,
         );
-        service.set("discovery", text, check.origin());
+        service.set_check(keys, None, check.origin());
     }
 }
 

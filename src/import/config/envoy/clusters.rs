@@ -7,7 +7,7 @@ use crate::config::files::{Files, local_port};
 use crate::config::proxies::routes::Layers;
 use crate::notation::{self, Balancer, FlowMap};
 use crate::system::roles::is_monitoring;
-use crate::system::{HttpCheck, Sourced, System};
+use crate::system::{Sourced, System};
 
 /// What an export may add to a cluster, and to its `outlier_detection`.
 fn add_sites(service: &str, cluster: &Node, system: &mut System) {
@@ -161,14 +161,8 @@ impl<'a> Cluster<'a> {
         let keys = notation::probes(&interval.value, Some(&timeout.value), unhealthy, healthy)
             .with("panic_threshold", panic.as_deref().unwrap_or("50%"));
         let service = system.service(&self.service);
-        match check.at("http_health_check.path").text().map(str::to_owned) {
-            Some(path) => service.http_check = Some(check.declares(HttpCheck { keys, path })),
-            None => service.set(
-                "discovery",
-                FlowMap::new("health_check", keys),
-                check.origin(),
-            ),
-        }
+        let path = check.at("http_health_check.path").text();
+        service.set_check(keys, path, check.origin());
     }
 
     fn note_left_out(&self, system: &mut System) {

@@ -6,9 +6,7 @@ use crate::config::files::Files;
 use crate::config::proxies::directives::{Directive, Scope, unread};
 use crate::config::proxies::group::{self, Group, Method};
 use crate::notation::{self, FlowMap, MAX_COUNT, duration};
-use crate::system::{
-    Addition, CallSettings, HttpCheck, Origin, Paths, Route, Slot, Sourced, System,
-};
+use crate::system::{Addition, CallSettings, Origin, Paths, Route, Slot, Sourced, System};
 use std::collections::BTreeSet;
 
 /// What an export may add to a backend, and to each of its servers.
@@ -176,15 +174,9 @@ fn health_checks(lines: &[Line<'_>], scope: &Scope<'_>, service: &str, system: &
         checks.fall,
         checks.rise,
     );
-    let service = system.service(service);
-    if let Some(path) = checked_path(scope).map(str::to_owned) {
-        service.http_check = Some(node.declares(HttpCheck { keys, path }));
-    } else {
-        service.set(
-            "discovery",
-            FlowMap::new("health_check", keys),
-            node.origin(),
-        );
+    let path = checked_path(scope);
+    system.service(service).set_check(keys, path, node.origin());
+    if path.is_none() {
         let text = "a check that only connects passes a frozen process; in the model, a paused instance fails it";
         system.note_at(node, text);
     }

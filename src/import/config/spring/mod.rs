@@ -11,7 +11,7 @@ use super::files::{Files, application};
 use super::resilience4j::{MILLIS, Modules, Outcomes};
 use crate::notation::names;
 use crate::notation::units::letters;
-use crate::system::{CallSettings, Origin, Slot, System};
+use crate::system::{CallSettings, Slot, System};
 
 pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut System) {
     let Some(from) = application::service(file, document, files, system) else {
@@ -102,11 +102,7 @@ impl Application<'_> {
             if time.exists() {
                 settings.timeout(Slot::AttemptTimeout, time.positive(MILLIS), time.origin());
             } else {
-                settings.add(
-                    Slot::AttemptTimeout,
-                    "timeout: 60s",
-                    Origin::Default("Feign 13".into()),
-                );
+                settings.or_default(Slot::AttemptTimeout, "timeout: 60s", "Feign 13");
             }
             if feign.named("circuitbreaker").get("enabled").is_true() {
                 let breaker = self.feign_breaker(name, system);
