@@ -48,16 +48,7 @@ impl Calls {
             of: vec![Vec::new(); all.len()],
             outside: vec![0.0; all.len()],
         };
-        let mut counted: BTreeMap<&str, BTreeMap<&str, Vec<f64>>> = BTreeMap::new();
-        for ((caller, callee), routes) in traffic
-            .calls()
-            .filter(|((caller, _), _)| !operations.of(caller).is_empty())
-        {
-            counted
-                .entry(callee)
-                .or_default()
-                .insert(caller, traffic::counts(routes, windows));
-        }
+        let counted = counted_callers(operations, traffic, windows);
         let named = named_callers(system);
         let has_callers = |service: &str| {
             let mut named = named.get(service).into_iter().flatten();
@@ -77,13 +68,9 @@ impl Calls {
                     }
                 };
                 calls.outside[to] = f64::from(from.is_empty());
-                for Source {
-                    from,
-                    each,
-                    is_shown,
-                } in sources(&all[to].counts, &from, all)
-                {
-                    calls.of[from].push(Call { to, each, is_shown });
+                for source in sources(&all[to].counts, &from, all) {
+                    let Source { each, is_shown, .. } = source;
+                    calls.of[source.from].push(Call { to, each, is_shown });
                 }
             }
             let mut left = Vec::from_iter(
@@ -102,15 +89,8 @@ impl Calls {
             let mut rest: f64 = left.iter().sum();
             // The files may name callers that do not count their calls.
             let silent = named.get(service).into_iter().flatten();
-            let silent = Vec::from_iter(
-                silent.filter(|caller| callers.is_none_or(|all| !all.contains_key(&***caller))),
-            );
-            let from = Vec::from_iter(
-                silent
-                    .iter()
-                    .flat_map(|caller| operations.of(caller))
-                    .copied(),
-            );
+            let silent = silent.filter(|it| callers.is_none_or(|all| !all.contains_key(&***it)));
+            let from = Vec::from_iter(silent.flat_map(|caller| operations.of(caller)).copied());
             if rest <= SKEW * total {
                 if rest > SKEW / 5.0 * total {
                     let text = format!(
@@ -177,14 +157,10 @@ impl Calls {
         for (at, source) in sources.iter().enumerate() {
             // A small part of the calls, and of the requests that the operation gets, is noise.
             let rows = table.iter().map(|row| row[at]).zip(served);
-            let kept = Vec::from_iter(
-                rows.filter(|(count, to)| *count > 0.15 * made[at].min(all[**to].count)),
-            );
-            let kept = if kept.is_empty() {
-                table.iter().map(|row| row[at]).zip(served).collect()
-            } else {
-                kept
-            };
+            let is_large =
+                |(count, to): &(f64, &usize)| *count > 0.15 * made[at].min(all[**to].count);
+            let (large, small): (Vec<_>, Vec<_>) = rows.partition(is_large);
+            let kept = if large.is_empty() { small } else { large };
             let sum: f64 = kept.iter().map(|(count, _)| count).sum();
             let is_shown = source.is_shown;
             let call = |(count, to): (f64, &usize)| Call {
@@ -236,6 +212,22 @@ fn sources(counts: &[f64], from: &[usize], all: &[Operation<'_>]) -> Vec<Source>
         .map(source)
         .filter(|source| source.each > 0.0)
         .collect()
+}
+
+/// By callee and caller, the calls in each window that metrics count.
+fn counted_callers<'a>(
+    operations: &Operations<'_>,
+    traffic: &'a Traffic<'_>,
+    windows: &[Period],
+) -> BTreeMap<&'a str, BTreeMap<&'a str, Vec<f64>>> {
+    let mut counted: BTreeMap<&str, BTreeMap<&str, _>> = BTreeMap::new();
+    for ((caller, callee), routes) in traffic.calls() {
+        if !operations.of(caller).is_empty() {
+            let counts = traffic::counts(routes, windows);
+            counted.entry(callee).or_default().insert(caller, counts);
+        }
+    }
+    counted
 }
 
 /// By service: those whose files name it, or name a proxy in front of it.

@@ -144,65 +144,33 @@ impl Metrics {
                 "only metrics of their callers show them: they are left out",
             );
         }
-        let own = traffic.served.iter().filter(|(_, routes)| {
-            routes.values().all(|it| {
-                !it.family.is_of_spans
-                    && it
-                        .family
-                        .only
-                        .iter()
-                        .all(|(_, values)| !values.has("source") && !values.has("waypoint"))
-            })
-        });
-        let servers = own.filter_map(|(service, routes)| {
-            Some((
-                service.clone().filter(|_| known > 0)?,
-                traffic::counters(routes),
-            ))
-        });
-        platform::add(&self.recording, &servers.collect(), &naming, system);
+        let mut servers = traffic.servers();
+        servers.retain(|_, _| known > 0);
+        platform::add(&self.recording, &servers, &naming, system);
         let cpu = cpu::add(&self.recording, &naming, system);
         if !self.has_outline {
             let has_traces = !system.workloads.is_empty();
-            if has_traces
-                && traffic
-                    .served
-                    .values()
-                    .flatten()
-                    .any(|(_, tally)| tally.has_times())
-            {
+            let mut tallies = traffic.served.values().flatten();
+            if has_traces && tallies.any(|(_, tally)| tally.has_times()) {
                 system.note("times", "durations and errors are those of the traces: those in the metrics are not used");
             }
             return workloads::add_rates(&traffic, system);
         }
-        traffic.served.retain(|service, routes| {
-            let is_timed = service.is_some() && routes.values().any(|tally| tally.has_times());
-            if !is_timed {
-                system.note(
-                    service.as_deref().unwrap_or("rates"),
-                    "has a rate without durations: it is left out",
-                );
+        traffic.keep_timed(system);
+        self.estimate(&traffic, &cpu, rate, system);
+    }
+
+    /// Without traces: the endpoints of the services, and their load.
+    fn estimate(&self, traffic: &Traffic, cpu: &cpu::Cpu, rate: Option<f64>, system: &mut System) {
+        let tallies = traffic.served.values().flat_map(|routes| routes.values());
+        let timeline = &Timeline::new(&Vec::from_iter(tallies));
+        let operations = &Operations::new(traffic, &timeline.calm, system);
+        let calls = &Calls::new(operations, traffic, &timeline.calm, system);
+        for Service { endpoints, .. } in &mut system.services {
+            if endpoints.iter().any(|it| it.steps == [Step::Traced(0)]) {
+                endpoints.clear();
             }
-            is_timed
-        });
-        let timeline = Timeline::new(&Vec::from_iter(
-            traffic.served.values().flat_map(|routes| routes.values()),
-        ));
-        let operations = Operations::new(&traffic, &timeline.calm, system);
-        let calls = Calls::new(&operations, &traffic, &timeline.calm, system);
-        let is_outlined = |service: &&mut Service| {
-            service
-                .endpoints
-                .iter()
-                .any(|it| it.steps == [Step::Traced(0)])
-        };
-        system
-            .services
-            .iter_mut()
-            .filter(is_outlined)
-            .for_each(|service| service.endpoints.clear());
-        let (traffic, timeline, operations, calls, cpu) =
-            (&traffic, &timeline, &operations, &calls, &cpu);
+        }
         let mut evidence = Evidence {
             traffic,
             timeline,

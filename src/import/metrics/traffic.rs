@@ -270,6 +270,30 @@ impl<'a> Traffic<'a> {
             .filter(|(pair, _)| !self.sent.contains_key(pair));
         self.sent.iter().chain(others)
     }
+
+    /// The counters of the services that count their requests themselves.
+    pub(super) fn servers(&self) -> BTreeMap<String, Vec<&'a Series>> {
+        let is_own = |Tally { family, .. }: &Tally<'_>| {
+            let mut only = family.only.iter();
+            !family.is_of_spans && !only.any(|(_, by)| by.has("source") || by.has("waypoint"))
+        };
+        let served = self.served.iter();
+        let own = served.filter(|(_, routes)| routes.values().all(is_own));
+        own.filter_map(|(service, routes)| Some((service.clone()?, counters(routes))))
+            .collect()
+    }
+
+    /// Leaves out what has no durations.
+    pub(super) fn keep_timed(&mut self, system: &mut System) {
+        self.served.retain(|service, routes| {
+            let is_timed = service.is_some() && routes.values().any(Tally::has_times);
+            if !is_timed {
+                let text = "has a rate without durations: it is left out";
+                system.note(service.as_deref().unwrap_or("rates"), text);
+            }
+            is_timed
+        });
+    }
 }
 
 pub(super) fn counters<'a>(routes: &Routes<'a>) -> Vec<&'a Series> {
