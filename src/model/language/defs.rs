@@ -29,6 +29,11 @@ impl Defs {
         json!({"$ref": format!("#/$defs/{name}")})
     }
 
+    /// The same for a definition that is written as JSON text.
+    pub(crate) fn literal(&mut self, name: &'static str, text: &str) -> Json {
+        self.named(name, &|_| parsed(text))
+    }
+
     /// A definition that has been made.
     pub(crate) fn get(&self, name: &str) -> &Json {
         &self.made[name]

@@ -1,7 +1,7 @@
 //! `rolling`: a batch at a time in the place of the old instances, or new instances beside them.
 
 use super::check_can_surge;
-use crate::language::defs::{Defs, parsed};
+use crate::language::defs::Defs;
 use crate::language::names::Names;
 use crate::language::quantity::Count;
 use crate::language::reader::{OptionalKey, Reader, Value};
@@ -50,18 +50,15 @@ impl Value for Portion {
     }
 
     fn schema(defs: &mut Defs) -> Json {
-        defs.named("Portion", &|_| {
-            parsed(
-                r#"{
-                    "description": "A number of instances, or a share of them in per cent.",
-                    "oneOf": [
-                        {"type": "integer", "minimum": 0, "maximum": 10000},
-                        {"type": "string", "pattern": "^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)%$"}
-                    ],
-                    "examples": [1, "25%"]
-                }"#,
-            )
-        })
+        let text = r#"{
+            "description": "A number of instances, or a share of them in per cent.",
+            "oneOf": [
+                {"type": "integer", "minimum": 0, "maximum": 10000},
+                {"type": "string", "pattern": "^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)%$"}
+            ],
+            "examples": [1, "25%"]
+        }"#;
+        defs.literal("Portion", text)
     }
 }
 

@@ -1,7 +1,7 @@
 //! Layers from other crates, found by name, with settings of their own. What a setting means is left
 //! to the implementation.
 
-use crate::language::defs::{Defs, parsed};
+use crate::language::defs::Defs;
 use crate::language::reader::{Reader, Spanned, Value, WithKeySpans};
 use crate::language::shape::record;
 use crate::syntax::problem::Span;
@@ -39,15 +39,12 @@ impl Value for SettingsShape {
     }
 
     fn schema(defs: &mut Defs) -> Json {
-        defs.named("Settings", &|_| {
-            parsed(
-                r#"{
-                    "description": "Settings of an implementation: durations, rates, ratios, numbers, booleans and strings.",
-                    "type": "object",
-                    "additionalProperties": {"type": ["string", "number", "boolean"]}
-                }"#,
-            )
-        })
+        let text = r#"{
+            "description": "Settings of an implementation: durations, rates, ratios, numbers, booleans and strings.",
+            "type": "object",
+            "additionalProperties": {"type": ["string", "number", "boolean"]}
+        }"#;
+        defs.literal("Settings", text)
     }
 }
 

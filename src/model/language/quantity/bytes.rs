@@ -1,6 +1,6 @@
 //! Amounts of memory.
 
-use crate::language::defs::{Defs, parsed};
+use crate::language::defs::Defs;
 use crate::language::reader::{Reader, Value};
 use crate::syntax::quantity::parse_bytes;
 use crate::syntax::tree::Node;
@@ -22,16 +22,13 @@ impl Value for Bytes {
     }
 
     fn schema(defs: &mut Defs) -> Json {
-        defs.named("Bytes", &|_| {
-            parsed(
-                r#"{
-                    "description": "An amount of memory: a number with its unit, such as `B`, `KiB`, `MiB`, `GiB` or `MB`.",
-                    "type": "string",
-                    "pattern": "^[0-9]+(\\.[0-9]+)?(B|kB?|[KMGT]i?B?)$",
-                    "examples": ["64KiB", "512MiB", "1.5GiB", "2GB"]
-                }"#,
-            )
-        })
+        let text = r#"{
+            "description": "An amount of memory: a number with its unit, such as `B`, `KiB`, `MiB`, `GiB` or `MB`.",
+            "type": "string",
+            "pattern": "^[0-9]+(\\.[0-9]+)?(B|kB?|[KMGT]i?B?)$",
+            "examples": ["64KiB", "512MiB", "1.5GiB", "2GB"]
+        }"#;
+        defs.literal("Bytes", text)
     }
 }
 

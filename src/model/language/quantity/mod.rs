@@ -10,7 +10,7 @@ pub(crate) use bytes::Bytes;
 pub(crate) use number::{CoreCount, Count, Number, PositiveNumber};
 pub(crate) use ratio::{OverprovisioningFactor, Ratio};
 
-use crate::language::defs::{Defs, parsed};
+use crate::language::defs::Defs;
 use crate::language::reader::{Plain, Reader, Value};
 use crate::syntax::quantity::{duration_pattern, parse_duration, parse_rate};
 use crate::syntax::tree::Node;
@@ -58,16 +58,13 @@ impl Value for Rate {
     }
 
     fn schema(defs: &mut Defs) -> Json {
-        defs.named("Rate", &|_| {
-            parsed(
-                r#"{
-                    "description": "A rate: a number per second, minute or hour.",
-                    "type": "string",
-                    "pattern": "^[0-9]+(\\.[0-9]+)?/(s|min|h)$",
-                    "examples": ["200/s", "30/min", "5/h"]
-                }"#,
-            )
-        })
+        let text = r#"{
+            "description": "A rate: a number per second, minute or hour.",
+            "type": "string",
+            "pattern": "^[0-9]+(\\.[0-9]+)?/(s|min|h)$",
+            "examples": ["200/s", "30/min", "5/h"]
+        }"#;
+        defs.literal("Rate", text)
     }
 }
 

@@ -56,18 +56,15 @@ impl Value for Ratio {
     }
 
     fn schema(defs: &mut Defs) -> Json {
-        defs.named("Ratio", &|_| {
-            parsed(
-                r#"{
-                    "description": "A ratio: 0 to 1, or 0% to 100%.",
-                    "oneOf": [
-                        {"type": "number", "minimum": 0, "maximum": 1},
-                        {"type": "string", "pattern": "^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)%$"}
-                    ],
-                    "examples": [0.2, "20%"]
-                }"#,
-            )
-        })
+        let text = r#"{
+            "description": "A ratio: 0 to 1, or 0% to 100%.",
+            "oneOf": [
+                {"type": "number", "minimum": 0, "maximum": 1},
+                {"type": "string", "pattern": "^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)%$"}
+            ],
+            "examples": [0.2, "20%"]
+        }"#;
+        defs.literal("Ratio", text)
     }
 }
 
