@@ -17,6 +17,8 @@ use serde_json::{Value as Json, json};
 /// The 99th percentile of the standard normal distribution.
 const Z_99: f64 = 2.326_347_874_040_841;
 
+const EXTREME: &str = "this coefficient of variation is too extreme to compute with";
+
 impl Value for Distribution {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
         let advice = match &node.kind {
@@ -280,10 +282,7 @@ fn lognormal(shape: &LognormalShape, cx: &mut Reader<'_>) -> Option<Distribution
         // A lognormal of this mean and cv has sigma² = ln(1 + cv²), mu = ln(mean) - sigma²/2.
         let square = libm::log1p(cv.0 * cv.0);
         if !square.is_finite() {
-            cx.invalid_value(
-                cv.span,
-                "this coefficient of variation is too extreme to compute with",
-            );
+            cx.invalid_value(cv.span, EXTREME);
             return None;
         }
         return Some(Distribution::Lognormal {
@@ -307,8 +306,7 @@ fn gamma(shape: &MeanAndCv, cx: &mut Reader<'_>) -> Option<Distribution> {
     let square = shape.cv.0 * shape.cv.0;
     let (order, scale) = (1.0 / square, ns(&shape.mean) * square);
     if !(order > 0.0 && order.is_finite() && scale > 0.0 && scale.is_finite()) {
-        let message = "this coefficient of variation is too extreme to compute with";
-        cx.invalid_value(shape.cv.span, message);
+        cx.invalid_value(shape.cv.span, EXTREME);
         return None;
     }
     Some(Distribution::Gamma {

@@ -5,7 +5,7 @@ use super::format::{figure, rate};
 use super::graph::{Caller, Graph};
 use super::rules;
 use super::warnings::Warnings;
-use policy::config::{BreakerConfig, LayerConfig, Scope, Window};
+use policy::config::{LayerConfig, Scope, Window};
 
 /// Warns of breakers whose time window holds fewer calls than they need. Windows of calls always fill. Breakers
 /// behind closed workloads and batches are left out, because their rates are not known.
@@ -30,14 +30,10 @@ pub(super) fn check(graph: &Graph<'_>, flow: &Flow, out: &mut Warnings<'_>) {
             let LayerConfig::CircuitBreaker(breaker) = &layer.config else {
                 continue;
             };
-            let BreakerConfig {
-                window: Window::Time { length, .. },
-                minimum_calls,
-                ..
-            } = *breaker
-            else {
+            let Window::Time { length, .. } = breaker.window else {
                 continue;
             };
+            let minimum_calls = breaker.minimum_calls;
             let service = graph.service_of(site);
             let target = &graph.model.services[service];
             let by = f64::from(graph.callers(site));

@@ -65,12 +65,12 @@ pub(super) fn sustained_rate(algorithm: RateAlgorithm) -> f64 {
 }
 
 /// How often a retry or a hedge runs the call while everything fails, on average over many calls: its attempts,
-/// or what its budget allows. `earned`: only successes deposit there.
-fn max_runs(attempts: u32, budget: Option<&RetryBudget>, earned: bool) -> f64 {
+/// or what its budget allows.
+fn max_runs(attempts: u32, budget: Option<&RetryBudget>, options: LayerOptions) -> f64 {
     let attempts = f64::from(attempts);
     match budget {
         None => attempts,
-        Some(RetryBudget::Ratio { .. }) if earned => 1.0,
+        Some(RetryBudget::Ratio { .. }) if options.deposit_on_success => 1.0,
         Some(RetryBudget::Ratio { ratio, .. }) => attempts.min(1.0 + ratio),
         Some(RetryBudget::Tokens {
             cost,
@@ -87,19 +87,11 @@ fn max_runs(attempts: u32, budget: Option<&RetryBudget>, earned: bool) -> f64 {
 }
 
 pub(super) fn retry_runs(retry: &RetryConfig, options: LayerOptions) -> f64 {
-    max_runs(
-        retry.attempts,
-        retry.budget.as_ref(),
-        options.deposit_on_success,
-    )
+    max_runs(retry.attempts, retry.budget.as_ref(), options)
 }
 
 pub(super) fn hedge_runs(hedge: &HedgeConfig, options: LayerOptions) -> f64 {
-    max_runs(
-        hedge.attempts,
-        hedge.budget.as_ref(),
-        options.deposit_on_success,
-    )
+    max_runs(hedge.attempts, hedge.budget.as_ref(), options)
 }
 
 /// How many copies a hedge certainly sends of a call that takes at least `least` nanoseconds.

@@ -49,6 +49,7 @@ pub(super) fn recordings(graph: &Graph<'_>, out: &mut Warnings<'_>) {
 pub(super) fn places(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     let model = graph.model;
     for (number, fault) in model.faults.iter().enumerate() {
+        let path = format!("faults.{number}");
         let has_one_clock = matches!(fault.when, Occurrence::Renewal { each: None, .. });
         let is_of_messages = matches!(
             fault.kind,
@@ -60,12 +61,7 @@ pub(super) fn places(graph: &Graph<'_>, out: &mut Warnings<'_>) {
                     "there is no instance of {}, so this has no effect",
                     place.label(model)
                 );
-                out.warn(
-                    &rules::NO_INSTANCE_THERE,
-                    &format!("faults.{number}"),
-                    message,
-                    None,
-                );
+                out.warn(&rules::NO_INSTANCE_THERE, &path, message, None);
             }
             Some(Place::Service(service))
                 if has_one_clock && !is_of_messages && !model.is_external(service) =>
@@ -76,12 +72,7 @@ pub(super) fn places(graph: &Graph<'_>, out: &mut Warnings<'_>) {
                         "this hits all instances of `{}` at the same moment: is that meant?",
                         service.name
                     );
-                    out.warn(
-                        &rules::ONE_CLOCK,
-                        &format!("faults.{number}.mtbf"),
-                        message,
-                        None,
-                    );
+                    out.warn(&rules::ONE_CLOCK, &format!("{path}.mtbf"), message, None);
                 }
             }
             _ => {}

@@ -263,29 +263,19 @@ fn call_duration(graph: &Graph<'_>, site: &CallSite, below: Option<f64>) -> Call
 
 /// The sum of all back-offs of a call, at their longest.
 fn pauses(retry: &RetryConfig) -> f64 {
+    let (initial, max) = match retry.backoff {
+        Backoff::Constant(delay) => (ns(delay), f64::INFINITY),
+        Backoff::Linear { initial, max, .. } | Backoff::Exponential { initial, max, .. } => {
+            (ns(initial), ns(max))
+        }
+    };
     let mut sum = 0.0;
     let mut growing = 1.0;
     for n in 0..retry.attempts - 1 {
-        let (delay, initial, max) = match retry.backoff {
-            Backoff::Constant(delay) => (ns(delay), ns(delay), f64::INFINITY),
-            Backoff::Linear {
-                initial,
-                increment,
-                max,
-            } => (
-                ns(initial) + f64::from(n) * ns(increment),
-                ns(initial),
-                ns(max),
-            ),
-            Backoff::Exponential {
-                initial,
-                factor,
-                max,
-            } => (
-                ns(initial) * libm::pow(factor, f64::from(n)),
-                ns(initial),
-                ns(max),
-            ),
+        let delay = match retry.backoff {
+            Backoff::Constant(_) => initial,
+            Backoff::Linear { increment, .. } => initial + f64::from(n) * ns(increment),
+            Backoff::Exponential { factor, .. } => initial * libm::pow(factor, f64::from(n)),
         };
         growing *= 3.0;
         sum += match retry.jitter {

@@ -6,7 +6,7 @@ use super::layers::{rate_limit, retry};
 use super::rules;
 use super::warnings::Warnings;
 use crate::types::{Service, Step};
-use policy::config::{AdmissionLayer, Extended, HedgeConfig, HedgeDelay, LayerConfig, Span};
+use policy::config::{AdmissionLayer, Extended, HedgeDelay, LayerConfig, Span};
 use policy::{Outcome, OutcomeSet};
 
 pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
@@ -64,12 +64,7 @@ fn late_hedges(
         let LayerConfig::Hedge(hedge) = &layer.config else {
             continue;
         };
-        let HedgeConfig {
-            delay: HedgeDelay::After(delay),
-            attempts: 2..,
-            ..
-        } = *hedge
-        else {
+        let (HedgeDelay::After(delay), 2..) = (hedge.delay, hedge.attempts) else {
             continue;
         };
         let delay = delay.as_nanos() as f64;
@@ -123,14 +118,9 @@ fn limits_without_keys(graph: &Graph<'_>, out: &mut Warnings<'_>) {
         }
     }
     for service in &graph.model.services {
-        let has_keys = |layer: &AdmissionLayer| {
-            matches!(
-                layer,
-                AdmissionLayer::RateLimit {
-                    keys: Some(2..),
-                    ..
-                }
-            )
+        let has_keys = |layer: &AdmissionLayer| match layer {
+            AdmissionLayer::RateLimit { keys, .. } => *keys > Some(1),
+            _ => false,
         };
         if service.admission.layers.iter().any(has_keys) {
             warn(format!("services.{}.admission", service.name));

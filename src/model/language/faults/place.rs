@@ -89,16 +89,11 @@ pub(super) type End = ShortOrMap<Spanned<String>, EndKeys>;
 pub(super) fn end(end: &End, names: &Names, cx: &mut Reader<'_>) -> Option<Place> {
     match end {
         End::Short(word) => names.place(word, &PlaceKind::ALL, cx),
-        End::Map(EndKeys {
-            instance,
-            node,
-            service,
-            zone,
-        }) => PlaceKeys {
-            instance,
-            node,
-            service,
-            zone,
+        End::Map(keys) => PlaceKeys {
+            instance: &keys.instance,
+            node: &keys.node,
+            service: &keys.service,
+            zone: &keys.zone,
             share: &None,
         }
         .resolve(names, cx),

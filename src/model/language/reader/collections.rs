@@ -141,11 +141,7 @@ impl<T, const MIN: usize> NamedMap<T, MIN> {
 
     /// The names, in order.
     pub(crate) fn names(&self) -> Vec<String> {
-        let mut names = Vec::with_capacity(self.0.len());
-        for (name, _) in &self.0 {
-            names.push(name.value.clone());
-        }
-        names
+        self.0.iter().map(|(name, _)| name.value.clone()).collect()
     }
 }
 

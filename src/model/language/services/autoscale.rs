@@ -4,7 +4,7 @@ use crate::language::names::Names;
 use crate::language::quantity::{
     CoreCount, Count, PositiveDuration, PositiveNumber, PositiveRatio, Ratio,
 };
-use crate::language::reader::{List, Reader, Spanned};
+use crate::language::reader::{List, Reader};
 use crate::language::shape::{record, words};
 use crate::types::{
     Autoscale, Distribution, Nodes, ScaleBehavior, ScaleChange, ScaleMetric, ScalePolicy,
@@ -255,14 +255,11 @@ fn resolve_rules(shape: &RulesShape, window: Duration, defaults: &[ScalePolicy])
 }
 
 fn resolve_policy(shape: &PolicyShape) -> ScalePolicy {
-    let percent = |percent: Spanned<Count<1, 1_000_000>>| ScaleChange::Percent(percent.0);
-    let instances = shape
-        .instances
-        .map(|number| ScaleChange::Instances(number.0));
-    ScalePolicy {
-        // One of the two is there.
-        change: instances
-            .unwrap_or_else(|| shape.percent.map_or(ScaleChange::Percent(100), percent)),
-        period: shape.period.0,
-    }
+    // One of the two is there.
+    let change = match shape.instances {
+        Some(number) => ScaleChange::Instances(number.0),
+        None => ScaleChange::Percent(shape.percent.map_or(100, |percent| percent.0)),
+    };
+    let period = shape.period.0;
+    ScalePolicy { change, period }
 }
