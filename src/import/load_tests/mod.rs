@@ -1,6 +1,7 @@
 //! Reads the results of load tests, and cuts them into steps of steady load.
 //!
 //! A file has a line for each request (`log`), totals for each second (`locust`), or only the totals of the whole test.
+//! No error quotes a value, as any may be a secret.
 
 mod jmeter;
 mod k6;
