@@ -141,5 +141,9 @@ def _project_of(experiment: Experiment | AnyPath) -> Project:
 
 def _revision(policies: Policies) -> str:
     """What the policies add to the build. Code without a version may have changed at any time."""
-    versions = {name: it.version or os.urandom(8).hex() for name, it in sorted(policies.items())}
+    # A subclass behaves otherwise than its base, so it does not inherit the version.
+    versions = {
+        name: f"{it.__module__}.{it.__qualname__} {vars(it).get('version') or os.urandom(8).hex()}"
+        for name, it in sorted(policies.items())
+    }
     return f"+{json.dumps(versions)}" if versions else ""

@@ -104,3 +104,12 @@ def test_cells_are_reused_only_for_the_same_version(shop: Model) -> None:
         return len(list(Path("out/cells").iterdir()))
 
     assert [cells_after(version) for version in ("1", "1", "2", None, None)] == [1, 1, 2, 3, 4]
+
+
+def test_another_class_does_not_get_the_cells_of_the_first(shop: Model) -> None:
+    first = type("First", (Shed,), {"version": "1"})
+    for policy in (first, type("Second", (Shed,), {"version": "1"}), type("First", (first,), {})):
+        model = using(shop, policy)
+        experiment = Experiment(model, {"run.seed": [1]}, replications=1, metrics="users.issued")
+        stormglass.sweep(experiment, out="out")
+    assert len(list(Path("out/cells").iterdir())) == 3
