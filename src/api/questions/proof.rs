@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use study::Options;
 use study::advice::{ModelFile, diff};
-use study::compare::Comparison;
+use study::compare::{Comparison, Correction};
 
 request! {
     /// Compares the model with an earlier text of it, both as they are assumed. Its report has the change and both runs.
@@ -15,6 +15,10 @@ request! {
         before: String,
         /// What was changed, in words.
         changes: Vec<String>,
+        /// What is known to speak against it.
+        caveats: Vec<String>,
+        /// The same change in the files that the model was imported from.
+        diff: String,
         /// The number of replications of each.
         replications: u32 = 8,
     }
@@ -59,6 +63,8 @@ impl Question for ProofRequest {
             others: vec![after],
             replications,
             as_assumed: true,
+            // Its verdicts agree with the intervals beside them.
+            correction: Correction::Bonferroni,
             ..CompareRequest::default()
         };
         let job = request.prepare(&both)?;
@@ -74,8 +80,13 @@ impl Question for ProofRequest {
             for setting in &mut comparison.settings {
                 setting.file.clone_from(&name);
             }
-            let files = [("model.patch", &*patch), ("after.yaml", &*text)];
-            let report = report::view::proof(&comparison, &runs, &self.changes, &files);
+            let files = [
+                ("files.patch", &*self.diff),
+                ("model.patch", &*patch),
+                ("after.yaml", &*text),
+            ];
+            let report =
+                report::view::proof(&comparison, &runs, [&self.changes, &self.caveats], &files);
             Ok(Answer::new(
                 comparison.violations,
                 true,

@@ -33,6 +33,10 @@ pub(super) fn overall(
             .iter()
             .all(|d| is_latency(d) && is_in_time(setting, d));
     let (tone, words) = match (!gains.is_empty(), !losses.is_empty()) {
+        // A fault counts for less in a longer run.
+        _ if setting.simulated_s != record.settings[0].simulated_s => {
+            (Tone::Plain, "not judged, as the runs differ in length")
+        }
         (true, false) => (Tone::Good, "better"),
         (false, true) => (Tone::Bad, "worse"),
         (true, true) if (before, now) == (Some(Met), Some(Missed)) => (Tone::Bad, "worse"),

@@ -119,13 +119,21 @@ fn differences<'r>(record: &'r Comparison, of: &SettingRecord) -> Vec<&'r Differ
     all.filter(|d| d.setting == of.name).collect()
 }
 
-/// The differences that get a sentence; significant ones first. Beside other metrics, attempts per call get one only if
-/// they differ.
+/// The differences that get a sentence; significant ones first, and of these those of missed objectives. Beside other
+/// metrics, attempts per call get one only if they differ.
 fn by_importance<'r>(record: &'r Comparison, of: &SettingRecord) -> Vec<&'r Difference> {
     let mut sorted = differences(record, of);
     if sorted.iter().any(|d| repeated_call(&d.metric).is_none()) {
         sorted.retain(|d| is_significant(d) || repeated_call(&d.metric).is_none());
     }
+    let both = [&record.settings[0], of]
+        .into_iter()
+        .flat_map(|it| &it.objectives);
+    let missed = both
+        .flat_map(|it| &it.objectives)
+        .filter(|it| it.verdict == objectives::Verdict::Missed);
+    let missed = Vec::from_iter(missed.map(|it| it.objective.metric()));
+    sorted.sort_by_key(|d| !(is_significant(d) && missed.contains(&d.metric)));
     sorted.sort_by_key(|d| match d.verdict {
         Verdict::Better | Verdict::Worse if !is_load(record, d) => 0,
         Verdict::Better | Verdict::Worse | Verdict::More | Verdict::Less => 1,

@@ -79,7 +79,7 @@ walk("the shop is imported, slowed, cured, saved, and sent as a diff and a proof
   copyFileSync(compose, join(folder, "docker-compose.yml"));
   execFileSync("git", ["apply", "--unidiff-zero"], { cwd: folder, input: await share(page, /the diff/) });
   assert.notEqual(readFileSync(join(folder, "docker-compose.yml"), "utf8"), readFileSync(compose, "utf8"));
-  assert.match(await share(page, /the proof/), /after against before: better.*Before: .*postgres slow/s);
+  assert.match(await share(page, /the proof/), /after against before: better.*not enough if.*files.patch.*Before: .*postgres slow/s);
 });
 
 walk("the first screen of `train_ticket` names its cycle", async page => {

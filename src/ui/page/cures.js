@@ -17,7 +17,7 @@ let cureSearch;
 function cureRow({ change, result, is_enough, details, drawbacks, text }) {
   const summary = make("summary", {}, make("b", {}, ...prose(change)), ": ", make("span", { className: is_enough ? "good" : "warn" }, result),
     ...drawbacks.length ? [make("span", { className: "warn" }, ` · ${plural(drawbacks.length, "caveat")}`)] : []);
-  const apply = text ? button("Apply", () => setText(text, change), { className: "primary" }) : make("small", {}, "Change it in the text");
+  const apply = text ? button("Apply", () => setText(text, change, { caveats: drawbacks }), { className: "primary" }) : make("small", {}, "Change it in the text");
   return make("div", { className: "cure" }, apply, make("details", {}, summary, listOf([...details, ...drawbacks.map(words => `but ${words}`)])));
 }
 

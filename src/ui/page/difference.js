@@ -1,7 +1,7 @@
 // What has changed since the setting before, and whether that makes a difference.
 import { all, make, one } from "../../report/html/assets/dom.js";
-import { explained, parsed, prose } from "./elements.js";
-import { compared, compareWithOpened, viewed } from "./runs.js";
+import { explained, fold, listOf, parsed, plural, prose } from "./elements.js";
+import { compared, comparedSteps, compareWithOpened, viewed } from "./runs.js";
 import { model, opened } from "./session.js";
 
 /** The other differences are folded, so that the charts stay in their place. */
@@ -23,6 +23,8 @@ function showChanges({ before, changes }) {
   one("#difference").hidden = !before;
   one("#changes").replaceChildren(...prose(changes.join(" · ")));
   one("#changes").title = one("#changes").textContent;
+  const caveats = comparedSteps(false).flatMap(step => step.caveats ?? []);
+  one("#caveats").replaceChildren(...caveats.length ? [fold(plural(caveats.length, "caveat"), listOf(caveats))] : []);
   one("#against").hidden = model.steps.length < 2;
   showJudgement("verdict", "Not judged yet", make("p", { className: "soft" }, "After one run of each, a difference may be chance."));
 }

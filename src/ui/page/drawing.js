@@ -43,7 +43,7 @@ async function addBox(what) {
  * @param {Part} to
  */
 export async function connect(from, to) {
-  const failure = await editModel([{ id: `connect ${from.key}`, value: to.key }], `${from.name} connected to ${to.name}`, { kind: "condition" });
+  const failure = await editModel([{ id: `connect ${from.key}`, value: to.key }], `${from.name} connected to ${to.name}`, { kind: "shape" });
   if (failure) notifyOf(`${from.name} cannot be connected to ${to.name}.`, failure);
 }
 

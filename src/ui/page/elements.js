@@ -8,7 +8,9 @@ import { reworded } from "./wording.js";
  */
 export function parsed(html) {
   const { body } = new DOMParser().parseFromString(html, "text/html");
-  all(".facts:has(.copy)", body).forEach(command => command.remove());
+  // Commands go, with what only leads to them.
+  const commands = ".facts:has(.copy), #recommendations > :is(h3:last-of-type, h3:last-of-type ~ *), details:has(> summary + .facts:last-child)";
+  all(commands, body).forEach(command => command.remove());
   for (const sentence of all(":is(p, li, span, td, dd, div):not(pre *, :has(> :not(code)))", body)) {
     const text = [...sentence.childNodes].map(part => part instanceof Text ? part.data : `\`${part.textContent}\``).join("");
     if (reworded(text) !== text) sentence.replaceChildren(...prose(text));

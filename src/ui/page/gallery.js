@@ -93,6 +93,7 @@ const drawPictures = oneAtATime(async () => {
 export function showGallery(isShown) {
   one("#gallery").hidden = !isShown;
   one("#workspace").hidden = one("#model-bar").hidden = one("#title").hidden = isShown;
+  one("#to-gallery").textContent = ownModels.length ? "All models" : "Examples";
   scrollTo(0, 0);
   picturing.abort();
   if (!isShown) return;

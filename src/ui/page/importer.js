@@ -74,7 +74,7 @@ async function importFiles(added, earlier = [], namespaces = []) {
   const dropped = [...earlier.filter(old => added.every(({ path }) => path !== old.path)), ...added];
   const alone = dropped.length > added.length ? [button("Import the new files alone", () => unlessCancelled(importFiles(added)))] : [];
   const stop = new AbortController(), name = "imported.yaml", what = plural(dropped.length, "file");
-  notify("warn", `Importing ${what}… `, button("Cancel", () => {
+  notify("warn", `Importing ${what}… `, make("progress"), " ", button("Cancel", () => {
     stop.abort();
     closeNotice();
   }));

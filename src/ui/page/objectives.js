@@ -32,7 +32,8 @@ export function enableObjectives() {
   /** @type {Control[]} */
   let controls = [];
   const show = fieldsIn(one("#objectives div"), async (control, value) => {
-    const failure = await editModel([{ id: control.id, value }], changeInWords(control, value), { kind: "plain" });
+    const kind = control.id.startsWith("slo.") ? "plain" : "shape";
+    const failure = await editModel([{ id: control.id, value }], changeInWords(control, value), { kind });
     if (!failure) return;
     notifyOf("This cannot be set.", failure);
     show(controls);
@@ -41,7 +42,7 @@ export function enableObjectives() {
     show(controls = outline.objectives);
     const special = outline.nodes.filter(({ more }) => more.some(({ id, value }) => id.startsWith("slo.") && value));
     const links = special.slice(0, 3).map(node => button(node.name, () => select(keyOfNode(node)), { className: "link" }));
-    one("#objectives p").replaceChildren(...links.length ? ["With their own:", ...links, special.length > 3 ? "…" : ""] : []);
+    one("#objectives p").replaceChildren(...links.length ? ["Other objectives for", ...links, special.length > 3 ? "…" : ""] : []);
   });
   viewed.listen(({ view: { availability, p99_ms }, setting }) => {
     if (setting.outline.has_objectives || p99_ms === null) return;

@@ -63,7 +63,10 @@ export function linkPainter(group, labels) {
   return (timeline, at) => {
     const link = timeline.links.find(each => each.from === from && each.to === to);
     if (!link) return;
-    const [failing, rate, attempts, open] = [link.failing, link.rate, link.attempts, link.open].map(of => of[at] ?? 0);
+    const [rate, attempts, open] = [link.rate, link.attempts, link.open].map(of => of[at] ?? 0);
+    // Calls that hang do not end in every window.
+    const failing = link.failing.slice(Math.max(0, at - 3), at + 1).findLast(share => share !== null) ?? 0;
+    const isTight = isCrowded || timeline.links.some(other => other.from === to && other.to === from);
     // A fallback hides the failures of calls to a service that is down.
     const isDead = rate > 0 && (timeline.nodes[to].down[at] ?? 0) > .99, colour = failureClass(isDead ? 1 : failing);
     const isOpen = open > .05, tries = rate ? attempts / rate : 0;
@@ -71,7 +74,7 @@ export function linkPainter(group, labels) {
     edge.setAttribute("stroke-width", String(Math.min(6, 1.2 + .45 * Math.log1p(attempts))));
     tip.setAttribute("class", `tip ${colour}`);
     above.textContent = failing >= .01 ? wholePercent(failing) + (isCrowded ? "" : " fail") : isDead ? "fallback" : "";
-    below.textContent = isOpen ? "open" : tries >= 1.1 && !isCrowded ? `${tries.toFixed(1)} tries` : "";
+    below.textContent = isOpen ? "open" : tries >= 1.1 && !isTight ? `${tries.toFixed(1)} tries` : "";
     breaker.classList.toggle("open", isOpen);
     const lever = `M${x - 7} ${y}a7 7 0 1 0 14 0a7 7 0 1 0 -14 0m3 ${isOpen ? "2l7 -5" : "0h8"}`;
     breaker.setAttribute("d", link.open.length ? lever : "");

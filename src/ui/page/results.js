@@ -45,7 +45,7 @@ function showView({ view, setting }) {
 function foldObjectives(verdict) {
   const rest = all("li", verdict).slice(SHOWN_OBJECTIVES);
   verdict.querySelector("details")?.remove();
-  if (rest.length) verdict.append(make("details", {}, make("summary", {}, `${rest.length} more`), make("ul", {}, ...rest)));
+  if (rest.length > 1) verdict.append(make("details", {}, make("summary", {}, `${rest.length} more`), make("ul", {}, ...rest)));
 }
 
 /** @param {HTMLElement} figures */

@@ -93,7 +93,7 @@ async function showDifference({ name, files, text, before }, replications, signa
   // Settings are named after their files, which stay beside the data that they name.
   const [first, second] = ["before.yaml", "now.yaml"].map(file => name.replace(/[^/\\]*$/, file));
   const about = { name: first, text: before, files: { ...files, [second]: text } };
-  const request = { others: [second], replications, as_assumed: true };
+  const request = { others: [second], replications, as_assumed: true, correction: "bonferroni" };
   const reply = await askAbout("compare", request, about, { ...reporting(replications, signal), render: ["report"] });
   signal.throwIfAborted();
   compared.send(reply.error ? reply : { report: reply.report ?? "", replications });
@@ -145,9 +145,9 @@ export function comparedSteps(isWhole) {
   const { steps, outside, text } = model;
   if (outside?.after === text) return [{ text: outside.before, change: "edited in another program" }];
   if (isAgainstOpened) return steps;
-  if (!isWhole) return steps.slice(-1).filter(step => step.kind !== "plain");
+  if (!isWhole) return steps.slice(-1).filter(step => step.kind !== "plain" && step.kind !== "shape");
   const last = steps.findLastIndex(step => step.kind !== "plain");
-  const first = steps.findIndex((step, at) => step.kind !== "plain" && steps.slice(at).every(later => later.kind !== "condition"));
+  const first = steps.findIndex((step, at) => step.kind !== "plain" && steps.slice(at).every(later => !later.kind || later.kind === "plain"));
   return last < 0 ? [] : steps.slice(first < 0 ? last : first);
 }
 

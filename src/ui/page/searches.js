@@ -124,10 +124,10 @@ export function enableSearches() {
     };
     one(".options", panel).onchange = () => startSearch(name);
   }
-  const forget = () => {
-    askedSearches.forEach(({ stop }) => stop.abort());
-    askedSearches.clear();
-  };
-  opened.listen(forget);
-  changed.listen(() => showTab("result"));
+  opened.listen(() => askedSearches.forEach(asked => { delete asked.result; }));
+  // A finished search is kept, as Undo may lead back to its text.
+  changed.listen(() => {
+    askedSearches.forEach(({ stop, result }, name) => result || askedSearches.delete(name) && stop.abort());
+    showTab("result");
+  });
 }

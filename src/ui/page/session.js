@@ -18,11 +18,11 @@ import { ask } from "./transport.js";
  * @property {Variant[]} [variants]
  */
 /**
- * A text, and what was done to it. A `condition`, such as a fault or the load, is what settings are tried under; what is
- * `plain`, such as a name or an objective, changes no figure.
- * @typedef {{text: string, change: string, kind?: "condition" | "plain", gesture?: string}} Step
+ * A text, and what was done to it. A `condition`, such as a fault or the load, is what settings are tried under; so is a
+ * new `shape`, which is not compared with the old one. What is `plain`, such as a name or an objective, changes no figure.
+ * @typedef {{text: string, change: string, kind?: "condition" | "shape" | "plain", gesture?: string, caveats?: string[]}} Step
  */
-/** @typedef {Pick<Step, "kind" | "gesture">} Manner */
+/** @typedef {Omit<Step, "text" | "change">} Manner */
 /** @typedef {import("./transport.js").AskOptions} AskOptions */
 
 /**
@@ -89,12 +89,12 @@ export function openModel(next) {
  * @param {string} change in words
  * @param {Manner} [manner]
  */
-export function setText(text, change, { gesture, kind } = {}) {
+export function setText(text, change, { gesture, ...manner } = {}) {
   if (text === model.text) return;
   const last = model.steps.at(-1);
   // A text with mistakes is no setting to compare with, or to go back to.
   if (last && (isRefused || (gesture && gesture === openGesture))) last.change = change;
-  else if (!isRefused) model.steps.push({ text: model.text, change, kind, gesture });
+  else if (!isRefused) model.steps.push({ text: model.text, change, gesture, ...manner });
   model.undone = [];
   openGesture = gesture;
   model.text = text;

@@ -31,18 +31,22 @@ export function unpacked(source) {
   return { ...modelOf({ ...source, files }), steps: lines.length ? [{ text: lines.join("\n"), change }] : [] };
 }
 
+const exported = () => askAbout("export", {}, { ...model, files: { ...model.files, ...model.sources } });
+
 async function shareProof() {
   const name = `${fileStem()}-proof.html`, steps = comparedSteps(true), bar = make("progress");
-  const request = { before: steps[0].text, changes: changesOf(steps), replications: Math.max(8, Number(one("#result").dataset.replications ?? 0)) };
+  const replications = Math.max(8, Number(one("#result").dataset.replications ?? 0)), about = { ...model }, changes = changesOf(steps);
+  const caveats = steps.flatMap(step => step.caveats ?? []).map(words => `The search for this cure also found: ${words}`);
   notify("warn", "Running the model before and after the change… ", bar);
-  const reply = await askAbout("proof", request, model, { render: ["report"], onProgress: fraction => { bar.value = fraction; } });
+  const files = await exported(), request = { before: steps[0].text, changes, caveats, diff: files.error ? "" : files.result.diff, replications };
+  const reply = await askAbout("proof", request, about, { render: ["report"], onProgress: fraction => { bar.value = fraction; } });
   if (reply.error) return notifyOf("The proof cannot be made.", reply.error);
   download(name, reply.report ?? "");
   notify("good", `Downloaded ${name}. It opens in any browser, also offline.`);
 }
 
 async function shareDiff() {
-  const reply = await askAbout("export", {}, { ...model, files: { ...model.files, ...model.sources } });
+  const reply = await exported();
   if (reply.error) return notifyOf("The diff cannot be made.", reply.error);
   const { diff, apply, changes, by_hand, notes } = reply.result;
   if (diff) download("files.patch", diff);

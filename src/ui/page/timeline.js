@@ -22,6 +22,8 @@ const scrubber = /** @type {HTMLInputElement} */ (one("#scrubber"));
 let shownRun;
 /** @type {number | undefined} The second that the user has chosen; until then, the worst window is shown. */
 let chosenSecond;
+/** @type {number | undefined} */
+let troubledSecond;
 /** @type {ReturnType<typeof setInterval> | undefined} */
 let player;
 
@@ -74,7 +76,7 @@ export function drawStrip(svg, timeline, before) {
 }
 
 /** @param {{view: View, setting: {outline: Outline}, before?: Timeline}} run */
-function showStrip({ view: { timeline, diagnosis }, setting: { outline }, before }) {
+function showStrip({ view: { timeline, diagnosis, needs_cure }, setting: { outline }, before }) {
   const { windows, window_s, faults } = timeline, failing = failedShares(timeline);
   shownRun = { timeline, outline, failing };
   one("#timeline").hidden = !windows;
@@ -88,8 +90,10 @@ function showStrip({ view: { timeline, diagnosis }, setting: { outline }, before
   }));
   layOutStrip();
   scrubber.max = String(windows - 1);
+  // After a cure, the moment that was bad stays in view.
+  if (needs_cure || !before) troubledSecond = diagnosis?.at_s ?? undefined;
   const duringFault = faults.length ? (faults[0].from_s + faults[0].to_s) / 2 : undefined;
-  scrubber.valueAsNumber = Math.floor((chosenSecond ?? diagnosis?.at_s ?? duringFault ?? windows * window_s / 2) / window_s + 1e-6);
+  scrubber.valueAsNumber = Math.floor((chosenSecond ?? troubledSecond ?? diagnosis?.at_s ?? duringFault ?? windows * window_s / 2) / window_s + 1e-6);
   showFrame();
 }
 
@@ -137,7 +141,7 @@ function setPlaying(isPlaying) {
 export function enableTimeline() {
   opened.listen(() => {
     setPlaying(false);
-    shownRun = chosenSecond = undefined;
+    shownRun = chosenSecond = troubledSecond = undefined;
     one("#timeline").hidden = true;
   });
   viewed.listen(showStrip);

@@ -1,6 +1,6 @@
 // The name of the model, and the buttons and keys that undo, redo and save its changes.
 import { make, one } from "../../report/html/assets/dom.js";
-import { prose } from "./elements.js";
+import { closeNotice, prose } from "./elements.js";
 import { askForName, saveModel, stored } from "./file.js";
 import { changed, model, redo, undo } from "./session.js";
 
@@ -15,6 +15,7 @@ function showState() {
 
 export function enableToolbar() {
   changed.listen(showState);
+  changed.listen(() => document.querySelector("#notice .good") && closeNotice());
   stored.listen(showState);
   one("#undo").onclick = undo;
   one("#redo").onclick = redo;

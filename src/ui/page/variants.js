@@ -25,7 +25,7 @@ function showVariants(scenarios) {
   one("#story").hidden = !variants.length && !model.story;
   one("#story p").textContent = model.story?.join(" ") ?? "";
   one("[data-tab=compare]").hidden = !variants.length;
-  const buttons = () => [button("as written", () => variantStep() && undo()), ...variants.map(each => button(each.name, () => chooseVariant(each)))];
+  const buttons = () => [button("no variant", () => variantStep() && undo()), ...variants.map(each => button(each.name, () => chooseVariant(each)))];
   rebuild(one("#variant-row"), variants, () => variants.length ? buttons() : []);
   const chosen = 1 + variants.findIndex(({ name }) => name === variantStep()?.change);
   all("#variant-row button").forEach((each, at) => { each.ariaPressed = String(at === chosen); });

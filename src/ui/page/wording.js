@@ -10,6 +10,8 @@ const REWORDED = [
   [/unless `--namespace` names it/g, "unless it is named below"],
   [/choose one with `--namespace`/g, "name one below"],
   [/`--growth ([^`]*)`/g, "$1, beside “growth” above"],
+  [/ \(`--max-replications`, `--set run.duration=…`\)/g, " (raise the length of the run)"],
+  [/use `--replications`/g, "add replications"],
   [/`--effort`/g, "effort"],
   [/`--calm`/g, "“without the model's faults”"],
   [/`run --scenario all`/g, "the tab Variants"],

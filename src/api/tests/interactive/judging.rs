@@ -22,6 +22,7 @@ fn the_title_of_a_change_follows_from_what_users_get() {
         // More attempts and a longer p99 are the price of the answers.
         (FLAKY, retried, "better<"),
         (retried, FLAKY, "worse;"),
+        (retried, &retried.replace("2m", "3m"), "not judged"),
         (
             retried,
             &retried.replace("10/s", "20/s"),

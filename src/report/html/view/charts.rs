@@ -1,5 +1,6 @@
 //! The charts of an interactive page: those of the report, each with a dashed curve of the setting before.
 
+use super::diagnosis::missed;
 use crate::availability::by_window;
 use crate::chart::plot::{Axis, Color, Curve, CurveKind, Plot, ValueFormat, add, measure, values};
 use crate::chart::workloads::{colored_workloads, worst_first};
@@ -17,6 +18,8 @@ pub struct Snapshot {
     /// Of all workloads together.
     goodput: Values,
     workloads: BTreeMap<String, Workload>,
+    #[serde(default)]
+    is_only_slow: bool,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -25,6 +28,7 @@ struct Workload {
     figures: Vec<String>,
     availability: Values,
     p99_ms: Values,
+    whole_p99_ms: Option<f64>,
 }
 
 /// By window; `None` if nothing was measured.
@@ -45,6 +49,7 @@ impl Snapshot {
                     .into(),
                 availability: known(&by_window(series)),
                 p99_ms: known(&series.p99_ms),
+                whole_p99_ms: record.workloads[name].mean("latency_ms.p99"),
             };
             Some((name.clone(), workload))
         });
@@ -52,6 +57,7 @@ impl Snapshot {
             window_s: record.series.window_s,
             goodput: known(&total(record, |series| &series.goodput)),
             workloads: workloads.collect(),
+            is_only_slow: is_only_slow(record),
         }
     }
 
@@ -94,7 +100,7 @@ pub(super) fn of(record: &RunRecord, before: &Snapshot) -> Vec<Plot> {
         .copied();
     shares.about += " · windows that differ only by chance are pooled";
     if let Some(name) = worst {
-        agree_with_tile(&mut times, record, name);
+        agree_with_tile(&mut times, record, name, before);
     }
     if let Some((name, old)) = worst.and_then(|name| before.workloads.get_key_value(name)) {
         let whose = if workloads.len() > 1 {
@@ -116,12 +122,20 @@ pub(super) fn of(record: &RunRecord, before: &Snapshot) -> Vec<Plot> {
         );
     }
     let mut plots = vec![shares, times, throughput(record, before)];
+    if is_only_slow(record) || before.is_only_slow && missed(record).next().is_none() {
+        plots.swap(0, 1);
+    }
     plots.extend((!record.series.queues.is_empty()).then(|| queues::backlog(&record.series)));
     plots
 }
 
+/// Whether latencies are missed, and nothing else. Their chart then comes first.
+fn is_only_slow(record: &RunRecord) -> bool {
+    missed(record).next().is_some() && missed(record).all(|it| it.objective.starts_with("latency"))
+}
+
 /// Adds the p99 of a workload's tile. That of a window with few requests is only its slowest one, and so mostly lower.
-fn agree_with_tile(times: &mut Plot, record: &RunRecord, workload: &str) {
+fn agree_with_tile(times: &mut Plot, record: &RunRecord, workload: &str, before: &Snapshot) {
     let figure = |key| record.workloads.get(workload)?.mean(key);
     let (Some(p99), Some(rate)) = (figure("latency_ms.p99"), figure("throughput")) else {
         return;
@@ -136,10 +150,18 @@ fn agree_with_tile(times: &mut Plot, record: &RunRecord, workload: &str) {
             times.about
         );
     }
-    let label = format!("p99 of the whole run: {}", milliseconds(p99));
-    let ends = vec![record.series.warmup_s, times.x.high];
-    let whole = Curve::new(label, Color::Grey, CurveKind::Line, vec![p99; 2]);
-    times.curves.push(whole.at(ends));
+    let old = before
+        .workloads
+        .get(workload)
+        .and_then(|it| it.whole_p99_ms);
+    let old = old.map(|ms| (" before", Color::Grey, ms));
+    for (when, color, ms) in [("", Color::Black, p99)].into_iter().chain(old) {
+        let label = format!("p99 of the whole run{when}: {}", milliseconds(ms));
+        let whole = Curve::new(label, color, CurveKind::Line, vec![ms; 2]);
+        times
+            .curves
+            .push(whole.at(vec![record.series.warmup_s, times.x.high]));
+    }
     let objectives = times.rules.iter().map(|rule| rule.y);
     times.y = Axis::of_latencies(values(&times.curves).chain(objectives));
 }

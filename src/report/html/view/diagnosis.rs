@@ -126,10 +126,10 @@ impl Diagnosis {
             });
         let fault = (series.faults.iter())
             .find(|it| (it.from_s..=it.to_s + series.window_s).contains(&at_s));
-        let cause = match (fault, queue) {
+        let cause = match (fault, queue.or_else(|| pooled(record, slowest))) {
             (Some(fault), Some(queue)) => format!("{}: {queue}", fault.label),
             (Some(fault), None) => format!("Requests are slowest during {}", fault.label),
-            (None, Some(queue)) => format!("When it is slowest, {queue}"),
+            (None, Some(queue)) => queue,
             (None, None) => throttled(record)
                 .unwrap_or("Requests are slow, although they hardly wait for workers".to_owned()),
         };
@@ -163,6 +163,16 @@ impl Diagnosis {
 /// The objectives whose figures miss them, even if that may be chance.
 pub(super) fn missed(record: &RunRecord) -> impl Iterator<Item = &ObjectiveRecord> {
     (record.slo.iter()).filter(|it| !it.met && !is_without_data(record, it))
+}
+
+/// The pool with the longest waits, if these are a tenth of the slowest time or more.
+fn pooled(record: &RunRecord, slowest_ms: f64) -> Option<String> {
+    let waits = (record.pools.iter()).filter_map(|(name, it)| Some((name, it.mean("wait_ms")?)));
+    let (name, wait) = waits.max_by(|a, b| a.1.total_cmp(&b.1))?;
+    let (owner, pool) = name.split_once('.').filter(|_| wait >= slowest_ms / 10.0)?;
+    Some(format!(
+        "requests of {owner} wait for a connection of its pool {pool}"
+    ))
 }
 
 /// The service that reaches its CPU limit most often, if any does.

@@ -7,6 +7,8 @@ use study::record::{Keyword, RunRecord};
 
 /// Two stretches differ if the statistic of the G-test is above this. For one pair, chance exceeds it once in 20,000 times.
 const DIFFERENT: f64 = 16.5;
+/// The same at the start or the end of a fault, where a difference is expected: once in a hundred times.
+const DIFFERENT_AT_A_FAULT: f64 = 6.6;
 
 /// The run, with one share of failures for windows that differ only by chance. Totals stay as they are.
 pub(super) fn without_noise(record: &RunRecord) -> RunRecord {
@@ -48,7 +50,8 @@ fn pool(
         failed: failed[at] * seconds,
         ended: ended[at] * seconds,
     };
-    for Stretch { windows, .. } in joined((0..ended.len()).map(single).collect(), cuts) {
+    let within = joined((0..ended.len()).map(single).collect(), cuts, DIFFERENT);
+    for Stretch { windows, .. } in joined(within, &[], DIFFERENT_AT_A_FAULT) {
         let ended = &ended[windows.clone()];
         let all = ended.iter().sum::<f64>().max(f64::MIN_POSITIVE);
         let lists = kinds
@@ -62,8 +65,8 @@ fn pool(
     }
 }
 
-/// Joins the two neighbours that are most alike, until all differ. None are joined across a cut.
-fn joined(mut all: Vec<Stretch>, cuts: &[usize]) -> Vec<Stretch> {
+/// Joins the two neighbours that are most alike, until all differ by at `least` so much. None are joined across a cut.
+fn joined(mut all: Vec<Stretch>, cuts: &[usize], least: f64) -> Vec<Stretch> {
     let likelihood = |failed: f64, ended: f64| {
         let term = |part: f64| {
             if part > 0.0 {
@@ -87,7 +90,7 @@ fn joined(mut all: Vec<Stretch>, cuts: &[usize]) -> Vec<Stretch> {
         let least = || (0..all.len()).min_by(|a, b| all[*a].total_cmp(&all[*b]));
         all.iter().position(|it| *it == 0.0).or_else(least)
     };
-    while let Some(at) = nearest(&distances).filter(|at| distances[*at] < DIFFERENT) {
+    while let Some(at) = nearest(&distances).filter(|at| distances[*at] < least) {
         let next = all.remove(at + 1);
         distances.remove(at);
         all[at].windows.end = next.windows.end;
