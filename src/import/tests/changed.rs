@@ -1,8 +1,6 @@
 //! Files that people, editors and broken downloads have changed: a model that can be read, or a refusal that says
 //! why. Nothing panics.
 
-mod common;
-
 use std::fs;
 
 /// Values of other kinds than the ones that belong there.
@@ -57,7 +55,7 @@ fn changed_files_are_read_or_refused_with_a_reason() {
 const CASES: u64 = 30;
 
 fn check(name: &str, text: &str) -> Result<(), String> {
-    match common::run(&[(name, text.as_bytes())]) {
+    match crate::common::run(&[(name, text.as_bytes())]) {
         Ok(imported) => match model::read(&imported.model, "imported.yaml", &(), &[]) {
             Ok(_) => Ok(()),
             Err(report) => Err(format!("{}\n{}", report.render(100, false), imported.model)),

@@ -1,8 +1,6 @@
 //! The configuration of each tool must have the same meaning in the model.
 
-mod common;
-
-use common::{imported, refused};
+use crate::common::{imported, refused};
 
 const DEPLOYMENTS: &str = "
 apiVersion: apps/v1

@@ -1,8 +1,6 @@
 //! What configuration of real systems has that no documentation shows first.
 
-mod common;
-
-use common::{imported, refused};
+use crate::common::{imported, refused};
 
 fn has(model: &str, lines: &[&str]) {
     for line in lines {

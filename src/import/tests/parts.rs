@@ -1,9 +1,7 @@
 //! What clients and instrumentations report in their own ways: spans in parts, calls under another name, failures of
 //! stores without spans. The spans are invented; they look as libraries write them.
 
-mod common;
-
-use common::{imported, refused};
+use crate::common::{imported, refused};
 
 /// A span in Zipkin's format: id, parent, kind, service, name, start and duration in milliseconds, and further keys.
 type Made = (

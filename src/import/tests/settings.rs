@@ -1,8 +1,6 @@
 //! Where services get their settings from: files of variables, secrets, templates of proxies. The files are invented.
 
-mod common;
-
-use common::imported;
+use crate::common::imported;
 
 #[test]
 fn a_proxy_sends_each_request_on_one_route() {

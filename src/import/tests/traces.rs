@@ -1,9 +1,7 @@
 //! Traces in each format must lead to the handlers that caused them. The spans are invented; their structure
 //! follows the descriptions of the formats.
 
-mod common;
-
-use common::imported;
+use crate::common::imported;
 
 /// Spans of one trace as OTLP/JSON: id, parent, service, name, kind, start and end in milliseconds.
 type Made = (u32, u32, &'static str, &'static str, u8, u64, u64);
@@ -192,7 +190,7 @@ fn throttled_calls_reveal_the_cpu_limit() {
 #[test]
 fn every_encoding_is_read() {
     let text = otlp(1, &[(1, 0, "café", "page", SERVER, 0, 50)]);
-    let wanted = common::imported_bytes("spans.json", text.as_bytes());
+    let wanted = crate::common::imported_bytes("spans.json", text.as_bytes());
     assert!(wanted.contains("  cafe:  # café\n"), "{wanted}");
     let marked = [b"\xef\xbb\xbf", text.as_bytes()].concat();
     let explained = [b"// exported\n/* today */ ", text.as_bytes()].concat();
@@ -209,7 +207,7 @@ fn every_encoding_is_read() {
         utf16(u16::to_le_bytes),
         utf16(u16::to_be_bytes),
     ] {
-        assert_eq!(common::imported_bytes("spans.json", &bytes), wanted);
+        assert_eq!(crate::common::imported_bytes("spans.json", &bytes), wanted);
     }
 }
 
@@ -290,17 +288,17 @@ fn messages_become_a_queue() {
 fn a_broken_file_is_refused_with_its_line() {
     let text =
         "{\"resourceSpans\": [\n{\"scopeSpans\": [{\"spans\": [{\"traceId\": \"zz\"}]}]}]}\n";
-    let error = common::refused(&[("spans.json", text)]);
+    let error = crate::common::refused(&[("spans.json", text)]);
     assert!(
         error.starts_with("spans.json:2: the ID of a span or a trace is neither"),
         "{error}"
     );
-    let error = common::refused(&[("spans.json", &format!("// exported\n{text}"))]);
+    let error = crate::common::refused(&[("spans.json", &format!("// exported\n{text}"))]);
     assert!(
         error.starts_with("spans.json:3: the ID of a span or a trace is neither"),
         "{error}"
     );
-    let error = common::refused(&[("spans.json", "{\"resourceSpans\": [\n{\"a\": 1},\n")]);
+    let error = crate::common::refused(&[("spans.json", "{\"resourceSpans\": [\n{\"a\": 1},\n")]);
     assert!(error.starts_with("spans.json:"), "{error}");
 }
 

@@ -1,8 +1,6 @@
 //! Numbers and times are read as they are meant, or else named with their place.
 
-mod common;
-
-use common::{imported, refused};
+use crate::common::{imported, refused};
 
 #[test]
 fn tables_are_read_as_spreadsheets_save_them() {

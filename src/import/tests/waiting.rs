@@ -1,9 +1,7 @@
 //! What traces show beyond the calls of handlers: limits, CPU, sampling, and who the users are. The systems are made
 //! up here, so their true settings are known.
 
-mod common;
-
-use common::imported;
+use crate::common::imported;
 use std::io::Write;
 
 const SERVER: u8 = 2;
@@ -303,11 +301,11 @@ fn binary_otlp_is_read_plain_framed_and_compressed() {
     packed.write_all(&framed).unwrap();
     for bytes in [plain.clone(), framed, packed.finish().unwrap()] {
         has(
-            &common::imported_bytes("spans", &bytes),
+            &crate::common::imported_bytes("spans", &bytes),
             &["GET_a:\n        - compute: 10ms"],
         );
     }
-    let cut = common::run(&[("spans", &plain[..plain.len() - 3])]).unwrap_err();
+    let cut = crate::common::run(&[("spans", &plain[..plain.len() - 3])]).unwrap_err();
     assert!(cut.message.contains("cut off"), "{cut}");
 }
 

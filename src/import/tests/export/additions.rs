@@ -247,7 +247,7 @@ fn nginx() {
 fn a_default_that_backends_share_is_overridden_in_one() {
     let text = "defaults\n  timeout server 3s\nfrontend entry\n  use_backend a if { path_beg /a }\n  default_backend b\n\
                 backend a\n  mode http\n  server a a:80\nbackend b\n  server b b:80\n";
-    let (model, _) = super::common::imported(&[("haproxy.cfg", text)]);
+    let (model, _) = crate::common::imported(&[("haproxy.cfg", text)]);
     let own = "[{retry: {preset: haproxy, same_instance: true, backoff: 1s}}, {timeout: 1s}]";
     assert!(model.contains("{call: b.request, policy: to-a}"), "{model}");
     let sets = format!(

@@ -1,6 +1,6 @@
 //! What cannot be written is listed, and secrets stay in their files.
 
-use super::{applied, by_hand, common, export, export_of};
+use super::{applied, by_hand, export, export_of};
 
 const SHOP: &str = "\
 x-env: &env
@@ -67,7 +67,7 @@ fn a_unit_that_the_program_refuses_is_not_written() {
 
 #[test]
 fn a_file_that_has_changed_or_is_gone_gets_no_diff() {
-    let (model, _) = common::imported(&FILES);
+    let (model, _) = crate::common::imported(&FILES);
     let changed = SHOP.replace("--workers 2", "--workers 3");
     let exported = export_of(
         &model,
@@ -93,7 +93,7 @@ fn a_file_that_has_changed_or_is_gone_gets_no_diff() {
 #[test]
 fn traces_need_not_be_there() {
     let traces = include_str!("../data/otlp.json");
-    let (traced, _) = common::imported(&[("traces.json", traces)]);
+    let (traced, _) = crate::common::imported(&[("traces.json", traces)]);
     let name = traced
         .split("\nservices:\n")
         .nth(1)
@@ -106,7 +106,7 @@ fn traces_need_not_be_there() {
         "services:\n  other:\n    scale: 2\n    environment: {{OTEL_SERVICE_NAME: {name}}}\n"
     );
     let files = [("compose.yaml", &*compose)];
-    let (model, _) = common::imported(&[files[0], ("traces.json", traces)]);
+    let (model, _) = crate::common::imported(&[files[0], ("traces.json", traces)]);
     assert_eq!(export_of(&model, &files, ""), Default::default());
     let time = model
         .lines()

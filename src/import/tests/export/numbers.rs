@@ -1,6 +1,6 @@
 //! Numbers that files have.
 
-use super::{applied, common, export, export_of, patched};
+use super::{applied, export, export_of, patched};
 use std::fs;
 
 const SHOP: &str = "\
@@ -82,7 +82,7 @@ fn line_ends_and_marks_stay() {
 #[test]
 fn a_value_that_was_edited_in_the_model_is_written() {
     let files = [("compose.yaml", SHOP)];
-    let (model, _) = common::imported(&files);
+    let (model, _) = crate::common::imported(&files);
     assert_eq!(export_of(&model, &files, ""), Default::default());
     let exported = export_of(
         &model.replace("timeout: 300ms", "timeout: 0.5s"),
@@ -178,12 +178,12 @@ fn any_number_that_a_model_takes_from_a_sample_finds_its_way_back() {
         .split(' ')
     {
         let text = sample(name);
-        let (model, _) = common::imported(&[(name, &text)]);
+        let (model, _) = crate::common::imported(&[(name, &text)]);
         let record = &model[model.find(RECORD).unwrap()..];
         for whole in number.captures_iter(&text).map(|found| found.get(1).unwrap()) {
             let mut other = text.clone();
             other.replace_range(whole.range(), &(whole.as_str().parse::<u32>().unwrap() + 1).to_string());
-            let Ok(wanted) = common::run(&[(name, other.as_bytes())]).map(|it| it.model) else {
+            let Ok(wanted) = crate::common::run(&[(name, other.as_bytes())]).map(|it| it.model) else {
                 continue;
             };
             if declared(&wanted) == declared(&model) {
@@ -193,7 +193,7 @@ fn any_number_that_a_model_takes_from_a_sample_finds_its_way_back() {
             let exported = export_of(&changed, &[(name, &text)], "");
             let new = applied((name, &text), &exported.diff);
             if exported.by_hand.is_empty() {
-                assert_eq!(declared(&common::imported(&[(name, &new)]).0), declared(&wanted), "{}", exported.diff);
+                assert_eq!(declared(&crate::common::imported(&[(name, &new)]).0), declared(&wanted), "{}", exported.diff);
                 let is_added = |line: &&str| line.starts_with('+') && !line.starts_with("+++");
                 assert_eq!(exported.diff.lines().filter(is_added).count(), 1, "{}", exported.diff);
                 written += 1;

@@ -1,7 +1,7 @@
 //! Containers of several stacks, with what their variables and command lines must give.
 
-use super::common::imported;
 use super::{has, layers_of};
+use crate::common::imported;
 
 /// The model and the notes of `web`, which calls `db` and `stock`.
 fn of_container(keys: &str, others: &[(&str, &str)]) -> (String, String) {

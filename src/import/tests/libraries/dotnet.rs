@@ -1,7 +1,7 @@
 //! Settings of .NET applications, with nothing else or beside other files. The files are invented.
 
+use super::{has, layers};
 use crate::common::imported;
-use crate::{has, layers};
 
 #[test]
 fn settings_alone_give_the_services_at_their_addresses() {

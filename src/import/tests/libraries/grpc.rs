@@ -1,7 +1,7 @@
 //! gRPC's service config.
 
+use super::{has, layers};
 use crate::common::imported;
-use crate::{has, layers};
 
 #[test]
 fn the_first_known_balancer_counts() {

@@ -1,7 +1,7 @@
 //! Resilience4j, by annotations and in Spring Cloud Gateway.
 
+use super::{has, layers};
 use crate::common::imported;
-use crate::{has, layers};
 
 fn annotated(modules: &str) -> Vec<String> {
     layers(

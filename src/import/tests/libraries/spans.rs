@@ -1,8 +1,8 @@
 //! What the spans of each language's instrumentation say about threads and pools. Their names and attributes are those
 //! of the versions in docs/import/servers.md.
 
-use super::common::imported;
 use super::has;
+use crate::common::imported;
 
 /// Scope, name, kind and attributes.
 type Part = (&'static str, &'static str, u8, &'static str);

@@ -1,8 +1,8 @@
 //! Settings of Spring applications as teams keep them: profiles, shared files, properties that refer to others. The files
 //! are invented.
 
+use super::{has, layers, layers_of};
 use crate::common::{imported, imported_bytes};
-use crate::{has, layers, layers_of};
 
 #[test]
 fn only_active_profiles_count() {

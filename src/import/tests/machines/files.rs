@@ -1,7 +1,7 @@
 //! What files and the resources of spans say about machines.
 
+use super::{CLIENT, SERVER, has, part, span};
 use crate::common::imported;
-use crate::{CLIENT, SERVER, has, part, span};
 
 fn compose(services: &[&str]) -> (String, String) {
     imported(&[(

@@ -1,7 +1,7 @@
 //! Workers of job queues, and what is no request of a user.
 
+use super::{CLIENT, SERVER, has, part, span};
 use crate::common::imported;
-use crate::{CLIENT, SERVER, has, part, span};
 
 const WEB: &str = r#""service.name":"web""#;
 const WORKER: &str = r#""service.name":"worker""#;

@@ -1,7 +1,7 @@
 //! Traces of services that compute on the same cores.
 
+use super::{CLIENT, SERVER, has, part, span};
 use crate::common::imported;
-use crate::{CLIENT, SERVER, has, part, span};
 
 /// The milliseconds of each stage of a request: in `web`, for sending, in `render`, and in `web` again.
 const WORK: [f64; 4] = [6.0, 2.0, 16.0, 1.0];

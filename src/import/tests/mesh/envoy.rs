@@ -1,7 +1,7 @@
 //! Envoy's static configuration.
 
+use super::{has, lacks, layers, traces};
 use crate::common::imported;
-use crate::{has, lacks, layers, traces};
 
 const CALL: &str = "call: api.request";
 const TIMEOUT: &str = "timeout: 15s";

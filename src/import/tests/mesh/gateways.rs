@@ -1,7 +1,7 @@
 //! Gateway API and Ingresses.
 
+use super::{application, has, lacks, layers, pods, service, traces};
 use crate::common::imported;
-use crate::{application, has, lacks, layers, pods, service, traces};
 
 const USERS: &str = "target: api.request";
 const BACKEND: &str = "backendRefs: [{name: api, port: 80}]";

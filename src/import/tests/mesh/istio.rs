@@ -1,7 +1,7 @@
 //! Istio's rules, and what its sidecars do without any.
 
+use super::{application, has, lacks, layers, pods, service};
 use crate::common::imported;
-use crate::{application, has, lacks, layers, pods, service};
 
 const CALL: &str = "call: api.request";
 const RETRY: &str = "retry: {preset: istio}";

@@ -1,8 +1,8 @@
 //! One system in each family: `web` gets 20 requests a second, works 10 ms, and calls `stock` twice, which takes 8 ms
 //! and 1 ms of network. Besides, one request a second fails at once.
 
-use crate::recording::{Recording, SCRAPE, labels, steady};
-use crate::{has, is_near, lacks, means};
+use super::recording::{Recording, SCRAPE, labels, steady};
+use super::{has, is_near, lacks, means};
 use serde_json::json;
 
 /// The histograms of servers and of clients, and the labels of `web`, of its failures, of its calls, and of `stock`.

@@ -1,8 +1,8 @@
 //! Two pages of `/metrics`, and files that are broken.
 
+use super::recording::{Recording, steady};
+use super::{has, is_near, means};
 use crate::common::{imported, refused};
-use crate::recording::{Recording, steady};
-use crate::{has, is_near, means};
 
 /// A page after so many requests of 40 ms. The first error comes after the first page.
 fn page(count: f64, end: &str) -> String {

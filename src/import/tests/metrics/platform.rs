@@ -1,8 +1,8 @@
 //! Instances, limits, nodes and pools from metrics.
 
+use super::recording::{Recording, steady};
+use super::{has, lacks};
 use crate::common::imported;
-use crate::recording::{Recording, steady};
-use crate::{has, lacks};
 
 const SERVER: &str = "http_server_requests_seconds";
 

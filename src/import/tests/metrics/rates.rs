@@ -1,7 +1,7 @@
 //! Rates without durations: answers of Prometheus, and tables of Grafana.
 
+use super::{has, lacks};
 use crate::common::{imported, refused};
-use crate::{has, lacks};
 
 /// An answer with series that have these labels and constant values.
 fn answer(series: &[(&str, f64)]) -> String {

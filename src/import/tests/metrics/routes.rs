@@ -1,8 +1,8 @@
 //! What follows from several windows, and from CPU usage.
 
+use super::recording::{Recording, SCRAPE, WINDOWS, steady};
+use super::{has, is_near, lacks, means};
 use crate::common::imported;
-use crate::recording::{Recording, SCRAPE, WINDOWS, steady};
-use crate::{has, is_near, lacks, means};
 
 const SERVER: &str = "http_server_request_duration_seconds";
 const CLIENT: &str = "http_client_request_duration_seconds";

@@ -1,7 +1,7 @@
 //! The rules of the Compose specification.
 
+use super::{Disk, has, lacks, service, trace};
 use crate::common::imported;
-use crate::{Disk, has, lacks, service, trace};
 
 /// Imports the first of these files.
 fn first(files: &[(&str, &str)]) -> (String, String) {

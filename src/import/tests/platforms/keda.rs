@@ -1,7 +1,7 @@
 //! KEDA's triggers.
 
+use super::{has, lacks, object, service, single};
 use crate::common::imported;
-use crate::{has, lacks, object, service, single};
 
 /// A ScaledObject for `worker`, which has this CPU and knows a broker that `web` knows, too.
 fn scaled(resources: &str, triggers: &str) -> (String, String) {

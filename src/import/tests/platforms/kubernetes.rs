@@ -1,7 +1,7 @@
 //! Kubernetes, KEDA, and the files from which manifests are made.
 
+use super::{Disk, deployment, has, lacks, object, service, single, trace};
 use crate::common::{imported, refused};
-use crate::{Disk, deployment, has, lacks, object, service, single, trace};
 
 fn of(objects: &[String]) -> (String, String) {
     imported(&[("k8s.yaml", &objects.concat())])

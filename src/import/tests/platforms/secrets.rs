@@ -1,7 +1,7 @@
 //! No part of a secret is in a model, a note or an error, and users' text stays text.
 
+use super::{has, lacks, object, single};
 use crate::common::{imported, run};
-use crate::{has, lacks, object, single};
 
 /// All that an import shows, in small letters.
 fn shown(name: &str, content: &[u8]) -> String {

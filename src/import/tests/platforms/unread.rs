@@ -1,7 +1,7 @@
 //! What no reader takes is listed, what a reader takes is not, and neither stops the import.
 
+use super::{Disk, has, lacks, object, single};
 use crate::common::{imported, refused};
-use crate::{Disk, has, lacks, object, single};
 
 #[test]
 fn settings_of_an_unknown_program_are_listed_as_not_read() {

@@ -1,7 +1,7 @@
 //! Health checks that send a request.
 
+use super::has;
 use crate::common::imported;
-use crate::has;
 
 const AT_ONCE: &str = "{health_check: {interval: 2s, unhealthy: 3, healthy: 2}}";
 

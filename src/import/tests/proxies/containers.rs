@@ -1,7 +1,7 @@
 //! Proxies in containers: each is one service, and so are the servers behind it. The files are invented.
 
+use super::{has, services};
 use crate::common::imported;
-use crate::{has, services};
 
 pub(crate) const ENVOY: &str = "
 static_resources:

@@ -1,7 +1,7 @@
 //! HAProxy's settings mean what its manual and `src/backend.c` say.
 
+use super::{has, layers};
 use crate::common::imported;
-use crate::{has, layers};
 
 /// The model and notes of a backend with these directives, which `;` separates, and three servers with these options.
 fn backend(directives: &str, options: [&str; 3]) -> (String, String) {

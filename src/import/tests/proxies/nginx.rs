@@ -1,7 +1,7 @@
 //! nginx's settings mean what its source says.
 
+use super::{has, layers, services};
 use crate::common::imported;
-use crate::{has, layers, services};
 
 const THREE: &str = "server api1:80; server api2:80; server api3:80;";
 

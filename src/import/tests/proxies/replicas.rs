@@ -1,7 +1,7 @@
 //! Proxies in front of containers: the addresses that a name has, and the variables of the proxy's container.
 
+use super::{has, layers};
 use crate::common::imported;
-use crate::{has, layers};
 
 /// A proxy with this file in front of `big`, and of three replicas of `small`.
 fn behind(file: &str, compose: &str, text: &str) -> (String, String) {

@@ -1,8 +1,8 @@
 //! Traced requests go through the proxies that are configured in front of their services.
 
+use super::containers::ENVOY;
+use super::{has, layers, services};
 use crate::common::{imported, run};
-use crate::containers::ENVOY;
-use crate::{has, layers, services};
 
 /// Traces with one request each: to the operation of a service, which may call that of another at a host.
 fn traces(requests: &[(&str, &str, Option<[&str; 3]>)]) -> String {

@@ -3,7 +3,6 @@
 use stormglass_import::{Imported, Options, Source, Unreadable, import};
 
 /// The model of these files, and the notes about it.
-#[allow(dead_code, reason = "not every test file reads models")]
 pub(crate) fn imported(files: &[(&str, &str)]) -> (String, String) {
     let files: Vec<(&str, &[u8])> = files
         .iter()
@@ -21,14 +20,12 @@ pub(crate) fn imported(files: &[(&str, &str)]) -> (String, String) {
 }
 
 /// The model of one file.
-#[allow(dead_code, reason = "not every test file needs bytes")]
 pub(crate) fn imported_bytes(name: &str, bytes: &[u8]) -> String {
     let imported = run(&[(name, bytes)]);
     imported.unwrap_or_else(|error| panic!("{error}")).model
 }
 
 /// The message with which these files are refused.
-#[allow(dead_code, reason = "not every test file refuses something")]
 pub(crate) fn refused(files: &[(&str, &str)]) -> String {
     let files: Vec<(&str, &[u8])> = files
         .iter()
@@ -60,7 +57,6 @@ pub(crate) fn run(files: &[(&str, &[u8])]) -> Result<Imported, Unreadable> {
 
 /// Fails unless each of these parts is in a text.
 #[track_caller]
-#[allow(dead_code, reason = "not every test file looks for parts")]
 pub(crate) fn has(text: &str, parts: &[&str]) {
     for part in parts {
         assert!(text.contains(part), "{part} is missing:\n{text}");
@@ -68,7 +64,6 @@ pub(crate) fn has(text: &str, parts: &[&str]) {
 }
 
 #[track_caller]
-#[allow(dead_code, reason = "not every test file looks for parts")]
 pub(crate) fn lacks(text: &str, parts: &[&str]) {
     for part in parts {
         assert!(!text.contains(part), "{part} is there:\n{text}");

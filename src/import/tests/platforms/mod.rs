@@ -1,14 +1,12 @@
 //! Manifests and Compose files must mean in the model what they mean to their software. The files are invented.
 
-#[path = "../common/mod.rs"]
-mod common;
 mod compose;
 mod keda;
 mod kubernetes;
 mod secrets;
 mod unread;
 
-use common::{has, lacks};
+use crate::common::{has, lacks};
 use std::io::{BufRead, Cursor, ErrorKind};
 use stormglass_import::{Importer, Options, Source, Unreadable};
 

@@ -1,8 +1,6 @@
 //! The settings of applications and their libraries. The files are invented; what they should give is from the sources
 //! that docs/import/servers.md names.
 
-#[path = "../common/mod.rs"]
-mod common;
 mod containers;
 mod dotnet;
 mod grpc;
@@ -19,7 +17,7 @@ fn has(model: &str, lines: &[&str]) {
 
 /// The layers of all policies that one file gives, without their comments.
 fn layers(name: &str, text: &str) -> Vec<String> {
-    layers_of(&common::imported(&[(name, text)]).0)
+    layers_of(&crate::common::imported(&[(name, text)]).0)
 }
 
 fn layers_of(model: &str) -> Vec<String> {

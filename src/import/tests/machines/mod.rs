@@ -1,7 +1,5 @@
 //! Who shares a machine, by files and by traces. The systems are made up here, so their true settings are known.
 
-#[path = "../common/mod.rs"]
-mod common;
 mod files;
 mod jobs;
 mod sharing;

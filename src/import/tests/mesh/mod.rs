@@ -1,7 +1,5 @@
 //! Envoy, Istio and other routes into a cluster must have the same meaning in the model. The files are invented.
 
-#[path = "../common/mod.rs"]
-mod common;
 mod envoy;
 mod gateways;
 mod istio;

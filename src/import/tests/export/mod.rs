@@ -1,8 +1,6 @@
 //! A changed model must give a diff that means the change, and nothing else. The files are invented.
 
 mod additions;
-#[path = "../common/mod.rs"]
-mod common;
 mod limits;
 mod numbers;
 
@@ -25,7 +23,7 @@ fn export_of(model: &str, files: &Files<'_>, sets: &str) -> Exported {
 }
 
 fn export(files: &Files<'_>, sets: &str) -> Exported {
-    export_of(&common::imported(files).0, files, sets)
+    export_of(&crate::common::imported(files).0, files, sets)
 }
 
 /// The text of the first file after the diff, which must have all sets.

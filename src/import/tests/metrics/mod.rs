@@ -1,7 +1,5 @@
 //! Metrics of invented systems, whose calls and times are known, must give these back.
 
-#[path = "../common/mod.rs"]
-mod common;
 mod families;
 mod pages;
 mod platform;
@@ -9,7 +7,7 @@ mod rates;
 mod recording;
 mod routes;
 
-use common::{has, lacks};
+use crate::common::{has, lacks};
 use model::{Distribution, Model, Step};
 
 #[track_caller]

@@ -1,8 +1,6 @@
 //! Proxies must have the same meaning in the model. The files are invented.
 
 mod checks;
-#[path = "../common/mod.rs"]
-mod common;
 mod containers;
 mod haproxy;
 mod nginx;

@@ -1,0 +1,19 @@
+//! The import and the export through their public interface. `cargo test --workspace --test import mesh` runs one module.
+
+mod changed;
+mod common;
+mod configuration;
+mod export;
+mod layers;
+mod libraries;
+mod machines;
+mod mesh;
+mod metrics;
+mod oddities;
+mod parts;
+mod platforms;
+mod proxies;
+mod settings;
+mod traces;
+mod values;
+mod waiting;
