@@ -10,6 +10,7 @@ use crate::trials::simulator::{Simulated, Simulator};
 use rayon::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
+use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
 /// Simulates a range of replications of each variant. `read` gets the position of the variant and what a replication
@@ -79,18 +80,26 @@ pub(crate) fn each<'i, I: Sync, T: Send>(
     if let [item] = items {
         return vec![work(item)];
     }
+    collect_in_parallel(items.len(), &|at| work(&items[at]))
+}
+
+fn collect_in_parallel<T: Send>(count: usize, work: &(dyn Fn(usize) -> T + Sync)) -> Vec<T> {
+    let slots: Vec<_> = (0..count).map(|_| Mutex::new(None)).collect();
+    in_parallel(count, &|at| {
+        *slots[at].lock().expect("a slot is locked once") = Some(work(at));
+    });
+    let result = |slot: Mutex<_>| slot.into_inner().ok().flatten().expect("all work is done");
+    slots.into_iter().map(result).collect()
+}
+
+/// Not generic, so that rayon's code is compiled once for all kinds of work.
+fn in_parallel(count: usize, work: &(dyn Fn(usize) + Sync)) {
     let next = AtomicUsize::new(0);
-    let take = || {
-        let at = next.fetch_add(1, Relaxed);
-        items.get(at).map(|item| (at, work(item)))
-    };
+    let take = || Some(next.fetch_add(1, Relaxed)).filter(|at| *at < count);
     // Each thread takes the next item as long as there is one, so that all finish together.
-    let threads = rayon::current_num_threads().min(items.len());
+    let threads = rayon::current_num_threads().min(count);
     let threads = (0..threads).into_par_iter().with_max_len(1);
-    let parts = threads.flat_map_iter(|_| std::iter::from_fn(take));
-    let mut all: Vec<_> = parts.collect();
-    all.sort_by_key(|(at, _)| *at);
-    all.into_iter().map(|(_, result)| result).collect()
+    threads.for_each(|_| std::iter::from_fn(take).for_each(work));
 }
 
 #[cfg(test)]
