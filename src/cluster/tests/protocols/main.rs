@@ -10,12 +10,12 @@ mod transactions;
 mod truth;
 
 use clock::Instant;
-use counts::Counts;
+use counts::{Counts, LastEnd};
 use model::{Model, Set};
 use rayon::prelude::*;
 use stats::Summary;
 use std::path::Path;
-use stormglass_cluster::World;
+use stormglass_cluster::{Observer, World};
 use truth::Truth;
 
 /// The algorithms of the contention experiment, and the policies that correspond to them.
@@ -48,10 +48,10 @@ fn contention(clients: u32, replications: u32) {
             ("workloads.clients.policy", policy.to_owned()),
             ("run.replications", replications.to_string()),
         ];
-        let runs = run("backoff", "clients->database.update", &sets);
+        let (runs, ends) = observe::<LastEnd>("backoff", "clients->database.update", &sets);
         assert!(runs.iter().all(|run| run.succeeded == u64::from(clients)));
         judge(&truth, 0, runs.iter().map(|r| r.attempts as f64), &mut off);
-        let ends = runs.iter().map(|r| r.last.since(Instant::ZERO));
+        let ends = ends.iter().map(|end| end.0.since(Instant::ZERO));
         judge(&truth, 1, ends.map(|t| t.as_secs_f64() * 1e3), &mut off);
     }
     assert!(off.is_empty(), "off:\n{}", off.join("\n"));
@@ -82,19 +82,19 @@ fn hedged_fan_out() {
     let truth = find("hedge", |_| true);
     let mut off = Vec::new();
     let edge = "front->leaf.serve";
-    let mut once = run("hedge", edge, &[]);
+    let once = run("hedge", edge, &[]);
     let hedge = "[{hedge: {attempts: 2, delay: 10ms}}]";
-    let mut hedged = run("hedge", edge, &[("policies.leaf", hedge.into())]);
+    let hedged = run("hedge", edge, &[("policies.leaf", hedge.into())]);
     judge(
         &truth,
         0,
-        once.iter_mut().map(|r| r.quantile_ms(1e-3)),
+        once.iter().map(|r| r.quantile_ms(1e-3)),
         &mut off,
     );
     judge(
         &truth,
         1,
-        hedged.iter_mut().map(|r| r.quantile_ms(1e-3)),
+        hedged.iter().map(|r| r.quantile_ms(1e-3)),
         &mut off,
     );
     let extra = hedged.iter().map(|r| r.load_percent() - 100.0);
@@ -138,6 +138,15 @@ fn judge_as(
 
 /// All replications of a model, with the counts of an edge.
 fn run(name: &str, edge: &str, sets: &[(&str, String)]) -> Vec<Counts> {
+    observe::<()>(name, edge, sets).0
+}
+
+/// The same with an observer for each. One that hears of every call makes a run much slower.
+fn observe<O: Observer + Default + Send>(
+    name: &str,
+    edge: &str,
+    sets: &[(&str, String)],
+) -> (Vec<Counts>, Vec<O>) {
     let model = load(name, sets);
     let until = Instant::ZERO + model.run.duration;
     (0..model.run.replications)
@@ -145,16 +154,14 @@ fn run(name: &str, edge: &str, sets: &[(&str, String)]) -> Vec<Counts> {
         .map(|replication| {
             let mut world = World::new(&model, model.run.seed, replication);
             let edges = world.edges();
-            let mut counts = Counts {
-                edge: edges
-                    .iter()
-                    .position(|e| format!("{}->{}", e.caller, e.target) == edge)
-                    .expect("the edge exists"),
-                ..Counts::default()
-            };
-            let ended = world.run(&mut counts, until, &Default::default());
+            let edge = edges
+                .iter()
+                .position(|e| format!("{}->{}", e.caller, e.target) == edge)
+                .expect("the edge exists");
+            let mut observer = O::default();
+            let ended = world.run(&mut observer, until, &Default::default());
             assert_eq!(ended.violations, []);
-            counts
+            (Counts::new(&world.counters, edge), observer)
         })
         .collect()
 }
