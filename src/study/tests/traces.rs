@@ -9,14 +9,23 @@ use stormglass_study::Progress;
 use stormglass_study::trace::record::{SpanKind, Trace};
 use stormglass_study::trace::{TraceOptions, trace};
 
-/// Long enough for the storm that each model is about.
-const DURATION: &str = "150s";
+/// Long enough for the storm that each model is about. Those with the most requests a second have it early, or none.
+fn duration(name: &str) -> &'static str {
+    match name {
+        "three_tier" => "10s",
+        "bad_tenant" | "mm1" | "storm" => "20s",
+        "connection_pool" => "30s",
+        "thundering_herd" => "60s",
+        "social_network" => "85s",
+        _ => "150s",
+    }
+}
 
 fn traces_of(name: &str) -> Vec<Trace> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../models");
     let file = folder.join(name).with_extension("yaml");
     let sets = [
-        Set::new("run.duration", DURATION),
+        Set::new("run.duration", duration(name)),
         Set::new("run.warmup", "5s"),
     ];
     let loaded = match model::load(&file, &sets) {
