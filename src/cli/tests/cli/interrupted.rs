@@ -178,10 +178,10 @@ fn an_interrupt_shows_and_keeps_what_is_finished() {
     let capacity = "capacity shop.yaml --calm --set run.duration=200s --set slo.availability=99% \
                     --within 0.001% --max-replications 1000000";
     for (args, own) in [
-        ("run shop.yaml --replications 1000000", "result.json"),
+        ("run shop.yaml --replications 50000", "result.json"),
         ("sweep long.yaml", "sweep.json"),
         (
-            "compare shop.yaml --with services.till.instances=3 --replications 1000000",
+            "compare shop.yaml --with services.till.instances=3 --replications 50000",
             "comparison.json",
         ),
         (capacity, "capacity.json"),

@@ -286,13 +286,13 @@ fn a_stop_keeps_the_finished_replications() {
 
     model.run = Run {
         duration: secs(1),
-        replications: 1_000_000,
+        replications: 50_000,
         ..model.run
     };
     let some = stopped_when(&model, |progress| progress.finished() >= 3);
-    assert!((3..1_000_000).contains(&some.replications));
+    assert!((3..50_000).contains(&some.replications));
     assert_eq!(some.simulated_s, 1.0);
-    assert!(some.stopped.unwrap().ends_with("of 1000000 replications"));
+    assert!(some.stopped.unwrap().ends_with("of 50000 replications"));
     // Only finished replications count: 500 requests each, also in the windows.
     let issued = some.series.workloads["users"].issued.iter().sum::<f64>() * some.series.window_s;
     let mean = some.workloads["users"].count("issued") as f64 / f64::from(some.replications);
