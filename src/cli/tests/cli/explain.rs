@@ -7,13 +7,13 @@ use tempfile::TempDir;
 
 const MODEL: &str = "
 name: shop
-run: {duration: 60s, seed: 3}
+run: {duration: 40s, seed: 3}
 policies: {wait: [{timeout: 100ms}]}
 services:
   front: {workers: 500, threading: async, endpoints: {get: [{call: back.get, policy: wait}]}}
-  back: {workers: 10, endpoints: {get: [{compute: {exponential: {mean: 5ms}}}]}}
+  back: {workers: 3, endpoints: {get: [{compute: {exponential: {mean: 5ms}}}]}}
 workloads:
-  users: {target: front.get, arrivals: {poisson: {rate: 100/s}}}
+  users: {target: front.get, arrivals: {poisson: {rate: 25/s}}}
 faults:
   - {at: 20s, for: 10s, slow: {service: back, factor: 30}}
 ";
