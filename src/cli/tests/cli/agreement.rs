@@ -2,7 +2,7 @@
 //!
 //! `STORMGLASS_MODELS=50` tries more than one model of each kind.
 
-use crate::support::{command, folder};
+use crate::support::{NO_RANKING, command, folder};
 use serde_json::Value;
 use tempfile::TempDir;
 
@@ -122,7 +122,7 @@ fn contradictions(text: &str, change: &str) -> Vec<String> {
         &dir,
         "capacity m.yaml --within 10% --points 0 --max-replications 16",
     );
-    let review = ask(&dir, "review m.yaml --effort 0.3");
+    let review = ask(&dir, &format!("review m.yaml --effort 0.3 {NO_RANKING}"));
     let [own, reviewed] = [&own, &review["headroom"]["capacity"]].map(|it| {
         let end = |key: &str| it["cases"][0][key].as_f64();
         (

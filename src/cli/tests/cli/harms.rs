@@ -1,6 +1,6 @@
 //! Nothing is met while users lose. Each model in `harms/` has a loss that its figures hide.
 
-use crate::support::{folder, stormglass};
+use crate::support::{NO_RANKING, folder, stormglass};
 use serde_json::{Value, json};
 
 macro_rules! model {
@@ -334,7 +334,8 @@ fn a_review_sees_degraded_answers_and_starved_queues() {
     assert_eq!(holds(&review), expected);
     let patch = review["patch"].as_str().unwrap_or_default();
     assert!(!patch.contains("deployments"), "{patch}");
-    let review = ask(model!("clips"), "review", "--load  6/s  --effort  0.2", 0);
+    let args = format!("--load  6/s  --effort  0.2  {NO_RANKING}");
+    let review = ask(model!("clips"), "review", &args, 0);
     assert_eq!(holds(&review)[1], json!(["instance", false]));
     assert_near(
         &review["headroom"]["capacity"]["cases"][0]["capacity"],
