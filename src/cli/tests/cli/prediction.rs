@@ -1,13 +1,15 @@
 //! From traces to answers, without an edit: `import`, then questions whose answers were measured on the real system
 //! (`benches/prediction`).
 
-use crate::support::{folder, stormglass};
+use crate::support::{files_below, folder, stormglass};
 use serde_json::Value;
+use std::collections::BTreeMap;
 use std::path::Path;
+use std::sync::LazyLock;
 use tempfile::TempDir;
 
 /// A folder with `model.yaml`, imported from the calm traces of a system; and what `import` has printed.
-pub(crate) fn imported(system: &str, rate: &str) -> (TempDir, String) {
+fn imported(system: &str, rate: &str) -> (TempDir, String) {
     let dir = folder(&[]);
     let from = Path::new(env!("CARGO_MANIFEST_DIR"))
         .join("../../benches/prediction")
@@ -30,6 +32,19 @@ pub(crate) fn imported(system: &str, rate: &str) -> (TempDir, String) {
     (dir, page)
 }
 
+/// The same for the shop, which is imported once for all tests.
+pub(crate) fn imported_shop() -> (TempDir, String) {
+    static SHOP: LazyLock<(BTreeMap<String, Vec<u8>>, String)> = LazyLock::new(|| {
+        let (dir, page) = imported("shop", "10/s");
+        (files_below(dir.path()), page)
+    });
+    let (dir, (files, page)) = (folder(&[]), &*SHOP);
+    for (name, bytes) in files {
+        std::fs::write(dir.path().join(name), bytes).unwrap();
+    }
+    (dir, page.clone())
+}
+
 fn json(dir: &TempDir, line: &str) -> Value {
     serde_json::from_str(
         &stormglass(dir.path(), &format!("{line} --as-assumed --format json"), 0).0,
@@ -43,7 +58,7 @@ fn mean(run: &Value, metric: &str) -> f64 {
 
 #[test]
 fn the_shop_collapses_where_it_did() {
-    let (dir, page) = imported("shop", "10/s");
+    let (dir, page) = imported_shop();
     assert!(page.contains("✓ against the traces"), "{page}");
     assert!(
         page.ends_with("next: stormglass run model.yaml --load 3x\n"),
@@ -84,7 +99,7 @@ fn an_event_loop_behind_a_proxy_collapses_where_it_did() {
 
 #[test]
 fn a_model_that_fails_where_the_traces_do_not_is_not_valid() {
-    let (dir, _) = imported("shop", "10/s");
+    let (dir, _) = imported_shop();
     let line = "validate model.yaml --against calm.json.gz --set faults=[{\"at\":0s,\"errors\":{\"service\":reviews,\"ratio\":0.24}}]";
     let (page, _) = stormglass(dir.path(), line, 1);
     assert!(

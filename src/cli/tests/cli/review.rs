@@ -1,6 +1,6 @@
 //! `stormglass review`.
 
-use crate::prediction::imported;
+use crate::prediction::imported_shop;
 use crate::support::{assert_fits_80_columns, folder, names, stormglass};
 use serde_json::{Value, json};
 use std::fs;
@@ -95,7 +95,7 @@ fn the_parts_have_the_figures_that_follow_from_the_model() {
 /// The real shop saturated at catalog's workers, and stayed down. Its checkouts also fail with everything up.
 #[test]
 fn the_imported_shop_needs_workers_and_a_way_out_of_overload() {
-    let (dir, _) = imported("shop", "10/s");
+    let (dir, _) = imported_shop();
     // Ranking all faults would take most of the time.
     let fewer = ["instance", "dependency", "surge", "bad_push"]
         .map(|key| format!("--set failure_rates.{key}=none"))

@@ -7,7 +7,7 @@ use std::path::Path;
 use std::process::Command;
 use tempfile::TempDir;
 
-/// Spares a review its ranking of faults and the changes against them, which take most of its time. Its loads and its
+/// Spares a review its ranking of faults and the changes against them, which take much of its time. Its loads and its
 /// headroom do not depend on them.
 pub(crate) const NO_RANKING: &str = "--set  failure_rates.instance=none  --set  failure_rates.node=none  \
     --set  failure_rates.zone=none  --set  failure_rates.dependency=none  --set  failure_rates.part=none  \
