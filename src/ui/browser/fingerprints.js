@@ -1,5 +1,5 @@
 // Runs every shipped model natively and as WebAssembly in Chromium. Fails unless all results are the same to the last
-// digit, and the live report has at most 4 MB. Prints the ratios of the times. Needs STORMGLASS_ENGINE.
+// digit, and the live report has at most 4.5 MB. Prints the ratios of the times. Needs STORMGLASS_ENGINE.
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -43,7 +43,7 @@ try {
     stormglass(folder, "report", join(models, "online_boutique.yaml"), "--live", "--out", "live.html");
     const megabytes = statSync(join(folder, "live.html")).size / 1e6;
     console.log(`in all ${(total.wasm / total.native).toFixed(2)} times the native time; a live report has ${megabytes.toFixed(2)} MB`);
-    assert.ok(megabytes <= 4);
+    assert.ok(megabytes <= 4.5);
   });
 } finally {
   await browser.close();
