@@ -7,7 +7,6 @@
 //! Work that waits for a core of its node keeps all of these taken, so a node comes first if it is busier than they would
 //! be without that wait.
 
-use crate::Variant;
 use crate::measure::drain::at_once;
 use crate::measure::figures::busiest::{is_hot_partition, stands_out};
 use crate::measure::metrics::Metric;
@@ -16,6 +15,7 @@ use crate::record::bottleneck::{Bottleneck, Limit, Resource};
 use crate::record::edge;
 use crate::record::replication::summary;
 use crate::trials::pilot::fixed_warmup;
+use crate::trials::variant::Variant;
 use model::{MessageQueue, Model, Scheduling, Service, Sharing, Threading};
 use policy::config::{AdmissionLayer, RateAlgorithm};
 use std::collections::{BTreeMap, BTreeSet};

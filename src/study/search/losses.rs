@@ -1,9 +1,10 @@
 //! Effects of a loss beyond less capacity: services without any instance, and callers that still send to lost
 //! instances.
 
+use crate::StudyError;
 use crate::record::edge;
 use crate::trials::loss::Loss;
-use crate::{StudyError, Variant};
+use crate::trials::variant::Variant;
 use cluster::World;
 use itertools::Itertools;
 use model::{Loaded, Model, Place, ReplicationProtocol, Service};
