@@ -11,6 +11,8 @@ import { ask, encodeFile } from "./transport.js";
 /** The files are held in memory several times on their way to the engine. */
 const MAX_DROPPED_MB = 40;
 const MAX_DROPPED_FILES = 5000;
+/** Where no p99 was recorded, it is guessed from the next figure, as for exponential times. */
+const TO_P99 = { p99: 1, p95: 1.5, p90: 2, mean: 4.6, p50: 6.6 };
 
 /** @typedef {{path: string, file: File}} Dropped */
 
@@ -61,7 +63,7 @@ function objectivesOf({ check }) {
   const recorded = (/** @type {string} */ name) => check.agreement?.figures.filter(({ metric }) => metric.includes(name)) ?? [];
   // Of a load test, the first step counts: later ones may be overloads.
   const firsts = (/** @type {string} */ name) => [...new Map(recorded(name).toReversed().map(({ metric, expected }) => [metric, expected]))];
-  const times = firsts(".latency.").map(([, ms]) => ms);
+  const times = Object.entries(TO_P99).map(([name, factor]) => firsts(`.latency.${name}`).map(([, ms]) => factor * ms)).find(all => all.length) ?? [];
   return times.length ? proposedObjectives(firsts(".availability").map(([metric, share]) => [metric.split(".")[0], share]), Math.max(...times)) : [];
 }
 
@@ -83,7 +85,7 @@ async function importFiles(added, earlier = [], namespaces = []) {
   const imported = answer?.result.import;
   if (!imported) return error && notifyOf("Nothing was imported.", error, ...alone);
   const changes = objectivesOf(imported), edited = await askAbout("edit", { changes }, { name, text: imported.model, files: {} });
-  const text = edited.error ? imported.model : edited.result.text;
+  const text = (edited.error ? imported.model : edited.result.text).replace(/: see --rate$/gm, "");
   const sources = Object.fromEntries(Object.entries(files).filter(([path]) => sourceNames(text).includes(path)));
   openOwn({ ...modelOf({ name, text }), saved: "", sources });
   importedFrom.set(model, dropped);
@@ -92,7 +94,7 @@ async function importFiles(added, earlier = [], namespaces = []) {
   wanted.onchange = () => unlessCancelled(importFiles(dropped, [], wanted.value.match(/[^\s,]+/g) ?? []));
   const choice = namespaces.length || imported.notes.some(note => note.text.includes("--namespace")) ? [make("label", {}, "Namespaces ", wanted)] : [];
   notify("good", `Imported ${what}${alone.length ? ", with those from before, as a new model" : ""}. Values that they do not give are marked as assumed. `,
-    text === imported.model ? "" : "The objectives are proposed from what was recorded, with room to spare. ", ...alone,
+    edited.error || !changes.length ? "" : "The objectives are proposed from what was recorded, with room to spare. ", ...alone,
     ...notes.length ? [fold(`${plural(notes.length, "note")} on what was left out or guessed`, make("ul", {}, ...notes), ...choice)] : [],
     ...page?.trim() ? [fold("How well the model agrees with the files", make("pre", {}, ...prose(page)))] : []);
 }

@@ -12,6 +12,7 @@ const REWORDED = [
   [/`--growth ([^`]*)`/g, "$1, beside “growth” above"],
   [/ \(`--max-replications`, `--set run.duration=…`\)/g, " (raise the length of the run)"],
   [/use `--replications`/g, "add replications"],
+  [/`run` says whether/g, "the tab Review says whether"],
   [/`--effort`/g, "effort"],
   [/`--calm`/g, "“without the model's faults”"],
   [/`run --scenario all`/g, "the tab Variants"],
