@@ -89,7 +89,7 @@ function showPart(part) {
     ...part?.removal ? [button(kind === "call" ? "Remove the arrow" : "Remove", () => removePart(part))] : [],
   ]);
   const calls = parts.filter(other => near.includes(other.key))
-    .map(call => ({ ...call, name: ` ${call.name}`.replace(` ${name} → `, "→ ").replace(`→ ${name}.`, "→ ").trim() }));
+    .map(call => ({ ...call, name: `from ${call.name}`.replace(`from ${name} → `, "to ").replace(` → ${name}.`, ": ") }));
   rebuild(one("#calls"), names(calls), () => chips("Calls", calls));
   rebuild(one("#faults"), names(faults), () => chips("Faults", faults));
 }

@@ -38,7 +38,7 @@ export function enableDiagnosis() {
     const box = diagnosis && outline.nodes[diagnosis.path[0]];
     const { cause = "An objective is missed; the cause is not known.", effect = "" } = diagnosis ?? {};
     remarks.run = needs_cure ? { key: box ? keyOfNode(box) : undefined, cause, effect, tone: "bad" }
-      : diagnosis ? { cause: "No objective is missed.", effect: `What remains: ${cause} ${effect}`, tone: "good" } : undefined;
+      : diagnosis ? { cause: "No objective is missed.", effect: `Still: ${cause} ${effect}`, tone: "good" } : undefined;
     showRemark();
   });
   redrawn.listen(showRemark);

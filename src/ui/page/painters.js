@@ -2,10 +2,10 @@
 import { all, one } from "../../report/html/assets/dom.js";
 import { formatted } from "../../report/html/assets/figures.js";
 import { drawn } from "./elements.js";
-import { LONG_QUEUE } from "./timeline.js";
+import { LONG_QUEUE, NOTABLE_SHARE } from "./timeline.js";
 
-/** The shares of failed calls from which the colours `e1` to `e4` apply, as in reports. */
-const FAILURE_STEPS = [Number.MIN_VALUE, .001, .01, .1];
+/** The shares of failed calls from which the colours `e1` to `e4` apply. */
+const FAILURE_STEPS = [NOTABLE_SHARE, .001, .01, .1];
 
 /** @typedef {(timeline: Timeline, at: number) => void} Painter */
 

@@ -11,6 +11,8 @@ import { opened } from "./session.js";
 const PLAY_MS = 15_000;
 /** Queues are drawn against this length, or against the longest of the run if that is longer. */
 export const LONG_QUEUE = 100;
+/** A smaller share of failures is a few of them, pooled over many windows. */
+export const NOTABLE_SHARE = .0001;
 
 /** @type {Topic<{timeline: Timeline, outline: Outline, at: number}>} The window that is shown. */
 export const framed = new Topic();
@@ -108,8 +110,9 @@ function showFrame() {
   if (!shownRun) return;
   const { timeline, outline, failing } = shownRun, at = scrubber.valueAsNumber;
   const time = formatted("clock", at * timeline.window_s);
-  const state = failing[at] ? `${formatted("share", failing[at])} fail` : "none fail";
-  one("#moment").replaceChildren(make("b", {}, time), make("small", { className: failing[at] ? "bad" : "soft" }, state));
+  const isNotable = failing[at] >= NOTABLE_SHARE;
+  const state = isNotable ? `${formatted("share", failing[at])} fail` : failing[at] ? "few fail" : "none fail";
+  one("#moment").replaceChildren(make("b", {}, time), make("small", { className: isNotable ? "bad" : "soft" }, state));
   scrubber.ariaValueText = `${time}, ${state}`;
   one("#playhead").style.left = (at + .5) / timeline.windows * 100 + "%";
   framed.send({ timeline, outline, at });

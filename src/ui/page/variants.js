@@ -23,7 +23,7 @@ export async function chooseVariant({ name, changes }) {
 function showVariants(scenarios) {
   variants = [...scenarios, ...model.variants ?? []];
   one("#story").hidden = !variants.length && !model.story;
-  one("#story p").textContent = model.story?.join(" ") ?? "";
+  one("#story p").textContent = model.story?.toSpliced(2, 0, model.title ?? "").join(" ") ?? "";
   one("[data-tab=compare]").hidden = !variants.length;
   const buttons = () => [button("no variant", () => variantStep() && undo()), ...variants.map(each => button(each.name, () => chooseVariant(each)))];
   rebuild(one("#variant-row"), variants, () => variants.length ? buttons() : []);
