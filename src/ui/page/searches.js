@@ -92,9 +92,7 @@ function offersOf(name, result) {
   });
   const { patch, settings, export: files } = result.remedy ?? result;
   const diff = files?.diff ? [button("Download the diff of your files", () => download("files.patch", files.diff))] : [];
-  // As in its patch, the deployments with which a review has tried a rollback are left out.
-  const values = Object.entries(settings ?? {}).filter(([path]) => path !== "deployments");
-  if (patch && values.length) return [offer("Apply to the model", `as ${name} advises`, values), ...diff];
+  if (patch && settings) return [offer("Apply to the model", `as ${name} advises`, Object.entries(settings)), ...diff];
   return (result.weaknesses ?? []).flatMap(({ scenario }) => scenario ?? []).slice(0, MAX_WEAKNESSES).map(({ name, yaml }) =>
     // A scenario has a line for each path that it sets, and then one for its faults.
     offer(`Watch ${name}`, name, [...yaml.matchAll(/^ *([\w.]+): (.+)$/gm)].map(([, path, value]) => [path, value])));
