@@ -15,7 +15,7 @@ request! {
         before: String,
         /// What was changed, in words.
         changes: Vec<String>,
-        /// What is known to speak against it.
+        /// Known drawbacks and limits of the change.
         caveats: Vec<String>,
         /// The same change in the files that the model was imported from.
         diff: String,
@@ -63,7 +63,7 @@ impl Question for ProofRequest {
             others: vec![after],
             replications,
             as_assumed: true,
-            // Its verdicts agree with the intervals beside them.
+            // With Bonferroni, no verdict contradicts the interval that is printed beside it.
             correction: Correction::Bonferroni,
             ..CompareRequest::default()
         };

@@ -12,13 +12,13 @@ pub(super) fn overall(
     setting: &SettingRecord,
     all: &[&Difference],
 ) -> (Tone, String) {
-    let is_felt = |d: &Difference| {
+    let affects_users = |d: &Difference| {
         let is_delay = d.metric.starts_with("queues.") && d.metric.contains(".delay.");
         is_of_workload(&d.metric) || harm(&d.metric).is_some() || is_delay
     };
-    // Whoever compares only counters means them.
-    let has_felt = all.iter().any(|d| is_felt(d));
-    let counted = Vec::from_iter(all.iter().filter(|d| is_felt(d) || !has_felt));
+    // If no compared metric affects users, the title is based on all of them.
+    let only_counters = !all.iter().any(|d| affects_users(d));
+    let counted = Vec::from_iter(all.iter().filter(|d| affects_users(d) || only_counters));
     let with = |verdict| {
         let all = counted.iter().filter(move |d| d.verdict == verdict);
         Vec::from_iter(all.filter(|d| !is_doubtful(record, d) && !is_load(record, d)))
@@ -27,13 +27,13 @@ pub(super) fn overall(
     let [before, now] =
         [&record.settings[0], setting].map(|it| Some(it.objectives.as_ref()?.verdict));
     let is_latency = |d: &Difference| d.metric.contains(".latency.");
-    // Fewer failures are worth a latency that stays within its objective.
+    // A higher latency does not cancel other gains as long as it meets its objective.
     let is_worth_it = gains.iter().any(|d| !is_latency(d))
         && losses
             .iter()
-            .all(|d| is_latency(d) && is_in_time(setting, d));
+            .all(|d| is_latency(d) && meets_latency_objectives(setting, d));
     let (tone, words) = match (!gains.is_empty(), !losses.is_empty()) {
-        // A fault counts for less in a longer run.
+        // The same fault fails a smaller share of a longer run, which would look like a gain.
         _ if setting.simulated_s != record.settings[0].simulated_s => {
             (Tone::Plain, "not judged, as the runs differ in length")
         }
@@ -63,7 +63,7 @@ pub(super) fn overall(
 }
 
 /// Whether the workload of a latency has objectives for its latencies, and meets them.
-fn is_in_time(setting: &SettingRecord, latency: &Difference) -> bool {
+fn meets_latency_objectives(setting: &SettingRecord, latency: &Difference) -> bool {
     let (stem, _) = latency.metric.rsplit_once('.').unwrap_or_default();
     let all = setting.objectives.iter().flat_map(|of| &of.objectives);
     let mut own = all

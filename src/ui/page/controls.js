@@ -39,7 +39,7 @@ function changeControl(control, value) {
 }
 
 /**
- * Dragging an arrow, for the keyboard.
+ * A list that connects two boxes without a mouse.
  * @param {Part} part
  * @param {Part[]} others
  */

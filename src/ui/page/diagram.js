@@ -138,7 +138,7 @@ export function enableDiagram() {
     one("#diagram").replaceChildren();
   });
   outlined.listen(current => { drawnModel = current; });
-  // Each outline is followed by its selection.
+  // `selected` fires after every new outline, so this also draws a changed model.
   selected.listen(drawWanted);
   viewed.listen(({ view: { diagnosis }, setting }) => {
     if (diagnosis) troubledNames = diagnosis.path.map(at => setting.outline.nodes[at].name);

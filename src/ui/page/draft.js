@@ -15,7 +15,7 @@ let isDraftKept = true;
 /** Another server, link or live report has another draft. */
 const draftOwner = () => location.href + (start.transport === "wasm" ? start.text : "");
 
-/** Browsers keep about 5 MB; earlier texts go first. */
+/** Browsers store about 5 MB. A draft that does not fit is kept without its undo history. */
 function keepDraft() {
   const own = [...ownModels, ...examples.filter(each => each === model || each.text !== each.saved)];
   const wasKept = isDraftKept, shown = one("#workspace").hidden ? -1 : own.indexOf(model);

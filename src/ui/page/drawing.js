@@ -6,7 +6,7 @@ import { changed, editModel, pruned, undo } from "./session.js";
 
 /** @typedef {import("./parts.js").Part} Part */
 
-/** A pointer that moves fewer pixels than this clicks. */
+/** In pixels. A shorter movement counts as a click. */
 const LEAST_DRAG = 8;
 
 /** @type {string | undefined} The key of a new box, whose name can be typed as soon as it is there. */

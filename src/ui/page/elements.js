@@ -8,7 +8,7 @@ import { reworded } from "./wording.js";
  */
 export function parsed(html) {
   const { body } = new DOMParser().parseFromString(html, "text/html");
-  // Commands go, with what only leads to them.
+  // Remove shell commands, with the headings and folds that introduce them.
   const commands = ".facts:has(.copy), #recommendations > :is(h3:last-of-type, h3:last-of-type ~ *), details:has(> summary + .facts:last-child)";
   all(commands, body).forEach(command => command.remove());
   for (const sentence of all(":is(p, li, span, td, dd, div):not(pre *, :has(> :not(code)))", body)) {

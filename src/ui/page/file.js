@@ -79,7 +79,7 @@ async function saveUnderName() {
   const reply = isFile ? await disk.create(name, text) : { saved: name };
   if ("error" in reply) return one("[role=alert]", namingDialog).replaceChildren(explained(reply.error.diagnostics[0]));
   if (!isFile) download(name, text);
-  // The model names its data from its own folder.
+  // Paths of data files are relative to the model's folder.
   const folder = own.name.replace(/[^/]*$/, ""), data = Object.entries(own.files).map(([path, table]) => [path.replace(folder, ""), table]);
   Object.assign(own, { name, saved: text, isFile, files: Object.fromEntries(data) });
   namingDialog.close();

@@ -54,7 +54,7 @@ function cardOf(shown, ...picture) {
 }
 
 /**
- * Its diagram and its variants; or, the second time, its failures in one run.
+ * The first call adds the diagram and the variants to a card; the second adds the failures of one run.
  * @param {HTMLElement} card
  * @param {Model} example
  */
@@ -77,7 +77,7 @@ async function addToPicture(card, example) {
   })));
 }
 
-/** Only of the cards in sight, and diagrams before runs. */
+/** Draws the visible cards: first all diagrams, then the runs. */
 const drawPictures = oneAtATime(async () => {
   const stage = (/** @type {HTMLElement} */ card) => all(".topology > *", card).length;
   const [next] = [...exampleCards].filter(([card, example]) => {

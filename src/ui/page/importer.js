@@ -100,7 +100,7 @@ async function importFiles(added, earlier = [], namespaces = []) {
 }
 
 /**
- * Gives a model that was opened the files that it was once imported from.
+ * Attaches the original files to a model that was imported earlier, so that Share can make their diff.
  * @param {Dropped[]} dropped
  * @returns {Promise<boolean>} whether they are such files
  */

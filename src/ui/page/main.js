@@ -49,7 +49,7 @@ enableToolbar();
 enableFile();
 enableDraft();
 enableRuns();
-// These two have the new outline before the selection is sent.
+// Order matters: these two must get a new outline before `enableParts` sends the selection.
 enableDiagram();
 enableMachines();
 enableParts();

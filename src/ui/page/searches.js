@@ -127,7 +127,11 @@ export function enableSearches() {
   opened.listen(() => askedSearches.forEach(asked => { delete asked.result; }));
   // A finished search is kept, as Undo may lead back to its text.
   changed.listen(() => {
-    askedSearches.forEach(({ stop, result }, name) => result || askedSearches.delete(name) && stop.abort());
+    for (const [name, { stop, result }] of askedSearches) {
+      if (result) continue;
+      askedSearches.delete(name);
+      stop.abort();
+    }
     showTab("result");
   });
 }

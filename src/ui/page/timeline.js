@@ -11,7 +11,7 @@ import { opened } from "./session.js";
 const PLAY_MS = 15_000;
 /** Queues are drawn against this length, or against the longest of the run if that is longer. */
 export const LONG_QUEUE = 100;
-/** A smaller share of failures is a few of them, pooled over many windows. */
+/** Shares below this come from a few failures, averaged over many windows. */
 export const NOTABLE_SHARE = .0001;
 
 /** @type {Topic<{timeline: Timeline, outline: Outline, at: number}>} The window that is shown. */

@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 pub(super) struct ModelFiles {
-    /// That of the first model, or else the current one.
+    /// The folder of the first model, or else the working directory.
     folder: PathBuf,
     /// The name of the model that the server was started with.
     first: Option<String>,

@@ -40,7 +40,7 @@ impl Draft<'_> {
             }
             "connect" => place().and_then(|_| self.connect(loaded, path, value)),
             "disconnect" | "remove" => {
-                // An older mistake would be taken for a reference.
+                // The model must be valid first, since `prune` removes every entry with an error.
                 self.check()?;
                 place()?;
                 self.write(&|document| match verb {
@@ -66,7 +66,7 @@ impl Draft<'_> {
         }
     }
 
-    /// Users and queues get another service. A service gets a last step in each of its endpoints.
+    /// Points a workload or a queue at `to`. For a service, appends a step to each endpoint.
     fn connect(&mut self, loaded: &Loaded, from: &str, to: &str) -> Result<(), Error> {
         let key = match from.split('.').next() {
             Some("services") => "endpoints",

@@ -46,7 +46,7 @@ impl<'a> Draft<'a> {
         template.scenarios(&template.loaded(&[])?).map(drop)
     }
 
-    /// `key` is where the part has its name.
+    /// Renames the part that is defined at `key`, and all references to it.
     pub(super) fn rename(&mut self, key: Location, old: &str, new: &str) -> Result<(), Error> {
         let mut places = Vec::from_iter(self.name_at(&key, old));
         for _ in 0..MAX_ROUNDS {
@@ -85,7 +85,7 @@ impl<'a> Draft<'a> {
             })
     }
 
-    /// Removes what has become a mistake, until none is left. No service goes this way.
+    /// Removes the entries that a removal has made invalid. Never removes a service.
     pub(super) fn prune(&mut self) -> Result<(), Error> {
         for _ in 0..MAX_ROUNDS {
             let Err(report) = self.check() else { break };

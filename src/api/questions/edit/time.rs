@@ -4,7 +4,8 @@ use super::find;
 use clock::Duration;
 use model::{Document, Model, Step, WrittenValue, parse_duration};
 
-/// The mean time for which these steps compute and wait, without their calls; to three digits. Branches add up, and caches miss.
+/// The mean time for which these steps compute and wait, without their calls; to three digits.
+/// Parallel branches are summed, and every cache lookup counts as a miss.
 pub(crate) fn own_time(steps: &[Step]) -> Duration {
     rounded(mean_ns(steps), 3)
 }

@@ -1,4 +1,4 @@
-//! The values that a page offers to change, and those of its boxes.
+//! The controls with which a page changes the values of a model.
 
 use crate::questions::edit::{Document, own_time};
 use model::{Abandoned, Endpoint, Loaded, Pool, Service, Threading};
@@ -157,7 +157,7 @@ impl Controls<'_> {
         ]
     }
 
-    /// Those of these values below a path that the model has, each as one word.
+    /// Controls for the keys below `path` that the model sets to a single value.
     pub(super) fn written(&self, path: &str, all: &[(&str, Kind, &str)]) -> Vec<Control> {
         let all = all.iter().map(|(label, kind, key)| {
             self.control(label, *kind, format!("{path}.{key}"), Some(String::new()))

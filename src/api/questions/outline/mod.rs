@@ -49,7 +49,7 @@ pub struct ModelOutline {
     /// `None` if no workload can be scaled.
     load: Option<LoadNow>,
     faults: Vec<FaultPart>,
-    /// Those of all workloads, and the length of the run.
+    /// The objectives that all workloads share, and the length of the run.
     objectives: Vec<Control>,
     has_objectives: bool,
     machines: Vec<Machine>,
@@ -76,7 +76,7 @@ struct Part {
     kind: &'static str,
     line: Option<usize>,
     controls: Vec<Control>,
-    /// Of each endpoint of a service.
+    /// The mean time of each endpoint, without its calls.
     times: Vec<Control>,
     /// Values that are needed less often.
     more: Vec<Control>,

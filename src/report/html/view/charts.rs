@@ -134,7 +134,7 @@ fn is_only_slow(record: &RunRecord) -> bool {
     missed(record).next().is_some() && missed(record).all(|it| it.objective.starts_with("latency"))
 }
 
-/// Adds the p99 of a workload's tile. That of a window with few requests is only its slowest one, and so mostly lower.
+/// Adds a line for the p99 of the whole run, since windows with few requests tend to understate it.
 fn agree_with_tile(times: &mut Plot, record: &RunRecord, workload: &str, before: &Snapshot) {
     let figure = |key| record.workloads.get(workload)?.mean(key);
     let (Some(p99), Some(rate)) = (figure("latency_ms.p99"), figure("throughput")) else {

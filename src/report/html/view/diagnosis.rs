@@ -126,7 +126,7 @@ impl Diagnosis {
             });
         let fault = (series.faults.iter())
             .find(|it| (it.from_s..=it.to_s + series.window_s).contains(&at_s));
-        let cause = match (fault, queue.or_else(|| pooled(record, slowest))) {
+        let cause = match (fault, queue.or_else(|| pool_wait(record, slowest))) {
             (Some(fault), Some(queue)) => format!("{}: {queue}", fault.label),
             (Some(fault), None) => format!("Requests are slowest during {}", fault.label),
             (None, Some(queue)) => queue,
@@ -149,7 +149,7 @@ impl Diagnosis {
         Some(Self::steady(record, &words, String::new(), ""))
     }
 
-    /// Its boxes are those that the cause names, and then `place`.
+    /// A diagnosis for the whole run. It marks the parts that `cause` names, and then `place`.
     fn steady(record: &RunRecord, cause: &str, effect: String, place: &str) -> Self {
         Self {
             path: boxes(record, cause.split([' ', ',', ':']).chain([place])),
@@ -166,7 +166,7 @@ pub(super) fn missed(record: &RunRecord) -> impl Iterator<Item = &ObjectiveRecor
 }
 
 /// The pool with the longest waits, if these are a tenth of the slowest time or more.
-fn pooled(record: &RunRecord, slowest_ms: f64) -> Option<String> {
+fn pool_wait(record: &RunRecord, slowest_ms: f64) -> Option<String> {
     let waits = (record.pools.iter()).filter_map(|(name, it)| Some((name, it.mean("wait_ms")?)));
     let (name, wait) = waits.max_by(|a, b| a.1.total_cmp(&b.1))?;
     let (owner, pool) = name.split_once('.').filter(|_| wait >= slowest_ms / 10.0)?;
@@ -249,7 +249,7 @@ fn cycle(burst: &Burst) -> Option<String> {
     Some(format!("the workers of {} wait for {others}", round[0]))
 }
 
-/// Whether a deadlock needs the first fault that meets it.
+/// Says whether a deadlock begins before or after the first fault that overlaps it.
 fn trigger(record: &RunRecord, burst: &Burst) -> String {
     let mut faults = record.series.faults.iter();
     match faults.find(|it| it.from_s < burst.to_s && burst.from_s <= it.to_s) {

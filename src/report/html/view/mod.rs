@@ -46,7 +46,7 @@ pub struct View {
     needs_cure: bool,
     /// By workload.
     availability: BTreeMap<String, f64>,
-    /// That of the slowest workload.
+    /// The highest p99 of any workload.
     p99_ms: Option<f64>,
     timeline: Timeline,
     snapshot: Snapshot,

@@ -65,7 +65,7 @@ fn pool(
     }
 }
 
-/// Joins the two neighbours that are most alike, until all differ by at `least` so much. None are joined across a cut.
+/// Joins the most similar neighbours until no distance is below `least`. Never joins across a cut.
 fn joined(mut all: Vec<Stretch>, cuts: &[usize], least: f64) -> Vec<Stretch> {
     let likelihood = |failed: f64, ended: f64| {
         let term = |part: f64| {
@@ -85,7 +85,7 @@ fn joined(mut all: Vec<Stretch>, cuts: &[usize], least: f64) -> Vec<Stretch> {
         2.0 * (apart - likelihood(a.failed + b.failed, a.ended + b.ended))
     };
     let mut distances = Vec::from_iter(all.windows(2).map(|pair| distance(&pair[0], &pair[1])));
-    // Most windows have no failure, so the first of these is quickly found.
+    // Most distances are zero, so looking for a zero first saves a full scan.
     let nearest = |all: &[f64]| {
         let least = || (0..all.len()).min_by(|a, b| all[*a].total_cmp(&all[*b]));
         all.iter().position(|it| *it == 0.0).or_else(least)
