@@ -80,6 +80,10 @@ impl Question for ProofRequest {
             for setting in &mut comparison.settings {
                 setting.file.clone_from(&name);
             }
+            // A caveat may come from a search that did try other values.
+            if let Some(ranges) = &mut comparison.assumptions {
+                ranges.incomplete = Some("these runs use no other values".to_owned());
+            }
             let files = [
                 ("files.patch", &*self.diff),
                 ("model.patch", &*patch),

@@ -196,12 +196,19 @@ for (const transport of TRANSPORTS) {
     assert.match(await page.inputValue("#text"), /slo: .*p99: 20ms/);
     await change(page, () => enter(page, "instances", "5"));
     assert.match(await share(page, /the diff/), /- {2}replicas: 3\n\+ {2}replicas: 5/);
+    await press(page, "Import notes");
+    await sees(page, "#notice", "Imported 2 files");
+    await change(page, () => enter(page, "workers", "7"));
+    const proof = await share(page, /the proof/);
+    assert.match(proof, /services\.cart\.\S+ by hand in your files/);
+    assert.match(proof, /these runs use no other values/);
     await drop(page, { "<img src=x>.yaml": SHOP });
     await sees(page, "#title", "<img src=x>.yaml");
+    assert.ok(await page.isHidden("#import-notes"));
     assert.equal(await page.locator("img").count(), 0);
   });
 
-  inShop("a cure is applied, undone and redone, survives a reload, and is sent as a proof", async page => {
+  inShop("a cure is applied, undone and redone, survives a reload, and is sent as a proof", async (page, { folder, context }) => {
     await sees(page, "#diagram .blamed", "back");
     await change(page, () => press(page, "Apply"));
     const cured = await page.inputValue("#text");
@@ -214,6 +221,13 @@ for (const transport of TRANSPORTS) {
     const proof = await share(page, /the proof/);
     assert.match(proof, /after against before: better.*Before: [^<]*missed.*back slow x50.*After: /s);
     assert.doesNotMatch(proof, /<img/);
+    if (!TRANSPORTS.includes("wasm")) return;
+    const sent = join(folder, "sent.html"), caveat = await page.textContent("#caveats li");
+    writeFileSync(sent, await share(page, /a live page/));
+    await page.close();
+    const colleague = await context.newPage();
+    await colleague.goto(pathToFileURL(sent).href);
+    assert.equal(await colleague.textContent("#caveats li"), caveat);
   });
 
   scenario("queues, users and pools are drawn, and a removal says what went with it", {}, async page => {

@@ -4,7 +4,7 @@ import { button, closeNotice, fold, notify, notifyOf, plural, prose } from "./el
 import { unlessCancelled } from "./events.js";
 import { openOwn } from "./gallery.js";
 import { proposedObjectives } from "./objectives.js";
-import { askAbout, model, modelOf } from "./session.js";
+import { askAbout, changed, model, modelOf } from "./session.js";
 import { sourceNames } from "./share.js";
 import { ask, encodeFile } from "./transport.js";
 
@@ -16,8 +16,8 @@ const TO_P99 = { p99: 1, p95: 1.5, p90: 2, mean: 4.6, p50: 6.6 };
 
 /** @typedef {{path: string, file: File}} Dropped */
 
-/** @type {WeakMap<object, Dropped[]>} What each model was imported from. Further files are added to these. */
-const importedFrom = new WeakMap();
+/** @type {WeakMap<object, {dropped: Dropped[], notes: (Node | string)[]}>} The files and the notes of each imported model. */
+const imports = new WeakMap();
 
 /**
  * Collects the files in a dropped folder and below it, hidden ones aside.
@@ -87,16 +87,22 @@ async function importFiles(added, earlier = [], namespaces = []) {
   const changes = objectivesOf(imported), edited = await askAbout("edit", { changes }, { name, text: imported.model, files: {} });
   const text = (edited.error ? imported.model : edited.result.text).replace(/: see --rate$/gm, "");
   const sources = Object.fromEntries(Object.entries(files).filter(([path]) => sourceNames(text).includes(path)));
-  openOwn({ ...modelOf({ name, text }), saved: "", sources });
-  importedFrom.set(model, dropped);
-  const notes = imported.notes.map(note => make("li", {}, make("b", {}, note.about), ": ", ...prose(note.text)));
+  const items = imported.notes.map(note => make("li", {}, make("b", {}, note.about), ": ", ...prose(note.text)));
   const wanted = make("input", { type: "text", value: namespaces.join(" ") });
   wanted.onchange = () => unlessCancelled(importFiles(dropped, [], wanted.value.match(/[^\s,]+/g) ?? []));
   const choice = namespaces.length || imported.notes.some(note => note.text.includes("--namespace")) ? [make("label", {}, "Namespaces ", wanted)] : [];
-  notify("good", `Imported ${what}${alone.length ? ", with those from before, as a new model" : ""}. Values that they do not give are marked as assumed. `,
-    edited.error || !changes.length ? "" : "The objectives are proposed from what was recorded, with room to spare. ", ...alone,
-    ...notes.length ? [fold(`${plural(notes.length, "note")} on what was left out or guessed`, make("ul", {}, ...notes), ...choice)] : [],
-    ...page?.trim() ? [fold("How well the model agrees with the files", make("pre", {}, ...prose(page)))] : []);
+  const hasP99 = imported.check.agreement?.figures.some(({ metric }) => metric.includes(".latency.p99"));
+  const notes = [
+    `Imported ${what}${alone.length ? ", with those from before, as a new model" : ""}. Values that they do not give are marked as assumed. `,
+    edited.error || !changes.length ? "" : `The objectives are proposed from what was recorded${hasP99 ? "" : "; the files have no p99, so that one is a guess"}. `,
+    ...alone,
+    ...items.length ? [fold(`${plural(items.length, "note")} on what was left out or guessed`, make("ul", {}, ...items), ...choice)] : [],
+    ...page?.trim() ? [fold("How well the imported model agrees with the files", make("pre", {}, ...prose(page)))] : [],
+  ];
+  const made = { ...modelOf({ name, text }), saved: "", sources };
+  imports.set(made, { dropped, notes });
+  openOwn(made);
+  notify("good", ...notes);
 }
 
 /**
@@ -123,7 +129,7 @@ async function receive(list) {
     }
     const found = await modelAmong(dropped);
     closeNotice();
-    const isShown = !one("#workspace").hidden, earlier = isShown ? importedFrom.get(model) : undefined;
+    const isShown = !one("#workspace").hidden, earlier = isShown ? imports.get(model)?.dropped : undefined;
     if (found) openOwn(found);
     else if (earlier || !isShown || !await attachSources(dropped)) await unlessCancelled(importFiles(dropped, earlier));
   } catch (error) {
@@ -136,6 +142,8 @@ const withPaths = files => [...files].map(file => ({ path: file.name, file }));
 
 export function enableImport() {
   const chooser = /** @type {HTMLInputElement} */ (one("#chooser"));
+  changed.listen(() => { one("#import-notes").hidden = !imports.has(model); });
+  one("#import-notes").onclick = () => notify("good", ...imports.get(model)?.notes ?? []);
   one("#open").onclick = () => chooser.click();
   chooser.onchange = () => {
     const chosen = chooser.files ? withPaths(chooser.files) : [];

@@ -7,6 +7,8 @@ import { exportPage, start, toLink } from "./transport.js";
 
 /** The reader sees the difference, too: this file has the changes in one line, and then the text before them. */
 const HISTORY_FILE = "as-opened.txt";
+/** The caveats of those changes, one per line. */
+const CAVEATS_FILE = "as-opened.caveats";
 
 /** The name of the model's file, without folder and ending. */
 export const fileStem = () => model.name.replace(/^.*[/\\]|\.[^.]*$/g, "") || "model";
@@ -20,15 +22,15 @@ export const sourceNames = text => [...text.matchAll(/^# {3}(?:file|found|part) 
 function packed() {
   const { name, text, title, files } = model, steps = comparedSteps(true);
   if (!steps.length) return { name, text, title, files };
-  const changes = changesOf(steps).join(" · ");
-  return { name, text, title, files: { ...files, [HISTORY_FILE]: `${changes}\n${steps[0].text}` } };
+  const changes = changesOf(steps).join(" · "), caveats = steps.flatMap(step => step.caveats ?? []).join("\n");
+  return { name, text, title, files: { ...files, [HISTORY_FILE]: `${changes}\n${steps[0].text}`, ...caveats && { [CAVEATS_FILE]: caveats } } };
 }
 
 /** @param {Parameters<typeof modelOf>[0]} source */
 export function unpacked(source) {
-  const { [HISTORY_FILE]: earlier = "", ...files } = source.files ?? {};
+  const { [HISTORY_FILE]: earlier = "", [CAVEATS_FILE]: caveats, ...files } = source.files ?? {};
   const [change, ...lines] = earlier.split("\n");
-  return { ...modelOf({ ...source, files }), steps: lines.length ? [{ text: lines.join("\n"), change }] : [] };
+  return { ...modelOf({ ...source, files }), steps: lines.length ? [{ text: lines.join("\n"), change, caveats: caveats?.split("\n") }] : [] };
 }
 
 const exported = () => askAbout("export", {}, { ...model, files: { ...model.files, ...model.sources } });
@@ -38,7 +40,10 @@ async function shareProof() {
   const replications = Math.max(8, Number(one("#result").dataset.replications ?? 0)), about = { ...model }, changes = changesOf(steps);
   const caveats = steps.flatMap(step => step.caveats ?? []).map(words => `The search for this cure also found: ${words}`);
   notify("warn", "Running the model before and after the change… ", bar);
-  const files = await exported(), request = { before: steps[0].text, changes, caveats, diff: files.error ? "" : files.result.diff, replications };
+  const files = await exported();
+  if (!files.error) caveats.push(...files.result.by_hand.map(({ value, why }) => `Change \`${value}\` by hand in your files: ${why}`));
+  else if (sourceNames(about.text).length) caveats.push(`The diff of your files is missing: ${files.error.diagnostics.map(it => it.message).join("; ")}`);
+  const request = { before: steps[0].text, changes, caveats, diff: files.error ? "" : files.result.diff, replications };
   const reply = await askAbout("proof", request, about, { render: ["report"], onProgress: fraction => { bar.value = fraction; } });
   if (reply.error) return notifyOf("The proof cannot be made.", reply.error);
   download(name, reply.report ?? "");

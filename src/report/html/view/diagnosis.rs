@@ -256,10 +256,7 @@ fn trigger(record: &RunRecord, burst: &Burst) -> String {
         Some(fault) if fault.from_s <= burst.first_failure_s => {
             format!(" It begins with {}.", fault.label)
         }
-        Some(fault) => format!(
-            " A chance peak of the load can start it, even before {}.",
-            fault.label
-        ),
+        Some(fault) => format!(" It can begin even before {}.", fault.label),
         None => String::new(),
     }
 }
