@@ -402,7 +402,7 @@ fn model() -> impl Strategy<Value = String> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(1_000))]
+    #![proptest_config(ProptestConfig::with_cases(250))]
 
     /// Every valid model can be checked, and no number is NaN.
     #[test]

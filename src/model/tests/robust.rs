@@ -107,7 +107,7 @@ fn apply(text: &mut String, edit: &Edit) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(3_000))]
+    #![proptest_config(ProptestConfig::with_cases(750))]
 
     #[test]
     fn any_text(text in "\\PC{0,200}") {

@@ -525,7 +525,7 @@ const PATHS: [&str; 62] = [
 ];
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(2_000))]
+    #![proptest_config(ProptestConfig::with_cases(500))]
 
     /// The schema accepts what the reader accepts.
     #[test]

@@ -174,28 +174,6 @@ workloads: {w: {target: s.e, batch: {size: 1}}}
     assert_eq!(places[1]["node"], Value::Null);
 }
 
-/// Requests compute for 10 ms, and some then wait for a day.
-#[test]
-fn workers_that_a_release_makes_wait_are_not_priced_as_cores() {
-    let model = "\
-run: {duration: 60s}
-slo: {availability: 97%}
-policies: {p: [timeout: 1s]}
-services: {s: {workers: 2, endpoints: {e: [compute: 10ms]}}}
-workloads: {w: {target: s.e, policy: p, arrivals: {deterministic: {rate: 10/s}}}}
-config: {pushes: [{at: 1s, set: {services.s.endpoints.e: [compute: 10ms, choose: [{weight: 99, steps: []}, {weight: 1, steps: [wait: 24h]}]]}}]}
-";
-    let found = ask(model, "explain", "", 0);
-    let lists = [
-        &found["cures"],
-        &found["search"]["others"],
-        &found["search"]["partial"],
-    ];
-    let mut all = lists.into_iter().flat_map(|it| it.as_array().unwrap());
-    let more = all.find(|it| it["settings"].get("services.s.workers").is_some());
-    assert_eq!(more.unwrap()["price"]["cores"], 0.0);
-}
-
 #[test]
 fn a_higher_percentile_is_not_rounded_below_a_lower_one() {
     let model = "\

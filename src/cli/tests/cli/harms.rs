@@ -334,7 +334,7 @@ fn a_review_sees_degraded_answers_and_starved_queues() {
     assert_eq!(holds(&review), expected);
     let patch = review["patch"].as_str().unwrap_or_default();
     assert!(!patch.contains("deployments"), "{patch}");
-    let args = format!("--load  6/s  --effort  0.2  {NO_RANKING}");
+    let args = format!("--load  6/s  --effort  0.05  {NO_RANKING}");
     let review = ask(model!("clips"), "review", &args, 0);
     assert_eq!(holds(&review)[1], json!(["instance", false]));
     assert_near(
@@ -439,10 +439,10 @@ fn undos_that_pile_up_and_a_load_that_still_rises_need_room() {
         ask(&model, "size", slow, 0)["settings"]["services.old.workers"],
         3
     );
-    // The run ends at 25/s, and the ramp at 42/s, which keep 21 workers busy.
-    let ramp = "workloads.signups.arrivals.poisson.rate=[{at: 0s, rate: 8/s}, {at: 1s, rate: 42/s, ramp: 10m}]";
+    // The run ends at 6/s, for which two mailers do. The ramp ends at 10/s, which keep 5 workers busy.
+    let ramp = "workloads.signups.arrivals.poisson.rate=[{at: 0s, rate: 2/s}, {at: 1s, rate: 10/s, ramp: 10m}]";
     let size = ask(model!("mail"), "size", &format!("--set  {ramp}"), 0);
-    assert_eq!(size["settings"]["services.mailer.instances"], 11);
+    assert_eq!(size["settings"]["services.mailer.instances"], 3);
 }
 
 #[test]

@@ -5,9 +5,7 @@
 
 mod agreement;
 mod assumptions;
-mod blame;
 mod capacity;
-mod causes;
 mod change;
 mod compare;
 mod cures;
@@ -22,7 +20,6 @@ mod folders;
 mod harms;
 mod implementations;
 mod import;
-mod incidents;
 #[cfg(unix)]
 mod interrupted;
 mod load;
@@ -31,7 +28,6 @@ mod load_tests;
 mod manual;
 mod markdown;
 mod nodes;
-mod offers;
 #[cfg(unix)]
 mod packages;
 mod places;

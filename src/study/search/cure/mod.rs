@@ -17,6 +17,8 @@ mod price;
 mod search;
 mod side_effects;
 mod suspects;
+#[cfg(test)]
+mod tests;
 mod trial;
 
 pub(crate) use change::{Change, Lever, listed};

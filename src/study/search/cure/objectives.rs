@@ -1,7 +1,7 @@
 //! The cures of a model that misses its objectives as it is written: searched on a seed that fails, and confirmed on
 //! fresh ones.
 
-use super::change::{Change, Drawback};
+use super::change::{Change, Drawback, Lever};
 use super::no_help::no_help;
 use super::price::{DRAWBACK, Hardware};
 use super::search::{Budget, Outcome, Search};
@@ -57,6 +57,8 @@ const HARMS: &str = "users lose more than today, in calm or under a common fault
 pub struct CurePlan {
     /// Does not try other values than the assumed ones.
     pub as_assumed: bool,
+    /// Tries only the levers with these keys, so that a test can confirm one candidate.
+    pub(super) only_keys: Option<Vec<String>>,
 }
 
 /// Searches for cures of the model that a template has `loaded` with the sets of `file`, and of which `run` is a run.
@@ -199,6 +201,9 @@ fn fill(
             .tell("best change", format!("perhaps {}", it.words()))
     };
     search.on_hope = &tell;
+    let allows =
+        |levers: &[&Lever]| (plan.only_keys.iter()).all(|keys| keys.contains(&levers[0].key));
+    search.allows = &allows;
     let found = search.run();
     (record.tried, record.untried) = (search.count() as u32, search.untried as u32);
     *hope = search.lightest.as_ref().map(|it| it.change.words());

@@ -1,3 +1,4 @@
+# A blocked migration gets its triggers a rework and a restart.
 # A schema change waits for a long report, and all reads wait behind it.
 run: {duration: 40s}
 slo: {workloads: {users: {availability: 90%}}}
@@ -15,3 +16,13 @@ workloads:
   users: {target: db.read, policy: client, arrivals: {poisson: {rate: 20/s}}}
   report: {target: db.long, batch: {size: 1, at: 5s}}
   migration: {target: db.alter, batch: {size: 1, at: 6s}}
+
+#> fixes try exclusive
+#= search.triggers == ['the batch of report (workloads.report.batch.at)', 'the batch of migration (workloads.migration.batch.at)']
+#= contains(search.reworks[].keys(settings)[], 'services.db.endpoints.alter')
+#~ let `alter` of `db` give up
+#~ without the exclusive lock
+#= contains(search.recoveries[].keys(settings)[], 'deployments')
+#~ restart `db`
+# The report keeps its lock while traffic is blocked.
+#= !contains(to_string(search.recoveries[].settings), 'refuse')

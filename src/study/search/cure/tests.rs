@@ -1,0 +1,145 @@
+//! Runs the incidents in `tests/incidents`. Each is a model file whose comments say what is expected of it:
+//!
+//! | line | meaning |
+//! | --- | --- |
+//! | `#> run`, `#> check`, `#> explain` | begins a case with the JSON of that question; `explain` reruns nothing |
+//! | `#> fixes KEY…` | `explain` with its reruns, which tries only the levers with these keys |
+//! | `#+ PATH=VALUE` | changes the model for this case |
+//! | `#= EXPRESSION` | this [JMESPath](https://jmespath.org) expression is `true` |
+//! | `#~ TEXT` | the answer has this wording |
+//!
+//! `INCIDENT=full_proxy cargo test --workspace --lib incidents` runs one file, and prints the answer if it fails.
+
+use super::{CurePlan, Suspects, cure, levers};
+use crate::advice::ModelFile;
+use crate::explain::explain;
+use crate::{Options, Progress, run, to_json};
+use itertools::Itertools;
+use model::{Loaded, Set, Template};
+use serde_json::{Value, json};
+use std::path::Path;
+
+#[test]
+fn incidents_have_their_causes() {
+    check_folder("causes");
+}
+
+#[test]
+fn incidents_have_their_fixes() {
+    check_folder("fixes");
+}
+
+#[test]
+fn incidents_have_their_metrics() {
+    check_folder("metrics");
+}
+
+#[test]
+fn only_true_expectations_pass() {
+    let lines = "#= a == `1`\n#= a == `2`\n#= a\n#= b < `2`\n#= length(b)\n#~ slow\n#~ fast\n#? a";
+    let passed = lines
+        .lines()
+        .map(|line| holds(line, r#"{"a": 1, "c": "slow"}"#));
+    assert_eq!(Vec::from_iter(passed.positions(|passed| passed)), [0, 5]);
+}
+
+fn check_folder(name: &str) {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/incidents");
+    let files = folder.join(name).read_dir().unwrap();
+    let only = std::env::var_os("INCIDENT");
+    let mut failures = Vec::new();
+    for file in files.map(|entry| entry.unwrap().path()).sorted() {
+        if only.is_some() && only.as_deref() != file.file_stem() {
+            continue;
+        }
+        let template = Template::load(&file, &Default::default()).unwrap();
+        let cases = Vec::from_iter(template.text().split("\n#> ").skip(1));
+        assert!(!cases.is_empty(), "{} has no case", file.display());
+        for case in cases {
+            if let Err(failure) = check_case(&template, case, only.is_some()) {
+                failures.push(format!("{}: {failure}", file.display()));
+            }
+        }
+    }
+    assert!(failures.is_empty(), "\n{}", failures.join("\n"));
+}
+
+fn check_case(template: &Template, case: &str, shows_answer: bool) -> Result<(), String> {
+    let mut lines = case.lines().filter(|line| !line.starts_with("# "));
+    let question = lines.next().unwrap();
+    let (sets, expected): (Vec<_>, Vec<_>) = lines.partition(|line| line.starts_with("#+ "));
+    assert!(!expected.is_empty(), "`{question}` expects nothing");
+    let sets = Vec::from_iter(sets.iter().map(|line| line[3..].parse().unwrap()));
+    let answer = answer(template, &sets, question)?;
+    let failed = expected
+        .iter()
+        .filter(|line| !holds(line, &answer))
+        .join("\n  ");
+    if failed.is_empty() {
+        return Ok(());
+    }
+    let shown = if shows_answer { &answer } else { "" };
+    Err(format!("{question}\n  {failed}\n{shown}"))
+}
+
+fn holds(line: &str, answer: &str) -> bool {
+    match line.split_once(' ') {
+        Some(("#~", text)) => answer.contains(text),
+        Some(("#=", expression)) => {
+            let answer = jmespath::Variable::from_json(answer).unwrap();
+            let value = jmespath::compile(expression).unwrap().search(answer);
+            value.is_ok_and(|value| value.as_boolean() == Some(true))
+        }
+        _ => false,
+    }
+}
+
+fn answer(template: &Template, sets: &[Set], question: &str) -> Result<String, String> {
+    let loaded = template
+        .loaded(sets)
+        .map_err(|report| report.render(100, false))?;
+    let progress = Progress::new();
+    let record = || {
+        let record = run(&loaded.model, &Options::default(), &progress).unwrap();
+        assert_eq!(record.violations, []);
+        record
+    };
+    Ok(match Vec::from_iter(question.split(' '))[..] {
+        ["run"] => to_json(&record()),
+        ["explain"] => to_json(&explain(&record())),
+        ["check"] => {
+            let warnings = model::lint(&loaded).into_iter();
+            let warnings =
+                warnings.map(|lint| json!({"key": lint.key(), "message": lint.message()}));
+            Value::from_iter(warnings).to_string()
+        }
+        ["fixes", ref keys @ ..] => {
+            check_listed(&loaded, keys)?;
+            let plan = CurePlan {
+                only_keys: Some(keys.iter().map(ToString::to_string).collect()),
+                ..CurePlan::default()
+            };
+            let (record, file) = (record(), ModelFile::new("model.yaml", &loaded, sets));
+            let (cures, mut search) =
+                cure(template, &loaded, file, &record, &plan, &progress).unwrap();
+            assert_eq!(search.violations, 0);
+            let mut explanation = explain(&record);
+            explanation.check_causes(&record, &mut search);
+            explanation.set_cures(cures, search);
+            to_json(&explanation)
+        }
+        _ => return Err(format!("`{question}` is no question")),
+    })
+}
+
+/// Checks, without simulating, that a whole search has these levers among its candidates.
+fn check_listed(loaded: &Loaded, keys: &[&str]) -> Result<(), String> {
+    let lists =
+        [levers::candidates, levers::reworks].map(|list| list(loaded, &Suspects::default()));
+    let levers = lists.iter().flatten().flatten();
+    let listed = Vec::from_iter(levers.map(|lever| &*lever.key).unique());
+    match keys.iter().find(|key| !listed.contains(key)) {
+        Some(key) => Err(format!("`{key}` is not among the candidates {listed:?}")),
+        None => Ok(()),
+    }
+}

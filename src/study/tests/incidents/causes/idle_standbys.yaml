@@ -1,0 +1,8 @@
+# Idle standbys are no uneven load.
+run: {duration: 10s}
+policies: {p: [timeout: 1s]}
+services: {db: {instances: 3, replication: {protocol: standby}, endpoints: {get: [compute: 100ms]}}}
+workloads: {u: {target: db.get, policy: p, arrivals: {poisson: {rate: 20/s}}}}
+
+#> explain
+#= bursts[0].roots[0].label == 'overload at one replica of db'

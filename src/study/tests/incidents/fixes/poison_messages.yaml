@@ -1,0 +1,11 @@
+# A queue can give up on messages that always fail.
+run: {duration: 20s}
+slo: {latency: {p90: 100ms}}
+services:
+  app: {endpoints: {get: [publish: jobs], job: [compute: 20ms, fail: 100%]}}
+queues: {jobs: {consumer: app.job, prefetch: 100}}
+workloads: {u: {target: app.get, arrivals: {poisson: {rate: 5/s}}}}
+
+#> fixes max_deliveries
+#= search.reworks[0].settings."queues.jobs.max_deliveries" == `1`
+#~ 100 % of the messages

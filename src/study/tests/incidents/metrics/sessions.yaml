@@ -1,0 +1,17 @@
+# Connected sessions are not unanswered but those that cannot connect are.
+run: {duration: 60s, warmup: 0s}
+services:
+  edge: {threading: async, endpoints: {connect: [call: hub.connect]}}
+  hub: {threading: async, endpoints: {connect: [compute: 1ms, wait: 1h]}}
+workloads: {u: {target: edge.connect, arrivals: {deterministic: {rate: 5/s}}}}
+
+#> explain
+#= bursts == `[]`
+
+#> run
+#~ `u` are taken for sessions
+
+#> explain
+# Of 300 sessions, one a second gets through.
+#+ services.hub.endpoints.connect.0.compute=1s
+#= bursts[0].failed | @ >= `238` && @ <= `242`
