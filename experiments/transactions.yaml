@@ -1,5 +1,5 @@
-# One order, three protocols: two-phase commit, a saga (steps that are compensated), and TCC (reservations
-# that expire).
+# One order, four protocols: two-phase commit in parallel and as XA, a saga (steps that are compensated), and
+# TCC (reservations that expire).
 #
 # Look at four metrics together. `commit_rate` is the share of orders that commit, although one of two
 # coordinators is down for a minute. `lock` and `in_doubt` say how long a transaction keeps others from its
@@ -8,7 +8,7 @@
 name: transactions
 model: ../models/saga.yaml
 vary:
-  services.order.endpoints.create.1.transaction.protocol: [two_phase_commit, saga, tcc]
+  services.order.endpoints.create.1.transaction.protocol: [two_phase_commit, xa, saga, tcc]
 sampling: grid
 replications: {min: 16, max: 16}
 metrics:
@@ -24,3 +24,4 @@ metrics:
   - transactions.order.create.forced_writes
   - transactions.order.create.compensations
   - transactions.order.create.anomalies
+  - transactions.order.create.longest_half_done

@@ -17,7 +17,7 @@
 #   stormglass run models/saga.yaml --set services.order.endpoints.create.1.transaction.protocol=tcc
 #       # reservations are invisible to others; those of a crashed instance expire after 10 s
 #   stormglass run models/saga.yaml --set services.order.endpoints.create.1.transaction.protocol=two_phase_commit
-#   stormglass sweep experiments/transactions.yaml      # the three, side by side
+#   stormglass sweep experiments/transactions.yaml      # these and `xa`, side by side
 #   stormglass run models/saga.yaml --set services.order.endpoints.create.1.transaction.keys.zipf=0
 #       # with all items equally popular, hardly any request reads a half-done order
 name: saga

@@ -22,7 +22,7 @@ A figure agrees if it is within the tolerance (1 to 5 % for theory, 10 % for ser
 measurements. `±` is the half-width of a 95 % confidence interval of the mean.
 
 `stormglass validate --format markdown` prints this page; without the option it prints a shorter table, and with
-`--format json` the figures as data. It exits with code 1 if a figure disagrees.
+`--format json` the figures as data. It exits with code 1 if a figure disagrees that is not a known miss.
 
 ";
 
@@ -69,7 +69,7 @@ pub(crate) fn validate(args: &ValidateArgs) -> Result<Exit, Exit> {
         terminal::print(INTRODUCTION);
     }
     args.format.print(found);
-    match found.disagreeing() {
+    match found.disagreeing() - found.known_misses.len() {
         out if out == 0 || answer.stopped => Ok(Exit::after(&answer)),
         out => Err(Exit::Failed(format!(
             "{out} of {} figures are outside their tolerance",

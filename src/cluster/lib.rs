@@ -51,3 +51,16 @@ pub use slot_counters::SlotCounters;
 pub use span::{Activity, BranchKind, InstanceRef, JobTrigger, Note, Refusal, SpanFact};
 pub use transactions::TransactionStep;
 pub use world::World;
+
+/// What only the other crates of stormglass need. It may change in any release.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::transactions::UnfinishedTransaction;
+
+    /// The transactions that are not over.
+    pub fn unfinished_transactions(
+        world: &crate::World,
+    ) -> impl Iterator<Item = UnfinishedTransaction> {
+        world.transactions.unfinished()
+    }
+}

@@ -39,7 +39,7 @@ pub struct World {
     pub(crate) core: Core,
     groups: Groups,
     standbys: Standbys,
-    transactions: Transactions,
+    pub(crate) transactions: Transactions,
     discovery: ServiceDiscovery,
     config: ConfigServer,
     queues: Queues,
@@ -64,7 +64,7 @@ impl World {
             counters: Counters::default(),
             groups: Groups::new(model, &core, seed, replication),
             standbys: Standbys::new(model, &core, seed, replication),
-            transactions: Transactions::new(model, &core),
+            transactions: Transactions::new(model, &core, seed, replication),
             discovery: ServiceDiscovery::new(model, &core, seed, replication),
             config: ConfigServer::new(model, &core, seed, replication),
             queues: Queues::new(model, &core, seed, replication),
@@ -168,7 +168,10 @@ impl World {
             Notice::Unhealthy(id) => self.deployments.restart(core, id),
             Notice::Kill(id, why) => self.deployments.kill_soon(core, id, why),
             Notice::Unplaced(id) => self.deployments.unplaced(core, id),
-            Notice::Promoted { service } => self.discovery.name_changed(core, service),
+            Notice::Promoted { service } => {
+                self.discovery.name_changed(core, service);
+                self.transactions.promoted(core, service);
+            }
             Notice::Wanted { service } => self.scaling.wanted(core, service),
             Notice::Step(step) => self.step(step),
             Notice::AtReplica(root) => self.groups.request(core, root),
@@ -233,10 +236,7 @@ impl World {
         };
         let route = (arrived.from, arrived.to);
         match (arrived.message, arrived.is_delivered) {
-            (Message::Transaction(message), true) => {
-                self.transactions.message(core, route, message)
-            }
-            (Message::Transaction(message), false) => self.transactions.undelivered(core, &message),
+            (Message::Transaction(message), _) => self.transactions.message(core, route, message),
             (Message::Group(message), true) => self.groups.message(core, route, message),
             (Message::Group(_), false) => {}
             (Message::Discovery(message), true) => self.discovery.message(core, route, message),
@@ -256,7 +256,7 @@ impl World {
             return;
         };
         match timer {
-            Timer::Transaction(timer) => self.transactions.timer(core, owner, timer),
+            Timer::Transaction(timer) => self.transactions.timer(core, timer),
             Timer::Group(timer) => self.groups.timer(core, owner, timer),
             Timer::Discovery(timer) => self.discovery.timer(core, owner, timer),
             Timer::Config(timer) => self.config.timer(core, owner, timer),

@@ -12,6 +12,8 @@
 //! | `language` | a tree to a checked model; the schema | all three |
 //! | `lint` | warnings about a valid model | `types`, `syntax` |
 
+#[doc(hidden)]
+pub mod internal;
 mod language;
 mod lint;
 mod series;

@@ -117,3 +117,10 @@ pub fn tables(record: &RunRecord) -> Result<Vec<File>, Error> {
     files.insert(1, timeseries);
     Ok(files)
 }
+
+/// What only the other crates of stormglass need. It may change in any release.
+#[doc(hidden)]
+pub mod internal {
+    /// The group of the known answers that only repeat an input of their model.
+    pub const REPEATED_INPUT: &str = "input";
+}

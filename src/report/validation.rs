@@ -1,6 +1,7 @@
 //! Simulated figures beside known ones.
 
 use crate::document::{Cell, Document, Media, Table};
+use crate::internal::REPEATED_INPUT;
 use crate::page::Page;
 use crate::style::{Style, Tone};
 use crate::units::{NOTHING, figure};
@@ -23,7 +24,10 @@ pub fn document(comparisons: &[CheckedFigure]) -> Document {
 
 pub(crate) fn write(comparisons: &[CheckedFigure], doc: &mut Document) {
     let mark = |c: &CheckedFigure| mark(c.agrees());
-    doc.paragraph(Tone::Plain, 0, &headline(comparisons));
+    let counted = comparisons
+        .iter()
+        .filter(|figure| figure.known.group != REPEATED_INPUT);
+    doc.paragraph(Tone::Plain, 0, &headline(&Vec::from_iter(counted.cloned())));
     for group in groups(comparisons) {
         Table::of(group)
             .column("figure", |c| c.known.what.clone())
@@ -88,6 +92,7 @@ fn title(group: &str) -> &str {
     match group {
         "closed form" => "Exact results of queueing and reliability theory",
         "server" => "Real servers",
+        REPEATED_INPUT => "Not counted: figures that only repeat an input of their model",
         "trace" => "Traces",
         "step" => "Steps of load",
         "fitted" => "Figures that were fitted",

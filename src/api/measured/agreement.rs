@@ -3,6 +3,7 @@
 use super::{Quantile, TOLERANCE, Traced};
 use crate::{Render, Style};
 use model::Model;
+use report::internal::REPEATED_INPUT;
 use schemars::JsonSchema;
 use serde::{Serialize, Serializer};
 use stats::{Interval, share_interval};
@@ -27,6 +28,12 @@ pub struct Agreement {
     pub figures: Vec<CheckedFigure>,
     /// For each figure that cannot be judged, the reason; and what was left out of load tests.
     pub undecided: Vec<String>,
+    /// The positions of the figures that only repeat an input of their model. The headline does not count them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub repeated_inputs: Vec<usize>,
+    /// The positions of the figures that disagree, and are documented as limits of the simulation.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub known_misses: Vec<usize>,
 }
 
 #[derive(Serialize, JsonSchema)]
@@ -49,7 +56,7 @@ fn with_verdicts<S: Serializer>(figures: &[CheckedFigure], to: S) -> Result<S::O
 
 impl Render for Agreement {
     fn page(&self, style: &Style) -> String {
-        self.with_undecided(report::validation::page(&self.figures, style))
+        self.with_undecided(report::validation::page(&self.shown(), style))
     }
 
     fn markdown(&self) -> Option<String> {
@@ -65,7 +72,19 @@ impl Agreement {
 
     /// Its page as Markdown, with the sources.
     pub fn markdown(&self) -> String {
-        self.with_undecided(report::validation::markdown(&self.figures))
+        self.with_undecided(report::validation::markdown(&self.shown()))
+    }
+
+    /// The figures, with those that repeat an input in a group of their own at the end.
+    fn shown(&self) -> Vec<CheckedFigure> {
+        let mut figures = self.figures.clone();
+        for (position, figure) in figures.iter_mut().enumerate() {
+            if self.repeated_inputs.contains(&position) {
+                figure.known.group = REPEATED_INPUT.into();
+            }
+        }
+        figures.sort_by_key(|figure| figure.known.group == REPEATED_INPUT);
+        figures
     }
 
     fn with_undecided(&self, mut page: String) -> String {

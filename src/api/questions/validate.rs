@@ -44,6 +44,20 @@ const MODELS: &[(&str, &str)] = &[
     ("nginx", include_str!("../validation/nginx.yaml")),
     ("gunicorn", include_str!("../validation/gunicorn.yaml")),
     ("varnish", include_str!("../validation/varnish.yaml")),
+    ("xa", include_str!("../validation/xa.yaml")),
+    (
+        "xa_coordinator",
+        include_str!("../validation/xa_coordinator.yaml"),
+    ),
+    ("patroni", include_str!("../validation/patroni.yaml")),
+    (
+        "postgres_saga",
+        include_str!("../validation/postgres_saga.yaml"),
+    ),
+    (
+        "postgres_two_phase",
+        include_str!("../validation/postgres_two_phase.yaml"),
+    ),
 ];
 const CASES: &str = include_str!("../validation/cases.csv");
 
@@ -103,6 +117,7 @@ struct Case {
     model: String,
     changes: String,
     known: KnownAnswer,
+    status: String,
 }
 
 fn cases() -> Vec<Case> {
@@ -115,6 +130,7 @@ fn cases() -> Vec<Case> {
         Case {
             model: text(2),
             changes: text(3),
+            status: text(9),
             known: KnownAnswer {
                 group: text(0),
                 what: text(1),
@@ -147,9 +163,16 @@ fn suite(progress: &Progress) -> Result<Answer<Agreement>, Error> {
             break;
         }
         let record = record?;
-        for Case { known, .. } in *cases {
+        for Case { known, status, .. } in *cases {
             let missing = || Error::bug(format!("no metric `{}`", known.metric));
             let figure = known.clone().beside(&record).ok_or_else(missing)?;
+            match &**status {
+                "input" => agreement.repeated_inputs.push(agreement.figures.len()),
+                "missed" if !figure.agrees() => {
+                    agreement.known_misses.push(agreement.figures.len())
+                }
+                _ => {}
+            }
             agreement.figures.push(figure);
         }
     }

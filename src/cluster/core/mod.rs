@@ -143,7 +143,7 @@ pub(crate) struct Core {
     has_pipelines: bool,
     fallbacks: caller::state::Fallbacks,
     /// The distributions of the policies.
-    policy_samplers: Vec<Sampler>,
+    pub(crate) policy_samplers: Vec<Sampler>,
     /// The pushback in the refusal that is about to be reported to a policy.
     pushback: Pushback,
     /// The less frequent actions of a policy; empty between events.

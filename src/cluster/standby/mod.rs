@@ -1,18 +1,20 @@
 //! Primaries with standbys. Something outside of the model, which never fails, promotes a standby a while after the
 //! primary has crashed or stopped answering.
 //!
-//! A primary that has crashed comes back as a standby, however soon. One that was only paused keeps its role if it
-//! resumes before the promotion.
+//! With a fixed `promotion`, a primary that has crashed comes back as a standby, however soon, and one that was paused
+//! keeps its role if it resumes in time. With an agent, both keep their role if they are back before the agent gives up.
 
+mod agents;
 pub(crate) mod events;
 
 use crate::core::{Address, Core, InstanceId, Notice, TimerHandle, sampler};
 use crate::facts::GroupFact;
 use crate::stations::Station;
-use clock::Instant;
+use clock::{Duration, Instant};
 use engine::{Sampler, Stream, stream_key};
 use events::Timer;
 use model::Model;
+use model::internal::{FailoverAgent, failover_agent, server_crashes};
 use std::collections::BTreeMap;
 
 /// The services with a standby, by their numbers.
@@ -24,6 +26,9 @@ struct Primary {
     /// The instance that has this role, or had it last.
     instance: InstanceId,
     promotion: Sampler,
+    agent: Option<FailoverAgent>,
+    /// The faults that its agent survives.
+    server_crashes: Vec<usize>,
     stream: Stream,
     failover: Option<Failover>,
 }
@@ -34,7 +39,20 @@ struct Failover {
     since: Instant,
     /// `None` once the promotion is due, and only lacks an instance that runs.
     timer: Option<TimerHandle>,
-    has_crashed: bool,
+    phase: Phase,
+}
+
+/// What a failover waits for.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Phase {
+    /// Only the server has died, and stays down until its agent checks it. Its restart may then take this long.
+    Unnoticed(Duration),
+    /// The agent restarts the server, and keeps the lease.
+    Restarting,
+    /// The primary has not lost its role yet. Once it has, the promotion takes this long.
+    Suspected(Duration),
+    /// The old primary can only come back as a standby.
+    Promoting,
 }
 
 impl Standbys {
@@ -45,6 +63,8 @@ impl Standbys {
             let primary = Primary {
                 instance: core.first_instances[number as usize],
                 promotion,
+                agent: failover_agent(model, number as usize),
+                server_crashes: server_crashes(model).to_vec(),
                 stream: Stream::new(stream_key(seed, replication, &path, "promotion")),
                 failover: None,
             };
@@ -58,7 +78,20 @@ impl Standbys {
             && let Some(failover) = &mut primary.failover
         {
             failover.timer = None;
-            primary.promote(core, service);
+            let next = match failover.phase {
+                Phase::Unnoticed(timeout) => {
+                    core.restart_after(primary.instance, Duration::ZERO);
+                    // Patroni gives the lease up if the server cannot start.
+                    (core.instances[primary.instance].crashes == 0)
+                        .then_some((Phase::Restarting, timeout))
+                }
+                Phase::Suspected(promotion) => Some((Phase::Promoting, promotion)),
+                Phase::Restarting | Phase::Promoting => None,
+            };
+            match next.filter(|(_, length)| !length.is_zero()) {
+                Some(next) => primary.enter(core, service, next),
+                None => primary.promote(core, service),
+            }
         }
     }
 
@@ -68,18 +101,19 @@ impl Standbys {
         let Some(primary) = self.0.get_mut(&service).filter(|it| it.instance == id) else {
             return;
         };
-        let failover = primary.failover.get_or_insert_with(|| {
+        if primary.failover.is_none() {
             core.services[service as usize].leader = None;
             core.reporter.group(service as usize, GroupFact::Leaderless);
-            let at = core.now + primary.promotion.sample(&mut primary.stream);
-            let timer = crate::events::Timer::Standby(Timer { service });
-            Failover {
-                since: core.now,
-                timer: Some(core.set_timer(at, Address::Nowhere, timer)),
-                has_crashed,
-            }
-        });
-        failover.has_crashed |= has_crashed;
+        }
+        if (primary.failover)
+            .is_none_or(|failover| failover.phase == Phase::Restarting && failover.timer.is_some())
+        {
+            let first = primary.first_phase(core, has_crashed);
+            primary.enter(core, service, first);
+        }
+        if let (Some(failover), None, true) = (&mut primary.failover, primary.agent, has_crashed) {
+            failover.phase = Phase::Promoting;
+        }
     }
 
     /// An instance has started or resumes.
@@ -93,7 +127,8 @@ impl Standbys {
         };
         match failover.timer {
             None => primary.promote(core, service),
-            Some(timer) if id == primary.instance && !failover.has_crashed => {
+            Some(_) if !runs(core, id) => {}
+            Some(timer) if id == primary.instance && failover.phase != Phase::Promoting => {
                 core.cancel_timer(timer);
                 primary.lead(core, service, id);
             }
@@ -103,11 +138,53 @@ impl Standbys {
 }
 
 impl Primary {
+    /// The first phase after a failure, and its length.
+    fn first_phase(&mut self, core: &mut Core, has_crashed: bool) -> (Phase, Duration) {
+        let id = self.instance;
+        let is_only_server = core
+            .faults_at(id)
+            .any(|fault| self.server_crashes.contains(&fault));
+        match self.agent {
+            None => (
+                Phase::Suspected(Duration::ZERO),
+                self.promotion.sample(&mut self.stream),
+            ),
+            Some(FailoverAgent::Patroni {
+                loop_wait,
+                primary_start_timeout,
+                ..
+            }) if is_only_server => {
+                // A crash of this station's own keeps the server down after the fault has ended.
+                core.crash(id, model::CrashMode::Refuse);
+                (
+                    Phase::Unnoticed(primary_start_timeout),
+                    agents::part_of(loop_wait, &mut self.stream),
+                )
+            }
+            Some(agent) => {
+                let refuses = has_crashed && !core.has_vanished(id);
+                let (detection, promotion) =
+                    agents::failover_times(agent, refuses, &mut self.stream);
+                (Phase::Suspected(promotion), detection)
+            }
+        }
+    }
+
+    fn enter(&mut self, core: &mut Core, service: u32, (phase, length): (Phase, Duration)) {
+        if let Some(timer) = self.failover.and_then(|failover| failover.timer) {
+            core.cancel_timer(timer);
+        }
+        let timer = crate::events::Timer::Standby(Timer { service });
+        self.failover = Some(Failover {
+            since: self.failover.map_or(core.now, |failover| failover.since),
+            timer: Some(core.set_timer(core.now + length, Address::Nowhere, timer)),
+            phase,
+        });
+    }
+
     /// Promotes the first instance that runs; the old primary only if there is no other.
     fn promote(&mut self, core: &mut Core, service: u32) {
-        let runs =
-            |id: &InstanceId| core.instances[*id].has_started() && core.instances[*id].pauses == 0;
-        let running = core.instances_of(service).filter(runs);
+        let running = core.instances_of(service).filter(|id| runs(core, *id));
         if let Some(id) = running.min_by_key(|id| *id == self.instance) {
             if core.instances[self.instance].pauses > 0 {
                 core.record_replaced_cause(self.instance);
@@ -125,6 +202,10 @@ impl Primary {
             .group(service as usize, GroupFact::Leads { leaderless });
         core.notify(Notice::Promoted { service });
     }
+}
+
+fn runs(core: &Core, id: InstanceId) -> bool {
+    core.instances[id].has_started() && core.instances[id].pauses == 0
 }
 
 impl Station for Standbys {

@@ -3,7 +3,7 @@
 
 use super::Transactions;
 use super::transaction::Stage;
-use crate::core::{Address, Core};
+use crate::core::Core;
 use crate::limits::Violation;
 use clock::Duration;
 use protocol::ordered_map::OrderedMap;
@@ -89,10 +89,25 @@ impl Transactions {
             let plan = &self.plans[transaction.step as usize];
             let retry = plan.retry.as_nanos().saturating_mul(STUCK_AFTER_RETRIES);
             let patience = Duration::from_nanos(retry).saturating_add(plan.timeout);
+            let patience = (plan.options.recovery).map_or(patience, |job| {
+                patience
+                    .saturating_add(job.every)
+                    .saturating_add(job.older_than)
+            });
 
             // A commit may wait for the disk.
-            let disk = &self.disks[transaction.coordinator.index()];
-            if !transaction.is_two_phase() || transaction.messages > 0 || disk.is_busy() {
+            let disk = &self.sites[transaction.coordinator].disk;
+            let awaited = transaction.awaited().map(|site| &self.sites[site].disk);
+            let is_writing = disk.is_busy() || awaited.is_some_and(|disk| disk.is_busy());
+            let is_failing_over = transaction
+                .sites
+                .iter()
+                .any(|(site, _)| self.sites[*site].awaits_promotion);
+            if !transaction.is_two_phase()
+                || transaction.messages > 0
+                || is_writing
+                || is_failing_over
+            {
                 continue;
             }
             for (site, state) in transaction.sites.iter().filter(|(_, state)| !state.decided) {
@@ -100,7 +115,7 @@ impl Transactions {
                     && now.since(voted.max(calm)) > patience
                 {
                     let txn = transaction.txn;
-                    let what = format!("{txn}: site {site} has been in doubt since {voted}");
+                    let what = format!("{txn}: {site} has been in doubt since {voted}");
                     found.push(core.new_violation("participants in doubt learn the outcome", what));
                 }
             }
@@ -124,7 +139,7 @@ impl Transactions {
                 errors.push(format!("{txn} counts {counted} messages, and has {actual}"));
             }
             for timer in &transaction.timers {
-                let owner = Address::Instance(timer.site);
+                let owner = self.sites[timer.site].address();
                 if !core.messages.is_set(timer.handle, owner) {
                     errors.push(format!("{txn} counts on a timer that is not set"));
                 }

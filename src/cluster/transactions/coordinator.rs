@@ -19,7 +19,9 @@ impl Transactions {
             TransactionProtocol::Saga => checkers.saga.begun(txn, sites.len()),
             TransactionProtocol::Tcc { .. } => checkers.tcc.begun(txn, &sites),
         }
-        if transaction.coordinator == handler {
+        if transaction.xa.is_some() {
+            self.request_work(core, txn, 0);
+        } else if transaction.coordinator == handler {
             self.on_begin(core, txn);
         } else if transaction.site(handler).is_some() {
             self.enlist(core, txn, handler);
@@ -56,6 +58,11 @@ impl Transactions {
         let transaction = &mut self.ongoing[txn];
         let (site, handler) = (transaction.coordinator, transaction.handler);
         transaction.progress.outcome = Some(outcome);
+        transaction.drop_statements();
+        if transaction.xa.is_some() && outcome == Decision::Commit {
+            // The handler waits for the commits.
+            return;
+        }
         if !transaction.concluded && (site == handler || transaction.site(handler).is_none()) {
             self.send(core, txn, site, handler, Body::Outcome(outcome));
         }

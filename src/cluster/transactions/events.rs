@@ -1,12 +1,14 @@
 //! The messages, timers and jobs of this station: plain data, which the core keeps until it is due.
 
-use protocol::transaction::{Outcome as Decision, Txn};
+use protocol::transaction::{Outcome as Decision, Site, Txn};
 use protocol::{saga, tcc, two_phase_commit};
 
 /// A message between the sites of a transaction.
 #[derive(Debug)]
 pub(crate) struct Message {
     pub(super) txn: Txn,
+    pub(super) from: Site,
+    pub(super) to: Site,
     pub(super) body: Body,
 }
 
@@ -22,15 +24,30 @@ pub(super) enum Body {
     Saga(protocol::saga::Message),
     /// Between those of TCC.
     Tcc(protocol::tcc::Message),
+    /// XA, or an attempt of a saga's policy: do the work of the participant with this number.
+    Work(u32),
+    /// XA: that work is done.
+    Worked(u32),
+    /// A request has failed, and has had no effect. In a saga, the number is that of the step.
+    Failed(u32, policy::Outcome),
+    /// The connection to a participant has broken, so its request may have had an effect.
+    Reset(u32),
+    /// XA: the connection to the coordinator has broken.
+    Closed,
 }
 
 /// What a timer is for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Timer {
     /// The end of the current forced write.
-    Disk,
+    Disk(Site),
     /// A timer of a transaction.
-    Transaction(Txn, TimerKind),
+    Transaction(Txn, Site, TimerKind),
+}
+
+impl Timer {
+    /// Fills a slot that is not in use yet.
+    pub(crate) const BLANK: Self = Self::Disk(Site(0));
 }
 
 /// What a timer of a transaction is for.
@@ -48,6 +65,16 @@ pub(crate) enum TimerKind {
     LockTimeout(u32),
     /// The handler asks the coordinator again.
     RepeatBegin,
+    /// A participant that still waits for a row checks whether it is in a deadlock.
+    DeadlockCheck(u32),
+    /// Lost messages are sent again.
+    Retransmit,
+    /// XA: the coordinator has waited too long for the work of a participant.
+    StatementTimeout,
+    /// XA: the recovery job looks at a prepared transaction.
+    Recovery,
+    /// A timer of the policy of a saga's step.
+    Policy(policy::TimerId),
 }
 
 /// The work of a participant.
@@ -57,6 +84,8 @@ pub(crate) struct Job {
     /// The number of the participant in the transaction.
     pub(super) part: u32,
     pub(super) kind: JobKind,
+    /// That of its site when it began.
+    pub(super) epoch: u16,
 }
 
 /// Why a participant runs a handler.

@@ -1,5 +1,6 @@
 //! The keys of one service, as transactions lock them. All instances share them, and locks survive crashes.
 
+use engine::{Bits, Keyed};
 use protocol::ordered_map::OrderedMap;
 use protocol::two_phase_commit::Txn;
 use std::collections::VecDeque;
@@ -54,8 +55,8 @@ impl Locks {
     }
 
     /// A participant of the holder releases a key. Returns those that hold it from now on: the first in the
-    /// queue, with the other participants of its transaction.
-    pub(crate) fn release(&mut self, key: u32) -> Vec<Claim> {
+    /// queue, or one that is drawn from the key of a `race`, with the other participants of its transaction.
+    pub(crate) fn release(&mut self, key: u32, race: Option<u64>) -> Vec<Claim> {
         let Some(lock) = self.keys.get_mut(&key) else {
             return Vec::new();
         };
@@ -63,7 +64,8 @@ impl Locks {
         if lock.holds > 0 {
             return Vec::new();
         }
-        let Some(&(next, _)) = lock.waiting.front() else {
+        let winner = race.map_or(0, |race| Keyed::new(race).below(lock.waiting.len() as u32));
+        let Some(&(next, _)) = lock.waiting.get(winner as usize) else {
             self.keys.remove(&key);
             return Vec::new();
         };
@@ -73,6 +75,18 @@ impl Locks {
         lock.holder = next;
         lock.holds = granted.len() as u32;
         granted
+    }
+
+    pub(crate) fn holder(&self, key: u32) -> Option<Txn> {
+        self.keys.get(&key).map(|lock| lock.holder)
+    }
+
+    pub(crate) fn waiting_for(&self, key: u32) -> impl Iterator<Item = Claim> {
+        self.keys
+            .get(&key)
+            .into_iter()
+            .flat_map(|lock| &lock.waiting)
+            .copied()
     }
 
     /// Locked keys, with their holder and the number of its participants that hold them.
@@ -103,10 +117,10 @@ mod tests {
         assert!(!locks.is_free(7, B) && locks.is_free(8, B));
         locks.wait(7, (B, 0));
         locks.wait(7, (C, 0));
-        assert_eq!(locks.release(7), [(B, 0)]);
+        assert_eq!(locks.release(7, None), [(B, 0)]);
         assert!(locks.is_free(7, B) && !locks.is_free(7, C));
-        assert_eq!(locks.release(7), [(C, 0)]);
-        assert_eq!(locks.release(7), []);
+        assert_eq!(locks.release(7, None), [(C, 0)]);
+        assert_eq!(locks.release(7, None), []);
         assert_eq!(locks.held().count(), 0);
     }
 
@@ -117,7 +131,7 @@ mod tests {
         locks.wait(7, (B, 0));
         locks.wait(7, (C, 1));
         locks.leave(7, (B, 0));
-        assert_eq!(locks.release(7), [(C, 1)]);
+        assert_eq!(locks.release(7, None), [(C, 1)]);
     }
 
     #[test]
@@ -129,9 +143,9 @@ mod tests {
         for claim in [(B, 0), (C, 0), (B, 1)] {
             locks.wait(7, claim);
         }
-        assert_eq!(locks.release(7), []);
-        assert_eq!(locks.release(7), [(B, 0), (B, 1)]);
-        assert_eq!(locks.release(7), []);
-        assert_eq!(locks.release(7), [(C, 0)]);
+        assert_eq!(locks.release(7, None), []);
+        assert_eq!(locks.release(7, None), [(B, 0), (B, 1)]);
+        assert_eq!(locks.release(7, None), []);
+        assert_eq!(locks.release(7, None), [(C, 0)]);
     }
 }

@@ -3,7 +3,6 @@
 use super::disk::Forced;
 use super::events::{Body, JobKind, TimerKind};
 use super::transaction::Few;
-use crate::core::InstanceId;
 use clock::Instant;
 use protocol::transaction::{Site, Txn};
 use protocol::{saga, tcc, two_phase_commit};
@@ -12,9 +11,9 @@ use std::collections::VecDeque;
 pub(super) const VALID: &str = "intervals of a checked model are above 0";
 pub(super) const UNIQUE: &str = "a transaction begins once at each site";
 
-/// The coordinator and the participant of one instance, for the transactions of one step of the model.
+/// The coordinator and the participant of one site, for the transactions of one step of the model.
 pub(super) trait Machines: std::fmt::Debug + Send {
-    fn handle(&mut self, now: Instant, of: (Txn, InstanceId), input: Input, all: &mut Actions);
+    fn handle(&mut self, now: Instant, of: (Txn, Site), input: Input, all: &mut Actions);
 
     /// Nothing more will happen to a transaction.
     fn forget(&mut self, txn: Txn);
@@ -29,6 +28,8 @@ pub(super) enum Input {
     Open(Few<Site>),
     /// Two-phase commit: the participant joins, under this coordinator.
     Enlist(Site),
+    /// The coordinator aborts, unless it has decided.
+    Abort,
     Message(Site, Body),
     Timer(TimerKind),
     /// A forced record is stable.
@@ -48,7 +49,7 @@ pub(super) struct Actions {
     pub(super) saga: Asked<saga::Action>,
     pub(super) tcc: Asked<tcc::Action>,
     /// Who has asked for each, the oldest first.
-    pub(super) askers: VecDeque<(InstanceId, Asker)>,
+    pub(super) askers: VecDeque<(Site, Asker)>,
 }
 
 /// A kind of state machine.
@@ -71,7 +72,7 @@ pub(super) struct Asked<A> {
 impl Actions {
     /// The new actions in the list of this kind of machine are those of a site.
     #[inline(always)]
-    pub(super) fn note(&mut self, site: InstanceId, asker: Asker) {
+    pub(super) fn note(&mut self, site: Site, asker: Asker) {
         let new = match asker {
             Asker::TwoPhase(Role::Coordinator) => self.coordinator.note(),
             Asker::TwoPhase(Role::Participant) => self.participant.note(),
@@ -117,10 +118,4 @@ impl<A> Default for Asked<A> {
 pub(super) enum Role {
     Coordinator,
     Participant,
-}
-
-impl From<InstanceId> for Site {
-    fn from(instance: InstanceId) -> Self {
-        Self(instance.into())
-    }
 }

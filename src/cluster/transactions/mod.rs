@@ -1,9 +1,9 @@
 //! Transactions in the simulated world.
 //!
 //! `plan` has the participating services, `transaction` the state of each transaction. `coordinator` connects the
-//! handler with the coordinator, and `work` runs the handlers of participants; `locks` and `disk` are shared by
-//! all. Each protocol has a file of its own, behind `machines`. `recovery` handles crashes and restarts, and `audit`
-//! checks the records.
+//! handler with the coordinator, and `work` runs the handlers of participants; `sites`, `transport`, `locks` and `disk`
+//! are shared by all. Each protocol has a file of its own, behind `machines`. `recovery` handles crashes and restarts,
+//! and `audit` checks the records.
 
 mod audit;
 mod coordinator;
@@ -14,30 +14,41 @@ mod machines;
 mod plan;
 mod recovery;
 mod saga;
+mod sites;
+mod step_policy;
 mod tcc;
 mod transaction;
+mod transport;
 mod two_phase;
+mod unfinished;
+mod waiting;
 mod work;
+mod xa;
 
-use crate::core::{Address, Core, InstanceId, StepId};
+use crate::core::{Core, StepId};
 use crate::facts::TransactionFact;
 use crate::span::{self, Note, SpanFact};
 use audit::Checkers;
 use clock::Instant;
-use disk::{Disk, Forced};
-use engine::Keyed;
-use events::{Body, Job, JobKind, Message, Timer, TimerKind};
+use disk::Forced;
+use engine::{Bits, Keyed, stream_key};
+use events::{Body, Job, JobKind, Timer, TimerKind};
 use locks::Locks;
 use machines::{Actions, Asker, Input, Machines, Role};
 use model::Model;
 pub use plan::TransactionStep;
 use plan::{Plan, purpose};
-use policy::Outcome;
+use policy::{CallEvent, Outcome};
 use protocol::ordered_map::OrderedMap;
-use protocol::transaction::{Outcome as Decision, Txn};
+use protocol::transaction::{Outcome as Decision, Site, Txn};
+use sites::Sites;
+use step_policy::StepPolicies;
 use transaction::{Few, OpenTransactions, Progress, SiteState, SiteTimer, Transaction};
+pub use unfinished::UnfinishedTransaction;
 
-const DISK_TIMER: crate::events::Timer = crate::events::Timer::Transaction(Timer::Disk);
+const fn disk_timer(site: Site) -> crate::events::Timer {
+    crate::events::Timer::Transaction(Timer::Disk(site))
+}
 
 /// All transactions.
 #[derive(Debug)]
@@ -48,10 +59,12 @@ pub(crate) struct Transactions {
     ongoing: OpenTransactions,
     /// By service.
     locks: Vec<Locks>,
-    /// By instance.
-    disks: Vec<Disk>,
-    /// By instance and step. A crash clears them.
-    machines: OrderedMap<(InstanceId, u32), Box<dyn Machines>>,
+    sites: Sites,
+    policies: StepPolicies,
+    /// The share of their period that recovery jobs have behind them when the run begins.
+    recovery_phase: f64,
+    /// By site and step. A crash clears them.
+    machines: OrderedMap<(Site, u32), Box<dyn Machines>>,
     actions: Actions,
     checkers: Checkers,
     /// The most failures after which an undo or a confirmation has still succeeded.
@@ -61,36 +74,23 @@ pub(crate) struct Transactions {
 }
 
 impl Transactions {
-    /// The step and the start of each transaction whose undo or confirmation has failed more often than any that succeeded
-    /// in the end. None unless one of them has failed more often than chance explains. Sagas that have given up an undo
-    /// always count.
-    pub(crate) fn stuck(&self) -> impl Iterator<Item = (usize, clock::Instant)> {
-        let usual = self.most_failures;
-        let is_any = (self.ongoing.iter()).any(|it| it.progress.failures > (2 * usual).max(3));
-        let stuck = (self.ongoing.iter()).filter(move |it| is_any && it.progress.failures > usual);
-        let stuck = stuck.filter(|it| !self.given_up.contains_key(&it.txn));
-        let given_up = self.given_up.iter().map(|(_, saga)| *saga);
-        stuck
-            .map(|it| (it.step as usize, it.started))
-            .chain(given_up)
-    }
-
-    pub(crate) fn new(model: &Model, core: &Core) -> Self {
-        let plans = core.program.transactions.iter();
-        let plans = plans
-            .map(|(handler, transaction)| Plan::new(*handler, transaction, &core.program.entries));
-        let plans: Vec<Plan> = plans.collect();
-        let (services, instances) = if plans.is_empty() {
-            (0, 0)
+    pub(crate) fn new(model: &Model, core: &Core, seed: u64, replication: u32) -> Self {
+        let steps = 0..core.program.transactions.len();
+        let plans = Vec::from_iter(steps.map(|step| Plan::new(&core.program, step)));
+        let services = if plans.is_empty() {
+            0
         } else {
-            (core.services.len(), core.instances.len())
+            core.services.len()
         };
         Self {
+            sites: Sites::new(model, core, &plans),
             plans,
             steps: plan::steps(&core.program, model),
             ongoing: OpenTransactions::new(),
             locks: (0..services).map(|_| Locks::default()).collect(),
-            disks: (0..instances).map(|_| Disk::default()).collect(),
+            policies: StepPolicies::default(),
+            recovery_phase: Keyed::new(stream_key(seed, replication, "transactions", "recovery"))
+                .unit(),
             machines: OrderedMap::new(),
             actions: Actions::default(),
             most_failures: 0,
@@ -119,7 +119,8 @@ impl Transactions {
                 picked.map(|(instance, _)| instance)
             }
         };
-        let parts = coordinator.and_then(|_| plan.pick_parts(core, key, origin, handler));
+        let parts =
+            coordinator.and_then(|_| plan.pick_parts(core, &self.sites, key, origin, handler));
         let (Some(coordinator), Some(parts)) = (coordinator, parts) else {
             // The handler's instance knows of no instance for one of them.
             let fact = TransactionFact::Ended { committed: false };
@@ -127,7 +128,7 @@ impl Transactions {
             core.end_step(waiting, Outcome::Aborted);
             return;
         };
-        let sites = parts.iter().map(|p| (p.instance, SiteState::default()));
+        let sites = parts.iter().map(|part| (part.site, SiteState::default()));
         let mut sites = Few::from_iter(sites);
         sites.sort_unstable_by_key(|(site, _)| *site);
         sites.dedup_by_key(|(site, _)| *site);
@@ -138,14 +139,17 @@ impl Transactions {
             key,
             origin,
             started: now,
-            handler,
+            handler: handler.into(),
             waiting,
             concluded: false,
             messages: 0,
             parts,
             timers: Vec::with_capacity(2 * sites.len() + 1),
             protocol: plan.protocol,
-            coordinator,
+            coordinator: coordinator.into(),
+            xa: plan.options.is_xa.then(Box::default),
+            call: None,
+            unsent: Vec::new(),
             progress: Progress::default(),
             sites,
         });
@@ -157,64 +161,29 @@ impl Transactions {
         self.process(core, txn);
     }
 
-    pub(crate) fn message(&mut self, core: &mut Core, route: (Address, Address), message: Message) {
-        self.ongoing[message.txn].messages -= 1;
-        if let (Address::Instance(from), Address::Instance(to)) = route {
-            self.receive(core, message.txn, from, to, message.body);
-        }
-        self.process(core, message.txn);
+    fn plan(&self, txn: Txn) -> &Plan {
+        &self.plans[self.ongoing[txn].step as usize]
     }
 
-    #[inline(never)]
-    fn receive(&mut self, core: &mut Core, txn: Txn, from: InstanceId, to: InstanceId, body: Body) {
-        match &body {
-            Body::Begin => return self.on_begin(core, txn),
-            Body::Outcome(outcome) => return self.conclude(core, txn, *outcome),
-            Body::TwoPhase(message, stamp) => {
-                if let Some(stamp) = stamp {
-                    self.checkers.two_phase.received(to.into(), message, *stamp);
-                }
-                self.before_message(core, to, message);
-            }
-            Body::Saga(_) | Body::Tcc(_) => {}
-        }
-        self.input(core, txn, to, Input::Message(from.into(), body));
-    }
-
-    /// A message has reached a machine that is down.
-    pub(crate) fn undelivered(&mut self, core: &mut Core, message: &Message) {
-        self.ongoing[message.txn].messages -= 1;
-        if let Body::Saga(protocol::saga::Message::Undo(id)) = message.body {
-            self.ongoing[id.txn].parts[id.step as usize].failed_undos += 1;
-        }
-        self.process(core, message.txn);
-    }
-
-    /// A site sends a message: over the network, or directly to itself, which does not count.
-    #[inline(always)]
-    fn send(&mut self, core: &mut Core, txn: Txn, from: InstanceId, to: InstanceId, body: Body) {
-        if from == to {
-            return self.receive(core, txn, from, to, body);
-        }
-        let message = crate::events::Message::Transaction(Message { txn, body });
-        let in_transit = core.send(Address::Instance(from), Address::Instance(to), message);
-        self.ongoing[txn].messages += u32::from(in_transit);
-        self.ongoing[txn].report(core, TransactionFact::Message);
-    }
-
-    pub(crate) fn timer(&mut self, core: &mut Core, owner: Address, timer: Timer) {
-        let Address::Instance(site) = owner else {
-            return;
-        };
+    pub(crate) fn timer(&mut self, core: &mut Core, timer: Timer) {
         match timer {
-            Timer::Disk if let Some(txn) = self.disk_done(core, site) => self.process(core, txn),
-            Timer::Transaction(txn, kind) if self.ongoing.get(txn).is_some() => {
+            Timer::Disk(site) if let Some(txn) = self.disk_done(core, site) => {
+                self.process(core, txn)
+            }
+            Timer::Transaction(txn, site, kind) if self.ongoing.get(txn).is_some() => {
                 self.ongoing[txn].take_timer(site, kind);
                 match kind {
                     TimerKind::WorkTimeout => self.work_timed_out(core, txn, site),
                     TimerKind::LockTimeout(part) => self.lock_timed_out(core, (txn, part)),
+                    TimerKind::DeadlockCheck(part) => self.check_deadlock(core, (txn, part)),
                     TimerKind::RepeatBegin => self.ask_coordinator_to_begin(core, txn),
-                    _ => self.input(core, txn, site, Input::Timer(kind)),
+                    TimerKind::Retransmit => self.retransmit(core, txn, site),
+                    TimerKind::StatementTimeout => self.roll_back(core, txn),
+                    TimerKind::Recovery => self.run_recovery(core, txn, site),
+                    TimerKind::Policy(timer) => self.ask_policy(core, txn, CallEvent::Timer(timer)),
+                    TimerKind::TwoPhase(_) | TimerKind::Saga(_) | TimerKind::Tcc(_) => {
+                        self.input(core, txn, site, Input::Timer(kind))
+                    }
                 }
                 self.process(core, txn);
             }
@@ -223,19 +192,26 @@ impl Transactions {
     }
 
     /// Sets a timer at a site, which replaces one that is set for the same reason.
-    fn set_timer(&mut self, core: &mut Core, at: Instant, of: (Txn, InstanceId), kind: TimerKind) {
+    fn set_timer(&mut self, core: &mut Core, at: Instant, of: (Txn, Site), kind: TimerKind) {
         let (txn, site) = of;
         self.cancel_timer(core, txn, site, kind);
-        let timer = crate::events::Timer::Transaction(Timer::Transaction(txn, kind));
-        self.ongoing[txn].timers.push(SiteTimer {
-            site,
-            kind,
-            handle: core.set_timeout(at, Address::Instance(site), timer),
-        });
+        if at == Instant::NEVER {
+            return;
+        }
+        let timer = crate::events::Timer::Transaction(Timer::Transaction(txn, site, kind));
+        let owner = self.sites[site].address();
+        let handle = match kind {
+            // Their lengths vary.
+            TimerKind::Recovery | TimerKind::Policy(_) => core.set_timer(at, owner, timer),
+            _ => core.set_timeout(at, owner, timer),
+        };
+        self.ongoing[txn]
+            .timers
+            .push(SiteTimer { site, kind, handle });
     }
 
     #[inline(always)]
-    fn cancel_timer(&mut self, core: &mut Core, txn: Txn, site: InstanceId, kind: TimerKind) {
+    fn cancel_timer(&mut self, core: &mut Core, txn: Txn, site: Site, kind: TimerKind) {
         if let Some(handle) = self.ongoing[txn].take_timer(site, kind) {
             core.cancel_timer(handle);
         }
@@ -243,15 +219,15 @@ impl Transactions {
 
     /// A site forces a record. `key` separates its draw from the others of the transaction: a number for the kind of
     /// record, and its site or step.
-    fn force(&mut self, core: &mut Core, site: InstanceId, key: (u64, u32), forced: Forced) {
+    fn force(&mut self, core: &mut Core, site: Site, key: (u64, u32), forced: Forced) {
         let transaction = &self.ongoing[forced.txn()];
         transaction.report(core, TransactionFact::Forced);
         let key = Keyed::child(purpose::FORCE + key.0, key.1.into());
         let bits = Keyed::new(Keyed::child(transaction.key, key));
         let plan = &self.plans[transaction.step as usize];
-        let disk = &mut self.disks[site.index()];
+        let (owner, disk) = (self.sites[site].address(), &mut self.sites[site].disk);
         if let Some(time) = disk.force(transaction.txn, forced, plan.force.draw(bits)) {
-            disk.timer = core.force_write(time, Address::Instance(site), DISK_TIMER);
+            disk.timer = core.force_write(time, owner, disk_timer(site));
             if disk.timer.is_none() {
                 self.disk_done(core, site);
             }
@@ -260,7 +236,7 @@ impl Transactions {
 
     /// Tells the state machines of a site what has happened, and collects their actions.
     #[inline(never)]
-    fn input(&mut self, core: &Core, txn: Txn, site: InstanceId, input: Input) {
+    fn input(&mut self, core: &Core, txn: Txn, site: Site, input: Input) {
         let step = self.ongoing[txn].step;
         let machines = self.machines.get_or_insert_with((site, step), || {
             let of = (site, &self.plans[step as usize]);
@@ -270,15 +246,15 @@ impl Transactions {
     }
 
     /// The current forced write at a site is complete; returns its transaction, if that is still open.
-    fn disk_done(&mut self, core: &mut Core, site: InstanceId) -> Option<Txn> {
-        let disk = &mut self.disks[site.index()];
+    fn disk_done(&mut self, core: &mut Core, site: Site) -> Option<Txn> {
+        let (owner, disk) = (self.sites[site].address(), &mut self.sites[site].disk);
         disk.timer = None;
         let (forced, next) = disk.done()?;
         if let Some(time) = next {
-            let owner = Address::Instance(site);
-            let timer = core.force_write(time, owner, DISK_TIMER);
+            let timer = core.force_write(time, owner, disk_timer(site));
             // One that takes no time ends after what follows from this one.
-            disk.timer = Some(timer.unwrap_or_else(|| core.set_timer(core.now, owner, DISK_TIMER)));
+            disk.timer =
+                Some(timer.unwrap_or_else(|| core.set_timer(core.now, owner, disk_timer(site))));
         }
         let txn = self.ongoing.get(forced.txn())?.txn;
         match &forced {
@@ -292,6 +268,33 @@ impl Transactions {
 
     /// Handles the consequences of what has just happened to a transaction, and drops it if it is over.
     fn process(&mut self, core: &mut Core, txn: Txn) {
+        self.apply_actions(core);
+        if !self.policies.events.is_empty() {
+            self.run_policies(core);
+        }
+        self.report_violations(core);
+        self.drop_if_over(core, txn);
+    }
+
+    /// A policy may wake the steps of other sagas, which may then end.
+    #[inline(never)]
+    fn run_policies(&mut self, core: &mut Core) {
+        let mut concerned = Vec::new();
+        while !self.policies.events.is_empty() {
+            // All of them first, so that no event of a step reaches the next one.
+            while let Some((txn, event)) = self.policies.events.pop_front() {
+                self.ask_policy(core, txn, event);
+                concerned.push(txn);
+            }
+            self.apply_actions(core);
+        }
+        for txn in concerned {
+            self.drop_if_over(core, txn);
+        }
+    }
+
+    #[inline(always)]
+    fn apply_actions(&mut self, core: &mut Core) {
         while let Some((site, asker)) = self.actions.askers.pop_front() {
             match asker {
                 Asker::TwoPhase(role) => {
@@ -312,7 +315,10 @@ impl Transactions {
                 }
             }
         }
-        self.report_violations(core);
+    }
+
+    #[inline(always)]
+    fn drop_if_over(&mut self, core: &mut Core, txn: Txn) {
         let Some(transaction) = self.ongoing.get(txn).filter(|one| one.is_over()) else {
             return;
         };
@@ -324,7 +330,7 @@ impl Transactions {
             if let Some(machines) = self.machines.get_mut(&(site, transaction.step)) {
                 machines.forget(txn);
             }
-            self.disks[site.index()].discard(txn);
+            self.sites[site].disk.discard(txn);
         }
         self.checkers.forget(txn);
         let committed = transaction.progress.outcome == Some(Decision::Commit);

@@ -1,12 +1,14 @@
 //! The `transaction` steps of a model, and what is drawn when a transaction begins: the participating
 //! instances, and the keys that they lock.
 
+use super::sites::Sites;
 use crate::core::{Core, InstanceId, Keys, NO_KEY, NONE, Origin, PeersId, Program, sampler};
 use crate::transactions::transaction::{Few, Part};
 use crate::transactions::{Transactions, Txn};
 use clock::Duration;
 use engine::{Keyed, Sampler};
-use model::{Model, OnConflict, Target, TransactionKeys, TransactionProtocol};
+use model::internal::{TransactionOptions, transaction_options};
+use model::{Model, OnConflict, PolicyId, Target, TransactionKeys, TransactionProtocol};
 
 /// Separates the draws that are made from the key of a transaction.
 pub(crate) mod purpose {
@@ -15,6 +17,8 @@ pub(crate) mod purpose {
     pub(crate) const WORK: u64 = 0x776f_726b_0000_0000;
     pub(crate) const UNDO: u64 = 0x756e_646f_0000_0000;
     pub(crate) const CONFIRM: u64 = 0x636f_6e66_0000_0000;
+    pub(crate) const POLICY: u64 = 0x706f_6c69_0000_0000;
+    pub(crate) const RACE: u64 = 0x7261_6365_0000_0000;
     pub(crate) const FORCE: u64 = 0x666f_7263_6500_0000;
 }
 
@@ -51,6 +55,9 @@ pub(crate) struct Plan {
     pub(crate) lock_timeout: Option<Duration>,
     /// `None`: the key of the request.
     keys: Option<(Keys, u32)>,
+    /// By participant: the keys that it has instead.
+    own_keys: Vec<Option<(Keys, u32)>>,
+    pub(crate) options: TransactionOptions,
 }
 
 /// A participating service.
@@ -59,16 +66,23 @@ pub(crate) struct Participation {
     pub(crate) service: u32,
     /// The first operation of the work.
     pub(crate) entry: u32,
+    /// Only in a saga.
+    pub(crate) policy: Option<PolicyId>,
 }
 
 /// The steps of a model, by their numbers, with the names in results.
 pub(crate) fn steps(program: &Program, model: &Model) -> Vec<TransactionStep> {
     let mut steps: Vec<TransactionStep> = Vec::new();
-    for (target, transaction) in &program.transactions {
+    for ((target, transaction), options) in program
+        .transactions
+        .iter()
+        .zip(&program.transaction_options)
+    {
         let name = model.target_name(*target);
         let numbered = |step: &TransactionStep| step.name.split('#').next() == Some(&name);
         let before = steps.iter().filter(|step| numbered(step)).count();
         let protocol = match transaction.protocol {
+            _ if transaction_options(options).is_some_and(|options| options.is_xa) => "xa",
             TransactionProtocol::TwoPhaseCommit { .. } => "two_phase_commit",
             TransactionProtocol::Saga => "saga",
             TransactionProtocol::Tcc { .. } => "tcc",
@@ -87,17 +101,24 @@ pub(crate) fn steps(program: &Program, model: &Model) -> Vec<TransactionStep> {
 }
 
 impl Plan {
-    /// The plan of a step of a handler; `entries` has the first operations of all endpoints.
-    pub(crate) fn new(
-        handler: Target,
-        transaction: &model::Transaction,
-        entries: &[Vec<u32>],
-    ) -> Self {
-        let entry = |target: Target| entries[target.service][target.endpoint];
+    /// The plan of the step with this number.
+    pub(crate) fn new(program: &Program, step: usize) -> Self {
+        let (handler, transaction) = &program.transactions[step];
+        let options = transaction_options(&program.transaction_options[step])
+            .cloned()
+            .unwrap_or_default();
+        let is_saga = transaction.protocol == TransactionProtocol::Saga;
+        let entry = |target: Target| program.entries[target.service][target.endpoint];
         let all = transaction.participants.iter();
-        let parts = all.clone().map(|part| Participation {
+        let parts = all.clone().enumerate().map(|(number, part)| Participation {
             service: part.work.service as u32,
             entry: entry(part.work),
+            policy: options
+                .policies
+                .get(number)
+                .copied()
+                .flatten()
+                .filter(|_| is_saga),
         });
         let parts = parts.collect();
         let undo = all.clone().map(|part| part.undo.map(entry)).collect();
@@ -123,18 +144,21 @@ impl Plan {
             force: sampler::lower(&transaction.force),
             on_conflict: transaction.on_conflict,
             lock_timeout: transaction.lock_timeout,
-            keys: match transaction.keys {
-                TransactionKeys::OfRequest => None,
-                TransactionKeys::Drawn { count, zipf, each } => {
-                    Some((Keys::new(model::Keys { count, zipf }), each))
-                }
-            },
+            keys: drawn(transaction.keys),
+            own_keys: options.keys.iter().map(|keys| drawn((*keys)?)).collect(),
+            options,
         }
+    }
+
+    /// Whether lost messages are sent again.
+    pub(crate) fn retransmits(&self) -> bool {
+        self.options.is_xa || self.timeout == Duration::MAX
     }
 
     /// The keys that the participant with this number locks, in order.
     fn keys(&self, key: u64, part: u64, origin: Origin) -> Few<u32> {
-        let Some((keys, each)) = &self.keys else {
+        let own = self.own_keys.get(part as usize).and_then(Option::as_ref);
+        let Some((keys, each)) = own.or(self.keys.as_ref()) else {
             return match origin.key {
                 NO_KEY => Few::new(),
                 key => Few::from_slice(&[key]),
@@ -153,9 +177,10 @@ impl Plan {
 
     /// Picks an instance for each participant, as a call by the handler's instance would. For the handler's own
     /// service, that is the handler's instance. `None` if no instance is known for one of them.
-    pub(crate) fn pick_parts(
+    pub(super) fn pick_parts(
         &self,
         core: &mut Core,
+        sites: &Sites,
         key: u64,
         origin: Origin,
         handler: InstanceId,
@@ -165,7 +190,8 @@ impl Plan {
             let keys = self.keys(key, number, origin);
             let (instance, peers) =
                 pick_at(core, participation.service, key, number, origin, handler)?;
-            picked.push(Part::new(instance, peers, keys));
+            let site = sites.of_participant(participation.service, instance);
+            picked.push(Part::new(instance, site, peers, keys));
         }
         // Only after all were found are the balancers informed that something is sent.
         for part in picked.iter().filter(|part| part.peers != PeersId::NONE) {
@@ -173,6 +199,16 @@ impl Plan {
             core.peers[part.peers].transaction_sent(core.now, local);
         }
         Some(picked)
+    }
+}
+
+/// The distribution of keys, and how many are drawn; `None` for the key of the request.
+fn drawn(keys: TransactionKeys) -> Option<(Keys, u32)> {
+    match keys {
+        TransactionKeys::OfRequest => None,
+        TransactionKeys::Drawn { count, zipf, each } => {
+            Some((Keys::new(model::Keys { count, zipf }), each))
+        }
     }
 }
 

@@ -14,12 +14,12 @@ use model::TransactionProtocol;
 use policy::Outcome as CallOutcome;
 use protocol::ordered_map::OrderedMap;
 use protocol::saga::Record as SagaRecord;
-use protocol::transaction::Outcome;
+use protocol::transaction::{Outcome, Site};
 
 /// The state machines of an instance for one step after this log, and the transactions about which it is in doubt.
 #[cold]
 pub(super) fn machines(
-    of: (InstanceId, &Plan),
+    of: (Site, &Plan),
     now: Instant,
     log: Vec<Record>,
     out: &mut Actions,
@@ -32,46 +32,21 @@ pub(super) fn machines(
 }
 
 impl Station for Transactions {
-    fn crashed(&mut self, core: &mut Core, id: InstanceId) {
+    fn crashed(&mut self, core: &mut Core, instance: InstanceId) {
         if self.plans.is_empty() {
             return;
         }
-        let disk = &mut self.disks[id.index()];
-        disk.crash();
-        if let Some(handle) = disk.timer.take() {
-            core.cancel_timer(handle);
+        if let Some(site) = self.sites.replicated(core.instances[instance].service)
+            && self.sites[site].instance == instance
+        {
+            self.depose(core, site);
         }
-        for step in 0..self.plans.len() as u32 {
-            self.machines.remove(&(id, step));
-        }
-        let all = Vec::from_iter(self.ongoing.iter().map(|transaction| transaction.txn));
-        for &txn in &all {
-            self.handler_down(core, txn, id);
-            self.site_down(core, txn, id);
-        }
-        for txn in all {
-            self.process(core, txn);
-        }
+        self.crash_site(core, instance.into());
     }
 
-    /// An instance has restarted: both roles recover from its log.
-    fn started(&mut self, core: &mut Core, id: InstanceId) {
-        // Messages already arrive while the instance runs its start-up steps, so it recovers before them.
-        if self.plans.is_empty() || std::mem::replace(&mut self.disks[id.index()].recovered, true) {
-            return;
-        }
-        let mut by_step: OrderedMap<u32, Vec<Record>> = OrderedMap::new();
-        for (txn, record) in self.disks[id.index()].stable() {
-            if let Some(transaction) = self.ongoing.get(txn) {
-                by_step.get_or_default(transaction.step).push(record);
-            }
-        }
-        for step in Vec::from_iter(by_step.keys().copied()) {
-            self.recover(core, id, step, by_step.remove(&step).unwrap_or_default());
-        }
-        let concerned: Vec<Txn> = self.disks[id.index()].transactions().collect();
-        for txn in concerned {
-            self.process(core, txn);
+    fn started(&mut self, core: &mut Core, instance: InstanceId) {
+        if !self.plans.is_empty() {
+            self.restart_site(core, instance.into());
         }
     }
 
@@ -93,14 +68,92 @@ impl Station for Transactions {
 }
 
 impl Transactions {
+    /// A service with a standby has a primary again, which takes over its site.
+    pub(crate) fn promoted(&mut self, core: &mut Core, service: u32) {
+        let Some((site, primary)) = self
+            .sites
+            .replicated(service)
+            .zip(core.services[service as usize].leader)
+        else {
+            return;
+        };
+        if self.sites[site].instance != primary {
+            self.depose(core, site);
+        }
+        self.sites[site].instance = primary;
+        if std::mem::take(&mut self.sites[site].awaits_promotion) {
+            self.restart_site(core, site);
+        }
+    }
+
+    /// The primary that runs a site has crashed, or was replaced while it was paused.
+    fn depose(&mut self, core: &mut Core, site: Site) {
+        if !std::mem::replace(&mut self.sites[site].awaits_promotion, true) {
+            self.crash_site(core, site);
+        }
+    }
+
+    fn crash_site(&mut self, core: &mut Core, site: Site) {
+        let disk = &mut self.sites[site].disk;
+        disk.crash();
+        if let Some(handle) = disk.timer.take() {
+            core.cancel_timer(handle);
+        }
+        for step in 0..self.plans.len() as u32 {
+            self.machines.remove(&(site, step));
+        }
+        let all = Vec::from_iter(self.ongoing.iter().map(|transaction| transaction.txn));
+        for &txn in &all {
+            self.break_connections(core, txn, site);
+            self.handler_down(core, txn, site);
+            self.site_down(core, txn, site);
+        }
+        self.policies.crash(site);
+        self.sites[site].epoch = self.sites[site].epoch.wrapping_add(1);
+        for txn in all {
+            self.process(core, txn);
+        }
+    }
+
+    /// A site has restarted: both roles recover from its log.
+    fn restart_site(&mut self, core: &mut Core, site: Site) {
+        // Messages already arrive while the instance runs its start-up steps, so it recovers before them.
+        if std::mem::replace(&mut self.sites[site].disk.recovered, true) {
+            return;
+        }
+        let mut by_step: OrderedMap<u32, Vec<Record>> = OrderedMap::new();
+        for (txn, record) in self.sites[site].disk.stable() {
+            if let Some(transaction) = self.ongoing.get(txn) {
+                by_step.get_or_default(transaction.step).push(record);
+            }
+        }
+        for step in Vec::from_iter(by_step.keys().copied()) {
+            self.recover(core, site, step, by_step.remove(&step).unwrap_or_default());
+        }
+        let unsent = self
+            .ongoing
+            .iter()
+            .filter(|transaction| !transaction.unsent.is_empty());
+        for txn in Vec::from_iter(unsent.map(|transaction| transaction.txn)) {
+            self.retransmit(core, txn, site);
+        }
+        let concerned: Vec<Txn> = self.sites[site].disk.transactions().collect();
+        for txn in concerned {
+            self.process(core, txn);
+        }
+    }
+
     /// The handler of a transaction is lost with this instance, if it was there.
-    fn handler_down(&mut self, core: &mut Core, txn: Txn, id: InstanceId) {
+    fn handler_down(&mut self, core: &mut Core, txn: Txn, site: Site) {
         let transaction = &mut self.ongoing[txn];
         let timers = std::mem::take(&mut transaction.timers).into_iter();
-        let (gone, left): (Vec<_>, Vec<_>) = timers.partition(|timer| timer.site == id);
+        let (gone, left): (Vec<_>, Vec<_>) = timers.partition(|timer| timer.site == site);
         transaction.timers = left;
-        if transaction.handler == id && !transaction.concluded {
+        if transaction.handler == site && !transaction.concluded {
             transaction.concluded = true;
+            transaction.call = None;
+            transaction.drop_statements();
+            transaction.progress.begun |= transaction.xa.is_some();
             transaction.report(core, TransactionFact::Lost);
             self.report_to_balancers(core, txn, CallOutcome::Unavailable);
         }
@@ -110,31 +163,31 @@ impl Transactions {
     }
 
     /// Whatever a transaction had at this instance is lost, except for what is stable.
-    fn site_down(&mut self, core: &mut Core, txn: Txn, id: InstanceId) {
+    fn site_down(&mut self, core: &mut Core, txn: Txn, site: Site) {
         let transaction = &mut self.ongoing[txn];
         let (is_saga, progress) = (transaction.is_saga(), &mut transaction.progress);
         let is_committed = progress.outcome == Some(Outcome::Commit);
-        if transaction.coordinator == id && progress.begun && !is_committed {
+        if transaction.coordinator == site && progress.begun && !is_committed {
             // It forgets the transaction, which then aborts. Only a saga that it has logged is taken up again.
             let is_begun = |r: &Record| matches!(r, Record::Saga(SagaRecord::Begun { .. }));
             progress.outcome = Some(Outcome::Abort);
-            progress.ended |= !self.disks[id.index()].stable_of(txn).any(is_begun);
+            progress.ended |= !self.sites[site].disk.stable_of(txn).any(is_begun);
         }
-        if let Some(state) = transaction.site(id) {
+        if let Some(state) = transaction.site(site) {
             (state.running, state.failed) = (0, false);
             if is_saga || state.open && !state.prepared {
-                self.close_site(core, txn, id);
+                self.close_site(core, txn, site);
             }
         }
     }
 
     /// Creates the state machines of an instance for one step, from the stable part of its log.
-    pub(super) fn recover(&mut self, core: &Core, id: InstanceId, step: u32, log: Vec<Record>) {
+    pub(super) fn recover(&mut self, core: &Core, site: Site, step: u32, log: Vec<Record>) {
         let plan = &self.plans[step as usize];
-        let (machines, in_doubt) = machines((id, plan), core.now, log, &mut self.actions);
-        self.machines.insert((id, step), machines);
+        let (machines, in_doubt) = machines((site, plan), core.now, log, &mut self.actions);
+        self.machines.insert((site, step), machines);
         for txn in in_doubt {
-            if let Some(state) = self.ongoing[txn].site(id) {
+            if let Some(state) = self.ongoing[txn].site(site) {
                 // An abort whose record was lost in the crash is requested again.
                 state.open = true;
             }

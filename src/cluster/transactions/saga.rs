@@ -8,17 +8,19 @@ use super::disk::{Forced, Record};
 use super::events::{Body, JobKind, TimerKind};
 use super::machines::{Actions, Asker, Input, Machines, UNIQUE, VALID};
 use super::plan::Plan;
-use crate::core::{Core, DirtyWrite, InstanceId};
+use crate::core::{Core, DirtyWrite};
 use crate::facts::TransactionFact;
 use clock::Instant;
+use policy::CallEvent;
 use protocol::saga::{
-    Action, Orchestrator, OrchestratorConfig, Participant, Record as LogRecord, StepId, TimerId,
+    Action, Message, Orchestrator, OrchestratorConfig, Participant, Record as LogRecord, StepId,
+    TimerId,
 };
-use protocol::transaction::{Outcome, Txn};
+use protocol::transaction::{Outcome, Site, Txn};
 
 /// The state machines of an instance, after this log.
 pub(super) fn recover(
-    (site, plan): (InstanceId, &Plan),
+    (site, plan): (Site, &Plan),
     now: Instant,
     log: Vec<Record>,
     out: &mut Actions,
@@ -37,21 +39,16 @@ pub(super) fn recover(
 }
 
 impl Machines for (Orchestrator, Participant) {
-    fn handle(
-        &mut self,
-        now: Instant,
-        (txn, site): (Txn, InstanceId),
-        input: Input,
-        all: &mut Actions,
-    ) {
+    fn handle(&mut self, now: Instant, (txn, site): (Txn, Site), input: Input, all: &mut Actions) {
         let (orchestrator, participant) = self;
         let out = &mut all.saga.list;
         let id = |step| StepId { txn, step };
         match input {
             Input::Begin(sites) => orchestrator.begin(now, txn, &sites, out).expect(UNIQUE),
+            Input::Abort => orchestrator.abort(now, txn, out),
             Input::Message(from, Body::Saga(message)) => {
                 if message.to_orchestrator() {
-                    orchestrator.on_message(now, from, message, out)
+                    orchestrator.on_message(now, Site(message.step().step), message, out)
                 } else {
                     participant.on_message(from, message, out)
                 }
@@ -89,11 +86,20 @@ impl Transactions {
     }
 
     /// Carries out an action of a state machine.
-    pub(super) fn apply_saga_action(&mut self, core: &mut Core, site: InstanceId, action: Action) {
+    pub(super) fn apply_saga_action(&mut self, core: &mut Core, site: Site, action: Action) {
         match action {
             Action::Send(to, message) => {
-                self.checkers.saga.sent(site.into(), to, &message);
-                self.send(core, message.txn(), site, to.0.into(), Body::Saga(message));
+                let id @ StepId { txn, step } = message.step();
+                let to = if message.to_orchestrator() {
+                    to
+                } else {
+                    self.ongoing[txn].parts[step as usize].site
+                };
+                self.checkers.saga.sent(site, to, &message);
+                match (message, self.plan(txn).parts[step as usize].policy) {
+                    (Message::Do(_), Some(policy)) => self.call_step(core, id, policy),
+                    _ => self.send(core, txn, site, to, Body::Saga(message)),
+                }
             }
             Action::SetTimer(TimerId { txn, wait }, at) => {
                 self.set_timer(core, at, (txn, site), TimerKind::Saga(wait))
@@ -111,7 +117,13 @@ impl Transactions {
                 self.force(core, site, key, Forced::Saga(record, token));
             }
             Action::Write(record) => {
-                self.disks[site.index()].append(record.txn(), Record::Saga(record));
+                self.sites[site]
+                    .disk
+                    .append(record.txn(), Record::Saga(record));
+            }
+            // An attempt has done the work already.
+            Action::Do(StepId { txn, step }) if self.has_policy(txn, step) => {
+                self.input(core, txn, site, Input::Done(JobKind::Work, step, true));
             }
             Action::Do(StepId { txn, step }) => {
                 self.set_work_timeout(core, txn, site);
@@ -119,9 +131,14 @@ impl Transactions {
             }
             Action::Undo(StepId { txn, step }) => {
                 if self.gives_up_undo(core, txn, step)
-                    || !self.undo_or_confirm(core, (txn, step), JobKind::Undo)
+                    || self.plan(txn).undo[step as usize].is_none()
                 {
                     self.input(core, txn, site, Input::Done(JobKind::Undo, step, true));
+                } else if self.plan(txn).options.has_row_locks {
+                    self.ongoing[txn].parts[step as usize].is_undoing = true;
+                    self.begin_part(core, (txn, step));
+                } else {
+                    self.undo_or_confirm(core, (txn, step), JobKind::Undo);
                 }
             }
             Action::Decided(txn, outcome) => {
@@ -130,6 +147,9 @@ impl Transactions {
                     for step in 0..self.ongoing[txn].parts.len() as u32 {
                         self.set_dirty(core, StepId { txn, step }, false);
                     }
+                }
+                if self.ongoing[txn].call.is_some() {
+                    self.ask_policy(core, txn, CallEvent::Abandon);
                 }
                 self.coordinator_decided(core, txn, outcome);
             }
@@ -140,11 +160,36 @@ impl Transactions {
         }
     }
 
+    /// Tells the orchestrator that a step is done, or has had no effect.
+    pub(super) fn answer_step(&mut self, core: &Core, txn: Txn, step: u32, done: bool) {
+        let answer = Body::Saga(Message::Answer {
+            step: StepId { txn, step },
+            done,
+        });
+        self.input(
+            core,
+            txn,
+            self.ongoing[txn].coordinator,
+            Input::Message(Site(step), answer),
+        );
+    }
+
+    /// An attempt to compensate a step has ended.
+    pub(super) fn undo_ended(&mut self, core: &mut Core, txn: Txn, step: u32, ok: bool) {
+        if !ok {
+            self.ongoing[txn].parts[step as usize].failed_undos += 1;
+            self.release_part(core, (txn, step));
+        }
+        let is_over = ok || self.gives_up_undo(core, txn, step);
+        let site = self.ongoing[txn].parts[step as usize].site;
+        self.input(core, txn, site, Input::Done(JobKind::Undo, step, is_over));
+    }
+
     /// Leaves a step done if its undo has failed as often as it may; returns whether it did. The protocol is then told that
     /// the step needs no more undoing, so that it goes on to the steps before it.
-    pub(super) fn gives_up_undo(&mut self, core: &mut Core, txn: Txn, step: u32) -> bool {
+    fn gives_up_undo(&mut self, core: &mut Core, txn: Txn, step: u32) -> bool {
         let saga = &mut self.ongoing[txn];
-        let limit = core.program.undo_attempts[saga.step as usize];
+        let limit = core.program.transaction_options[saga.step as usize].undo_attempts;
         if limit.is_none_or(|limit| saga.parts[step as usize].failed_undos < limit) {
             return false;
         }

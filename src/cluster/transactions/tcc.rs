@@ -9,18 +9,18 @@ use super::events::{Body, JobKind, TimerKind};
 use super::machines::{Actions, Asker, Input, Machines, UNIQUE, VALID};
 use super::plan::Plan;
 use super::transaction::SiteState;
-use crate::core::{Core, InstanceId};
+use crate::core::Core;
 use crate::facts::TransactionFact;
 use clock::{Duration, Instant};
 use protocol::tcc::{
     Action, Coordinator, CoordinatorConfig, Ending, Message, Participant, ParticipantConfig,
     Record as LogRecord, Release, TimerId, Wait,
 };
-use protocol::transaction::Txn;
+use protocol::transaction::{Site, Txn};
 
 /// The state machines of an instance, after this log.
 pub(super) fn recover(
-    (site, plan): (InstanceId, &Plan),
+    (site, plan): (Site, &Plan),
     now: Instant,
     log: Vec<Record>,
     out: &mut Actions,
@@ -44,17 +44,12 @@ pub(super) fn recover(
 }
 
 impl Machines for (Coordinator, Participant) {
-    fn handle(
-        &mut self,
-        now: Instant,
-        (txn, site): (Txn, InstanceId),
-        input: Input,
-        all: &mut Actions,
-    ) {
+    fn handle(&mut self, now: Instant, (txn, site): (Txn, Site), input: Input, all: &mut Actions) {
         let (coordinator, participant) = self;
         let out = &mut all.tcc.list;
         match input {
             Input::Begin(sites) => coordinator.begin(now, txn, &sites, out).expect(UNIQUE),
+            Input::Abort => coordinator.abort(now, txn, out),
             Input::Message(from, Body::Tcc(message)) => {
                 if message.to_coordinator() {
                     coordinator.on_message(now, from, message, out)
@@ -84,25 +79,25 @@ impl Machines for (Coordinator, Participant) {
 }
 
 impl Transactions {
-    fn tcc_site(&mut self, txn: Txn, site: InstanceId) -> &mut SiteState {
+    fn tcc_site(&mut self, txn: Txn, site: Site) -> &mut SiteState {
         let state = self.ongoing[txn].site(site);
         state.expect("only participants get tries and decisions")
     }
 
     /// A forced record is stable.
-    pub(super) fn tcc_forced(&mut self, site: InstanceId, record: &LogRecord) {
-        self.checkers.tcc.stable(site.into(), record);
+    pub(super) fn tcc_forced(&mut self, site: Site, record: &LogRecord) {
+        self.checkers.tcc.stable(site, record);
         if let LogRecord::Reserved { .. } = record {
             self.tcc_site(record.txn(), site).prepared = true;
         }
     }
 
     /// Carries out an action of a state machine.
-    pub(super) fn apply_tcc_action(&mut self, core: &mut Core, site: InstanceId, action: Action) {
+    pub(super) fn apply_tcc_action(&mut self, core: &mut Core, site: Site, action: Action) {
         match action {
             Action::Send(to, message) => {
                 let txn = message.txn();
-                self.checkers.tcc.sent(site.into(), to, &message);
+                self.checkers.tcc.sent(site, to, &message);
                 match message {
                     Message::Tried { reserved: true, .. } => self.ongoing[txn].voted(core, site),
                     Message::Tried { .. } if !self.tcc_site(txn, site).prepared => {
@@ -110,7 +105,7 @@ impl Transactions {
                     }
                     _ => {}
                 }
-                self.send(core, txn, site, to.0.into(), Body::Tcc(message));
+                self.send(core, txn, site, to, Body::Tcc(message));
             }
             Action::SetTimer(TimerId { txn, wait }, at) => {
                 self.set_timer(core, at, (txn, site), TimerKind::Tcc(wait))
@@ -130,10 +125,12 @@ impl Transactions {
                     self.tcc_site(txn, site).open = true;
                 }
                 let forced = Forced::Tcc(record, token);
-                self.force(core, site, (number, site.into()), forced);
+                self.force(core, site, (number, site.0), forced);
             }
             Action::Write(record) => {
-                self.disks[site.index()].append(record.txn(), Record::Tcc(record));
+                self.sites[site]
+                    .disk
+                    .append(record.txn(), Record::Tcc(record));
             }
             Action::Try(txn) => {
                 self.tcc_site(txn, site).open = true;
@@ -155,7 +152,7 @@ impl Transactions {
                 self.close_site(core, txn, site);
             }
             Action::Decided(txn, outcome) => {
-                self.checkers.tcc.decided(site.into(), txn, outcome);
+                self.checkers.tcc.decided(site, txn, outcome);
                 self.coordinator_decided(core, txn, outcome);
             }
             Action::Ended(txn, ending) => {
@@ -169,13 +166,7 @@ impl Transactions {
     }
 
     /// A site confirms or cancels its reservation: all its parts at the same time.
-    fn confirm_or_cancel_site(
-        &mut self,
-        core: &mut Core,
-        txn: Txn,
-        site: InstanceId,
-        kind: JobKind,
-    ) {
+    fn confirm_or_cancel_site(&mut self, core: &mut Core, txn: Txn, site: Site, kind: JobKind) {
         self.cancel_timer(core, txn, site, TimerKind::WorkTimeout);
         if let Some(since) = self.tcc_site(txn, site).voted.take() {
             self.ongoing[txn].report(core, TransactionFact::InDoubt(core.now.since(since)));
@@ -193,7 +184,7 @@ impl Transactions {
     pub(super) fn confirm_or_cancel_done(
         &mut self,
         txn: Txn,
-        site: InstanceId,
+        site: Site,
         ok: bool,
     ) -> Option<bool> {
         let state = self.tcc_site(txn, site);

@@ -1,6 +1,8 @@
 //! A transaction in progress: the handler that began it, its participants, and what is in transit.
 
-use super::events::TimerKind;
+use super::events::{Message, TimerKind};
+use super::step_policy::StepCall;
+use super::xa::Statements;
 use crate::core::{Core, InstanceId, Obstacle, Origin, PeersId, Slab, StepId, TimerHandle};
 use crate::facts::TransactionFact;
 use clock::Instant;
@@ -24,22 +26,26 @@ pub(crate) struct Transaction {
     pub(crate) origin: Origin,
     pub(crate) started: Instant,
     /// The instance whose handler began it.
-    pub(crate) handler: InstanceId,
+    pub(crate) handler: Site,
     /// The step of that handler, which may have been stopped since.
     pub(crate) waiting: StepId,
     /// Whether its step knows the outcome, or is lost.
     pub(crate) concluded: bool,
     /// The number of messages in transit.
     pub(crate) messages: u32,
+    /// Those that were lost, and will be sent again.
+    pub(super) unsent: Vec<Message>,
+    pub(super) xa: Option<Box<Statements>>,
+    pub(super) call: Option<Box<StepCall>>,
     /// In the order of the model.
     pub(crate) parts: Vec<Part>,
     /// Timers that are set.
     pub(crate) timers: Vec<SiteTimer>,
     pub(crate) protocol: TransactionProtocol,
-    pub(crate) coordinator: InstanceId,
+    pub(crate) coordinator: Site,
     pub(crate) progress: Progress,
-    /// The participating instances, each once and in order.
-    pub(crate) sites: Few<(InstanceId, SiteState)>,
+    /// The participating sites, each once.
+    pub(crate) sites: Few<(Site, SiteState)>,
 }
 
 /// The progress of a coordinator.
@@ -72,6 +78,8 @@ pub(crate) struct SiteState {
     pub(crate) enlisted: bool,
     /// Two-phase commit: whether it has learned the outcome.
     pub(crate) decided: bool,
+    /// XA: whether its commit was sent, or waits for its turn.
+    pub(crate) has_commit: bool,
     /// TCC: the jobs in progress for the current confirm or cancel, and whether one has failed.
     pub(crate) running: u32,
     pub(crate) failed: bool,
@@ -80,8 +88,9 @@ pub(crate) struct SiteState {
 /// A participant, and the progress of its work.
 #[derive(Debug)]
 pub(crate) struct Part {
-    /// The instance at which it works.
+    /// The instance that was picked for its work.
     pub(crate) instance: InstanceId,
+    pub(crate) site: Site,
     /// The peers that picked it; `NONE` if there are none, or they know the outcome already.
     pub(crate) peers: PeersId,
     /// The keys that it must lock, each once.
@@ -91,6 +100,10 @@ pub(crate) struct Part {
     /// When it got the first one.
     pub(crate) held_since: Instant,
     pub(crate) stage: Stage,
+    /// How often its work has begun.
+    pub(crate) attempts: u32,
+    /// Whether its stage is that of a compensation, which locks its rows too.
+    pub(crate) is_undoing: bool,
     /// The number of its compensations or confirmations, successful or not.
     pub(crate) rounds: u32,
     /// In a saga: how often its undo has failed, or found its instance down.
@@ -117,7 +130,7 @@ pub(crate) enum Stage {
 /// A timer that is set for a transaction.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct SiteTimer {
-    pub(crate) site: InstanceId,
+    pub(crate) site: Site,
     pub(crate) kind: TimerKind,
     pub(crate) handle: TimerHandle,
 }
@@ -152,6 +165,13 @@ impl OpenTransactions {
             .filter(|transaction| transaction.txn == txn)
     }
 
+    pub(super) fn in_slot(&self, slot: u32) -> Txn {
+        self.slots[slot]
+            .as_ref()
+            .expect("the transaction is open")
+            .txn
+    }
+
     pub(crate) fn remove(&mut self, txn: Txn) {
         self.slots[slot(txn)] = None;
         self.slots.remove(slot(txn));
@@ -182,7 +202,7 @@ impl IndexMut<Txn> for OpenTransactions {
 }
 
 /// The slot of a transaction.
-fn slot(txn: Txn) -> u32 {
+pub(super) fn slot(txn: Txn) -> u32 {
     txn.0 as u32
 }
 
@@ -202,22 +222,23 @@ impl Transaction {
         matches!(self.protocol, TransactionProtocol::TwoPhaseCommit { .. })
     }
 
-    pub(crate) fn site(&mut self, site: InstanceId) -> Option<&mut SiteState> {
+    pub(crate) fn site(&mut self, site: Site) -> Option<&mut SiteState> {
         let found = self.sites.iter_mut().find(|(own, _)| *own == site);
         found.map(|(_, state)| state)
     }
 
-    /// The participants as the protocol knows them: one for each step of a saga, otherwise each site once.
+    /// The participants as the protocol knows them: each site once. Those of a saga are the numbers of its steps, as a
+    /// retry may move a step to another site.
     pub(crate) fn participants(&self) -> Few<Site> {
         if self.is_saga() {
-            self.parts.iter().map(|part| part.instance.into()).collect()
+            (0..self.parts.len() as u32).map(Site).collect()
         } else {
-            self.sites.iter().map(|&(site, _)| site.into()).collect()
+            self.sites.iter().map(|&(site, _)| site).collect()
         }
     }
 
     /// A site has voted yes. A repeated vote changes nothing.
-    pub(crate) fn voted(&mut self, core: &mut Core, site: InstanceId) {
+    pub(crate) fn voted(&mut self, core: &mut Core, site: Site) {
         if let Some(state) = self.site(site).filter(|state| state.voted.is_none()) {
             state.voted = Some(core.now);
             self.report(core, TransactionFact::Prepared);
@@ -251,35 +272,34 @@ impl Transaction {
 
     /// Removes a timer from the list.
     #[inline(always)]
-    pub(crate) fn take_timer(&mut self, site: InstanceId, kind: TimerKind) -> Option<TimerHandle> {
+    pub(crate) fn take_timer(&mut self, site: Site, kind: TimerKind) -> Option<TimerHandle> {
         let mut timers = self.timers.iter();
         let at = timers.position(|timer| timer.site == site && timer.kind == kind)?;
         Some(self.timers.swap_remove(at).handle)
     }
 
     /// The first of these numbers that is of a participant at a site. It does not borrow the transaction for a loop.
-    pub(crate) fn next_part_at(
-        &self,
-        site: InstanceId,
-        numbers: &mut RangeFrom<u32>,
-    ) -> Option<u32> {
+    pub(crate) fn next_part_at(&self, site: Site, numbers: &mut RangeFrom<u32>) -> Option<u32> {
         let mut numbers = numbers.map_while(|at| Some((at, self.parts.get(at as usize)?)));
         numbers
-            .find(|(_, part)| part.instance == site)
+            .find(|(_, part)| part.site == site)
             .map(|(at, _)| at)
     }
 
     /// The numbers of the participants at a site.
-    pub(crate) fn parts_at(&self, site: InstanceId) -> Vec<u32> {
-        let is_here = |part: &u32| self.parts[*part as usize].instance == site;
+    pub(crate) fn parts_at(&self, site: Site) -> Vec<u32> {
+        let is_here = |part: &u32| self.parts[*part as usize].site == site;
         (0..self.parts.len() as u32).filter(is_here).collect()
     }
 }
 
 impl Part {
-    pub(crate) fn new(instance: InstanceId, peers: PeersId, keys: Few<u32>) -> Self {
+    pub(crate) fn new(instance: InstanceId, site: Site, peers: PeersId, keys: Few<u32>) -> Self {
         Self {
             instance,
+            site,
+            attempts: 0,
+            is_undoing: false,
             peers,
             keys,
             held: 0,

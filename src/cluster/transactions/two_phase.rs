@@ -1,18 +1,18 @@
 //! Two-phase commit in the simulated world: carries out the actions of its state machines.
 //!
-//! A site is an instance, in both roles. *Prepare* carries the work, so a site takes part from its arrival on.
+//! A site has both roles. Except in XA, *Prepare* carries the work, so a site takes part from its arrival on.
 //! If the coordinator is at another instance and the handler's own instance takes part, that works first, and
 //! its unsolicited vote starts the protocol.
 
 use super::Transactions;
 use super::disk::{Forced, Record};
-use super::events::{Body, TimerKind};
+use super::events::{Body, JobKind, TimerKind};
 use super::machines::{Actions, Asker, Input, Machines, Role, UNIQUE, VALID};
 use super::plan::Plan;
-use crate::core::{Core, InstanceId};
+use crate::core::Core;
 use crate::facts::TransactionFact;
 use clock::Instant;
-use protocol::transaction::{Outcome, Txn};
+use protocol::transaction::{Outcome, Site, Txn};
 use protocol::two_phase_commit::{
     Action, Coordinator, CoordinatorConfig, Message, Participant, ParticipantConfig,
     Record as LogRecord, TimerId, Vote, Wait,
@@ -20,7 +20,7 @@ use protocol::two_phase_commit::{
 
 /// The state machines of an instance after this log, and the transactions about which it is in doubt.
 pub(super) fn recover(
-    (site, plan): (InstanceId, &Plan),
+    (site, plan): (Site, &Plan),
     now: Instant,
     log: Vec<Record>,
     out: &mut Actions,
@@ -35,14 +35,19 @@ pub(super) fn recover(
     };
     let coordinator =
         Coordinator::recover(config, now, &log, &mut out.coordinator.list).expect(VALID);
+    // In XA, a participant stays unprepared during the work of all, and their votes.
+    let phases = if plan.options.is_xa {
+        plan.parts.len() + 1
+    } else {
+        1
+    };
     let config = ParticipantConfig {
-        work_timeout: plan.timeout,
+        work_timeout: plan.timeout.saturating_mul(phases as u64),
         inquiry_interval: plan.retry,
         cooperative: plan.cooperative,
     };
     let participant =
-        Participant::recover(site.into(), config, now, &log, &mut out.participant.list)
-            .expect(VALID);
+        Participant::recover(site, config, now, &log, &mut out.participant.list).expect(VALID);
     note(site, out);
     let in_doubt = participant.in_doubt().collect();
     (Box::new((coordinator, participant)), in_doubt)
@@ -50,19 +55,13 @@ pub(super) fn recover(
 
 /// The new actions of coordinator and participant are those of a site.
 #[inline(always)]
-fn note(site: InstanceId, all: &mut Actions) {
+fn note(site: Site, all: &mut Actions) {
     all.note(site, Asker::TwoPhase(Role::Coordinator));
     all.note(site, Asker::TwoPhase(Role::Participant));
 }
 
 impl Machines for (Coordinator, Participant) {
-    fn handle(
-        &mut self,
-        now: Instant,
-        (txn, site): (Txn, InstanceId),
-        input: Input,
-        all: &mut Actions,
-    ) {
+    fn handle(&mut self, now: Instant, (txn, site): (Txn, Site), input: Input, all: &mut Actions) {
         let (coordinator, participant) = self;
         let (of_coordinator, out) = (&mut all.coordinator.list, &mut all.participant.list);
         let timer = |wait| TimerId { txn, wait };
@@ -73,6 +72,7 @@ impl Machines for (Coordinator, Participant) {
             Input::Open(sites) => {
                 (coordinator.open(txn, &sites, Instant::NEVER, of_coordinator)).expect(UNIQUE)
             }
+            Input::Abort => coordinator.abort(txn, of_coordinator),
             Input::Enlist(under) => participant.enlist(now, txn, under, out).expect(UNIQUE),
             Input::Message(from, Body::TwoPhase(message, _)) => {
                 if message.to_coordinator() {
@@ -103,8 +103,8 @@ impl Machines for (Coordinator, Participant) {
 
 impl Transactions {
     /// A site joins a transaction, unless it has done so.
-    pub(super) fn enlist(&mut self, core: &Core, txn: Txn, site: InstanceId) {
-        let coordinator = self.ongoing[txn].coordinator.into();
+    pub(super) fn enlist(&mut self, core: &Core, txn: Txn, site: Site) {
+        let coordinator = self.ongoing[txn].coordinator;
         if let Some(state) = self.ongoing[txn].site(site).filter(|state| !state.enlisted) {
             (state.enlisted, state.open) = (true, true);
             self.input(core, txn, site, Input::Enlist(coordinator));
@@ -112,8 +112,16 @@ impl Transactions {
     }
 
     /// A message may be the first that its site hears of the transaction.
-    pub(super) fn before_message(&mut self, core: &Core, to: InstanceId, message: &Message) {
+    pub(super) fn before_message(
+        &mut self,
+        core: &mut Core,
+        (from, to): (Site, Site),
+        message: &Message,
+    ) {
         let txn = message.txn();
+        if self.ongoing[txn].xa.is_some() {
+            self.statement_answered(core, from, message);
+        }
         let progress = &mut self.ongoing[txn].progress;
         match message {
             Message::Prepare { .. } => self.enlist(core, txn, to),
@@ -127,8 +135,8 @@ impl Transactions {
     }
 
     /// A forced record is stable.
-    pub(super) fn two_phase_forced(&mut self, site: InstanceId, record: &LogRecord) {
-        self.checkers.two_phase.forced(site.into(), record);
+    pub(super) fn two_phase_forced(&mut self, site: Site, record: &LogRecord) {
+        self.checkers.two_phase.forced(site, record);
         if let Some(state) = self.ongoing[record.txn()].site(site) {
             state.prepared |= matches!(record, LogRecord::Prepared { .. });
         }
@@ -138,12 +146,31 @@ impl Transactions {
     pub(super) fn apply_two_phase_action(
         &mut self,
         core: &mut Core,
-        by: (InstanceId, Role),
+        by: (Site, Role),
         action: Action,
     ) {
         let (site, role) = by;
         match action {
-            Action::Send(to, message) => self.two_phase_send(core, by, to.0.into(), message),
+            Action::Send(to, message) => {
+                let txn = message.txn();
+                let transaction = &mut self.ongoing[txn];
+                // A site that does not know the transaction needs no decision.
+                let is_needless = role == Role::Coordinator
+                    && !transaction.progress.asked
+                    && matches!(message, Message::Decision { .. })
+                    && transaction.site(to).is_none_or(|state| !state.enlisted);
+                if !(is_needless || transaction.xa.is_some() && self.holds_back(txn, to, &message))
+                {
+                    self.two_phase_send(core, site, to, message);
+                }
+            }
+            Action::SetTimer(
+                TimerId {
+                    txn,
+                    wait: Wait::Outcome,
+                },
+                _,
+            ) if self.plan(txn).options.recovery.is_some() => self.await_recovery(core, txn, site),
             Action::SetTimer(TimerId { txn, wait }, at) => {
                 self.set_timer(core, at, (txn, site), TimerKind::TwoPhase(wait))
             }
@@ -157,16 +184,21 @@ impl Transactions {
                     _ => 2,
                 };
                 let forced = Forced::TwoPhase(record, token);
-                self.force(core, site, (number, site.into()), forced);
+                self.force(core, site, (number, site.0), forced);
             }
             Action::Write(record) => {
                 let is_last = matches!(record, LogRecord::End { .. } | LogRecord::Abort { .. });
                 self.ongoing[record.txn()].progress.ended |= is_last;
-                self.disks[site.index()].append(record.txn(), Record::TwoPhase(record));
+                self.sites[site]
+                    .disk
+                    .append(record.txn(), Record::TwoPhase(record));
+            }
+            Action::Prepare(txn) if self.ongoing[txn].xa.is_some() => {
+                self.input(core, txn, site, Input::Done(JobKind::Work, 0, true))
             }
             Action::Prepare(txn) => self.work_at(core, txn, site),
             Action::Decided(txn, outcome) => {
-                self.checkers.two_phase.decided(site.into(), txn, outcome);
+                self.checkers.two_phase.decided(site, txn, outcome);
                 match role {
                     Role::Coordinator => self.coordinator_decided(core, txn, outcome),
                     Role::Participant => self.site_decided(core, txn, site, outcome),
@@ -177,37 +209,35 @@ impl Transactions {
         }
     }
 
-    fn two_phase_send(
+    #[inline(always)]
+    pub(super) fn two_phase_send(
         &mut self,
         core: &mut Core,
-        (from, role): (InstanceId, Role),
-        to: InstanceId,
+        from: Site,
+        to: Site,
         message: Message,
     ) {
         let (txn, checker) = (message.txn(), &mut self.checkers.two_phase);
         let transaction = &mut self.ongoing[txn];
-        let knows = transaction.progress.asked || transaction.site(to).is_some_and(|s| s.enlisted);
         match message {
             Message::Prepare { .. } => transaction.progress.asked = true,
-            // A site that does not know the transaction needs no decision.
-            Message::Decision { .. } if role == Role::Coordinator && !knows => return,
             Message::Vote { vote, .. } => {
                 if vote == Vote::Yes {
                     transaction.voted(core, from);
                 }
                 if from == to {
-                    checker.voted(from.into(), txn, vote);
+                    checker.voted(from, txn, vote);
                 }
             }
             Message::Ack { .. } if let Some(state) = transaction.site(from) => state.open = false,
             _ => {}
         }
-        let stamp = (from != to).then(|| checker.sent(from.into(), &message));
+        let stamp = (from != to).then(|| checker.sent(from, &message));
         self.send(core, txn, from, to, Body::TwoPhase(message, stamp));
     }
 
     /// A participant has learned the outcome.
-    fn site_decided(&mut self, core: &mut Core, txn: Txn, site: InstanceId, outcome: Outcome) {
+    fn site_decided(&mut self, core: &mut Core, txn: Txn, site: Site, outcome: Outcome) {
         let transaction = &mut self.ongoing[txn];
         let tells_handler = site == transaction.handler && site != transaction.coordinator;
         if let Some(state) = transaction.site(site) {

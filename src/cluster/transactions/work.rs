@@ -1,23 +1,24 @@
 //! The work of participants: locking the keys, running a handler at their instance, and releasing the keys once
 //! the outcome is known.
 
-use super::events::TimerKind;
+use super::events::{Body, TimerKind};
 use super::locks::Claim;
 use super::machines::Input;
 use super::plan::purpose;
 use super::transaction::Stage;
 use super::{Job, JobKind, Transactions, Txn};
-use crate::core::{Core, InstanceId, NewJob, Obstacle, Writes};
+use crate::core::{Core, NewJob, Obstacle, Writes};
 use crate::facts::TransactionFact;
 use crate::span::JobTrigger;
 use engine::Keyed;
 use model::OnConflict;
 use policy::Outcome;
+use protocol::transaction::Site;
 
 impl Transactions {
     /// The work of all participants at a site begins. It must not wait forever for locks: the vote is no if it
     /// takes longer than the time for all votes.
-    pub(crate) fn work_at(&mut self, core: &mut Core, txn: Txn, site: InstanceId) {
+    pub(crate) fn work_at(&mut self, core: &mut Core, txn: Txn, site: Site) {
         self.set_work_timeout(core, txn, site);
         let mut parts = 0..;
         while let Some(part) = self.ongoing[txn].next_part_at(site, &mut parts) {
@@ -30,13 +31,13 @@ impl Transactions {
     }
 
     /// Sets the timer for the maximum duration of the work at a site.
-    pub(crate) fn set_work_timeout(&mut self, core: &mut Core, txn: Txn, site: InstanceId) {
+    pub(crate) fn set_work_timeout(&mut self, core: &mut Core, txn: Txn, site: Site) {
         let late = core.now + self.plans[self.ongoing[txn].step as usize].timeout;
         self.set_timer(core, late, (txn, site), TimerKind::WorkTimeout);
     }
 
     /// The work at a site has taken too long.
-    pub(crate) fn work_timed_out(&mut self, core: &mut Core, txn: Txn, site: InstanceId) {
+    pub(crate) fn work_timed_out(&mut self, core: &mut Core, txn: Txn, site: Site) {
         if !self.ongoing[txn].is_saga() {
             return self.input(core, txn, site, Input::Done(JobKind::Work, 0, false));
         }
@@ -57,26 +58,14 @@ impl Transactions {
         let conflict = part.keys.iter().any(|&key| !locks.is_free(key, txn));
         if conflict && plan.on_conflict == OnConflict::Abort {
             self.ongoing[txn].meets_lock(core, number);
-            self.part_done(core, claim, false);
+            self.part_done(core, claim, Outcome::Conflict);
             return;
         }
         if let Some(timeout) = plan.lock_timeout.filter(|_| conflict) {
-            let (late, site) = (core.now + timeout, part.instance);
+            let (late, site) = (core.now + timeout, part.site);
             self.set_timer(core, late, (txn, site), TimerKind::LockTimeout(number));
         }
         self.lock_and_work(core, claim);
-    }
-
-    /// A participant fails if it still waits for a key.
-    pub(crate) fn lock_timed_out(&mut self, core: &mut Core, claim: Claim) {
-        let (transaction, number) = (&self.ongoing[claim.0], claim.1 as usize);
-        let part = &transaction.parts[number];
-        let Some(key) = part.awaited() else { return };
-        let service = self.plans[transaction.step as usize].parts[number].service;
-        self.locks[service as usize].leave(key, claim);
-        transaction.report(core, TransactionFact::LockTimeout);
-        core.record_obstacle(transaction.waiting, Obstacle::Lock(part.instance));
-        self.part_done(core, claim, false);
     }
 
     /// A participant locks its keys one after the other, and then works.
@@ -91,19 +80,31 @@ impl Transactions {
                 locks.wait(key, claim);
                 part.stage = Stage::Waiting;
                 transaction.meets_lock(core, number);
-                return;
+                return self.wait_for_row(core, claim);
             }
             locks.take(key, txn);
             part.lock_acquired(core.now);
         }
         part.stage = Stage::Working;
+        if part.is_undoing {
+            self.undo_or_confirm(core, claim, JobKind::Undo);
+            return;
+        }
         core.record_obstacle(transaction.waiting, Obstacle::Work(part.instance));
         if !core.data.dirty_keys.is_empty() {
             for &key in &part.keys {
                 core.check_dirty_key(participation.service, key, Some(txn));
             }
         }
-        let key = Keyed::child(transaction.key ^ purpose::WORK, number.into());
+        let mut key = Keyed::child(transaction.key ^ purpose::WORK, number.into());
+        if part.attempts > 0 {
+            key = Keyed::child(key, part.attempts.into());
+            // The failed attempt was rolled back.
+            core.data
+                .orders
+                .cancel_part(transaction.origin.order, number);
+        }
+        part.attempts += 1;
         self.run_job(core, claim, JobKind::Work, participation.entry, key);
     }
 
@@ -111,9 +112,15 @@ impl Transactions {
     fn run_job(&self, core: &mut Core, (txn, part): Claim, kind: JobKind, entry: u32, key: u64) {
         let transaction = &self.ongoing[txn];
         let undoes = kind == JobKind::Undo;
+        let host = &self.sites[transaction.parts[part as usize].site];
         core.run_job(NewJob {
-            job: crate::events::Job::Transaction(Job { txn, part, kind }),
-            instance: transaction.parts[part as usize].instance,
+            job: crate::events::Job::Transaction(Job {
+                txn,
+                part,
+                kind,
+                epoch: host.epoch,
+            }),
+            instance: host.instance,
             entry,
             key,
             origin: transaction.origin,
@@ -132,33 +139,41 @@ impl Transactions {
 
     /// A job of a participant has ended. Nothing happens if the transaction no longer waits for it.
     pub(crate) fn job_ended(&mut self, core: &mut Core, job: Job, outcome: Outcome) {
-        let (Job { txn, part, kind }, ok) = (job, outcome.is_success());
-        if kind != JobKind::Work && self.ongoing.get(txn).is_some() {
+        let (
+            Job {
+                txn,
+                part,
+                kind,
+                epoch,
+            },
+            ok,
+        ) = (job, outcome.is_success());
+        let site = self
+            .ongoing
+            .get(txn)
+            .map(|transaction| transaction.parts[part as usize].site);
+        let Some(site) = site.filter(|&site| self.sites[site].epoch == epoch) else {
+            return;
+        };
+        if kind != JobKind::Work {
             let failures = &mut self.ongoing[txn].progress.failures;
             if ok {
                 self.most_failures = self.most_failures.max(*failures);
             }
             *failures = if ok { 0 } else { *failures + 1 };
         }
-        let Some(transaction) = self.ongoing.get(txn) else {
-            return;
-        };
+        let transaction = &self.ongoing[txn];
         let state = &transaction.parts[part as usize];
-        let (site, done) = (state.instance, |ok| Input::Done(kind, part, ok));
         match kind {
             JobKind::Work if state.stage == Stage::Working => {
                 transaction.work_ended(core, part, ok);
-                self.part_done(core, (txn, part), ok);
+                self.part_done(core, (txn, part), outcome);
             }
             JobKind::Work => return,
-            _ if transaction.is_saga() => {
-                self.ongoing[txn].parts[part as usize].failed_undos += u32::from(!ok);
-                let is_over = ok || self.gives_up_undo(core, txn, part);
-                self.input(core, txn, site, done(is_over));
-            }
+            _ if transaction.is_saga() => self.undo_ended(core, txn, part, ok),
             _ => {
                 if let Some(all) = self.confirm_or_cancel_done(txn, site, ok) {
-                    self.input(core, txn, site, done(all));
+                    self.input(core, txn, site, Input::Done(kind, part, all));
                 }
             }
         }
@@ -182,20 +197,28 @@ impl Transactions {
         entry.is_some()
     }
 
-    /// A participant has done its work, or cannot. Except in a saga, its site votes once all have, or one cannot.
-    fn part_done(&mut self, core: &mut Core, (txn, number): Claim, ok: bool) {
+    /// A participant has done its work, or cannot. Except in a saga and in XA, its site votes once all have, or one cannot.
+    pub(super) fn part_done(&mut self, core: &mut Core, (txn, number): Claim, outcome: Outcome) {
+        let (has_policy, ok) = (self.has_policy(txn, number), outcome.is_success());
         let transaction = &mut self.ongoing[txn];
-        transaction.parts[number as usize].stage = Stage::Done(ok);
-        let site = transaction.parts[number as usize].instance;
-        let mut here = transaction.parts.iter().filter(|p| p.instance == site);
-        if !ok || transaction.is_saga() || here.all(|part| part.stage == Stage::Done(true)) {
+        let part = &mut transaction.parts[number as usize];
+        part.stage = Stage::Done(ok);
+        let (site, is_undoing, handler) = (part.site, part.is_undoing, transaction.handler);
+        let mut here = transaction.parts.iter().filter(|part| part.site == site);
+        if is_undoing {
+            self.undo_ended(core, txn, number, ok);
+        } else if has_policy {
+            self.attempt_served(core, txn, number, outcome);
+        } else if ok && transaction.xa.is_some() {
+            self.send(core, txn, site, handler, Body::Worked(number));
+        } else if !ok || transaction.is_saga() || here.all(|part| part.stage == Stage::Done(true)) {
             self.cancel_timer(core, txn, site, TimerKind::WorkTimeout);
             self.input(core, txn, site, Input::Done(JobKind::Work, number, ok));
         }
     }
 
     /// A site has nothing left to do for a transaction.
-    pub(super) fn close_site(&mut self, core: &mut Core, txn: Txn, site: InstanceId) {
+    pub(super) fn close_site(&mut self, core: &mut Core, txn: Txn, site: Site) {
         if let Some(state) = self.ongoing[txn].site(site) {
             state.open = false;
         }
@@ -203,7 +226,7 @@ impl Transactions {
     }
 
     /// All participants at a site release their keys.
-    pub(crate) fn release_parts(&mut self, core: &mut Core, txn: Txn, site: InstanceId) {
+    pub(crate) fn release_parts(&mut self, core: &mut Core, txn: Txn, site: Site) {
         let mut parts = 0..;
         while let Some(part) = self.ongoing[txn].next_part_at(site, &mut parts) {
             self.release_part(core, (txn, part));
@@ -214,8 +237,8 @@ impl Transactions {
     pub(crate) fn release_part(&mut self, core: &mut Core, claim: Claim) {
         let (txn, number) = claim;
         let transaction = &mut self.ongoing[txn];
-        let participation = self.plans[transaction.step as usize].parts[number as usize];
-        let locks = &mut self.locks[participation.service as usize];
+        let plan = &self.plans[transaction.step as usize];
+        let locks = &mut self.locks[plan.parts[number as usize].service as usize];
         let part = &mut transaction.parts[number as usize];
         if let Some(key) = part.awaited() {
             locks.leave(key, claim);
@@ -225,12 +248,22 @@ impl Transactions {
         if held == 0 {
             return;
         }
-        let mut granted = Vec::new();
+        let (mut granted, mut passed_over) = (Vec::new(), Vec::new());
         for &key in &part.keys[..held] {
-            granted.append(&mut locks.release(key));
+            let race = plan
+                .options
+                .has_row_locks
+                .then(|| Keyed::child(transaction.key ^ purpose::RACE, key.into()));
+            granted.append(&mut locks.release(key, race));
+            if race.is_some() {
+                passed_over.extend(locks.waiting_for(key));
+            }
         }
         let time = core.now.since(part.held_since);
         transaction.report(core, TransactionFact::Locked(time));
+        for claim in passed_over {
+            self.wait_for_row(core, claim);
+        }
         for claim in granted {
             self.ongoing[claim.0].parts[claim.1 as usize].lock_acquired(core.now);
             self.lock_and_work(core, claim);

@@ -267,7 +267,7 @@ fn service_names(root: &Root) -> Option<Vec<ServiceNames>> {
                 service
                     .replication
                     .as_ref()
-                    .is_some_and(|it| it.0.is_standby())
+                    .is_some_and(|key| key.is_standby())
             }),
             autoscaled: is(|service| service.autoscale.is_some()),
             has_batching: is(|service| service.batching.is_some()),

@@ -1,15 +1,18 @@
 //! The `transaction` step: its participants, and the keys that each protocol takes.
 
+use crate::internal::{RecoveryJob, TransactionOptions};
 use crate::language::names::Names;
 use crate::language::quantity::{Count, Number, PositiveDuration};
-use crate::language::reader::{List, OptionalKey, Reader, ShortOrMap, Spanned};
-use crate::language::shape::{choice, record, words};
+use crate::language::reader::{List, Nullable, OptionalKey, Reader, ShortOrMap, Spanned};
+use crate::language::shape::{choice, record};
 use crate::syntax::problem::Span;
 use crate::types::{
-    Distribution, OnConflict, Participant, StepOptions, Target, Transaction, TransactionKeys,
-    TransactionProtocol,
+    Distribution, OnConflict, Participant, PolicyId, StepOptions, Target, Transaction,
+    TransactionKeys, TransactionProtocol,
 };
 use clock::Duration;
+
+const DEFAULT_TIMEOUT: Duration = Duration::from_secs(1);
 
 record! {
     /// Several services commit or abort together; the handler fails with `aborted` when they abort.
@@ -22,12 +25,14 @@ record! {
 record! {
     /// A transaction of several services.
     TransactionShape {
+        /// The defaults of a real system, which the other keys override.
+        optional preset: TransactionPreset,
         /// The protocol by which they agree.
-        required protocol: CommitProtocol,
-        /// The participants: SERVICE.ENDPOINT, or a map of `work`, `undo` and `confirm`.
+        optional protocol: CommitProtocol,
+        /// The participants: SERVICE.ENDPOINT, or a map with `work`.
         required participants: List<ParticipantKey, 1>,
-        /// How long all votes (or a saga's step, or all tries) may take before the transaction aborts.
-        default prepare_timeout: PositiveDuration = "1s",
+        /// How long all votes or tries, or the work of one participant, may take before the transaction aborts.
+        optional prepare_timeout: Nullable<PositiveDuration> = "1s",
         /// The time after which an unanswered message of the protocol is sent again.
         default retry_interval: PositiveDuration = "500ms",
         /// The time for one forced write to the log.
@@ -38,7 +43,7 @@ record! {
         /// keys.
         optional keys: LockedKeys,
         /// What a participant does when another transaction holds a key; `wait` if there is a `lock_timeout`.
-        optional on_conflict: OnConflict = "abort",
+        optional on_conflict: ConflictMode = "abort",
         /// How long a participant waits for its keys before the transaction aborts; only `prepare_timeout` limits the
         /// wait when absent.
         optional lock_timeout: PositiveDuration,
@@ -48,6 +53,28 @@ record! {
         optional undo_attempts: Count<1, 1_000_000>,
         /// For `tcc`: how long a participant keeps its reservation without a message; 10s when absent.
         optional reserved_for: PositiveDuration,
+        /// For `xa`: a job that ends transactions in doubt; when absent the coordinator does, once it is up. The other
+        /// protocols ignore it.
+        optional recovery: RecoveryShape,
+    }
+    any_of { "protocol", "preset" }
+}
+
+choice! {
+    /// The defaults of a real system.
+    "a transaction preset": TransactionPreset {
+        /// PostgreSQL 15: `protocol: xa`, `on_conflict: race` and `prepare_timeout: none`.
+        "postgres" => Postgres,
+    }
+}
+
+record! {
+    /// A periodic job that reads the coordinator's log, and commits or rolls back what is still prepared.
+    RecoveryShape {
+        /// The time between two runs.
+        required every: PositiveDuration,
+        /// It leaves transactions alone that were prepared less long ago.
+        default older_than: Duration = "0s",
     }
 }
 
@@ -55,8 +82,10 @@ choice! {
     /// The protocol by which the participants of a transaction agree.
     #[derive(Clone, Copy, PartialEq, Eq)]
     "a transaction protocol": CommitProtocol {
-        /// Prepare, then commit or abort; presumed abort.
+        /// All work and vote at the same time, then all commit or abort; presumed abort.
         "two_phase_commit" => TwoPhaseCommit,
+        /// Two-phase commit in which the participants work in sequence, then prepare, then commit.
+        "xa" => Xa,
         /// One participant after the other; when one fails, the work before it is undone.
         "saga" => Saga,
         /// All try, then all confirm or cancel.
@@ -64,13 +93,16 @@ choice! {
     }
 }
 
-words! {
+choice! {
     /// What a participant does when another transaction holds a key.
-    "an `on_conflict` mode": OnConflict {
+    #[derive(Clone, Copy, PartialEq, Eq)]
+    "an `on_conflict` mode": ConflictMode {
         /// Votes to abort at once.
-        "abort" => Self::Abort,
+        "abort" => Abort,
         /// Waits for the key, first come, first served; timeouts end a deadlock.
-        "wait" => Self::Wait,
+        "wait" => Wait,
+        /// Waits as for a row in PostgreSQL: any waiter may be next, and `lock_timeout` starts again with each holder.
+        "race" => Race,
     }
 }
 
@@ -94,11 +126,26 @@ record! {
         /// try.
         required work: String,
         /// The endpoint that undoes the work after an abort, in `saga` and `tcc`; undoing takes no work when
-        /// absent. `two_phase_commit` ignores it.
+        /// absent. The other protocols ignore it.
         optional undo: String,
         /// The endpoint that confirms the work, in `tcc`; confirming takes no work when absent. The other
         /// protocols ignore it.
         optional confirm: String,
+        /// The keys that it locks, instead of those of the transaction.
+        optional keys: LockedKeys,
+        /// The policy with which a `saga` calls `work`, such as a retry or a circuit breaker. The other protocols
+        /// ignore it.
+        optional policy: String,
+    }
+}
+
+impl LockedKeys {
+    fn resolve(&self) -> TransactionKeys {
+        TransactionKeys::Drawn {
+            count: self.count.0,
+            zipf: self.zipf.0,
+            each: self.each.0,
+        }
     }
 }
 
@@ -121,12 +168,24 @@ pub(crate) fn resolve(
     cx: &mut Reader<'_>,
 ) -> Option<Transaction> {
     let shape = step.transaction.value;
-    check_protocol(&shape, cx);
+    let of_preset = shape.preset.span().map(|span| Spanned {
+        value: CommitProtocol::Xa,
+        span,
+    });
+    let protocol = shape.protocol.or(of_preset)?;
+    check_protocol(&shape, protocol, cx);
+    let prepare_timeout = match &shape.prepare_timeout {
+        Some(key) => key.0.as_ref().map_or(Duration::MAX, |timeout| timeout.0),
+        None if shape.preset.is_some() => Duration::MAX,
+        None => DEFAULT_TIMEOUT,
+    };
+    let conflict_mode = conflict_mode(&shape, prepare_timeout, cx);
+    let transaction = Some(options(&shape, protocol.value, conflict_mode, names, cx));
     cx.step_options.push(StepOptions {
         undo_attempts: shape.undo_attempts.plain(),
+        transaction,
         ..StepOptions::default()
     });
-    let on_conflict = on_conflict(&shape, cx);
     let coordinator = match &shape.coordinator {
         None => Some(None),
         Some(service) => names.service(service, cx).map(Some),
@@ -142,10 +201,12 @@ pub(crate) fn resolve(
     }
     let reserved_for = shape.reserved_for.as_ref();
     Some(Transaction {
-        protocol: match *shape.protocol {
-            CommitProtocol::TwoPhaseCommit => TransactionProtocol::TwoPhaseCommit {
-                cooperative: shape.cooperative.is_some_and(|key| key.value),
-            },
+        protocol: match protocol.value {
+            CommitProtocol::TwoPhaseCommit | CommitProtocol::Xa => {
+                TransactionProtocol::TwoPhaseCommit {
+                    cooperative: shape.cooperative.is_some_and(|key| key.value),
+                }
+            }
             CommitProtocol::Saga => TransactionProtocol::Saga,
             CommitProtocol::Tcc => TransactionProtocol::Tcc {
                 reserved_for: reserved_for.map_or(Duration::from_secs(10), |key| key.0),
@@ -153,33 +214,63 @@ pub(crate) fn resolve(
         },
         participants,
         coordinator: coordinator?,
-        prepare_timeout: shape.prepare_timeout.0,
+        prepare_timeout,
         retry_interval: shape.retry_interval.0,
         force: shape.force.value,
-        keys: match &shape.keys {
-            None => TransactionKeys::OfRequest,
-            Some(keys) => TransactionKeys::Drawn {
-                count: keys.count.0,
-                zipf: keys.zipf.0,
-                each: keys.each.0,
-            },
+        keys: shape
+            .keys
+            .map_or(TransactionKeys::OfRequest, |keys| keys.resolve()),
+        on_conflict: match conflict_mode {
+            ConflictMode::Abort => OnConflict::Abort,
+            ConflictMode::Wait | ConflictMode::Race => OnConflict::Wait,
         },
-        on_conflict,
         lock_timeout: shape.lock_timeout.plain(),
     })
 }
 
-fn on_conflict(shape: &TransactionShape, cx: &mut Reader<'_>) -> OnConflict {
-    let Some(timeout) = &shape.lock_timeout else {
-        return shape
-            .on_conflict
+fn options(
+    shape: &TransactionShape,
+    protocol: CommitProtocol,
+    conflict_mode: ConflictMode,
+    names: &Names,
+    cx: &mut Reader<'_>,
+) -> TransactionOptions {
+    let is_xa = protocol == CommitProtocol::Xa;
+    let parts = shape.participants.0.iter().map(|part| match part {
+        ParticipantKey::Short(_) => None,
+        ParticipantKey::Map(part) => Some(part),
+    });
+    TransactionOptions {
+        is_xa,
+        has_row_locks: conflict_mode == ConflictMode::Race,
+        recovery: shape
+            .recovery
             .as_ref()
-            .map_or(OnConflict::Abort, |key| key.value);
+            .filter(|_| is_xa)
+            .map(|job| RecoveryJob {
+                every: job.every.0,
+                older_than: *job.older_than,
+            }),
+        keys: Vec::from_iter(
+            parts
+                .clone()
+                .map(|part| Some(part?.keys.as_ref()?.resolve())),
+        ),
+        policies: Vec::from_iter(parts.map(|part| step_policy(part?.policy.as_ref()?, names, cx))),
+    }
+}
+
+/// `limit` is the `prepare_timeout`.
+fn conflict_mode(shape: &TransactionShape, limit: Duration, cx: &mut Reader<'_>) -> ConflictMode {
+    let of_preset = shape.preset.as_ref().map(|_| ConflictMode::Race);
+    let mode = shape.on_conflict.map(|key| key.value).or(of_preset);
+    let Some(timeout) = &shape.lock_timeout else {
+        return mode.unwrap_or(ConflictMode::Abort);
     };
     if let Some(abort) = shape
         .on_conflict
         .as_ref()
-        .filter(|key| key.value == OnConflict::Abort)
+        .filter(|key| key.value == ConflictMode::Abort)
     {
         cx.problem(
             timeout.span,
@@ -188,7 +279,6 @@ fn on_conflict(shape: &TransactionShape, cx: &mut Reader<'_>) -> OnConflict {
         .help("write `on_conflict: wait`, or remove `lock_timeout`")
         .note(abort.span, "they abort at once");
     }
-    let limit = shape.prepare_timeout.0;
     if timeout.0 >= limit {
         cx.problem(
             timeout.span,
@@ -196,12 +286,28 @@ fn on_conflict(shape: &TransactionShape, cx: &mut Reader<'_>) -> OnConflict {
         )
         .help("raise `prepare_timeout`, which includes the wait for keys");
     }
-    OnConflict::Wait
+    mode.unwrap_or(ConflictMode::Wait)
+}
+
+/// The policy of a saga's step.
+fn step_policy(name: &Spanned<String>, names: &Names, cx: &mut Reader<'_>) -> Option<PolicyId> {
+    let policy = names.policy(name, cx)?;
+    if cx.policies_with_fallback.contains(&name.value) {
+        cx.problem(
+            name.span,
+            "the policy of a saga's step cannot have a `fallback`",
+        )
+        .help("a step that fails is compensated: name a policy without that layer");
+    }
+    Some(policy)
 }
 
 /// Reports keys of another protocol.
-fn check_protocol(shape: &TransactionShape, cx: &mut Reader<'_>) {
-    let protocol = &shape.protocol;
+fn check_protocol(
+    shape: &TransactionShape,
+    protocol: Spanned<CommitProtocol>,
+    cx: &mut Reader<'_>,
+) {
     let mut check = |key: &str, at: Option<Span>, needed: CommitProtocol, name: &str| {
         if let Some(at) = at
             && protocol.value != needed
@@ -235,13 +341,6 @@ fn participant(part: ParticipantKey, names: &Names, cx: &mut Reader<'_>) -> Opti
     };
     let work_span = word.span;
     let work = names.target(&word, cx);
-    if work.is_some_and(|work| names.is_replicated(work.service) && !names.has_log(work.service)) {
-        cx.problem(
-            work_span,
-            "a service with a `standby` cannot take part in a transaction",
-        )
-        .help("name an endpoint of another service, and `call` the database from there");
-    }
     // `None` where it could not be read.
     let mut at_same_service = |word: Option<Spanned<String>>| -> Option<Option<Target>> {
         let Some(word) = word else { return Some(None) };

@@ -7,6 +7,7 @@ use super::{
     Distribution, Extension, MessageQueue, Model, Place, Policy, PolicyId, Pool, QueueId, Service,
     ServiceId, Step, Target,
 };
+use crate::internal::{FailoverAgent, TransactionOptions};
 use clock::Duration;
 use policy::custom::balancer::CustomBalancerConfig;
 use std::collections::{BTreeMap, BTreeSet};
@@ -29,6 +30,8 @@ pub struct ModelOptions {
     pub(crate) zero_polls: BTreeMap<ServiceId, Duration>,
     /// The metrics of autoscalers that have `only_waiting`.
     pub(crate) only_waiting: BTreeSet<(ServiceId, QueueId)>,
+    /// The faults that have `only_server`.
+    pub(crate) server_crashes: Vec<usize>,
 }
 
 /// The options of a service, in one version and configuration.
@@ -58,6 +61,7 @@ pub struct ServiceOptions {
     pub periodic: Vec<(usize, Duration)>,
     /// How an instance gets its workers, if it does not have all from its start.
     pub worker_growth: Option<WorkerGrowth>,
+    pub(crate) failover_agent: Option<FailoverAgent>,
     /// By pool.
     pub(crate) pools: Vec<PoolOptions>,
     /// As `steps`, for the steps that can have an extension.
@@ -145,6 +149,7 @@ pub struct StepOptions {
     pub flush_at: Option<Duration>,
     /// Saga: how often the undo of a step may fail before the step is left as it is; `None`: without limit.
     pub undo_attempts: Option<u32>,
+    pub(crate) transaction: Option<TransactionOptions>,
 }
 
 /// What a cache holds when the run begins.
@@ -172,6 +177,7 @@ static NO_OPTIONS: ServiceOptions = ServiceOptions {
     worker_growth: None,
     drained: Vec::new(),
     connections: None,
+    failover_agent: None,
     pools: Vec::new(),
     extensions: Vec::new(),
 };

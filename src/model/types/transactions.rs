@@ -12,7 +12,8 @@ pub struct Transaction {
     pub participants: Vec<Participant>,
     /// The service of which an instance, chosen by its balancer, coordinates; `None`: the handler's own instance.
     pub coordinator: Option<ServiceId>,
-    /// How long all votes (or a saga's step, or all tries) may take before the transaction aborts; above 0.
+    /// How long all votes (or a saga's step, or all tries) may take before the transaction aborts; above 0, and
+    /// [`Duration::MAX`] without a limit.
     pub prepare_timeout: Duration,
     /// The time after which an unanswered message of the protocol is sent again; above 0.
     pub retry_interval: Duration,

@@ -1,6 +1,6 @@
 //! The title of a change. It follows from what users get, and from the objectives; counters within the system do not count.
 
-use super::sentences::{harm, is_doubtful, is_load, is_significant};
+use super::sentences::{consistency, harm, is_doubtful, is_load, is_significant};
 use crate::style::Tone;
 use study::compare::{Comparison, Difference, SettingRecord, Verdict};
 use study::is_of_workload;
@@ -15,7 +15,10 @@ pub(super) fn overall(
     let affects_users = |d: &Difference| {
         let is_delay = d.metric.starts_with("queues.") && d.metric.contains(".delay.")
             || d.metric.starts_with("orders.completion.");
-        is_of_workload(&d.metric) || harm(&d.metric).is_some() || is_delay
+        is_of_workload(&d.metric)
+            || harm(&d.metric).is_some()
+            || consistency(&d.metric).is_some()
+            || is_delay
     };
     // If no compared metric affects users, the title is based on all of them.
     let only_counters = !all.iter().any(|d| affects_users(d));

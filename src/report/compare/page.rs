@@ -2,7 +2,8 @@
 
 use super::overall::overall;
 use super::sentences::{
-    is_doubtful, is_load, is_significant, metric, p_value, repeated_call, several, signed, verdict,
+    consistency, is_doubtful, is_load, is_significant, metric, p_value, repeated_call, several,
+    signed, verdict,
 };
 use crate::document::{Cell, Document, Media, Table};
 use crate::style::{Tone, verdict_mark};
@@ -125,11 +126,13 @@ fn differences<'r>(record: &'r Comparison, of: &SettingRecord) -> Vec<&'r Differ
 }
 
 /// The differences that get a sentence; significant ones first, and of these those of missed objectives. Beside other
-/// metrics, attempts per call get one only if they differ.
+/// metrics, attempts per call and consistency get one only if they differ.
 fn by_importance<'r>(record: &'r Comparison, of: &SettingRecord) -> Vec<&'r Difference> {
     let mut sorted = differences(record, of);
-    if sorted.iter().any(|d| repeated_call(&d.metric).is_none()) {
-        sorted.retain(|d| is_significant(d) || repeated_call(&d.metric).is_none());
+    let is_main =
+        |d: &Difference| repeated_call(&d.metric).is_none() && consistency(&d.metric).is_none();
+    if sorted.iter().any(|d| is_main(d)) {
+        sorted.retain(|d| is_significant(d) || is_main(d));
     }
     let both = [&record.settings[0], of]
         .into_iter()

@@ -1,6 +1,7 @@
 //! A difference in words, in the units that people use for it. The verdict itself comes from the record.
 
 use crate::units::NOTHING;
+use itertools::Itertools;
 use study::compare::{Comparison, Difference, Verdict};
 use study::objectives::Harm;
 use study::{Better, Unit, is_of_workload};
@@ -104,6 +105,13 @@ pub(crate) fn metric(name: &str, several: bool) -> String {
     if let Some(words) = harm(name) {
         return words;
     }
+    if let Some((what, step)) = consistency(name) {
+        return if several {
+            format!("{what} of {step}")
+        } else {
+            what.to_owned()
+        };
+    }
     if !is_of_workload(name) {
         return name.to_owned();
     }
@@ -149,7 +157,19 @@ pub(super) fn harm(metric: &str) -> Option<String> {
     })
 }
 
-/// Whether the metrics are of more than one workload.
+/// What a metric says about consistency, and the transaction step that it is of; `None` for other metrics.
+pub(super) fn consistency(metric: &str) -> Option<(&str, &str)> {
+    let (step, key) = metric.strip_prefix("transactions.")?.rsplit_once('.')?;
+    let what = match key {
+        "anomalies" | "compensations" => key,
+        "longest_half_done" => "max time half done",
+        "longest_in_doubt" => "max time in doubt",
+        _ => return None,
+    };
+    Some((what, step))
+}
+
+/// Whether the metrics are of more than one workload, or more than one transaction step.
 pub(crate) fn several(record: &Comparison) -> bool {
     let mut workloads: Vec<&str> = (record.differences.iter())
         .filter(|d| is_of_workload(&d.metric))
@@ -162,7 +182,11 @@ pub(crate) fn several(record: &Comparison) -> bool {
         })
         .collect();
     workloads.dedup();
-    workloads.windows(2).any(|pair| pair[0] != pair[1])
+    let steps = record
+        .differences
+        .iter()
+        .filter_map(|difference| consistency(&difference.metric));
+    workloads.len() > 1 || !steps.map(|(_, step)| step).all_equal()
 }
 
 /// Whether a difference is more than chance.

@@ -120,6 +120,7 @@ impl<'a> Simulator<'a> {
         }
         recorder.left_waiting(world.waiting_requests());
         recorder.left_stuck(world.stuck_transactions());
+        recorder.left_unfinished(ended.at, cluster::internal::unfinished_transactions(world));
         recorder.left_queued(world.queued_requests());
         let mut measured = recorder.finish(ended.at, &mut world.counters);
         for (service, time) in world.work_being_wasted(ended.at) {

@@ -153,6 +153,7 @@ impl Calibration {
             Agreement {
                 figures,
                 undecided: Vec::new(),
+                ..Agreement::default()
             },
         ))
     }

@@ -180,3 +180,27 @@ workloads: {users: {target: order.create, arrivals: {poisson: {rate: 20/s}}}}
     let named = "transactions.order.create.latency.p99";
     assert_eq!(of(&["--metric", named]), [named]);
 }
+
+/// The coordinator dies for good at 1.15 s, after the first participant has worked.
+#[test]
+fn consistency_is_compared_by_default() {
+    let model = "\
+run: {duration: 10s, warmup: 0s}
+services:
+  shop: {endpoints: {buy: [transaction: {protocol: two_phase_commit, participants: [stock.take, pay.charge]}]}}
+  stock: {endpoints: {take: [wait: 100ms]}}
+  pay: {endpoints: {charge: [wait: 200ms]}}
+workloads: {u: {target: shop.buy, batch: {size: 1, at: 1s}}}
+faults: [{at: 1150ms, crash: {service: shop}}]
+";
+    let saga = "--with  services.shop.endpoints.buy.0.transaction.protocol=saga";
+    let found = crate::harms::ask(model, "compare", saga, 0);
+    let sides = |key: &str| {
+        let mut all = found["differences"].as_array().unwrap().iter();
+        let found = all.find(|row| row["metric"] == format!("transactions.shop.buy.{key}"))?;
+        found["baseline"].as_f64().zip(found["value"].as_f64())
+    };
+    assert_eq!(sides("longest_in_doubt"), Some((8900.0, 0.0)));
+    assert_eq!(sides("longest_half_done"), Some((0.0, 9000.0)));
+    assert_eq!(sides("anomalies"), None);
+}

@@ -409,7 +409,7 @@ impl Peers {
     }
 
     /// An instance has refused a write, as it is read-only.
-    pub(in crate::core) fn write_refused(&mut self, now: Instant, instance: u32) {
+    pub(crate) fn write_refused(&mut self, now: Instant, instance: u32) {
         if self.closes_on_read_only {
             self.disconnect(now, instance);
         }

@@ -302,6 +302,12 @@ impl Core {
         }
     }
 
+    /// A policy in its initial state, for calls to a service.
+    pub(crate) fn new_pipeline(&self, policy: PolicyId, service: u32) -> Pipeline {
+        let instances = self.services[service as usize].instances;
+        Pipeline::extended(&self.call_graph.policies[policy], instances)
+    }
+
     /// The peers towards a service of an instance of another one.
     pub(crate) fn peers_of(&self, instance: InstanceId, service: u32) -> PeersId {
         let caller = &self.instances[instance];

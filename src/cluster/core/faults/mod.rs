@@ -395,6 +395,17 @@ impl Core {
         self.shared_work_changed(id);
     }
 
+    /// The numbers in the model of the faults that affect an instance now.
+    pub(crate) fn faults_at(&self, id: InstanceId) -> impl Iterator<Item = usize> {
+        let faults = self.faults.iter().filter(move |fault| fault.hits(id));
+        faults.map(|fault| fault.number as usize)
+    }
+
+    /// Whether the machine of an instance is gone, so that it neither refuses nor closes connections.
+    pub(crate) fn has_vanished(&self, id: InstanceId) -> bool {
+        self.instances[id].crashes > 0 && self.instances[id].crash_mode == CrashMode::Blackhole
+    }
+
     /// How callers find out that an instance is down: while any of its crashes makes the machine vanish, no
     /// connection is refused.
     pub(crate) fn crash_mode(&self, id: InstanceId) -> CrashMode {

@@ -3,7 +3,7 @@
 use crate::core::handler::task::TaskState;
 use crate::core::{CallId, Core, Event, Notice, Pc, ReplicaId, TaskId};
 use crate::span::SpanFact;
-use model::{Abandoned, CrashMode};
+use model::Abandoned;
 use policy::Outcome;
 
 impl Core {
@@ -39,9 +39,8 @@ impl Core {
                 self.record_down_cause(root);
             }
             let task = &self.tasks[root];
-            let instance = &self.instances[task.instance];
             // A machine that has vanished does not answer; one that is starting refuses connections.
-            if instance.crashes > 0 && instance.crash_mode == CrashMode::Blackhole {
+            if self.has_vanished(task.instance) {
                 self.lose(root);
             } else if task.forwarded {
                 self.return_to_forwarder(root);

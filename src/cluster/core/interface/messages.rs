@@ -197,7 +197,7 @@ impl Core {
     ) -> TimerHandle {
         let slot = self.messages.timers.take(|| PendingTimer {
             owner,
-            timer: Timer::Transaction(crate::transactions::events::Timer::Disk),
+            timer: Timer::Transaction(crate::transactions::events::Timer::BLANK),
             stamp: Stamp::NONE,
             event: Stamp::NONE,
             scheduled: at,

@@ -35,7 +35,7 @@ proptest! {
 
     #[test]
     fn no_order_is_left_wrong(
-        protocol in select(&["two_phase_commit", "tcc", "saga"][..]),
+        protocol in select(&["two_phase_commit", "xa", "tcc", "saga"][..]),
         works in prop::collection::vec(work(), 1..4),
         (timeout, latency, force) in (select(&[10, 60, 1000][..]), 0..4, 0..3),
         keys in select(&["", "keys: {count: 5},", "keys: {count: 5}, on_conflict: wait,"][..]),

@@ -157,7 +157,7 @@ fn a_crash_loses_only_unfinished_steps() {
     let keys = format!("{SAGA}, prepare_timeout: 20ms, keys: {{count: 1}}");
     let crash = "faults: [{at: 5ms, for: 4ms, crash: {service: stock}}]";
     let log = shop(&keys, "0", crash);
-    assert_eq!(ended(&log), [(21.0, false)]);
+    assert_eq!(ended(&log), [(6.0, false)]);
     assert_eq!(locked(&log), [(5.0, 3.0)]);
     assert_eq!(compensated(&log), NEVER);
     let crash = "faults: [{at: 7500us, for: 4ms, crash: {service: stock}}]";

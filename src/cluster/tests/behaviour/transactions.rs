@@ -32,7 +32,7 @@ workloads: {{w: {{target: order.create, AT({at})}}}}
 const BOTH: &str = "participants: [stock.take, money.pay]";
 
 /// The time at which each transaction ended for its step, and whether it committed.
-fn ended(log: &Log) -> Vec<(f64, bool)> {
+pub(crate) fn ended(log: &Log) -> Vec<(f64, bool)> {
     let ended = log
         .transactions()
         .iter()
@@ -44,7 +44,7 @@ fn ended(log: &Log) -> Vec<(f64, bool)> {
 }
 
 /// The times of all facts of a kind.
-fn when(log: &Log, kind: TransactionFact) -> Vec<f64> {
+pub(crate) fn when(log: &Log, kind: TransactionFact) -> Vec<f64> {
     let facts = log.transactions().iter().filter(|(_, fact)| *fact == kind);
     facts.map(|(at, _)| *at).collect()
 }
@@ -60,11 +60,11 @@ fn spans(log: &Log, kind: fn(Duration) -> TransactionFact) -> Vec<(f64, f64)> {
     spans.collect()
 }
 
-fn in_doubt(log: &Log) -> Vec<(f64, f64)> {
+pub(crate) fn in_doubt(log: &Log) -> Vec<(f64, f64)> {
     spans(log, TransactionFact::InDoubt)
 }
 
-fn locked(log: &Log) -> Vec<(f64, f64)> {
+pub(crate) fn locked(log: &Log) -> Vec<(f64, f64)> {
     spans(log, TransactionFact::Locked)
 }
 
@@ -219,7 +219,7 @@ fn a_prepared_participant_holds_its_keys_through_a_crash() {
 #[test]
 fn a_crash_before_the_vote_loses_the_work_and_the_keys() {
     let keys = format!("{BOTH}, keys: {{count: 1}}, prepare_timeout: 20ms");
-    let crash = "faults: [{at: 5ms, for: 4ms, crash: {service: stock}}]";
+    let crash = "faults: [{at: 5ms, for: 4ms, crash: {service: stock, mode: blackhole}}]";
     let log = shop(&keys, "0", crash);
     // `stock` has locked its key since 2. `order` is not told of the crash, and its timeout ends at 21;
     // `money`, in doubt since 5, knows at 22.

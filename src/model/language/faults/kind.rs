@@ -106,6 +106,9 @@ fault_at_place! {
     CrashShape {
         /// How callers notice.
         default mode: CrashMode = "refuse",
+        /// For a `leader` with `preset: patroni`: only the server dies, and its agent restarts it. `for` is then the
+        /// time in which it cannot start.
+        default only_server: bool = "false",
     }
 }
 

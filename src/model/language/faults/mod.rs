@@ -3,13 +3,17 @@
 mod kind;
 mod place;
 
+use crate::internal::FailoverAgent;
 use crate::language::config::BadPush;
 use crate::language::names::Names;
 use crate::language::reader::{List, OptionalKey, Reader, Spanned};
 use crate::syntax::problem::Span;
-use crate::types::{Fault, FaultKind, Occurrence, Part, Place};
-use clock::Instant;
+use crate::types::{CrashMode, Fault, FaultKind, Occurrence, Part, Place};
+use clock::{Duration, Instant};
 pub(crate) use kind::FaultShape;
+
+/// The length of a fault that only kills a server: it can be started again at once.
+const KILL: Duration = Duration::from_millis(1);
 
 /// Looks up the places that faults name; a fault that could not be read is left out. Also returns the
 /// bad configurations that faults push.
@@ -21,7 +25,8 @@ pub(crate) fn resolve(
     let mut resolved: Vec<Fault> = Vec::with_capacity(faults.0.len());
     let mut pushes = Vec::new();
     for mut fault in faults.0 {
-        let when = occurrence(&mut fault);
+        let mut when = occurrence(&mut fault);
+        let only_server = fault.crash.as_ref().map(|crash| crash.only_server);
         let each = fault.each.span();
         let kind = match fault.config.take() {
             Some(Spanned { value, span }) => {
@@ -46,6 +51,13 @@ pub(crate) fn resolve(
         if let (Some(each), Some(kind)) = (each, &kind) {
             check_each(each, kind, cx);
         }
+        if let (Some(Spanned { value: true, span }), Some(kind)) = (only_server, &kind) {
+            check_only_server(span, kind, cx);
+            cx.options.server_crashes.push(resolved.len());
+            if let Some(Occurrence::Once { lasts, .. }) = &mut when {
+                lasts.get_or_insert(KILL);
+            }
+        }
         if let (Some(when), Some(kind)) = (when, kind) {
             resolved.push(Fault { when, kind });
         }
@@ -65,6 +77,22 @@ fn occurrence(fault: &mut FaultShape) -> Option<Occurrence> {
         mttr: fault.mttr.take()?.value,
         each: fault.each.as_ref().map(|each| each.value),
     })
+}
+
+/// Reports `only_server` where no agent would restart the server.
+fn check_only_server(at: Span, kind: &FaultKind, cx: &mut Reader<'_>) {
+    let service = match kind {
+        FaultKind::CrashLeader {
+            service,
+            mode: CrashMode::Refuse,
+        } => cx.options.services.get(*service),
+        _ => None,
+    };
+    let agent = service.and_then(|options| options.failover_agent);
+    if cx.problems.is_empty() && !matches!(agent, Some(FailoverAgent::Patroni { .. })) {
+        cx.problem(at, "`only_server` needs the `leader` of a service with `preset: patroni`, and `mode: refuse`")
+            .help("remove it, and give the time until the restart with `for`");
+    }
 }
 
 /// Reports `each` of a fault that has no instances to divide among clocks.

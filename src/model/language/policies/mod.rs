@@ -175,6 +175,9 @@ pub(crate) fn resolve(layers: NamedMap<Layers>, names: &Names, cx: &mut Reader<'
             }
             config.layers.push(layer);
         }
+        if (config.layers.iter()).any(|layer| matches!(layer.config, LayerConfig::Fallback(_))) {
+            cx.policies_with_fallback.push(name.value.clone());
+        }
         let policy = Policy {
             name: name.value,
             config,

@@ -65,6 +65,8 @@ pub(crate) struct Reader<'a> {
     pub(crate) service: ServiceOptions,
     /// The options of the steps since the current handler began.
     pub(crate) step_options: Vec<StepOptions>,
+    /// The names of the policies that have a `fallback`.
+    pub(crate) policies_with_fallback: Vec<String>,
     /// The same for their extensions.
     pub(crate) extensions: Vec<Option<crate::types::Extension>>,
     /// The options read so far.
@@ -93,6 +95,7 @@ impl<'a> Reader<'a> {
             is_revision: false,
             service: ServiceOptions::default(),
             step_options: Vec::new(),
+            policies_with_fallback: Vec::new(),
             extensions: Vec::new(),
             options: ModelOptions::default(),
         }

@@ -264,7 +264,7 @@ fn resolve_service(
         (shape.admission).map_or_else(Default::default, |layers| resolve_admission(&layers, cx));
     let queue = shape.queue.value;
     let (startup, startup_steps) = resolve_startup(shape.startup.value, id, names, cx);
-    let replication = shape.replication.map(|key| key.value.0);
+    let replication = shape.replication.map(|key| key.value);
     let standby = replication.as_ref().filter(|shape| shape.is_standby());
     let standby =
         standby.map(|shape| resolve_standby(shape, (id, instances), &endpoints, names, cx));

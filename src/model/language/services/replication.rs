@@ -2,8 +2,9 @@
 
 use crate::language::defs::Defs;
 use crate::language::quantity::{Count, PositiveDuration};
-use crate::language::reader::{List, Reader, Spanned, Value};
-use crate::language::shape::{record, words};
+use crate::language::reader::{List, OptionalKey, Reader, Spanned, Value};
+use crate::language::shape::{choice, record, words};
+use crate::syntax::problem::Span;
 use crate::syntax::tree::Node;
 use crate::types::{Distribution, FailoverBuffer, Reads, Replication, ReplicationProtocol};
 use clock::Duration;
@@ -13,18 +14,42 @@ use serde_json::Value as Json;
 /// 2014, section 9.3).
 const DEFAULT_TIMEOUT: (f64, f64) = (150e6, 300e6);
 
-/// The keys that only a `standby` has; it has no others but `protocol`.
-const STANDBY_KEYS: [&str; 2] = ["promotion", "read_only"];
+/// The keys that only a `standby` has; it has no others but `protocol` and those of its preset.
+const STANDBY_KEYS: [&str; 3] = ["preset", "promotion", "read_only"];
+
+/// The keys of presets, each with the name of its preset.
+const PRESET_KEYS: [(&str, FailoverPreset, &str); 4] = [
+    ("ttl", FailoverPreset::Patroni, "patroni"),
+    ("loop_wait", FailoverPreset::Patroni, "patroni"),
+    ("primary_start_timeout", FailoverPreset::Patroni, "patroni"),
+    ("down_after", FailoverPreset::Sentinel, "sentinel"),
+];
 
 /// The settings, all of which belong to their protocol.
-pub(crate) struct ReplicationKey(pub(crate) ReplicationShape);
+pub(crate) struct ReplicationKey {
+    pub(crate) shape: ReplicationShape,
+    /// As it is written, or as the preset implies.
+    pub(crate) protocol: Spanned<Protocol>,
+}
 
 impl Value for ReplicationKey {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
         let shape = ReplicationShape::read(node, cx)?;
-        let is_standby = shape.is_standby();
+        let of_preset = shape.preset.span().map(|span| Spanned {
+            value: Protocol::Standby,
+            span,
+        });
+        let protocol = shape.protocol.or(of_preset)?;
+        let is_standby = protocol.value == Protocol::Standby;
         for (key, _) in node.entries() {
             let name = &*key.text;
+            if let Some((_, preset, word)) = PRESET_KEYS.iter().find(|entry| entry.0 == name) {
+                if shape.preset.as_deref() != Some(preset) {
+                    cx.problem(key.span, format!("`{name}` needs `preset: {word}`"))
+                        .help(format!("remove `{name}`, or choose that preset"));
+                }
+                continue;
+            }
             let is_known = ReplicationShape::RECORD.keys().contains(&name) && name != "protocol";
             if !is_known || STANDBY_KEYS.contains(&name) == is_standby {
                 continue;
@@ -37,7 +62,7 @@ impl Value for ReplicationKey {
                     .help("the other protocols elect their leader, and forward writes to it");
             }
         }
-        Some(Self(shape))
+        Some(Self { shape, protocol })
     }
 
     fn schema(defs: &mut Defs) -> Json {
@@ -47,7 +72,7 @@ impl Value for ReplicationKey {
     const DOC: &'static str = ReplicationShape::DOC;
 }
 
-impl ReplicationShape {
+impl ReplicationKey {
     pub(crate) fn is_standby(&self) -> bool {
         self.protocol.value == Protocol::Standby
     }
@@ -57,7 +82,17 @@ record! {
     /// The instances are replicas of one log, with a leader, or a primary and its standbys.
     ReplicationShape {
         /// The protocol that elects a leader and commits writes.
-        required protocol: Protocol,
+        optional protocol: Protocol,
+        /// The tool that promotes a standby; implies `protocol: standby`. The downtime follows from its settings.
+        optional preset: FailoverPreset,
+        /// For `patroni`: the length of the primary's lease, at least 20s; 30s when absent.
+        optional ttl: PositiveDuration,
+        /// For `patroni`: the time between two checks of the server, which renew the lease; 10s when absent.
+        optional loop_wait: PositiveDuration,
+        /// For `patroni`: how long a crashed server may take to restart as the primary; 300s when absent.
+        optional primary_start_timeout: Duration,
+        /// For `sentinel`: its `down-after-milliseconds`; 30s when absent.
+        optional down_after: PositiveDuration,
         /// For `standby`: the time from the failure of the primary until a standby has taken over; 30s when absent.
         optional promotion: Distribution,
         /// For `standby`: the endpoints that only read, which an old primary still serves. Those with a `read` step
@@ -83,6 +118,18 @@ record! {
         default catch_up: Distribution = "0s",
         /// For `reads: any`: how old a read may be, which each run checks; unchecked when absent.
         optional staleness: PositiveDuration,
+    }
+    any_of { "protocol", "preset" }
+}
+
+choice! {
+    /// The tool that promotes a standby.
+    #[derive(Clone, Copy, PartialEq, Eq)]
+    "a failover preset": FailoverPreset {
+        /// Patroni 4.1 for PostgreSQL.
+        "patroni" => Patroni,
+        /// Redis Sentinel 7.0.
+        "sentinel" => Sentinel,
     }
 }
 
@@ -132,14 +179,15 @@ record! {
 
 /// The log of a service; `None` for a `standby`.
 pub(super) fn resolve_replication(
-    shape: ReplicationShape,
+    ReplicationKey { shape, protocol }: ReplicationKey,
     instances: u32,
     cx: &mut Reader<'_>,
 ) -> Option<Replication> {
-    let Protocol::Log(protocol) = *shape.protocol else {
+    let chosen_at = protocol.span;
+    let Protocol::Log(protocol) = *protocol else {
         return None;
     };
-    check_protocol(&shape, protocol, instances, cx);
+    check_protocol(&shape, (protocol, chosen_at), instances, cx);
     if let (Reads::Leader, Some(bound)) = (*shape.reads, &shape.staleness) {
         cx.problem(bound.span, "`staleness` needs `reads: any`")
             .help("reads from the leader are never stale");
@@ -180,13 +228,13 @@ pub(super) fn resolve_replication(
 
 fn check_protocol(
     shape: &ReplicationShape,
-    protocol: ReplicationProtocol,
+    (protocol, chosen_at): (ReplicationProtocol, Span),
     instances: u32,
     cx: &mut Reader<'_>,
 ) {
     if !is_compiled_in(protocol) {
         let name = protocol.name();
-        cx.problem(shape.protocol.span, format!("`{name}` is not compiled in"))
+        cx.problem(chosen_at, format!("`{name}` is not compiled in"))
             .help(format!(
                 "this stormglass was built without its feature `{name}`"
             ));
@@ -198,7 +246,7 @@ fn check_protocol(
             .help("the other protocols do not replace a working leader");
     }
     if let (ReplicationProtocol::Paxos, 0..2) = (protocol, instances) {
-        cx.problem(shape.protocol.span, "`paxos` needs at least 2 `instances`")
+        cx.problem(chosen_at, "`paxos` needs at least 2 `instances`")
             .help("use 3 to survive the loss of one");
     }
 }

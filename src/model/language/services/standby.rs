@@ -1,9 +1,10 @@
 //! `replication: {protocol: standby}`: a primary, and standbys that are promoted from outside.
 
 use super::lifecycle::probed_endpoint;
-use super::replication::{Protocol, ReplicationShape};
+use super::replication::{FailoverPreset, Protocol, ReplicationKey, ReplicationShape};
+use crate::internal::FailoverAgent;
 use crate::language::names::Names;
-use crate::language::reader::{Reader, Spanned};
+use crate::language::reader::{OptionalKey, Reader, Spanned};
 use crate::types::{
     Discovery, Distribution, Endpoint, ReplicationProtocol, ServiceId, Standby, Step,
 };
@@ -12,19 +13,24 @@ use clock::Duration;
 /// Patroni's `ttl`: the lock of a dead primary lasts this long.
 const DEFAULT_PROMOTION: Distribution = Distribution::Constant(Duration::from_secs(30));
 
+/// Patroni 4.1.6 raises lower settings to these (`config.py`). It keeps the margin, twice its least `retry_timeout`, between them.
+const MIN_TTL: Duration = Duration::from_secs(20);
+const MIN_LOOP_WAIT: Duration = Duration::from_secs(1);
+const LEASE_MARGIN: Duration = Duration::from_secs(6);
+
+/// The least and the most nanoseconds that Sentinels take to elect a leader and announce the new primary.
+const SENTINEL_TAKEOVER: (f64, f64) = (0.3e9, 1.6e9);
+
 pub(super) fn resolve_standby(
-    shape: &ReplicationShape,
+    ReplicationKey { shape, protocol }: &ReplicationKey,
     (service, instances): (ServiceId, u32),
     endpoints: &[Endpoint],
     names: &Names,
     cx: &mut Reader<'_>,
 ) -> Standby {
     if instances < 2 {
-        cx.problem(
-            shape.protocol.span,
-            "`standby` needs at least 2 `instances`",
-        )
-        .help("add `instances: 2` to the service: the primary and its standby");
+        cx.problem(protocol.span, "`standby` needs at least 2 `instances`")
+            .help("add `instances: 2` to the service: the primary and its standby");
     }
     let has = |endpoint: &Endpoint, is: fn(&Step) -> bool| Step::any(&endpoint.steps, &is);
     let has_write = |endpoint: &Endpoint| has(endpoint, |step| matches!(step, Step::Write { .. }));
@@ -41,10 +47,60 @@ pub(super) fn resolve_standby(
         }
         writes[number] = false;
     }
-    let promotion = shape.promotion.as_ref();
-    Standby {
-        promotion: promotion.map_or(DEFAULT_PROMOTION, |time| time.value.clone()),
-        writes,
+    cx.service.failover_agent = agent(shape, cx);
+    let promotion = match (cx.service.failover_agent, &shape.promotion) {
+        (None, None) => DEFAULT_PROMOTION,
+        (None, Some(time)) => time.value.clone(),
+        (Some(agent), None) => estimated_downtime(agent),
+        (Some(_), Some(time)) => {
+            cx.problem(time.span, "`promotion` and `preset` cannot be combined")
+                .help("remove `promotion`: the downtime follows from the settings of the preset");
+            DEFAULT_PROMOTION
+        }
+    };
+    Standby { promotion, writes }
+}
+
+/// The defaults are those of Patroni 4.1.6 and Redis 7.0.15.
+fn agent(shape: &ReplicationShape, cx: &mut Reader<'_>) -> Option<FailoverAgent> {
+    let seconds = Duration::from_secs;
+    if *shape.preset? == FailoverPreset::Sentinel {
+        let down_after = shape.down_after.plain().unwrap_or(seconds(30));
+        return Some(FailoverAgent::Sentinel { down_after });
+    }
+    let ttl = shape.ttl.plain().unwrap_or(seconds(30));
+    let loop_wait = shape.loop_wait.plain().unwrap_or(seconds(10));
+    let longest_wait = ttl.saturating_sub(LEASE_MARGIN);
+    if let Some(at) = shape.ttl.span().filter(|_| ttl < MIN_TTL) {
+        cx.problem(at, format!("`ttl` must be at least {MIN_TTL}"))
+            .help(format!(
+                "Patroni raises a lower value to that: write `ttl: {MIN_TTL}`"
+            ));
+    } else if let Some(at) = shape.loop_wait.span()
+        && !(MIN_LOOP_WAIT..=longest_wait).contains(&loop_wait)
+    {
+        cx.problem(at, format!("`loop_wait` must be from {MIN_LOOP_WAIT} to {longest_wait}, as `ttl` is {ttl}"))
+            .help("write the value in effect: Patroni keeps `loop_wait` + 2 × `retry_timeout` within `ttl`");
+    }
+    Some(FailoverAgent::Patroni {
+        ttl,
+        loop_wait,
+        primary_start_timeout: shape.primary_start_timeout.map_or(seconds(300), |key| *key),
+    })
+}
+
+/// The downtime after a primary's machine is lost, by which searches choose the length of their runs.
+fn estimated_downtime(agent: FailoverAgent) -> Distribution {
+    let nanos = |time: Duration| time.as_nanos() as f64;
+    match agent {
+        FailoverAgent::Patroni { ttl, loop_wait, .. } => Distribution::Uniform {
+            low: nanos(ttl.saturating_sub(loop_wait)),
+            high: nanos(ttl),
+        },
+        FailoverAgent::Sentinel { down_after } => Distribution::Uniform {
+            low: nanos(down_after) + SENTINEL_TAKEOVER.0,
+            high: nanos(down_after) + SENTINEL_TAKEOVER.1,
+        },
     }
 }
 

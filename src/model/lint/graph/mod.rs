@@ -31,6 +31,8 @@ pub(super) struct Graph<'m> {
     spans: Vec<f64>,
     /// The extensions of the endpoint that is being built.
     extensions: crate::types::Extensions,
+    /// The options of its remaining steps.
+    step_options: std::vec::IntoIter<crate::types::StepOptions>,
 }
 
 /// An endpoint.
@@ -147,6 +149,7 @@ impl<'m> Graph<'m> {
             size: count,
             deliveries: Vec::new(),
             extensions: Default::default(),
+            step_options: Default::default(),
             first,
             spans: model
                 .policy_spans
@@ -167,7 +170,14 @@ impl<'m> Graph<'m> {
             for (index, endpoint) in service.endpoints.iter().enumerate() {
                 let path = format!("services.{}.endpoints.{}", service.name, endpoint.name);
                 let before = graph.sites.len();
-                graph.extensions = model.service_options(number).extensions(index);
+                let options = model.service_options(number);
+                graph.extensions = options.extensions(index);
+                graph.step_options = options
+                    .steps
+                    .get(index)
+                    .cloned()
+                    .unwrap_or_default()
+                    .into_iter();
                 let ops = graph.ops(&endpoint.steps, &path);
                 let after = graph.sites.len();
                 graph.endpoints.push(Handler {

@@ -125,19 +125,26 @@ impl Graph<'_> {
     /// The work of all participants, at the same time or in turn, and the forced writes up to the decision. All are
     /// assumed to agree.
     fn transaction(&mut self, transaction: &Transaction, path: &str) -> Op {
+        let options = self
+            .step_options
+            .find_map(|step| step.transaction)
+            .unwrap_or_default();
+        let is_saga = transaction.protocol == TransactionProtocol::Saga;
         let force = || Op::Wait(Time::new(&transaction.force));
         let mut branches = Vec::with_capacity(transaction.participants.len());
         let mut behind = Vec::new();
         for (index, part) in transaction.participants.iter().enumerate() {
             let path = format!("{path}.transaction.participants.{index}");
+            let policy = options.policies.get(index).filter(|_| is_saga);
+            let work = self.add_site(&path, part.work, policy.copied().flatten(), false);
+            branches.push(vec![Op::Call(work), force()]);
             let mut site = |target| self.add_site(&path, target, None, false);
-            branches.push(vec![Op::Call(site(part.work)), force()]);
             behind.extend(part.confirm.map(|confirm| Op::Async(site(confirm))));
             // Only called after an abort, but it is reachable.
             part.undo.map(&mut site);
         }
 
-        if transaction.protocol == TransactionProtocol::Saga {
+        if is_saga || options.is_xa {
             let ops = branches.into_iter().flatten().collect();
             return Op::Sequence(ops);
         }

@@ -45,7 +45,7 @@ fn mistakes_lead_to_the_right_key() {
             "instances: 2, replication: {protocol: standby}, discovery: gossip",
             "only by its name",
         ),
-        ("replication: {protocol: patroni}", "`standby`"),
+        ("replication: {protocol: patroni}", "preset: patroni"),
         (
             "balancer: {per_connection: {max_lifetime: 30m}}",
             "`lifetime`",

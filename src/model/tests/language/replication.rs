@@ -92,7 +92,7 @@ fn all_replication_settings() {
 #[test]
 fn invalid_replication() {
     for (keys, words) in [
-        ("{}", "`protocol` is missing"),
+        ("{}", "`protocol`, `preset` is required"),
         ("{protocol: rafts}", "did you mean `raft`?"),
         ("{protocol: raft, heartbeat: 0s}", "above 0"),
         (
@@ -153,4 +153,28 @@ fn replication_has_paths() {
     let loaded = stormglass_model::read(&text, "m.yaml", &(), &[set]).expect("a model");
     let replication = loaded.model.services[0].replication.as_ref();
     assert_eq!(replication.expect("as said").failover_buffer.wait, ms(7));
+}
+
+#[test]
+fn settings_that_a_failover_preset_cannot_have_are_refused() {
+    for (keys, key) in [
+        ("preset: patroni, ttl: 10s", "ttl"),
+        ("preset: patroni, loop_wait: 25s", "loop_wait"),
+        ("preset: patroni, promotion: 5s", "promotion"),
+        ("preset: patroni, down_after: 5s", "down_after"),
+        ("preset: patroni, protocol: raft", "preset"),
+        ("preset: sentinel", "only_server"),
+    ] {
+        let text = format!(
+            "services: {{db: {{instances: 2, replication: {{{keys}}}, endpoints: {{put: []}}}}}}
+workloads: {{w: {{target: db.put, batch: {{size: 1}}}}}}
+faults: [{{at: 1s, crash: {{leader: db, only_server: true}}}}]"
+        );
+        let report = stormglass_model::read(&text, "model.yaml", &(), &[]).unwrap_err();
+        let found = Vec::from_iter(report.diagnostics().iter().map(|problem| problem.key()));
+        assert!(
+            matches!(found[..], [path] if path.ends_with(key)),
+            "{keys}: {found:?}"
+        );
+    }
 }

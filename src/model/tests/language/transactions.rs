@@ -101,7 +101,18 @@ fn invalid_combinations_are_refused() {
     for (keys, word) in [
         (format!("{two}[]"), "this list needs at least 1 entry"),
         (format!("{two}[stock.tak]"), "did you mean `take`?"),
-        ("participants: [stock.take]".into(), "`protocol` is missing"),
+        (
+            "participants: [stock.take]".into(),
+            "`protocol`, `preset` is required",
+        ),
+        (
+            "preset: postgres, participants: [stock.take], coordinator: money".into(),
+            "`coordinator` needs",
+        ),
+        (
+            "preset: postgres, participants: [stock.take], recovery: {}".into(),
+            "`every` is missing",
+        ),
         (
             "protocol: two_phase_comit, participants: [stock.take]".into(),
             "did you mean `two_phase_commit`?",
@@ -136,7 +147,7 @@ fn invalid_combinations_are_refused() {
         ),
         (
             format!("{two}[stock.take], on_conflict: queue"),
-            "unknown `on_conflict` mode `queue` (allowed are `abort`, `wait`)",
+            "unknown `on_conflict` mode `queue` (allowed are `abort`, `wait`, `race`)",
         ),
     ] {
         let found = complaint(&around(&keys));
@@ -161,4 +172,13 @@ workloads: {w: {target: order.create, batch: {size: 1}}}
     assert!(found.contains(expected), "{found}");
     // A step that can fail is enough.
     model(&text.replace("take: [{", "take: [{fail: 50%}, {"));
+}
+
+#[test]
+fn the_policy_of_a_step_has_no_fallback() {
+    let text = around("protocol: saga, participants: [{work: stock.take, policy: p}]");
+    model(&format!("{text}\npolicies: {{p: [timeout: 1s]}}"));
+    assert!(
+        complaint(&format!("{text}\npolicies: {{p: [fallback: {{}}]}}")).contains("`fallback`")
+    );
 }

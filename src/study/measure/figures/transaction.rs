@@ -2,15 +2,16 @@
 //!
 //! A transaction counts if its step was reached after the warm-up, with all its later events.
 
-use super::times::{Statistic, Times};
+use super::times::{Statistic, Times, millis};
 use super::{ComponentKind, Table, named};
 use crate::measure::growth::Growth;
 use crate::measure::metrics::Better::{Less, More, Neither};
-use crate::measure::metrics::Unit::{Count, Ratio};
+use crate::measure::metrics::Unit::{Count, Milliseconds, Ratio};
 use crate::measure::observed::per;
 use crate::record::Value;
-use clock::Instant;
+use clock::{Duration, Instant};
 use cluster::TransactionFact;
+use cluster::internal::UnfinishedTransaction;
 use stats::Histogram;
 
 /// Counts the events of the transactions of one step.
@@ -26,6 +27,9 @@ pub(crate) struct TransactionRecorder {
     latency: Histogram,
     doubt: Histogram,
     locked: Histogram,
+    longest_half_done: Duration,
+    /// The longest time in doubt that has not ended with the run.
+    longest_open_doubt: Option<Duration>,
 }
 
 /// The number of events.
@@ -75,8 +79,20 @@ impl TransactionRecorder {
             TransactionFact::Locked(time) => self.locked.add(time.as_nanos()),
             TransactionFact::Message => counts.messages += 1,
             TransactionFact::Forced => counts.forced_writes += 1,
-            TransactionFact::Compensated => counts.compensations += 1,
+            TransactionFact::Compensated => {
+                counts.compensations += 1;
+                self.longest_half_done = self.longest_half_done.max(now.since(started));
+            }
             TransactionFact::Anomaly => counts.anomalies += 1,
+        }
+    }
+
+    /// A transaction that counts is not over at the `end` of the run.
+    pub(crate) fn count_unfinished(&mut self, end: Instant, transaction: UnfinishedTransaction) {
+        let in_doubt = transaction.in_doubt_since.map(|vote| end.since(vote));
+        self.longest_open_doubt = self.longest_open_doubt.max(in_doubt);
+        if transaction.is_half_done {
+            self.longest_half_done = self.longest_half_done.max(end.since(transaction.started));
         }
     }
 
@@ -86,7 +102,14 @@ impl TransactionRecorder {
     }
 
     pub(crate) fn finish(&self) -> Transaction {
+        let has_ended = self.counts.in_flight() < self.counts.started;
+        let longest_doubt = self
+            .doubt
+            .max()
+            .max(self.longest_open_doubt.map(Duration::as_nanos));
         Transaction {
+            longest_doubt: longest_doubt.or(has_ended.then_some(0)).map(millis),
+            longest_half_done: has_ended.then(|| self.longest_half_done.as_millis_f64()),
             growth: self.growth.share(),
             counts: self.counts,
             in_doubt: self.in_doubt,
@@ -106,6 +129,9 @@ pub(crate) struct Transaction {
     latency: Option<Times>,
     doubt: Option<Times>,
     locked: Option<Times>,
+    /// In milliseconds; `None` before anything has happened.
+    longest_doubt: Option<f64>,
+    longest_half_done: Option<f64>,
 }
 
 pub(super) fn kind() -> ComponentKind {
@@ -173,6 +199,12 @@ pub(super) fn kind() -> ComponentKind {
     t.mean("growth", Ratio, Less, |tx| (tx.counts.aborted + tx.counts.lost > 0).then_some(tx.growth))
         .help("The share of the last aborts by which those that wait for their undo still grow at the end; 0 if they do not")
         .total();
+    t.mean("longest_in_doubt_ms", Milliseconds, Less, |tx| {
+        tx.longest_doubt
+    })
+    .help("The longest time in doubt, also if it lasts to the end of the run; 0 for a saga");
+    t.mean("longest_half_done_ms", Milliseconds, Less, |tx| tx.longest_half_done)
+        .help("The longest time from the start of an aborted transaction until its work was compensated, or the run ended; 0 for two-phase commit");
     ComponentKind {
         key: "transactions",
         singular: "transaction",
@@ -187,7 +219,6 @@ mod tests {
     use super::*;
     use crate::measure::metrics::Unit;
     use crate::measure::observed::Observed;
-    use clock::Duration;
 
     fn heard(facts: &[(u64, u64, TransactionFact)]) -> Transaction {
         let mut all = TransactionRecorder::default();

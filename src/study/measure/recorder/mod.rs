@@ -311,6 +311,18 @@ impl<'a> Recorder<'a> {
         }
     }
 
+    /// The run has ended with these transactions in progress.
+    pub(crate) fn left_unfinished(
+        &mut self,
+        end: Instant,
+        all: impl Iterator<Item = cluster::internal::UnfinishedTransaction>,
+    ) {
+        for transaction in all.filter(|transaction| transaction.started >= self.schedule.warmup_end)
+        {
+            self.transactions[transaction.step].count_unfinished(end, transaction);
+        }
+    }
+
     /// The run has ended with requests in the queues of services, which arrived at these times.
     pub(crate) fn left_queued(&mut self, requests: Vec<(usize, Instant)>) {
         for (service, arrived) in requests {

@@ -137,14 +137,17 @@ pub(crate) fn surging(model: &Model) -> Vec<usize> {
 }
 
 /// The worst failover of each service with a standby: the old primary is back before its name has moved, so that new
-/// connections still reach it.
+/// connections still reach it. With an agent, such a primary would keep its role, so it stays down until it is replaced.
 fn failovers(Loaded { model, sources }: &Loaded) -> Vec<Entry> {
     let failover = |(at, service): (usize, &model::Service)| {
-        let promotion = service.standby.as_ref()?.promotion.mean_ns() / 1e9;
+        let promotion = &service.standby.as_ref()?.promotion;
         let stated = stated(sources, Some(&service.name), Kind::Failover.name())?;
         let element = Element::of(FAULTS, json!({"crash": {"leader": service.name}}));
         let name = format!("{} failover", service.name);
-        let down_s = (promotion / 3.0).ceil().clamp(1.0, 10.0);
+        let down_s = match (model::internal::failover_agent(model, at), promotion) {
+            (Some(_), model::Distribution::Uniform { high, .. }) => (high / 1e9).ceil(),
+            _ => (promotion.mean_ns() / 3e9).ceil().clamp(1.0, 10.0),
+        };
         Some(Entry {
             service: Some(at),
             passes: Some(Duration::from_secs_f64(down_s)),

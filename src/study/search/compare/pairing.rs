@@ -9,6 +9,14 @@ use itertools::Itertools;
 /// The most calls between services whose attempts are compared by default.
 const MAX_CALLS: usize = 3;
 
+/// The metrics of a transaction that show what its protocol costs in consistency.
+const CONSISTENCY: [&str; 4] = [
+    ".anomalies",
+    ".compensations",
+    ".longest_half_done",
+    ".longest_in_doubt",
+];
+
 /// A metric in one setting and in the first one.
 pub(super) struct Pairing {
     /// The setting's name.
@@ -39,7 +47,7 @@ pub(super) fn pairings(
     let mut chosen = if named { Vec::new() } else { usual(first) };
     // Which calls between services are repeated, and which harms occur, is only known from the runs.
     let is_inner = |at: &usize| {
-        !named && (is_inner_call(&settings[0], &first[*at].name) || first[*at].harm().is_some())
+        !named && (is_inner_call(&settings[0], &first[*at].name) || is_cost(&first[*at]))
     };
     let mut optional: Vec<usize> = chosen.iter().copied().filter(is_inner).collect();
     let sought = plan.precision.iter().map(|precision| &precision.metric);
@@ -110,21 +118,30 @@ fn is_inner_call(setting: &Setting, name: &str) -> bool {
     is_inner && name.ends_with(ATTEMPTS)
 }
 
-/// Drops the optional pairings except the harms that occur, and the calls that either side repeats most, if it does at all.
+/// Whether a metric is a harm or a loss of consistency, which is compared if it occurs on either side.
+fn is_cost(metric: &Metric) -> bool {
+    let name = &metric.name;
+    metric.harm().is_some()
+        || name.starts_with("transactions.") && CONSISTENCY.iter().any(|end| name.ends_with(end))
+}
+
+/// Drops the optional pairings except the costs that occur, and the calls that either side repeats most, if it does at all.
 pub(super) fn keep_repeated(pairings: &mut Vec<Pairing>, done: &[&[ReplicationResult]]) {
     let attempts = |pairing: &Pairing| {
         let sides = [(0, pairing.here), (pairing.of, pairing.there)];
         let means = sides.map(|(of, at)| summary(done[of], at).mean().unwrap_or_default());
         means[0].max(means[1])
     };
-    let optional = pairings.iter().filter(|pairing| pairing.is_optional);
+    let optional = pairings
+        .iter()
+        .filter(|pairing| pairing.is_optional && !is_cost(&pairing.metric));
     let mut repeated: Vec<(f64, usize)> = optional.map(|p| (attempts(p), p.here)).collect();
     repeated.retain(|(attempts, _)| *attempts > 1.0);
     repeated.sort_by(|a, b| b.0.total_cmp(&a.0));
     let mut kept = Vec::from_iter(repeated.iter().map(|it| it.1).unique().take(MAX_CALLS));
     let harms = pairings
         .iter()
-        .filter(|it| it.metric.harm().is_some() && attempts(it) > 0.0);
+        .filter(|it| is_cost(&it.metric) && attempts(it) > 0.0);
     kept.extend(harms.map(|it| it.here));
     pairings.retain(|pairing| !pairing.is_optional || kept.contains(&pairing.here));
 }
@@ -146,7 +163,7 @@ fn usual(metrics: &[Metric]) -> Vec<usize> {
                 || name == "orders.completion.p99"
         }
     };
-    let is_shown = |metric: &Metric| is_usual(&metric.name) || metric.harm().is_some();
+    let is_shown = |metric: &Metric| is_usual(&metric.name) || is_cost(metric);
     metrics.iter().positions(is_shown).collect()
 }
 

@@ -327,15 +327,16 @@ impl Program {
             Step::Transaction(transaction) => {
                 // A step that a push does not change keeps its number, and so its figures.
                 let mut known = self.known_transactions.iter();
-                let attempts = self.step_options.next().and_then(|it| it.undo_attempts);
+                let options = self.step_options.next().unwrap_or_default();
                 let is_same = |&it: &usize| {
-                    self.transactions[it].1 == **transaction && self.undo_attempts[it] == attempts
+                    self.transactions[it].1 == **transaction
+                        && self.transaction_options[it] == options
                 };
                 let number = match known.position(is_same) {
                     Some(at) => self.known_transactions.remove(at) as u32,
                     None => {
                         self.transactions.push((caller, (**transaction).clone()));
-                        self.undo_attempts.push(attempts);
+                        self.transaction_options.push(options);
                         self.transactions.len() as u32 - 1
                     }
                 };

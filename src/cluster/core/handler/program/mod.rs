@@ -155,8 +155,8 @@ pub(crate) struct Program {
     pub(crate) cache_owners: Vec<u32>,
     /// Those of all handlers, with the endpoint whose handler runs them.
     pub(crate) transactions: Vec<(Target, Transaction)>,
-    /// By transaction: how often the undo of a step may fail.
-    pub(crate) undo_attempts: Vec<Option<u32>>,
+    /// By transaction.
+    pub(crate) transaction_options: Vec<StepOptions>,
     /// By queue: the service that hosts its brokers.
     pub(crate) brokers: Vec<Option<ServiceId>>,
     /// By service, by endpoint.
@@ -207,18 +207,20 @@ impl Program {
         }
     }
 
+    /// The number that a policy of the model has in a revision.
+    pub(crate) fn policy_in(&self, revision: RevisionId, policy: PolicyId) -> PolicyId {
+        let numbers = self.policy_numbers.get(revision.index());
+        numbers.map_or(policy, |numbers| numbers[policy])
+    }
+
     /// The numbers of the policies that differ between two revisions, in the first and in the second.
     pub(crate) fn changed_policies(
         &self,
         from: RevisionId,
         to: RevisionId,
     ) -> Vec<(PolicyId, PolicyId)> {
-        let number = |revision: RevisionId, policy: PolicyId| {
-            let numbers = self.policy_numbers.get(revision.index());
-            numbers.map_or(policy, |numbers| numbers[policy])
-        };
         let all = 0..self.policy_numbers.first().map_or(0, Vec::len);
-        let pairs = all.map(|policy| (number(from, policy), number(to, policy)));
+        let pairs = all.map(|policy| (self.policy_in(from, policy), self.policy_in(to, policy)));
         let mut pairs = Vec::from_iter(pairs.filter(|(from, to)| from != to));
         pairs.sort_unstable();
         pairs.dedup();

@@ -162,7 +162,7 @@ impl Generator<'_> {
     /// Timeouts are at least a thousandth of a run, as waiting participants send an inquiry after each.
     fn transaction(&mut self, service: usize) -> String {
         let anywhere = self.anywhere(service);
-        let protocol = self.choices.of(&["two_phase_commit", "saga", "tcc"]);
+        let protocol = self.choices.of(&["two_phase_commit", "saga", "tcc", "xa"]);
         let parts: Vec<_> = (0..1 + self.choices.below(3))
             .map(|_| self.part(service, anywhere))
             .collect();
@@ -183,12 +183,14 @@ impl Generator<'_> {
                 ", reserved_for: 2ms",
                 ", reserved_for: 200ms",
             ])),
+            "xa" => keys.push_str(self.choices.of(&["", ", recovery: {every: 20ms}"])),
             _ => {}
         }
         let locks = self.choices.of(&[
             "",
             "keys: {count: 1}, ",
             "keys: {count: 3, zipf: 1, each: 2}, on_conflict: wait, ",
+            "keys: {count: 2, each: 2}, on_conflict: race, lock_timeout: 1ms, ",
         ]);
         let timeout = self.choices.of(&["10ms", "1s", "2ms", "50ms"]);
         let retry = self.choices.of(&["5ms", "2ms", "50ms"]);

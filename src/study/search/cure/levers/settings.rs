@@ -325,7 +325,7 @@ impl Walk<'_> {
         for other in words.filter(|it| Some(*it) != own && !is_one_sided(it)) {
             let lever = set_to(other);
             levers.push(match other {
-                "static" if self.whole["replication"]["protocol"] == "standby" => Lever {
+                "static" if self.whole["replication"]["protocol"] == "standby" || self.whole["replication"]["preset"].is_string() => Lever {
                     words: format!(
                         "let callers follow the primary of {OWNERS} at once (`discovery: static`)"
                     ),

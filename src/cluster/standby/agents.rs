@@ -1,0 +1,62 @@
+//! When Patroni and Redis Sentinel act after their primary has failed. A failure comes at a random point of their loops.
+
+use clock::Duration;
+use engine::{Bits, Stream};
+use model::internal::FailoverAgent;
+
+/// How often a Sentinel pings the primary, and asks a replica for its role: usually, and once either of them has lost
+/// the primary (`sentinel.c` of Redis 7.0.15).
+const PING_PERIOD: Duration = Duration::from_secs(1);
+const INFO_PERIOD: Duration = Duration::from_secs(10);
+const ALERT_INFO_PERIOD: Duration = Duration::from_secs(1);
+
+/// The time until a primary has lost its role, and from then until clients can write to the new one.
+pub(super) fn failover_times(
+    agent: FailoverAgent,
+    refuses: bool,
+    stream: &mut Stream,
+) -> (Duration, Duration) {
+    match agent {
+        // Standbys watch the lease, and so act as soon as it expires.
+        FailoverAgent::Patroni { ttl, loop_wait, .. } => (
+            ttl.saturating_sub(part_of(loop_wait, stream)),
+            Duration::ZERO,
+        ),
+        FailoverAgent::Sentinel { down_after } => {
+            // A closed connection is pinged at once, and an unresponsive one when that is due.
+            let ping = if refuses {
+                Duration::ZERO
+            } else {
+                part_of(PING_PERIOD.min(down_after), stream)
+            };
+            // It reconnects, marks the primary as down, and finds a quorum.
+            let agreed = down_after
+                .saturating_add(ping)
+                .saturating_add(sentinel_steps(3, stream));
+            // It wins the election, chooses a replica, and promotes it.
+            let promoted = agreed.saturating_add(sentinel_steps(3, stream));
+            // It announces the replica once that has reported its new role.
+            let alerted = part_of(INFO_PERIOD, stream).min(agreed);
+            let polls = promoted
+                .saturating_sub(alerted)
+                .as_nanos()
+                .div_ceil(ALERT_INFO_PERIOD.as_nanos());
+            let announced = alerted.saturating_add(ALERT_INFO_PERIOD.saturating_mul(polls));
+            (agreed, announced.saturating_sub(agreed))
+        }
+    }
+}
+
+/// The time between a random moment and the next, or the last, run of a loop.
+pub(super) fn part_of(period: Duration, stream: &mut Stream) -> Duration {
+    period.mul_f64(stream.unit())
+}
+
+/// A Sentinel takes one step per tick, and draws its rate of ticks anew each time: from 10 to 19 a second.
+fn sentinel_steps(count: u32, stream: &mut Stream) -> Duration {
+    Duration::from_secs_f64(
+        (0..count)
+            .map(|_| 1.0 / f64::from(10 + stream.below(10)))
+            .sum(),
+    )
+}

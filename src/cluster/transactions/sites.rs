@@ -1,0 +1,97 @@
+//! Where the state machines of transactions run.
+//!
+//! Each instance is a site. A participating service with a standby is one more: its log is replicated synchronously,
+//! so the site moves to each new primary with its prepared transactions.
+
+use super::disk::Disk;
+use super::plan::Plan;
+use crate::core::{Address, Core, InstanceId};
+use model::Model;
+use protocol::transaction::Site;
+use std::ops::{Index, IndexMut};
+
+/// All sites, by their numbers; none in a model without transactions.
+#[derive(Debug, Default)]
+pub(super) struct Sites {
+    hosts: Vec<Host>,
+    /// By service: the site that follows its primary.
+    replicated: Vec<Option<Site>>,
+}
+
+/// What runs a site.
+#[derive(Debug)]
+pub(super) struct Host {
+    pub(super) instance: InstanceId,
+    /// Whether that instance was the primary when it crashed, and no other one has been promoted yet.
+    pub(super) awaits_promotion: bool,
+    /// Changes with each crash or failover, so that work from before has no effect.
+    pub(super) epoch: u16,
+    pub(super) disk: Disk,
+}
+
+impl Sites {
+    pub(super) fn new(model: &Model, core: &Core, plans: &[Plan]) -> Self {
+        let mut sites = Self::default();
+        if plans.is_empty() {
+            return sites;
+        }
+        for (instance, _) in core.instances.entries() {
+            sites.add(instance);
+        }
+        for (service, &first) in model.services.iter().zip(&core.first_instances) {
+            let site = service.standby.is_some().then(|| sites.add(first));
+            sites.replicated.push(site);
+        }
+        sites
+    }
+
+    fn add(&mut self, instance: InstanceId) -> Site {
+        self.hosts.push(Host {
+            instance,
+            awaits_promotion: false,
+            epoch: 0,
+            disk: Disk::default(),
+        });
+        Site(self.hosts.len() as u32 - 1)
+    }
+
+    /// The site of a service with a standby.
+    pub(super) fn replicated(&self, service: u32) -> Option<Site> {
+        *self.replicated.get(service as usize)?
+    }
+
+    /// The site of a participant that is called at this instance.
+    pub(super) fn of_participant(&self, service: u32, instance: InstanceId) -> Site {
+        self.replicated(service).unwrap_or(instance.into())
+    }
+}
+
+impl Host {
+    pub(super) fn address(&self) -> Address {
+        Address::Instance(self.instance)
+    }
+
+    pub(super) fn is_up(&self, core: &Core) -> bool {
+        !self.awaits_promotion && core.instances[self.instance].is_up()
+    }
+}
+
+impl Index<Site> for Sites {
+    type Output = Host;
+
+    fn index(&self, site: Site) -> &Host {
+        &self.hosts[site.0 as usize]
+    }
+}
+
+impl IndexMut<Site> for Sites {
+    fn index_mut(&mut self, site: Site) -> &mut Host {
+        &mut self.hosts[site.0 as usize]
+    }
+}
+
+impl From<InstanceId> for Site {
+    fn from(instance: InstanceId) -> Self {
+        Self(instance.into())
+    }
+}

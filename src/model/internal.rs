@@ -1,0 +1,62 @@
+//! What only the other crates of stormglass need. It may change in any release.
+
+use crate::types::{Model, PolicyId, ServiceId, StepOptions, TransactionKeys};
+use clock::Duration;
+
+/// The settings of a `transaction` step that [`Transaction`](crate::Transaction) has no field for.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct TransactionOptions {
+    /// Whether two-phase commit works, prepares and commits at one participant after the other.
+    pub is_xa: bool,
+    /// `on_conflict: race`: keys are locked as PostgreSQL locks rows.
+    pub has_row_locks: bool,
+    /// Only for `xa`.
+    pub recovery: Option<RecoveryJob>,
+    /// By participant: the keys that it has instead of those of the transaction.
+    pub keys: Vec<Option<TransactionKeys>>,
+    /// By participant: the policy of its step, which only a saga uses.
+    pub policies: Vec<Option<PolicyId>>,
+}
+
+/// A periodic job that ends prepared transactions from the coordinator's log.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct RecoveryJob {
+    /// The time between two runs; above 0.
+    pub every: Duration,
+    /// It leaves transactions alone that were prepared less long ago.
+    pub older_than: Duration,
+}
+
+/// The tool that watches a primary and promotes its standby.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum FailoverAgent {
+    /// An agent beside each server; that of the primary holds a lease.
+    Patroni {
+        /// The length of the lease; above `loop_wait`.
+        ttl: Duration,
+        /// The time between two checks of the server, each of which renews the lease.
+        loop_wait: Duration,
+        /// How long a crashed primary may take to restart in place.
+        primary_start_timeout: Duration,
+    },
+    /// Redis Sentinels on other machines.
+    Sentinel {
+        /// How long a ping may stay unanswered.
+        down_after: Duration,
+    },
+}
+
+/// The options of a step, if it is a transaction.
+pub fn transaction_options(step: &StepOptions) -> Option<&TransactionOptions> {
+    step.transaction.as_ref()
+}
+
+/// The agent of a service with a standby. [`Standby::promotion`](crate::Standby::promotion) is then only an estimate.
+pub fn failover_agent(model: &Model, service: ServiceId) -> Option<FailoverAgent> {
+    model.service_options(service).failover_agent
+}
+
+/// The numbers of the faults that kill a primary's server, and leave its agent running.
+pub fn server_crashes(model: &Model) -> &[usize] {
+    &model.options.server_crashes
+}
