@@ -1,8 +1,11 @@
 #!/usr/bin/env python3
 """Lists what Rust programs can rely on in the public crates, one fact a line.
 
-    items.py            fails if a fact of a release is no longer true, unless breaks.txt names it
+    items.py            compares today's facts with those of the releases
     items.py --list     prints the facts of the checkout in the current folder
+
+It fails if a released fact is no longer true, if additions.txt lacks a new item, or if a new type cannot grow.
+Hidden modules named `internal` are outside the promise. Any other item is inside, hidden or not.
 
 The facts of a release are kept in COMMIT.txt.gz. They come from rustdoc's JSON. Bounds of generics are not compared.
 """
@@ -13,12 +16,24 @@ import os
 import re
 import subprocess
 import sys
+import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 Json = dict[str, Any]
 HERE = Path(__file__).parent
+
+# The flags of .ci/run, so that nothing is built again.
+CLIPPY = """clippy -q --workspace --lib --examples --features stormglass-python/extension
+    --message-format=json-render-diagnostics -- -D warnings"""
+RUSTDOC = "rustdoc -Zunstable-options --output-format=json --document-hidden-items -Awarnings"
+
+# breaks.txt lists what was broken before this release, and can excuse nothing that was true in it.
+LAST_WITH_BREAKS = "96f72db"
+
+# `ordered_map` has said that it is not stable since its first release.
+INTERNAL_MODULES = {"internal", "ordered_map"}
 
 # The compiler derives these, and no stable program can name them or depends on them.
 UNSTABLE = {
@@ -119,6 +134,8 @@ class Crate:
 
     def facts(self, path: str, item: Json) -> Iterator[str]:
         [(kind, inner)] = item["inner"].items()
+        if kind == "module" and item["name"] in INTERNAL_MODULES and "hidden" in str(item["attrs"]):
+            return
         yield path
         match kind, inner:
             case "module", _:
@@ -138,6 +155,8 @@ class Crate:
                 yield from self.parts(path, item, body["fields"], body["has_stripped_fields"])
             case _, {"kind": {"tuple": fields}}:
                 yield from self.parts(path, item, fields, False)
+            case "struct", {"kind": "unit"}:
+                yield from self.parts(path, item, [], False)
             case "trait", _:
                 yield from self.members(path, inner["items"])
                 methods = [it for it in self.items(inner["items"]) if "function" in it["inner"]]
@@ -157,34 +176,96 @@ class Crate:
                     yield f"{path} implements {spell(block['trait'])}"
 
 
-def facts() -> set[str]:
-    """Documents the crates of the workspace in the current folder."""
-    metadata = json.loads(
-        subprocess.check_output(["cargo", "metadata", "--no-deps", "--format-version=1"])
-    )
-    public = [it for it in metadata["packages"] if it["publish"] != []]
-    names = [it["name"] for package in public for it in package["targets"] if "lib" in it["kind"]]
-    flags = {
-        "RUSTC_BOOTSTRAP": ",".join(names),
-        "RUSTDOCFLAGS": "-Zunstable-options --output-format=json -Awarnings",
+def cargo(*arguments: str) -> list[Json]:
+    printed = subprocess.check_output(["cargo", *arguments], text=True)
+    return [json.loads(line) for line in printed.splitlines()]
+
+
+def document(folder: Path) -> None:
+    """Writes the JSON of each public crate from what clippy has checked; `cargo doc` would check all of it again."""
+    [metadata] = cargo("metadata", "--format-version=1", "--filter-platform=host-tuple")
+    messages = cargo(*CLIPPY.split())
+    libraries = {
+        message["package_id"]: message
+        for message in messages
+        if message["reason"] == "compiler-artifact"
+        and {"lib", "rlib", "proc-macro"} & set(message["target"]["kind"])
+        # Only what build scripts and macros use is compiled to the end.
+        and not message["filenames"][0].endswith(".rlib")
     }
-    command = [
-        "cargo",
-        "doc",
-        "-q",
-        "--lib",
-        "--no-deps",
-        *(f"--package={it['name']}" for it in public),
-    ]
-    subprocess.run(command, check=True, env=os.environ | flags)
+    scripts = {message["package_id"]: message for message in messages if "out_dir" in message}
+    dependencies = {node["id"]: node["deps"] for node in metadata["resolve"]["nodes"]}
+    for package in metadata["packages"]:
+        library = libraries.get(package["id"])
+        if package["source"] or package["publish"] == [] or library is None:
+            continue
+        script = scripts.get(package["id"], {"out_dir": "", "env": []})
+        command = [
+            *RUSTDOC.split(),
+            library["target"]["src_path"],
+            f"--crate-name={library['target']['name']}",
+            f"--edition={package['edition']}",
+            f"--out-dir={folder}",
+            f"-Ldependency={Path(library['filenames'][0]).parent}",
+            *(f'--cfg=feature="{feature}"' for feature in library["features"]),
+            *(
+                f"--extern={used['name']}={libraries[used['pkg']]['filenames'][0]}"
+                for used in dependencies[package["id"]]
+                if used["pkg"] in libraries
+            ),
+        ]
+        variables = {
+            "RUSTC_BOOTSTRAP": "1",
+            "CARGO_PKG_VERSION": package["version"],
+            "OUT_DIR": script["out_dir"],
+        }
+        subprocess.run(command, check=True, env=os.environ | variables | dict(script["env"]))
+
+
+def facts() -> set[str]:
+    """The facts of the workspace in the current folder."""
     crates: dict[str, Crate] = {}
-    for name in names:
-        crates[name] = Crate(Path(metadata["target_directory"], "doc", f"{name}.json"), crates)
+    with tempfile.TemporaryDirectory() as folder:
+        document(Path(folder))
+        for file in Path(folder).glob("*.json"):
+            crates[file.stem] = Crate(file, crates)
     return {
         fact
-        for name, it in crates.items()
-        for fact in it.facts(name, it.items([it.json["root"]])[0])
+        for name, crate in crates.items()
+        for fact in crate.facts(name, crate.items([crate.json["root"]])[0])
     }
+
+
+def problems(
+    today: set[str], releases: dict[str, set[str]], breaks: set[str], additions: set[str]
+) -> Iterator[tuple[str, str]]:
+    """What is wrong, each with the fact that it is about."""
+    released = set[str]().union(*releases.values())
+    broken, new = released - today, today - released
+    new_items = {fact for fact in new if " " not in fact}
+    # A released type may get a further path. Variants are part of their enum.
+    released_types = {fact.rpartition("::")[2] for fact in released}
+    closed = {
+        fact
+        for fact in new
+        if re.match(r"([a-z0-9_]+::)+\w+ has only", fact)
+        and fact.split()[0] in new_items
+        and fact.rpartition("::")[2] not in released_types
+    }
+    for problem, found in {
+        "no longer true": broken - breaks,
+        "cannot be excused by breaks.txt": breaks & releases[LAST_WITH_BREAKS],
+        "true again, so remove it from breaks.txt": breaks - broken,
+        "new: move it to `internal`, or list it in additions.txt": new_items - additions,
+        "not new, so remove it from additions.txt": additions - new_items,
+        "cannot grow: give it a private field or #[non_exhaustive]": closed,
+    }.items():
+        yield from ((problem, fact) for fact in sorted(found))
+
+
+def listed(name: str) -> set[str]:
+    lines = (HERE / name).read_text().splitlines()
+    return {line for line in lines if line and not line.startswith("#")}
 
 
 def main() -> int:
@@ -192,23 +273,15 @@ def main() -> int:
     if sys.argv[1:] == ["--list"]:
         print(*sorted(today), sep="\n")
         return 0
-    released = {
-        fact
+    releases = {
+        file.name.split(".")[0]: set(gzip.decompress(file.read_bytes()).decode().splitlines())
         for file in HERE.glob("*.txt.gz")
-        for fact in gzip.decompress(file.read_bytes()).decode().splitlines()
     }
-    known = {
-        line
-        for line in (HERE / "breaks.txt").read_text().splitlines()
-        if line and not line.startswith("#")
-    }
-    broken = released - today
-    for fact in sorted(broken - known):
-        print(f"no longer true: {fact}")
-    for fact in sorted(known - broken):
-        print(f"true again, so remove it from breaks.txt: {fact}")
-    print(f"{len(released)} released facts, {len(broken)} broken, {len(known)} known breaks")
-    return int(broken != known)
+    found = list(problems(today, releases, listed("breaks.txt"), listed("additions.txt")))
+    for problem, fact in found:
+        print(f"{fact}\n    {problem}")
+    print(f"{len(today)} facts against {' and '.join(sorted(releases))}: {len(found)} problems")
+    return int(bool(found))
 
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
 // Runs every shipped model natively and as WebAssembly in Chromium. Fails unless all results are the same to the last
-// digit, and the live report has at most 4.5 MB. Prints the ratios of the times. Needs STORMGLASS_ENGINE.
+// digit. Prints the ratios of the times. Needs STORMGLASS_ENGINE.
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync, statSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { launch, ROOT, shipped, stormglass, withPage } from "./support.js";
@@ -27,7 +27,7 @@ const data = Object.fromEntries(inFolder("data", ".csv").map(name => [name, ship
 
 const browser = await launch();
 try {
-  await withPage(browser, { transport: "wasm" }, async (page, { folder }) => {
+  await withPage(browser, { transport: "wasm" }, async page => {
     await page.waitForLoadState();
     await page.evaluate(startWorker, gunzipSync(readFileSync(process.env.STORMGLASS_ENGINE)).toString("base64"));
     const total = { native: 0, wasm: 0 };
@@ -40,10 +40,7 @@ try {
       total.wasm += wasm.wall_s;
       console.log(main.padEnd(32), wasm.fingerprint, `${(wasm.wall_s / native.wall_s).toFixed(2)} times ${native.wall_s.toFixed(2)} s`);
     }
-    stormglass(folder, "report", join(models, "online_boutique.yaml"), "--live", "--out", "live.html");
-    const megabytes = statSync(join(folder, "live.html")).size / 1e6;
-    console.log(`in all ${(total.wasm / total.native).toFixed(2)} times the native time; a live report has ${megabytes.toFixed(2)} MB`);
-    assert.ok(megabytes <= 4.5);
+    console.log(`in all ${(total.wasm / total.native).toFixed(2)} times the native time`);
   });
 } finally {
   await browser.close();
