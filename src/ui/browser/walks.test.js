@@ -84,8 +84,9 @@ walk("the shop is imported, slowed, cured, saved, and sent as a diff and a proof
 
 walk("the first screen of `train_ticket` names its cycle", async page => {
   await press(page, /^train_ticket/);
-  await sees(page, "#cause", /Deadlock.*ts-travel-service wait for ts-seat-service, whose workers wait for ts-travel-service/);
-  await page.getByRole("button", { name: "call from ts-seat-service to ts-travel-service" }).waitFor({ state: "attached" });
+  // Both travel services are in a cycle with the seats. Which is named depends on the replications that there is time for.
+  await sees(page, "#cause", /Deadlock.*(ts-(seat|travel2?)-service) wait for ts-(seat|travel2?)-service, whose workers wait for \1/);
+  await page.getByRole("button", { name: /call from ts-seat-service to ts-travel2?-service/ }).first().waitFor({ state: "attached" });
   assert.ok(await page.locator("#diagram .node").count() <= 5);
   await isOnFirstScreen(page, "#cause");
   await press(page, /more boxes/);
