@@ -139,20 +139,12 @@ impl Transactions {
 
     /// A job of a participant has ended. Nothing happens if the transaction no longer waits for it.
     pub(crate) fn job_ended(&mut self, core: &mut Core, job: Job, outcome: Outcome) {
-        let (
-            Job {
-                txn,
-                part,
-                kind,
-                epoch,
-            },
-            ok,
-        ) = (job, outcome.is_success());
+        let (txn, part, kind, ok) = (job.txn, job.part, job.kind, outcome.is_success());
         let site = self
             .ongoing
             .get(txn)
             .map(|transaction| transaction.parts[part as usize].site);
-        let Some(site) = site.filter(|&site| self.sites[site].epoch == epoch) else {
+        let Some(site) = site.filter(|&site| self.sites[site].epoch == job.epoch) else {
             return;
         };
         if kind != JobKind::Work {

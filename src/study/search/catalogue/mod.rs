@@ -144,9 +144,9 @@ fn failovers(Loaded { model, sources }: &Loaded) -> Vec<Entry> {
         let stated = stated(sources, Some(&service.name), Kind::Failover.name())?;
         let element = Element::of(FAULTS, json!({"crash": {"leader": service.name}}));
         let name = format!("{} failover", service.name);
-        let down_s = match (model::internal::failover_agent(model, at), promotion) {
-            (Some(_), model::Distribution::Uniform { high, .. }) => (high / 1e9).ceil(),
-            _ => (promotion.mean_ns() / 3e9).ceil().clamp(1.0, 10.0),
+        let down_s = match model::internal::failover_agent(model, at) {
+            Some(_) => times::promotion(service).ceil(),
+            None => (promotion.mean_ns() / 3e9).ceil().clamp(1.0, 10.0),
         };
         Some(Entry {
             service: Some(at),

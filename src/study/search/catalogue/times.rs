@@ -177,8 +177,13 @@ fn reaction(service: &Service) -> f64 {
         .max(scaling(service))
 }
 
-fn promotion(service: &Service) -> f64 {
-    (service.standby.as_ref()).map_or(0.0, |it| it.promotion.mean_ns() / 1e9)
+/// Seconds until a standby has taken over; the most, if they are a range.
+pub(super) fn promotion(service: &Service) -> f64 {
+    match service.standby.as_ref().map(|standby| &standby.promotion) {
+        Some(model::Distribution::Uniform { high, .. }) => high / 1e9,
+        Some(time) => time.mean_ns() / 1e9,
+        None => 0.0,
+    }
 }
 
 /// Seconds after which no connection is left on an old primary.
@@ -257,5 +262,17 @@ fn noticing(discovery: &Discovery) -> f64 {
             30.0 * seconds(gossip.probe_interval) + gossip.suspect_for.map_or(0.0, seconds)
         }
         Discovery::Kubernetes(endpoints) => 5.0 * endpoints.propagation.mean_ns() / 1e9,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn searches_wait_for_the_whole_lease_of_patroni() {
+        let model = crate::testing::model(
+            "services: {db: {instances: 2, replication: {preset: patroni}, endpoints: {put: []}}}
+workloads: {w: {target: db.put, batch: {size: 1}}}",
+        );
+        assert!(super::reaction_time(&model) >= 30.0);
     }
 }
