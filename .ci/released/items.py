@@ -29,8 +29,8 @@ CLIPPY = """clippy -q --workspace --lib --examples --features stormglass-python/
     --message-format=json-render-diagnostics -- -D warnings"""
 RUSTDOC = "rustdoc -Zunstable-options --output-format=json --document-hidden-items -Awarnings"
 
-# breaks.txt lists what was broken before this release, and can excuse nothing that was true in it.
-LAST_WITH_BREAKS = "96f72db"
+# breaks.txt lists what was broken after this release. It excuses nothing of a later one.
+BEFORE_BREAKS = "6d19cd4"
 
 # `ordered_map` has said that it is not stable since its first release.
 INTERNAL_MODULES = {"internal", "ordered_map"}
@@ -241,6 +241,7 @@ def problems(
 ) -> Iterator[tuple[str, str]]:
     """What is wrong, each with the fact that it is about."""
     released = set[str]().union(*releases.values())
+    later = set[str]().union(*(releases[name] for name in releases.keys() - {BEFORE_BREAKS}))
     broken, new = released - today, today - released
     new_items = {fact for fact in new if " " not in fact}
     # A released type may get a further path. Variants are part of their enum.
@@ -254,7 +255,7 @@ def problems(
     }
     for problem, found in {
         "no longer true": broken - breaks,
-        "cannot be excused by breaks.txt": breaks & releases[LAST_WITH_BREAKS],
+        "cannot be excused by breaks.txt": breaks & later,
         "true again, so remove it from breaks.txt": breaks - broken,
         "new: move it to `internal`, or list it in additions.txt": new_items - additions,
         "not new, so remove it from additions.txt": additions - new_items,

@@ -1,7 +1,7 @@
 """Each way to break or widen the public API is refused."""
 
 import pytest
-from items import LAST_WITH_BREAKS, problems
+from items import problems
 
 OLD = {"a::Old", "a::Old has only x"}
 
@@ -22,5 +22,5 @@ OLD = {"a::Old", "a::Old has only x"}
 def test_problems(
     today: set[str], breaks: list[str], additions: list[str], refused: list[str]
 ) -> None:
-    found = problems(today, {LAST_WITH_BREAKS: OLD}, set(breaks), set(additions))
+    found = problems(today, {"d333983": OLD}, set(breaks), set(additions))
     assert [fact for _, fact in found] == refused
