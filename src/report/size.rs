@@ -227,6 +227,7 @@ three_digits(used), amount(all.today)
     }
     lines.extend(record.depends.iter().map(dependence));
     let baseline = match record.today.verdict {
+        _ if misses_only_limits(&record.today) => "fails or degrades requests to meet",
         _ if !record.today.holds => "misses",
         Verdict::Met => "meets",
         _ => "may meet",
@@ -378,8 +379,28 @@ pub(crate) fn measured(one: &ObjectiveVerdict) -> String {
     match (objective.harm(), one.value.mean) {
         (Some(Harm::Growth), _) => format!("the backlog of {} keeps growing", objective.workload),
         (_, None) => format!("{}: nothing measured", metric(objective)),
+        _ if is_default_limit(one) => {
+            format!("{} {value} (default limit {bound})", metric(objective))
+        }
         _ => format!("{} {value} (target {bound})", metric(objective)),
     }
+}
+
+/// Whether the search has set this target, and not the user.
+pub(crate) fn is_default_limit(one: &ObjectiveVerdict) -> bool {
+    one.doubt == Some(study::internal::limit_note(&one.objective))
+}
+
+/// Whether a trial keeps its SLOs only by failing or degrading requests.
+pub(crate) fn misses_only_limits(trial: &Trial) -> bool {
+    let (limits, stated): (Vec<_>, Vec<_>) = trial
+        .objectives
+        .iter()
+        .partition(|one| is_default_limit(one));
+    !limits.is_empty()
+        && stated
+            .iter()
+            .all(|one| study::internal::holds(&one.objective, one.verdict, one.value.mean))
 }
 
 /// `shoppers p99`.

@@ -56,11 +56,14 @@ pub use trials::variant::{Variant, Variant as Replicator};
 /// What only the other crates of stormglass need. It may change in any release.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::measure::exhausted::SATURATED;
+    pub use crate::measure::exhausted::{QUEUEING, SATURATED};
     pub use crate::measure::explain::diagnosis::*;
     pub use crate::measure::explain::incidents::diagnose;
+    pub use crate::measure::objectives::{compliance::holds, doubt::limit_note};
     pub use crate::record::mechanism::Mechanism;
     pub use crate::record::profile::Population;
+    pub use crate::search::bottleneck::is_short;
+    pub use crate::search::capacity::question::CapacityQuestion;
     pub use crate::search::cure::internal::*;
     pub use crate::search::sweep::engine::check_metrics;
     pub use crate::search::tune::policies::tune_policies;

@@ -8,6 +8,7 @@ use study::Loss;
 use study::TimeLimit;
 use study::assumptions::Assumed;
 use study::capacity::{Capacity, CapacityPlan};
+use study::internal::CapacityQuestion;
 
 /// The width of the interval around a capacity, unless the request has one.
 pub const DEFAULT_WITHIN: &str = "2%";
@@ -59,6 +60,8 @@ request! {
         /// Stop after this time, such as `30s`, and show the results so far.
         #[arg(value_name = "TIME")]
         time: Option<Written<TimeLimit>>,
+        /// Simulate the whole load profile and the autoscalers, instead of a steady peak with autoscalers at their maximum.
+        whole_run: bool,
     }
 }
 
@@ -85,12 +88,14 @@ impl Question for CapacityRequest {
         let time = self.time.as_deref().copied();
         Ok(Job::new(input.warnings(), destination, move |progress| {
             let located = |error| Error::located(error, &input.file, &loaded);
-            let mut record =
-                study::capacity::capacity(&loaded.model, &plan, progress).map_err(located)?;
-            study::capacity::relieve(&mut record, &input.template, &sets, progress)
+            let question = CapacityQuestion::new(&loaded.model, &plan, !self.whole_run, progress)
+                .map_err(located)?;
+            let mut record = question.search().map_err(located)?;
+            question
+                .relieve(&mut record, &input.template, &sets)
                 .map_err(located)?;
             let assumed = [Assumed::new(&input.template, &sets, &loaded)];
-            let search = || study::capacity::ranges(&assumed[0], &plan, &record, progress);
+            let search = || question.ranges(&assumed[0], &record);
             record.assumptions = ranges(&assumed, self.as_assumed, progress, search);
             if model::internal::has_faults(&loaded.model) {
                 record.warnings.push(OWN_FAULTS.to_owned());

@@ -8,10 +8,12 @@ use crate::{
 };
 use schemars::JsonSchema;
 use serde::Serialize;
+use study::StudyError;
 use study::TimeLimit;
 use study::advice::ModelFile;
 use study::cure::CurePlan;
 use study::explain::{CureSearch, Explanation};
+use study::internal::Decision;
 use study::internal::{Diagnosis, confirm_triggers, diagnose, diagnose_and_cure, with_profile};
 
 request! {
@@ -140,11 +142,12 @@ impl ExplainRequest {
     }
 
     fn job_of_run(
-        self,
+        mut self,
         run: RunResult,
         project: Project,
         verbose: Option<bool>,
     ) -> Job<DiagnoseResult> {
+        self.run.replications = Some(run.record().replications);
         let file = &run.manifest().model.file;
         let project = project.with_file(file, run.model_text()).with_main(file);
         let (destination, time) = (
@@ -188,11 +191,37 @@ impl ExplainRequest {
                 return Ok(Answer::plain(result));
             }
         };
-        if let Some(profiled) = with_profile(&loaded.model, run.record(), progress)? {
-            let warnings = std::mem::take(&mut run.0.record.warnings);
+        // Without a search, further replications are only worth their time while a verdict lacks confidence.
+        let is_fixed = self.run.replications.is_some();
+        let is_open =
+            |slo: &study::record::ObjectiveRecord| !["yes", "no"].contains(&&*slo.confidence);
+        let decide = || {
+            let decision = Decision::of(
+                (&input.template, &sets, &loaded.model),
+                run.record(),
+                is_fixed,
+                progress,
+            )?;
+            Ok((decision.correct(run.record())?, Some(decision)))
+        };
+        let needs_decision = !self.no_cures || !is_fixed && run.record().slo.iter().any(is_open);
+        let (record, decision) = match needs_decision.then(decide) {
+            None | Some(Err(StudyError::Stopped)) => (None, None),
+            Some(decided) => decided?,
+        };
+        let record = match record {
+            None if !progress.is_stopped() => with_profile(&loaded.model, run.record(), progress)?,
+            corrected => corrected,
+        };
+        if let Some(record) = record {
+            let (warnings, assumptions) = (
+                std::mem::take(&mut run.0.record.warnings),
+                run.0.record.assumptions.take(),
+            );
             run.0.record = study::record::RunRecord {
                 warnings,
-                ..profiled
+                assumptions,
+                ..record
             };
         }
         let (mut explanation, mut violations) = (run.explain(), 0);
@@ -206,7 +235,7 @@ impl ExplainRequest {
                 &input.template,
                 &loaded,
                 file,
-                run.record(),
+                (run.record(), decision),
                 &plan,
                 progress,
             )?;

@@ -2,9 +2,9 @@
 
 use crate::units::{only_if, percent};
 use study::capacity::{Bottleneck, Limit, Resource};
+use study::internal::QUEUEING;
 
-/// From this utilization on, queueing can break an SLO, although the resource is not saturated yet.
-const QUEUEING: f64 = 0.7;
+pub(crate) use study::internal::is_short;
 
 /// Which service reaches its limit at the capacity, and which of its resources is used up.
 pub(crate) fn words(it: &Bottleneck) -> String {
@@ -54,13 +54,6 @@ pub(crate) fn words(it: &Bottleneck) -> String {
             it.transaction.as_ref().unwrap_or(service)
         ),
     }
-}
-
-/// Whether it explains a missed objective, and is not only the busiest of idle services.
-pub(crate) fn is_short(it: &Bottleneck) -> bool {
-    let waits_for_others = it.waiting >= 1.0 && it.busy < 0.5;
-    let is_of_service = matches!(it.resource, Resource::Workers | Resource::Cores);
-    it.busy >= QUEUEING || it.is_full || waits_for_others || !is_of_service || it.limit.is_some()
 }
 
 fn of_service(it: &Bottleneck, what: &str) -> String {

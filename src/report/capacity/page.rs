@@ -213,6 +213,13 @@ fn headline(record: &Capacity, case: &Case) -> (Tone, String) {
                 None => (Tone::Good, found),
             }
         }
+        (Outcome::Below, Some(capacity), ..) => (
+            Tone::Warning,
+            format!(
+                "about {} on average: the runs are too few or too short for 95 % confidence (`--max-replications`, `--set run.duration=…`)",
+                load(capacity)
+            ),
+        ),
         (Outcome::Unfinished, _, low, high) => (Tone::Warning, load_so_far(low, high)),
         (Outcome::Above, _, Some(low), _) => {
             let (top, times) = (load(low), three_digits(low / record.own_load));
@@ -332,7 +339,11 @@ fn latency(value: Estimate) -> Cell {
 
 /// `p99 ≤ 150 ms`, `robots: availability ≥ 99.9 % over 30 days`.
 pub(crate) fn objective_text(record: &Capacity, objective: &Objective) -> String {
+    let is_default = record
+        .warnings
+        .contains(&study::internal::limit_note(objective));
     format!("{} {}", measured(record, objective), required(objective))
+        + only_if(is_default, " (default limit)")
 }
 
 /// `p99`, `robots: availability`.

@@ -55,10 +55,20 @@ fn limiting<'a>(record: &'a Capacity, unit: Unit, usual: &'a str) -> Vec<Figure<
     let figures = record.cases.iter().filter_map(worst).map(Figure::of);
     let mut figures = Vec::from_iter(figures.unique().take(MAX_FIGURES));
     if figures.is_empty() {
-        figures.push(Figure {
-            workload: &record.workload,
-            name: usual,
+        // Other workloads than the largest are only measured by their SLOs.
+        let limited = record.cases.iter().flat_map(|case| &case.limits).next();
+        let own = limited.and_then(|limit| {
+            record.objectives.iter().find(|slo| {
+                slo.workload == limit.workload && slo.unit == unit && slo.harm().is_none()
+            })
         });
+        figures.push(own.map_or(
+            Figure {
+                workload: &record.workload,
+                name: usual,
+            },
+            Figure::of,
+        ));
     }
     figures
 }

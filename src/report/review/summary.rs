@@ -71,7 +71,20 @@ pub(crate) fn headline(record: &Review) -> (Tone, String) {
     } else {
         ("keeps up", "does not keep up")
     };
+    let baseline = record
+        .peak()
+        .and_then(|row| row.cells.first())
+        .map(|cell| &cell.trial);
     let (tone, verdict) = match record.outcome {
+        ReviewOutcome::Holds | ReviewOutcome::AtRisk
+            if baseline.is_some_and(|trial| trial.verdict == Verdict::Unclear) =>
+        {
+            (Tone::Warning, format!("likely {meets}{at}"))
+        }
+        ReviewOutcome::Misses if baseline.is_some_and(crate::size::misses_only_limits) => (
+            Tone::Bad,
+            format!("{meets}{at} only by failing or degrading requests"),
+        ),
         ReviewOutcome::Holds if record.calm_loss().is_none() => {
             (Tone::Good, format!("{meets}{at}"))
         }
@@ -134,6 +147,14 @@ fn shortage(record: &Review) -> Option<String> {
     let baseline = &record.peak()?.cells.first()?.trial;
     let headroom = record.headroom.as_ref();
     match headroom.and_then(Headroom::limit) {
+        Some(limit)
+            if record
+                .loads
+                .iter()
+                .any(|row| !row.cells[0].trial.holds && row.load < Some(limit)) =>
+        {
+            Some("its autoscalers keep too few instances".to_owned())
+        }
         Some(_) if baseline.holds => {
             Some(format!("capacity runs out {}", months(headroom?.months?)))
         }

@@ -271,7 +271,7 @@ fn change(record: &Review, against: Concern, before: f64, after: f64) -> String 
             );
         }
         Concern::Outages => return "saves no downtime".to_owned(),
-        Concern::Overload => "in a surge",
+        Concern::Overload => "over a run with a surge",
         Concern::OwnFaults if record.own_faults.is_none() => "without faults",
         Concern::OwnFaults => "under the model's own faults",
         Concern::Deployments => "during deployments",
@@ -292,7 +292,17 @@ pub(crate) fn benefit(record: &Review, fix: &Recommendation) -> String {
         .iter()
         .filter(is_doubled)
         .count();
-    let text = change(record, fix.against, fix.before, fix.after);
+    let lost = |surge: &Overload| {
+        whole_percent((1.0 - surge.goodput / (study::review::SURGE * surge.load)).max(0.0))
+    };
+    let text = match fix.overload.as_ref().zip(record.overloads.last()) {
+        Some((after, before)) if after.goodput > before.goodput => format!(
+            "in a surge, {} of requests fail or are slow instead of {}",
+            lost(after),
+            lost(before)
+        ),
+        _ => change(record, fix.against, fix.before, fix.after),
+    };
     let was_stuck = record
         .overloads
         .last()
@@ -315,6 +325,8 @@ pub(crate) fn interval(fix: &Recommendation) -> Option<String> {
     let (low, high) = fix.gain.low.zip(fix.gain.high)?;
     let [low, high] = match fix.against {
         Concern::Outages => return None,
+        // It is that of the whole run, and the benefit is that of the surge.
+        Concern::Overload => return None,
         Concern::Capacity => [low, high].map(|gain| load(fix.before + gain)),
         _ => [high, low].map(|gain| whole_percent((fix.before - gain).max(0.0))),
     };

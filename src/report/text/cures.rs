@@ -305,16 +305,8 @@ pub(crate) fn figures(cure: &Cure) -> Vec<String> {
 }
 
 /// Whether an objective holds on average with the cure, or has nothing to judge.
-fn is_reached(it: &CuredFigure) -> bool {
-    let (target, is_least) = (it.objective.target, it.objective.is_least());
-    let value = it.after.mean;
-    value.is_none_or(|value| {
-        if is_least {
-            value >= target
-        } else {
-            value <= target
-        }
-    })
+fn is_reached(figure: &CuredFigure) -> bool {
+    study::internal::holds(&figure.objective, figure.verdict, figure.after.mean)
 }
 
 pub(crate) fn trade_offs(cure: &Cure) -> Vec<String> {

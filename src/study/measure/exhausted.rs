@@ -16,6 +16,8 @@ use std::collections::BTreeMap;
 /// The utilization from which a service or a node is called saturated, in every result. A single server then makes
 /// requests wait nine times as long as it serves them.
 pub const SATURATED: f64 = 0.9;
+/// The utilization from which queueing can break an SLO: a single server makes requests wait over twice as long as it serves them.
+pub const QUEUEING: f64 = 0.7;
 
 /// The share in use from which a resource counts as exhausted. It is below 1 because the instances of a service do
 /// not fill up at the same time.

@@ -23,6 +23,7 @@ use crate::measure::figures::times::Times;
 use crate::measure::figures::transaction::Transaction;
 use crate::measure::figures::workload::Workload;
 use crate::measure::recorder::Measured;
+use crate::measure::sample::Phases;
 use crate::measure::schedule::Schedule;
 use crate::measure::sections::{Section, Sectioned};
 use crate::measure::windows::Windows;
@@ -78,6 +79,8 @@ pub(crate) struct Observed {
     /// The measured time, after the warm-up.
     pub(crate) seconds: f64,
     pub(crate) workloads: Vec<Workload>,
+    /// By workload; empty unless an error budget has incidents to pay for.
+    pub(crate) phases: Vec<Phases>,
     pub(crate) services: Vec<Service>,
     pub(crate) nodes: Vec<Node>,
     pub(crate) busiest: Busiest,
@@ -140,6 +143,7 @@ impl Observed {
             exhaustion,
             sections: measured.sections,
             workloads: Vec::new(),
+            phases: Phases::all(parts.model, schedule, &measured.windows),
             services: Vec::with_capacity(measured.services.len()),
             calls: Vec::with_capacity(measured.edges.len()),
             pools: Vec::new(),

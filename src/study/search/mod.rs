@@ -11,6 +11,7 @@ pub mod capacity;
 pub(crate) mod catalogue;
 pub mod change;
 pub mod compare;
+pub(crate) mod conditions;
 pub mod cure;
 pub mod fit;
 pub(crate) mod hash;
@@ -27,7 +28,6 @@ pub mod tune;
 pub mod validation;
 pub mod weakest;
 
-use crate::record::Verdict;
 use crate::trials::quantity::{number, significant};
 use model::internal::is_stateful;
 use model::{Loaded, Model, Service};
@@ -36,19 +36,6 @@ use model::{Loaded, Model, Service};
 /// are expensive: each step up takes as long as all steps before it.
 pub(crate) const FURTHEST_UP: f64 = 16.0;
 pub(crate) const FURTHEST_DOWN: f64 = 1024.0;
-
-/// The highest load that meets the objectives, below all that miss them, and the lowest that misses them.
-pub(crate) fn bracket(
-    tried: impl Iterator<Item = (f64, Verdict)> + Clone,
-) -> (Option<f64>, Option<f64>) {
-    let of = |wanted: Verdict| {
-        let loads = tried.clone().filter(move |(_, verdict)| *verdict == wanted);
-        loads.map(|(load, _)| load)
-    };
-    let high = of(Verdict::Missed).reduce(f64::min);
-    let below = of(Verdict::Met).filter(|load| high.is_none_or(|high| *load < high));
-    (below.reduce(f64::max), high)
-}
 
 /// The price of an instance, if the model states one.
 pub(crate) fn price(loaded: &Loaded, service: &Service) -> Option<f64> {

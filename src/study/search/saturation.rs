@@ -56,6 +56,9 @@ pub(crate) fn derived(
     let mut figures: Vec<(usize, f64, f64, f64)> = figures.collect();
     let most = figures.iter().map(|one| one.1).fold(0.0, f64::max);
     figures.retain(|one| one.1 >= RARE * most);
+    if figures.is_empty() {
+        return Err(StudyError::NoObjective);
+    }
     let slowest = figures.iter().map(|one| one.3).fold(0.0, f64::max);
     let of_run = OF_RUN * model.run.duration.as_millis_f64();
     let limit = (SLOWER * slowest).min(of_run.max(MIN_SLOWER * slowest));
@@ -80,14 +83,9 @@ pub(crate) fn derived(
 }
 
 /// The derived objectives as a change of the model.
-///
-/// # Errors
-/// [`StudyError::NoObjective`] if the model has none and answers nothing.
 pub(crate) fn derived_set(model: &Model, bench: &Bench<'_>) -> Result<Option<Set>, StudyError> {
-    match derived(model, &bench.options, bench.progress)? {
-        Some(slo) if slo.workloads.is_empty() => Err(StudyError::NoObjective),
-        slo => Ok(slo.map(|slo| objectives(model, &slo))),
-    }
+    let slo = derived(model, &bench.options, bench.progress)?;
+    Ok(slo.map(|slo| objectives(model, &slo)))
 }
 
 fn objectives(model: &Model, slo: &Slo) -> Set {

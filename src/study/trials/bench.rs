@@ -2,9 +2,10 @@
 
 use crate::StudyError;
 use crate::measure::metrics::Unit;
-use crate::measure::objectives::{Judgement, NOT_STEADY, Objective, Verdict};
+use crate::measure::objectives::{Judgement, NOT_STEADY, Verdict};
 use crate::measure::wanted::Wanted;
 use crate::record::RunRecord;
+use crate::trials::baseline::Baseline;
 use crate::trials::memory_limit::check_memory;
 use crate::trials::progress::Progress;
 use crate::trials::run::{Options, run};
@@ -24,6 +25,8 @@ pub(crate) const SEARCHING: u32 = 1 << 31;
 pub(crate) const OVERHEAD: u64 = 20_000;
 /// A run with a cap gets so many events more, so that a small one is never ended.
 const SPARE_EVENTS: u64 = 300_000;
+/// Two replications are enough for a mean that meets its SLO with this margin.
+const CLEAR_MARGIN: f64 = 0.2;
 /// The replications of a longer run.
 const LONGER: Range<u32> = 1 << 30..(1 << 30) + 4;
 /// Their events, after a clear verdict and after a doubtful one.
@@ -36,16 +39,14 @@ const UNSETTLED: f64 = 0.3;
 const STEP: f64 = 4.0;
 /// A rise does not matter while it is below this share of its limit.
 const NEGLIGIBLE: f64 = 0.05;
-/// From this share on, users are told that today's degraded answers are accepted.
-const MUCH_DEGRADED: f64 = 0.1;
 
 /// A model with the changes of a question. Its clones share their counts.
 #[derive(Clone)]
 pub(crate) struct Bench<'a> {
     pub(crate) template: &'a Template,
     pub(crate) sets: Vec<Set>,
-    /// Implied objectives beside the harms.
-    pub(crate) guards: Vec<Objective>,
+    /// Every verdict includes its limits.
+    pub(crate) baseline: Baseline,
     /// The probability of a wrong verdict at one look.
     pub(crate) error: f64,
     pub(crate) options: Options,
@@ -66,7 +67,7 @@ impl<'a> Bench<'a> {
         Self {
             template,
             sets: sets.to_vec(),
-            guards: Vec::new(),
+            baseline: Baseline::default(),
             error: 0.025,
             options: Options::seeded(seed),
             progress,
@@ -176,12 +177,23 @@ impl<'a> Bench<'a> {
     }
 
     pub(crate) fn judge(&self, variant: &Variant<'_>) -> Judgement {
-        variant.judge(&self.guards, self.error)
+        variant.judge(&self.baseline.limits(variant), self.error)
     }
 
     /// Runs these replications of a model, and judges them.
     pub(crate) fn test(&self, model: Model, numbers: Range<u32>) -> Result<Judgement, StudyError> {
         Ok(self.judge(&self.screen(model, numbers)?))
+    }
+
+    /// Judges a model by the means of a few runs. One rare failure can make a short run miss a strict SLO, so a miss that is
+    /// not certain gets the most.
+    pub(crate) fn on_average(&self, model: Model) -> Result<(Variant<'a>, Judgement), StudyError> {
+        let mut variant = self.variant(model, 0)?;
+        let is_clear = |judgement: &Judgement, runs| {
+            judgement.margin() > CLEAR_MARGIN || runs >= 4 && judgement.holds()
+        };
+        let judgement = self.confirm(&mut variant, (2, 8), is_clear)?;
+        Ok((variant, judgement))
     }
 
     /// Doubles the replications within a range, until the verdict is clear or the search knows enough by so many.
@@ -241,7 +253,7 @@ impl<'a> Bench<'a> {
         let measured = measured.mul_f64(times);
         model.run.warmup = Warmup::Fixed(short.warmup());
         model.run.duration = short.warmup().saturating_add(measured);
-        let mut long = self.variant(model, LONGER.start)?.lasting();
+        let mut long = self.variant(model, LONGER.start)?;
         self.run([&mut long], LONGER.len() as u32, None)?;
         let mut judgement = self.judge(&long);
         for (now, before) in judgement.each.iter_mut().zip(&found.each) {
@@ -261,15 +273,6 @@ impl<'a> Bench<'a> {
         let is_worse = !judgement.is_met() && judgement.margin() < found.margin() / 2.0;
         let tells_more = !judgement.holds() || is_steady && (is_worse || !found.is_met());
         Ok(tells_more.then_some((long, judgement)))
-    }
-
-    /// The warning if the guards accept many degraded answers.
-    pub(crate) fn lax_guard(&self) -> Option<String> {
-        let lax = self.guards.iter().find(|it| it.target > MUCH_DEGRADED)?;
-        let name = &lax.workload;
-        Some(format!(
-            "many responses of `{name}` are degraded in the baseline, and may stay so; limit them with `slo.degraded`"
-        ))
     }
 
     /// Adds a replication that was run in another way.

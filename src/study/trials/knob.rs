@@ -1,11 +1,9 @@
 //! A value of a model that a search may change, and its range: `services.db.workers=1..64`.
 
-use super::quantity::{ValueType, significant, written};
+use super::quantity::{ValueType, written};
 use model::{Alternatives, Assumption, Dimension, Set, parse_quantity};
 use std::str::FromStr;
 
-/// Two values that differ by no more than this share have no middle.
-const CLOSE: f64 = 0.1;
 const FORM: &str = "write PATH=LOWEST..HIGHEST, such as `services.db.workers=1..64`";
 
 /// A path in a model, and the values that it can have.
@@ -146,51 +144,6 @@ impl FromStr for Knob {
         let (path, low, high) = parts.filter(|(path, ..)| !path.is_empty()).ok_or(FORM)?;
         Self::new(path, low, high)
     }
-}
-
-/// Halves the way from a value with which an answer is the `same` to one with which it is another. `turns` gives `None`
-/// for a value that cannot be tried, such as 1.5 workers, which ends the search.
-pub(crate) fn bisect(
-    [mut same, mut other]: [String; 2],
-    mut turns: impl FnMut(&str) -> Option<bool>,
-) -> [String; 2] {
-    while let Some(next) = middle(&same, &other) {
-        match turns(&next) {
-            Some(true) => other = next,
-            Some(false) => same = next,
-            None => break,
-        }
-    }
-    [same, other]
-}
-
-/// The next value of a bisection, with two digits: the geometric mean of two quantities, and a whole number if
-/// possible. `None` if they are close.
-pub(crate) fn middle(a: &str, b: &str) -> Option<String> {
-    let ((dimension, x), (_, y)) = (parse_quantity(a)?, parse_quantity(b)?);
-    let (low, high) = (x.min(y), x.max(y));
-    let is_whole = [a, b].iter().all(|text| text.parse::<u64>().is_ok());
-    // Small counts are told exactly.
-    if high - low <= CLOSE * low && !(is_whole && high <= 32.0) {
-        return None;
-    }
-    let mean = if low > 0.0 {
-        (low * high).sqrt()
-    } else {
-        f64::midpoint(low, high)
-    };
-    let text = match dimension {
-        Dimension::Number if is_whole && high - low >= 2.0 => {
-            let whole = significant(mean, 2).round();
-            whole.clamp(low + 1.0, high - 1.0).to_string()
-        }
-        Dimension::Number if a.ends_with('%') || b.ends_with('%') => {
-            format!("{}%", significant(100.0 * mean, 2))
-        }
-        _ => written(dimension, mean, 2),
-    };
-    let (_, value) = parse_quantity(&text)?;
-    (low < value && value < high).then_some(text)
 }
 
 #[cfg(test)]

@@ -11,12 +11,13 @@ use crate::measure::schedule::Schedule;
 use crate::measure::wanted::Wanted;
 use crate::measure::windows::{Windowed, Windows};
 use crate::measure::within_run::within_run;
+use crate::record::RunRecord;
 use crate::record::replication::{ReplicationResult, summary};
 use crate::trials::evaluate::evaluate;
-use crate::trials::period::Period;
 use crate::trials::pilot::warmup;
 use crate::trials::progress::Progress;
 use crate::trials::run::Options;
+use crate::trials::run::run_with_profile;
 use crate::trials::simulator::{Simulated, Simulator};
 use clock::{Duration, Instant};
 use cluster::EndReason;
@@ -25,9 +26,6 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::{Mutex, OnceLock, PoisonError};
 
-/// A few runs do not show a share of degraded answers more exactly.
-const MORE_DEGRADED: f64 = 0.01;
-
 /// A model that is ready to run: its warm-up is known.
 pub struct Variant<'a> {
     pub(crate) model: Cow<'a, Model>,
@@ -35,9 +33,7 @@ pub struct Variant<'a> {
     progress: &'a Progress,
     schedule: Schedule,
     is_single: bool,
-    /// Whether it is judged as a load that lasts for the whole period of its objectives.
-    is_lasting: bool,
-    period: Option<Period>,
+
     wanted: Wanted,
     /// Their names need a world: that of the first replication, unless they are asked for earlier.
     metrics: OnceLock<Vec<Metric>>,
@@ -81,8 +77,7 @@ impl<'a> Variant<'a> {
             progress,
             schedule: Schedule::of(&model, warmup.length),
             is_single: false,
-            is_lasting: false,
-            period: None,
+
             wanted,
             metrics: OnceLock::new(),
             warnings: warmup.warnings,
@@ -106,12 +101,6 @@ impl<'a> Variant<'a> {
     /// There will be only one replication, which gets intervals within it.
     pub fn single(mut self) -> Self {
         self.is_single = true;
-        self
-    }
-
-    /// Its load lasts for the whole period of its objectives, so an error budget pays only for faults that pass.
-    pub(crate) fn lasting(mut self) -> Self {
-        (self.is_lasting, self.period) = (true, Period::of(&self.model, || self.metrics()));
         self
     }
 
@@ -222,28 +211,34 @@ impl<'a> Variant<'a> {
     }
 
     /// Judges the objectives for a search, with further implied objectives. A wrong verdict has at most this probability.
-    pub(crate) fn judge(&self, guards: &[Objective], error: f64) -> Judgement {
-        let objectives = self.objectives().and(guards, self.metrics());
+    pub(crate) fn judge(&self, limits: &[Objective], error: f64) -> Judgement {
+        let objectives = self.objectives().and(limits, self.metrics());
         objectives.judge(&self.sample(), self.is_finished(), error)
     }
 
-    /// Degraded answers are worse than full ones. For each workload without an objective for them: about as many as it
-    /// has had.
-    pub(crate) fn guards(&self) -> Vec<Objective> {
-        let workloads = self.model.workloads.iter().enumerate();
-        let open = workloads.filter(|(at, _)| self.model.slo.of_workload(*at).degraded.is_none());
-        let guard = |name: &str| {
-            let share = self.mean(&format!("{name}.degraded")).unwrap_or(0.0) + MORE_DEGRADED;
-            Objective::share(name, "degraded", (share.min(1.0) * 1e3).round() / 1e3)
-        };
-        open.map(|(_, workload)| guard(&workload.name)).collect()
+    fn objectives(&self) -> Objectives {
+        Objectives::of(&self.model, self.metrics())
     }
 
-    fn objectives(&self) -> Objectives {
-        if self.is_lasting {
-            return Objectives::lasting(&self.model, self.metrics());
-        }
-        Objectives::in_run(&self.model, self.metrics(), self.measured_seconds())
+    /// Another model with the same options and random numbers, after one replication.
+    pub(crate) fn rerun(&self, model: Model) -> Result<Self, StudyError> {
+        let mut other = Self::of(
+            Cow::Owned(model),
+            self.wanted.clone(),
+            &self.options,
+            self.progress,
+        )?;
+        other.run_up_to(1).map(|()| other)
+    }
+
+    /// One replication with the causes of its failures, and the profile of its slow requests.
+    pub(crate) fn profiled(&self) -> Result<RunRecord, StudyError> {
+        let options = Options {
+            replications: Some(1),
+            ..self.options
+        };
+        let record = run_with_profile(&self.model, &options, self.progress, true)?;
+        self.progress.go_on().map(|()| record)
     }
 
     /// `requests`: whether the caller reads their windows.
@@ -309,7 +304,7 @@ pub(crate) fn run_variants(
     let (mut missing, mut tallies) = (Vec::new(), Vec::new());
     for (variant, count) in &wanted {
         missing.push((
-            variant.simulator(adjust.is_some() || variant.period.is_some()),
+            variant.simulator(adjust.is_some() || variant.model.slo.period.is_some()),
             variant.next()..variant.first + count,
         ));
         tallies.push(Mutex::new(Tally::new(&variant.model)));
@@ -317,9 +312,7 @@ pub(crate) fn run_variants(
     let results = evaluate(&missing, &|at, simulated, mut own| {
         let variant = &wanted[at].0;
         let (mut run, tally) = variant.result(&missing[at].0, simulated, &mut own)?;
-        if let Some(period) = &variant.period {
-            period.extend(&mut run, &own.windows, &variant.schedule);
-        }
+
         if let Some(adjust) = adjust {
             adjust(&mut run, &own.windows, &variant.schedule);
         }

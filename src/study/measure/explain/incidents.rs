@@ -1,5 +1,6 @@
 //! Divides what went wrong in a run into incidents, and gathers the evidence of each.
 
+use super::diagnosis::Reason;
 use super::diagnosis::{Diagnosis, Incident, Symptom, Tail, TailPart, Trigger};
 use super::evidence::{self, Harm, Witness, leading, ranked};
 use super::view::View;
@@ -225,6 +226,37 @@ pub(super) fn core_windows<'w, 'a: 'w>(
         .map_or(0..0, |(first, last)| first..last + 1)
 }
 
+/// The root causes of the failures of a workload or a queue, and those of its slow requests; the strongest first.
+pub(crate) fn root_causes(record: &RunRecord, subject: &str) -> [Vec<Reason>; 2] {
+    let rows = record
+        .causes
+        .counts
+        .iter()
+        .chain(super::degraded_rows(record));
+    let rows = Vec::from_iter(rows.filter(|row| row.workload == subject));
+    let times = |fate| {
+        record.profile(subject).map_or(Vec::new(), |profile| {
+            evidence::of_times(record, profile, fate)
+        })
+    };
+    let failed = excess(&evidence::of_failures(record, &rows), &[]);
+    let slow = excess(&times(Fate::Slow), &times(Fate::Ordinary));
+    [failed, slow].map(|all| all.into_iter().map(|(reason, _)| reason).collect())
+}
+
+/// The root causes that weigh more among `witnesses` than among the `usual` ones, and by how much.
+fn excess(witnesses: &[Witness<'_>], usual: &[Witness<'_>]) -> Vec<(Reason, f64)> {
+    let more = witnesses
+        .iter()
+        .map(|witness| (witness.reason(), witness.weight));
+    let less = usual
+        .iter()
+        .map(|witness| (witness.reason(), -witness.weight));
+    let mut excess = ranked(more.chain(less));
+    excess.retain(|(_, weight)| *weight > 0.0);
+    excess
+}
+
 /// What `witnesses` show beyond the `usual` ones.
 fn of_witnesses(
     record: &RunRecord,
@@ -233,16 +265,7 @@ fn of_witnesses(
     witnesses: &[Witness<'_>],
     usual: &[Witness<'_>],
 ) -> Incident {
-    let less = usual
-        .iter()
-        .map(|witness| (witness.reason(), -witness.weight));
-    let mut excess = ranked(
-        witnesses
-            .iter()
-            .map(|witness| (witness.reason(), witness.weight))
-            .chain(less),
-    );
-    excess.retain(|(_, weight)| *weight > 0.0);
+    let mut excess = excess(witnesses, usual);
     let total: f64 = excess.iter().map(|(_, weight)| weight).sum();
     let stands_out = excess
         .first()

@@ -85,7 +85,9 @@ pub(crate) fn compare_metric(
     let metric = format!("{}.{metric}", incident.subject);
     let [now, value] = [with, without].map(|record| record.metrics.get(&metric)?.mean);
     let spared = 1.0 - (value? - healthy) / (now? - healthy);
-    let is_clear = spared * incident.affected as f64 > CLEAR * (incident.affected as f64).sqrt();
+    // A few failures are clear, too, if the rerun has none at all.
+    let is_clear = value? == healthy
+        || spared * incident.affected as f64 > CLEAR * (incident.affected as f64).sqrt();
     Some((
         metric,
         value?,

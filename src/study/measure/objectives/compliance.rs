@@ -27,9 +27,20 @@ pub struct ObjectiveVerdict {
     pub value: Estimate,
     /// Whether the value is good enough.
     pub verdict: Verdict,
-    /// Why the verdict is unclear, and what would settle it.
+    /// Why the verdict is unclear, and what would settle it; or that the target is a limit which the search has set itself.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub doubt: Option<String>,
+}
+
+/// Whether an objective holds; by the `mean` of the run where its verdict is unclear. That mean cannot show that an error
+/// budget is exceeded.
+pub fn holds(objective: &Objective, verdict: Verdict, mean: Option<f64>) -> bool {
+    match verdict {
+        Verdict::Unclear => {
+            objective.period_s.is_some() || mean.is_none_or(|mean| objective.is_met_by(mean))
+        }
+        clear => clear == Verdict::Met,
+    }
 }
 
 impl Compliance {
@@ -119,7 +130,7 @@ mod tests {
             let model = testing::model(&format!(
                 "run: {{duration: 60s}}\nslo: {{availability: 99.9%, period: {period}}}\n\
                  services: {{s: {{workers: 9, endpoints: {{e: []}}}}}}\n\
-                 workloads: {{u: {{target: s.e, arrivals: {{deterministic: {{rate: 20/s}}}}}}}}\n\
+                 workloads: {{u: {{target: s.e, arrivals: {{deterministic: {{rate: 200/s}}}}}}}}\n\
                  faults: [{{at: 20s, for: 5s, crash: {{service: s}}}}]\n"
             ));
             let (options, progress) = (Options::default(), Progress::new());

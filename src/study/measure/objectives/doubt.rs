@@ -1,7 +1,9 @@
 //! Why a verdict is unclear, and what would settle it.
 
 use super::Criterion;
+use super::Objective;
 use crate::measure::metrics::{Basis, Unit};
+use crate::measure::observed::per;
 use crate::measure::sample::{Bounds, ENOUGH_STRIKES, ERROR, Recurring, Sample, Tally};
 use crate::record::Withheld;
 use stats::student_t_quantile;
@@ -16,6 +18,7 @@ const MIN_REPLICATIONS: f64 = 5.0;
 pub(super) const UNFINISHED: &str = "the run did not finish";
 pub(super) const NO_REQUESTS: &str = "no request was made in the measured time";
 pub(super) const NO_MESSAGES: &str = "no message was published in the measured time";
+pub(super) const AFTERMATH: &str = "the run cannot tell how many failures go on outside of its incidents; try a longer `run.duration` or more replications";
 pub(crate) const NOT_STEADY: &str = "a longer run may be worse";
 
 /// For an objective whose bounds are on both sides of its limit, or that a fault has not put to the test.
@@ -58,7 +61,7 @@ pub(super) fn doubt(criterion: &Criterion, sample: &Sample<'_>, bounds: &Bounds)
     } else {
         bounds.high
     };
-    let ratio = ((end - bounds.value) / (criterion.limit - bounds.value)).abs();
+    let ratio = ((end - bounds.value) / (objective.target - bounds.value)).abs();
     if objective.unit == Unit::Ratio && objective.bad_share(bounds.value) == 0.0 {
         let what = match objective.metric().rsplit('.').next() {
             Some("lost") => "messages was lost",
@@ -68,10 +71,10 @@ pub(super) fn doubt(criterion: &Criterion, sample: &Sample<'_>, bounds: &Bounds)
             _ => "cases went wrong",
         };
         let none = format!("none of {} {what}", tally.trials(criterion.at));
-        if objective.bad_share(criterion.limit) <= 0.0 {
+        if objective.bad_share(objective.target) <= 0.0 {
             return format!("{none}, but no run can show that none ever will; allow a small share");
         }
-        let allowed = objective.bad_share(criterion.limit) * tally.trials(criterion.at) as f64;
+        let allowed = objective.bad_share(objective.target) * tally.trials(criterion.at) as f64;
         let why = if allowed < -libm::log(ERROR) {
             "they are too few"
         } else {
@@ -100,6 +103,29 @@ pub(super) fn doubt(criterion: &Criterion, sample: &Sample<'_>, bounds: &Bounds)
         );
     }
     format!("the interval spans the target; {}", remedy(tally, times))
+}
+
+/// Why a run misses an SLO whose error budget it has not used up by itself. `value` is the share over the whole period.
+pub(super) fn overspent(objective: &Objective, sample: &Sample<'_>, value: f64) -> Option<String> {
+    objective
+        .period_s
+        .filter(|period_s| *period_s > sample.tally.seconds())?;
+    let times = per(
+        objective.bad_share(value),
+        objective.bad_share(objective.target),
+    )?;
+    Some(format!(
+        "with what goes on after the run, the period takes {times:.1} times its error budget"
+    ))
+}
+
+/// Marks a limit that a search has set itself. The released records of objectives cannot get a field for that.
+pub fn limit_note(limit: &Objective) -> String {
+    format!(
+        "`{}` has no SLO, so the search keeps it within a percentage point of the baseline; set your own limit with `slo.{}`",
+        limit.metric(),
+        limit.objective
+    )
 }
 
 /// `the fault "crash db" never struck; …`.

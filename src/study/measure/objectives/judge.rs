@@ -9,12 +9,14 @@
 //! evidence. It is met while its value is good, and is then not shown.
 
 use super::compliance::{Compliance, ObjectiveVerdict};
+use super::doubt::limit_note;
+use super::doubt::{AFTERMATH, overspent};
 use super::doubt::{NO_MESSAGES, NO_REQUESTS, NOT_STEADY, UNFINISHED, doubt};
 use super::judgement::{Judged, Judgement, WORST};
 use crate::measure::metrics::{Metric, find_metric};
 use crate::measure::objectives::{Objective, objectives_of};
+use crate::measure::sample::Bounds;
 use crate::measure::sample::{ERROR, Sample};
-use crate::record::replication::ReplicationResult;
 use crate::record::{Estimate, Harm, Verdict};
 use model::Model;
 
@@ -37,22 +39,14 @@ pub(crate) struct Criterion {
     pub(crate) is_implied: bool,
     /// The position of its metric in a replication.
     pub(super) at: usize,
-    /// The target, or what an error budget allows a single run.
-    pub(super) limit: f64,
 }
 
 impl Objectives {
-    /// The objectives that `run` judges, for a load that lasts as long as their period.
-    pub(crate) fn lasting(model: &Model, metrics: &[Metric]) -> Self {
-        Self::in_run(model, metrics, f64::INFINITY)
-    }
-
-    /// The objectives as `run` judges them, for runs with this many measured seconds.
-    pub(crate) fn in_run(model: &Model, metrics: &[Metric], seconds: f64) -> Self {
+    pub(crate) fn of(model: &Model, metrics: &[Metric]) -> Self {
         let stated = objectives_of(model).into_iter().filter_map(|objective| {
             Some(Criterion {
                 at: find_metric(metrics, &objective.metric())?,
-                limit: objective.limit(seconds),
+
                 is_implied: false,
                 objective,
             })
@@ -82,31 +76,31 @@ impl Objectives {
         self
     }
 
-    pub(crate) fn all(&self) -> impl Iterator<Item = &Criterion> {
-        self.0.iter()
-    }
-
     /// Judges the objectives that are shown by their 95 % intervals; all are unclear if a replication did not finish.
     pub(super) fn shown(
         &self,
         sample: &Sample<'_>,
         is_finished: bool,
-    ) -> Vec<(&Criterion, ObjectiveVerdict)> {
+    ) -> Vec<(&Criterion, Judged)> {
         let each = self.0.iter().zip(self.each(sample, ERROR, ERROR));
         let shown = each.filter(|(_, judged)| judged.is_shown());
-        let finished = |(criterion, Judged { mut one, .. })| {
+        let finished = |(criterion, mut judged): (_, Judged)| {
             if !is_finished {
-                (one.verdict, one.doubt) = (Verdict::Unclear, Some(UNFINISHED.to_owned()));
+                (judged.one.verdict, judged.one.doubt) =
+                    (Verdict::Unclear, Some(UNFINISHED.to_owned()));
             }
-            (criterion, one)
+            (criterion, judged)
         };
         shown.map(finished).collect()
     }
 
     /// `None` without objectives and without harm.
     pub(crate) fn compliance(&self, sample: &Sample<'_>, is_finished: bool) -> Option<Compliance> {
-        let (criteria, objectives): (Vec<_>, Vec<_>) =
-            self.shown(sample, is_finished).into_iter().unzip();
+        let (criteria, objectives): (Vec<_>, Vec<_>) = self
+            .shown(sample, is_finished)
+            .into_iter()
+            .map(|(criterion, judged)| (criterion, judged.one))
+            .unzip();
         Some(Compliance {
             verdict: Verdict::weakest(objectives.iter().map(|judged| judged.verdict))?,
             sure: criteria.iter().all(|criterion| criterion.is_sure(sample)),
@@ -149,22 +143,20 @@ impl Objectives {
 impl Criterion {
     fn implied(objective: Objective, at: usize) -> Self {
         Self {
-            limit: objective.target,
             is_implied: true,
             objective,
             at,
         }
     }
 
-    /// `None` if nothing was measured, although there was to be something.
-    pub(crate) fn value(&self, run: &ReplicationResult) -> Option<f64> {
-        let best = f64::from(self.objective.is_least());
-        run.values[self.at].or(self.is_implied.then_some(best))
+    /// The bounds of its metric over its period, if they are not those of the run.
+    fn over_period(&self, sample: &Sample<'_>, error: f64) -> Option<Bounds> {
+        sample.over_period(self.at, self.objective.period_s?, error)
     }
 
     /// Whether a value is good enough.
     pub(super) fn is_met(&self, value: f64) -> bool {
-        self.margin(value) >= 0.0
+        self.objective.margin(value) >= 0.0
     }
 
     /// Whether its verdict has a known probability of being wrong.
@@ -178,13 +170,14 @@ impl Criterion {
         let is_chance =
             self.objective.harm() == Some(Harm::Growth) && sample.frequency(self.at) < RARELY;
         let shown = sample.bounds(self.at, ERROR);
-        let value = shown.map(|shown| if is_chance { 0.0 } else { shown.value });
+        let value = self.over_period(sample, ERROR).or(shown);
+        let value = value.map(|bounds| if is_chance { 0.0 } else { bounds.value });
         let (verdict, doubt) = match value {
             Some(value) => self.verdict(sample, value, [if_met, if_missed]),
             None => self.unmeasured(sample),
         };
         let margin = match value {
-            Some(value) => self.margin(value).max(WORST),
+            Some(value) => self.objective.margin(value).max(WORST),
             None if verdict == Verdict::Missed => WORST,
             None => 1.0,
         };
@@ -200,7 +193,11 @@ impl Criterion {
                 _ => shown.map_or_else(Estimate::default, |bounds| bounds.estimate()),
             },
             verdict,
-            doubt,
+            doubt: if self.is_implied && self.objective.harm().is_none() {
+                Some(limit_note(&self.objective))
+            } else {
+                doubt
+            },
         };
         Judged {
             one,
@@ -216,7 +213,7 @@ impl Criterion {
         [if_met, if_missed]: [f64; 2],
     ) -> (Verdict, Option<String>) {
         let (is_good, harm) = (self.is_met(value), self.objective.harm());
-        let allows_none = harm.is_some() && self.limit == 0.0;
+        let allows_none = harm.is_some() && self.objective.target == 0.0;
         if is_good && (self.is_implied || allows_none) {
             return (Verdict::Met, None);
         }
@@ -224,10 +221,14 @@ impl Criterion {
             return (Verdict::Missed, None);
         }
         let error = if is_good { if_met } else { if_missed };
-        let bounds = sample.bounds(self.at, error).expect("it has a value");
+        let over_period = self.over_period(sample, error);
+        let bounds = over_period
+            .or_else(|| sample.bounds(self.at, error))
+            .expect("it has a value");
         match [bounds.low, bounds.high].map(|end| self.is_met(end)) {
-            [false, false] => (Verdict::Missed, None),
+            [false, false] => (Verdict::Missed, overspent(&self.objective, sample, value)),
             [true, true] if sample.tally.seldom().next().is_none() => (Verdict::Met, None),
+            _ if over_period.is_some() => (Verdict::Unclear, Some(AFTERMATH.to_owned())),
             _ => (Verdict::Unclear, Some(doubt(self, sample, &bounds))),
         }
     }
@@ -259,15 +260,17 @@ impl Criterion {
             (Verdict::Unclear, Some(why.to_owned()))
         }
     }
+}
 
+impl Objective {
     /// Above zero if a value is better than the limit: 1 for no latency at all, or no failure.
     pub(crate) fn margin(&self, value: f64) -> f64 {
-        let limit = self.limit;
-        if self.objective.is_least() {
+        let limit = self.target;
+        if self.is_least() {
             (value - limit) / if limit < 1.0 { 1.0 - limit } else { 1.0 }
         } else if limit > 0.0 {
             1.0 - value / limit
-        } else if self.objective.harm().is_none() {
+        } else if self.harm().is_none() {
             limit - value
         } else if value > 0.0 {
             -1.0 - value / STEP

@@ -30,6 +30,11 @@ impl Judged {
         !self.is_implied || self.one.verdict != Verdict::Met
     }
 
+    /// Whether it is a limit that the search has set itself.
+    pub(crate) fn is_limit(&self) -> bool {
+        self.is_implied && self.one.objective.harm().is_none()
+    }
+
     /// Whether it has had no traffic to be judged by.
     pub(crate) fn is_idle(&self) -> bool {
         self.one.value.mean.is_none() && self.one.verdict == Verdict::Unclear
@@ -66,7 +71,10 @@ impl Judgement {
         changed: &'a Self,
     ) -> impl Iterator<Item = (&'a Judged, &'a Judged)> {
         changed.each.iter().filter_map(|after| {
-            let is_same = |it: &&Judged| it.one.objective == after.one.objective;
+            let is_same = |it: &&Judged| {
+                let (own, other) = (&it.one.objective, &after.one.objective);
+                (&own.workload, &own.objective) == (&other.workload, &other.objective)
+            };
             Some((self.each.iter().find(is_same)?, after))
         })
     }
@@ -114,11 +122,13 @@ impl Judgement {
         }
     }
 
-    /// The objectives that readers see, the worst first. A backlog that grows comes after what it does to users.
+    /// The objectives that readers see, the worst first. Missed SLOs come before the limits of a search, and
+    /// these before a backlog that grows.
     pub(crate) fn shown(&self) -> Vec<ObjectiveVerdict> {
         let mut shown = Vec::from_iter(self.each.iter().filter(|it| it.is_shown()));
         let order = |it: &Judged| match it.one.objective.harm() {
             Some(Harm::Growth) => -f64::MIN_POSITIVE,
+            _ if it.is_limit() => -f64::EPSILON,
             _ if it.is_idle() => 0.0,
             _ => it.margin,
         };

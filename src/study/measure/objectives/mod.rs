@@ -1,10 +1,10 @@
 //! The objectives of a model, and whether a run met them.
 //!
 //! An objective is judged by the metric of the same name. A share that is promised over a period is judged by
-//! how much of the period's error budget the run used.
+//! its value over that period (`sample/period.rs`).
 
-mod compliance;
-mod doubt;
+pub(crate) mod compliance;
+pub(crate) mod doubt;
 mod judge;
 mod judgement;
 
@@ -57,8 +57,7 @@ impl Objective {
         }
     }
 
-    /// The limit for the value of a run with this many measured seconds. A run that is shorter than the period may use
-    /// the whole error budget of the period; a longer one must meet the target.
+    /// The limit for the value of a run with this many measured seconds, if nothing fails in the rest of the period.
     pub fn limit(&self, seconds: f64) -> f64 {
         let times = self.period_s.map_or(1.0, |period| period / seconds);
         if times > 1.0 && self.is_least() && self.target < 1.0 {
@@ -153,15 +152,20 @@ pub(crate) fn records(
     is_finished: bool,
 ) -> Vec<ObjectiveRecord> {
     let seconds = sample.tally.seconds();
-    let objectives = Objectives::in_run(model, sample.metrics, seconds);
-    let record = |(criterion, judged): (&Criterion, ObjectiveVerdict)| {
+    let objectives = Objectives::of(model, sample.metrics);
+    let record = |(criterion, judged): (&Criterion, Judged)| {
+        let Judged {
+            one: judged,
+            margin,
+            ..
+        } = judged;
         let (objective, value) = (judged.objective, judged.value.mean);
         let degraded = find_metric(sample.metrics, &format!("{}.degraded", objective.workload));
         let degraded = degraded.filter(|_| objective.is_least());
         let degraded = degraded.and_then(|at| sample.record(at).mean);
         let requests = sample.tally.trials(criterion.at) as f64;
         let requests = requests / f64::from(sample.tally.replications);
-        let is_good = |value| criterion.is_met(value);
+
         let mut implied = criterion
             .is_implied
             .then(|| ObjectiveRecord::IMPLIED.to_owned());
@@ -173,7 +177,7 @@ pub(crate) fn records(
             value,
             verdict: Some(judged.verdict),
             doubt: implied.or(judged.doubt),
-            met: is_finished && value.is_some_and(is_good),
+            met: is_finished && value.is_some() && margin >= 0.0,
             confidence: match (judged.verdict, criterion.is_sure(sample)) {
                 (Verdict::Unclear, _) => "unclear",
                 (_, false) => "unknown",

@@ -5,12 +5,14 @@
 //! those of all replications together (`times.rs`). Every command gets its intervals, and so its verdicts, from here.
 
 mod faults;
+mod period;
 mod shares;
 mod spells;
 mod tally;
 mod times;
 
 pub(crate) use faults::{ENOUGH_STRIKES, Recurring};
+pub(crate) use period::Phases;
 pub(crate) use tally::Tally;
 
 use crate::measure::figures::times::Statistic;
@@ -116,7 +118,12 @@ impl<'a> Sample<'a> {
         let values = (self.values)(at);
         let (mean, spread) = (values.mean()?, self.spread(at, &values));
         let bounds = match metric.basis() {
-            Basis::Share(of) => self.share(at, of, mean, spread, error),
+            Basis::Share(of) => self.share(
+                (at, of),
+                (mean, self.tally.trials(at).max(1) as f64),
+                spread,
+                error,
+            ),
             Basis::Time(of, Statistic::Quantile(quantile)) => {
                 self.quantile(of, quantile.probability(), &values, spread, error)?
             }

@@ -11,9 +11,8 @@ impl Sample<'_> {
     /// `of`: the latency of the same requests, if they are those of a workload.
     pub(super) fn share(
         &self,
-        at: usize,
-        of: Option<Timed>,
-        value: f64,
+        (at, of): (usize, Option<Timed>),
+        (value, trials): (f64, f64),
         spread: Option<Spread>,
         error: f64,
     ) -> Bounds {
@@ -27,7 +26,7 @@ impl Sample<'_> {
             }
         };
         let bad = turn(value).clamp(0.0, 1.0);
-        let trials = self.tally.trials(at).max(1) as f64;
+
         let independent = match spread {
             Some(spread) if spread.error > 0.0 && bad > 0.0 && bad < 1.0 => {
                 trials.min(bad * (1.0 - bad) / (spread.error * spread.error))

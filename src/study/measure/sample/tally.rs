@@ -1,5 +1,6 @@
 //! What the replications of a model add up to. These are whole numbers, so their order does not matter.
 
+use super::Phases;
 use super::Spread;
 use super::faults::{Recurring, unseen_share};
 use super::spells::{bursts, spell};
@@ -31,6 +32,8 @@ pub(crate) struct Tally {
     trials: Vec<u64>,
     times: BTreeMap<Timed, Histogram>,
     recurring: Vec<Recurring>,
+    /// By replication, then workload. Sorted, so that the order in which threads finish does not matter.
+    pub(super) phases: Vec<Vec<Phases>>,
     unseen_share: f64,
     /// By workload: the seconds of a [`spell`].
     spells: Vec<f64>,
@@ -54,6 +57,7 @@ impl Tally {
             trials: Vec::new(),
             times: BTreeMap::new(),
             recurring: Recurring::all(model),
+            phases: Vec::new(),
             unseen_share: 0.0,
             spells: vec![0.0; model.workloads.len()],
             bursts: bursts(model),
@@ -92,6 +96,9 @@ impl Tally {
             tally.trials.push(trials);
         }
         for observed in replications {
+            tally
+                .phases
+                .extend((!observed.phases.is_empty()).then(|| observed.phases.clone()));
             tally.measured += (observed.seconds * 1e9) as u128;
             tally.is_near_a_limit |= is_near_a_limit(model, observed);
             for (at, longest) in tally.spells.iter_mut().enumerate() {
@@ -102,6 +109,7 @@ impl Tally {
                 fault.strikes.add(&strikes.copied().unwrap_or_default());
             }
         }
+        tally.phases.sort();
         tally.unseen_share = unseen_share(&tally.recurring, tally.measured);
         tally
     }
@@ -119,6 +127,8 @@ impl Tally {
         self.measured += other.measured;
         self.is_near_a_limit |= other.is_near_a_limit;
         self.sections.clear();
+        self.phases.extend(other.phases);
+        self.phases.sort();
         for (mine, theirs) in self.spells.iter_mut().zip(other.spells) {
             *mine = mine.max(theirs);
         }

@@ -4,9 +4,11 @@
 use crate::StudyError;
 use crate::search::advice::{OtherAnswer, settings};
 use crate::trials::bench::Bench;
-use crate::trials::knob::bisect;
 use crate::trials::quantity::number;
+use crate::trials::quantity::{significant, written};
+use crate::trials::threshold::{Scale, Threshold, side};
 use model::{Alternatives, Assumption, Set};
+use model::{Dimension, parse_quantity};
 
 /// An end of the range of an assumed value, or an alternative.
 pub(crate) struct End<'a> {
@@ -64,7 +66,7 @@ impl End<'_> {
         }
         let mut outcome = Ok(());
         let ends = [self.assumption.assumed.clone(), self.value.to_owned()];
-        let [same, _] = bisect(ends, |value| {
+        let [same, _] = narrow(ends, |value| {
             let sets = self.allowed(value)?;
             turns(sets).map_err(|error| outcome = Err(error)).ok()
         });
@@ -102,4 +104,33 @@ pub(super) fn sides(holds: String, turns: &str) -> (Option<String>, Option<Strin
     } else {
         (None, Some(holds))
     }
+}
+
+/// Narrows the way from a value with which an answer is the `same` to one with which it is another. `turns` gives `None`
+/// for a value that cannot be tried, such as 1.5 workers, which ends the search.
+pub(super) fn narrow(
+    [mut same, mut other]: [String; 2],
+    mut turns: impl FnMut(&str) -> Option<bool>,
+) -> [String; 2] {
+    let Some(((dimension, from), (_, to))) = parse_quantity(&same).zip(parse_quantity(&other))
+    else {
+        return [same, other];
+    };
+    let is_whole = same.parse::<u64>().and(other.parse::<u64>()).is_ok();
+    let is_percent =
+        dimension == Dimension::Number && (same.ends_with('%') || other.ends_with('%'));
+    let mut search = Threshold::between(Scale::Quantity { is_whole }, from.min(to), from.max(to));
+    while let Some(value) = search.next() {
+        let text = if is_percent {
+            format!("{}%", significant(100.0 * value, 2))
+        } else {
+            written(dimension, value, 4)
+        };
+        let Some(has_turned) = turns(&text) else {
+            break;
+        };
+        search.tell(value, Some(side(has_turned == (to < from))));
+        *(if has_turned { &mut other } else { &mut same }) = text;
+    }
+    [same, other]
 }

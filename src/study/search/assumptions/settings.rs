@@ -2,7 +2,9 @@
 
 use super::{Assumed, Claim, Figure, Measured, Point, Question, Ranges, Reading, WORK, distinct};
 use crate::measure::metrics::Unit;
+use crate::measure::metrics::find_metric;
 use crate::measure::objectives::{Objective, objectives_of};
+use crate::measure::sample::ERROR;
 use crate::measure::wanted::Wanted;
 use crate::record::RunRecord;
 use crate::trials::progress::Progress;
@@ -62,8 +64,7 @@ pub fn of_run(assumed: &Assumed<'_>, record: &RunRecord, progress: &Progress) ->
         let Some(judged) = judged else { continue };
         let workload = record.workloads.get(&objective.workload);
         if workload.is_none_or(|workload| workload.count("issued") > 0) {
-            let seconds = record.simulated_s - record.warmup_s;
-            asked.objective(0, None, objective, judged.value, seconds);
+            asked.objective(0, None, objective, judged.value, judged.met);
         }
     }
     asked.answer(record.events, record.replications, progress)
@@ -118,14 +119,15 @@ impl<'a> Asked<'a> {
         name: Option<&str>,
         objective: &Objective,
         value: Option<f64>,
-        seconds: f64,
+        holds: bool,
     ) {
-        let (metric, margin) = (objective.metric(), margin(objective, value, seconds));
+        // The value of a run is not that of a period.
+        let margin = margin(objective, value).filter(|_| objective.period_s.is_none());
         let figure = Figure {
             is_shown: false,
-            ..Figure::new(&metric, name, objective.unit, margin)
+            ..Figure::new(&objective.metric(), name, objective.unit, margin)
         };
-        let (bounds, words) = if margin >= Some(0.0) {
+        let (bounds, words) = if holds {
             ((0.0, f64::INFINITY), ("met", "missed"))
         } else {
             ((f64::NEG_INFINITY, -f64::MIN_POSITIVE), ("missed", "met"))
@@ -235,8 +237,8 @@ impl<'a> Asked<'a> {
                 Probe::Metric => value(0),
                 Probe::Difference(at) => Some(value(at)? - value(0)?),
                 Probe::Margin(at) => {
-                    let objective = settings[at].objectives.get(metric)?;
-                    margin(objective, value(at), settings[at].seconds)
+                    let (objective, over_period) = settings[at].objectives.get(metric)?;
+                    margin(objective, over_period.or(value(at)))
                 }
             }
         };
@@ -254,16 +256,16 @@ impl<'a> Asked<'a> {
 }
 
 /// At least 0 if the objective is met; `None` if nothing was measured.
-fn margin(objective: &Objective, value: Option<f64>, seconds: f64) -> Option<f64> {
-    let above = value? - objective.limit(seconds);
+fn margin(objective: &Objective, value: Option<f64>) -> Option<f64> {
+    let above = value? - objective.target;
     Some(if objective.is_least() { above } else { -above })
 }
 
 /// The figures of one setting, by the names of their metrics.
 struct Runs {
     readings: BTreeMap<String, Reading>,
-    objectives: BTreeMap<String, Objective>,
-    seconds: f64,
+    /// Each with its value over its period, if that is not the value of the runs.
+    objectives: BTreeMap<String, (Objective, Option<f64>)>,
     events: u64,
 }
 
@@ -277,13 +279,16 @@ impl Runs {
             value: sample.record(at).mean,
             each: variant.runs.iter().map(|run| run.values[at]).collect(),
         };
-        let objectives = objectives_of(&variant.model).into_iter();
+        let objectives = objectives_of(&variant.model).into_iter().map(|slo| {
+            let period = find_metric(metrics, &slo.metric()).zip(slo.period_s);
+            let bounds = period.and_then(|(at, period_s)| sample.over_period(at, period_s, ERROR));
+            (slo.metric(), (slo, bounds.map(|bounds| bounds.value)))
+        });
         Some(Self {
             readings: wanted
                 .map(|at| (metrics[at].name.clone(), reading(at)))
                 .collect(),
-            objectives: objectives.map(|one| (one.metric(), one)).collect(),
-            seconds: variant.measured_seconds(),
+            objectives: objectives.collect(),
             events: variant.events(),
         })
     }

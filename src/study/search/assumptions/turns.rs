@@ -1,9 +1,9 @@
 //! The values that turn a verdict, and their thresholds.
 
+use super::ends::narrow;
 use super::ends::sides;
 use super::tried::{Point, Tried, joined, least};
 use super::{Claim, Dependence, Question, Threshold};
-use crate::trials::knob::bisect;
 use itertools::Itertools;
 use model::Alternatives;
 
@@ -61,7 +61,7 @@ fn threshold(
     let assumption = &question.assumptions[at];
 
     let mut is_known = is_range(at) && tried.has_figures(&others) && !tried.turns(&others, claim);
-    let [holds_at, turns_at] = bisect([assumption.assumed.clone(), turns_at], |value| {
+    let [holds_at, turns_at] = narrow([assumption.assumed.clone(), turns_at], |value| {
         let point = joined(&others, &[(at, value.to_owned())]);
         if is_known && tried.try_one(&point) {
             return Some(tried.turns(&point, claim));

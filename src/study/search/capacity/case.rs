@@ -7,11 +7,17 @@ use super::estimate::rough_search;
 use super::runner::{LoadRunner, MeasuredLoad};
 use super::{Bounded, CONFIDENCE, CapacityPlan, Case, LoadRecord, Outcome, curve};
 use crate::StudyError;
+use crate::measure::exhausted::NEARLY_ALL;
+use crate::measure::objectives::Judged;
 use crate::measure::objectives::Verdict;
+use crate::measure::within_run::is_steady;
 use crate::record::replication::violations;
 use crate::search::bottleneck::bottleneck;
+use crate::search::bottleneck::fullest;
 use crate::search::losses;
-use crate::search::{FURTHEST_DOWN, FURTHEST_UP, bracket, rounded};
+use crate::search::{FURTHEST_DOWN, FURTHEST_UP, rounded};
+use crate::trials::pilot::fixed_warmup;
+use crate::trials::threshold::bracket;
 use clock::Duration;
 use model::Model;
 
@@ -20,6 +26,8 @@ pub(super) const BEYOND: f64 = 1.2;
 
 /// With fewer requests in a run, a load cannot be judged.
 const MIN_REQUESTS: f64 = 100.0;
+/// Where the SLOs hold although a resource is exhausted, a run needs so many requests to show an overload of a few percent.
+const MIN_REQUESTS_WHEN_EXHAUSTED: f64 = 10_000.0;
 
 /// The search for one case.
 pub(super) struct Search<'a> {
@@ -28,14 +36,16 @@ pub(super) struct Search<'a> {
     /// An estimate of the simulated time of the searches after this one.
     pub(super) later: Duration,
     pub(super) tested: Vec<MeasuredLoad<'a>>,
-    /// The load at which the search of a review begins.
-    pub(super) start: Option<f64>,
 }
 
 pub(super) struct SearchResult {
     pub(super) case: Case,
     pub(super) warnings: Vec<String>,
     pub(super) violations: u64,
+    /// All that was judged at each load.
+    pub(super) objectives: Vec<Judged>,
+    /// The length of a run.
+    pub(super) duration: Duration,
     /// Whether the search has reached its end.
     pub(super) is_complete: bool,
 }
@@ -60,12 +70,25 @@ impl Search<'_> {
 
     /// Tests loads until the capacity certainly lies between two of them.
     fn search(&mut self, first: f64) -> Result<(), StudyError> {
-        let range = range(self.runner.model, first);
-        let (start, mut looks) = (self.start.unwrap_or(first).max(range.0).min(range.1), 0);
-        let seen = rough_search(start, range, self.plan.within, |load, how| {
-            looks += 1;
-            self.runner.look(load, how, looks)
-        })?;
+        let (range, mut looks) = (range(&self.runner.model, first), 0);
+        let mut estimate = |runner: &LoadRunner<'_>, start| {
+            let mut exhausted_at = None;
+            let seen = rough_search(start, range, self.plan.within, |load, how| {
+                looks += 1;
+                let found = runner.look(load, how, looks)?;
+                if found.reading.balance >= 0.0 && found.busiest >= NEARLY_ALL {
+                    exhausted_at = Some(load);
+                }
+                Ok::<_, StudyError>(found)
+            });
+            seen.map(|seen| (seen, exhausted_at))
+        };
+        let (mut seen, exhausted_at) = estimate(&self.runner, first)?;
+        if let Some(load) = exhausted_at
+            && lengthen(&mut self.runner.model, load)
+        {
+            (seen, _) = estimate(&self.runner, load)?;
+        }
         let wanted = Requirements {
             within: self.plan.within,
             first: self.plan.replications,
@@ -101,9 +124,9 @@ impl Search<'_> {
         let judged = tests.iter().filter_map(|test| {
             let point = self.tested.iter().find(|point| point.load == test.load)?;
             let reading = self.runner.reading(point);
-            // Lower loads have even fewer requests, so a review does not look there for a certain verdict.
+            // Lower loads have even fewer requests, so the search does not look there for a certain verdict.
             let has_too_few = -libm::log(test.error) * reading.least_runs > self.plan.most.into();
-            let is_enough = self.start.is_some() && has_too_few && point.judgement.holds();
+            let is_enough = has_too_few && point.judgement.holds();
             Some((
                 if is_enough {
                     Verdict::Met
@@ -121,7 +144,7 @@ impl Search<'_> {
         let far = match between(&self.tested) {
             (Some(low), Some(high)) => f64::midpoint(low, high) * BEYOND,
             (Some(low), None) => low,
-            (None, Some(high)) if self.start.is_some() => first.max(high),
+            (None, Some(high)) => first.max(high),
             (None, _) => first,
         };
         curve::draw(&self.runner, self.plan, rounded(far), &mut self.tested)
@@ -134,7 +157,18 @@ impl Search<'_> {
             (Some(low), Some(high)) => (Outcome::Found, Some(crossing(tested, low, high))),
             _ if !is_complete => (Outcome::Unfinished, None),
             (Some(_), None) => (Outcome::Above, None),
-            (None, _) => (Outcome::Below, None),
+            (None, _) => {
+                // The runs are too short for certainty, but their means may still show where the limit is.
+                let holds = tested
+                    .iter()
+                    .find(|point| point.judgement.holds() && Some(point.load) < high);
+                (
+                    Outcome::Below,
+                    holds
+                        .zip(high)
+                        .map(|(low, high)| crossing(tested, low.load, high)),
+                )
+            }
         };
         let recorded = |point: &MeasuredLoad| recorded(point, runner);
         let loads: Vec<LoadRecord> = tested.iter().map(recorded).collect();
@@ -142,9 +176,11 @@ impl Search<'_> {
         // Far beyond the capacity, everything is full. If nothing limits the load, the highest shows what comes closest.
         let beyond =
             capacity.and_then(|capacity| tested.iter().find(|point| point.load > capacity));
-        let fullest = beyond
+        let diagnosed = beyond
             .or(limit)
-            .or_else(|| tested.last().filter(|_| outcome == Outcome::Above));
+            .and_then(|point| bottleneck(&point.variant, &point.judgement).ok());
+        let closest = limit.or(tested.last().filter(|_| outcome == Outcome::Above));
+        let closest = || closest.and_then(|point| fullest(&point.variant, &point.judgement));
         // If no load is low enough, the lowest one shows why.
         let shows = limit.or_else(|| tested.first().filter(|_| outcome == Outcome::Below));
         let mut warnings = Vec::new();
@@ -178,7 +214,7 @@ impl Search<'_> {
             limits: limit.map_or_else(Vec::new, |point| missed_objectives(&point.judgement)),
             headroom: headroom(),
             left: None,
-            bottleneck: fullest.and_then(|point| bottleneck(&point.variant)),
+            bottleneck: diagnosed.unwrap_or_else(closest),
             lost: Vec::new(),
             unaware: shows.map_or_else(Vec::new, |point| losses::unaware(&point.variant)),
             // If hardly anything is served, the curve has no meaningful knee.
@@ -190,6 +226,8 @@ impl Search<'_> {
             case,
             warnings,
             violations: violations.sum(),
+            objectives: tested[0].judgement.each.clone(),
+            duration: runner.model.run.duration,
             is_complete,
         }
     }
@@ -221,4 +259,14 @@ fn range(model: &Model, first: f64) -> (f64, f64) {
     let least = MIN_REQUESTS / model.run.duration.as_secs_f64();
     let bottom = (first / FURTHEST_DOWN).max(least).min(first);
     (rounded(bottom), rounded(first * FURTHEST_UP))
+}
+
+/// Gives a steady model enough requests at a load that exhausts a resource. False if it has over half of them already.
+fn lengthen(model: &mut Model, load: f64) -> bool {
+    let needed = Duration::from_secs_f64((MIN_REQUESTS_WHEN_EXHAUSTED / load).ceil());
+    let is_short = is_steady(model) && model.run.duration < needed.mul_f64(0.5);
+    if is_short {
+        model.run.duration = needed.saturating_add(fixed_warmup(model));
+    }
+    is_short
 }

@@ -2,10 +2,7 @@
 //!
 //! The estimate only determines which load is tested next.
 
-use crate::measure::objectives::Objectives;
-use crate::record::replication::ReplicationResult;
 use itertools::Itertools;
-use stats::Summary;
 
 /// The result of the worst objective at one load.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -28,8 +25,6 @@ pub(super) struct ZeroCrossing {
     pub(super) load: f64,
     /// The standard deviation of this load, as estimated by a single replication.
     pub(super) deviation: f64,
-    /// The loads on both sides from which it was computed.
-    pub(super) between: (f64, f64),
 }
 
 /// Neighbouring loads whose order is reversed by noise, taken together.
@@ -92,7 +87,6 @@ pub(super) fn zero_crossing(readings: &[Reading]) -> Result<ZeroCrossing, Side> 
     let mut zero = ZeroCrossing {
         load: a.load + a.balance / slope,
         deviation: deviation(&[a, b]) / slope,
-        between: (a.load, b.load),
     };
     // The slope between two close loads is mostly noise, so all nearby loads are used.
     let near = readings.iter().filter(|it| it.balance.abs() < NEAR);
@@ -146,38 +140,6 @@ fn line(blocks: &[Block]) -> Option<(f64, f64)> {
     let down = sum(&|it| -it.runs * (it.load - load) * (it.balance - balance));
     let slope = down / across;
     (slope.is_finite() && slope > 0.0).then(|| (load + balance / slope, slope))
-}
-
-impl Objectives {
-    /// The result of the worst objective, for the search for the load at which it changes. No measurement
-    /// counts as the worst result.
-    pub(super) fn reading(&self, load: f64, runs: &[ReplicationResult]) -> Reading {
-        let worst = Reading {
-            load,
-            balance: -1.0,
-            variance: 0.0,
-            runs: runs.len() as u32,
-            least_runs: 0.0,
-        };
-        if runs.iter().any(|run| run.cut.is_some()) {
-            return worst;
-        }
-        let readings = self.all().map(|criterion| {
-            let values = runs.iter().map(|run| criterion.value(run));
-            let Some(values) = values.collect::<Option<Vec<f64>>>() else {
-                return worst;
-            };
-            let balance = |value| balance(criterion.margin(value));
-            let each: Summary = values.iter().copied().map(balance).collect();
-            Reading {
-                balance: balance(Summary::from_iter(values).mean().unwrap_or(f64::NAN)),
-                variance: each.variance().unwrap_or(0.0),
-                ..worst
-            }
-        });
-        let lowest = readings.min_by(|a, b| a.balance.total_cmp(&b.balance));
-        lowest.unwrap_or(worst)
-    }
 }
 
 /// A margin between -1 and 1: 0 at the limit, and nearly linear on both sides of it if latency grows without

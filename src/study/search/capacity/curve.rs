@@ -1,6 +1,7 @@
 //! Computes the curve of the tested loads, the point where the margin crosses zero, and the knee.
 
 use super::CapacityPlan;
+use super::crossing::balance;
 use super::record::{Bounded, Latencies, LoadRecord, ObjectiveAtLoad};
 use super::runner::{LoadRunner, MeasuredLoad};
 use crate::StudyError;
@@ -8,6 +9,7 @@ use crate::measure::metrics::find_metric;
 use crate::measure::objectives::{Judgement, Objective, Verdict, WORST};
 use crate::record::Estimate;
 use crate::record::replication::summary;
+use crate::record::unit::Unit;
 use crate::search::rounded;
 use itertools::Itertools;
 
@@ -43,7 +45,7 @@ pub(super) fn draw<'a>(
 /// Whether it is clear if a load meets the objectives, and its latency is precise enough.
 fn is_known(point: &MeasuredLoad, runner: &LoadRunner<'_>) -> bool {
     let name = format!("{}.latency.mean", runner.load.name());
-    let latency = find_metric(&runner.metrics, &name).is_none_or(|at| {
+    let latency = find_metric(point.variant.metrics(), &name).is_none_or(|at| {
         let values = summary(&point.variant.runs, at);
         let both = values.half_width(0.95).zip(values.mean());
         both.is_some_and(|(half, mean)| 2.0 * half <= NARROW * mean)
@@ -109,7 +111,9 @@ pub(super) fn crossing(tested: &[MeasuredLoad], low: f64, high: f64) -> f64 {
     let inside = margins.filter(|(load, _)| (low..=high).contains(load));
     let pairs = inside.tuple_windows();
     match pairs.filter(|(a, b)| a.1 >= 0.0 && b.1 < 0.0).last() {
-        Some(((a, above), (b, below))) if below > WORST => a + (b - a) * above / (above - below),
+        Some(((a, above), (b, below))) if below > WORST => {
+            a + (b - a) * balance(above) / (balance(above) - balance(below))
+        }
         // Nothing was answered at the higher load, so nothing can be interpolated.
         Some(((a, _), (b, _))) => f64::midpoint(a, b),
         None => f64::midpoint(low, high),
@@ -124,12 +128,7 @@ pub(super) fn missed_objectives(judgement: &Judgement) -> Vec<Objective> {
 
 /// The record of one load.
 pub(super) fn recorded(tested: &MeasuredLoad, runner: &LoadRunner<'_>) -> LoadRecord {
-    let (workload, metrics) = (runner.load.name(), &runner.metrics);
-    let throughputs = runner.throughputs();
-    let throughput = (tested.variant.runs.iter()).filter_map(|run| {
-        let each = throughputs.iter().map(|at| run.values[*at]);
-        each.sum::<Option<f64>>()
-    });
+    let (workload, metrics) = (runner.load.name(), tested.variant.metrics());
     let sample = tested.variant.sample();
     let of = |what: &str| match find_metric(metrics, &format!("{workload}.{what}")) {
         Some(at) => sample.record(at).estimate(),
@@ -145,7 +144,7 @@ pub(super) fn recorded(tested: &MeasuredLoad, runner: &LoadRunner<'_>) -> LoadRe
         searched: tested.searched,
         verdict: tested.judgement.verdict,
         cut: tested.variant.cut(),
-        throughput: Estimate::of(&throughput.collect(), metrics[throughputs[0]].unit),
+        throughput: Estimate::of(&runner.throughput(&tested.variant), Unit::PerSecond),
         availability: of("availability"),
         degraded: of("degraded"),
         latency_ms: Latencies {

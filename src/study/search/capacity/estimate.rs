@@ -2,21 +2,32 @@
 //!
 //! The first load is that of the model. The utilization of its busiest service shows how much higher the load
 //! can be (the utilization law: P. J. Denning, J. P. Buzen, "The operational analysis of queueing network
-//! models", Computing Surveys 10, 1978), so that one or two steps come close. The rest is the false position
-//! method between loads that look good and loads that do not.
+//! models", Computing Surveys 10, 1978), so that one or two steps come close. The rest is a search for a threshold.
 
-use super::crossing::{Reading, Side, zero_crossing};
+use super::Bounded;
+use super::crossing::Reading;
+use super::crossing::balance;
+use crate::StudyError;
+use crate::measure::objectives::Judgement;
+use crate::search::FURTHEST_UP;
 use crate::search::rounded;
+use crate::trials::threshold::{Scale, Steps, Threshold, side};
+use std::ops::Range;
 
 /// The maximum factor from one load to the next, while all give the same result.
 const LONGEST_STEP: f64 = 8.0;
 const SHORTEST_STEP: f64 = 1.25;
 /// The approximate utilization of the busiest service when a system is at its limit.
 const FULL: f64 = 0.95;
-/// Short runs continue until the capacity lies between two loads with at most this ratio.
-const CLOSE: f64 = 1.25;
-/// The maximum number of whole runs.
-const MAX_FULL: usize = 8;
+/// Short runs continue until the capacity lies between two loads that differ by this share.
+const ROUGH_WIDTH: f64 = 0.25;
+/// Whole runs end at so many loads: the noise of two runs is then larger than what is left to find.
+const MAX_FULL_LOADS: usize = 5;
+/// An estimate by means ends when two loads differ by this share. Its first step is a little smaller, and often ends it.
+const ESTIMATE_WIDTH: f64 = 0.1;
+const FIRST_STEP: f64 = 1.09;
+/// If the SLOs are missed at this share of the expected capacity, load is not the reason.
+const LOW_LOAD_SHARE: f64 = 0.05;
 
 /// How a load is measured.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -35,99 +46,85 @@ pub(super) struct RoughResult {
     pub(super) busiest: f64,
     /// The share of the load that was served, 0..=1.
     pub(super) served: f64,
-    /// Whether the run was as long as any other.
-    pub(super) full: bool,
 }
 
 /// Searches for the capacity from a load on; returns the results of whole runs. If all loads are on one side,
 /// the last one is at an end of the range.
 pub(super) fn rough_search<E>(
     first: f64,
-    range: (f64, f64),
+    (lowest, highest): (f64, f64),
     within: f64,
     mut look: impl FnMut(f64, Effort) -> Result<RoughResult, E>,
 ) -> Result<Vec<Reading>, E> {
-    let seen = approach(rounded(first), range, &mut look)?;
-    let all: Vec<Reading> = seen.iter().map(|seen| seen.reading).collect();
-    let mut next = match zero_crossing(&all) {
-        Ok(zero) => rounded(zero.load),
-        Err(_) => return Ok(all),
+    let steps = |start, factor| Steps {
+        start,
+        lowest,
+        highest,
+        factor,
+        max_factor: LONGEST_STEP,
     };
-    let full = seen.iter().filter(|seen| seen.full);
-    let mut full: Vec<Reading> = full.map(|seen| seen.reading).collect();
-    let mut step = 1.0 + 2.0 * within;
-    for _ in 0..MAX_FULL {
-        let found = look(next, Effort::Full)?.reading;
-        full.push(found);
-        next = match zero_crossing(&full) {
-            Ok(zero) => {
-                let (low, high) = zero.between;
-                // The noise of two runs is larger than what is left to find.
-                let is_noise = zero.deviation > within * low;
-                if high - low <= 2.0 * within * low || is_noise && full.len() > 3 {
-                    break;
-                }
-                let edge = 0.15 * (high - low);
-                zero.load.clamp(low + edge, high - edge)
-            }
-            Err(side) => {
-                step *= step;
-                match side {
-                    Side::Below => next * step,
-                    Side::Above => next / step,
-                }
-            }
-        };
-        next = rounded(next);
-        if full.iter().any(|known| known.load == next) {
-            break;
-        }
+    let own = look(rounded(first), Effort::Short)?;
+    let expected = if own.reading.balance >= 0.0 {
+        FULL / own.busiest
+    } else {
+        1.0 / own.served
+    };
+    let factor = expected.clamp(SHORTEST_STEP, LONGEST_STEP);
+    let mut search = Threshold::new(Scale::Load(ROUGH_WIDTH), steps(first, SHORTEST_STEP.sqrt()));
+    let mut seen = vec![own.reading];
+    let mut measure = |load| {
+        seen.push(look(load, Effort::Short)?.reading);
+        Ok(seen[seen.len() - 1].balance)
+    };
+    let second = if own.reading.balance >= 0.0 {
+        highest.min(first * factor)
+    } else {
+        lowest.max(first / factor)
+    };
+    search.tell(own.reading.load, Some(own.reading.balance));
+    search.tell(rounded(second), Some(measure(rounded(second))?));
+    search.run(measure)?;
+    let Some(start) = search.crossing() else {
+        return Ok(seen);
+    };
+    let mut search = Threshold::new(Scale::Load(2.0 * within), steps(start, 1.0 + 4.0 * within));
+    seen.clear();
+    while let Some(load) = search
+        .next()
+        .filter(|_| seen.len() < MAX_FULL_LOADS || search.crossing().is_none())
+    {
+        let reading = look(load, Effort::Full)?.reading;
+        search.tell(load, Some(reading.balance));
+        seen.push(reading);
     }
-    Ok(full)
+    Ok(seen)
 }
 
-/// Takes steps up or down until the capacity lies between two loads that are close together.
-fn approach<E>(
-    first: f64,
-    (bottom, top): (f64, f64),
-    look: &mut impl FnMut(f64, Effort) -> Result<RoughResult, E>,
-) -> Result<Vec<RoughResult>, E> {
-    let mut seen: Vec<RoughResult> = Vec::new();
-    let mut load = first;
-    // Steps in the same direction become longer and longer.
-    let mut steps = 0;
-    loop {
-        let last = look(load, Effort::Short)?;
-        seen.push(last);
-        let is_good = |seen: &&RoughResult| seen.reading.balance >= 0.0;
-        let good = seen.iter().filter(is_good).map(|seen| seen.reading.load);
-        let bad = seen.iter().filter(|seen| !is_good(seen));
-        let bad = bad.map(|seen| seen.reading.load).reduce(f64::min);
-        steps += 1;
-        let next = match (good.reduce(f64::max), bad) {
-            (Some(good), Some(bad)) => {
-                if bad <= good * CLOSE {
-                    return Ok(seen);
-                }
-                let edge = 0.2 * (bad - good);
-                let readings: Vec<Reading> = seen.iter().map(|seen| seen.reading).collect();
-                let zero =
-                    zero_crossing(&readings).map_or(f64::midpoint(good, bad), |zero| zero.load);
-                zero.clamp(good + edge, bad - edge)
-            }
-            (Some(_), None) => {
-                let room = (FULL / last.busiest.max(1e-3)).max(SHORTEST_STEP.powi(steps));
-                (load * room.min(LONGEST_STEP)).min(top)
-            }
-            (None, _) => {
-                let served = last.served.min(SHORTEST_STEP.powi(-steps));
-                (load * served.max(1.0 / LONGEST_STEP)).max(bottom)
-            }
-        };
-        let next = rounded(next);
-        if seen.iter().any(|seen| seen.reading.load == next) {
-            return Ok(seen);
+/// The highest load that meets the SLOs on average, between the nearest loads that were tried; all 0 if there is none. It serves
+/// to compare many variants of a model, where 95 % confidence for each would take several times as long.
+///
+/// The capacity is `known` to lie in a range, which may reach from 0 to infinity.
+pub(crate) fn estimate(
+    expected: f64,
+    known: Range<f64>,
+    mut judge_at: impl FnMut(f64) -> Result<Judgement, StudyError>,
+) -> Result<Bounded, StudyError> {
+    let steps = Steps {
+        start: expected,
+        lowest: known.start.max(LOW_LOAD_SHARE * expected.min(known.end)),
+        highest: known.end.min(FURTHEST_UP * expected),
+        factor: FIRST_STEP,
+        max_factor: LONGEST_STEP,
+    };
+    let mut search = Threshold::new(Scale::Load(ESTIMATE_WIDTH), steps);
+    search.run(|load| {
+        if load <= rounded(known.start) || known.end.is_finite() && load >= rounded(known.end) {
+            return Ok(side(load <= rounded(known.start)));
         }
-        load = next;
-    }
+        judge_at(load).map(|judgement| balance(judgement.margin()))
+    })?;
+    let (low, high) = search.bracket();
+    let (low, high) = low.map_or((0.0, 0.0), |low| (low, high.unwrap_or(low)));
+    let value = rounded(search.crossing().unwrap_or(f64::midpoint(low, high)));
+    Ok(Bounded { value, low, high })
 }

@@ -65,7 +65,7 @@ pub struct Case {
     /// Whether there is a highest load that meets the objectives.
     pub outcome: Outcome,
     /// The capacity: where the margin of the objectives crosses zero between the loads around it; null if it
-    /// was not found.
+    /// was not found. Without a `low`, it rests on means.
     pub capacity: Option<f64>,
     /// The highest load at which all objectives are certainly met; null if there is none.
     pub low: Option<f64>,

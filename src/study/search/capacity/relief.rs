@@ -1,27 +1,26 @@
-//! Utilization only proposes a bottleneck. Here more of each resource is tried, a little above the capacity.
+//! Tries more of each resource a little above the capacity, that of the bottleneck first.
 
 use super::Capacity;
+use super::CapacityPlan;
 use super::case::BEYOND;
+use super::question::CapacityQuestion;
 use crate::StudyError;
 use crate::record::bottleneck::Relief;
 use crate::search::advice::settings;
-use crate::search::bottleneck::resources;
 use crate::search::cure::{Budget, Leads, Lever, Outcome, Search};
-use crate::search::{rounded, saturation};
+use crate::search::rounded;
 use crate::trials::bench::{Bench, SEARCHING};
 use crate::trials::load::Load;
 use crate::trials::progress::Progress;
-use model::{Model, Set, Template};
+use clock::Duration;
+use model::{Set, Template};
 
 const BUDGET: Budget = Budget {
     usual: 2_000_000,
     most: 6_000_000,
 };
-/// Another resource than the proposed one is only named from this share on.
-const BUSY: f64 = 0.7;
 
-/// Adds the [`Relief`] to the bottleneck of the complete system, which is the template with these sets. If only the
-/// resources of another service help, the fullest of those becomes the bottleneck.
+/// Adds the [`Relief`] to the bottleneck of the complete system, which is the template with these sets.
 ///
 /// Nothing changes if no single resource is enough. If `progress` requests a stop, the record says so.
 ///
@@ -33,39 +32,73 @@ pub fn relieve(
     sets: &[Set],
     progress: &Progress,
 ) -> Result<(), StudyError> {
-    let mut bench = Bench::new(template, sets, Some(record.seed), progress);
-    let result = fill(record, &mut bench);
-    record.violations += bench.violations();
-    match result {
-        Err(StudyError::Stopped) => {
-            record.stopped.get_or_insert(progress.why_stopped());
-            Ok(())
-        }
-        other => other,
+    let Some(model) = template.assuming(sets) else {
+        return Ok(());
+    };
+    let plan = CapacityPlan {
+        workload: record.mix.is_empty().then(|| record.workload.clone()),
+        without: Vec::new(),
+        seed: Some(record.seed),
+        replications: 2,
+        most: 2,
+        within: record.within,
+        points: 0,
+    };
+    let question = CapacityQuestion::new(&model, &plan, true, progress);
+    let result = question.and_then(|question| question.relieve(record, template, sets));
+    note_stop(result, record, progress)
+}
+
+impl CapacityQuestion<'_> {
+    /// See [`relieve`].
+    ///
+    /// # Errors
+    /// Only those of any run.
+    pub fn relieve(
+        &self,
+        record: &mut Capacity,
+        template: &Template,
+        sets: &[Set],
+    ) -> Result<(), StudyError> {
+        let mut bench = Bench::new(template, sets, Some(record.seed), self.progress);
+        bench.baseline = self.baseline.clone();
+        let result = fill(record, &bench, self);
+        record.violations += bench.violations();
+        note_stop(result, record, self.progress)
     }
 }
 
-fn fill(record: &mut Capacity, bench: &mut Bench<'_>) -> Result<(), StudyError> {
+fn note_stop(
+    result: Result<(), StudyError>,
+    record: &mut Capacity,
+    progress: &Progress,
+) -> Result<(), StudyError> {
+    if let Err(StudyError::Stopped) = result {
+        record.stopped.get_or_insert(progress.why_stopped());
+        return Ok(());
+    }
+    result
+}
+
+fn fill(
+    record: &mut Capacity,
+    bench: &Bench<'_>,
+    question: &CapacityQuestion<'_>,
+) -> Result<(), StudyError> {
     let case = &mut record.cases[0];
     let (Some(high), Some(proposed), Some(today)) =
         (case.high, &mut case.bottleneck, bench.loaded(&[]))
     else {
         return Ok(());
     };
-    let grown = record.mix.is_empty().then_some(&*record.workload);
-    let load = Load::of(&today.model, grown)?;
+    let load = Load::of(&today.model, question.plan.workload.as_deref())?;
     let rate = rounded(case.capacity.map_or(high, |it| high.max(BEYOND * it)));
-    let derived = saturation::derived(&today.model, &bench.options, bench.progress)?;
-    bench.guards = super::guards(&today.model, &bench.options, bench.progress)?;
-    let bench = &*bench;
-    let run = |model: &Model, numbers| {
-        let mut model = load.at(model, rate);
-        model.slo = derived.clone().unwrap_or(model.slo);
-        bench.screen(model, numbers)
-    };
     let harm = |sets: &[Set], numbers| {
-        let variant = bench.model(sets).map(|it| run(&it, numbers)).transpose()?;
-        Ok(variant.map(|it| bench.judge(&it).harm()))
+        let Some(mut model) = bench.model(sets).map(|model| question.prepared(model)) else {
+            return Ok(None);
+        };
+        model.run.duration = Duration::from_secs_f64(record.simulated_s);
+        Ok(Some(bench.test(load.at(&model, rate), numbers)?.harm()))
     };
     let measure = |sets: &[Set]| Ok(harm(sets, SEARCHING..SEARCHING + 1)?.map(Outcome::of));
     let mut leads = Leads::default();
@@ -82,14 +115,7 @@ fn fill(record: &mut Capacity, bench: &mut Bench<'_>) -> Result<(), StudyError> 
         if harm? != Some(0.0) {
             continue;
         }
-        let helps = |service: &String| change.levers().any(|it| is_at(it, service));
-        if !helps(&proposed.service) {
-            let all = resources(&run(&today.model, 0..4)?).into_iter();
-            let own = all.filter(|it| helps(&it.service) && it.busy >= BUSY);
-            if let Some(fullest) = own.max_by(|a, b| a.busy.total_cmp(&b.busy)) {
-                *proposed = fullest;
-            }
-        }
+
         proposed.relief = Some(Relief {
             change: change.words(),
             settings: settings(&change.sets()),

@@ -6,11 +6,12 @@
 
 use super::crossing::{Reading, balance};
 use super::estimate::{Effort, RoughResult};
+use super::question::CapacityQuestion;
 use crate::StudyError;
-use crate::measure::metrics::{Metric, find_metric};
-use crate::measure::objectives::{Judged, Judgement, Objective, Objectives, Verdict, WORST};
+use crate::measure::objectives::{Judged, Judgement, Objective, Verdict};
 use crate::measure::wanted::Wanted;
 use crate::measure::within_run::is_steady;
+use crate::search::bottleneck::resources;
 use crate::trials::bench::SEARCHING;
 use crate::trials::load::Load;
 use crate::trials::progress::Progress;
@@ -18,6 +19,7 @@ use crate::trials::run::Options;
 use crate::trials::variant::{Variant, run_variants};
 use clock::Duration;
 use model::{Model, Warmup};
+use stats::Summary;
 use std::borrow::Cow;
 
 /// The error of an interval of the curve, on each side. It holds for that interval alone.
@@ -25,7 +27,7 @@ const POINTWISE: f64 = 0.025;
 /// A workload with fewer requests in a replication would keep every load unclear.
 const SPARSE: f64 = 30.0;
 /// The number of whole replications in a look at a load.
-const FULL_RUNS: u32 = 2;
+pub(super) const FULL_RUNS: u32 = 2;
 /// The number of requests that a short run should have, of the workload whose load is varied.
 const REQUESTS: f64 = 4000.0;
 /// A short run takes at least this share of a whole one.
@@ -33,11 +35,11 @@ const SHORTEST: f64 = 0.05;
 
 /// What the loads of a model have in common.
 pub(super) struct LoadRunner<'a> {
-    pub(super) model: &'a Model,
-    pub(super) load: &'a Load,
-    pub(super) objectives: Objectives,
-    pub(super) metrics: Vec<Metric>,
-    options: &'a Options,
+    pub(super) model: Model,
+    pub(super) load: Load,
+    /// Those of the baseline.
+    limits: Vec<Objective>,
+    options: Options,
     pub(super) progress: &'a Progress,
 }
 
@@ -51,36 +53,32 @@ pub(super) struct MeasuredLoad<'a> {
 }
 
 impl<'a> LoadRunner<'a> {
-    pub(super) fn new(
-        model: &'a Model,
-        load: &'a Load,
-        guards: &[Objective],
-        options: &'a Options,
-        progress: &'a Progress,
-    ) -> Self {
-        let metrics = Metric::of(model, &Wanted::RESOURCES);
-        Self {
+    pub(super) fn new(model: Model, question: &CapacityQuestion<'a>) -> Result<Self, StudyError> {
+        Ok(Self {
+            load: Load::of(&model, question.plan.workload.as_deref())?,
+            limits: question.baseline.limits_of(&model, |_| None),
+            options: Options::seeded(question.plan.seed),
+            progress: question.progress,
             model,
-            load,
-            objectives: Objectives::lasting(model, &metrics).and(guards, &metrics),
-            metrics,
-            options,
-            progress,
-        }
+        })
     }
 
-    /// The positions of the throughputs of the workloads that grow.
-    pub(super) fn throughputs(&self) -> Vec<usize> {
-        let position = |name| find_metric(&self.metrics, &format!("{name}.throughput"));
-        self.load.names().filter_map(position).collect()
+    /// The throughput of the workloads that grow, over the replications.
+    pub(super) fn throughput(&self, variant: &Variant<'_>) -> Summary {
+        let each = Vec::from_iter(
+            self.load
+                .names()
+                .map(|name| variant.values(&format!("{name}.throughput"))),
+        );
+        let sum = |run: usize| each.iter().map(|values| values[run]).sum::<Option<f64>>();
+        (0..variant.runs.len()).filter_map(sum).collect()
     }
 
     /// Judges a load, so that a wrong verdict has at most this probability. An objective of a sparse workload does not count
     /// while it is unclear and its value is good.
     pub(super) fn judge(&self, point: &MeasuredLoad<'_>, error: f64) -> Judgement {
         let variant = &point.variant;
-        let mut judgement =
-            (self.objectives).judge(&variant.sample(), variant.is_finished(), error);
+        let mut judgement = variant.judge(&self.limits, error);
         let counts = |it: &Judged| {
             let issued = variant.mean(&format!("{}.issued", it.one.objective.workload));
             let is_open = it.one.verdict == Verdict::Unclear && it.margin >= 0.0 && !it.is_idle();
@@ -95,10 +93,26 @@ impl<'a> LoadRunner<'a> {
 
     /// The reading of a load with the margin by which it was judged, that of all replications together.
     pub(super) fn reading(&self, point: &MeasuredLoad<'_>) -> Reading {
-        let mut reading = self.objectives.reading(point.load, &point.variant.runs);
-        if point.judgement.margin() > WORST {
-            reading.balance = balance(point.judgement.margin());
-        }
+        let tightest = point
+            .judgement
+            .each
+            .iter()
+            .min_by(|a, b| a.margin.total_cmp(&b.margin));
+        let balances = tightest.into_iter().flat_map(|Judged { one, .. }| {
+            let values = point
+                .variant
+                .values(&one.objective.metric())
+                .into_iter()
+                .flatten();
+            values.map(|value| balance(one.objective.margin(value)))
+        });
+        let mut reading = Reading {
+            load: point.load,
+            balance: balance(point.judgement.margin()),
+            variance: Summary::from_iter(balances).variance().unwrap_or(0.0),
+            runs: point.variant.runs.len() as u32,
+            least_runs: 0.0,
+        };
         // The interval of a share of failures shrinks at best in proportion to the number of requests.
         for Judged { one, .. } in &point.judgement.each {
             let issued = point
@@ -116,18 +130,24 @@ impl<'a> LoadRunner<'a> {
         reading
     }
 
-    fn variant(&self, model: Model) -> Result<Variant<'a>, StudyError> {
-        let model = Cow::Owned(model);
-        Ok(Variant::of(model, Wanted::RESOURCES, self.options, self.progress)?.lasting())
+    pub(super) fn prepare(&self, load: f64) -> Result<MeasuredLoad<'a>, StudyError> {
+        self.point(load, self.load.at(&self.model, load))
     }
 
-    pub(super) fn prepare(&self, load: f64) -> Result<MeasuredLoad<'a>, StudyError> {
+    fn point(&self, load: f64, model: Model) -> Result<MeasuredLoad<'a>, StudyError> {
+        let model = Cow::Owned(model);
         Ok(MeasuredLoad {
             load,
-            variant: self.variant(self.load.at(self.model, load))?,
+            variant: Variant::of(model, Wanted::RESOURCES, &self.options, self.progress)?,
             judgement: Judgement::NONE,
             searched: false,
         })
+    }
+
+    /// A load after a few replications.
+    pub(super) fn glance(&self, load: f64) -> Result<MeasuredLoad<'a>, StudyError> {
+        let mut point = self.prepare(load)?;
+        self.run(&mut [(&mut point, FULL_RUNS)]).map(|()| point)
     }
 
     /// Runs several loads at the same time, each up to a total number of replications. Then judges each for itself, also
@@ -145,30 +165,20 @@ impl<'a> LoadRunner<'a> {
 
     /// A quick look at a load, with its own draws.
     pub(super) fn look(&self, load: f64, how: Effort, nth: u32) -> Result<RoughResult, StudyError> {
-        let mut model = self.load.at(self.model, load);
+        let mut model = self.load.at(&self.model, load);
         let is_short = how == Effort::Short && is_steady(&model);
         if is_short {
             shorten(&mut model, load);
         }
         let runs = if how == Effort::Short { 1 } else { FULL_RUNS };
-        let mut variant = self.variant(model)?;
-        variant.first = SEARCHING + nth * FULL_RUNS;
-        variant.run_up_to(runs)?;
-        let done = variant.runs;
-        let mean = |at: usize| {
-            let values = done.iter().map(|run| run.values[at].unwrap_or(0.0));
-            values.sum::<f64>() / f64::from(runs)
-        };
-        let busy = (0..self.metrics.len()).filter(|at| {
-            let name = &self.metrics[*at].name;
-            name.starts_with("services.") && name.ends_with(".utilization")
-        });
-        let throughputs = self.throughputs();
+        let mut point = self.point(load, model)?;
+        point.variant.first = SEARCHING + nth * FULL_RUNS;
+        self.run(&mut [(&mut point, runs)])?;
+        let used = resources(&point.variant).into_iter().map(|used| used.busy);
         Ok(RoughResult {
-            reading: self.objectives.reading(load, &done),
-            busiest: busy.map(mean).fold(0.0, f64::max),
-            served: throughputs.into_iter().map(mean).sum::<f64>() / load,
-            full: !is_short,
+            reading: self.reading(&point),
+            busiest: used.fold(0.0, f64::max),
+            served: self.throughput(&point.variant).mean().unwrap_or(0.0) / load,
         })
     }
 }
@@ -184,13 +194,4 @@ fn shorten(model: &mut Model, load: f64) {
     let warmup = warmup.min(measured / 2.0);
     model.run.duration = Duration::from_secs_f64((warmup + measured).min(all));
     model.run.warmup = Warmup::Fixed(Duration::from_secs_f64(warmup));
-}
-
-/// The [guards](Variant::guards) of a model at its own load.
-pub(super) fn guards(
-    model: &Model,
-    options: &Options,
-    progress: &Progress,
-) -> Result<Vec<Objective>, StudyError> {
-    Ok(Variant::run_once(model, options, progress)?.guards())
 }

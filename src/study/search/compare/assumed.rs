@@ -1,6 +1,7 @@
 //! What a comparison owes to assumed values.
 
 use super::{Comparison, Difference, Verdict};
+use crate::measure::objectives::compliance::holds;
 use crate::record::Verdict::Unclear;
 use crate::search::assumptions::{Asked, Assumed, Claim, Figure, Probe, Ranges};
 use crate::trials::progress::Progress;
@@ -26,8 +27,9 @@ pub fn of_comparison(
     for (at, setting) in record.settings.iter().enumerate() {
         let all = setting.objectives.iter().flat_map(|all| &all.objectives);
         for judged in all.filter(|it| it.objective.harm().is_none()) {
-            let (name, seconds) = (Some(&*setting.name), setting.simulated_s - setting.warmup_s);
-            asked.objective(at, name, &judged.objective, judged.value.mean, seconds);
+            let (slo, value) = (&judged.objective, judged.value.mean);
+            let holds = value.is_some() && holds(slo, judged.verdict, value);
+            asked.objective(at, Some(&setting.name), slo, value, holds);
         }
     }
     let events = record.settings.iter().map(|setting| setting.events).sum();

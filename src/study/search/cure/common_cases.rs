@@ -2,14 +2,19 @@
 
 use super::changes::is_minor;
 use crate::StudyError;
-use crate::measure::objectives::Harm;
 use crate::measure::wanted::Wanted;
 use crate::search::catalogue::{Entry, Level, Stage, Way, surging};
+use crate::trials::baseline::{
+    Regression, TOLERANCE_UNDER_OTHER_FAULTS, regressions, regressions_without_faults,
+};
 use crate::trials::bench::Bench;
 use crate::trials::evaluate::fill;
 use crate::trials::quantity::number;
+use crate::trials::variant::Variant;
 use itertools::Itertools;
-use model::{Loaded, Place, Set, Workload};
+use model::Model;
+use model::{Loaded, Place, Set};
+use std::fmt;
 
 use std::collections::BTreeMap;
 
@@ -17,9 +22,6 @@ use std::collections::BTreeMap;
 const SLOWER: f64 = 1.2;
 /// The faults at so many of the services that a change concerns are tried.
 const SERVICES: usize = 2;
-/// A change is worse if it loses this share of the answers more: in calm, and under a fault.
-const WORSE: (f64, f64) = (0.005, 0.05);
-const REPLICATIONS: u32 = 1;
 /// A case has a few thousand requests. With more events than this it has exploded, as a loop of messages does, and tells nothing.
 const MAX_EVENTS: u64 = 3_000_000;
 
@@ -30,56 +32,17 @@ pub(crate) fn slower(loaded: &Loaded) -> Set {
 }
 
 /// A case in which users lose more with a change than without it.
-pub(crate) struct Worse {
-    pub(crate) is_calm: bool,
-    pub(crate) words: String,
+pub(crate) struct SideEffect {
+    pub(super) fault: Option<String>,
+    pub(super) regression: Regression,
 }
 
-/// What was measured in a case.
-struct Measured {
-    workloads: Vec<Requests>,
-    /// The share of wrong orders, or of lost messages.
-    harm: f64,
-}
-
-/// The requests of one workload.
-struct Requests {
-    issued: f64,
-    failed: f64,
-    degraded: f64,
-    /// Whether they are refused on purpose, so that others get through.
-    are_shed: bool,
-}
-
-impl Measured {
-    /// The loss of the workloads that are not shed in the `changed` model; `None` if they have no requests.
-    fn loss(&self, changed: &Self) -> Option<Loss> {
-        let both = self.workloads.iter().zip(&changed.workloads);
-        let counted = both
-            .filter(|(_, changed)| !changed.are_shed)
-            .map(|(own, _)| own);
-        let sum = |of: fn(&Requests) -> f64| counted.clone().map(of).sum::<f64>();
-        let issued = sum(|it| it.issued);
-        (issued > 0.0).then(|| Loss {
-            failed: sum(|it| it.failed) / issued,
-            degraded: sum(|it| it.degraded) / issued,
-            harm: self.harm,
-        })
-    }
-}
-
-/// What users lose in a case, as shares.
-#[derive(Clone, Copy)]
-struct Loss {
-    failed: f64,
-    degraded: f64,
-    harm: f64,
-}
-
-impl Loss {
-    /// A degraded answer is half as bad as none.
-    fn weight(self) -> f64 {
-        self.failed + self.degraded / 2.0
+impl fmt::Display for SideEffect {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.fault {
+            Some(fault) => write!(f, "with only `{fault}`, {}", self.regression),
+            None => write!(f, "without any fault, {}", self.regression),
+        }
     }
 }
 
@@ -88,17 +51,17 @@ pub(crate) struct CommonCases<'a> {
     bench: &'a Bench<'a>,
     today: &'a Loaded,
     stage: Stage,
-    losses: BTreeMap<Vec<(String, String)>, Option<Measured>>,
+    runs: BTreeMap<Vec<(String, String)>, Option<Variant<'a>>>,
 }
 
 impl<'a> CommonCases<'a> {
     pub(crate) fn new(bench: &'a Bench<'a>, today: &'a Loaded) -> Self {
-        let (stage, losses) = (Stage::of(today, Level::Mean), BTreeMap::new());
+        let (stage, runs) = (Stage::of(today, Level::Mean), BTreeMap::new());
         Self {
             bench,
             today,
             stage,
-            losses,
+            runs,
         }
     }
 
@@ -107,7 +70,7 @@ impl<'a> CommonCases<'a> {
         &mut self,
         sets: &[Set],
         services: &[String],
-    ) -> Result<Option<Worse>, StudyError> {
+    ) -> Result<Option<SideEffect>, StudyError> {
         let (model, bench) = (&self.today.model, self.bench);
         let surges = Some(surging(model)).filter(|it| !it.is_empty());
         let mut entries = vec![None];
@@ -136,104 +99,67 @@ impl<'a> CommonCases<'a> {
             })
         };
         let keys = Vec::from_iter(entries.iter().map(keys));
-        fill(
-            &mut self.losses,
-            keys.as_flattened(),
-            bench.progress,
-            |key| {
-                measure(
-                    bench,
-                    &Vec::from_iter(key.iter().map(|(path, value)| Set::new(path, value))),
-                )
-            },
-        )?;
-        let lost = match (&model.orders, model.queues.is_empty()) {
-            (None, _) => "messages are lost",
-            (_, true) => "orders go wrong",
-            _ => "orders go wrong or messages are lost",
-        };
-        let worse = entries.iter().zip(&keys).filter_map(|(entry, [old, new])| {
-            let (old, new) = (self.losses[old].as_ref()?, self.losses[new].as_ref()?);
-            let (old, new) = (old.loss(new)?, new.loss(new)?);
-            let least = if entry.is_none() { WORSE.0 } else { WORSE.1 };
-            let when = entry
-                .as_ref()
-                .map_or("without any fault".to_owned(), |entry| {
-                    format!("with only `{}`", entry.label())
-                });
-            let [harm, weight] = [new.harm - old.harm, new.weight() - old.weight()];
-            let shares = |of: fn(Loss) -> f64| [old, new].map(of);
-            let (more, what, [old, new]) = if harm > WORSE.0 {
-                (harm, lost, shares(|it| it.harm))
-            } else if weight <= least {
-                return None;
-            } else if new.degraded < old.degraded {
-                (weight, "requests fail", shares(|it| it.failed))
-            } else {
-                (
-                    weight,
-                    "requests get no full response",
-                    shares(|it| it.failed + it.degraded),
-                )
+        fill(&mut self.runs, keys.as_flattened(), bench.progress, |key| {
+            measure(
+                bench,
+                &Vec::from_iter(key.iter().map(|(path, value)| Set::new(path, value))),
+            )
+        })?;
+        let mut all = Vec::new();
+        for (entry, [old, new]) in entries.iter().zip(&keys) {
+            let (Some(old), Some(new)) = (&self.runs[old], &self.runs[new]) else {
+                continue;
             };
-            let words = format!(
-                "{when}, {:.1} % of the {what} instead of {:.1} %",
-                100.0 * new,
-                100.0 * old
-            );
-            Some((
-                more,
-                Worse {
-                    is_calm: entry.is_none(),
-                    words,
-                },
-            ))
-        });
-        let order = |a: &(f64, Worse), b: &(f64, Worse)| {
-            a.1.is_calm.cmp(&b.1.is_calm).then(a.0.total_cmp(&b.0))
+            let found = match entry {
+                None => regressions_without_faults(old, new),
+                Some(_) => regressions(old, new, TOLERANCE_UNDER_OTHER_FAULTS),
+            };
+            let found = found
+                .into_iter()
+                .filter(|worse| !worse.is_offset && !is_shed(&new.model, &worse.subject));
+            all.extend(found.map(|regression| SideEffect {
+                fault: entry.as_ref().map(Entry::label),
+                regression,
+            }));
+        }
+        let size = |worse: &SideEffect| {
+            (
+                worse.fault.is_none(),
+                (worse.regression.after - worse.regression.before).to_bits(),
+            )
         };
-        Ok(worse.max_by(order).map(|(_, it)| it))
+        Ok(all.into_iter().max_by_key(size))
     }
 }
 
-fn measure(bench: &Bench<'_>, sets: &[Set]) -> Result<Option<Measured>, StudyError> {
+/// `None` if the model is not valid, or its run explodes.
+fn measure<'a>(bench: &Bench<'a>, sets: &[Set]) -> Result<Option<Variant<'a>>, StudyError> {
     let Some(model) = bench.model(sets) else {
         return Ok(None);
     };
     let mut variant = bench
         .capped(MAX_EVENTS)
         .variant_of(model, 0, Wanted::USERS)?;
-    bench.run([&mut variant], REPLICATIONS, None)?;
-    if !variant.is_finished() {
-        return Ok(None);
-    }
-    let workloads = &variant.model.workloads;
-    let first = workloads.iter().map(|it| it.priority).min();
-    let refusals = (0..variant.model.services.len())
-        .filter_map(|at| variant.model.service_options(at).refuse.as_ref());
-    let refused = Vec::from_iter(refusals.flat_map(|it| it.workloads.clone()));
-    let requests = |(at, it): (usize, &Workload)| {
-        let mean = |figure| variant.mean(&format!("{}.{figure}", it.name));
-        let issued = mean("issued").unwrap_or(0.0);
-        Requests {
-            issued,
-            failed: issued * (1.0 - mean("availability").unwrap_or(1.0)),
-            degraded: issued * mean("degraded").unwrap_or(0.0),
-            are_shed: Some(it.priority) != first
-                || refused.contains(&at) && is_minor(&variant.model, at),
-        }
-    };
-    let harms = variant
-        .metrics()
+    bench.run([&mut variant], 1, None)?;
+    Ok(Some(variant).filter(Variant::is_finished))
+}
+
+/// Whether the requests of a workload are refused on purpose, so that others get through.
+fn is_shed(model: &Model, workload: &str) -> bool {
+    let Some((id, own)) = model
+        .workloads
         .iter()
-        .filter(|it| matches!(it.harm(), Some((_, Harm::Wrong | Harm::Lost))));
-    let harm = harms
-        .filter_map(|it| variant.mean(&it.name))
-        .fold(0.0, f64::max);
-    Ok(Some(Measured {
-        workloads: workloads.iter().enumerate().map(requests).collect(),
-        harm,
-    }))
+        .find_position(|own| own.name == workload)
+    else {
+        return false;
+    };
+    let mut rules = (0..model.services.len())
+        .filter_map(|service| model.service_options(service).refuse.as_ref());
+    model
+        .workloads
+        .iter()
+        .any(|other| other.priority < own.priority)
+        || is_minor(model, id) && rules.any(|rule| rule.workloads.contains(&id))
 }
 
 #[cfg(test)]
@@ -245,7 +171,7 @@ mod tests {
 
     /// No bot reaches `site`, so a rule that refuses them there changes nothing, also while `site` is too slow for people.
     #[test]
-    fn losses_with_and_without_a_change_are_of_the_same_workloads() {
+    fn runs_with_and_without_a_change_are_of_the_same_workloads() {
         let text = "
 run: {duration: 10s}
 slo: {availability: 99%, workloads: {bots: {availability: none}}}

@@ -2,25 +2,23 @@
 
 use super::change::Lever;
 use super::common_cases::CommonCases;
+use super::decision::Decision;
 use super::ladder::HELPS;
 use super::leads::Leads;
 use super::ranking::{MAX_FIXES, Ranking};
 use super::screen::Screen;
 use super::search::{Budget, Found, Search};
-use super::trade_offs::{LEEWAY, wanted};
 use super::trial::{Trial, seeds};
 use super::{outage, reruns};
 use crate::StudyError;
 use crate::measure::explain::diagnosis::Diagnosis;
 use crate::measure::explain::incidents::diagnose;
 use crate::measure::explain::{Cure, CureOutcome, CureSearch, Effort, NoHelp};
-use crate::measure::objectives::{Judgement, Objective, objectives_of};
+use crate::measure::objectives::{Objective, objectives_of};
 use crate::record::RunRecord;
 use crate::search::advice::{ModelFile, settings};
 use crate::trials::bench::{Bench, OVERHEAD};
 use crate::trials::progress::Progress;
-use crate::trials::quantity::significant;
-use crate::trials::variant::Variant;
 use clock::Duration;
 use model::{Loaded, Set, Template};
 
@@ -33,8 +31,6 @@ const MAX_CONFIRMED: (usize, usize) = (6, 3);
 const MAX_EVENTS_OF_AN_OUTAGE: u64 = 500_000;
 /// A changed model may take so many times today's events.
 pub(super) const EXPLODES: u64 = 8;
-/// A model without SLOs is held to this availability.
-pub(super) const AVAILABLE: f64 = 0.999;
 /// The topics under which fixes appear as they are confirmed.
 const TOPICS: [&str; MAX_FIXES] = ["fix 1", "fix 2", "fix 3"];
 
@@ -62,10 +58,10 @@ pub fn cure(
     plan: &CurePlan,
     progress: &Progress,
 ) -> Result<(Vec<Cure>, CureSearch), StudyError> {
-    diagnose_and_cure(template, loaded, file, run, plan, progress).map(|(_, found)| found)
+    diagnose_and_cure(template, loaded, file, (run, None), plan, progress).map(|(_, found)| found)
 }
 
-/// The same, after the diagnosis of the run with its confirmed triggers.
+/// The same, after the diagnosis of the run with its confirmed triggers. Without a decision, it makes one.
 ///
 /// # Errors
 /// Only those of any run.
@@ -73,11 +69,13 @@ pub fn diagnose_and_cure(
     template: &Template,
     loaded: &Loaded,
     file: ModelFile<'_>,
-    run: &RunRecord,
+    (run, decision): (&RunRecord, Option<Decision<'_>>),
     plan: &CurePlan,
     progress: &Progress,
 ) -> Result<(Diagnosis, (Vec<Cure>, CureSearch)), StudyError> {
-    let bench = Bench::new(template, file.sets, None, progress);
+    let known = decision.as_ref().map(|decision| decision.bench.clone());
+    let bench = known.unwrap_or_else(|| Bench::new(template, file.sets, None, progress));
+    let decide = || Decision::on(bench.clone(), &loaded.model, run, false);
     let (mut diagnosis, mut record, mut ranking) =
         (diagnose(run), CureSearch::default(), Ranking::default());
     let mut roots = diagnosis
@@ -101,7 +99,8 @@ pub fn diagnose_and_cure(
         run,
         reruns::affordable(run),
     )
-    .and_then(|()| question.answer(bench.clone(), &diagnosis, &mut ranking, &mut record));
+    .and_then(|()| decision.map_or_else(decide, Ok))
+    .and_then(|decision| question.answer(decision, &diagnosis, &mut ranking, &mut record));
     let cures = ranking.write(&mut record);
     record.warnings.extend(ranking.warnings());
     match searched {
@@ -131,7 +130,11 @@ impl Question<'_> {
     /// False if no fix is needed. After an error, the ranking has what was confirmed until then.
     fn answer(
         &self,
-        mut bench: Bench<'_>,
+        Decision {
+            bench,
+            today,
+            judgement,
+        }: Decision<'_>,
         diagnosis: &Diagnosis,
         ranking: &mut Ranking,
         record: &mut CureSearch,
@@ -143,13 +146,7 @@ impl Question<'_> {
             model,
         ) = (*self, &self.loaded.model);
         let events = (run.events / u64::from(run.replications.max(1))).max(1);
-        let mut today = bench.variant_of(model.clone(), 0, wanted(model))?;
-        // Today's verdict is usually clear, so it needs one seed less than a fix.
-        let (least, most) = seeds(events);
-        bench.run([&mut today], least - 1, None)?;
-        bench.guards = guards(&today);
-        let is_far_off = |judgement: &Judgement, _| judgement.margin() < -1.0;
-        let judgement = bench.confirm(&mut today, (least - 1, most), is_far_off)?;
+
         record.replications = today.runs.len() as u32;
         record.has_objectives = !objectives_of(model).is_empty();
         let Some(worst) = judgement
@@ -330,53 +327,4 @@ fn no_help(search: &Search<'_>, helpful: &[Found], worst: &Objective) -> Vec<NoH
         after: found.outcome.metric,
     });
     described.collect()
-}
-
-/// Limits for the shares that have no objective. What fails today may be degraded instead, and so may some
-/// answers that only just come in time.
-fn guards(today: &Variant<'_>) -> Vec<Objective> {
-    let (model, mut all) = (&today.model, Vec::new());
-    let (has_objectives, publishers) = (!objectives_of(model).is_empty(), model.publishers());
-    for (at, workload) in model.workloads.iter().enumerate() {
-        let (name, slo) = (&workload.name, model.slo.of_workload(at));
-        let mean = |figure: &str| today.mean(&format!("{name}.{figure}")).unwrap_or(0.0);
-        let least = if has_objectives {
-            mean("availability") - LEEWAY
-        } else {
-            AVAILABLE
-        };
-        // A workload of a lower priority is there to be shed.
-        let is_first = model
-            .workloads
-            .iter()
-            .all(|it| it.priority >= workload.priority);
-        let places_orders = model.orders.as_ref().is_some_and(|it| it.workload == at);
-        let is_shared = has_objectives
-            && (model.slo.completion.is_empty() || !places_orders)
-            && slo.latency.is_empty()
-            && slo.degraded.is_none();
-        // A queue must not meet its objectives by refusing most of its messages.
-        let feeds_a_queue = model
-            .slo
-            .queues
-            .iter()
-            .any(|(queue, _)| publishers[*queue] == [at]);
-        let least = match (is_shared, feeds_a_queue) {
-            (false, _) => least,
-            (true, true) => mean("availability") / 2.0,
-            (true, false) => 0.0,
-        };
-        if slo.availability.is_none() && least > 0.0 && is_first {
-            all.push(Objective::share(
-                name,
-                "availability",
-                significant(least, 3),
-            ));
-        }
-        let most = mean("degraded") + 1.5 * (1.0 - mean("availability")) + LEEWAY;
-        if slo.degraded.is_none() && most < 1.0 {
-            all.push(Objective::share(name, "degraded", significant(most, 3)));
-        }
-    }
-    all
 }

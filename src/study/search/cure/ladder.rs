@@ -1,6 +1,7 @@
 //! Finds the most modest amount of a lever that works, in a few runs.
 
 use crate::StudyError;
+use crate::trials::threshold::{Scale, Threshold, side};
 use std::collections::BTreeMap;
 
 /// An amount helps if it leaves less than this share of the harm.
@@ -65,21 +66,12 @@ impl<F: FnMut(usize) -> Result<f64, StudyError>> Ladder<F> {
     }
 
     /// The lowest rung that works, given one that does.
-    pub(super) fn lowest(mut self, mut works: usize) -> Result<usize, StudyError> {
-        let mut low = self
-            .harms
-            .range(..works)
-            .next_back()
-            .map_or(0, |(fails, _)| fails + 1);
-        while low < works {
-            let middle = usize::midpoint(low, works);
-            if self.harm(middle)? == 0.0 {
-                works = middle;
-            } else {
-                low = middle + 1;
-            }
-        }
-        Ok(works)
+    pub(super) fn lowest(mut self, works: usize) -> Result<usize, StudyError> {
+        let fails = self.harms.range(..works).next_back();
+        let fails = fails.map_or(-1.0, |(rung, _)| *rung as f64);
+        let mut search = Threshold::between(Scale::Index, fails, works as f64);
+        search.run(|rung| self.harm(rung as usize).map(|harm| side(harm > 0.0)))?;
+        Ok(search.bracket().1.map_or(works, |rung| rung as usize))
     }
 
     fn harm(&mut self, rung: usize) -> Result<f64, StudyError> {

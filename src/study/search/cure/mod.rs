@@ -10,6 +10,7 @@ mod amount;
 mod change;
 mod changes;
 mod common_cases;
+mod decision;
 mod fixes;
 mod ladder;
 mod leads;
@@ -34,6 +35,7 @@ pub(crate) use price::Hardware;
 pub(crate) use search::{Budget, Outcome, Search};
 
 pub(crate) mod internal {
+    pub use super::decision::Decision;
     pub use super::fixes::diagnose_and_cure;
     pub use super::reruns::{confirm_triggers, with_profile};
 }

@@ -2,7 +2,6 @@
 
 use super::changes::values_within;
 use super::leads::Leads;
-use super::trade_offs::LEEWAY;
 use super::trial::Trial;
 use crate::StudyError;
 use crate::measure::explain::{Recovery, explain};
@@ -10,6 +9,7 @@ use crate::measure::objectives::Judgement;
 use crate::record::RunRecord;
 use crate::search::advice::settings;
 use crate::search::catalogue::yaml;
+use crate::trials::baseline::TOLERANCE;
 use clock::{Duration, Instant};
 use itertools::Itertools;
 use model::{FaultKind, Loaded, Model, Occurrence, Place, Set, Source, Variable, VariableScope};
@@ -104,18 +104,11 @@ pub(super) fn recoveries(
     let after =
         |share: f64| Duration::from_secs((start + share * (run.simulated_s - start)).ceil() as u64);
     let time = |share| after(share).to_string();
-    let mut judged = vec![
+    let judged = vec![
         Set::new("run.warmup", time(0.8)),
         Set::new("run.duration", time(1.3)),
     ];
-    // An error budget would allow a short stretch of total failure.
-    judged.extend(
-        loaded
-            .model
-            .slo
-            .period
-            .map(|_| Set::new("slo.period", "null")),
-    );
+
     let mut found = Vec::new();
     let holds =
         |sets: &[Set]| rerun(trial, sets, REPLICATIONS.0).map(|it| it.is_some_and(|it| it.holds));
@@ -131,7 +124,7 @@ pub(super) fn recoveries(
         .chain(repairs(&loaded.model, after(0.1)))
     {
         let sets = [&action[..], &judged].concat();
-        if holds(&sets)? && failed(&action)? <= today + LEEWAY {
+        if holds(&sets)? && failed(&action)? <= today + TOLERANCE {
             let change = format!(
                 "{words} (on average over {} seeds, the SLOs are met from {} to {} of a longer run; other times were not judged)",
                 REPLICATIONS.1,

@@ -2,7 +2,7 @@
 //! its root causes name.
 
 use super::change::listed;
-use super::fixes::{AVAILABLE, EXPLODES};
+use super::fixes::EXPLODES;
 use crate::StudyError;
 use crate::measure::causes::event_label;
 use crate::measure::explain::diagnosis::{Diagnosis, Incident, Trigger};
@@ -11,6 +11,7 @@ use crate::measure::explain::reruns::{compare_metric, is_cause};
 use crate::measure::explain::{Burst, CureSearch, LeftOut, explain_with};
 use crate::record::mechanism::Mechanism;
 use crate::record::{RunRecord, edge};
+use crate::trials::baseline::DEFAULT_AVAILABILITY;
 use crate::trials::bench::Bench;
 use crate::trials::progress::Progress;
 use crate::trials::run::{Options, run_with_profile};
@@ -58,10 +59,7 @@ pub fn with_profile(
         ..Options::seeded(Some(run.seed))
     };
     let again = run_with_profile(model, &options, progress, true)?;
-    Ok((again.fingerprint == run.fingerprint).then(|| RunRecord {
-        assumptions: run.assumptions.clone(),
-        ..again
-    }))
+    Ok((again.fingerprint == run.fingerprint).then_some(again))
 }
 
 /// The diagnosis of a run of a model with these `sets`, after reruns without its likeliest triggers.
@@ -234,7 +232,7 @@ fn missed(run: &RunRecord) -> Vec<String> {
         has_none
             && workload
                 .mean("availability")
-                .is_some_and(|share| share < AVAILABLE)
+                .is_some_and(|share| share < DEFAULT_AVAILABILITY)
     });
     stated
         .chain(failing.map(|(name, _)| format!("`{name}.availability`")))

@@ -6,11 +6,9 @@ use super::trade_offs::{measured, wanted};
 use crate::StudyError;
 use crate::measure::explain::diagnosis::{Diagnosis, Reason};
 use crate::measure::explain::incidents::diagnose;
-use crate::measure::objectives::Objective;
 use crate::record::RunRecord;
 use crate::trials::bench::{Bench, SEARCHING};
 use crate::trials::variant::Variant;
-use clock::Duration;
 use itertools::Itertools;
 use model::internal::{Action, Event, EventId, has_action, timeline};
 use model::{LatencyQuantile, Model, QuantileLimits, Set};
@@ -31,8 +29,8 @@ const MAX_KEPT_SHARE: f64 = 0.7;
 #[derive(Clone, PartialEq, Debug, Default)]
 struct Cut {
     sets: Vec<Set>,
-    /// If quiet time is left out: the measured seconds of the whole run, and the share of them that is kept.
-    dilution: Option<(f64, f64)>,
+    /// If quiet time is left out: the share of the measured time that is kept.
+    kept: Option<f64>,
 }
 
 /// A short run, and today's results in it.
@@ -83,15 +81,7 @@ impl<'a> Screen<'a> {
 
     fn new(bench: &Bench<'a>, cut: Cut, metric: &'a str) -> Self {
         let mut bench = bench.clone();
-        if let Some((whole_s, kept)) = cut.dilution {
-            for guard in &mut bench.guards {
-                let over_whole_run = Objective {
-                    period_s: Some(whole_s),
-                    ..guard.clone()
-                };
-                guard.target = over_whole_run.limit(kept * whole_s).clamp(0.0, 1.0);
-            }
-        }
+        bench.baseline.left_out = cut.kept.map_or(0.0, |kept| 1.0 - kept);
         Self {
             bench,
             cut,
@@ -161,9 +151,17 @@ impl<'a> Screen<'a> {
     /// The short model, with SLOs that allow as many bad requests as those of the whole run do.
     fn model(&self, sets: &[Set]) -> Option<Model> {
         let mut model = self.bench.model(&[&self.cut.sets, sets].concat())?;
-        if let Some((whole_s, kept)) = self.cut.dilution {
-            let (slo, whole) = (&mut model.slo, Duration::from_nanos_f64(whole_s * 1e9));
-            slo.period = slo.period.max(Some(whole));
+        if let Some(kept) = self.cut.kept {
+            let slo = &mut model.slo;
+            let own = slo
+                .workloads
+                .iter_mut()
+                .map(|(_, own)| (&mut own.availability, &mut own.degraded));
+            for (availability, degraded) in own.chain([(&mut slo.availability, &mut slo.degraded)])
+            {
+                *availability = availability.map(|target| 1.0 - (1.0 - target) / kept);
+                *degraded = degraded.map(|target| target / kept);
+            }
             let of_workloads = slo.workloads.iter_mut().map(|(_, own)| &mut own.latency);
             let of_queues = slo.queues.iter_mut().map(|(_, limits)| limits);
             for limits in of_workloads
@@ -259,7 +257,7 @@ fn cut(model: &Model, diagnosis: &Diagnosis, warmup_s: f64, events: f64) -> Opti
         let end_s = (warmup_s + (whole_s * EVENTS_PER_TRIAL / events).max(MIN_STEADY_S)).ceil();
         return (end_s <= MAX_KEPT_SHARE * whole_s).then(|| Cut {
             sets: run(warmup_s, end_s).to_vec(),
-            dilution: None,
+            kept: None,
         });
     }
     let missing = diagnosis
@@ -269,7 +267,11 @@ fn cut(model: &Model, diagnosis: &Diagnosis, warmup_s: f64, events: f64) -> Opti
     let incidents: Vec<_> = missing
         .map(|incident| incident.span_s)
         .collect::<Option<_>>()?;
-    if incidents.is_empty() || timeline.iter().any(|event| event.start.is_none()) {
+    // An error budget is judged by the quiet time.
+    if incidents.is_empty()
+        || model.slo.period.is_some()
+        || timeline.iter().any(|event| event.start.is_none())
+    {
         return None;
     }
     let end_of = |event: &Event| {
@@ -318,11 +320,8 @@ fn cut(model: &Model, diagnosis: &Diagnosis, warmup_s: f64, events: f64) -> Opti
         .chain(timeline.iter().map(end_of));
     let end_s = (ends.fold(0.0, f64::max) + MARGINS_S.1).min(whole_s) - removed_s;
     sets.extend(run(short_warmup_s, end_s));
-    let dilution = Some((
-        whole_s - warmup_s,
-        (end_s - short_warmup_s) / (whole_s - warmup_s),
-    ));
-    (short_warmup_s < end_s && end_s <= MAX_KEPT_SHARE * whole_s).then_some(Cut { sets, dilution })
+    let kept = Some((end_s - short_warmup_s) / (whole_s - warmup_s));
+    (short_warmup_s < end_s && end_s <= MAX_KEPT_SHARE * whole_s).then_some(Cut { sets, kept })
 }
 
 #[cfg(test)]
@@ -343,7 +342,7 @@ faults: [{at: 200s, for: 10s, errors: {service: app, ratio: 100%}}, {at: 60s, fo
         );
         let diagnosis =
             diagnose(&crate::run(&model, &Options::default(), &Progress::new()).unwrap());
-        let Cut { sets, dilution } = cut(&model, &diagnosis, 20.0, 1e6).unwrap();
+        let Cut { sets, kept } = cut(&model, &diagnosis, 20.0, 1e6).unwrap();
         let expected = [
             "faults.1.at=5s",
             "faults.0.at=25s",
@@ -351,7 +350,7 @@ faults: [{at: 200s, for: 10s, errors: {service: app, ratio: 100%}}, {at: 60s, fo
             "run.duration=40s",
         ];
         assert_eq!(Vec::from_iter(sets.iter().map(Set::to_string)), expected);
-        assert_eq!(dilution, Some((280.0, 35.0 / 280.0)));
+        assert_eq!(kept, Some(35.0 / 280.0));
     }
 
     #[test]

@@ -133,7 +133,8 @@ fn answer(template: &Template, sets: &[Set], question: &str) -> Result<String, S
             };
             let (record, file) = (record(), ModelFile::new("model.yaml", &loaded, sets));
             let (diagnosis, (cures, mut search)) =
-                diagnose_and_cure(template, &loaded, file, &record, &plan, &progress).unwrap();
+                diagnose_and_cure(template, &loaded, file, (&record, None), &plan, &progress)
+                    .unwrap();
             assert_eq!(search.violations, 0);
             let mut explanation = explain(&record);
             explanation.check_causes(&record, &mut search);

@@ -6,16 +6,16 @@ use super::price;
 use crate::measure::metrics::Metric;
 use crate::measure::wanted::Wanted;
 use crate::record::edge;
-use crate::trials::quantity::{significant, written};
+use crate::trials::baseline::{TOLERANCE, percent, regressions};
+use crate::trials::quantity::written;
 use crate::trials::variant::Variant;
 use model::{Dimension, Loaded, Model, Source, parse_quantity};
 
 /// The burden of a trade-off that would make an SRE think twice.
 pub(super) const SERIOUS: f64 = 2.5;
-/// A share without an SLO may get worse by this much.
-pub(super) const LEEWAY: f64 = 0.01;
 /// Users wait longer if their p99 rises by this factor and by these milliseconds.
-const LONGER: (f64, f64) = (2.0, 500.0);
+const LONGER_FACTOR: f64 = 2.0;
+const LONGER_MS: f64 = 500.0;
 /// If this share more of the requests or messages is left at the end, their times only show the length of the run.
 const UNFINISHED: f64 = 0.05;
 /// A queue may always have so many more messages at the end.
@@ -61,9 +61,14 @@ pub(super) fn measured(today: &Variant<'_>, changed: &Variant<'_>) -> Vec<TradeO
     let (model, old, new, mut all) = (&today.model, today.means(), changed.means(), Vec::new());
     let both = |metric: String| old(&metric).zip(new(&metric));
     let mut add = |burden, words| all.push(TradeOff { burden, words });
-    let percent = |share: f64| significant(100.0 * share, if share > 0.99 { 3 } else { 2 });
+    for worse in regressions(today, changed, TOLERANCE) {
+        add(
+            SERIOUS * (worse.after - worse.before).sqrt(),
+            worse.to_string(),
+        );
+    }
     for (id, workload) in model.workloads.iter().enumerate() {
-        let (name, slo) = (&workload.name, model.slo.of_workload(id));
+        let name = &workload.name;
         let issued = new(&format!("{name}.issued")).unwrap_or(0.0);
         // A lasting session is neither slow nor unfinished.
         let timed = |figure| both(format!("{name}.{figure}")).filter(|_| !model.has_sessions(id));
@@ -78,40 +83,13 @@ pub(super) fn measured(today: &Variant<'_>, changed: &Variant<'_>) -> Vec<TradeO
                 ),
             );
         } else if let Some((old, new)) = timed("latency.p99")
-            && new > (LONGER.0 * old).max(old + LONGER.1)
+            && new > (LONGER_FACTOR * old).max(old + LONGER_MS)
         {
-            let burden = libm::log2(new / old.max(LONGER.1)).max(1.0);
+            let burden = libm::log2(new / old.max(LONGER_MS)).max(1.0);
             let [old, new] = [old, new].map(|ms| written(Dimension::Duration, ms, 2));
             add(
                 burden,
                 format!("the p99 of `{name}` rises from {old} to {new}"),
-            );
-        }
-        if let Some((old, new)) = both(format!("{name}.availability"))
-            && new < old - LEEWAY
-        {
-            let burden = SERIOUS * (old - new).sqrt();
-            add(
-                burden,
-                format!(
-                    "{} % of the requests of `{name}` fail instead of {} %",
-                    percent(1.0 - new),
-                    percent(1.0 - old)
-                ),
-            );
-        }
-        if let Some((old, new)) = both(format!("{name}.degraded"))
-            && new > old + LEEWAY
-            && slo.degraded.is_none()
-        {
-            let burden = SERIOUS * (new - old).sqrt();
-            add(
-                burden,
-                format!(
-                    "{} % of the responses to `{name}` are degraded instead of {} %",
-                    percent(new),
-                    percent(old)
-                ),
             );
         }
         // Latencies count from when a request is sent, and users wait from when they want it.
@@ -148,19 +126,6 @@ pub(super) fn measured(today: &Variant<'_>, changed: &Variant<'_>) -> Vec<TradeO
                 SERIOUS,
                 format!(
                     "{new:.0} messages of `{name}` are left when the run ends, instead of {old:.0}"
-                ),
-            );
-        }
-        if let Some((old, new)) = both(format!("queues.{name}.lost"))
-            && new > 1.5 * old + LEEWAY / 100.0
-        {
-            let burden = SERIOUS * (new - old).sqrt();
-            add(
-                burden,
-                format!(
-                    "{} % of the messages of `{name}` are lost instead of {} %",
-                    percent(new),
-                    percent(old)
                 ),
             );
         }

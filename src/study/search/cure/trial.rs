@@ -12,6 +12,7 @@ use crate::measure::explain::{Cure, CuredFigure, Price};
 use crate::measure::objectives::{Judged, Judgement, Verdict};
 use crate::search::advice::{Advice, ModelFile};
 use crate::search::assumptions::try_ends;
+use crate::trials::baseline::Worse;
 use crate::trials::bench::{Bench, OVERHEAD};
 use crate::trials::variant::Variant;
 use itertools::Itertools;
@@ -148,12 +149,15 @@ impl<'a> Trial<'a> {
         if !(hardware.size > 0.0 && change.levers().all(|lever| lever.is_resource)) {
             let places = Vec::from_iter(change.levers().flat_map(|lever| lever.places.clone()));
             match cases.worst(&change.sets(), &places)? {
-                Some(worse) if worse.is_calm && !change.drops_work() => {
+                Some(worse)
+                    if worse.fault.is_none()
+                        && (!change.drops_work() || worse.regression.kind == Worse::MissedSlo) =>
+                {
                     return Ok(Err("users lose more than today even without a fault"));
                 }
                 worse => trade_offs.extend(worse.map(|worse| TradeOff {
                     burden: SERIOUS / 2.0,
-                    words: worse.words,
+                    words: worse.to_string(),
                 })),
             }
         }
@@ -231,9 +235,8 @@ impl<'a> Trial<'a> {
                 .prolong_within(&variant, &judgement, LONGER_RUN.1)
         });
         let fails_later = longer.transpose()?.flatten().and_then(|(long, judgement)| {
-            // The limits of guards only fit a run of the model's own length.
-            let judgement =
-                judgement.only(|judged| !self.bench.guards.contains(&judged.one.objective));
+            // The limits of the baseline only fit a run of the model's own length.
+            let judgement = judgement.only(|judged| !judged.is_limit());
             let worst = judgement
                 .shown()
                 .into_iter()

@@ -1,14 +1,17 @@
 //! What a loss leaves: the capacity without an instance or a zone, and the services that have only one instance to lose.
 
 use super::setup::Setup;
-use super::{Case, Cell, Dependency, Growth, Headroom, LoadRow, Trouble, limit};
+use super::{Case, Dependency, Growth, Headroom, LoadRow, Trouble};
 use crate::StudyError;
 use crate::record::Verdict;
+use crate::search::capacity::estimate;
+use crate::search::catalogue::{Losses, Survive};
 use crate::search::losses::unaware;
 use crate::trials::loss::Loss;
 use model::Model;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use std::ops::Range;
 
 /// A single instance is a point of failure if this share of a workload's requests fails without it.
 const FAILED_SHARE: f64 = 0.01;
@@ -45,7 +48,11 @@ pub(super) fn capacities(
     let busiest = busiest_instance(&setup.model, |service| headroom.utilization(service));
     // By the utilization law, the SLOs are missed when the instances that are left are as busy as the bottleneck is at
     // the capacity.
-    let highest = headroom.fills.first().map_or(0.0, |fill| fill.used.busy);
+    let highest = headroom
+        .fills
+        .iter()
+        .map(|fill| fill.used.busy)
+        .fold(0.0, f64::max);
     let share = busiest.as_ref().map(|(_, busy)| highest / busy);
     let expected = limit * share.unwrap_or(1.0).min(1.0);
     let mut found = Vec::<CapacityAfterLoss>::new();
@@ -69,10 +76,10 @@ pub(super) fn capacities(
             })
         };
         if let Some(((load, cell), loss)) = missed.zip(worst.as_ref()) {
-            let (capacity, unaware) = if low == 0.0 && fails_at_any_load(cell) {
+            let (capacity, unaware) = if low == 0.0 && cell.trial.fails_at_any_load() {
                 (0.0, cell.trial.unaware.clone())
             } else {
-                search(setup, loss, [low, load.min(limit)], expected)?
+                capacity_without(setup, loss, low..load.min(limit), expected)?
             };
             add(loss, (capacity, unaware));
             if capacity > 0.0 || cell.trial.lost.is_empty() {
@@ -81,22 +88,14 @@ pub(super) fn capacities(
         }
         let other = busiest.or(worst.filter(|_| missed.is_none()));
         if let Some(loss) = other.filter(|_| !headroom.is_open()) {
-            add(&loss, search(setup, &loss, [low, limit], expected)?);
+            add(&loss, capacity_without(setup, &loss, low..limit, expected)?);
         }
     }
     Ok(found)
 }
 
-/// Less load does not bring back a service, and does not keep callers from sending to a lost instance.
-fn fails_at_any_load(Cell { trial, .. }: &Cell) -> bool {
-    !trial.lost.is_empty() || !trial.no_majority.is_empty() || trial.would_dilute()
-}
-
 /// The instance whose loss leaves the others of its service busiest, and their utilization then.
-pub(super) fn busiest_instance(
-    model: &Model,
-    utilization: impl Fn(&str) -> f64,
-) -> Option<(Loss, f64)> {
+fn busiest_instance(model: &Model, utilization: impl Fn(&str) -> f64) -> Option<(Loss, f64)> {
     let services = model.services.iter().enumerate();
     let shared = services.filter(|(id, service)| {
         service.instances > 1 && !service.has_leader() && !model.is_external(*id)
@@ -112,21 +111,22 @@ pub(super) fn busiest_instance(
 
 /// The capacity between a load that is `known` to meet the SLOs, or 0, and one that misses them. If there is none,
 /// also the services whose lost instances are still called.
-fn search(
+fn capacity_without(
     setup: &Setup<'_>,
     loss: &Loss,
-    known: [f64; 2],
+    known: Range<f64>,
     expected: f64,
 ) -> Result<(f64, Vec<String>), StudyError> {
     let peak = setup.peak.unwrap_or(1.0);
     let mut still_called = Vec::new();
     let judge_at = |load: f64| {
         let model = setup.valid(&setup.at(load / peak, &[]))?;
-        let (judgement, runs) = limit::judge_with_runs(setup, model, Some(loss))?;
+        let left = Losses::of(&model, Survive::Instance, &[]).model(loss)?;
+        let (runs, judgement) = setup.bench.on_average(left)?;
         still_called = unaware(&runs);
         Ok(judgement)
     };
-    let [_, capacity, _] = limit::search(expected, known, judge_at)?;
+    let capacity = estimate(expected, known, judge_at)?.value;
     still_called.retain(|_| capacity == 0.0);
     Ok((capacity, still_called))
 }

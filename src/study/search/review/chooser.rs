@@ -5,9 +5,10 @@ use super::proposal::{Kind, Proposal, merged};
 use super::setup::Setup;
 use super::{Concern, NotRecommended, Rejection};
 use crate::StudyError;
-use crate::measure::objectives::Judgement;
 use crate::record::Estimate;
 use crate::search::assumptions::try_ends;
+use crate::trials::baseline::regressions_without_faults;
+use crate::trials::variant::Variant;
 use model::{Assumption, Set};
 
 /// A change must improve a figure by this share of it.
@@ -16,8 +17,6 @@ const MIN_GAIN: f64 = 0.05;
 const OF_BEST: f64 = 0.15;
 /// Among changes of one kind, the one that was proposed first is chosen if it has this share of the best gain.
 const NEARLY: f64 = 0.75;
-/// A change is harmful if this share of a workload's requests fails because of it, with everything up.
-const HARM: f64 = 0.002;
 
 /// The gain of a change; `None` if the model is not valid with it.
 pub(super) type Gauged = Result<Option<Gain>, StudyError>;
@@ -87,15 +86,15 @@ pub(super) struct Doubt<'a> {
 /// Tries changes, and keeps what it has found.
 pub(super) struct Chooser<'a> {
     setup: &'a Setup<'a>,
-    /// The objectives at the peak, with everything up.
-    calm: Judgement,
+    /// The runs at the peak, with everything up.
+    calm: &'a Variant<'a>,
     doubts: Vec<Doubt<'a>>,
     pub(super) chosen: Vec<Chosen>,
     pub(super) rejected: Vec<NotRecommended>,
 }
 
 impl<'a> Chooser<'a> {
-    pub(super) fn new(setup: &'a Setup<'a>, calm: Judgement, doubts: Vec<Doubt<'a>>) -> Self {
+    pub(super) fn new(setup: &'a Setup<'a>, calm: &'a Variant<'a>, doubts: Vec<Doubt<'a>>) -> Self {
         Self {
             setup,
             calm,
@@ -230,23 +229,9 @@ impl<'a> Chooser<'a> {
     }
 
     fn is_harmful(&self, change: &Proposal) -> Result<bool, StudyError> {
-        let mut variant = self.setup.calm(&change.sets, 2)?;
-        let mut changed = self.setup.bench.judge(&variant);
-        if !changed.is_met() || self.is_worse(&changed) {
-            self.setup.bench.run([&mut variant], 4, None)?;
-            changed = self.setup.bench.judge(&variant);
-        }
-        Ok(self.is_worse(&changed))
-    }
-
-    fn is_worse(&self, changed: &Judgement) -> bool {
-        let mut each = self.calm.each.iter().zip(&changed.each);
-        each.any(|(before, after)| {
-            let both = before.one.value.mean.zip(after.one.value.mean);
-            let fails_more = both.is_some_and(|(before, after)| after < before - HARM);
-            before.margin >= 0.0 && after.margin < 0.0
-                || before.one.objective.is_least() && fails_more
-        })
+        let changed = self.setup.calm(&change.sets, self.calm.runs.len() as u32)?;
+        let found = regressions_without_faults(self.calm, &changed);
+        Ok(found.iter().any(|worse| !worse.is_offset))
     }
 
     /// The assumed values with which a change has less than half of its `usual` gain.

@@ -4,12 +4,11 @@ use super::Retries;
 use crate::StudyError;
 use crate::measure::causes::calls;
 use crate::measure::counters::succeeded;
+use crate::measure::objectives::Judgement;
 use crate::measure::objectives::{Judged, ObjectiveVerdict};
 use crate::measure::schedule::Schedule;
 use crate::measure::windows::{QUANTILES, Windows, WorkloadWindow};
 use crate::record::replication::ReplicationResult;
-use crate::search::bottleneck::bottleneck;
-use crate::search::capacity::Bottleneck;
 use crate::search::stability::Health;
 use crate::trials::bench::Bench;
 use crate::trials::variant::Variant;
@@ -25,20 +24,21 @@ const HEALTHY: f64 = 0.9;
 const MIN_ATTEMPTS: f64 = 1.01;
 
 /// The replications of a run in which something happens.
-pub(super) struct Episode {
+pub(super) struct Episode<'a> {
     pub(super) courses: Vec<Course>,
     pub(super) window_s: f64,
-    /// Whether a limit has ended a replication.
-    pub(super) is_cut: bool,
-    /// The highest share of degraded answers of a workload.
-    pub(super) degraded: f64,
-    pub(super) harm: Option<ObjectiveVerdict>,
-    pub(super) bottleneck: Option<Bottleneck>,
-    /// The calls that are retried, the one with the most attempts first.
-    pub(super) retries: Vec<Retries>,
+    pub(super) variant: Variant<'a>,
+    pub(super) judgement: Judgement,
 }
 
-impl Episode {
+impl Episode<'_> {
+    /// The worst harm that it does for good.
+    pub(super) fn harm(&self) -> Option<ObjectiveVerdict> {
+        let is_harm =
+            |judged: &Judged| judged.one.objective.harm().is_some() && judged.margin < 0.0;
+        self.judgement.only(is_harm).shown().into_iter().next()
+    }
+
     /// The share of its requests that fail or are late.
     pub(super) fn lost(&self) -> f64 {
         self.courses.iter().map(|it| it.lost).sum::<f64>() / self.courses.len() as f64
@@ -57,12 +57,12 @@ pub(super) struct Course {
 }
 
 /// Runs these replications of a model, whose trouble is `over` at some time.
-pub(super) fn episode(
-    bench: &Bench<'_>,
+pub(super) fn episode<'a>(
+    bench: &Bench<'a>,
     model: Model,
     over: Instant,
     numbers: Range<u32>,
-) -> Result<Episode, StudyError> {
+) -> Result<Episode<'a>, StudyError> {
     let healths = Vec::from_iter((0..model.workloads.len()).map(|at| health(&model, at)));
     let mut variant = bench.variant(model, numbers.start)?;
     let courses = Mutex::new(BTreeMap::new());
@@ -73,20 +73,13 @@ pub(super) fn episode(
     };
     bench.run([&mut variant], numbers.len() as u32, Some(&read))?;
     let courses = courses.into_inner().unwrap_or_else(PoisonError::into_inner);
-    let is_harm = |it: &Judged| it.one.objective.harm().is_some() && it.margin < 0.0;
-    let harms = bench.judge(&variant).only(is_harm).shown();
-    let schedule = Schedule::of(&variant.model, variant.warmup());
-    let workloads = variant.model.workloads.iter();
-    let degraded = workloads.filter_map(|it| variant.mean(&format!("{}.degraded", it.name)));
-    Ok(Episode {
-        is_cut: !variant.is_finished(),
-        degraded: degraded.fold(0.0, f64::max),
-        harm: harms.into_iter().next(),
 
+    let schedule = Schedule::of(&variant.model, variant.warmup());
+    Ok(Episode {
         courses: courses.into_values().collect(),
         window_s: schedule.window.as_secs_f64(),
-        bottleneck: bottleneck(&variant),
-        retries: retries(&variant),
+        judgement: bench.judge(&variant),
+        variant,
     })
 }
 
@@ -133,7 +126,8 @@ fn in_time(row: &WorkloadWindow, limit: Option<Duration>) -> f64 {
     share * succeeded(&row.ended) as f64
 }
 
-fn retries(variant: &Variant<'_>) -> Vec<Retries> {
+/// The calls that are retried, the one with the most attempts first.
+pub(super) fn retries(variant: &Variant<'_>) -> Vec<Retries> {
     let mut retried = Vec::new();
     for (call, settings) in calls(&variant.model) {
         if settings.layers.iter().any(|layer| layer == "retry")

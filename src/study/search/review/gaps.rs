@@ -1,5 +1,6 @@
 //! What a review cannot say: what the model lacks for it, what it does not cover, and the commands that go further.
 
+use super::setup::Setup;
 use super::{Command, Level, Review, ReviewPlan};
 use crate::search::advice::ModelFile;
 use crate::search::price;
@@ -62,10 +63,11 @@ pub(super) fn lacks(own: &Loaded, record: &Review, plan: &ReviewPlan) -> Vec<Str
 }
 
 /// What the review says nothing about. `untried` dependencies were left out.
-pub(super) fn not_covered(own: &Loaded, untried: usize, repeats_own: bool) -> Vec<String> {
-    let model = &own.model;
+pub(super) fn not_covered(setup: &Setup<'_>, untried: usize, repeats_own: bool) -> Vec<String> {
+    let (model, scenarios) = (&setup.own.model, setup.bench.template.scenarios(setup.own));
+    let has_scenarios = !scenarios.is_ok_and(|all| all.is_empty());
     let dependencies = format!("the {untried} dependencies with the fewest requests");
-    let mut lines = own.sources.text().lines();
+
     true_ones([
         (true, "several faults at once; `weakest` tries them"),
         (
@@ -82,10 +84,10 @@ pub(super) fn not_covered(own: &Loaded, untried: usize, repeats_own: bool) -> Ve
         ),
         (
             model.services.iter().any(|it| it.autoscale.is_some()),
-            "how fast autoscalers follow a rising load: each load begins with the instances that it needs",
+            "how fast autoscalers follow a rising load: each load begins with the instances that it needs; `capacity` tests that",
         ),
         (
-            lines.any(|line| line.starts_with("scenarios:")),
+            has_scenarios,
             "the model's `scenarios`; `run --scenario all` runs them",
         ),
         (

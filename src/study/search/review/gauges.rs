@@ -1,13 +1,14 @@
 //! How the gain of a change is measured: in capacity, in bad minutes, or in lost requests.
 
+use super::Headroom;
 use super::chooser::{Gain, Gauge, Gauged, Seeds};
 use super::episode::Episode;
-use super::headroom;
 use super::proposal::Proposal;
 use super::risks::{Class, Classes, costliest};
 use super::setup::Setup;
 use crate::StudyError;
-use crate::search::capacity::Capacity;
+use crate::measure::objectives::Judgement;
+use crate::search::capacity::{Bounded, estimate};
 use crate::search::catalogue::{Entry, catalogue};
 use crate::search::weakest::{Costs, Weakest};
 use model::Set;
@@ -20,6 +21,8 @@ use std::rc::Rc;
 /// The first replication of a search, and the first that confirms. All others of a review begin at 0.
 const LOOKS: u32 = 1000;
 const FRESH: u32 = 2000;
+/// A change usually multiplies the capacity by about this.
+const USUAL_GAIN: f64 = 1.25;
 /// All changes together are tried on the classes of faults that cause this share of today's downtime, at most so many.
 const TOGETHER: (f64, usize) = (0.95, 48);
 
@@ -56,26 +59,41 @@ fn kept<T: Clone>(
 /// The capacity. It is measured once for each change: a gain counts if the loads around the two capacities do not overlap.
 pub(super) struct OfCapacity<'a> {
     setup: &'a Setup<'a>,
-    /// The multiple of the peak that it is likely to be.
-    likely: f64,
-    kept: Kept<Option<[f64; 3]>>,
+    peak: f64,
+    /// The load at which an estimate begins.
+    expected: f64,
+    kept: Kept<Option<Bounded>>,
 }
 
 impl<'a> OfCapacity<'a> {
-    pub(super) fn new(setup: &'a Setup<'a>, today: &Capacity, likely: f64) -> Self {
-        let today = headroom::bounds(today).unwrap_or_default();
-        let kept = BTreeMap::from([(key(&[], 0), Some(today))]).into();
+    pub(super) fn new(setup: &'a Setup<'a>, today: &Headroom) -> Self {
+        let (case, value) = (&today.capacity.cases[0], today.limit().unwrap_or(0.0));
+        let [low, high] = [case.low, case.high].map(|end| end.unwrap_or(value));
+        let kept = BTreeMap::from([(key(&[], 0), Some(Bounded { value, low, high }))]).into();
+        let peak = today.capacity.own_load;
         Self {
             setup,
-            likely,
+            peak,
+            expected: USUAL_GAIN * today.factor() * peak,
             kept,
         }
     }
 
-    /// The lowest that the capacity may be with these changes, its estimate, and the highest; all 0 if no load meets the objectives.
-    pub(super) fn with(&self, changes: &[Set]) -> Result<Option<[f64; 3]>, StudyError> {
+    /// The SLOs at a load with these changes, on average.
+    pub(super) fn judge(&self, load: f64, changes: &[Set]) -> Result<Judgement, StudyError> {
+        let model = self.setup.scaled_out(load / self.peak, changes)?;
+        Ok(self.setup.bench.on_average(model)?.1)
+    }
+
+    /// The [`estimate`] with these changes; `None` if they are not valid.
+    pub(super) fn with(&self, changes: &[Set]) -> Result<Option<Bounded>, StudyError> {
         kept(&self.kept, key(changes, 0), || {
-            headroom::with(self.setup, self.likely, changes)
+            let estimate = |_| {
+                estimate(self.expected, 0.0..f64::INFINITY, |load| {
+                    self.judge(load, changes)
+                })
+            };
+            self.setup.model(changes).map(estimate).transpose()
         })
     }
 }
@@ -84,10 +102,10 @@ impl Gauge for OfCapacity<'_> {
     fn gain(&self, change: &Proposal, given: &[Set], _: Seeds) -> Gauged {
         let both = self.with(given)?.zip(self.with(&change.after(given))?);
         Ok(both.map(|(before, after)| Gain {
-            before: before[1],
-            after: after[1],
-            low: after[0] - before[2],
-            high: after[2] - before[0],
+            before: before.value,
+            after: after.value,
+            low: after.low - before.high,
+            high: after.high - before.low,
         }))
     }
 }
@@ -193,7 +211,7 @@ impl Gauge for OfOutages<'_> {
 }
 
 /// Runs some replications of an episode with changes.
-type Run<'a> = dyn Fn(&[Set], Range<u32>) -> Result<Option<Episode>, StudyError> + 'a;
+type Run<'a> = dyn Fn(&[Set], Range<u32>) -> Result<Option<Episode<'a>>, StudyError> + 'a;
 
 /// The share of the requests of an episode that fail or are late.
 pub(super) struct OfEpisode<'a> {

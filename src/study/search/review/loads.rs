@@ -81,7 +81,11 @@ pub(super) fn row(
             Case::Zone => Some(Survive::Zone),
             Case::AllUp | Case::Deployment => None,
         };
-        let test = |effort, replications| setup.test(model, survive, effort, replications);
+        let test = |effort, replications| {
+            let tester = setup.tester(&[], survive, replications);
+            let tested = tester.test_model(model.clone(), effort, &[]);
+            tested.map(|tested| (tested.trial, tested.margin))
+        };
         let (mut trial, margin) = match case {
             _ if !changes.is_empty() => test(Effort::Thorough, REPLICATIONS_WITH_CHANGES)?,
             // Long runs would only add calm time to a loss or a deployment.
@@ -120,5 +124,13 @@ pub(super) fn deploying(setup: &Setup<'_>, factor: f64, changes: &[Set]) -> Vec<
         restart.elements(DEPLOYMENTS, Duration::from_secs_f64(at), None)
     });
     let deployments = Set::new(DEPLOYMENTS, yaml(&each.collect()));
-    [setup.at(factor, changes), vec![deployments]].concat()
+    // Deployments recur, so no error budget pays for them as for a single incident.
+    let period = Vec::from_iter(
+        setup
+            .model
+            .slo
+            .period
+            .map(|_| Set::new("slo.period", "null")),
+    );
+    [setup.at(factor, changes), vec![deployments], period].concat()
 }

@@ -1,8 +1,8 @@
 //! A capacity review: whether a model holds, how far its load can grow, what will hurt it, and what to change.
 //!
 //! All parts share one `setup`. `loads`, `headroom` and `risks` ask the searches of `size`, `capacity` and `weakest`;
-//! `after_loss`, `dependencies` and `overload` have runs of their own. Then `recommend` takes the `sizing` for the growth
-//! and the `safeguards`, and has a `proposal` sought for each other concern; the `chooser` measures and confirms them with
+//! `after_loss`, `dependencies` and `overload` have runs of their own. Then `recommend` asks `size` for the growth,
+//! takes the `safeguards`, and has a `proposal` sought for each other concern; the `chooser` measures and confirms them with
 //! the `gauges`. `needs` sums up the hardware, and `gaps` says what is left open.
 
 mod after_loss;
@@ -13,7 +13,7 @@ mod gaps;
 mod gauges;
 mod growth;
 mod headroom;
-mod limit;
+
 mod loads;
 mod needs;
 mod overload;
@@ -34,13 +34,12 @@ pub use record::*;
 
 use crate::StudyError;
 use crate::measure::explain::explain;
-use crate::measure::objectives::{Judgement, Verdict, objectives_of};
+use crate::measure::objectives::{Verdict, objectives_of};
 use crate::search::advice::ModelFile;
 use crate::search::assumptions::{Assumed, Ranges, of_run};
 use crate::search::losses::moves_at_once;
 use crate::trials::progress::Progress;
 use crate::trials::quantity::significant;
-use crate::trials::run::{Options, run};
 use crate::trials::variant::Variant;
 use itertools::Itertools;
 use model::{Loaded, Template};
@@ -98,7 +97,7 @@ pub fn review(
         seed: loaded.model.run.seed,
         ..Review::default()
     };
-    match fill(&mut record, &setup, plan, setup.bench.judge(&calm)) {
+    match fill(&mut record, &setup, plan, calm) {
         Ok(()) => record.outcome = outcome(&record),
         Err(StudyError::Stopped) => {
             record.concerns = concerns(&record);
@@ -107,7 +106,9 @@ pub fn review(
         Err(error) => return Err(error),
     }
     record.lacks = gaps::lacks(loaded, &record, plan);
-    record.not_covered.extend(setup.bench.lax_guard());
+    record
+        .warnings
+        .extend(setup.bench.baseline.notes(&setup.model));
     record.commands = gaps::commands(file, loaded, &record, plan);
     record.runs = setup.bench.runs();
     record.violations = setup.bench.violations();
@@ -119,7 +120,7 @@ fn fill(
     record: &mut Review,
     setup: &Setup<'_>,
     plan: &ReviewPlan,
-    calm: Judgement,
+    calm: Variant<'_>,
 ) -> Result<(), StudyError> {
     let growth = plan.growth.as_ref().map(|it| it.0);
     let progress = setup.bench.progress;
@@ -142,35 +143,35 @@ fn fill(
     }
     setup.begin(Part::Headroom);
     if let Some(peak) = setup.peak {
-        let found = record
-            .headroom
-            .insert(headroom::headroom(setup, &record.loads, peak, growth)?);
+        let (found, ranges) = headroom::headroom(setup, &record.loads, peak, plan)?;
+        record.assumptions = ranges.or(record.assumptions.take());
+        let found = record.headroom.insert(found);
         if let Some(limit) = found.limit().filter(|_| !found.is_open()) {
             progress.tell("capacity", format!("about {}/s", significant(limit, 2)));
         }
         found.after_loss = after_loss::capacities(setup, &record.loads, found, growth)?;
+    } else if record.assumptions.is_some() && !plan.as_assumed {
+        let assumed = Assumed::new(
+            setup.bench.template,
+            &setup.sets(&setup.at(1.0, &[])),
+            setup.own,
+        );
+        let run = setup.bench.record(&calm.model, None)?;
+        record.assumptions = of_run(&assumed, &run, progress).or(record.assumptions.take());
     }
-    if record.assumptions.is_some() && !plan.as_assumed {
-        record.assumptions =
-            assumptions(setup, record.headroom.as_ref())?.or(record.assumptions.take());
-        progress.go_on()?;
-    }
+    progress.go_on()?;
     setup.begin(Part::Dependencies);
     let (dependencies, untried) = dependencies::dependencies(setup)?;
     record.single_points_of_failure =
         after_loss::single_points(&setup.model, record.peak(), &dependencies);
     record.dependencies = dependencies;
-    record.not_covered = gaps::not_covered(setup.own, untried, repeats_own);
+    record.not_covered = gaps::not_covered(setup, untried, repeats_own);
     setup.begin(Part::Overloads);
     let surges = Vec::from_iter(record.headroom.iter().flat_map(|it| Surge::all(setup, it)));
     for surge in &surges {
         record.overloads.extend(surge.overload(setup, &[])?);
     }
-    if let Some(headroom) = &record.headroom {
-        for overload in &mut record.overloads {
-            overload::blame(overload, &headroom.fills);
-        }
-    }
+
     setup.begin(Part::Risks);
     record.risks = risks::risks(setup, &mut record.warnings)?;
     setup.begin(Part::AgainstCapacity);
@@ -181,7 +182,7 @@ fn fill(
         surge,
         repeats_own,
         as_assumed,
-        calm,
+        calm: &calm,
     }
     .fill(record)?;
     setup.begin(Part::End);
@@ -243,20 +244,6 @@ fn own_faults(setup: &Setup<'_>) -> Result<(Option<OwnFaults>, u64), StudyError>
     let missed = Vec::from_iter(missed.map(|it| format!("{}.{}", it.workload, it.objective)));
     let events = record.events / u64::from(record.replications);
     Ok((Some(OwnFaults { missed, causes }), events))
-}
-
-/// What the capacity owes to the assumed values; without one, what the objectives do.
-fn assumptions(
-    setup: &Setup<'_>,
-    headroom: Option<&Headroom>,
-) -> Result<Option<Ranges>, StudyError> {
-    if let Some(headroom) = headroom {
-        return Ok(headroom::over_assumptions(setup, headroom));
-    }
-    let (changes, progress) = (setup.at(1.0, &[]), setup.bench.progress);
-    let record = run(&setup.valid(&changes)?, &Options::default(), progress)?;
-    let assumed = Assumed::new(setup.bench.template, &setup.sets(&changes), setup.own);
-    Ok(of_run(&assumed, &record, progress))
 }
 
 fn concerns(record: &Review) -> Vec<Concern> {

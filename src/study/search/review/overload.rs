@@ -1,11 +1,11 @@
 //! What is served while the load is twice as high, and whether the system comes back afterwards.
 
-use super::Fill;
+use super::episode::retries;
 use super::episode::{Course, Episode, episode};
 use super::setup::{Setup, time};
 use super::{Headroom, Overload};
 use crate::StudyError;
-use crate::record::bottleneck::Bottleneck;
+use crate::search::bottleneck::bottleneck;
 use crate::trials::quantity::significant;
 use clock::{Duration, Instant};
 use itertools::Itertools;
@@ -72,12 +72,12 @@ impl Surge {
     }
 
     /// `None` if the changes are not valid.
-    pub(super) fn run(
+    pub(super) fn run<'a>(
         self,
-        setup: &Setup<'_>,
+        setup: &Setup<'a>,
         changes: &[Set],
         numbers: Range<u32>,
-    ) -> Result<Option<Episode>, StudyError> {
+    ) -> Result<Option<Episode<'a>>, StudyError> {
         let over = Instant::ZERO + Duration::from_secs_f64(self.from_s + self.lasts_s);
         let model = setup.model(&self.sets(setup, changes));
         let episode = model.map(|model| episode(&setup.bench, model, over, numbers));
@@ -119,25 +119,10 @@ impl Surge {
             window_s,
             offered,
             answered,
-            harm: episode.harm,
-            bottleneck: episode.bottleneck,
-            retries: episode.retries,
+            harm: episode.harm(),
+            bottleneck: bottleneck(&episode.variant, &episode.judgement)?,
+            retries: retries(&episode.variant),
             command: setup.command(&self.sets(setup, changes)),
         }))
-    }
-}
-
-/// In an overload, callers fill by waiting. Unless the surge alone would fill such a one, what fills first has given way.
-pub(super) fn blame(overload: &mut Overload, fills: &[Fill]) {
-    let mut full = fills
-        .iter()
-        .filter(|it| it.full_at <= SURGE * overload.load);
-    if let (Some(seen), Some(first)) = (&mut overload.bottleneck, full.clone().next())
-        && full.all(|it| it.used.service != seen.service)
-    {
-        *seen = Bottleneck {
-            busy: 1.0,
-            ..first.used.clone()
-        };
     }
 }

@@ -7,19 +7,21 @@ use super::overload::Surge;
 use super::proposal::{Kind as Does, Proposal, Troubled, advice, merged, proposals};
 use super::risks::Classes;
 use super::setup::{Part, Setup};
-use super::sizing::{Amounts, Sizer};
+use super::sizing::{is_short, size_for};
 use super::{
-    Case, Concern, Headroom, Overload, Recommendation, Review, Together, WithinBudget, headroom,
-    limit, loads, needs, safeguards,
+    Case, Concern, Headroom, Overload, Recommendation, Review, Together, WithinBudget, loads,
+    needs, safeguards,
 };
 use crate::StudyError;
+use crate::measure::exhausted::QUEUEING;
 use crate::measure::explain::Price;
-use crate::measure::objectives::Judgement;
 use crate::search::capacity::Bottleneck;
 use crate::search::catalogue::Kind;
 use crate::search::cure::Hardware;
 use crate::search::size::Trial;
+use crate::trials::baseline::{TOLERANCE, Worse, regressions};
 use crate::trials::bench::{Bench, SEARCHING};
+use crate::trials::variant::Variant;
 use itertools::Itertools;
 
 use clock::Instant;
@@ -27,18 +29,9 @@ use clock::Instant;
 use model::Set;
 use std::ops::Range;
 
-/// A change aims at a capacity of this many times the load of the last row.
-const RESERVE: f64 = 1.2;
-/// And at least at this many times today's.
-const CLOSE: f64 = 1.5;
-/// Changes for more capacity are sought with runs of this many times fewer events, and then measured in full.
-const SHORTER: f64 = 3.0;
-/// A resource is short from this share on.
-const BUSY: f64 = 0.7;
-/// An overload that loses fewer requests needs no change, and nor does any other run that loses less than the second share.
-const MIN_LOST: (f64, f64) = (0.02, 0.001);
-/// More degraded answers than today count as lost, from this share on.
-const DEGRADED: f64 = 0.01;
+/// A run that loses a smaller share of its requests needs no change.
+const MIN_LOST_IN_OVERLOAD: f64 = 0.02;
+const MIN_LOST_OTHERWISE: f64 = 0.001;
 /// A change costs capacity if the SLOs are missed with it at this share of today's capacity.
 const KEPT_CAPACITY: f64 = 0.9;
 /// The most dependencies for which a fallback is tried.
@@ -54,21 +47,20 @@ pub(super) struct Adviser<'a> {
     /// Whether the model as it is written is short enough to be run often.
     pub(super) repeats_own: bool,
     pub(super) as_assumed: bool,
-    /// The objectives at the peak, with everything up.
-    pub(super) calm: Judgement,
+    /// The runs at the peak, with everything up.
+    pub(super) calm: &'a Variant<'a>,
 }
 
 impl<'a> Adviser<'a> {
     /// After an error, the record has what was confirmed until then.
     pub(super) fn fill(&self, record: &mut Review) -> Result<(), StudyError> {
-        let mut chooser = Chooser::new(self.setup, self.calm.clone(), self.doubts(record));
+        let mut chooser = Chooser::new(self.setup, self.calm, self.doubts(record));
         // Outages are measured at the peak, so the objectives must hold there.
         let holds = record.peak().is_some_and(|row| row.cells[0].trial.holds);
         let risks = record.risks.as_ref().filter(|_| holds);
         let outages = risks.map(|it| OfOutages::new(self.setup, it));
         let limited = record.headroom.as_ref().filter(|it| !it.is_open());
-        let capacity =
-            limited.map(|it| OfCapacity::new(self.setup, &it.capacity, 1.25 * it.factor()));
+        let capacity = limited.map(|it| OfCapacity::new(self.setup, it));
         let mut for_peak = Vec::new();
         let searched = self
             .size(record, &mut chooser, capacity.as_ref())
@@ -111,7 +103,7 @@ impl<'a> Adviser<'a> {
             let capacity = capacity.map_or(Ok(None), |it| it.with(&whole))?;
             record.together = Some(Together {
                 peak: loads::row(self.setup, (peak.level, 1.0), &all)?,
-                capacity: capacity.map(|[_, estimate, _]| estimate),
+                capacity: capacity.map(|found| found.value),
                 bad_minutes_per_year: minutes,
                 within_budget,
                 overload: self
@@ -133,7 +125,7 @@ impl<'a> Adviser<'a> {
         headroom: &Headroom,
         gauge: &OfCapacity<'_>,
     ) -> Result<Option<f64>, StudyError> {
-        let (setup, change) = (self.setup, &chosen.change);
+        let change = &chosen.change;
         let only_adds = matches!(
             change.kind,
             Does::Capacity | Does::Rollback | Does::Fallback(_)
@@ -144,13 +136,10 @@ impl<'a> Adviser<'a> {
         else {
             return Ok(None);
         };
-        let factor = KEPT_CAPACITY * headroom.factor();
-        let conditions = headroom::conditions(setup, factor, &change.sets);
-        let model = setup.valid(&[setup.at(factor, &change.sets), conditions].concat())?;
-        if limit::judge(setup, model, None)?.holds() {
+        if gauge.judge(KEPT_CAPACITY * today, &change.sets)?.holds() {
             return Ok(None);
         }
-        let found = gauge.with(&change.sets)?.map(|[_, estimate, _]| estimate);
+        let found = gauge.with(&change.sets)?.map(|found| found.value);
         Ok(found.filter(|capacity| *capacity < KEPT_CAPACITY * today))
     }
 
@@ -167,23 +156,22 @@ impl<'a> Adviser<'a> {
         else {
             return Ok(Vec::new());
         };
-        let sizer = Sizer::new(self.setup, headroom)?;
-        if let Some(now) = sizer.size(peak, &Amounts::new())?
-            && let Some(later) = sizer.size(last, &now)?
-        {
-            if let Some(change) = sizer.proposal(&later, last) {
-                chooser.accept(Concern::Capacity, change, gauge)?;
+        let size = |row| {
+            if is_short(row, headroom) {
+                size_for(self.setup, row, headroom)
+            } else {
+                Ok(None)
             }
-            return Ok(Vec::from_iter(sizer.proposal(&now, peak)));
+        };
+        let now = size(peak)?;
+        let both = size(last)?.into_iter().chain(now.clone());
+        match both.min_by_key(|(_, is_enough)| !is_enough) {
+            Some((change, true)) => chooser.accept(Concern::Capacity, change, gauge)?,
+            Some((change, false)) => chooser.among(Concern::Capacity, vec![change], gauge)?,
+            None => {}
         }
-        // The limit is not the size of a service, but a pool, a node or a setting.
-        chooser.among(
-            Concern::Capacity,
-            self.for_capacity(record, headroom)?,
-            gauge,
-        )?;
-        let found = chooser.chosen.iter().filter(|_| sizer.is_short(peak));
-        Ok(found.map(|one| one.change.clone()).collect())
+        let now = now.filter(|_| !chooser.chosen.is_empty());
+        Ok(Vec::from_iter(now.map(|(change, _)| change)))
     }
 
     fn search(
@@ -202,11 +190,12 @@ impl<'a> Adviser<'a> {
             .last()
             .filter(matters)
             .map_or(0.0, |surge| surge.lost);
-        if let Some(surge) = self.surge.filter(|_| lost >= MIN_LOST.0) {
+        if let Some(surge) = self.surge.filter(|_| lost >= MIN_LOST_IN_OVERLOAD) {
             let run = |sets: &[Set], numbers: Range<u32>| surge.run(setup, sets, numbers);
             let (brief, share) = surge.briefly_watched();
             let model = |sets: &[Set]| setup.model(&brief.sets(setup, sets));
-            let proposed = self.against_losses((&model, share), MIN_LOST.0 / share, false)?;
+            let proposed =
+                self.against_losses((&model, share), MIN_LOST_IN_OVERLOAD / share, false)?;
             chooser.among(Concern::Overload, proposed, &OfEpisode::new(&run))?;
         }
         setup.begin(Part::AgainstOutages);
@@ -220,7 +209,7 @@ impl<'a> Adviser<'a> {
                 let run = |model| episode(&setup.bench, model, Instant::ZERO, numbers);
                 model(sets).map(run).transpose()
             };
-            let proposed = self.against_losses((model, 1.0), MIN_LOST.1, true)?;
+            let proposed = self.against_losses((model, 1.0), MIN_LOST_OTHERWISE, true)?;
             chooser.among(concern, proposed, &OfEpisode::new(&run))
         };
         let has = |concern| record.concerns.contains(&concern);
@@ -234,37 +223,6 @@ impl<'a> Adviser<'a> {
         Ok(())
     }
 
-    /// What meets the objectives at the load that the last row needs, or else at the peak.
-    fn for_capacity(
-        &self,
-        record: &Review,
-        headroom: &Headroom,
-    ) -> Result<Vec<Proposal>, StudyError> {
-        let (setup, peak) = (self.setup, headroom.capacity.own_load);
-        let wanted = |limit: f64| (RESERVE * record.highest_load()).max(CLOSE * limit);
-        let factor = headroom.limit().map_or(1.0, |limit| wanted(limit) / peak);
-        let model = |sets: &[Set]| {
-            let conditions = headroom::conditions(setup, factor, sets);
-            setup.model(
-                &[
-                    setup.at(factor, sets),
-                    conditions,
-                    setup.timed(SHORTER * factor),
-                ]
-                .concat(),
-            )
-        };
-        let harm =
-            |bench: &Bench<'_>, model| Ok(bench.test(model, SEARCHING..SEARCHING + 1)?.harm());
-        let length = |factor| setup.warmup_s + setup.seconds(factor);
-        proposals(
-            setup,
-            (&model, length(SHORTER * factor) / length(factor)),
-            &harm,
-            true,
-        )
-    }
-
     /// What lowers the share of requests that fail or are late, down to one that is `small`.
     fn against_losses(
         &self,
@@ -272,20 +230,23 @@ impl<'a> Adviser<'a> {
         small: f64,
         may_grow: bool,
     ) -> Result<Vec<Proposal>, StudyError> {
-        let run = |bench: &Bench<'_>, model| {
-            episode(bench, model, Instant::ZERO, SEARCHING..SEARCHING + 1)
-        };
+        let seeds = || SEARCHING..SEARCHING + 1;
         let today = model(&[])
-            .map(|model| run(&self.setup.bench, model))
-            .transpose()?
-            .map_or(0.0, |it| it.degraded);
+            .map(|model| self.setup.bench.screen(model, seeds()))
+            .transpose()?;
         let harm = |bench: &Bench<'_>, model| {
-            let found = run(bench, model)?;
-            let degraded = (found.degraded - today - DEGRADED).max(0.0);
+            let found = episode(bench, model, Instant::ZERO, seeds())?;
+            // More degraded responses count as lost.
+            let worse = today
+                .iter()
+                .flat_map(|today| regressions(today, &found.variant, TOLERANCE));
+            let degraded = worse.filter(|worse| worse.kind == Worse::DegradedResponses);
             Ok((found.lost() - small).max(0.0)
                 + degraded
-                + f64::from(found.harm.is_some())
-                + 2.0 * f64::from(found.is_cut))
+                    .map(|worse| worse.after - worse.before)
+                    .sum::<f64>()
+                + f64::from(found.harm().is_some())
+                + 2.0 * f64::from(!found.variant.is_finished()))
         };
         proposals(self.setup, (model, share), &harm, may_grow)
     }
@@ -389,7 +350,7 @@ impl<'a> Adviser<'a> {
 
 /// The bottleneck of a trial, if it is short.
 fn full(trial: &Trial) -> Option<&Bottleneck> {
-    trial.bottleneck.as_ref().filter(|it| it.busy >= BUSY)
+    trial.bottleneck.as_ref().filter(|it| it.busy >= QUEUEING)
 }
 
 /// First what today's load needs with everything up, then the hardware for the growth and against the loss of an instance,

@@ -327,7 +327,7 @@ pub struct Headroom {
     pub capacity: Capacity,
     /// The months until the growth reaches it.
     pub months: Option<f64>,
-    /// The resources, in the order in which they fill. The first is the bottleneck.
+    /// The bottleneck, then the other resources in the order in which they fill.
     pub fills: Vec<Fill>,
     /// The capacity while an instance or a zone is down.
     #[serde(default)]
@@ -337,7 +337,7 @@ pub struct Headroom {
 impl Headroom {
     /// The capacity, by means where the runs do not tell with certainty; `None` if no load meets the objectives.
     pub fn limit(&self) -> Option<f64> {
-        super::headroom::bounds(&self.capacity).map(|[_, estimate, _]| estimate)
+        super::headroom::limit(&self.capacity)
     }
 
     /// That as a multiple of the peak; 1 without any.
@@ -431,8 +431,7 @@ pub struct Overload {
     pub offered: Vec<f64>,
     /// By window: those that were answered in time.
     pub answered: Vec<f64>,
-    /// What gives way. If the fullest service only waits for others, this is what the surge fills first; its `busy` of 1
-    /// then follows from the load, and is not measured.
+    /// What gives way. Its utilization is that of the whole run.
     pub bottleneck: Option<Bottleneck>,
     /// The calls that are retried, the one with the most attempts first.
     pub retries: Vec<Retries>,

@@ -7,9 +7,10 @@ use crate::record::RunRecord;
 use crate::record::unit::Unit;
 use crate::search::advice::ModelFile;
 use crate::search::catalogue::{DEPLOYMENTS, Level, Stage};
+use crate::search::conditions::{Conditions, scaled_out};
 use crate::search::saturation::derived_set;
 use crate::search::shell::run_command;
-use crate::search::size::{Effort, Survive, Tester, Trial};
+use crate::search::size::{Survive, Tester};
 use crate::trials::bench::Bench;
 use crate::trials::load::Load;
 use crate::trials::progress::Progress;
@@ -104,16 +105,18 @@ impl<'a> Setup<'a> {
         };
         setup.model = setup.valid(&[])?;
         setup.peak = Load::of(&setup.model, None).ok().map(|load| load.own());
-        let pilot = setup.valid(&[setup.timed(1.0), scaled_out(&setup.model)].concat())?;
+        let pilot = scaled_out(setup.valid(&setup.timed(1.0))?);
         let pilot = setup.bench.screen(pilot, 0..1)?;
         setup.events = pilot.events() as f64 / pilot.model.run.duration.as_secs_f64();
         setup.wanted = wanted(&pilot);
-        let timed = setup.valid(&setup.timed(1.0))?;
-        if let Some(objectives) = derived_set(&timed, &setup.bench)? {
+        let today = setup.valid(&setup.at(1.0, &[]))?;
+        (_, setup.bench.baseline) =
+            Conditions::of(&today, &today, false, (&setup.bench.options, progress))?;
+        if let Some(objectives) = derived_set(&own.model, &setup.bench)? {
             setup.bench.sets.push(objectives);
             (setup.model, setup.is_derived) = (setup.valid(&[])?, true);
         }
-        setup.bench.guards = setup.calm(&[], 1)?.guards();
+
         Ok(setup)
     }
 
@@ -211,6 +214,29 @@ impl<'a> Setup<'a> {
         MIN_SECONDS.max((OBJECTIVES * longest).min(self.model.run.duration.as_secs_f64()))
     }
 
+    /// The model with these changes at a multiple of the peak, as `capacity` tests it.
+    pub(super) fn scaled_out(&self, factor: f64, changes: &[Set]) -> Result<Model, StudyError> {
+        self.valid(&self.at(factor, changes)).map(scaled_out)
+    }
+
+    /// Tests the SLOs of the steady model with these changes as `size` does, with at most so many replications.
+    pub(super) fn tester(
+        &self,
+        changes: &[Set],
+        survive: Option<Survive>,
+        max_replications: u32,
+    ) -> Tester<'a> {
+        Tester {
+            bench: self.bench.with(&self.steady).with(changes),
+            conditions: Conditions::default(),
+            survive,
+            max_replications,
+            only_losses: true,
+            spared: Vec::new(),
+            effort: self.effort.min(1.0),
+        }
+    }
+
     /// Tells the progress that a part begins; the first call tells it of all.
     pub(super) fn begin(&self, part: Part) {
         let once = Duration::from_secs_f64(self.warmup_s + self.seconds(2.0));
@@ -244,42 +270,11 @@ impl<'a> Setup<'a> {
             _ => &names[current.min(Part::AgainstCapacity as usize)..],
         }
     }
-
-    /// Tests the SLOs as `size` does, with at most so many replications; with the smallest margin.
-    pub(super) fn test(
-        &self,
-        model: &Model,
-        survive: Option<Survive>,
-        effort: Effort,
-        max_replications: u32,
-    ) -> Result<(Trial, f64), StudyError> {
-        let tester = Tester {
-            bench: self.bench.clone(),
-            conditions: Default::default(),
-            survive,
-            max_replications,
-            only_losses: true,
-        };
-        let tested = tester.test_model(model.clone(), effort, &[])?;
-        Ok((tested.trial, tested.margin))
-    }
 }
 
 /// Seconds as a model writes them.
 pub(super) fn time(seconds: f64) -> String {
     written(Dimension::Duration, seconds * 1e3, 6)
-}
-
-/// Keeps each autoscaler at its maximum.
-pub(super) fn scaled_out(model: &Model) -> Vec<Set> {
-    let scaled = model.services.iter().filter(|it| it.autoscale.is_some());
-    let sets = scaled.flat_map(|service| {
-        ["instances", "autoscale.min"].map(|key| {
-            let path = format!("services.{}.{key}", service.name);
-            Set::new(path, service.max_instances().to_string())
-        })
-    });
-    sets.collect()
 }
 
 /// By service: the instances at which its utilization is the autoscaler's target; 0 without such a target.

@@ -2,6 +2,7 @@
 
 use super::containers::Request;
 use crate::StudyError;
+use crate::record::bottleneck::{Bottleneck, Limit, Resource};
 use crate::search::price;
 use crate::trials::bench::Bench;
 use crate::trials::knob::Knob;
@@ -105,6 +106,48 @@ impl SizedKnob {
         }
     }
 
+    /// The number that gives more of a resource, from today's amount upwards; `None` if there is none.
+    pub(super) fn relieving(short: &Bottleneck, loaded: &Loaded) -> Option<Self> {
+        let model = &loaded.model;
+        let id = model
+            .services
+            .iter()
+            .position(|service| service.name == short.service)?;
+        let service = &model.services[id];
+        let key = match (short.resource, &short.pool) {
+            _ if model.is_external(id)
+                || short.node.is_some()
+                || short.limit.is_some_and(|limit| limit != Limit::Bursts) =>
+            {
+                return None;
+            }
+            (Resource::Cores, _) if service.cores() < service.workers.into() => "cores".to_owned(),
+            (Resource::Cores | Resource::Workers, _) => "workers".to_owned(),
+            (Resource::Connections, Some(pool)) => format!("pools.{pool}.size"),
+            _ => return None,
+        };
+        let path = format!("services.{}.{key}", service.name);
+        let today = if key == "workers" {
+            service.workers.into()
+        } else {
+            number(&loaded.sources.value(&path)?)?
+        };
+        let step = if today.fract() == 0.0 { 1.0 } else { today };
+        let count = today / step;
+        let knob = Self {
+            low: count as u32,
+            high: (TIMES_TODAY * count) as u32,
+            today: Some(today.to_string()),
+            // A larger machine costs in proportion.
+            weight: price(loaded, service).unwrap_or(1.0) * f64::from(service.max_instances())
+                / count,
+            step: (Dimension::Number, step),
+            ..Self::counting(path, Kind::Other, 0)
+        };
+        // A pool of one is a lock.
+        (short.pool.is_none() || today > 1.0).then_some(knob)
+    }
+
     /// Keeps it within the range that the user has named.
     fn within(mut self, named: Option<&Varied>) -> Self {
         if let Some((low, high)) = named.and_then(|one| one.range.as_ref()) {
@@ -199,15 +242,7 @@ pub(super) fn knobs(
     for one in others {
         knobs.push(SizedKnob::other(one, loaded, bench)?);
     }
-    if knobs.is_empty() {
-        let example = stateful(&loaded.model, &knobs).into_iter().next();
-        let example = example.map(|name| format!(", such as `services.{name}.workers`"));
-        let why = format!(
-            "all services are external, replicated or stateful, so none can get more instances; name the numbers to vary{}",
-            example.unwrap_or_default()
-        );
-        return Err(StudyError::NoSize { why });
-    }
+
     Ok(knobs)
 }
 

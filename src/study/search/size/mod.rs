@@ -1,11 +1,11 @@
 //! The fewest instances and nodes, or the cheapest, with which a model meets its objectives, also while any one place is lost.
 //!
-//! `knobs` are the numbers, and `search` decides which to try. The `tester` tests them under the same `conditions`, in
+//! `knobs` are the numbers, and `search` decides which to try. The `tester` tests them in
 //! all cases. `containers` has other requests and limits, which may save `nodes`.
 //! If no number is enough, `remedy` searches for a cure; `assumed` tries other assumed values.
 
 mod assumed;
-mod conditions;
+
 mod containers;
 mod knobs;
 mod nodes;
@@ -19,22 +19,22 @@ pub use knobs::Varied;
 pub use record::{
     Container, Cores, Dependence, Fewer, Remedy, Size, SizeOutcome, SizedValue, Totals, Trial, Turn,
 };
+pub(crate) use remedy::scale_up;
 pub(crate) use tester::{Effort, Tester};
 
 use crate::StudyError;
 use crate::measure::objectives::{Objective, Verdict};
 use crate::record::Harm;
 use crate::search::advice::{Advice, ModelFile};
+use crate::search::conditions::Conditions;
 use crate::search::{assumed_stateless, losses, saturation};
 use crate::trials::bench::Bench;
 use crate::trials::load::Load;
 use crate::trials::progress::Progress;
 use clock::Duration;
-use conditions::Conditions;
 use knobs::{Kind, Point, SizedKnob, sets};
 use model::{Assumption, Loaded, Set, Template};
 use search::Search;
-use tester::Tested;
 
 /// The runs that the progress expects of a search for each of its numbers, and the most numbers that need any.
 const USUAL_RUNS: u64 = 15;
@@ -53,7 +53,7 @@ pub struct SizePlan {
     pub seed: Option<u64>,
     /// The maximum number of replications of a case; at least 2 are run.
     pub max_replications: u32,
-    /// Never holds a long load at its peak.
+    /// Never holds a load profile at its peak.
     pub whole_run: bool,
     /// Does not try other values than the assumed ones.
     pub as_assumed: bool,
@@ -78,16 +78,27 @@ pub fn size(
     let mut bench = Bench::new(template, file.sets, plan.seed, progress);
     let mut warnings = Vec::new();
     let knobs = knobs::knobs(loaded, &plan.vary, &bench, &mut warnings)?;
-    if let Some(objectives) = saturation::derived_set(model, &bench)? {
-        bench.sets.push(objectives);
-        warnings.push(saturation::JUDGED.to_owned());
+    if knobs.is_empty() {
+        let example = knobs::stateful(model, &knobs).into_iter().next();
+        let example = example.map(|name| format!(", such as `services.{name}.workers`"));
+        let why = format!(
+            "all services are external, replicated or stateful, so none can get more instances; name the numbers to vary{}",
+            example.unwrap_or_default()
+        );
+        return Err(StudyError::NoSize { why });
     }
     let is_load = |set: &&Set| set.path == "run.load" || set.path.contains(".arrivals");
     let unloaded = Vec::from_iter(file.sets.iter().filter(|set| !is_load(set)).cloned());
     let unloaded = template.assuming(&unloaded);
     let own = unloaded.as_ref().unwrap_or(model);
-    let conditions = Conditions::of(model, own, !plan.whole_run, &mut bench)?;
-    warnings.extend(bench.lax_guard());
+    if let Some(objectives) = saturation::derived_set(own, &bench)? {
+        bench.sets.push(objectives);
+        warnings.push(saturation::JUDGED.to_owned());
+    }
+    let (conditions, baseline) =
+        Conditions::of(model, own, !plan.whole_run, (&bench.options, progress))?;
+    warnings.extend(baseline.notes(model));
+    bench.baseline = baseline;
     if matches!(plan.survive, Some(Survive::Node | Survive::Zone)) {
         warnings.extend(losses::moves_at_once(loaded));
     }
@@ -100,6 +111,8 @@ pub fn size(
         survive: plan.survive,
         max_replications: plan.max_replications.max(2),
         only_losses: false,
+        spared: Vec::new(),
+        effort: 1.0,
     };
     let today = tester.test(&[], Effort::Long, &[])?;
     let mut record = Size {
@@ -234,10 +247,27 @@ impl Sizing<'_> {
             record.outcome = SizeOutcome::Found;
             record.advice = self.advice(&sets(self.knobs, best));
         } else {
-            let remedy = search
-                .closest()
-                .map(|(point, tested)| self.remedy(point, tested, &mut record.assumed_stateless));
-            record.remedy = remedy.transpose()?.flatten();
+            if let Some(found) = remedy::remedy(search, self.loaded)? {
+                if found.holds {
+                    record.assumed_stateless = self.assumed_stateless(&found.sets);
+                }
+                let value = |knob: &SizedKnob| {
+                    Some(
+                        found
+                            .sets
+                            .iter()
+                            .rfind(|set| set.path == knob.path)?
+                            .value
+                            .clone(),
+                    )
+                };
+                record.remedy = Some(Remedy {
+                    helps: found.holds,
+                    advice: self.advice(&found.sets),
+                    values: self.knobs.iter().filter_map(value).collect(),
+                    changes: found.clauses,
+                });
+            }
             record.outcome = SizeOutcome::NoNumberIsEnough;
         }
         let is_sized = |one: &&Assumption| self.knobs.iter().any(|knob| knob.path == one.path());
@@ -330,37 +360,5 @@ impl Sizing<'_> {
                 .as_ref()
                 != Some(&set.value)
         })
-    }
-
-    /// `None` if no change brings the objectives closer. If one meets them, `assumed_stateless` is that of its numbers.
-    fn remedy(
-        &self,
-        closest: &Point,
-        tested: &Tested,
-        assumed_stateless: &mut Vec<String>,
-    ) -> Result<Option<Remedy>, StudyError> {
-        let numbers = sets(self.knobs, closest);
-        let Some(change) = remedy::remedy(self.tester, &numbers, tested)? else {
-            return Ok(None);
-        };
-        let (mut all, mut values) = (change.folded(&self.tester.bench), Vec::new());
-        let mut search = Search::new(self.tester, self.knobs, all.clone());
-        let best = search.solve()?;
-        if search.result(&best).is_some_and(|it| it.trial.holds) {
-            all.extend(sets(self.knobs, &best));
-            *assumed_stateless = self.assumed_stateless(&all);
-            values.extend(
-                self.knobs
-                    .iter()
-                    .zip(best)
-                    .map(|(knob, count)| knob.text(count)),
-            );
-        }
-        Ok(Some(Remedy {
-            changes: change.clauses(),
-            helps: !values.is_empty(),
-            advice: self.advice(&all),
-            values,
-        }))
     }
 }

@@ -175,6 +175,11 @@ pub struct Trial {
 }
 
 impl Trial {
+    /// Less load does not bring back a service, and does not keep callers from sending to a lost instance.
+    pub(crate) fn fails_at_any_load(&self) -> bool {
+        !self.lost.is_empty() || !self.no_majority.is_empty() || self.would_dilute()
+    }
+
     /// Whether requests fail because callers still send to a lost instance: more instances would only make its share smaller.
     pub fn would_dilute(&self) -> bool {
         let worst = self.objectives.first();

@@ -1,10 +1,16 @@
-//! Another change, for when no number is enough. It is sought at the numbers that came closest.
+//! What helps when no number of instances is enough: more of the resources that stay short, or else another change.
 
+use super::knobs::{self, Kind, SizedKnob};
+use super::search;
 use super::tester::{Effort, Tested, Tester};
 use crate::StudyError;
 use crate::record::mechanism::Mechanism;
+use crate::search::bottleneck::is_short;
 use crate::search::cure::{Budget, Change, Id, Leads, Lever, Outcome, Recipe, Search};
+use itertools::Itertools;
+use model::Loaded;
 use model::Set;
+use model::internal::is_stateful;
 
 const BUDGET: Budget = Budget {
     usual: 5_000_000,
@@ -15,8 +21,132 @@ const FINALISTS: usize = 3;
 /// A change that is not enough must leave less than this share of the harm.
 const CLOSER: f64 = 0.7;
 
-/// The best change; `None` if none brings the objectives closer.
+/// Changes of a model, and its numbers with them.
+#[derive(Default)]
+pub(crate) struct Resized {
+    pub(crate) sets: Vec<Set>,
+    pub(crate) clauses: Vec<String>,
+    /// Whether the SLOs hold with them. Otherwise they only come closer, and there are no numbers.
+    pub(crate) holds: bool,
+}
+
+/// The least that has to be added to the model of a tester, from which nothing is taken away. Autoscalers are at their
+/// maximum, and a single instance that may hold data gets a larger machine. `None` if nothing helps.
+pub(crate) fn scale_up(tester: &Tester<'_>) -> Result<Option<Resized>, StudyError> {
+    let Some(loaded) = tester.bench.loaded(&[]) else {
+        return Ok(None);
+    };
+    let mut knobs = knobs::knobs(&loaded, &[], &tester.bench, &mut Vec::new())?;
+    for knob in &mut knobs {
+        knob.low = knob.today().map_or(knob.low, |today| today as u32);
+        match knob.kind {
+            Kind::Minimum { .. } => knob.low = knob.high,
+            Kind::Instances(service) if is_stateful(&loaded.model, service).is_none() => {
+                knob.high = knob.low
+            }
+            _ => {}
+        }
+    }
+    let mut search = search::Search::new(tester, &knobs, Vec::new());
+    let found = match solved(&mut search)? {
+        Some(sets) => Some(Resized {
+            sets,
+            holds: true,
+            ..Resized::default()
+        }),
+        None => remedy(&search, &loaded)?,
+    };
+    Ok(found.map(|mut found| {
+        for knob in &knobs {
+            if let Kind::Minimum { start } = &knob.kind {
+                found
+                    .sets
+                    .retain(|set| set.path != *start && set.path != knob.path);
+            }
+            found.describe(knob);
+        }
+        found
+    }))
+}
+
+impl Resized {
+    /// Names the new value of a knob, or leaves it out if it is today's.
+    fn describe(&mut self, knob: &SizedKnob) {
+        let today = knob.today.clone().unwrap_or_default();
+        self.sets
+            .retain(|set| set.path != knob.path || set.value != today);
+        if let Some(Set { value, .. }) = self.sets.iter().find(|set| set.path == knob.path)
+            && let Some((_, owner, key)) = knob.path.splitn(3, '.').collect_tuple()
+        {
+            self.clauses.push(if key.contains('.') {
+                format!("raise `{key}` of `{owner}` from {today} to {value}")
+            } else {
+                format!("scale `{owner}` from {today} to {value} {key}")
+            });
+        }
+    }
+}
+
+/// The numbers with which the SLOs hold, if there are any.
+fn solved(search: &mut search::Search<'_>) -> Result<Option<Vec<Set>>, StudyError> {
+    let best = search.solve()?;
+    Ok(search
+        .holds(&best)?
+        .then(|| knobs::sets(search.knobs, &best)))
+}
+
+/// What helps after a search has `failed`; `None` if nothing brings the SLOs closer.
 pub(super) fn remedy(
+    failed: &search::Search<'_>,
+    loaded: &Loaded,
+) -> Result<Option<Resized>, StudyError> {
+    let (tester, mut found) = (failed.tester, Resized::default());
+    relieve(failed, loaded, &mut found)?;
+    if let Some((closest, tested)) = failed.closest().filter(|_| !found.holds)
+        && let Some(change) = other_change(tester, &knobs::sets(failed.knobs, closest), tested)?
+    {
+        (found.sets, found.clauses) = (change.folded(&tester.bench), change.clauses());
+        relieve(failed, loaded, &mut found)?;
+    }
+    Ok(Some(found).filter(|found| !found.clauses.is_empty()))
+}
+
+/// Sizes the model again with the changes so far. Each resource that is the bottleneck with ample instances is sized, too.
+fn relieve(
+    failed: &search::Search<'_>,
+    loaded: &Loaded,
+    found: &mut Resized,
+) -> Result<(), StudyError> {
+    let mut knobs = failed.knobs.to_vec();
+    loop {
+        let mut search = search::Search::new(failed.tester, &knobs, found.sets.clone());
+        let ample = search.ample()?;
+        let holds = search.holds(&ample)? || search.confirm(&ample)?;
+        let missed = search
+            .result(&ample)
+            .filter(|tested| !holds && !tested.trial.fails_at_any_load());
+        let short = missed
+            .and_then(|tested| tested.trial.bottleneck.clone())
+            .filter(is_short);
+        let knob = short.and_then(|short| SizedKnob::relieving(&short, loaded));
+        if let Some(knob) = knob.filter(|new| knobs.iter().all(|knob| knob.path != new.path)) {
+            knobs.push(knob);
+            continue;
+        }
+        let added = &knobs[failed.knobs.len()..];
+        if (!found.sets.is_empty() || holds && !added.is_empty())
+            && let Some(sets) = solved(&mut search)?
+        {
+            found.sets.extend(sets);
+            found.holds = true;
+            added.iter().for_each(|knob| found.describe(knob));
+        }
+        return Ok(());
+    }
+}
+
+/// The best change at the numbers that came closest; `None` if none brings the objectives closer.
+fn other_change(
     tester: &Tester<'_>,
     numbers: &[Set],
     now: &Tested,

@@ -34,7 +34,7 @@ const MISLED: usize = 3;
 pub(super) type Found<T> = Result<T, StudyError>;
 
 pub(super) struct Search<'a> {
-    tester: &'a Tester<'a>,
+    pub(super) tester: &'a Tester<'a>,
     pub(super) knobs: &'a [SizedKnob],
     /// Other changes of the model.
     changes: Vec<Set>,
@@ -132,7 +132,7 @@ impl<'a> Search<'a> {
     }
 
     /// A point with more instances than are of any use. Other numbers are at their highest.
-    fn ample(&mut self) -> Found<Point> {
+    pub(super) fn ample(&mut self) -> Found<Point> {
         let first = |knob: &SizedKnob| match knob.kind {
             Kind::Instances(_) => (2 * knob.today().unwrap_or(1.0) as u32).max(AMPLE),
             Kind::Nodes(_) => 2 * knob.today().unwrap_or(1.0) as u32,
@@ -207,7 +207,12 @@ impl<'a> Search<'a> {
         let knob = &self.knobs[at];
         let needed = (busy(&self.demand, &knob.kind).unwrap_or(1.0) * factor) as u32 + 1;
         match knob.kind {
-            Kind::Instances(_) => needed + u32::from(self.tester.survive.is_some()),
+            Kind::Instances(service) => {
+                needed
+                    + u32::from(
+                        self.tester.survive.is_some() && !self.tester.spared.contains(&service),
+                    )
+            }
             Kind::Nodes(_) => needed,
             Kind::Minimum { .. } => knob.high,
             Kind::Other => (f64::from(knob.low.max(1)) * factor).round() as u32,
@@ -363,7 +368,7 @@ impl<'a> Search<'a> {
 
     /// Whether a point holds by a thorough test, which replaces the quick one. If it stays unclear, what the quick one
     /// has seen counts, too: a rare burst of failures may be in either.
-    fn confirm(&mut self, point: &Point) -> Found<bool> {
+    pub(super) fn confirm(&mut self, point: &Point) -> Found<bool> {
         if self.confirmed.insert(valid(self.knobs, point)) {
             let missed = self.result(point).filter(|it| !it.trial.holds).cloned();
             self.test(point, Effort::Long)?;

@@ -1,18 +1,20 @@
 //! Tests whether the objectives hold with some numbers, in all cases, with as few replications as that takes.
 
-use super::conditions::Conditions;
 use super::containers::node_cores;
 use super::{Survive, Trial};
 use crate::StudyError;
 use crate::measure::objectives::{Judged, Judgement, Verdict};
 use crate::search::bottleneck::bottleneck;
+use crate::search::bottleneck::fullest;
 use crate::search::catalogue::Losses;
+use crate::search::conditions::Conditions;
 use crate::search::losses::{gone, no_room, unaware};
 use crate::trials::bench::{Bench, SEARCHING};
 use crate::trials::loss::Loss;
 use crate::trials::variant::Variant;
 use itertools::Itertools;
 use model::{Model, Set};
+use model::{Place, ServiceId};
 use std::cmp::Ordering::Equal;
 use std::collections::BTreeMap;
 
@@ -50,6 +52,10 @@ pub(crate) struct Tester<'a> {
     pub(crate) max_replications: u32,
     /// Whether the whole system is left out beside its losses, as it has a test of its own.
     pub(crate) only_losses: bool,
+    /// The services of which no instance is lost.
+    pub(crate) spared: Vec<ServiceId>,
+    /// The share of their usual events that longer runs get.
+    pub(crate) effort: f64,
 }
 
 /// The result of a test.
@@ -121,12 +127,20 @@ impl Tester<'_> {
 
     /// The losses to try, of which the last may be of many instances.
     fn losses(&self, model: &Model, kind: Survive, demand: &[f64]) -> Result<Losses, StudyError> {
-        let mut losses = Losses::of(model, kind, demand);
+        let is_spared = |place: Place| matches!(place, Place::Instance(service, _) if self.spared.contains(&service));
+        let hardest_first = |demand: &[f64]| {
+            let mut losses = Losses::of(model, kind, demand);
+            losses.all.retain(|loss| {
+                self.spared.is_empty() || !loss.places(model).into_iter().flatten().any(is_spared)
+            });
+            losses
+        };
+        let mut losses = hardest_first(demand);
         if losses.all.len() > MANY_LOSSES && kind == Survive::Instance && !model.has_limited_nodes()
         {
             if demand.is_empty() {
                 let demand = Demand::of(&self.bench.screen(model.clone(), 0..1)?);
-                losses = Losses::of(model, kind, &demand.instances);
+                losses = hardest_first(&demand.instances);
             }
             let others = Loss::together(&losses.all.split_off(HARDEST));
             losses.all.push(others);
@@ -166,8 +180,9 @@ impl Tester<'_> {
         demand: &[f64],
     ) -> Result<Tested, StudyError> {
         let (bench, few) = (&self.bench, (self.max_replications / 4).max(2));
+        let half = self.conditions.peak.map(|held| held.mul_f64(0.5));
         let (model, first, most) = match effort {
-            Effort::Quick => (self.conditions.apply_quickly(model), SEARCHING, few),
+            Effort::Quick => (Conditions { peak: half }.apply(model), SEARCHING, few),
             _ => (self.conditions.apply(model), 0, self.max_replications),
         };
         (bench.progress).reserve_ahead(model.run.duration.saturating_mul(RUNS_AHEAD));
@@ -182,7 +197,7 @@ impl Tester<'_> {
                 .zip(without.as_ref())
                 .map(|(all, loss)| all.model(loss));
             let left = left.unwrap_or_else(|| Ok(model.clone()))?;
-            Ok::<_, StudyError>((without, bench.variant(left, first)?.lasting()))
+            Ok::<_, StudyError>((without, bench.variant(left, first)?))
         };
         let whole = (lost.is_empty() || !self.only_losses).then_some(None);
         let mut cases: Vec<_> = lost
@@ -241,13 +256,16 @@ impl Tester<'_> {
         let (without, mut variant) = cases.swap_remove(worst);
         let mut longer_s = None;
         if effort == Effort::Long
-            && let Some(longer) = bench.prolong(&variant, &decided[worst])?
+            && let Some(longer) = bench.prolong_within(&variant, &decided[worst], self.effort)?
         {
             (variant, decided[worst]) = longer;
             longer_s = Some(variant.model.run.duration.as_secs_f64());
         }
         let mut tested = tested(&decided[worst], without.as_ref(), &variant)?;
         tested.trial.longer_s = longer_s;
+        if !is_quick && !tested.trial.holds && !tested.trial.fails_at_any_load() {
+            tested.trial.bottleneck = bottleneck(&variant, &decided[worst])?;
+        }
         let verdicts = decided.iter().map(|it| it.verdict);
         tested.trial.verdict = Verdict::weakest(verdicts).unwrap_or(Verdict::Unclear);
         Ok(tested)
@@ -306,7 +324,7 @@ fn tested(
             longer_s: None,
             objectives: judgement.shown(),
             cut: variant.cut(),
-            bottleneck: bottleneck(variant),
+            bottleneck: fullest(variant, judgement),
             lost,
             no_majority,
             unaware: unaware(variant),

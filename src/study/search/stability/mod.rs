@@ -7,7 +7,6 @@
 //! boundary between the two is the hidden capacity (L. Huang et al., "Metastable failures in the wild", OSDI
 //! 2022): above it, the load that the system can serve depends on what has happened before.
 
-mod bisection;
 mod health;
 mod partial;
 mod record;

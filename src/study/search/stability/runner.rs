@@ -1,6 +1,5 @@
 //! Runs a model under several loads, with and without its trigger, and finds where it stops recovering.
 
-use super::bisection::Bisection;
 use super::health::{Degraded, Health};
 use super::trigger::{TriggerSpan, without};
 use super::{Boundary, Cell, Outcome, StabilityPlan, TriggerRecord, boundary};
@@ -8,11 +7,13 @@ use crate::measure::objectives::Verdict;
 use crate::measure::schedule::Schedule;
 use crate::record::Estimate;
 use crate::record::unit::Unit;
+use crate::search::{FURTHEST_DOWN, FURTHEST_UP};
 use crate::trials::evaluate::{each, evaluate};
 use crate::trials::load::Load;
 use crate::trials::progress::Progress;
 use crate::trials::run::Options;
 use crate::trials::simulator::Simulator;
+use crate::trials::threshold::{Scale, Steps, Threshold, side};
 use clock::{Duration, Instant};
 use cluster::EndReason;
 use model::Model;
@@ -51,6 +52,10 @@ struct LoadResult {
 }
 
 impl LoadResult {
+    fn margin(&self) -> Option<f64> {
+        (self.verdict() != Verdict::Unclear).then(|| side(self.verdict() == Verdict::Met))
+    }
+
     fn verdict(&self) -> Verdict {
         let healthy = self.recoveries.iter().flatten().count();
         match healthy {
@@ -90,22 +95,28 @@ impl<'a> MapRunner<'a> {
             .reserve(model.run.duration.saturating_mul(runs));
     }
 
-    /// If loads are given, a boundary far above all of them is not searched.
-    fn wanted(&self, search: Bisection) -> Bisection {
-        match self.plan.loads.iter().copied().reduce(f64::max) {
-            Some(highest) => search.up_to(FAR * highest),
-            None => search,
-        }
+    /// A search that doubles the load up to this multiple of its start. If loads are given, a boundary far above all of them is not searched.
+    fn search(&self, start: f64, furthest: f64) -> Threshold {
+        let given = self.plan.loads.iter().copied().reduce(f64::max);
+        let far = given.map_or(f64::INFINITY, |highest| start.max(FAR * highest));
+        let steps = Steps {
+            start,
+            lowest: start / FURTHEST_DOWN,
+            highest: far.min(furthest * start),
+            factor: 2.0,
+            max_factor: 2.0,
+        };
+        Threshold::new(Scale::Load(self.plan.within), steps)
     }
 
     /// The highest load that is served without a trigger.
     pub(super) fn capacity(&self, model: &Model, load: Load) -> Baseline {
         let (model, mut tried) = (without(model), Vec::new());
-        let mut search = self.wanted(Bisection::new(load.own(), self.plan.within));
+        let mut search = self.search(load.own(), FURTHEST_UP);
         while let Some(next) = search.next()
             && let Some(runs) = self.run_load(&model, &load, next, Instant::ZERO)
         {
-            search.tell(next, runs.verdict());
+            search.tell(next, runs.margin());
             tried.push((next, runs.verdict() == Verdict::Met));
         }
         Baseline {
@@ -147,27 +158,23 @@ impl<'a> MapRunner<'a> {
             Some((_, is_healthy)) => !is_healthy,
             None => high.is_some_and(|high| *load >= high),
         };
-        let first = low.unwrap_or(load.own());
-        let mut search = self.wanted(Bisection::new(first, self.plan.within));
-        if high.is_none() {
-            // Higher loads were not tested without a trigger either.
-            search = search.up_to(first);
-        }
+        // Loads that were not tested without a trigger are not tested with it either.
+        let mut search = self.search(low.unwrap_or(load.own()), high.map_or(1.0, |_| FURTHEST_UP));
         let (too_high, open): (Vec<f64>, Vec<f64>) = loads.iter().copied().partition(overloaded);
         let mut cells = Vec::from_iter(too_high.into_iter().map(overloaded_cell));
         for runs in self.run(model, load, &open, times.ends) {
-            search.know(runs.load, runs.verdict());
+            search.tell(runs.load, runs.margin());
             cells.push(cell(&runs, false));
         }
         while let Some(next) = search.next() {
             if overloaded(&next) {
-                search.tell(next, Verdict::Missed);
+                search.tell(next, Some(side(false)));
                 continue;
             }
             let Some(runs) = self.run_load(model, load, next, times.ends) else {
                 break;
             };
-            search.tell(next, runs.verdict());
+            search.tell(next, runs.margin());
             cells.push(cell(&runs, true));
         }
         cells.sort_by(|a, b| a.load.total_cmp(&b.load));

@@ -1,15 +1,16 @@
 //! The settings that were tried, and what they have shown in all cases.
 
 use super::goal::{Formula, Values};
-use super::guard::{Guard, has_budget};
 use super::problem::Problem;
 use super::space::Point;
 use super::{GoalDifference, Tested};
 use crate::StudyError;
+use crate::measure::objectives::Objective;
 use crate::measure::objectives::{Judged, Judgement};
 use crate::measure::wanted::Wanted;
 use crate::record::Estimate;
 use crate::search::advice::settings;
+use crate::trials::baseline::Baseline;
 use crate::trials::bench::{Bench, SEARCHING};
 use crate::trials::variant::Variant;
 use clock::Duration;
@@ -29,7 +30,7 @@ pub(super) struct Field<'a> {
     assumed: Vec<Set>,
     first: u32,
     /// By case.
-    pub(super) guards: Vec<Vec<Guard>>,
+    baselines: Vec<Baseline>,
     /// By case: today's, so that all settings are measured over the same time.
     warmups: Vec<Duration>,
     /// Whether the objectives about the first goal are left out, because no setting meets all. The nearest setting is then
@@ -64,7 +65,7 @@ impl<'a> Field<'a> {
             problem,
             assumed,
             first: SEARCHING,
-            guards: Vec::new(),
+            baselines: Vec::new(),
             warmups: Vec::new(),
             is_relaxed: false,
             variants: BTreeMap::new(),
@@ -78,7 +79,11 @@ impl<'a> Field<'a> {
         }
         field.run(today, problem.replications)?;
         for (variant, _) in &field.variants[&problem.today] {
-            field.guards.push(Guard::all(variant, &problem.goals));
+            let mut baseline = Baseline::of(variant);
+            baseline.lift(&variant.model, |limit| {
+                problem.goals.iter().any(|goal| goal.name == limit.metric())
+            });
+            field.baselines.push(baseline);
             field.warmups.push(variant.warmup());
         }
         field.measure(today, problem.replications)?;
@@ -90,7 +95,7 @@ impl<'a> Field<'a> {
         Self {
             assumed: self.assumed.clone(),
             first: 0,
-            guards: self.guards.clone(),
+            baselines: self.baselines.clone(),
             warmups: self.warmups.clone(),
             variants: BTreeMap::new(),
             longer: BTreeMap::new(),
@@ -124,10 +129,7 @@ impl<'a> Field<'a> {
             }
             // The cost is among those of resources.
             let wanted = Wanted::RESOURCES.and(problem.goals.iter().map(|goal| &*goal.name));
-            let mut variant = problem.bench.variant_of(model, self.first, wanted)?;
-            if !has_budget(&variant.model) {
-                variant = variant.lasting();
-            }
+            let variant = problem.bench.variant_of(model, self.first, wanted)?;
             let formulas = problem.formulas(case, &self.assumed, point, variant.metrics());
             all.push((variant, formulas));
         }
@@ -171,7 +173,7 @@ impl<'a> Field<'a> {
             }
             let mut longer = Vec::new();
             for (case, (variant, _)) in self.variants[point].iter().enumerate() {
-                let bench = self.bench(case, variant);
+                let bench = self.bench(case);
                 let found = bench.prolong(variant, &bench.judge(variant))?;
                 longer.push(found.map(|(_, judgement)| judgement));
             }
@@ -180,17 +182,25 @@ impl<'a> Field<'a> {
         self.measure(points, 0)
     }
 
-    /// With the guards of a setting in a case.
-    fn bench(&self, case: usize, variant: &Variant<'_>) -> Bench<'a> {
+    /// With the baseline of a case.
+    fn bench(&self, case: usize) -> Bench<'a> {
         let mut bench = self.problem.bench.clone();
-        bench.guards = Vec::from_iter(self.guards[case].iter().map(|it| it.of(variant)));
+        bench.baseline = self.baselines[case].clone();
         bench
+    }
+
+    /// The loosest limit of each share without an SLO, over all cases.
+    pub(super) fn limits(&self) -> Vec<Objective> {
+        let cases = zip(&self.baselines, &self.variants[&self.problem.today]);
+        let all = cases.flat_map(|(baseline, (today, _))| baseline.limits(today));
+        let all = all.sorted_by(|a, b| b.bad_share(b.target).total_cmp(&a.bad_share(a.target)));
+        all.unique_by(Objective::metric).collect()
     }
 
     fn judged(&self, point: &Point, cases: &[(Variant<'_>, Vec<Formula>)]) -> Found {
         let problem = self.problem;
         let judged = Vec::from_iter(cases.iter().enumerate().map(|(case, (variant, _))| {
-            let short = self.bench(case, variant).judge(variant);
+            let short = self.bench(case).judge(variant);
             let longer = self.longer.get(point).and_then(|all| all[case].clone());
             longer.filter(|_| short.holds()).unwrap_or(short)
         }));

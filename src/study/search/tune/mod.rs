@@ -1,7 +1,7 @@
 //! The best setting of an experiment's space that meets the objectives, in the model and all its scenarios.
 //!
 //! The `problem` has the `space`, the `goal`s and the cases. `explore` decides which settings to try, by a `guess`; the
-//! `field` keeps them, and each must stay within the `guard`s. `confirm` makes an answer of that, on fresh
+//! `field` keeps them, and each must stay within the limits of the baseline. `confirm` makes an answer of that, on fresh
 //! replications; `assumed` tries other assumed values. Without an experiment, `policies` makes the space, and `descend`
 //! takes the place of `explore`.
 
@@ -11,7 +11,7 @@ mod descend;
 mod explore;
 mod field;
 mod goal;
-mod guard;
+
 mod guess;
 pub(crate) mod policies;
 mod problem;
@@ -23,7 +23,6 @@ pub use record::{
 };
 
 use crate::StudyError;
-use crate::measure::objectives::Objective;
 use crate::search::advice::{Advice, ModelFile};
 use crate::search::assumed_stateless;
 use crate::search::cure::{CommonCases, places_of, slower};
@@ -31,7 +30,6 @@ use crate::trials::progress::Progress;
 use clock::Duration;
 use confirm::Confirmed;
 use field::Field;
-use guard::Guard;
 use model::{Experiment, Loaded, Set, Template};
 use problem::Problem;
 use space::{Point, TunedKnob};
@@ -98,7 +96,7 @@ fn search(problem: &Problem<'_>, experiment: &Experiment) -> Result<Tune, StudyE
         front: Vec::new(),
         assumed_stateless: Vec::new(),
         depends: Vec::new(),
-        guards: loosest(&search.guards),
+        guards: search.limits(),
         cases: problem.cases.iter().map(|it| it.name.clone()).collect(),
         tried: Vec::new(),
         space: problem.space.size().filter(|_| problem.policies.is_none()),
@@ -166,9 +164,9 @@ fn solve(search: &mut Field<'_>, record: &mut Tune) -> Result<(), StudyError> {
 fn side_effects(problem: &Problem<'_>, sets: &[Set]) -> Result<Vec<String>, StudyError> {
     let (bench, loaded) = (&problem.bench, problem.loaded);
     let worse = CommonCases::new(bench, loaded).worst(sets, &places_of(loaded, sets))?;
-    let mut all = Vec::from_iter(worse.map(|it| format!("with this setting, {}", it.words)));
+    let mut all = Vec::from_iter(worse.map(|worse| format!("with this setting, {worse}")));
     if let Some(model) = bench.model(&[sets, &[slower(loaded)]].concat()) {
-        let judgement = bench.test(model, 0..4)?;
+        let judgement = bench.test(model, 0..4)?.only(|judged| !judged.is_limit());
         if let Some(missed) = judgement.shown().first().filter(|_| !judgement.holds()) {
             let metric = missed.objective.metric();
             all.push(format!(
@@ -211,19 +209,6 @@ fn paths(problem: &Problem<'_>, best: &Point) -> Vec<TunedPath> {
         bound: knob.bound(best).filter(|_| problem.policies.is_none()),
     };
     problem.space.knobs.iter().map(path).collect()
-}
-
-/// The loosest guard of each metric, over all cases.
-fn loosest(guards: &[Vec<Guard>]) -> Vec<Objective> {
-    let mut kept: Vec<Objective> = Vec::new();
-    for guard in guards.iter().flatten().map(|it| &it.objective) {
-        match kept.iter_mut().find(|it| it.metric() == guard.metric()) {
-            Some(other) if guard.is_met_by(other.target) => other.target = guard.target,
-            Some(_) => {}
-            None => kept.push(guard.clone()),
-        }
-    }
-    kept
 }
 
 fn refused(why: impl Into<String>) -> StudyError {

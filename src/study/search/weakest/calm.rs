@@ -6,6 +6,7 @@ use super::staged::Staged;
 use crate::StudyError;
 use crate::measure::objectives::{Judged, Objective, Verdict};
 use crate::search::catalogue::{Level, Stage};
+use crate::trials::baseline::Baseline;
 use crate::trials::quantity::significant;
 use model::internal::without_faults;
 use model::{Loaded, Set, Source};
@@ -54,7 +55,7 @@ pub(super) fn settle(
         return Err(StudyError::NoFaults { why });
     }
     staged.usual_events = calm.events() / calm.runs.len() as u64;
-    staged.guards = calm.guards();
+    staged.without_faults = Baseline::of(&calm);
     for idle in judgement.each.iter().filter(|it| it.is_idle()) {
         let metric = idle.one.objective.metric();
         warnings.push(format!("`{metric}` is not judged: it has no traffic"));
@@ -68,7 +69,7 @@ pub(super) fn settle(
             staged.stage.calm.push(Set::new(of.path(), &text));
             lower.push(format!("`{}={text}`", of.path()));
         } else {
-            staged.bench.guards.push(Objective {
+            staged.bench.baseline.set(Objective {
                 target,
                 ..of.clone()
             });

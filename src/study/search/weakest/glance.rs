@@ -166,12 +166,15 @@ impl Staged<'_> {
                 && it.margin > WORST
                 && it.margin <= OBVIOUS.0
         };
-        let strictly = || run.judge(&self.bench.guards, OBVIOUS.1).each;
+        let strictly = || run.judge(&self.bench.baseline.limits(&run), OBVIOUS.1).each;
         let is_confirmed = is_far && strictly().iter().any(is_obvious);
-        Ok(is_clear.then(|| Tested {
+        let tested = is_clear
+            .then(|| self.tested((run, judgement)))
+            .transpose()?;
+        Ok(tested.map(|tested| Tested {
             is_glance: true,
             is_confirmed,
-            ..self.tested((run, judgement))
+            ..tested
         }))
     }
 }

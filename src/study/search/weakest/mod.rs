@@ -9,7 +9,7 @@ mod assumed;
 mod calm;
 mod costs;
 mod course;
-mod crossing;
+
 mod examiner;
 mod glance;
 mod minutes;

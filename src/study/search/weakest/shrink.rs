@@ -1,13 +1,13 @@
 //! How small and how short faults can be and still hurt, and how large harmless ones must become.
 
 use super::Threshold;
-use super::crossing::Crossing;
 use super::examiner::Examiner;
 use crate::StudyError;
 use crate::measure::objectives::{Judgement, WORST};
 use crate::search::catalogue::{Entry, Kind, Size};
 use crate::trials::bench::SEARCHING;
 use crate::trials::quantity::significant;
+use crate::trials::threshold::{self, Scale};
 use clock::Duration;
 
 /// A range is narrowed to this share, which is less than the noise of its runs; to the second if these are long.
@@ -17,6 +17,8 @@ const STEP_EVENTS: u64 = 400_000;
 const MAX_REPLICATIONS: u64 = 4;
 /// A step takes no further replication once it is wrong with at most this probability. It only errs close to the answer.
 const STEP_ERROR: f64 = 0.15;
+/// Closer to 0 than this, an excess is within the noise of its runs.
+const NOISE: f64 = 0.15;
 /// No shorter fault is tried, as a share of the whole.
 const SHORTEST: f64 = 0.01;
 /// A run that awaits a recovery is about so many times as heavy as others.
@@ -39,13 +41,10 @@ impl Examiner<'_> {
         let at = |level| Vec::from_iter(entries.iter().map(|entry| entry.resized(level)));
         let mut sizes = entries.iter().flat_map(|entry| entry.size);
         let are_ratios = sizes.all(|size| matches!(size, Size::Ratio(_)));
-        let search = Crossing {
-            ends: [f64::NEG_INFINITY, self.excess(whole)],
-            slope: are_ratios.then(|| libm::log(Size::RATIOS)),
-            width: self.width(1.0),
-        };
-        let level = search.find(|level| self.excess_of(&at(level), 1.0))?;
-        Ok(Some((super::name(&at(level)), level <= search.width)))
+        let (ends, width) = ([f64::NEG_INFINITY, self.excess(whole)], self.width(1.0));
+        let slope = are_ratios.then(|| libm::log(Size::RATIOS));
+        let level = lowest_level(ends, slope, width, |level| self.excess_of(&at(level), 1.0))?;
+        Ok(Some((super::name(&at(level)), level <= width)))
     }
 
     /// The seconds of the shortest faults after which it does not recover; `None` for deployments.
@@ -62,12 +61,8 @@ impl Examiner<'_> {
             let courses = self.scale.watch(&self.staged, entries, Some(length), 0..1);
             Ok(if courses?.is_stuck() { 1.0 } else { -1.0 } * f64::INFINITY)
         };
-        let search = Crossing {
-            ends: [f64::NEG_INFINITY, f64::INFINITY],
-            slope: None,
-            width: self.width(LONG),
-        };
-        Ok(Some(seconds(search.find(excess)?)))
+        let ends = [f64::NEG_INFINITY, f64::INFINITY];
+        lowest_level(ends, None, self.width(LONG), excess).map(|level| Some(seconds(level)))
     }
 
     /// For a harmless entry with a factor.
@@ -104,12 +99,8 @@ impl Examiner<'_> {
             if seen.0 <= 0.0 {
                 let at = |level| low * libm::pow(top.0 / low, level);
                 let load = if is_surge { top.0 } else { 1.0 };
-                let search = Crossing {
-                    ends: [seen.0, top.1.0],
-                    slope: None,
-                    width: self.width(load),
-                };
-                let level = search.find(|level| self.excess_of(&with(at(level)), load))?;
+                let excess = |level| self.excess_of(&with(at(level)), load);
+                let level = lowest_level([seen.0, top.1.0], None, self.width(load), excess)?;
                 factor = Some(significant(at(level), 3));
             }
             top = (low, seen);
@@ -153,4 +144,27 @@ impl Examiner<'_> {
         let tested = staged.test(&Vec::from_iter(entries), SEARCHING, (1, count))?;
         Ok(tested.map_or(f64::NEG_INFINITY, |(_, found)| self.excess(&found)))
     }
+}
+
+/// The lowest level from 0 to 1 at which faults hurt, given their excess at both `ends`, and how it is expected to rise.
+fn lowest_level(
+    ends: [f64; 2],
+    slope: Option<f64>,
+    width: f64,
+    excess: impl Fn(f64) -> Result<f64, StudyError>,
+) -> Result<f64, StudyError> {
+    let mut search = threshold::Threshold::between(Scale::Level(width), 0.0, 1.0);
+    (search.slope, search.noise) = (slope.map(|slope| -slope), NOISE);
+    search.tell(0.0, Some(-ends[0]));
+    search.tell(1.0, Some(-ends[1].max(f64::EPSILON)));
+    let mut last = 1.0;
+    search.run(|level| {
+        last = level;
+        excess(level).map(|excess| -excess)
+    })?;
+    // A search that has ended early was within the noise of the threshold.
+    let found = search
+        .next()
+        .map_or(search.bracket().1, |_| search.crossing());
+    Ok(found.unwrap_or(last))
 }

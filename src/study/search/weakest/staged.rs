@@ -2,10 +2,11 @@
 
 use super::glance::{FAR_MISSED, Usual};
 use crate::StudyError;
-use crate::measure::objectives::{Judged, Judgement, Objective, Verdict};
+use crate::measure::objectives::{Judgement, Objective, Verdict};
 use crate::record::bottleneck::Bottleneck;
-use crate::search::bottleneck::bottleneck;
+use crate::search::bottleneck::{bottleneck, fullest, is_short};
 use crate::search::catalogue::{Entry, Level, Stage};
+use crate::trials::baseline::Baseline;
 use crate::trials::bench::{Bench, OVERHEAD, SEARCHING};
 use crate::trials::evaluate::fill;
 use crate::trials::variant::Variant;
@@ -27,7 +28,7 @@ pub(super) struct Staged<'a> {
     pub(super) bench: Bench<'a>,
     pub(super) stage: Stage,
     /// The usual shares of degraded answers. More of them are no weakness, but are told.
-    pub(super) guards: Vec<Objective>,
+    pub(super) without_faults: Baseline,
     /// Scales all budgets.
     pub(super) effort: f64,
     /// The events of a run without faults.
@@ -55,40 +56,48 @@ impl Tested {
 
 impl<'a> Staged<'a> {
     /// For the model that a bench has `loaded`, at the peak of its load.
-    pub(super) fn at_peak(bench: Bench<'a>, loaded: &Loaded, effort: f64) -> Self {
+    pub(super) fn at_peak(mut bench: Bench<'a>, loaded: &Loaded, effort: f64) -> Self {
+        // A fault buys nothing with the requests that it fails, so it is judged by the SLOs alone, as in `run`.
+        bench.baseline.lift(&loaded.model, |_| true);
         Self {
             bench,
             stage: Stage::of(loaded, Level::Peak),
-            guards: Vec::new(),
+            without_faults: Baseline::default(),
             effort,
             usual_events: 0,
             usual: Usual::default(),
         }
     }
 
-    pub(super) fn tested(&self, (variant, judgement): (Variant<'_>, Judgement)) -> Tested {
+    pub(super) fn tested(
+        &self,
+        (variant, judgement): (Variant<'_>, Judgement),
+    ) -> Result<Tested, StudyError> {
+        let limits = self.without_faults.limits(&variant);
+        let is_exceeded = |limit: &Objective| {
+            !limit.is_least() && variant.mean(&limit.metric()) > Some(limit.target)
+        };
         let is_missed = judgement.verdict == Verdict::Missed;
-        let is_guard = |it: &Judged| self.guards.contains(&it.one.objective);
-        let has_degraded = self
-            .guards
-            .iter()
-            .any(|it| variant.mean(&it.metric()) != Some(0.0));
-        let guarded = || variant.judge(&self.guards, self.bench.error);
-        Tested {
-            degrades: has_degraded && !guarded().only(is_guard).holds(),
+        let mut found = is_missed.then(|| fullest(&variant, &judgement)).flatten();
+        // A diagnosis takes a run, which only a confirmed overload is worth.
+        if variant.first != SEARCHING && found.as_ref().is_some_and(is_short) {
+            found = bottleneck(&variant, &judgement)?;
+        }
+        Ok(Tested {
+            degrades: limits.iter().any(is_exceeded),
             judgement,
             is_glance: false,
             is_confirmed: variant.first != SEARCHING,
             replications: variant.runs.len() as u32,
-            bottleneck: is_missed.then(|| bottleneck(&variant)).flatten(),
-        }
+            bottleneck: found,
+        })
     }
 
     /// A test by one replication of the search. `None` if these faults cannot happen together, as two deployments
     /// of one service.
     pub(super) fn screen(&self, entries: &[&Entry]) -> Result<Option<Tested>, StudyError> {
         let tested = self.test(entries, SEARCHING, (1, 1))?;
-        Ok(tested.map(|it| self.tested(it)))
+        tested.map(|runs| self.tested(runs)).transpose()
     }
 
     /// A test by fresh replications, which are doubled from `first` on until the verdict is clear.
@@ -100,7 +109,7 @@ impl<'a> Staged<'a> {
         let affordable = (CONFIRMING / self.usual_events.max(1)).next_power_of_two();
         let most = affordable.clamp(REPLICATIONS.0, REPLICATIONS.1) as u32;
         let tested = self.test(entries, 0, (first, most))?;
-        Ok(tested.map(|it| self.tested(it)))
+        tested.map(|runs| self.tested(runs)).transpose()
     }
 
     pub(super) fn test(
@@ -112,7 +121,7 @@ impl<'a> Staged<'a> {
         let Some(model) = self.bench.model(&self.stage.fitted(entries).sets(entries)) else {
             return Ok(None);
         };
-        let mut variant = self.bench.variant(model, first)?.lasting();
+        let mut variant = self.bench.variant(model, first)?;
         let is_enough = |judgement: &Judgement, count| {
             let is_hopeless = 2 * count >= counts.1 && judgement.holds();
             count >= 4 && (is_hopeless || judgement.is_met_or_has(WELL_MET))

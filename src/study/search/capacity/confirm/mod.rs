@@ -10,7 +10,8 @@
 
 use super::crossing::{Reading, Side, zero_crossing};
 use crate::measure::objectives::Verdict;
-use crate::search::{bracket, rounded};
+use crate::search::rounded;
+use crate::trials::threshold::bracket;
 use std::collections::BTreeMap;
 
 /// The maximum number of tested loads.

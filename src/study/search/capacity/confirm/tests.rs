@@ -76,7 +76,6 @@ impl System {
                 reading: self.reading(load, number..number + runs).1,
                 busiest: (load / 1000.0).min(1.0),
                 served: (1000.0 / load).min(1.0),
-                full: true,
             })
         });
         let wanted = Requirements {

@@ -1,0 +1,178 @@
+//! The error budget: what a run says about a share that is promised over a longer period (`slo.period`).
+//!
+//! An incident that ends counts once. The rest of the period is like the run outside of its incidents, so failures without
+//! a fault, those of recurring faults, and an outage that has not ended count for all of it.
+
+use super::{Bounds, ERROR, Sample};
+use crate::measure::counters::succeeded;
+use crate::measure::metrics::{Basis, Timed};
+use crate::measure::observed::per;
+use crate::measure::schedule::Schedule;
+use crate::measure::windows::{Windows, WorkloadWindow};
+use crate::record::unit::Better;
+use clock::Instant;
+use model::internal::timeline;
+use model::{Model, Source};
+use policy::Outcome;
+use stats::{Summary, share_interval};
+
+/// The system gets this share of the time after the last scheduled change to recover.
+const RECOVERY_SHARE: f64 = 0.5;
+/// From this share of that time on, a run shows how it ends.
+const ENDING_SHARE: f64 = 0.9;
+
+/// The requests of a workload in one replication, outside of its incidents.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) struct Phases {
+    /// Empty if a change stays, since the system is another one after it.
+    before: Requests,
+    after: Requests,
+    /// The last part of `after`.
+    ending: Requests,
+    /// Whether a load has its peak only during the incidents, so that their failures may be those of every peak.
+    lacks_peak: bool,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
+struct Requests {
+    ended: u64,
+    unanswered: u64,
+    succeeded: u64,
+    degraded: u64,
+}
+
+impl Phases {
+    /// By workload. Empty without a period, and if nothing is scheduled in the measured time.
+    pub(crate) fn all(model: &Model, schedule: &Schedule, windows: &Windows) -> Vec<Self> {
+        let events = model.slo.period.iter().flat_map(|_| timeline(model));
+        let (mut first, mut last, mut is_undone) = (schedule.end, Instant::ZERO, true);
+        for event in events.filter(|event| !event.id.is_load()) {
+            if let Some(start) = event.start.filter(|start| *start < schedule.end) {
+                let end = event.end.filter(|end| *end < schedule.end);
+                (first, last) = (first.min(start), last.max(end.unwrap_or(start)));
+                is_undone &= end.is_some();
+            }
+        }
+        if last < schedule.warmup_end || first == schedule.end {
+            return Vec::new();
+        }
+        let [recovered, ending] = [RECOVERY_SHARE, ENDING_SHARE]
+            .map(|share| last + schedule.end.since(last).mul_f64(share));
+        let first = if is_undone { first } else { Instant::ZERO };
+        let lacks_peak = model
+            .workloads
+            .iter()
+            .any(|workload| peaks_only_between(&workload.source, first, recovered));
+        let window = |time: Instant| (time.as_nanos() / schedule.window.as_nanos()) as usize;
+        let phases = windows.workloads.iter().map(|rows| Self {
+            before: Requests {
+                // They were in flight when the first incident began.
+                unanswered: 0,
+                ..Requests::of(rows.get(window(schedule.warmup_end) + 1..window(first)))
+            },
+            after: Requests::of(rows.get(window(recovered)..)),
+            ending: Requests::of(rows.get(window(ending)..)),
+            lacks_peak,
+        });
+        phases.collect()
+    }
+}
+
+fn peaks_only_between(source: &Source, from: Instant, to: Instant) -> bool {
+    let (Source::Poisson(profile) | Source::Deterministic(profile)) = source else {
+        return false;
+    };
+    let ends = profile.0.iter().skip(1).map(|next| next.at);
+    let mut parts = profile.0.iter().zip(ends.chain([Instant::NEVER]));
+    parts.all(|(part, end)| {
+        Some(part.rate) < source.rate() || from <= part.at + part.ramp && end <= to
+    })
+}
+
+impl Requests {
+    fn of(rows: Option<&[WorkloadWindow]>) -> Self {
+        let mut sum = Self::default();
+        for row in rows.unwrap_or_default() {
+            sum.ended += row.ended.iter().sum::<u64>();
+            sum.unanswered += row.unanswered;
+            sum.succeeded += succeeded(&row.ended);
+            sum.degraded += row.ended[Outcome::Degraded as usize];
+        }
+        sum
+    }
+}
+
+impl Sample<'_> {
+    /// The bounds of an availability, or of a share of degraded responses, over a period. `None` if they are those of the
+    /// run, as it has no incident that counts only once.
+    pub(crate) fn over_period(&self, at: usize, period_s: f64, error: f64) -> Option<Bounds> {
+        let run_share = Some(self.tally.seconds() / period_s).filter(|share| *share < 1.0)?;
+        let run = self.bounds(at, error)?;
+        let rest = self.outside_incidents(at, &run, error)?;
+        let mixed = |run: f64, rest: f64| rest + run_share * (run - rest);
+        Some(Bounds {
+            value: mixed(run.value, rest.value),
+            low: mixed(run.low, rest.low),
+            high: mixed(run.high, rest.high),
+            ..rest
+        })
+    }
+
+    fn outside_incidents(&self, at: usize, run: &Bounds, error: f64) -> Option<Bounds> {
+        let Basis::Share(of @ Some(Timed::Latency(workload))) = self.metrics[at].basis() else {
+            return None;
+        };
+        let all = Vec::from_iter(
+            self.tally
+                .phases
+                .iter()
+                .filter_map(|phases| phases.get(workload)),
+        );
+        let count = |requests: Requests| match self.metrics[at].better {
+            Better::More => (requests.succeeded, requests.ended + requests.unanswered),
+            _ => (requests.degraded, requests.ended),
+        };
+        // The share in each replication, and the requests in all.
+        let measure = |parts: &[fn(&Phases) -> Requests]| {
+            let counts = all.iter().map(|phases| {
+                let counts = parts.iter().map(|part| count(part(phases)));
+                counts.fold((0.0, 0.0), |sum, (hits, all)| {
+                    (sum.0 + hits as f64, sum.1 + all as f64)
+                })
+            });
+            let shares: Summary = counts
+                .clone()
+                .filter_map(|(hits, all)| per(hits, all))
+                .collect();
+            Some((
+                shares.mean()?,
+                counts.map(|(_, all)| all).sum::<f64>(),
+                shares,
+            ))
+        };
+        let after = measure(&[|phases| phases.after])?;
+        let usual = share_interval(after.0, after.1, ERROR);
+        let if_different = |part: fn(&Phases) -> Requests| {
+            let (share, requests, _) = measure(&[part])?;
+            Some(share_interval(share, requests, ERROR))
+                .filter(|own| own.low > usual.high || own.high < usual.low)
+        };
+        let is_better = |share: f64| (share > after.0) == (self.metrics[at].better == Better::More);
+        // An outage that has not ended is not diluted by the time before it.
+        let (share, requests, shares) = match if_different(|phases| phases.before) {
+            Some(before) if is_better(before.low) => after,
+            _ => measure(&[|phases| phases.before, |phases| phases.after])?,
+        };
+        let mut bounds = self.share((at, of), (share, requests), self.spread(at, &shares), error);
+        // Where the run cannot tell what goes on, the bounds cover both readings.
+        let still_changing =
+            if_different(|phases| phases.ending).map(|ending| (ending.low, ending.high));
+        for (low, high) in still_changing
+            .into_iter()
+            .chain(all[0].lacks_peak.then_some((run.low, run.high)))
+        {
+            (bounds.low, bounds.high) = (bounds.low.min(low), bounds.high.max(high));
+        }
+        Some(bounds)
+    }
+}

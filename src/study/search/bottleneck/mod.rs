@@ -1,0 +1,213 @@
+//! The one bottleneck: the resource that the diagnosis of a missed SLO names.
+//!
+//! Utilization alone cannot tell. Workers and connections are also taken while they wait for others, a few hot keys can be
+//! locked all the time, and the busiest resource may be one that the failing requests never wait for.
+
+mod usage;
+
+use crate::StudyError;
+use crate::measure::exhausted::QUEUEING;
+use crate::measure::explain::diagnosis::Reason;
+use crate::measure::explain::incidents::root_causes;
+use crate::measure::objectives::Judgement;
+use crate::measure::reach::Reach;
+use crate::record::bottleneck::{Bottleneck, Limit, Resource};
+use crate::record::edge;
+use crate::record::mechanism::Mechanism;
+use crate::record::unit::Unit;
+use crate::search::conditions::at_peak;
+use crate::trials::load::find_workload;
+use crate::trials::variant::Variant;
+use model::Model;
+use usage::{Usage, usage};
+
+/// Workers that compute less than this share of the time while requests queue for them mostly wait for other services.
+const MOSTLY_WAITING: f64 = 0.5;
+
+/// All resources, each with the share that is taken as `busy`.
+pub(crate) fn resources(variant: &Variant<'_>) -> Vec<Bottleneck> {
+    let all = usage(variant).into_iter();
+    all.map(|Usage { found, taken }| Bottleneck {
+        busy: taken,
+        ..found
+    })
+    .collect()
+}
+
+/// The resource for which the requests of the tightest SLO wait, by one further run. If they wait for none, it is the
+/// [`fullest`]. Its utilization is that of the peak.
+pub(crate) fn bottleneck(
+    variant: &Variant<'_>,
+    judgement: &Judgement,
+) -> Result<Option<Bottleneck>, StudyError> {
+    let peak = at_peak(&variant.model)
+        .map(|model| variant.rerun(model))
+        .transpose()?;
+    let measured = peak.as_ref().unwrap_or(variant);
+    if let Some(tightest) = judgement.shown().first().filter(|_| variant.is_finished()) {
+        let [failed, slow] = root_causes(&variant.profiled()?, &tightest.objective.workload);
+        let reasons = if tightest.objective.unit == Unit::Ratio {
+            [failed, slow]
+        } else {
+            [slow, failed]
+        };
+        let all = usage(measured);
+        if let Some(found) = reasons
+            .iter()
+            .flatten()
+            .find_map(|reason| named(reason, &all, &variant.model))
+        {
+            return Ok(Some(found.clone()));
+        }
+    }
+    Ok(fullest(measured, judgement))
+}
+
+/// The most utilized resource on the path of the tightest SLO's workload; `None` if nothing was used.
+pub(crate) fn fullest(variant: &Variant<'_>, judgement: &Judgement) -> Option<Bottleneck> {
+    let model = &*variant.model;
+    let tightest = judgement.shown().into_iter().next();
+    let workload = tightest.and_then(|slo| find_workload(model, &slo.objective.workload).ok());
+    let reach = workload.map(|workload| Reach::of_workload(model, workload));
+    let is_on_path = |found: &Bottleneck| {
+        let service = model
+            .services
+            .iter()
+            .position(|service| service.name == found.service);
+        let both = reach.as_ref().zip(service).filter(|_| found.node.is_none());
+        both.is_none_or(|(reach, service)| found.queue.is_none() && reach.has_service(service))
+    };
+    let used = usage(variant)
+        .into_iter()
+        .filter(|used| used.taken > 0.0 && is_on_path(&used.found));
+    // Of two resources that are taken alike, the one that works is the cause.
+    let weight = |used: &Usage| used.taken + used.found.busy;
+    Some(used.max_by(|a, b| weight(a).total_cmp(&weight(b)))?.found)
+}
+
+/// Whether a resource explains a missed SLO, and is not only the busiest of idle ones.
+pub fn is_short(found: &Bottleneck) -> bool {
+    let waits_for_others = found.waiting >= 1.0 && found.busy < MOSTLY_WAITING;
+    let is_refused = found.resource == Resource::Connections && found.queue.is_some();
+    found.busy >= QUEUEING
+        || found.is_full
+        || waits_for_others
+        || is_refused
+        || found.resource == Resource::Locks
+}
+
+/// The resource that a root cause is about, if any.
+fn named<'u>(
+    Reason { mechanism, at }: &Reason,
+    all: &'u [Usage],
+    model: &Model,
+) -> Option<&'u Bottleneck> {
+    use Mechanism as M;
+    let find = |is_named: &dyn Fn(&Bottleneck) -> bool| {
+        let named = all.iter().filter(|used| is_named(&used.found));
+        Some(&named.max_by(|a, b| a.taken.total_cmp(&b.taken))?.found)
+    };
+    let service = edge::callee(at);
+    let limit = |limit| find(&|found| found.service == service && found.limit == Some(limit));
+    let workers = || {
+        all.iter()
+            .map(|used| &used.found)
+            .find(|found| found.service == service)
+    };
+    let pool = || {
+        find(&|found| {
+            found
+                .pool
+                .iter()
+                .any(|pool| *at == format!("{}.{pool}", found.service))
+        })
+    };
+    match mechanism {
+        M::Workers | M::Cores | M::HotInstance | M::CpuThrottling => workers(),
+        M::LoadShedding => {
+            find(&|found| found.service == service && found.queue.is_some()).or_else(workers)
+        }
+        M::NodeCores => find(&|found| found.node.is_some()),
+        M::Pool => pool(),
+        M::Deadlock => pool().or_else(workers),
+        M::Bulkhead => find(&|found| found.call.as_ref() == Some(at)),
+        M::Lock => find(&|found| found.resource == Resource::Locks),
+        M::RateLimit => limit(Limit::RateLimit),
+        M::Contention => limit(Limit::Contention).or_else(workers),
+        M::Partition | M::Prefetch | M::Poll | M::Redelivery | M::QueueFull => {
+            let queue = model.queues.iter().find(|queue| queue.name == *at)?;
+            find(&|found| found.queue.as_ref() == Some(at))
+                .or_else(|| Some(&all[queue.consumers.first()?.service].found))
+        }
+        _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::measure::wanted::Wanted;
+    use crate::{Options, Progress, testing};
+    use std::borrow::Cow;
+
+    /// The bottleneck of a model whose users all have the same key, at 90 requests a second.
+    fn found(api: &str, more: &str) -> Bottleneck {
+        let model = testing::model(&format!(
+            "run: {{duration: 20s}}
+services:
+  api: {{instances: 4, {api}}}
+  back: {{workers: 8, endpoints: {{do: [{{compute: 10ms}}]}}}}
+workloads: {{u: {{target: api.e, keys: {{count: 1}}, arrivals: {{deterministic: {{rate: 90/s}}}}}}}}
+{more}"
+        ));
+        let (options, progress) = (Options::default(), Progress::new());
+        let [by_all, by_few] = [Wanted::ALL, Wanted::RESOURCES].map(|wanted| {
+            let mut variant =
+                Variant::of(Cow::Borrowed(&model), wanted, &options, &progress).unwrap();
+            variant.run_up_to(1).unwrap();
+            (
+                bottleneck(&variant, &variant.judge(&[], 0.025)).unwrap(),
+                resources(&variant),
+            )
+        });
+        assert_eq!(by_few, by_all);
+        by_few.0.unwrap()
+    }
+
+    /// Whatever does 10 ms of work at a time is 90 % busy.
+    #[test]
+    fn an_instance_a_partition_and_a_prefetch_are_bottlenecks() {
+        let is_busy = |it: &Bottleneck| (it.busy - 0.9).abs() < 0.005;
+        let instance = found("balancer: maglev, endpoints: {e: [{compute: 10ms}]}", "");
+        assert!(
+            is_busy(&instance) && instance.service == "api",
+            "{instance:?}"
+        );
+        assert!((instance.busy_of_all.unwrap() - 0.225).abs() < 0.005);
+        for (queue, resource, share) in [
+            (
+                "partitions: 8, sharing: exclusive",
+                Resource::Partition,
+                Some(1.0),
+            ),
+            ("sharing: exclusive", Resource::Partition, None),
+            ("prefetch: 1", Resource::Prefetch, None),
+            ("prefetch: 10, poll_every: 100ms", Resource::Prefetch, None),
+        ] {
+            let queue = format!("queues: {{q: {{consumer: back.do, {queue}}}}}");
+            let it = found("endpoints: {e: [{publish: q}]}", &queue);
+            assert_eq!((it.resource, it.share), (resource, share));
+            assert!(is_busy(&it) && it.queue.as_deref() == Some("q"), "{it:?}");
+        }
+    }
+
+    /// The key is locked for over 20 ms, and the next transaction comes after 11 ms.
+    #[test]
+    fn a_locked_key_is_a_bottleneck() {
+        let step =
+            "{transaction: {protocol: two_phase_commit, participants: [back.do], force: 5ms}}";
+        let it = found(&format!("workers: 50, endpoints: {{e: [{step}]}}"), "");
+        assert_eq!(it.resource, Resource::Locks);
+        assert_eq!(it.transaction.as_deref(), Some("api.e"));
+    }
+}

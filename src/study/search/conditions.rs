@@ -1,0 +1,164 @@
+//! What `capacity`, `size` and `review` keep the same for all that they try: the baseline, and a load profile at its peak.
+
+use crate::measure::objectives::objectives_of;
+use crate::measure::topology::has_cache;
+use crate::measure::wanted::Wanted;
+use crate::trials::baseline::Baseline;
+use crate::trials::load::Load;
+use crate::trials::pilot::fixed_warmup;
+use crate::trials::variant::Variant;
+use crate::{Options, Progress, StudyError};
+use clock::{Duration, Instant};
+use model::internal::{EventId, timeline};
+use model::{Model, RateProfile, RateSegment, Source, Warmup};
+use std::borrow::Cow;
+
+/// A peak is held for the requests of the model's own run, but for no more events, and for no less time than this.
+const MAX_EVENTS_AT_PEAK: f64 = 7e5;
+const MIN_SECONDS_AT_PEAK: f64 = 60.0;
+/// Such a run warms up for a tenth of that time, and at least for this long.
+const MIN_WARMUP: Duration = Duration::from_secs(10);
+/// A low load is so many times lower. It gets as many replications, so that it has as many requests.
+const LOW_LOAD_DIVISOR: u32 = 8;
+/// The load is lowered so often, as long as fewer requests fail.
+const MAX_LOWERINGS: u32 = 3;
+
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Conditions {
+    /// If the load is held at its peak: for how long it is measured.
+    pub(crate) peak: Option<Duration>,
+}
+
+impl Conditions {
+    /// The conditions of a model, and its baseline. `today` is the model at its own load.
+    ///
+    /// Requests that are shed there are no part of the baseline: a system does not carry a load that it rejects.
+    pub(crate) fn of(
+        model: &Model,
+        today: &Model,
+        may_hold: bool,
+        (options, progress): (&Options, &Progress),
+    ) -> Result<(Self, Baseline), StudyError> {
+        let run = |model: Model, count| {
+            let mut variant = Variant::of(Cow::Owned(model), Wanted::USERS, options, progress)?;
+            variant.run_up_to(count).map(|()| variant)
+        };
+        let mut conditions = Self::default();
+        let mut variant = run(conditions.apply(today.clone()), 1)?;
+        if may_hold
+            && only_load_varies(model)
+            && let (Ok(load), Ok(own)) = (Load::of(model, None), Load::of(today, None))
+        {
+            let requests: f64 = own
+                .names()
+                .filter_map(|name| variant.mean(&format!("{name}.issued")))
+                .sum();
+            let affordable = MAX_EVENTS_AT_PEAK * requests / variant.events() as f64 / load.own();
+            let seconds = affordable
+                .min(requests / own.own())
+                .max(MIN_SECONDS_AT_PEAK);
+            let seconds = seconds.min(variant.measured_seconds());
+            conditions.peak = Some(Duration::from_secs_f64(seconds.ceil()));
+            variant = run(conditions.apply(scaled_out(today.clone())), 1)?;
+        }
+        let (mut baseline, mut lower) = (Baseline::of(&variant), variant.model.into_owned());
+        // Such a model gets SLOs for all workloads that have enough requests.
+        if objectives_of(today).is_empty() {
+            baseline.lift(today, |limit| limit.is_least());
+        }
+        for _ in 0..MAX_LOWERINGS {
+            let sources = lower
+                .workloads
+                .iter_mut()
+                .map(|workload| &mut workload.source);
+            sources.for_each(|source| source.scale(1.0 / f64::from(LOW_LOAD_DIVISOR)));
+            if !baseline.has_unlimited_failures(today)
+                || !baseline.keep_failures_of(&run(lower.clone(), LOW_LOAD_DIVISOR)?)
+            {
+                break;
+            }
+        }
+        Ok((conditions, baseline))
+    }
+
+    /// The model under these conditions. Its warm-up is fixed, so that all its variants are measured over the same time.
+    pub(crate) fn apply(self, mut model: Model) -> Model {
+        model.run.warmup = Warmup::Fixed(fixed_warmup(&model));
+        self.hold(model)
+    }
+
+    /// The model at its peak. One whose autoscalers can act keeps its profile, which shows whether they keep up.
+    pub(crate) fn hold(self, model: Model) -> Model {
+        let measured = self.peak.filter(|_| scaling(&model).next().is_none());
+        let Some((measured, mut held)) =
+            measured.and_then(|measured| Some((measured, at_peak(&model)?)))
+        else {
+            return model;
+        };
+        let mut warmup = fixed_warmup(&model);
+        if !warms_slowly(&model) {
+            warmup = warmup.min(measured.mul_f64(0.1).max(MIN_WARMUP));
+        }
+        held.run.warmup = Warmup::Fixed(warmup);
+        held.run.duration = warmup.saturating_add(measured);
+        held
+    }
+}
+
+/// The names of the services whose autoscalers have a choice.
+pub(crate) fn scaling(model: &Model) -> impl Iterator<Item = &String> {
+    model.services.iter().filter_map(|service| {
+        let scale = service.autoscale.as_ref()?;
+        (scale.min < scale.max).then_some(&service.name)
+    })
+}
+
+/// The model with each autoscaler at its maximum.
+pub(crate) fn scaled_out(mut model: Model) -> Model {
+    let revised = model
+        .revisions
+        .iter_mut()
+        .map(|revision| &mut revision.settings);
+    for service in model.services.iter_mut().chain(revised) {
+        if let Some(scale) = &mut service.autoscale {
+            (service.instances, scale.min) = (scale.max, scale.max);
+        }
+    }
+    model
+}
+
+/// The model with each rate at its peak; `None` if none changes after the warm-up.
+pub(crate) fn at_peak(model: &Model) -> Option<Model> {
+    let (measured_from, mut held) = (Instant::ZERO + fixed_warmup(model), None);
+    for (id, workload) in model.workloads.iter().enumerate() {
+        if let Source::Poisson(profile) | Source::Deterministic(profile) = &workload.source
+            && profile
+                .0
+                .iter()
+                .any(|part| part.at + part.ramp > measured_from)
+            && let Source::Poisson(profile) | Source::Deterministic(profile) =
+                &mut held.get_or_insert_with(|| model.clone()).workloads[id].source
+        {
+            let (at, rate, ramp) = (Instant::ZERO, workload.source.rate()?, Duration::ZERO);
+            *profile = RateProfile(vec![RateSegment { at, rate, ramp }]);
+        }
+    }
+    held
+}
+
+/// Whether a rate changes over time, and nothing else does, so that the peak is the hardest part of a run.
+fn only_load_varies(model: &Model) -> bool {
+    let mut sources = model.workloads.iter().map(|workload| &workload.source);
+    timeline(model)
+        .iter()
+        .all(|event| matches!(event.id, EventId::RateChange(_)))
+        && !sources.any(|source| matches!(source, Source::Times(_)))
+        && at_peak(model).is_some()
+}
+
+/// Whether more than its queues have to fill before a run is steady.
+fn warms_slowly(model: &Model) -> bool {
+    let mut services = model.services.iter();
+    has_cache(model)
+        || services.any(|service| service.warm_up.is_some() || service.slow_start.is_some())
+}

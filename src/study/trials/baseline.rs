@@ -1,0 +1,345 @@
+//! What users get from a model before a search changes it, and the one judge of whether a change makes that worse.
+//!
+//! Latency, capacity and cost can all be bought by failing or degrading requests. So where no SLO limits those shares, a
+//! search limits them itself.
+
+use crate::measure::objectives::{Harm, Judgement, Objective, Verdict, objectives_of};
+use crate::measure::sample::ERROR;
+use crate::trials::quantity::significant;
+use crate::trials::variant::Variant;
+use model::Model;
+use stats::Summary;
+use std::collections::BTreeMap;
+
+/// A share without an SLO may get worse by this much. A few runs do not show it more exactly.
+pub(crate) const TOLERANCE: f64 = 0.01;
+/// Without faults, users feel a regression all year.
+pub(crate) const TOLERANCE_WITHOUT_FAULTS: f64 = 0.005;
+/// Under a fault that a change is not meant for, a single short run must show the regression.
+pub(crate) const TOLERANCE_UNDER_OTHER_FAULTS: f64 = 0.05;
+/// Lost messages and wrong orders do not heal, so they get this share of a tolerance.
+const LASTING_HARM_SHARE: f64 = 0.1;
+/// A fix for a model without any SLO aims at this availability.
+pub(crate) const DEFAULT_AVAILABILITY: f64 = 0.999;
+/// For each request that no longer fails, so many may be degraded: a fallback also replaces responses that were only just in time.
+const DEGRADED_PER_FAILURE: f64 = 1.5;
+/// A measured share may be off by so many standard errors.
+const STANDARD_ERRORS: f64 = 2.0;
+/// From this share on, users are told that the baseline's degraded responses are accepted.
+const MUCH_DEGRADED: f64 = 0.1;
+
+/// What a model's users get. Until it is measured, no request fails or is degraded.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Baseline {
+    workloads: BTreeMap<String, Shares>,
+    /// The limits that do not follow from these shares, by their metrics.
+    overrides: BTreeMap<String, Objective>,
+    /// The share of the run that a short screen leaves out, in which nothing fails.
+    pub(crate) left_out: f64,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+struct Shares {
+    failed: Share,
+    degraded: Share,
+}
+
+/// A share of a workload's requests, and by how much it may be off.
+#[derive(Clone, Copy, Debug, Default)]
+struct Share {
+    mean: f64,
+    noise: f64,
+}
+
+impl Shares {
+    fn of(variant: &Variant<'_>, workload: &str) -> Self {
+        let mean = |figure| variant.mean(&format!("{workload}.{figure}")).unwrap_or(0.0);
+        let runs = variant.runs.len() as f64;
+        let requests = (mean("issued") * runs).max(1.0);
+        let share = |figure, bad: fn(f64) -> f64| {
+            let values = variant.values(&format!("{workload}.{figure}"));
+            let values: Summary = values.into_iter().flatten().map(bad).collect();
+            let mean = values.mean().unwrap_or(0.0);
+            let variance =
+                (mean * (1.0 - mean) / requests).max(values.variance().unwrap_or(0.0) / runs);
+            let noise = STANDARD_ERRORS * variance.sqrt();
+            Share { mean, noise }
+        };
+        let mut failed = share("availability", |available| 1.0 - available);
+        // Behind a backlog, most requests neither succeed nor fail before the run ends.
+        if mean("growth") > 0.0 {
+            failed.mean = failed.mean.max(1.0 - mean("succeeded") / mean("issued"));
+        }
+        let degraded = share("degraded", |degraded| degraded);
+        Self { failed, degraded }
+    }
+}
+
+impl Baseline {
+    pub(crate) fn of(variant: &Variant<'_>) -> Self {
+        let names = variant
+            .model
+            .workloads
+            .iter()
+            .map(|workload| &workload.name);
+        Self {
+            workloads: names
+                .map(|name| (name.clone(), Shares::of(variant, name)))
+                .collect(),
+            ..Self::default()
+        }
+    }
+
+    /// The baseline of a search for fixes, which may shed a workload that matters less, and names that as a trade-off.
+    pub(crate) fn for_fixes(today: &Variant<'_>) -> Self {
+        let (model, mut baseline) = (&today.model, Self::of(today));
+        let (objectives, publishers) = (objectives_of(model), model.publishers());
+        for (id, workload) in model.workloads.iter().enumerate() {
+            let places_orders = model
+                .orders
+                .as_ref()
+                .is_some_and(|orders| orders.workload == id);
+            let has_slo = objectives.iter().any(|slo| slo.workload == workload.name)
+                || places_orders && !model.slo.completion.is_empty();
+            let floor = if model
+                .workloads
+                .iter()
+                .any(|other| other.priority < workload.priority)
+            {
+                0.0
+            } else if objectives.is_empty() {
+                DEFAULT_AVAILABILITY
+            } else if has_slo {
+                continue;
+            } else if model
+                .slo
+                .queues
+                .iter()
+                .any(|(queue, _)| publishers[*queue] == [id])
+            {
+                // A queue must not meet its SLOs by refusing most of its messages.
+                (1.0 - baseline.workloads[&workload.name].failed.mean) / 2.0
+            } else {
+                0.0
+            };
+            baseline.set(Objective::share(&workload.name, "availability", floor));
+        }
+        baseline
+    }
+
+    /// Replaces the limit of a share or of a harm.
+    pub(crate) fn set(&mut self, limit: Objective) {
+        self.overrides.insert(limit.metric(), limit);
+    }
+
+    /// Lifts the limits of some shares.
+    pub(crate) fn lift(&mut self, model: &Model, is_free: impl Fn(&Objective) -> bool) {
+        for workload in &model.workloads {
+            let any = [("availability", 0.0), ("degraded", 1.0)];
+            let any = any.map(|(figure, target)| Objective::share(&workload.name, figure, target));
+            any.into_iter()
+                .filter(&is_free)
+                .for_each(|limit| self.set(limit));
+        }
+    }
+
+    /// Whether requests fail that no SLO of this model limits.
+    pub(crate) fn has_unlimited_failures(&self, model: &Model) -> bool {
+        self.with_floor(model).any(|name| {
+            self.workloads
+                .get(&name)
+                .is_some_and(|own| own.failed.mean > 0.0)
+        })
+    }
+
+    /// Accepts only the failures that also happen at a lower load. Returns whether those are clearly fewer.
+    pub(crate) fn keep_failures_of(&mut self, lower_load: &Variant<'_>) -> bool {
+        let mut are_fewer = false;
+        for (name, Shares { failed, .. }) in &mut self.workloads {
+            let lower = Shares::of(lower_load, name).failed;
+            if lower.mean + lower.noise < failed.mean - failed.noise || lower.mean == 0.0 {
+                are_fewer |= failed.mean > 0.0;
+                *failed = lower;
+            }
+        }
+        are_fewer
+    }
+
+    /// The limits of a changed model beside its SLOs. Requests that no longer fail in its runs may be degraded instead.
+    pub(crate) fn limits(&self, changed: &Variant<'_>) -> Vec<Objective> {
+        self.limits_of(&changed.model, |metric| changed.mean(metric))
+    }
+
+    /// The same for a model whose metrics have these means, as far as they are known.
+    pub(crate) fn limits_of(
+        &self,
+        model: &Model,
+        mean: impl Fn(&str) -> Option<f64>,
+    ) -> Vec<Objective> {
+        let mut limits = Vec::from_iter(
+            self.overrides
+                .values()
+                .filter(|limit| limit.harm().is_some())
+                .cloned(),
+        );
+        for (id, workload) in model.workloads.iter().enumerate() {
+            let (name, slo) = (&workload.name, model.slo.of_workload(id));
+            let Shares { failed, degraded } = self.workloads.get(name).copied().unwrap_or_default();
+            let available = mean(&format!("{name}.availability")).unwrap_or(0.0);
+            let saved = (failed.mean - (1.0 - available) * (1.0 - self.left_out)).max(0.0);
+            for (figure, stated, usual) in [
+                ("availability", slo.availability, failed.mean + failed.noise),
+                (
+                    "degraded",
+                    slo.degraded,
+                    degraded.mean + degraded.noise + DEGRADED_PER_FAILURE * saved,
+                ),
+            ] {
+                let mut limit = Objective::share(name, figure, 0.0);
+                let own = self
+                    .overrides
+                    .get(&limit.metric())
+                    .map(|own| own.bad_share(own.target));
+                let allowed = own.unwrap_or(usual + TOLERANCE) / (1.0 - self.left_out);
+                limit.target = (limit.bad_share(allowed.min(1.0)) * 1e3).round() / 1e3;
+                limits.extend((stated.is_none() && own != Some(1.0)).then_some(limit));
+            }
+        }
+        limits
+    }
+
+    /// The workloads whose availability only the baseline limits.
+    fn with_floor(&self, model: &Model) -> impl Iterator<Item = String> {
+        let floors = self
+            .limits_of(model, |_| None)
+            .into_iter()
+            .filter(Objective::is_least);
+        floors.map(|floor| floor.workload)
+    }
+
+    /// What users should know of the limits for this model.
+    pub(crate) fn notes(&self, model: &Model) -> Vec<String> {
+        let floor = "without an availability SLO, at most 1 % of the requests may fail beyond those that fail at a low load; set your own limit with `slo.availability`";
+        let mut workloads = model.workloads.iter().enumerate();
+        let lax = workloads.find(|(id, workload)| {
+            let own = self.workloads.get(&workload.name);
+            model.slo.of_workload(*id).degraded.is_none()
+                && own.is_some_and(|own| own.degraded.mean > MUCH_DEGRADED)
+        });
+        let lax = lax.map(|(_, workload)| format!("many responses of `{}` are degraded in the baseline, and may stay so; limit them with `slo.degraded`", workload.name));
+        self.with_floor(model)
+            .take(1)
+            .map(|_| floor.to_owned())
+            .chain(lax)
+            .collect()
+    }
+}
+
+/// Something that is worse with a change than without it.
+#[derive(Clone, Debug)]
+pub(crate) struct Regression {
+    pub(crate) kind: Worse,
+    /// A workload or a queue; the metric of an SLO.
+    pub(crate) subject: String,
+    pub(crate) before: f64,
+    pub(crate) after: f64,
+    /// Whether the workload loses nothing on the whole, if a degraded response is half as bad as a failure.
+    pub(crate) is_offset: bool,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Worse {
+    Failures,
+    DegradedResponses,
+    LostMessages,
+    WrongOrders,
+    /// An SLO that was met is missed. It counts as a share that rises from 0 to 1.
+    MissedSlo,
+}
+
+/// What is worse in the runs of a changed model, by more than a tolerance and than their noise.
+pub(crate) fn regressions(
+    today: &Variant<'_>,
+    changed: &Variant<'_>,
+    tolerance: f64,
+) -> Vec<Regression> {
+    let mut all = Vec::new();
+    let mut add = |kind, subject: &str, [before, after]: [f64; 2], is_offset| {
+        let subject = subject.to_owned();
+        all.push(Regression {
+            kind,
+            subject,
+            before,
+            after,
+            is_offset,
+        });
+    };
+    for name in today.model.workloads.iter().map(|workload| &workload.name) {
+        let [old, new] = [today, changed].map(|variant| Shares::of(variant, name));
+        let loss = |shares: Shares| shares.failed.mean + shares.degraded.mean / 2.0;
+        let is_offset = loss(new) <= loss(old) + tolerance;
+        for (kind, old, new) in [
+            (Worse::Failures, old.failed, new.failed),
+            (Worse::DegradedResponses, old.degraded, new.degraded),
+        ] {
+            if new.mean > old.mean + tolerance.max(new.noise) {
+                add(kind, name, [old.mean, new.mean], is_offset);
+            }
+        }
+    }
+    for metric in changed.metrics() {
+        let (subject, kind) = match metric.harm() {
+            Some((queue, Harm::Lost)) => (queue.trim_start_matches("queues."), Worse::LostMessages),
+            Some((orders, Harm::Wrong)) => (orders, Worse::WrongOrders),
+            _ => continue,
+        };
+        let [old, new] = [today, changed].map(|variant| variant.mean(&metric.name).unwrap_or(0.0));
+        if new > old + (old / 2.0).clamp(LASTING_HARM_SHARE * tolerance, tolerance) {
+            add(kind, subject, [old, new], false);
+        }
+    }
+    all
+}
+
+/// The same for runs without faults, in which a change must also keep every SLO that the model meets.
+pub(crate) fn regressions_without_faults(
+    today: &Variant<'_>,
+    changed: &Variant<'_>,
+) -> Vec<Regression> {
+    let [old, new]: [Judgement; 2] = [today, changed].map(|variant| variant.judge(&[], ERROR));
+    let broken = old.beside(&new).filter(|(old, new)| {
+        let is_clear = old.one.verdict == Verdict::Met && !old.is_implied
+            || new.one.verdict == Verdict::Missed;
+        old.margin >= 0.0 && new.margin < 0.0 && is_clear
+    });
+    let broken = broken.map(|(_, new)| Regression {
+        kind: Worse::MissedSlo,
+        subject: new.one.objective.metric(),
+        before: 0.0,
+        after: 1.0,
+        is_offset: false,
+    });
+    broken
+        .chain(regressions(today, changed, TOLERANCE_WITHOUT_FAULTS))
+        .collect()
+}
+
+impl std::fmt::Display for Regression {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let subject = &self.subject;
+        let what = match self.kind {
+            Worse::Failures => format!("requests of `{subject}` fail"),
+            Worse::DegradedResponses => format!("responses to `{subject}` are degraded"),
+            Worse::LostMessages => format!("messages of `{subject}` are lost"),
+            Worse::WrongOrders => "orders go wrong".to_owned(),
+            Worse::MissedSlo => return write!(f, "`{subject}` is missed"),
+        };
+        let [before, after] = [self.before, self.after].map(percent);
+        write!(f, "{after} % of the {what} instead of {before} %")
+    }
+}
+
+/// A share in percent, with enough digits to tell it from all.
+pub(crate) fn percent(share: f64) -> f64 {
+    significant(100.0 * share, if share > 0.99 { 3 } else { 2 })
+}
