@@ -4,7 +4,14 @@ use crate::types::{Model, PolicyId, ServiceId, StepOptions, TransactionKeys};
 use clock::Duration;
 
 pub use crate::language::policies::effective::effective_layers;
-pub use crate::types::actions::{Action, actions, handler_actions, has_action};
+pub use crate::syntax::set::ModelPath;
+pub use crate::types::actions::{
+    Action, actions, actions_in_any_version, handler_actions, has_action,
+};
+pub use crate::types::calls::{
+    CallKind, CallSite, Caller, call_sites, calls_behind, written_calls,
+};
+pub use crate::types::mean_time::mean_time_ns;
 pub use crate::types::role::Role;
 pub use crate::types::state::{EndpointKind, endpoint_kind, is_stateful};
 pub use crate::types::timeline::{

@@ -267,6 +267,7 @@ pub(crate) fn revisions(
                 let whole = Model {
                     services,
                     policies,
+                    options: cx.options.clone(),
                     ..model.clone()
                 };
                 endless_calls::check(&whole, cx);

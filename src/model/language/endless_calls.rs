@@ -4,7 +4,8 @@
 use crate::language::reader::Reader;
 use crate::language::transactions;
 use crate::types::actions::{Action, handler_actions};
-use crate::types::{Distribution, Model, ServiceOptions, Step, Target};
+use crate::types::calls::{CallKind, Caller, sites_of};
+use crate::types::{Distribution, Model, Target};
 use clock::Duration;
 use policy::Outcome;
 use policy::config::{Extended, LayerConfig};
@@ -47,7 +48,7 @@ impl Termination {
 
 /// Reports every cycle of calls that nothing leaves. The model has the services that were read last.
 pub(crate) fn check(model: &Model, cx: &mut Reader<'_>) {
-    let ends = fixpoint(model, &cx.options.services);
+    let ends = fixpoint(model);
     let stuck = |target: Target| !ends[target.service][target.endpoint].can_end();
     let mut seen: Vec<Target> = Vec::new();
     for (service, endpoints) in model.services.iter().enumerate() {
@@ -68,14 +69,14 @@ pub(crate) fn check(model: &Model, cx: &mut Reader<'_>) {
                     break;
                 }
                 seen.push(at);
-                let steps = &model.services[at.service].endpoints[at.endpoint].steps;
-                let mut targets = Vec::new();
-                targets_of(steps, &mut targets);
-                let Some(call) = targets.iter().position(|target| stuck(*target)) else {
+                let mut calls = sites_of(model, None, Caller::Endpoint(at), None);
+                // Only these name their target in the handler, and so have a span.
+                calls.retain(|call| call.kind != CallKind::Fallback && call.kind.queue().is_none());
+                let Some(call) = calls.iter().position(|call| stuck(call.target)) else {
                     break;
                 };
                 path.push((at, call));
-                at = targets[call];
+                at = calls[call].target;
             }
         }
     }
@@ -94,8 +95,8 @@ fn report(model: &Model, cycle: &[(Target, usize)], cx: &mut Reader<'_>) {
 }
 
 /// Which endpoints can terminate, as a fixed point.
-fn fixpoint(model: &Model, options: &[ServiceOptions]) -> Vec<Vec<Termination>> {
-    let services = model.services.iter().zip(options);
+fn fixpoint(model: &Model) -> Vec<Vec<Termination>> {
+    let services = model.services.iter().zip(&model.options.services);
     let handlers = Vec::from_iter(services.map(|(service, options)| {
         let endpoints = 0..service.endpoints.len();
         Vec::from_iter(endpoints.map(|endpoint| handler_actions(service, options, endpoint)))
@@ -287,13 +288,4 @@ fn within(
         succeeds: termination.succeeds && shortest.sum::<f64>() <= timeout_ns,
         fails: termination.fails || longest_ns >= timeout_ns,
     }
-}
-
-/// The targets of calls, in the order of the file.
-fn targets_of(steps: &[Step], found: &mut Vec<Target>) {
-    Step::walk(steps, &mut |step| match step {
-        Step::Call { target, .. } => found.push(*target),
-        Step::Transaction(transaction) => found.extend(transactions::targets(transaction)),
-        _ => {}
-    });
 }

@@ -87,7 +87,13 @@ pub(super) fn read_tree(
     sources.texts[0].tree = Some(tree.clone());
     for (index, set) in sets.iter().enumerate() {
         let source = index + 1;
-        sources.texts[source].tree = set::apply(&mut tree, set, source as u32, &mut cx.problems);
+        sources.texts[source].tree = set::apply(
+            &mut tree,
+            set,
+            &sets[..index],
+            source as u32,
+            &mut cx.problems,
+        );
     }
     for (set, source) in sets.iter().zip(1..) {
         let end = set.path.len() as u32;

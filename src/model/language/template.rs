@@ -103,8 +103,8 @@ impl Template {
     pub fn json(&self, sets: &[Set]) -> Result<String, Report> {
         self.loaded(sets)?;
         let mut tree = self.tree.clone();
-        for set in sets {
-            set::apply(&mut tree, set, 1, &mut Vec::new());
+        for (index, set) in sets.iter().enumerate() {
+            set::apply(&mut tree, set, &sets[..index], 1, &mut Vec::new());
         }
         drop_extensions(&mut tree);
         Ok(yaml::json_text(&tree, false))

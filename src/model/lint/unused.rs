@@ -3,7 +3,7 @@
 use super::graph::{Caller, Graph};
 use super::rules;
 use super::warnings::Warnings;
-use crate::types::{Discovery, Step, Target};
+use crate::types::{Discovery, Target, calls};
 
 /// Warns of endpoints that no workload reaches. What only such an endpoint calls is not reported again.
 pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
@@ -15,7 +15,12 @@ pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     let mut seen = graph.reached(&|_| true);
     graph.spread(dead_letter_consumers(graph), &mut seen);
     graph.spread(probed(graph), &mut seen);
-    graph.spread(called_at_start(graph), &mut seen);
+    let starts = (0..graph.model.services.len()).map(calls::Caller::Startup);
+    let at_start = calls::calls_behind(graph.model, starts).into_iter();
+    graph.spread(
+        at_start.map(|call| graph.endpoint(call.target)).collect(),
+        &mut seen,
+    );
     let fallbacks = graph.model.options.fallback_calls.iter();
     graph.spread(
         fallbacks.map(|call| graph.endpoint(call.0)).collect(),
@@ -67,24 +72,6 @@ fn infrastructure(graph: &Graph<'_>) -> Vec<usize> {
     });
     let brokers = graph.model.queues.iter().filter_map(|queue| queue.broker);
     registries.chain(brokers).collect()
-}
-
-/// What instances call when they start.
-fn called_at_start(graph: &Graph<'_>) -> Vec<usize> {
-    let mut called = Vec::new();
-    let starts = graph
-        .model
-        .services
-        .iter()
-        .filter_map(|service| service.startup_steps.as_ref());
-    for start in starts {
-        Step::walk(&start.steps, &mut |step| {
-            if let Step::Call { target, .. } = step {
-                called.push(graph.endpoint(*target));
-            }
-        });
-    }
-    called
 }
 
 /// What probes and periodic jobs run.

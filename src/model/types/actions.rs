@@ -2,7 +2,7 @@
 //!
 //! [`Step`] cannot get further variants, so a model stores a `try` as a `Choose`, an `allocate` as a `Fail`, and their
 //! meaning in side tables. Only this module joins the three. Whatever depends on what a step does reads its tree;
-//! [`Step::walk`] is enough to find the calls, reads or writes of a handler.
+//! [`Step::walk`] is enough to find the reads or writes of a handler, and `calls` lists its calls.
 
 use super::{
     Cache, Condition, Distribution, Extension, Extensions, HoldOptions, Model, PolicyId, QueueId,
@@ -146,6 +146,14 @@ impl Action<'_> {
         steps.iter().any(|step| is(step) || within(step))
     }
 
+    /// Whether any of these steps, or of those within them, takes a connection of this pool.
+    pub fn holds(steps: &[Self], id: usize) -> bool {
+        Self::any(
+            steps,
+            &|step| matches!(step, Self::Hold { pool, .. } if *pool == id),
+        )
+    }
+
     /// Whether it does more than a [`Step`] can say.
     pub fn is_extended(&self) -> bool {
         match self {
@@ -206,19 +214,34 @@ pub fn handler_actions<'m>(
 
 /// Whether a service has such a step in any of its handlers, versions and configurations.
 pub fn has_action(model: &Model, service: ServiceId, is: impl Fn(&Action<'_>) -> bool) -> bool {
-    let revisions = model.revisions.iter().enumerate();
-    let own = revisions.filter(|(_, revision)| revision.service == service);
-    let revised =
-        own.map(|(number, revision)| (&revision.settings, model.revision_options(number)));
-    let mut all = revised.chain([(&model.services[service], model.service_options(service))]);
-    all.any(|(settings, options)| {
-        let mut handlers = 0..=settings.endpoints.len();
-        handlers.any(|handler| {
-            Action::any(&handler_actions(settings, options, handler), &|step| {
-                is(step)
-            })
-        })
-    })
+    let handlers = 0..=model.services[service].endpoints.len();
+    let mut all =
+        handlers.map(|endpoint| actions_in_any_version(model, Target { service, endpoint }));
+    all.any(|steps| Action::any(&steps, &|step| is(step)))
+}
+
+/// The steps of an endpoint in all its versions and configurations, one version after the other.
+pub fn actions_in_any_version(model: &Model, target: Target) -> Vec<Action<'_>> {
+    let all = versions(model, target.service).map(|at| version(model, target.service, at));
+    Vec::from_iter(all.flat_map(|(own, options)| handler_actions(own, options, target.endpoint)))
+}
+
+/// A service in one of its [`versions`].
+pub(crate) fn version(
+    model: &Model,
+    service: ServiceId,
+    revision: Option<usize>,
+) -> (&Service, &ServiceOptions) {
+    match revision {
+        Some(at) => (&model.revisions[at].settings, model.revision_options(at)),
+        None => (&model.services[service], model.service_options(service)),
+    }
+}
+
+/// `None` for a service as it is written, and then the indices of its revisions.
+pub(crate) fn versions(model: &Model, service: ServiceId) -> impl Iterator<Item = Option<usize>> {
+    let own = (0..model.revisions.len()).filter(move |at| model.revisions[*at].service == service);
+    [None].into_iter().chain(own.map(Some))
 }
 
 /// What is left of the side tables of a handler. Both are in the order of [`Step::walk`].

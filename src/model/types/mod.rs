@@ -5,6 +5,7 @@
 
 pub(crate) mod actions;
 mod autoscale;
+pub(crate) mod calls;
 mod deployments;
 mod discovery;
 mod distribution;
@@ -12,6 +13,7 @@ mod extensions;
 mod faults;
 mod ids;
 mod machines;
+pub(crate) mod mean_time;
 mod model;
 pub(crate) mod moments;
 mod network;

@@ -1,6 +1,7 @@
 //! Message queues.
 
-use super::{Distribution, Model, QueueId, ServiceId, Step, Target};
+use super::calls::{Caller, calls_behind};
+use super::{Distribution, Model, QueueId, ServiceId, Target};
 use clock::Duration;
 use std::collections::BTreeSet;
 
@@ -98,61 +99,15 @@ impl Model {
     pub fn publishers(&self) -> Vec<Vec<usize>> {
         let mut publishers = vec![Vec::new(); self.queues.len()];
         if !self.queues.is_empty() {
-            for (number, workload) in self.workloads.iter().enumerate() {
-                for queue in self.queues_behind(workload.target, workload.policy) {
+            for number in 0..self.workloads.len() {
+                let calls = calls_behind(self, [Caller::Workload(number)]);
+                for queue in BTreeSet::from_iter(calls.iter().filter_map(|call| call.kind.queue()))
+                {
                     publishers[queue].push(number);
                 }
             }
         }
         publishers
-    }
-
-    /// The queues that a request to an endpoint can reach, in any version or configuration.
-    fn queues_behind(&self, first: Target, policy: Option<super::PolicyId>) -> BTreeSet<QueueId> {
-        let targets = |target, policy| {
-            self.with_fallbacks(target, policy)
-                .into_iter()
-                .map(|call| call.0)
-        };
-        let (mut queues, mut seen, mut todo) = (
-            BTreeSet::new(),
-            BTreeSet::new(),
-            Vec::from_iter(targets(first, policy)),
-        );
-        while let Some(target) = todo.pop() {
-            if !seen.insert(target) {
-                continue;
-            }
-            let revisions = self
-                .revisions
-                .iter()
-                .filter(|it| it.service == target.service);
-            let services = revisions
-                .map(|it| &it.settings)
-                .chain([&self.services[target.service]]);
-            for endpoint in services.filter_map(|it| it.endpoints.get(target.endpoint)) {
-                Step::walk(&endpoint.steps, &mut |step| match step {
-                    Step::Call { target, policy, .. } => todo.extend(targets(*target, *policy)),
-                    Step::Transaction(transaction) => {
-                        let parts = transaction.participants.iter();
-                        todo.extend(
-                            parts
-                                .flat_map(|it| [Some(it.work), it.undo, it.confirm])
-                                .flatten(),
-                        );
-                    }
-                    Step::Publish(queue) => {
-                        let mut next = Some(*queue);
-                        while let Some(queue) = next.filter(|queue| queues.insert(*queue)) {
-                            todo.extend(&self.queues[queue].consumers);
-                            next = self.queues[queue].dead_letter;
-                        }
-                    }
-                    _ => {}
-                });
-            }
-        }
-        queues
     }
 }
 

@@ -1,6 +1,6 @@
 //! Which services hold data, and which endpoints write: as a model states it, or as its structure shows.
 
-use super::actions::{Action, actions, has_action};
+use super::actions::{Action, actions_in_any_version, has_action};
 use super::{Model, ServiceId, Target};
 use std::collections::BTreeMap;
 
@@ -41,8 +41,8 @@ pub fn is_stateful(model: &Model, id: ServiceId) -> Option<bool> {
 
 /// The kind of an endpoint; `None` if the model does not tell.
 ///
-/// Without an entry in `endpoint_kinds`, it is the latest kind among its steps and the endpoints that it calls. One unknown
-/// callee leaves it unknown, unless something else writes.
+/// Without an entry in `endpoint_kinds`, it is the latest kind among its steps and the endpoints that it calls, in any
+/// version. One unknown callee leaves it unknown, unless something else writes.
 pub fn endpoint_kind(model: &Model, target: Target) -> Option<EndpointKind> {
     kind_of(model, target, &mut BTreeMap::new())
 }
@@ -61,7 +61,7 @@ fn kind_of(
         return *kind;
     }
     known.insert(target, None);
-    let steps = actions(model, target);
+    let steps = actions_in_any_version(model, target);
     let (mut open, mut kinds) = (Vec::from_iter(&steps), Vec::new());
     while let Some(step) = open.pop() {
         open.extend(step.inner().into_iter().flatten());

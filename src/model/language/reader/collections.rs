@@ -13,7 +13,7 @@ pub(crate) struct Nullable<T>(pub(crate) Option<T>);
 
 impl<T: Value> Value for Nullable<T> {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        if node.scalar() == Some(("none", true)) {
+        if matches!(node.scalar(), Some(("none", _))) {
             return Some(Self(None));
         }
         T::read(node, cx).map(|value| Self(Some(value)))

@@ -3,7 +3,8 @@
 
 mod steps;
 
-use crate::types::actions::actions;
+use crate::types::actions::{actions, version, versions};
+use crate::types::calls::{self, CallKind, sites_of};
 use crate::types::{Distribution, Model, Service, Source, Target, Threading};
 use policy::config::{Extended, LayerConfig, Span};
 use std::ops::Range;
@@ -28,6 +29,8 @@ pub(super) struct Graph<'m> {
     pub(super) size: usize,
     /// By service: its first endpoint.
     first: Vec<usize>,
+    /// While steps are reduced: the site of their next call.
+    next_site: usize,
     /// The typical times of the distributions that policies draw from.
     spans: Vec<f64>,
 }
@@ -146,41 +149,57 @@ impl<'m> Graph<'m> {
             size: count,
             deliveries: Vec::new(),
             first,
+            next_site: 0,
             spans: model
                 .policy_spans
                 .iter()
                 .map(Distribution::typical_ns)
                 .collect(),
         };
-        for (index, workload) in model.workloads.iter().enumerate() {
-            graph.sites.push(CallSite {
-                caller: Caller::Workload(index),
-                path: format!("workloads.{}", workload.name),
-                target: graph.endpoint(workload.target),
-                policy: workload.policy,
-                optional: false,
-            });
+        for index in 0..model.workloads.len() {
+            graph.add_sites(calls::Caller::Workload(index), Caller::Workload(index));
         }
         for (number, service) in model.services.iter().enumerate() {
-            for (index, endpoint) in service.endpoints.iter().enumerate() {
-                let path = format!("services.{}.endpoints.{}", service.name, endpoint.name);
-                let before = graph.sites.len();
+            for index in 0..service.endpoints.len() {
                 let target = Target {
                     service: number,
                     endpoint: index,
                 };
-                let ops = graph.ops(&actions(model, target), &path);
-                let after = graph.sites.len();
+                let caller = Caller::Endpoint(graph.endpoints.len());
+                let sites = graph.add_sites(calls::Caller::Endpoint(target), caller);
+                graph.next_site = sites.start;
+                let ops = graph.ops(&actions(model, target));
+                debug_assert_eq!(graph.next_site, sites.end);
                 graph.endpoints.push(Handler {
                     target,
                     blocking: service.threading == Threading::Blocking,
                     ops,
-                    sites: before..after,
+                    sites,
                 });
             }
         }
         graph.sort();
         graph
+    }
+
+    /// Adds the calls of a caller. Fallbacks and dead letters carry no load while all goes well, and are left out.
+    fn add_sites(&mut self, of: calls::Caller, caller: Caller) -> Range<usize> {
+        let first = self.sites.len();
+        for call in sites_of(self.model, None, of, None) {
+            match call.kind {
+                CallKind::Fallback | CallKind::DeadLetter(_) => continue,
+                CallKind::Delivery(queue) => self.deliveries.push((queue, self.sites.len())),
+                _ => {}
+            }
+            self.sites.push(CallSite {
+                caller,
+                path: call.path,
+                target: self.endpoint(call.target),
+                policy: call.policy,
+                optional: call.is_optional,
+            });
+        }
+        first..self.sites.len()
     }
 
     /// The index of an endpoint.
@@ -190,9 +209,7 @@ impl<'m> Graph<'m> {
 
     /// A service as it is written, and as each deployment and push leaves it.
     pub(super) fn versions(&self, service: usize) -> impl Iterator<Item = &'m Service> {
-        let revisions = self.model.revisions.iter();
-        let own = revisions.filter(move |it| it.service == service);
-        std::iter::once(&self.model.services[service]).chain(own.map(|it| &it.settings))
+        versions(self.model, service).map(move |at| version(self.model, service, at).0)
     }
 
     /// The indices of a service's endpoints.

@@ -1,37 +1,21 @@
 //! Reduces steps to the few operations that the rules compute with.
 
-use super::{CallSite, Caller, Graph, Op, Time};
+use super::{Graph, Op, Time};
 use crate::types::actions::Action;
-use crate::types::{CacheContent, QueueId, StepOptions, Target, Transaction, TransactionProtocol};
+use crate::types::{CacheContent, StepOptions, Transaction, TransactionProtocol};
 
 impl Graph<'_> {
-    /// Adds a call by the endpoint that is being built, and returns its index.
-    fn add_site(
-        &mut self,
-        path: &str,
-        target: Target,
-        policy: Option<usize>,
-        optional: bool,
-    ) -> usize {
-        self.sites.push(CallSite {
-            caller: Caller::Endpoint(self.endpoints.len()),
-            path: path.to_owned(),
-            target: self.endpoint(target),
-            policy,
-            optional,
-        });
-        self.sites.len() - 1
+    /// The site of the next call; steps are reduced in the order in which their sites are listed.
+    fn take_site(&mut self) -> usize {
+        self.next_site += 1;
+        self.next_site - 1
     }
 
-    pub(super) fn ops(&mut self, steps: &[Action<'_>], path: &str) -> Vec<Op> {
-        steps
-            .iter()
-            .enumerate()
-            .map(|(index, step)| self.op(step, &format!("{path}.{index}")))
-            .collect()
+    pub(super) fn ops(&mut self, steps: &[Action<'_>]) -> Vec<Op> {
+        steps.iter().map(|step| self.op(step)).collect()
     }
 
-    fn op(&mut self, step: &Action<'_>, path: &str) -> Op {
+    fn op(&mut self, step: &Action<'_>) -> Op {
         self.size += 1;
         match step {
             Action::Try {
@@ -41,13 +25,13 @@ impl Graph<'_> {
                 ..
             } => Op::Try {
                 ops: {
-                    let mut ops = self.ops(steps, &format!("{path}.try"));
+                    let mut ops = self.ops(steps);
                     cap(&mut ops, timeout.as_nanos() as f64);
                     ops
                 },
                 timeout: timeout.as_nanos() as f64,
                 fallback: match fallback {
-                    Some(steps) => self.ops(steps, &format!("{path}.fallback")),
+                    Some(steps) => self.ops(steps),
                     None => vec![Op::Fail(1.0)],
                 },
             },
@@ -56,45 +40,29 @@ impl Graph<'_> {
                 then, otherwise, ..
             } => Op::Choose(vec![
                 (1.0, Vec::new()),
-                (0.0, self.ops(then, &format!("{path}.then"))),
-                (0.0, self.ops(otherwise, &format!("{path}.else"))),
+                (0.0, self.ops(then)),
+                (0.0, self.ops(otherwise)),
             ]),
             Action::Per { step, .. } => {
-                Op::Choose(vec![(1.0, Vec::new()), (0.0, vec![self.op(step, path)])])
+                Op::Choose(vec![(1.0, Vec::new()), (0.0, vec![self.op(step)])])
             }
             Action::Compute(distribution) => Op::Compute(Time::new(distribution)),
             Action::Wait(distribution) | Action::Pause(distribution) => {
                 Op::Wait(Time::new(distribution))
             }
-            Action::Call {
-                target,
-                policy,
-                optional,
-                ..
-            } => Op::Call(self.add_site(path, *target, *policy, *optional)),
+            Action::Call { .. } => Op::Call(self.take_site()),
             Action::Parallel { branches, require } => Op::Parallel {
-                branches: branches
-                    .iter()
-                    .enumerate()
-                    .map(|(index, steps)| self.ops(steps, &format!("{path}.parallel.{index}")))
-                    .collect(),
+                branches: branches.iter().map(|steps| self.ops(steps)).collect(),
                 require: *require as usize,
             },
             Action::Choose(alternatives) => {
                 let total: f64 = alternatives.iter().map(|(weight, _)| weight).sum();
-                let alternatives = alternatives.iter().enumerate();
-                Op::Choose(
-                    alternatives
-                        .map(|(index, (weight, steps))| {
-                            let path = format!("{path}.choose.{index}.steps");
-                            (weight / total, self.ops(steps, &path))
-                        })
-                        .collect(),
-                )
+                let reduce = |(weight, steps): &(f64, Vec<_>)| (weight / total, self.ops(steps));
+                Op::Choose(alternatives.iter().map(reduce).collect())
             }
             Action::Repeat { times, steps } => Op::Repeat {
                 times: *times,
-                ops: self.ops(steps, &format!("{path}.repeat.steps")),
+                ops: self.ops(steps),
             },
             Action::Hold {
                 pool,
@@ -102,11 +70,11 @@ impl Graph<'_> {
                 connect,
                 ..
             } => {
-                let mut ops = self.ops(steps, &format!("{path}.steps"));
+                let mut ops = self.ops(steps);
                 // Connections are rarely opened, so these steps count as reachable but free.
                 ops.extend(connect.as_ref().map(|steps| Op::Repeat {
                     times: 0,
-                    ops: self.ops(steps, &format!("{path}.connect")),
+                    ops: self.ops(steps),
                 }));
                 Op::Hold { pool: *pool, ops }
             }
@@ -118,10 +86,13 @@ impl Graph<'_> {
             Action::Transaction {
                 transaction,
                 options,
-            } => self.transaction(transaction, options, path),
+            } => self.transaction(transaction, options),
             // The time of a log is not known here, and conflicts are rare.
             Action::Read { .. } | Action::Write { .. } | Action::Replicate(_) => Op::Fail(0.0),
-            Action::Publish(queue) => self.publish(*queue, path),
+            Action::Publish(queue) => {
+                let consumers = self.model.queues[*queue].consumers.iter();
+                Op::Sequence(consumers.map(|_| Op::Async(self.take_site())).collect())
+            }
             Action::Cache { cache, miss, .. } => {
                 let hits = match cache.content {
                     CacheContent::HitRatio { ratio, .. } => ratio,
@@ -130,39 +101,25 @@ impl Graph<'_> {
                         self.hits
                     }
                 };
-                let miss = self.ops(miss, &format!("{path}.cache.miss"));
+                let miss = self.ops(miss);
                 Op::Choose(vec![(hits, Vec::new()), (1.0 - hits, miss)])
             }
         }
     }
 
-    /// The consumers of a message, for which the producer does not wait.
-    fn publish(&mut self, queue: QueueId, path: &str) -> Op {
-        let consumers = &self.model.queues[queue].consumers;
-        self.deliveries
-            .extend((0..consumers.len()).map(|it| (queue, self.sites.len() + it)));
-        let deliver = |consumer: &Target| Op::Async(self.add_site(path, *consumer, None, true));
-        let ops = consumers.iter().map(deliver).collect();
-        Op::Sequence(ops)
-    }
-
     /// The work of all participants, at the same time or in turn, and the forced writes up to the decision. All are
     /// assumed to agree.
-    fn transaction(&mut self, transaction: &Transaction, options: &StepOptions, path: &str) -> Op {
+    fn transaction(&mut self, transaction: &Transaction, options: &StepOptions) -> Op {
         let options = options.transaction.clone().unwrap_or_default();
         let is_saga = transaction.protocol == TransactionProtocol::Saga;
         let force = || Op::Wait(Time::new(&transaction.force));
         let mut branches = Vec::with_capacity(transaction.participants.len());
         let mut behind = Vec::new();
-        for (index, part) in transaction.participants.iter().enumerate() {
-            let path = format!("{path}.transaction.participants.{index}");
-            let policy = options.policies.get(index).filter(|_| is_saga);
-            let work = self.add_site(&path, part.work, policy.copied().flatten(), false);
-            branches.push(vec![Op::Call(work), force()]);
-            let mut site = |target| self.add_site(&path, target, None, false);
-            behind.extend(part.confirm.map(|confirm| Op::Async(site(confirm))));
-            // Only called after an abort, but it is reachable.
-            part.undo.map(&mut site);
+        for part in &transaction.participants {
+            branches.push(vec![Op::Call(self.take_site()), force()]);
+            // It is only called after an abort.
+            self.next_site += usize::from(part.undo.is_some());
+            behind.extend(part.confirm.map(|_| Op::Async(self.take_site())));
         }
 
         if is_saga || options.is_xa {

@@ -34,7 +34,7 @@ pub fn edited(text: &str, sets: &[Set]) -> Option<String> {
 
 /// A tree after a set; `None` if that is not valid.
 fn with(mut tree: Node, set: &Set) -> Option<Node> {
-    apply(&mut tree, set, 1, &mut Vec::new())?;
+    apply(&mut tree, set, &[], 1, &mut Vec::new())?;
     Some(tree)
 }
 

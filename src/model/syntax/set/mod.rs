@@ -9,6 +9,7 @@ use super::yaml::MAX_DEPTH;
 use crate::syntax::problem::{Problem, Span};
 use crate::syntax::tree::{Node, NodeKind, truncated};
 use crate::syntax::yaml::parse;
+pub use path::ModelPath;
 pub(crate) use path::{find, holds_names, keys, put, value_at};
 pub(crate) use presets::{expand_presets, expanded, policy_to_expand, preset_layers};
 pub(crate) use reshape::{Reshape, unused_name};
@@ -83,9 +84,12 @@ impl fmt::Display for Set {
 
 /// Reads the value of a set and puts it into the tree; `source` is the number of the set's text. Returns
 /// the tree of the value, for the paths of problems in it.
+///
+/// A removal may repeat one of the `earlier` sets. Any other of a key that is not there is an error, as it may be misspelt.
 pub(crate) fn apply(
     root: &mut Node,
     set: &Set,
+    earlier: &[Set],
     source: u32,
     problems: &mut Vec<Problem>,
 ) -> Option<Node> {
@@ -114,6 +118,10 @@ pub(crate) fn apply(
         return None;
     };
     shift(&mut value, offset);
+    let is_repeated = matches!(value.kind, NodeKind::Null) && earlier.contains(set);
+    if is_repeated && Reshape::of(root, &set.path, true).is_none() {
+        return Some(value);
+    }
     let copy = value.clone();
     match assign(root, &set.path, value, whole) {
         Ok(()) => Some(copy),

@@ -5,6 +5,28 @@ use crate::syntax::problem::{Problem, Span};
 use crate::syntax::suggest::did_you_mean;
 use crate::syntax::tree::{Key, Node, NodeKind, truncated};
 
+/// The part of a model that a path leads into. Keys are told from names by their position, since a name may be any word.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ModelPath<'p> {
+    /// The policy of this name.
+    Policy(&'p str),
+    /// The steps of an endpoint.
+    Endpoint,
+    /// Any other part.
+    Other,
+}
+
+impl<'p> ModelPath<'p> {
+    /// Reads the path of a set.
+    pub fn parse(path: &'p str) -> Self {
+        match Vec::from_iter(path.split('.'))[..] {
+            ["policies", name, ..] => Self::Policy(name),
+            ["services", _, "endpoints", _, ..] => Self::Endpoint,
+            _ => Self::Other,
+        }
+    }
+}
+
 /// The place of the value at a path: its key, its element of a list, or the set that gave the value.
 pub(crate) fn find(root: &Node, path: &str) -> Option<Span> {
     Some(walk(root, path)?.1)

@@ -4,6 +4,7 @@ mod actions;
 mod admission;
 mod assumptions;
 mod breakers;
+mod calls;
 mod changes;
 mod connections;
 mod custom;

@@ -408,3 +408,23 @@ fn many_sets_override_what_services_share_by_aliases_and_merges() {
         Some(text("{<<: *s, workers: 3}", "{workers: 3, <<: *s}"))
     );
 }
+
+#[test]
+fn a_removal_may_be_repeated_but_not_misspelt() {
+    let text = "
+services: {s: {endpoints: {e: [{cache: {keys: {count: 5}, flush_at: 1s, miss: [publish: q]}}], take: []}}}
+queues: {q: {consumer: s.take, purge_at: 2s}}
+workloads: {w: {target: s.e, batch: {size: 1}}}";
+    let with = |sets: &[Set]| {
+        read(text, "m.yaml", &(), sets)
+            .ok()
+            .map(|loaded| loaded.model)
+    };
+    let once = stormglass_model::internal::without_faults(&crate::model(text));
+    assert_eq!(once.len(), 2);
+    assert_eq!(
+        with(&[&once[..], &once].concat()).unwrap(),
+        with(&once).unwrap()
+    );
+    assert!(with(&[Set::new("queues.q.prge_at", "null")]).is_none());
+}

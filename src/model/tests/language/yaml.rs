@@ -141,3 +141,13 @@ fn control_characters_do_not_reach_the_terminal() {
     };
     assert_eq!(loaded.model.name, "a\u{1b}[31mb");
 }
+
+#[test]
+fn none_may_be_quoted_as_in_json() {
+    let text = "
+services:
+  shop: {endpoints: {buy: [transaction: {protocol: xa, prepare_timeout: none, participants: [db.put]}]}}
+  db: {endpoints: {put: [compute: 1ms]}}
+workloads: {users: {target: shop.buy, batch: {size: 1}}}";
+    assert_eq!(model(&text.replace("none", "\"none\"")), model(text));
+}

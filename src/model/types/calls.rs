@@ -1,0 +1,306 @@
+//! Who calls whom: the one list of the places from which a request can reach an endpoint.
+
+use super::actions::{Action, handler_actions, version, versions};
+use super::{Loaded, Model, Policy, PolicyId, QueueId, ServiceId, Target, TransactionProtocol};
+use crate::syntax::sources::Sources;
+use std::collections::BTreeSet;
+
+/// One place from which an endpoint is called.
+#[derive(Clone, PartialEq, Debug)]
+pub struct CallSite {
+    /// Who makes the call.
+    pub caller: Caller,
+    /// The index of the caller's revision; `None` in the model's own version and configuration.
+    pub revision: Option<usize>,
+    /// The endpoint that is called.
+    pub target: Target,
+    /// The policy that takes effect.
+    pub policy: Option<PolicyId>,
+    /// How the call comes about.
+    pub kind: CallKind,
+    /// Whether the caller goes on if it fails.
+    pub is_optional: bool,
+    /// The path of the workload, step or participant. Equal branches of a `parallel` count as written out, except in
+    /// [`written_calls`].
+    pub path: String,
+}
+
+/// Who makes a call.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Caller {
+    /// The clients of a workload.
+    Workload(usize),
+    /// The handler of an endpoint.
+    Endpoint(Target),
+    /// An instance that starts.
+    Startup(ServiceId),
+}
+
+/// How a call comes about.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum CallKind {
+    /// A `call` step, or the request of a workload.
+    Direct,
+    /// The `fallback` of a policy, after the call before it in the list has failed.
+    Fallback,
+    /// The `work` of a participant in a transaction.
+    Participant,
+    /// Its `undo` or `confirm`.
+    Completion,
+    /// The target consumes a message that the caller publishes to this queue.
+    Delivery(QueueId),
+    /// The target consumes that message as a dead letter in this queue.
+    DeadLetter(QueueId),
+}
+
+impl CallSite {
+    /// Whether it is the request of a workload.
+    pub fn is_of_users(&self) -> bool {
+        self.kind == CallKind::Direct && self.caller.service().is_none()
+    }
+
+    /// Its policy, as the revision of its caller has it.
+    pub fn policy_in<'m>(&self, model: &'m Model) -> Option<&'m Policy> {
+        Some(&policies_in(model, self.revision)[self.policy?])
+    }
+}
+
+fn policies_in(model: &Model, revision: Option<usize>) -> &[Policy] {
+    revision.map_or(&model.policies, |number| &model.revisions[number].policies)
+}
+
+impl CallKind {
+    /// The queue between the caller and the target.
+    pub fn queue(self) -> Option<QueueId> {
+        match self {
+            Self::Delivery(queue) | Self::DeadLetter(queue) => Some(queue),
+            _ => None,
+        }
+    }
+}
+
+impl Caller {
+    /// `None` for a workload.
+    pub fn service(self) -> Option<ServiceId> {
+        match self {
+            Self::Workload(_) => None,
+            Self::Endpoint(Target { service, .. }) | Self::Startup(service) => Some(service),
+        }
+    }
+
+    /// The name of its workload or service.
+    pub fn name(self, model: &Model) -> &str {
+        match self {
+            Self::Workload(workload) => &model.workloads[workload].name,
+            Self::Endpoint(Target { service, .. }) | Self::Startup(service) => {
+                &model.services[service].name
+            }
+        }
+    }
+
+    /// The path of its workload or steps.
+    pub fn path(self, model: &Model) -> String {
+        let name = self.name(model);
+        match self {
+            Self::Workload(_) => format!("workloads.{name}"),
+            Self::Startup(_) => format!("services.{name}.startup.steps"),
+            Self::Endpoint(Target { service, endpoint }) => {
+                let endpoint = &model.services[service].endpoints[endpoint].name;
+                format!("services.{name}.endpoints.{endpoint}")
+            }
+        }
+    }
+}
+
+/// The calls of all workloads, then of all services, then of their revisions; each in the order of the file.
+pub fn call_sites(model: &Model) -> Vec<CallSite> {
+    all_sites(model, None)
+}
+
+/// The workloads and `call` steps that a change to the file can address by their paths. Those of third parties are left out.
+pub fn written_calls(Loaded { model, sources }: &Loaded) -> Vec<CallSite> {
+    let (mut sites, mut paths) = (all_sites(model, Some(sources)), BTreeSet::new());
+    sites.retain(|site| {
+        let is_external = site
+            .caller
+            .service()
+            .is_some_and(|id| model.is_external(id));
+        site.kind == CallKind::Direct
+            && site.revision.is_none()
+            && !is_external
+            && paths.insert(site.path.clone())
+    });
+    sites
+}
+
+/// The calls of these callers, and all that they can lead to, in any version and configuration.
+pub fn calls_behind(model: &Model, callers: impl IntoIterator<Item = Caller>) -> Vec<CallSite> {
+    let (mut open, mut seen, mut sites) = (Vec::from_iter(callers), BTreeSet::new(), Vec::new());
+    while let Some(caller) = open.pop() {
+        if seen.insert(caller) {
+            let all = caller.service().map(|id| versions(model, id).collect());
+            for revision in all.unwrap_or(vec![None]) {
+                let own = sites_of(model, None, caller, revision);
+                open.extend(own.iter().map(|site| Caller::Endpoint(site.target)));
+                sites.extend(own);
+            }
+        }
+    }
+    sites
+}
+
+fn all_sites(model: &Model, sources: Option<&Sources>) -> Vec<CallSite> {
+    let own = (0..model.services.len()).map(|service| (service, None));
+    let revised = model.revisions.iter().enumerate();
+    let revised = revised.map(|(number, revision)| (revision.service, Some(number)));
+    let handlers = own.chain(revised).flat_map(|(service, revision)| {
+        let endpoints = 0..model.services[service].endpoints.len();
+        let callers = endpoints.map(move |endpoint| Caller::Endpoint(Target { service, endpoint }));
+        let callers = callers.chain([Caller::Startup(service)]);
+        callers.map(move |caller| (caller, revision))
+    });
+    let workloads = (0..model.workloads.len()).map(|number| (Caller::Workload(number), None));
+    let callers = workloads.chain(handlers);
+    Vec::from_iter(
+        callers.flat_map(|(caller, revision)| sites_of(model, sources, caller, revision)),
+    )
+}
+
+/// The calls of one caller in one revision.
+pub(crate) fn sites_of(
+    model: &Model,
+    sources: Option<&Sources>,
+    caller: Caller,
+    revision: Option<usize>,
+) -> Vec<CallSite> {
+    let mut walk = Walk {
+        model,
+        sources,
+        caller,
+        revision,
+        sites: Vec::new(),
+    };
+    let path = caller.path(model);
+    let (service, handler) = match caller {
+        Caller::Workload(number) => {
+            let workload = &model.workloads[number];
+            walk.call(&path, workload.target, workload.policy, false);
+            return walk.sites;
+        }
+        Caller::Endpoint(target) => (target.service, target.endpoint),
+        Caller::Startup(service) => (service, model.services[service].endpoints.len()),
+    };
+    let (settings, options) = version(model, service, revision);
+    walk.steps(&handler_actions(settings, options, handler), &path);
+    walk.sites
+}
+
+/// Collects the calls of one caller.
+struct Walk<'m> {
+    model: &'m Model,
+    sources: Option<&'m Sources>,
+    caller: Caller,
+    revision: Option<usize>,
+    sites: Vec<CallSite>,
+}
+
+impl Walk<'_> {
+    fn add(&mut self, path: &str, kind: CallKind, target: Target) -> &mut CallSite {
+        self.sites.push_mut(CallSite {
+            caller: self.caller,
+            revision: self.revision,
+            target,
+            policy: None,
+            kind,
+            is_optional: kind.queue().is_some(),
+            path: path.to_owned(),
+        })
+    }
+
+    fn call(&mut self, path: &str, target: Target, policy: Option<PolicyId>, is_optional: bool) {
+        let (model, mut kind) = (self.model, CallKind::Direct);
+        for (target, policy) in
+            model.with_fallbacks_of(policies_in(model, self.revision), target, policy)
+        {
+            let site = self.add(path, kind, target);
+            (site.policy, site.is_optional) = (policy, is_optional);
+            kind = CallKind::Fallback;
+        }
+    }
+
+    fn steps(&mut self, steps: &[Action<'_>], path: &str) {
+        for (index, step) in steps.iter().enumerate() {
+            self.step(step, &format!("{path}.{index}"));
+        }
+    }
+
+    fn step(&mut self, step: &Action<'_>, path: &str) {
+        match *step {
+            Action::Call {
+                target,
+                policy,
+                optional,
+                ..
+            } => self.call(path, target, policy, optional),
+            Action::Transaction {
+                transaction,
+                ref options,
+            } => {
+                let is_saga = transaction.protocol == TransactionProtocol::Saga;
+                let saga = options.transaction.as_ref().filter(|_| is_saga);
+                for (index, part) in transaction.participants.iter().enumerate() {
+                    let path = format!("{path}.transaction.participants.{index}");
+                    let policy = saga.and_then(|saga| *saga.policies.get(index)?);
+                    self.add(&path, CallKind::Participant, part.work).policy = policy;
+                    for target in part.undo.into_iter().chain(part.confirm) {
+                        self.add(&path, CallKind::Completion, target);
+                    }
+                }
+            }
+            Action::Publish(first) => {
+                let (mut next, mut seen) = (Some(CallKind::Delivery(first)), BTreeSet::new());
+                while let Some(kind) = next
+                    && let Some(id) = kind.queue().filter(|id| seen.insert(*id))
+                    && let Some(queue) = self.model.queues.get(id)
+                {
+                    for consumer in &queue.consumers {
+                        self.add(path, kind, *consumer);
+                    }
+                    next = queue.dead_letter.map(CallKind::DeadLetter);
+                }
+            }
+            _ => {
+                for (index, steps) in step.inner().into_iter().enumerate() {
+                    match self.inner_key(step, index, path) {
+                        Some(key) => self.steps(steps, &format!("{path}.{key}")),
+                        None => self.step(&steps[0], path),
+                    }
+                }
+            }
+        }
+    }
+
+    /// The key of one list of [`Action::inner`]; `None` for `per` and `to_all`, which are written in the step that they wrap.
+    fn inner_key(&self, step: &Action<'_>, index: usize, path: &str) -> Option<String> {
+        let has_equal_branches =
+            |sources: &Sources| sources.value(&format!("{path}.parallel.times")).is_some();
+        Some(match step {
+            Action::Parallel { branches, .. } => match branches[index][..] {
+                [
+                    Action::Call {
+                        instance: Some(_), ..
+                    },
+                ] => return None,
+                _ if self.sources.is_some_and(has_equal_branches) => "parallel.steps".to_owned(),
+                _ => format!("parallel.{index}"),
+            },
+            Action::Choose(_) => format!("choose.{index}.steps"),
+            Action::Repeat { .. } => "repeat.steps".to_owned(),
+            Action::Cache { .. } => "cache.miss".to_owned(),
+            Action::Hold { .. } => ["steps", "connect"][index].to_owned(),
+            Action::Try { .. } => ["try", "fallback"][index].to_owned(),
+            Action::If { .. } => ["then", "else"][index].to_owned(),
+            _ => return None,
+        })
+    }
+}

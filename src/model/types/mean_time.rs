@@ -1,0 +1,75 @@
+//! How long an endpoint takes without load, with the calls for which it waits.
+
+use super::actions::{Action, actions};
+use super::{Model, Target, TransactionProtocol};
+use std::collections::BTreeMap;
+
+/// Calls are followed so deep, so that no chain of services overflows the stack.
+const MAX_DEPTH: u32 = 16;
+
+/// The mean time of an endpoint in nanoseconds, roughly: without queues, failures and the network. Every cache lookup is a
+/// miss, an `if` takes its slower branch, and a cycle of calls counts once.
+pub fn mean_time_ns(model: &Model, target: Target) -> f64 {
+    let known = BTreeMap::new();
+    MeanTimes { model, known }.endpoint(target, 0)
+}
+
+struct MeanTimes<'m> {
+    model: &'m Model,
+    known: BTreeMap<Target, f64>,
+}
+
+impl MeanTimes<'_> {
+    fn endpoint(&mut self, target: Target, depth: u32) -> f64 {
+        if depth <= MAX_DEPTH && !self.known.contains_key(&target) {
+            self.known.insert(target, 0.0);
+            let time = self.steps(&actions(self.model, target), depth + 1);
+            self.known.insert(target, time);
+        }
+        self.known.get(&target).copied().unwrap_or(0.0)
+    }
+
+    fn steps(&mut self, steps: &[Action<'_>], depth: u32) -> f64 {
+        steps.iter().map(|step| self.step(step, depth)).sum()
+    }
+
+    fn step(&mut self, step: &Action<'_>, depth: u32) -> f64 {
+        let mut inner = Vec::from_iter(step.inner().iter().map(|steps| self.steps(steps, depth)));
+        match step {
+            Action::Compute(time) | Action::Wait(time) | Action::Pause(time) => time.typical_ns(),
+            Action::Call { target, .. } => self.endpoint(*target, depth),
+            Action::Repeat { times, .. } => f64::from(*times) * inner[0],
+            Action::Try { timeout, .. } => inner[0].min(timeout.as_nanos() as f64),
+            Action::Hold { .. } => inner[0],
+            Action::Choose(alternatives) => {
+                let weights = alternatives.iter().map(|(weight, _)| weight);
+                let weighted = weights
+                    .clone()
+                    .zip(inner)
+                    .map(|(weight, time)| weight * time);
+                weighted.sum::<f64>() / weights.sum::<f64>()
+            }
+            Action::Parallel { require, .. } => {
+                inner.sort_by(f64::total_cmp);
+                inner[*require as usize - 1]
+            }
+            Action::Transaction {
+                transaction,
+                options,
+            } => {
+                let (parts, force) = (
+                    transaction.participants.iter(),
+                    transaction.force.typical_ns(),
+                );
+                let times = parts.map(|part| self.endpoint(part.work, depth) + force);
+                let is_xa = options.transaction.as_ref().is_some_and(|own| own.is_xa);
+                if is_xa || transaction.protocol == TransactionProtocol::Saga {
+                    times.sum()
+                } else {
+                    times.fold(0.0, f64::max) + force
+                }
+            }
+            _ => inner.into_iter().fold(0.0, f64::max),
+        }
+    }
+}
