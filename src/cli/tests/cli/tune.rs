@@ -344,8 +344,12 @@ workloads: {users: {target: web.get, policy: users, arrivals: {deterministic: {r
 ";
 
 fn tune_model(options: &str) -> Value {
+    tune_policies(FLAKY, options)
+}
+
+fn tune_policies(model: &str, options: &str) -> Value {
     let args = format!("tune m.yaml --format json --max-replications 8 {options}");
-    serde_json::from_str(&stormglass(folder(&[("m.yaml", FLAKY)]).path(), &args, 0).0).unwrap()
+    serde_json::from_str(&stormglass(folder(&[("m.yaml", model)]).path(), &args, 0).0).unwrap()
 }
 
 /// The paths at which the best setting differs from the baseline.
@@ -411,5 +415,30 @@ fn multiplying_a_single_instance_assumes_that_it_is_stateless() {
         let found = tune(&EVEN.replace("instances: 8", keys), INSTANCES, FEWEST);
         assert_eq!(found["settings"]["services.api.instances"], 3);
         assert_eq!(found["assumed_stateless"], assumed);
+    }
+}
+
+#[test]
+fn the_policy_of_a_saga_is_tuned() {
+    let model = include_str!("../../../study/tests/incidents/fixes/saga_policy.yaml");
+    let found = tune_policies(model, "");
+    assert_eq!(found["outcome"], "found");
+    assert_eq!(found["settings"]["policies.step.timeout"], "120ms");
+}
+
+#[test]
+fn a_setting_that_meets_the_slos_is_found_with_any_goal() {
+    for (option, goal) in [
+        ("", "POST_orders.availability"),
+        (
+            "--maximize GET_orders_id.availability",
+            "GET_orders_id.availability",
+        ),
+    ] {
+        let model = include_str!("tunings/slow_payment.yaml");
+        let found = tune_policies(model, &format!("--as-assumed {option}"));
+        assert_eq!(found["goals"][0]["name"], goal);
+        assert_eq!(found["outcome"], "found");
+        assert!(changed(&found).contains(&"policies.to-payment-service.timeout"));
     }
 }

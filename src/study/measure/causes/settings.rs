@@ -5,8 +5,8 @@ use super::profile::needs_profile;
 use crate::measure::combine::Combined;
 use crate::record::{CallSettings, Feature, QueueSettings, ServiceSettings, Settings};
 use itertools::Itertools;
-use model::internal::timeline;
-use model::{Discovery, Model, PolicyId, Scheduling, Sharing, Step, Target};
+use model::internal::{CallKind, CallSite, Caller, call_sites, timeline};
+use model::{Discovery, Model, Scheduling, Sharing};
 use policy::Outcome;
 use policy::config::{BalancerConfig, LayerConfig, Role};
 use std::collections::BTreeMap;
@@ -64,41 +64,29 @@ fn events(model: &Model) -> BTreeMap<String, String> {
 /// By `caller->service.endpoint`.
 pub(crate) fn calls(model: &Model) -> BTreeMap<String, CallSettings> {
     let mut calls: BTreeMap<String, CallSettings> = BTreeMap::new();
-    let mut add = |caller: &str, target: Target, policy, key: &str, is_at_startup: bool| {
-        for (target, policy) in model.with_fallbacks(target, policy) {
-            let edge = format!("{caller}->{}", model.target_name(target));
-            let settings = calls
-                .entry(edge)
-                .or_insert_with(|| call(model, policy, key));
-            settings.is_at_startup |= is_at_startup;
-        }
-    };
-    for it in &model.workloads {
-        let key = format!("workloads.{}.policy", it.name);
-        add(&it.name, it.target, it.policy, &key, false);
-    }
-    for service in &model.services {
-        let endpoints = service.endpoints.iter();
-        let endpoints = endpoints.map(|it| (format!("endpoints.{}", it.name), &it.steps, false));
-        let startup = service.startup_steps.iter();
-        let startup = startup.map(|it| ("startup.steps".to_owned(), &it.steps, true));
-        for (key, steps, is_at_startup) in endpoints.chain(startup) {
-            let key = format!("services.{}.{key}", service.name);
-            Step::walk(steps, &mut |step| {
-                if let Step::Call { target, policy, .. } = step {
-                    add(&service.name, *target, *policy, &key, is_at_startup);
-                }
-            });
-        }
+    let mut sites = call_sites(model);
+    sites.retain(|site| {
+        site.policy.is_some() || matches!(site.kind, CallKind::Direct | CallKind::Fallback)
+    });
+    // The metrics of an edge are those of its calls, so these come before a saga's steps.
+    sites.sort_by_key(|site| site.kind == CallKind::Participant);
+    for site in sites {
+        let (caller, target) = (site.caller.name(model), model.target_name(site.target));
+        let known = calls.entry(format!("{caller}->{target}"));
+        let settings = known.or_insert_with(|| call(model, &site));
+        settings.is_at_startup |= matches!(site.caller, Caller::Startup(_));
     }
     calls
 }
 
-fn call(model: &Model, policy: Option<PolicyId>, key: &str) -> CallSettings {
-    let policy = policy.map(|policy| &model.policies[policy]);
+fn call(model: &Model, site: &CallSite) -> CallSettings {
+    let policy = site.policy_in(model);
     let layers = policy.iter().flat_map(|policy| &policy.config.layers);
     CallSettings {
-        key: key.to_owned(),
+        key: match site.caller {
+            Caller::Workload(_) => format!("{}.policy", site.path),
+            handler => handler.path(model),
+        },
         policy: policy.map(|policy| policy.name.clone()),
         layers: layers.map(|layer| layer_name(layer).to_owned()).collect(),
         is_at_startup: false,

@@ -1,8 +1,8 @@
 //! The places of a model that can fail: how a fault names one, and what it hits there.
 
 use super::entry::{Hit, Scope};
-use crate::measure::topology::callees;
 use itertools::Itertools;
+use model::internal::call_sites;
 use model::{Model, Part, Place, ServiceId};
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;
@@ -52,10 +52,9 @@ pub(crate) fn dependencies(model: &Model) -> Vec<ServiceId> {
     for workload in &model.workloads {
         is_used[workload.target.service] = false;
     }
-    for (caller, service) in model.services.iter().enumerate() {
-        for callee in callees(model, service) {
-            is_used[callee] |= callee != caller;
-        }
+    for call in call_sites(model) {
+        let callee = call.target.service;
+        is_used[callee] |= call.caller.service().is_some_and(|caller| caller != callee);
     }
     (0..is_used.len()).filter(|at| is_used[*at]).collect()
 }

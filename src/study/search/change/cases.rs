@@ -1,13 +1,12 @@
 //! The loads and faults under which a change is judged, those that matter most first.
 
 use super::Version;
-use crate::measure::topology::steps;
 use crate::search::catalogue::{
     DEPLOYMENTS, Entry, FAULTS, Kind, Level, Mirrors, PUSHES, Scope, Stage, Way,
 };
 use crate::search::catalogue::{catalogue, dependencies, surging};
-
-use model::{Model, Part, Place, Scenario, ServiceId, Set, Step};
+use model::internal::call_sites;
+use model::{Model, Part, Place, Scenario, ServiceId, Set};
 use std::collections::BTreeMap;
 
 const SURGE: f64 = 2.0;
@@ -52,10 +51,10 @@ pub(super) fn cases(versions: &[Version<'_>; 2], scenarios: &[Scenario]) -> Vec<
     cases.extend(written(&versions[1], scenarios));
 
     let before = counterparts(&names(old), &names(new));
+    let [old_calls, new_calls] = [old, new].map(incoming_calls);
     let is_changed = |service: ServiceId| {
         before[service].is_none_or(|before| {
-            old.services[before] != new.services[service]
-                || calls_to(old, before) != calls_to(new, service)
+            old.services[before] != new.services[service] || old_calls[before] != new_calls[service]
         })
     };
     let have_moved = old.places() != new.places();
@@ -244,25 +243,16 @@ pub(super) fn counterparts(old: &[&str], new: &[&str]) -> Vec<Option<usize>> {
     new.iter().map(before).collect()
 }
 
-/// The calls of a service, each with its caller and the layers of its policy.
-fn calls_to(model: &Model, service: ServiceId) -> Vec<impl PartialEq + use<'_>> {
-    let layers = |policy: Option<usize>| policy.map(|it| &model.policies[it].config);
-    let workloads = model.workloads.iter();
-    let workloads = workloads.filter(|it| it.target.service == service);
-    let mut calls = Vec::from_iter(workloads.map(|it| (&it.name, layers(it.policy), false)));
-    for caller in &model.services {
-        for step in steps(caller) {
-            match step {
-                Step::Call {
-                    target,
-                    policy,
-                    optional,
-                } if target.service == service => {
-                    calls.push((&caller.name, layers(*policy), *optional))
-                }
-                _ => {}
-            }
-        }
+/// By service: the calls to it, each with its caller and the layers of its policy.
+fn incoming_calls(model: &Model) -> Vec<Vec<impl PartialEq + use<'_>>> {
+    let mut calls = vec![Vec::new(); model.services.len()];
+    // Faults are staged without the model's deployments and config changes.
+    for call in call_sites(model)
+        .iter()
+        .filter(|call| call.revision.is_none())
+    {
+        let layers = call.policy_in(model).map(|policy| &policy.config);
+        calls[call.target.service].push((call.caller.name(model), layers, call.is_optional));
     }
     calls
 }

@@ -1,6 +1,7 @@
 //! Quantities of a model, and their multiples as round values.
 
 use crate::trials::quantity::{significant, written};
+use itertools::Itertools;
 use model::{Dimension, parse_quantity};
 use serde_json::Value;
 use std::fmt;
@@ -11,10 +12,15 @@ const ROUND_DIGITS: [f64; 11] = [1.0, 1.2, 1.5, 2.0, 2.5, 3.0, 4.0, 5.0, 6.0, 8.
 const MAX_SMALL_COUNT: f64 = 16.0;
 /// From here on, times are rounded in minutes.
 const MIN_MINUTES_MS: f64 = 150_000.0;
+/// Beyond each of these factors, a count is raised no further than the number beside it.
+const MAX_MODEST_COUNTS: [(f64, f64); 3] = [(1.0, 4096.0), (4.0, 512.0), (16.0, 64.0)];
+/// Below a tenth of today's, a count and a time are lowered no further than these.
+const MIN_MODEST_COUNT: f64 = 4.0;
+const MIN_MODEST_MS: f64 = 200.0;
 
 /// A quantity with its unit.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(super) enum Amount {
+pub(crate) enum Amount {
     Count(f64),
     /// From 0 to 1.
     Share(f64),
@@ -40,13 +46,31 @@ impl Amount {
         }
     }
 
-    pub(super) fn value(self) -> f64 {
+    pub(crate) fn value(self) -> f64 {
         let (Self::Count(value) | Self::Share(value) | Self::Of(_, value)) = self;
         value
     }
 
-    pub(super) fn is_time(self) -> bool {
+    pub(crate) fn is_time(self) -> bool {
         matches!(self, Self::Of(Dimension::Duration, _))
+    }
+
+    /// The ladder of values to try: round multiples that differ from it and from each other, and are not extreme.
+    pub(crate) fn multiples(self, factors: &[f64]) -> Vec<Self> {
+        let is_modest = |factor: f64, new: Self| match new {
+            Self::Count(count) if factor < 0.1 => count >= MIN_MODEST_COUNT,
+            Self::Count(count) => MAX_MODEST_COUNTS
+                .iter()
+                .all(|(beyond, most)| factor <= *beyond || count <= *most),
+            _ if factor < 0.1 && new.is_time() => new.value() >= MIN_MODEST_MS,
+            Self::Share(_) => factor >= 0.25,
+            _ => true,
+        };
+        let amounts = factors.iter().map(|factor| (*factor, self.times(*factor)));
+        let moved = amounts.filter(|(factor, new)| {
+            (new.value() - self.value()) * (factor - 1.0) > 0.0 && is_modest(*factor, *new)
+        });
+        moved.map(|(_, new)| new).dedup().collect()
     }
 
     /// The round value nearest to a multiple.

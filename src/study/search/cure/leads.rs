@@ -169,10 +169,9 @@ impl Leads {
 
     /// That of the strongest lead at a service or a queue; 0 if there is none.
     pub(super) fn weight(&self, place: &str) -> f64 {
-        let own = self
-            .weights
-            .iter()
-            .filter(|((_, at), _)| is_within(at, place));
+        let own = self.weights.iter().filter(|((cue, at), _)| {
+            !matches!(cue, Cue::Trigger | Cue::Holder) && is_within(at, place)
+        });
         own.map(|(_, weight)| *weight).fold(0.0, f64::max)
     }
 

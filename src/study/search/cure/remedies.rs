@@ -177,7 +177,8 @@ pub(super) fn of(cue: Cue) -> &'static [Remedies] {
         ],
         M::Replication => &[&[Cut("replication"), Cut("lag"), Set("replication"), Apply(LocalCalls)]],
         M::Transaction | M::Lock | M::InDoubt | M::Participant => &[
-            &[Lower("transaction"), Set("transaction"), Raise("transaction"), Cut("transaction")], REDUNDANCY, &[Cut("compute")],
+            &[Lower("transaction"), Set("transaction"), Raise("transaction"), Cut("transaction")],
+            &[Raise("timeout"), Lower("circuit_breaker.open_for")], REDUNDANCY, &[Cut("compute")],
         ],
         M::Partition | M::Prefetch => &[CONSUMERS, HARDWARE, &[Apply(TimeLimit), Lower("prefetch")], LESS_WORK],
         M::Poll => &[&[Lower("poll_every"), Raise("prefetch")]],

@@ -3,14 +3,16 @@
 
 use super::proposal::{Kind, Proposal};
 use super::setup::Setup;
-use crate::measure::causes::calls;
-use crate::record::edge;
 use crate::search::capacity::Bottleneck;
 use crate::search::catalogue::{self, DEPLOYMENTS, catalogue, yaml};
-use crate::search::cure::{Id, Lever, Recipe, call_paths, listed, moved};
+use crate::search::cure::{Id, Lever, Recipe, listed, moved};
 use itertools::Itertools;
-use model::internal::{EndpointKind, EventId, endpoint_kind, timeline};
-use model::{Loaded, RollbackMode, Set, Step, Target};
+use model::internal::{
+    Action, CallSite, Caller, EndpointKind, EventId, actions, endpoint_kind, timeline,
+    written_calls,
+};
+use model::{Loaded, Model, RollbackMode, Set, Target};
+use policy::config::LayerConfig;
 
 const ROLLBACK: &str = "{mode: automatic, detect: {error_rate: 10%, over: 10s}}";
 /// What is short after a loss is multiplied by this.
@@ -108,55 +110,48 @@ pub(super) fn rollback(own: &Loaded, services: &[&str]) -> Option<Proposal> {
 }
 
 /// Makes the calls of a service optional, if it only reads and no user asks for it alone.
-pub(super) fn fallback(own: &Loaded, service: &str) -> Option<Proposal> {
-    let mut services = own.model.services.iter();
-    let (at, callee) = services.find_position(|it| it.name == service)?;
-    let calls = calls(&own.model);
-    let mut to_it = calls
+pub(super) fn fallback(own: &Loaded, name: &str) -> Option<Proposal> {
+    let model = &own.model;
+    let (service, callee) = model
+        .services
         .iter()
-        .filter(|(call, _)| edge::callee(call) == service);
-    if to_it.all(|(_, it)| it.layers.iter().any(|layer| layer == "fallback")) {
-        return None;
-    }
-    let reads = |endpoint| {
-        endpoint_kind(
-            &own.model,
-            Target {
-                service: at,
-                endpoint,
-            },
-        ) == Some(EndpointKind::Read)
+        .find_position(|own| own.name == name)?;
+    let (calls, others): (Vec<_>, Vec<_>) = written_calls(own)
+        .into_iter()
+        .partition(|call| call.target.service == service);
+    let falls_back = |call: &CallSite| {
+        let mut layers = call
+            .policy_in(model)
+            .into_iter()
+            .flat_map(|policy| &policy.config.layers);
+        layers.any(|layer| matches!(layer.config, LayerConfig::Fallback(_)))
     };
-    if !(0..callee.endpoints.len()).all(reads) || is_needed_alone(own, service) {
+    let kind = |endpoint| endpoint_kind(model, Target { service, endpoint });
+    let reads = (0..callee.endpoints.len()).all(|at| kind(at) == Some(EndpointKind::Read));
+    let is_needed = calls.iter().any(|call| is_needed(model, call, &others));
+    if !reads || is_needed || calls.iter().all(falls_back) {
         return None;
     }
-    let steps = call_paths(own).into_iter();
-    let steps = steps.filter(|call| !call.is_of_users && call.target.service == at);
+    let steps = calls.iter().filter(|call| call.caller.service().is_some());
     let paths = steps.map(|step| format!("{}.optional", step.path));
     let sets = paths
         .filter(|path| own.sources.value(path).is_none())
         .map(|path| Set::new(path, "true"));
-    let words = format!("respond without `{service}` when it fails");
+    let words = format!("respond without `{name}` when it fails");
     let drawback = "users get less, so the product must allow it";
-    proposal(Kind::Fallback(at), words, sets.collect(), drawback)
+    proposal(Kind::Fallback(service), words, sets.collect(), drawback)
 }
 
-/// Whether an endpoint does nothing but call this service, or calls it while it holds a connection.
-fn is_needed_alone(own: &Loaded, service: &str) -> bool {
-    let services = &own.model.services;
-    let mut endpoints = services.iter().flat_map(|it| &it.endpoints);
-    endpoints.any(|endpoint| {
-        let (mut calls_it, mut calls_others, mut writes) = (false, false, false);
-        Step::walk(&endpoint.steps, &mut |step| match step {
-            Step::Call { target, .. } if services[target.service].name == service => {
-                calls_it = true
-            }
-            Step::Call { .. } => calls_others = true,
-            Step::Hold { .. } | Step::Write { .. } | Step::Transaction(_) => writes = true,
-            _ => {}
-        });
-        calls_it && (writes || !calls_others)
-    })
+/// Whether the endpoint that makes a call makes none of the `others`, or also writes or holds a connection.
+fn is_needed(model: &Model, call: &CallSite, others: &[CallSite]) -> bool {
+    use Action::{Hold, Transaction, Write};
+    let Caller::Endpoint(endpoint) = call.caller else {
+        return false;
+    };
+    let writes =
+        |step: &Action<'_>| matches!(step, Hold { .. } | Write { .. } | Transaction { .. });
+    others.iter().all(|other| other.caller != call.caller)
+        || Action::any(&actions(model, endpoint), &writes)
 }
 
 /// `None` if it changes nothing.

@@ -52,7 +52,11 @@ pub(super) fn confirm<'a>(search: &mut Field<'a>) -> Result<Confirmed<'a>, Study
         if next.is_empty() {
             let (best, front) = choose(&field, &field.select(Judgement::holds));
             compare(&mut field, &best, today)?;
-            break (best, front);
+            open = overlooked(search, &field, &best);
+            if open.is_empty() {
+                break (best, front);
+            }
+            continue;
         }
         if next.iter().all(|point| field.judgement(point).is_met()) {
             let (best, front) = choose(&field, &next);
@@ -112,6 +116,17 @@ pub(super) fn confirm<'a>(search: &mut Field<'a>) -> Result<Confirmed<'a>, Study
         answer,
         outcome,
     })
+}
+
+/// What is left to test when no finalist surely meets the SLOs: the settings beside a descent that did so in the search,
+/// and if the `best` misses them, all that held there.
+fn overlooked(search: &Field<'_>, fresh: &Field<'_>, best: &Point) -> Vec<Point> {
+    let mut left = search.select(Judgement::holds);
+    left.retain(|point| !fresh.found.contains_key(point));
+    if fresh.judgement(best).holds() {
+        left.retain(|point| !search.is_candidate(point) && search.judgement(point).is_met());
+    }
+    left
 }
 
 /// Gives the leading settings all their replications, and returns them.

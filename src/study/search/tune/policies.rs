@@ -6,20 +6,11 @@ use super::{Tune, TunePlan, refused, search};
 use crate::StudyError;
 use crate::measure::objectives::objectives_of;
 use crate::search::advice::ModelFile;
+use crate::search::cure::{Amount, Setting, policy_settings};
 use crate::trials::progress::Progress;
-use crate::trials::quantity::written;
 use itertools::Itertools;
-use model::internal::{EndpointKind, Role, effective_layers, endpoint_kind};
-use model::{Dimension, Experiment, Loaded, Model, Set, Template, parse_quantity};
-use serde_json::{Value as Json, json};
-
-/// The factors by which timeouts, limits and counts are changed.
-const FACTORS: [f64; 4] = [0.25, 0.5, 2.0, 4.0];
-/// Those of other times. Libraries' defaults, such as a minute for an open breaker, are often far too long.
-const PAUSE_FACTORS: [f64; 4] = [0.03, 0.1, 0.3, 3.0];
-/// What is tried for a time of 0, in milliseconds, and for a count of 0.
-const FROM_ZERO: [f64; 3] = [10.0, 100.0, 1000.0];
-const PERCENTAGES: [f64; 5] = [10.0, 25.0, 50.0, 75.0, 90.0];
+use model::internal::{CallSite, EndpointKind, call_sites, endpoint_kind};
+use model::{Experiment, Loaded, Set, Template};
 
 /// The values of a model's policies that are tuned.
 pub(super) struct Policies {
@@ -39,14 +30,6 @@ pub(super) struct PolicyKnob {
     pub(super) repeating: Vec<String>,
     /// The endpoints that its policy calls, and that may or may not write.
     pub(super) unknown: Vec<String>,
-}
-
-/// A number within the settings of a layer.
-struct Setting<'a> {
-    /// The keys from that of the layer on.
-    keys: Vec<&'a str>,
-    dimension: Dimension,
-    number: f64,
 }
 
 /// Tunes the values of a model's policies, as `tune` does those of an experiment. Without goals in the plan, it aims at
@@ -78,6 +61,9 @@ pub fn tune_policies(
     )?;
     problem.may_relax = !plan.goals.is_empty();
     problem.start_from(&policies)?;
+    if plan.goals.is_empty() {
+        problem.aim_at_worst_slo()?;
+    }
     search(&problem, &policies.experiment)
 }
 
@@ -115,278 +101,98 @@ impl Policies {
         loaded: &Loaded,
         file: ModelFile<'_>,
     ) -> Result<Self, StudyError> {
-        let schema: Json = serde_json::from_str(&model::schema()).unwrap_or_default();
-        let mut space = Builder {
-            template,
-            loaded,
-            file,
-            definitions: &schema["$defs"],
-            axes: Vec::new(),
-            knobs: Vec::new(),
-            writes: Vec::new(),
-        };
-        (0..loaded.model.policies.len()).for_each(|policy| space.add_policy(policy));
-        if space.knobs.is_empty() {
+        let (model, sites) = (&loaded.model, call_sites(&loaded.model));
+        let with = |set| template.assuming(&[file.sets, &[set]].concat());
+        let (mut axes, mut knobs, mut spared) = (String::new(), Vec::new(), Vec::new());
+        for id in sites.iter().filter_map(|site| site.policy).sorted().dedup() {
+            let calls = || sites.iter().filter(|site| site.policy == Some(id));
+            let [writes, unknown] = [Some(EndpointKind::Write), None].map(|kind| {
+                let own = calls().filter(|call| endpoint_kind(model, call.target) == kind);
+                Vec::from_iter(own.map(|call| model.target_name(call.target)).unique())
+            });
+            for setting in policy_settings(loaded, &model.policies[id].name) {
+                // How long users wait in all is a fact about them.
+                let is_fact = is_timeout(&setting)
+                    && !setting.is_per_attempt
+                    && calls().any(CallSite::is_of_users);
+                let Some(old) = setting.amount().filter(|_| !is_fact) else {
+                    continue;
+                };
+                // The shorter way to write it, of those that leave the rest of the policy as it is.
+                let mut ways = [Setting::only, Setting::with].into_iter();
+                let Some(write) =
+                    ways.find(|write| with(write(&setting, old)).as_ref() == Some(model))
+                else {
+                    continue;
+                };
+                let (mut values, mut repeating) = (Vec::new(), Vec::new());
+                for new in candidates(&setting, old) {
+                    let (set, repeats) = (write(&setting, new), repeats_more(&setting, old, new));
+                    if repeats && !writes.is_empty() {
+                        spared.extend_from_slice(&writes);
+                    } else if with(set.clone()).is_some() {
+                        values.push(format!("{new}: {}", set.value));
+                        repeating.extend(repeats.then_some(set.value));
+                    }
+                }
+                if values.len() > 1 {
+                    let Set { path, value } = write(&setting, old);
+                    axes += &format!("  {path}: {{{}}}\n", values.join(", "));
+                    knobs.push(PolicyKnob {
+                        path,
+                        baseline: value,
+                        repeating,
+                        unknown: unknown.clone(),
+                    });
+                }
+            }
+        }
+        if knobs.is_empty() {
             return Err(refused(
                 "the model's calls have no policy with a value to tune; give them a `policy` with a `retry`, a `timeout` \
                  or a `circuit_breaker`, or tune an experiment file that says what to `vary`",
             ));
         }
-        let text = format!(
-            "model: model.yaml\nreplications: 4\nvary:\n{}",
-            space.axes.concat()
-        );
+        let text = format!("model: model.yaml\nreplications: 4\nvary:\n{axes}");
         let mut experiment =
             model::read_experiment(&text, file.name).map_err(StudyError::InvalidModel)?;
         experiment.set = file.sets.to_vec();
         Ok(Self {
             experiment,
-            knobs: space.knobs,
-            writes: space.writes.into_iter().unique().collect(),
+            knobs,
+            writes: spared.into_iter().unique().collect(),
         })
     }
 }
 
-struct Builder<'a> {
-    template: &'a Template,
-    loaded: &'a Loaded,
-    file: ModelFile<'a>,
-    definitions: &'a Json,
-    /// The lines of `vary`.
-    axes: Vec<String>,
-    knobs: Vec<PolicyKnob>,
-    writes: Vec<String>,
+fn is_timeout(setting: &Setting) -> bool {
+    matches!(&*setting.key, "timeout" | "deadline")
 }
 
-impl Builder<'_> {
-    fn add_policy(&mut self, policy: usize) {
-        let model = &self.loaded.model;
-        let name = &model.policies[policy].name;
-        if model.calls().all(|(.., used)| used != Some(policy)) {
-            return;
-        }
-        let layers = effective_layers(self.loaded, name).unwrap_or_default();
-        let layers = layers.as_array().map_or(&[][..], Vec::as_slice);
-        let is_of_users = model
-            .workloads
-            .iter()
-            .any(|workload| workload.policy == Some(policy));
-        let mut is_repeated = false;
-        for (index, layer) in layers.iter().enumerate() {
-            for setting in self.settings_of(layer) {
-                let kind = setting.keys[0];
-                // How long users wait in all is a fact about them.
-                if is_of_users && setting.keys.len() == 1 && !is_repeated {
-                    continue;
-                }
-                let path = match layers
-                    .iter()
-                    .filter(|other| other.get(kind).is_some())
-                    .count()
-                {
-                    1 => format!("policies.{name}"),
-                    _ => format!("policies.{name}.{index}"),
-                };
-                self.add_knob(policy, &path, layer, &setting, is_repeated);
-            }
-            is_repeated |= layer.get("retry").or(layer.get("hedge")).is_some();
-        }
-    }
-
-    /// A timeout, or the numbers that have a role.
-    fn settings_of<'l>(&self, layer: &'l Json) -> Vec<Setting<'l>> {
-        let mut paths = vec![vec!["timeout"], vec!["deadline"]];
-        self.add_roles(layer, &self.definitions["Layer"], &[], &mut paths);
-        let setting = |mut keys: Vec<&'l str>| {
-            let mut value = keys.iter().fold(layer, |value, key| &value[key]);
-            // A backoff that grows is tuned by its first pause.
-            if let Some((growth, settings)) = value.as_object().and_then(|map| map.iter().next())
-                && let Some(initial) = settings.get("initial")
-            {
-                keys.extend([growth, "initial"]);
-                value = initial;
-            }
-            let (dimension, number) = parse_quantity(&yaml(value))?;
-            Some(Setting {
-                keys,
-                dimension,
-                number,
-            })
-        };
-        paths.into_iter().filter_map(setting).collect()
-    }
-
-    fn add_roles<'l>(
-        &self,
-        value: &'l Json,
-        schema: &Json,
-        above: &[&'l str],
-        paths: &mut Vec<Vec<&'l str>>,
-    ) {
-        if let Some(name) = schema["$ref"].as_str().and_then(|to| to.rsplit('/').next()) {
-            return self.add_roles(value, &self.definitions[name], above, paths);
-        }
-        for form in schema["oneOf"].as_array().into_iter().flatten() {
-            self.add_roles(value, form, above, paths);
-        }
-        for (key, inner) in value.as_object().into_iter().flatten() {
-            let keys = [above, &[key]].concat();
-            match schema["properties"].get(key) {
-                Some(declaration) if Role::of(declaration).is_some() => paths.push(keys),
-                Some(declaration) => self.add_roles(inner, declaration, &keys, paths),
-                None => {}
-            }
-        }
-    }
-
-    fn add_knob(
-        &mut self,
-        policy: usize,
-        start: &str,
-        layer: &Json,
-        setting: &Setting<'_>,
-        is_repeated: bool,
-    ) {
-        let set = |depth: usize, number: f64| {
-            let keys = &setting.keys[..depth];
-            let changed = setting.changed(layer, number);
-            let value = keys.iter().fold(&changed, |value, key| &value[key]);
-            Set::new(format!("{start}.{}", keys.join(".")), yaml(value))
-        };
-        let with = |set: Set| self.template.assuming(&[self.file.sets, &[set]].concat());
-        // A map that comes from a preset is replaced as a whole, so it may have to be set as a whole.
-        let mut depths = [setting.keys.len(), setting.keys.len().min(2)].into_iter();
-        let model = &self.loaded.model;
-        let Some(depth) =
-            depths.find(|depth| with(set(*depth, setting.number)).as_ref() == Some(model))
-        else {
-            return;
-        };
-        let writes = endpoints(model, policy, Some(EndpointKind::Write));
-        let (mut values, mut repeating) = (Vec::new(), Vec::new());
-        for number in setting.candidates() {
-            let set = set(depth, number);
-            if setting.repeats_more(number, is_repeated) {
-                if !writes.is_empty() {
-                    self.writes.extend(writes.iter().cloned());
-                    continue;
-                }
-                repeating.push(set.value.clone());
-            }
-            if with(set.clone()).is_some() {
-                values.push(format!("{}: {}", setting.text(number), set.value));
-            }
-        }
-        if values.len() > 1 {
-            let baseline = set(depth, setting.number);
-            self.axes
-                .push(format!("  {}: {{{}}}\n", baseline.path, values.join(", ")));
-            self.knobs.push(PolicyKnob {
-                path: baseline.path,
-                baseline: baseline.value,
-                repeating,
-                unknown: endpoints(model, policy, None),
-            });
-        }
-    }
+/// The values to try in rising order, the baseline among them. All are run, so they are only a few rungs of the ladder.
+fn candidates(setting: &Setting, baseline: Amount) -> Vec<Amount> {
+    let old = baseline.value();
+    let mut all = if old == 0.0 {
+        setting.first_amounts().into_iter().take(3).collect()
+    } else {
+        baseline.multiples(&match &*setting.key {
+            "retry.attempts" => [1.0, old - 1.0, old + 1.0, old + 2.0].map(|new| new / old),
+            "circuit_breaker.failure_rate" => [0.15, 0.25, 0.75, 0.9].map(|new| new / old),
+            // Libraries' defaults, such as a minute for an open breaker, are often far too long.
+            _ if baseline.is_time() && !is_timeout(setting) => [0.03, 0.1, 0.3, 3.0],
+            _ => [0.25, 0.5, 2.0, 4.0],
+        })
+    };
+    all.insert(0, baseline);
+    let distinct = all.into_iter().unique_by(Amount::to_string);
+    Vec::from_iter(distinct.sorted_by(|a, b| a.value().total_cmp(&b.value())))
 }
 
-impl Setting<'_> {
-    fn is_share(&self) -> bool {
-        matches!(self.keys[..], [.., "failure_rate" | "ratio"])
+/// Whether more requests may be sent twice with the new value.
+fn repeats_more(setting: &Setting, old: Amount, new: Amount) -> bool {
+    match &*setting.key {
+        "retry.attempts" | "retry.budget.ratio" | "hedge.budget.ratio" => new.value() > old.value(),
+        "retry.backoff" | "hedge.delay" => new.value() < old.value(),
+        _ => is_timeout(setting) && setting.is_per_attempt && new.value() < old.value(),
     }
-
-    /// The values to try in rising order, the baseline among them.
-    fn candidates(&self) -> Vec<f64> {
-        let (baseline, is_time) = (self.number, self.dimension == Dimension::Duration);
-        let scaled = |factors: [f64; 4]| factors.map(|factor| round(baseline * factor)).to_vec();
-        let mut all = match self.keys[..] {
-            _ if self.is_share() => PERCENTAGES.map(|percent| percent / 100.0).to_vec(),
-            [.., "attempts"] => vec![1.0, baseline - 1.0, baseline + 1.0, baseline + 2.0],
-            _ if baseline == 0.0 => FROM_ZERO.to_vec(),
-            [_, _, ..] if is_time => scaled(PAUSE_FACTORS),
-            _ => scaled(FACTORS),
-        };
-        all.retain(|number| *number >= 1.0 || self.is_share());
-        all.push(baseline);
-        all.sort_by(f64::total_cmp);
-        all.dedup();
-        all
-    }
-
-    /// Whether more requests may be sent twice with this value. `is_repeated`: the layer is inside a retry or a hedge.
-    fn repeats_more(&self, number: f64, is_repeated: bool) -> bool {
-        match self.keys[..] {
-            ["retry" | "hedge", "attempts" | "budget", ..] => number > self.number,
-            ["retry", "backoff", ..] | ["hedge", "delay"] => number < self.number,
-            ["timeout" | "deadline"] => is_repeated && number < self.number,
-            _ => false,
-        }
-    }
-
-    fn text(&self, number: f64) -> String {
-        /// Enough to leave the model's own value as it is.
-        const DIGITS: usize = 12;
-        if self.is_share() {
-            written(self.dimension, number * 100.0, DIGITS) + "%"
-        } else {
-            written(self.dimension, number, DIGITS)
-        }
-    }
-
-    /// The layer with another value. The limit of a backoff keeps its ratio to the first pause.
-    fn changed(&self, layer: &Json, number: f64) -> Json {
-        let mut layer = layer.clone();
-        let (key, above) = self
-            .keys
-            .split_last()
-            .expect("a setting has the key of its layer");
-        let map = above.iter().fold(&mut layer, |value, key| &mut value[key]);
-        map[key] = json!(self.text(number));
-        if let ("initial", Some((_, max))) = (*key, map["max"].as_str().and_then(parse_quantity)) {
-            map["max"] = json!(self.text(max * number / self.number));
-        }
-        layer
-    }
-}
-
-/// The nearest of 1, 2, 5, 10, 20, …
-fn round(number: f64) -> f64 {
-    let decade = libm::pow(10.0, libm::log10(number).floor());
-    let distance = |round: &f64| libm::log(round / number).abs();
-    let all = [1.0, 2.0, 5.0, 10.0]
-        .map(|digit| digit * decade)
-        .into_iter();
-    all.min_by(|a, b| distance(a).total_cmp(&distance(b)))
-        .unwrap_or(number)
-}
-
-/// A quantity, or a map of them, as a model writes it.
-fn yaml(value: &Json) -> String {
-    match value {
-        Json::String(text) => text.clone(),
-        Json::Object(map) => {
-            let mut entries = map
-                .iter()
-                .map(|(key, value)| format!("{key}: {}", yaml(value)));
-            format!("{{{}}}", entries.join(", "))
-        }
-        other => other.to_string(),
-    }
-}
-
-/// The endpoints of this kind that are called with a policy, such as `payment.charge`.
-fn endpoints(model: &Model, policy: usize, kind: Option<EndpointKind>) -> Vec<String> {
-    let calls = model.calls().filter(|(.., used)| *used == Some(policy));
-    let targets = calls.map(|(_, target, _)| target);
-    let names = targets
-        .filter(|target| endpoint_kind(model, *target) == kind)
-        .map(|target| {
-            let service = &model.services[target.service];
-            format!(
-                "{}.{}",
-                service.name, service.endpoints[target.endpoint].name
-            )
-        });
-    names.unique().collect()
 }

@@ -6,9 +6,10 @@ use super::space::{Point, Space, TunedKnob};
 use super::{Goal, TunePlan, refused};
 use crate::StudyError;
 use crate::measure::metrics::Metric;
+use crate::measure::objectives::objectives_of;
 use crate::measure::wanted::Wanted;
 use crate::search::advice::ModelFile;
-use crate::trials::bench::Bench;
+use crate::trials::bench::{Bench, SEARCHING};
 use crate::trials::memory_limit::check_memory;
 use crate::trials::progress::Progress;
 use crate::trials::quantity::{ValueType, number};
@@ -112,6 +113,23 @@ impl<'a> Problem<'a> {
         let baseline = self.space.find(|set| self.is_today(set));
         self.today =
             baseline.ok_or_else(|| refused("the policies cannot be set to their own values"))?;
+        Ok(())
+    }
+
+    /// Makes the SLO that the baseline misses by most the goal, by one run of each case. If it misses none, the goal stays.
+    pub(super) fn aim_at_worst_slo(&mut self) -> Result<(), StudyError> {
+        let (slos, mut missed) = (objectives_of(&self.loaded.model), Vec::new());
+        if slos.len() > 1 {
+            for model in self.models(&[], &self.today).unwrap_or_default() {
+                missed.extend(self.bench.test(model, SEARCHING..SEARCHING + 1)?.each);
+            }
+        }
+        missed.retain(|slo| slo.margin < 0.0 && slos.contains(&slo.one.objective));
+        if let Some(worst) = missed.iter().min_by(|a, b| a.margin.total_cmp(&b.margin)) {
+            let (name, maximize) = (worst.one.objective.metric(), worst.one.objective.is_least());
+            let metrics = Metric::of(&self.loaded.model, &Wanted::ALL);
+            self.goals[0] = Goal::named(&name, maximize, &self.space, self.loaded, &metrics)?;
+        }
         Ok(())
     }
 

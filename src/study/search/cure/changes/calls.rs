@@ -54,24 +54,21 @@ fn add(site: &Site<'_>, calls: &Calls, what: &str, layers: &[(&str, &str)]) -> E
     edit(format!("add {what} to"), "", sets)
 }
 
-fn times(site: &Site<'_>, calls: &Calls, factors: &[f64]) -> Vec<String> {
+/// A lever that adds one layer to the calls of services. Each rung has its words, and the value of the layer.
+fn adding(site: &Site<'_>, calls: &Calls, key: &str, rungs: &[[String; 2]]) -> Option<Lever> {
+    let rung = |[what, value]: &[String; 2]| add(site, calls, what, &[(key, value)]);
+    (!calls.is_of_users).then(|| site.lever(rungs.iter().map(rung)))
+}
+
+/// Round multiples of the usual time of the calls.
+fn times<const N: usize>(site: &Site<'_>, calls: &Calls, factors: [f64; N]) -> [String; N] {
     let usual = Amount::time(usual_ms(site.model, calls.targets.iter().copied()));
-    factors
-        .iter()
-        .map(|factor| usual.times(*factor).to_string())
-        .collect()
+    factors.map(|factor| usual.times(factor).to_string())
 }
 
 pub(super) fn timeout(site: &Site<'_>, calls: &Calls) -> Option<Lever> {
-    let rungs = times(site, calls, &TIMEOUTS).into_iter().map(|time| {
-        add(
-            site,
-            calls,
-            &format!("a {time} timeout"),
-            &[("timeout", &time)],
-        )
-    });
-    (!calls.is_of_users && layer(site, "deadline").is_none()).then(|| site.lever(rungs))
+    let rungs = times(site, calls, TIMEOUTS).map(|time| [format!("a {time} timeout"), time]);
+    adding(site, calls, "timeout", &rungs).filter(|_| layer(site, "deadline").is_none())
 }
 
 pub(super) fn deadline(site: &Site<'_>, calls: &Calls) -> Option<Lever> {
@@ -114,7 +111,7 @@ pub(super) fn retry(site: &Site<'_>, calls: &Calls) -> Option<Lever> {
 }
 
 pub(super) fn retry_with_timeout(site: &Site<'_>, calls: &Calls) -> Option<Lever> {
-    let rungs = times(site, calls, &TIMEOUTS).into_iter().map(|time| {
+    let rungs = times(site, calls, TIMEOUTS).map(|time| {
         let layers = [
             ("retry", "{attempts: 3, another: true}"),
             ("timeout", &time),
@@ -132,9 +129,9 @@ pub(super) fn retry_with_timeout(site: &Site<'_>, calls: &Calls) -> Option<Lever
 pub(super) fn retry_with_backoff(site: &Site<'_>, calls: &Calls) -> Option<Lever> {
     let rungs = BACKOFFS.map(|first| {
         let retry = format!("{{attempts: 5, backoff: {{exponential: {{initial: {first}}}}}, jitter: equal, retry_on: {ANY_FAILURE}}}");
-        add(site, calls, &format!("a retry (5 attempts, backoff from {first})"), &[("retry", &retry)])
+        [format!("a retry (5 attempts, backoff from {first})"), retry]
     });
-    (!calls.is_of_users).then(|| site.repeating(&calls.targets, site.lever(rungs)))
+    Some(site.repeating(&calls.targets, adding(site, calls, "retry", &rungs)?))
 }
 
 pub(super) fn retry_any_failure(site: &Site<'_>, calls: &Calls) -> Option<Lever> {
@@ -179,31 +176,23 @@ pub(super) fn no_retry(site: &Site<'_>) -> Option<Lever> {
 }
 
 pub(super) fn hedge(site: &Site<'_>, calls: &Calls) -> Option<Lever> {
-    let rungs = times(site, calls, &[10.0, 5.0, 3.0, 1.5])
-        .into_iter()
-        .map(|delay| {
-            add(
-                site,
-                calls,
-                &format!("a hedge after {delay}"),
-                &[("hedge", &format!("{{delay: {delay}}}"))],
-            )
-        });
-    site.reading(&calls.targets, site.lever(rungs).but(BY_CHANCE))
-        .filter(|_| !calls.is_of_users)
+    let rungs = times(site, calls, [10.0, 5.0, 3.0, 1.5]).map(|time| {
+        [
+            format!("a hedge after {time}"),
+            format!("{{delay: {time}}}"),
+        ]
+    });
+    let lever = adding(site, calls, "hedge", &rungs)?;
+    site.reading(&calls.targets, lever.but(BY_CHANCE))
 }
 
 pub(super) fn breaker(site: &Site<'_>, calls: &Calls) -> Option<Lever> {
     let rungs = ["5s", "15s"].map(|time| {
         let breaker = format!("{{window: {{count: 20}}, minimum_calls: 20, open_for: {time}}}");
-        add(
-            site,
-            calls,
-            &format!("a circuit breaker (20 calls, open for {time})"),
-            &[("circuit_breaker", &breaker)],
-        )
+        let what = format!("a circuit breaker (20 calls, open for {time})");
+        [what, breaker]
     });
-    (!calls.is_of_users).then(|| site.lever(rungs))
+    adding(site, calls, "circuit_breaker", &rungs)
 }
 
 pub(super) fn breaker_ignores_errors(site: &Site<'_>) -> Option<Lever> {
@@ -219,14 +208,10 @@ pub(super) fn breaker_ignores_errors(site: &Site<'_>) -> Option<Lever> {
 
 pub(super) fn bulkhead(site: &Site<'_>, calls: &Calls) -> Option<Lever> {
     let rungs = [100, 50, 20, 10, 4, 2].map(|size| {
-        add(
-            site,
-            calls,
-            &format!("a bulkhead of {size} calls"),
-            &[("bulkhead", &format!("{{max_concurrent: {size}}}"))],
-        )
+        let bulkhead = format!("{{max_concurrent: {size}}}");
+        [format!("a bulkhead of {size} calls"), bulkhead]
     });
-    (!calls.is_of_users).then(|| site.lever(rungs))
+    adding(site, calls, "bulkhead", &rungs)
 }
 
 /// Keeps callers below the rate limit of their callee.
@@ -253,26 +238,17 @@ pub(super) fn pacing(site: &Site<'_>, calls: &Calls) -> Option<Lever> {
         .unwrap_or(Amount::Of(Dimension::Rate, offered.max(1.0)));
     let rungs = [1.0, 0.5, 0.25, 0.1].map(|share| {
         let rate = limit.times(share);
-        add(
-            site,
-            calls,
-            &format!("a rate limit of {rate} per caller"),
-            &[(
-                "rate_limit",
-                &format!("{{gcra: {{rate: {rate}}}, max_wait: 10s}}"),
-            )],
-        )
+        let limiter = format!("{{gcra: {{rate: {rate}}}, max_wait: 10s}}");
+        [format!("a rate limit of {rate} per caller"), limiter]
     });
-    (!calls.is_of_users).then(|| Lever {
+    Some(Lever {
         needs_lead: true,
-        ..site.lever(rungs)
+        ..adding(site, calls, "rate_limit", &rungs)?
     })
 }
 
 pub(super) fn fallback(site: &Site<'_>, calls: &Calls) -> Option<Lever> {
-    let lever = site
-        .lever([add(site, calls, "a fallback", &[("fallback", "{}")])])
-        .but(Caveat::Hides);
-    site.reading(&calls.targets, lever)
-        .filter(|_| !calls.is_of_users)
+    let rung = ["a fallback", "{}"].map(str::to_owned);
+    let lever = adding(site, calls, "fallback", &[rung])?;
+    site.reading(&calls.targets, lever.but(Caveat::Hides))
 }

@@ -1,13 +1,14 @@
 //! Recipes for how many instances there are, where they run, how callers choose among them, and how they start and stop.
 
 use super::keys::word;
-use super::owner::call_paths;
 use super::settings::{MORE_HARDWARE, ladder, resource};
 use super::site::{Site, edit};
 use crate::search::catalogue::yaml;
 use crate::search::cure::amount::Amount;
 use crate::search::cure::change::{Caveat, Edit, Lever, listed};
-use model::internal::{Action, EndpointKind, endpoint_kind, has_action, is_stateful};
+use model::internal::{
+    Action, EndpointKind, endpoint_kind, has_action, is_stateful, written_calls,
+};
 use model::{
     Dimension, Discovery, Fault, Place, Placement, ScaleMetric, Scheduling, ServiceId, Set,
 };
@@ -147,9 +148,9 @@ pub(super) fn read_replicas(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
     {
         return None;
     }
-    let reads = call_paths(site.loaded).into_iter().filter(|call| {
+    let reads = written_calls(site.loaded).into_iter().filter(|call| {
         call.target.service == id
-            && !call.is_of_users
+            && !call.is_of_users()
             && endpoint_kind(model, call.target) == Some(EndpointKind::Read)
     });
     let rerouted = Vec::from_iter(reads.map(|call| {

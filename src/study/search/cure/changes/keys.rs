@@ -1,34 +1,132 @@
 //! Finds the keys of a part of a model to which the language gives a [`Role`], also those that a file leaves to their defaults.
 
-use super::owner::Part;
 use super::site::Site;
-use model::internal::Role;
+use crate::search::catalogue::yaml;
+use crate::search::cure::amount::{Amount, with_times};
+use model::internal::{ModelPath, Role, effective_layers};
+use model::{Dimension, Loaded, Set};
 use serde_json::{Value, json};
 use std::sync::LazyLock;
 
 static SCHEMA: LazyLock<Value> =
     LazyLock::new(|| serde_json::from_str(&model::schema()).expect("a schema is JSON"));
 
+/// The amounts for a key that has none, or 0.
+const TIMES_MS: [f64; 6] = [100.0, 500.0, 2e3, 5e3, 15e3, 60e3];
+const COUNTS: [f64; 4] = [4.0, 16.0, 64.0, 256.0];
+
 /// A key with a role, at one place in a model.
-pub(super) struct Setting {
+pub(crate) struct Setting {
+    owner: String,
     /// Below its owner.
     pub(super) path: String,
     /// As in an [`Id`].
-    pub(super) key: String,
+    pub(crate) key: String,
     pub(super) role: Role,
     /// `None` if it has no known value.
     pub(super) value: Option<Value>,
     pub(super) schema: &'static Value,
+    /// The map around it, if that comes from the preset of a layer. A set replaces such a map as a whole.
+    preset_map: Option<Value>,
+    /// Whether its layer lies inside a retry or a hedge.
+    pub(crate) is_per_attempt: bool,
+}
+
+impl Setting {
+    pub(super) fn has_type(&self, wanted: &str) -> bool {
+        let mut all = forms(self.schema).into_iter();
+        all.any(|(name, form)| name == wanted || form["type"] == wanted)
+    }
+
+    /// Its value as one quantity; of a backoff that grows, the first pause.
+    pub(crate) fn amount(&self) -> Option<Amount> {
+        let value = self.value.as_ref()?;
+        let first_pause = || Amount::read(&value[word(value)?]["initial"]);
+        Some(match Amount::read(value).or_else(first_pause)? {
+            amount if self.has_type("Ratio") => Amount::Share(amount.value()),
+            Amount::Count(count) if self.has_type("number") && count < 2.0 => {
+                Amount::Of(Dimension::Number, count)
+            }
+            amount => amount,
+        })
+    }
+
+    /// What to try if it has no amount to multiply, in rising order.
+    pub(crate) fn first_amounts(&self) -> Vec<Amount> {
+        let types = ["Duration", "Ratio", "integer"];
+        match types.into_iter().find(|name| self.has_type(name)) {
+            Some("Duration") => TIMES_MS.map(Amount::time).to_vec(),
+            Some("Ratio") => vec![Amount::Share(0.5)],
+            Some(_) => COUNTS.map(Amount::Count).to_vec(),
+            None => Vec::new(),
+        }
+    }
+
+    /// Gives it an amount. The other times of a backoff keep their ratio to the first pause.
+    pub(crate) fn with(&self, new: Amount) -> Set {
+        self.set(match self.value.as_ref().zip(self.amount()) {
+            Some((value, old)) if old == new => value.clone(),
+            Some((value, old)) if value.is_object() && old.value() > 0.0 => {
+                with_times(value, new.value() / old.value())
+            }
+            _ => new.to_string().into(),
+        })
+    }
+
+    /// Sets only the key of its amount, which may drop what a preset has beside it.
+    pub(crate) fn only(&self, new: Amount) -> Set {
+        let growth = self.value.as_ref().filter(|value| value.is_object());
+        let below = growth.and_then(word).map(|kind| format!(".{kind}.initial"));
+        let path = format!("{}.{}{}", self.owner, self.path, below.unwrap_or_default());
+        Set::new(path, new.to_string())
+    }
+
+    pub(super) fn set(&self, mut value: Value) -> Set {
+        let mut path = &*self.path;
+        if let Some((mut map, (above, key))) = self.preset_map.clone().zip(path.rsplit_once('.')) {
+            map[key] = value;
+            (path, value) = (above, map);
+        }
+        Set::new(format!("{}.{path}", self.owner), yaml(&value))
+    }
 }
 
 pub(super) fn settings(site: &Site<'_>) -> Vec<Setting> {
-    let (schema, mut found) = (site.owner.path.split('.').fold(&*SCHEMA, below), Vec::new());
-    Walk {
-        site,
-        found: &mut found,
+    match ModelPath::parse(&site.owner.path) {
+        ModelPath::Policy(name) => policy_settings(site.loaded, name),
+        _ => Walk::over(&site.owner.path, &[], &site.value),
     }
-    .within((&[], &[]), &site.value, schema, None);
-    found
+}
+
+/// The settings of a policy, with those that its presets supply; outermost first.
+pub(crate) fn policy_settings(loaded: &Loaded, name: &str) -> Vec<Setting> {
+    let Some(Value::Array(layers)) = effective_layers(loaded, name) else {
+        return Vec::new();
+    };
+    let (owner, mut all, mut is_per_attempt) = (format!("policies.{name}"), Vec::new(), false);
+    for (index, layer) in layers.iter().enumerate() {
+        // A layer is named by its key, unless there are two of its kind.
+        let alike = layers.iter().filter(|other| word(other) == word(layer));
+        let index = (alike.count() > 1).then(|| index.to_string());
+        for mut setting in Walk::over(&owner, index.as_deref().as_slice(), layer) {
+            if let [kind, map, _] = Vec::from_iter(setting.key.split('.'))[..]
+                && layer[kind].get("preset").is_some()
+                && layer[kind][map]
+                    .as_object()
+                    .is_some_and(|keys| keys.len() > 1)
+                && loaded
+                    .sources
+                    .value(&format!("{owner}.{}", setting.path))
+                    .is_none()
+            {
+                setting.preset_map = Some(layer[kind][map].clone());
+            }
+            setting.is_per_attempt = is_per_attempt;
+            all.push(setting);
+        }
+        is_per_attempt |= matches!(word(layer), Some("retry" | "hedge"));
+    }
+    all
 }
 
 /// The forms that a value may have, without assumptions; each with the name of its type.
@@ -68,11 +166,22 @@ type Position<'p> = (&'p [&'p str], &'p [&'p str]);
 
 /// Collects the settings of one owner.
 struct Walk<'a> {
-    site: &'a Site<'a>,
-    found: &'a mut Vec<Setting>,
+    owner: &'a str,
+    part: ModelPath<'a>,
+    found: Vec<Setting>,
 }
 
-impl Walk<'_> {
+impl<'a> Walk<'a> {
+    /// The settings in the value of an owner, or in one layer of a policy. Their paths begin with `start`.
+    fn over(owner: &'a str, start: &[&str], value: &Value) -> Vec<Setting> {
+        let (part, found) = (ModelPath::parse(owner), Vec::new());
+        let layer = matches!(part, ModelPath::Policy(_)).then_some("0");
+        let schema = owner.split('.').chain(layer).fold(&*SCHEMA, below);
+        let mut walk = Self { owner, part, found };
+        walk.within((start, &[]), value, schema, None);
+        walk.found
+    }
+
     /// Visits the keys of a map, the elements of a list, or the settings of a word. The entries of a map of names have its `role`.
     fn within(
         &mut self,
@@ -83,24 +192,12 @@ impl Walk<'_> {
     ) {
         match value {
             Value::Array(items) => {
-                let is_policy = matches!(self.site.owner.part, Part::Calls(_)) && path.is_empty();
-                let is_steps = matches!(self.site.owner.part, Part::Endpoint(_));
+                let is_steps = self.part == ModelPath::Endpoint;
+                let keys = if is_steps { &[] } else { keys };
                 for (index, item) in items.iter().enumerate() {
-                    // A layer is named by its key, unless there are two of its kind.
-                    let is_named = is_policy
-                        && items
-                            .iter()
-                            .filter(|other| word(other) == word(item))
-                            .count()
-                            == 1;
                     let index = index.to_string();
-                    let path = [path, &[&*index][usize::from(is_named)..]].concat();
-                    self.within(
-                        (&path, if is_steps { &[] } else { keys }),
-                        item,
-                        below(schema, &index),
-                        None,
-                    );
+                    let path = [path, &[&index]].concat();
+                    self.within((&path, keys), item, below(schema, &index), None);
                 }
             }
             Value::String(word) => {
@@ -159,8 +256,8 @@ impl Walk<'_> {
                     let position = (&[path, &[key]].concat()[..], &[keys, &[key]].concat()[..]);
                     // A layer of a policy is a choice, and declares no role.
                     let is_time_layer = matches!(
-                        (&self.site.owner.part, position.1),
-                        (Part::Calls(_), ["timeout" | "deadline"])
+                        (self.part, position.1),
+                        (ModelPath::Policy(_), ["timeout" | "deadline"])
                     );
                     let role = Role::of(schema).or(is_time_layer.then_some(Role::Tuning));
                     self.key(position, entries.get(key).or(default), schema, role);
@@ -187,11 +284,14 @@ impl Walk<'_> {
                 .any(|(_, form)| form.get("const").is_some());
         self.found
             .extend(role.filter(|_| is_whole).map(|role| Setting {
+                owner: self.owner.to_owned(),
                 path: position.0.join("."),
                 key: position.1.join("."),
                 role,
                 value: value.filter(|value| *value != "none").cloned(),
                 schema,
+                preset_map: None,
+                is_per_attempt: false,
             }));
     }
 }

@@ -17,8 +17,9 @@ mod steps;
 use super::change::{Change, Id, Lever, Step, is_within};
 use super::leads::Leads;
 use crate::measure::explain::Effort;
+pub(crate) use keys::{Setting, policy_settings};
+use model::internal::mean_time_ns;
 use model::{Loaded, Model, Set};
-pub(crate) use owner::call_paths;
 pub(super) use owner::values_within;
 use owner::{Owner, Part};
 use site::Site;
@@ -189,21 +190,6 @@ pub(crate) fn places_of(loaded: &Loaded, sets: &[Set]) -> Vec<String> {
 
 /// The mean time of the slowest of these endpoints without load, roughly; at least a millisecond.
 fn usual_ms(model: &Model, targets: impl IntoIterator<Item = model::Target>) -> f64 {
-    /// Calls are followed so deep.
-    const DEPTH: u32 = 4;
-
-    fn of(model: &Model, target: model::Target, depth: u32) -> f64 {
-        let (endpoint, mut sum) = (
-            &model.services[target.service].endpoints[target.endpoint],
-            0.0,
-        );
-        model::Step::walk(&endpoint.steps, &mut |step| match step {
-            model::Step::Compute(time) | model::Step::Wait(time) => sum += time.mean_ns() / 1e6,
-            model::Step::Call { target, .. } if depth > 0 => sum += of(model, *target, depth - 1),
-            _ => {}
-        });
-        sum
-    }
-    let times = targets.into_iter().map(|target| of(model, target, DEPTH));
-    times.fold(1.0, f64::max)
+    let times = targets.into_iter().map(|own| mean_time_ns(model, own));
+    times.fold(1e6, f64::max) / 1e6
 }

@@ -1,8 +1,10 @@
-//! The parts of a model that a change may have as its owner, and where calls are written.
+//! The parts of a model that a change may have as its owner.
 
 use crate::search::cure::change::listed;
 use itertools::Itertools;
-use model::internal::{EventId, endpoint_kind, timeline};
+use model::internal::{
+    CallKind, CallSite, EventId, call_sites, endpoint_kind, timeline, written_calls,
+};
 use model::{FaultKind, Loaded, Model, QueueId, ServiceId, Target};
 use serde_json::Value;
 
@@ -83,6 +85,10 @@ impl Owner {
                 add(Part::Endpoint(target), path, subject, places.clone());
             }
         }
+        let mut add_named = |part, noun: &str, name: &str, places| {
+            let (path, subject) = (format!("{noun}s.{name}"), format!("{noun} `{name}`"));
+            add(part, path, subject, places);
+        };
         for (id, queue) in model.queues.iter().enumerate() {
             let name = &queue.name;
             let others = queue
@@ -91,50 +97,25 @@ impl Owner {
                 .map(|target| target.service)
                 .chain(queue.broker);
             let places = others.map(name_of).chain([name.clone()]).collect();
-            add(
-                Part::Queue(id),
-                format!("queues.{name}"),
-                format!("queue `{name}`"),
-                places,
-            );
+            add_named(Part::Queue(id), "queue", name, places);
         }
         for (id, workload) in model.workloads.iter().enumerate() {
             let (name, places) = (&workload.name, vec![name_of(workload.target.service)]);
-            add(
-                Part::Workload(id),
-                format!("workloads.{name}"),
-                format!("workload `{name}`"),
-                places,
-            );
+            add_named(Part::Workload(id), "workload", name, places);
         }
         for (id, zone) in model.zones.iter().enumerate() {
             let inside =
                 (0..model.services.len()).filter(|service| model.zones_of(*service).contains(&id));
             let name = &zone.name;
-            add(
-                Part::Zone(id),
-                format!("zones.{name}"),
-                format!("zone `{name}`"),
-                inside.map(name_of).collect(),
-            );
+            add_named(Part::Zone(id), "zone", name, inside.map(name_of).collect());
         }
         for store in &model.stores {
             let name = &store.name;
-            add(
-                Part::Data,
-                format!("stores.{name}"),
-                format!("store `{name}`"),
-                vec![name_of(store.owner)],
-            );
+            add_named(Part::Data, "store", name, vec![name_of(store.owner)]);
         }
         let everywhere = || Vec::from_iter((0..model.services.len()).map(name_of));
         for name in model.variables().iter().map(|variable| &variable.name) {
-            add(
-                Part::Data,
-                format!("variables.{name}"),
-                format!("variable `{name}`"),
-                everywhere(),
-            );
+            add_named(Part::Data, "variable", name, everywhere());
         }
         if model.config.is_some() {
             add(
@@ -173,31 +154,35 @@ impl Owner {
         all
     }
 
-    fn of_calls(model: &Model, calls: Calls, policy: &str, subject: String) -> Self {
-        let services = calls.targets.iter().map(|target| target.service).unique();
+    /// The owner of calls that have this policy, or would get it.
+    fn of_calls(model: &Model, sites: &[CallSite], policy: &str, subject: String) -> Self {
+        let targets = Vec::from_iter(sites.iter().map(|site| site.target).sorted().dedup());
+        let bare = sites.iter().filter(|site| site.policy.is_none());
+        // The failure of a saga's step is diagnosed at the service that runs the saga.
+        let sagas = sites
+            .iter()
+            .filter(|site| site.kind == CallKind::Participant);
+        let sagas = sagas.filter_map(|site| site.caller.service());
+        let services = targets.iter().map(|own| own.service).chain(sagas).unique();
         Self {
             places: services.map(|id| model.services[id].name.clone()).collect(),
-            part: Part::Calls(calls),
+            part: Part::Calls(Calls {
+                targets,
+                is_of_users: sites.iter().any(CallSite::is_of_users),
+                bare: bare.map(|site| site.path.clone()).collect(),
+            }),
             path: format!("policies.{policy}"),
             subject,
         }
     }
 
     fn of_policies(model: &Model) -> impl Iterator<Item = Self> {
-        let calls = Vec::from_iter(model.calls());
+        let sites = call_sites(model);
         model.policies.iter().enumerate().map(move |(id, policy)| {
-            let own = calls.iter().filter(|(.., used)| *used == Some(id));
-            let calls = Calls {
-                targets: own.map(|(_, target, _)| *target).sorted().dedup().collect(),
-                is_of_users: model
-                    .workloads
-                    .iter()
-                    .any(|workload| workload.policy == Some(id)),
-                bare: Vec::new(),
-            };
+            let own = Vec::from_iter(sites.iter().filter(|site| site.policy == Some(id)).cloned());
             Self::of_calls(
                 model,
-                calls,
+                &own,
                 &policy.name,
                 format!("policy `{}`", policy.name),
             )
@@ -207,19 +192,16 @@ impl Owner {
     /// Calls of one service get a new policy together, if they are alike in what may be done to them.
     fn of_bare_calls(loaded: &Loaded) -> Vec<Self> {
         let model = &loaded.model;
-        let group = |call: &CallPath| {
-            (
-                call.target.service,
-                call.is_of_users,
-                endpoint_kind(model, call.target),
-            )
+        let group = |call: &CallSite| {
+            let kind = endpoint_kind(model, call.target);
+            (call.target.service, call.is_of_users(), kind)
         };
-        let bare = call_paths(loaded)
+        let bare = written_calls(loaded)
             .into_iter()
-            .filter(|call| !call.has_policy);
+            .filter(|call| call.policy.is_none());
         let mut taken = Vec::from_iter(model.policies.iter().map(|policy| policy.name.clone()));
         let mut owners = Vec::new();
-        for ((service, is_of_users, _), own) in &bare.sorted_by_cached_key(group).chunk_by(group) {
+        for ((service, ..), own) in &bare.sorted_by_cached_key(group).chunk_by(group) {
             let (own, callee) = (Vec::from_iter(own), &model.services[service].name);
             let names = (1..).map(|number| match number {
                 1 => format!("to-{callee}"),
@@ -228,70 +210,17 @@ impl Owner {
             let name = { names }
                 .find(|name| !taken.contains(name))
                 .unwrap_or_default();
-            let targets = Vec::from_iter(own.iter().map(|call| call.target).sorted().dedup());
-            let callers = listed(
-                own.iter()
-                    .map(|call| format!("`{}`", call.caller))
-                    .unique()
-                    .collect(),
-            );
-            let subject = match targets[..] {
-                [target] => format!("calls from {callers} to `{}`", model.target_name(target)),
-                _ => format!("calls from {callers} to `{callee}`"),
+            let callers = own.iter().map(|call| call.caller.name(model)).unique();
+            let callers = listed(callers.map(|name| format!("`{name}`")).collect());
+            let subject = match own.iter().map(|call| call.target).all_equal_value() {
+                Ok(target) => format!("calls from {callers} to `{}`", model.target_name(target)),
+                Err(_) => format!("calls from {callers} to `{callee}`"),
             };
-            let bare = own.into_iter().map(|call| call.path).collect();
-            owners.push(Self::of_calls(
-                model,
-                Calls {
-                    targets,
-                    is_of_users,
-                    bare,
-                },
-                &name,
-                subject,
-            ));
+            owners.push(Self::of_calls(model, &own, &name, subject));
             taken.push(name);
         }
         owners
     }
-}
-
-/// A call or a workload, as it is written.
-pub(crate) struct CallPath {
-    pub(crate) path: String,
-    pub(crate) target: Target,
-    pub(crate) is_of_users: bool,
-    caller: String,
-    has_policy: bool,
-}
-
-/// The calls of all workloads, and of all services but third parties.
-pub(crate) fn call_paths(Loaded { model, sources }: &Loaded) -> Vec<CallPath> {
-    let mut all = Vec::from_iter(model.workloads.iter().map(|workload| CallPath {
-        path: format!("workloads.{}", workload.name),
-        target: workload.target,
-        is_of_users: true,
-        caller: workload.name.clone(),
-        has_policy: workload.policy.is_some(),
-    }));
-    for (_, service) in model
-        .services
-        .iter()
-        .enumerate()
-        .filter(|(id, _)| !model.is_external(*id))
-    {
-        let path = format!("services.{}", service.name);
-        for (path, step) in values_within(&sources.json(&path).unwrap_or_default(), &path) {
-            all.extend(called(model, step).map(|target| CallPath {
-                path,
-                target,
-                is_of_users: false,
-                caller: service.name.clone(),
-                has_policy: step.get("policy").is_some(),
-            }));
-        }
-    }
-    all
 }
 
 /// The endpoint of a `call` step.

@@ -2,14 +2,13 @@
 
 use super::keys::word;
 use super::owner::Part;
-use super::settings::{CUTS, LESS, MORE, ladder};
+use super::settings::{CUTS, LESS, MORE, ladder, stretched};
 use super::site::{Site, edit};
 use crate::measure::explain::Effort;
 use crate::search::catalogue::yaml;
-use crate::search::cure::amount::{Amount, with_times};
-use crate::search::cure::change::{Caveat, Edit, Lever};
-use model::internal::timeline;
-use serde_json::Value;
+use crate::search::cure::amount::Amount;
+use crate::search::cure::change::{Caveat, Lever};
+use model::internal::{ModelPath, timeline};
 
 fn automatic(window: &str) -> String {
     format!("{{mode: automatic, detect: {{error_rate: 5%, over: {window}}}}}")
@@ -61,7 +60,7 @@ pub(super) fn pushed_values(site: &Site<'_>) -> Vec<Lever> {
     let mut levers = Vec::new();
     for (path, value) in pushed.as_object().into_iter().flatten() {
         let Some(today) = Amount::read(value)
-            .filter(|amount| amount.value() > 0.0 && !path.contains(".endpoints."))
+            .filter(|amount| amount.value() > 0.0 && ModelPath::parse(path) != ModelPath::Endpoint)
         else {
             continue;
         };
@@ -118,13 +117,8 @@ pub(super) fn shorter_pauses(site: &Site<'_>) -> Option<Lever> {
 }
 
 fn shortened(site: &Site<'_>, key: &str, words: &str) -> Lever {
-    let today: &Value = &site.value[key];
-    site.lever(CUTS.iter().filter_map(|factor| {
-        let new = Some(with_times(today, *factor)).filter(|new| new != today)?;
+    site.lever(stretched(&site.value[key], CUTS, |factor, new| {
         let by = format!("by {} %", 100.0 - 100.0 * factor);
-        Some(Edit {
-            reach: factor.recip(),
-            ..edit(words, by, [site.set(key, yaml(&new))])
-        })
+        edit(words, by, [site.set(key, new)])
     }))
 }

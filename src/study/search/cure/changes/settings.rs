@@ -6,7 +6,7 @@ use super::site::{Site, edit};
 use crate::measure::explain::Effort;
 use crate::search::catalogue::yaml;
 use crate::search::cure::amount::{Amount, with_times};
-use crate::search::cure::change::{Edit, Id, Lever};
+use crate::search::cure::change::{Edit, Id, Lever, is_within};
 use crate::trials::quantity::significant;
 use itertools::Itertools;
 use model::internal::Role;
@@ -18,16 +18,8 @@ pub(super) const MORE_HARDWARE: &[f64] = &[1.1, 1.25, 1.5, 1.75, 2.0, 2.5, 3.0, 
 pub(super) const MORE: &[f64] = &[1.5, 2.0, 3.0, 4.0, 6.0, 8.0, 12.0, 16.0, 32.0, 64.0];
 pub(super) const LESS: &[f64] = &[0.75, 0.5, 0.25, 0.1, 0.03, 0.01, 0.003];
 pub(super) const CUTS: &[f64] = &[0.75, 0.5, 0.25, 0.1];
-/// Beyond each of these factors, a count is raised no further than the number beside it.
-const MAX_MODEST_COUNTS: [(f64, f64); 3] = [(1.0, 4096.0), (4.0, 512.0), (16.0, 64.0)];
-/// Below a tenth of today's, a count and a time are lowered no further than these.
-const MIN_MODEST_COUNT: f64 = 4.0;
-const MIN_MODEST_MS: f64 = 200.0;
 /// More attempts would only wait for a fault to end.
 const MAX_ATTEMPTS: f64 = 6.0;
-/// The amounts for a key that has none, or 0.
-const TIMES_MS: [f64; 6] = [100.0, 500.0, 2e3, 5e3, 15e3, 60e3];
-const COUNTS: [f64; 4] = [4.0, 16.0, 64.0, 256.0];
 /// The first amount gives this much more than the measured demand, and at least the second factor.
 const PROBE: (f64, f64) = (1.3, 2.0);
 
@@ -60,20 +52,7 @@ pub(super) fn levers(site: &Site<'_>) -> Vec<Lever> {
 
 /// Edits that multiply an amount. `edit` gets each new amount.
 pub(super) fn ladder(today: Amount, factors: &[f64], edit: impl Fn(Amount) -> Edit) -> Vec<Edit> {
-    let is_modest = |factor: f64, new: Amount| match new {
-        Amount::Count(count) if factor < 0.1 => count >= MIN_MODEST_COUNT,
-        Amount::Count(count) => MAX_MODEST_COUNTS
-            .iter()
-            .all(|(beyond, most)| factor <= *beyond || count <= *most),
-        _ if factor < 0.1 && new.is_time() => new.value() >= MIN_MODEST_MS,
-        Amount::Share(_) => factor >= 0.25,
-        _ => true,
-    };
-    let amounts = factors.iter().map(|factor| (*factor, today.times(*factor)));
-    let moved = amounts.filter(|(factor, new)| {
-        (new.value() - today.value()) * (factor - 1.0) > 0.0 && is_modest(*factor, *new)
-    });
-    let edits = moved.map(|(_, new)| new).dedup().map(|new| {
+    let edits = today.multiples(factors).into_iter().map(|new| {
         let ratio = new.value() / today.value();
         Edit {
             reach: ratio.max(ratio.recip()),
@@ -81,6 +60,21 @@ pub(super) fn ladder(today: Amount, factors: &[f64], edit: impl Fn(Amount) -> Ed
         }
     });
     edits.collect()
+}
+
+/// Edits that multiply all times of a distribution. `edit` gets each factor, and the new value as YAML.
+pub(super) fn stretched(
+    today: &Value,
+    factors: &[f64],
+    edit: impl Fn(f64, String) -> Edit,
+) -> Vec<Edit> {
+    Vec::from_iter(factors.iter().filter_map(|&factor| {
+        let new = Some(with_times(today, factor)).filter(|new| new != today)?;
+        Some(Edit {
+            reach: factor.max(factor.recip()),
+            ..edit(factor, yaml(&new))
+        })
+    }))
 }
 
 /// Marks a lever as more of a resource, and begins it at the measured demand.
@@ -96,38 +90,26 @@ pub(super) fn resource(site: &Site<'_>, lever: Lever) -> Lever {
 
 /// The levers that raise, lower or switch a setting.
 fn moves(site: &Site<'_>, setting: &Setting) -> Vec<Lever> {
-    let Setting {
-        path,
-        key,
-        role,
-        value,
-        schema,
-    } = setting;
+    let (path, key, role, value) = (&setting.path, &setting.key, &setting.role, &setting.value);
     let name = if matches!(site.owner.part, Part::Endpoint(_)) {
         key
     } else {
         path
     };
-    let forms = forms(schema);
-    let has_type = |wanted: &str| {
-        forms
-            .iter()
-            .any(|(name, form)| *name == wanted || form["type"] == wanted)
-    };
     let set_to = |new: String| {
         edit(
             format!("set `{name}` of"),
             format!("to {new}"),
-            [site.set(path, new)],
+            [setting.set(new.into())],
         )
     };
-    let words = forms
-        .iter()
+    let words = forms(setting.schema)
+        .into_iter()
         .filter_map(|(_, form)| form.get("const").cloned())
         .filter(|word| word != "none");
     let flags = [json!(true), json!(false)]
         .into_iter()
-        .filter(|_| has_type("boolean"));
+        .filter(|_| setting.has_type("boolean"));
     let now = value
         .as_ref()
         .map(|now| word(now).map_or(now.clone(), Value::from));
@@ -138,16 +120,7 @@ fn moves(site: &Site<'_>, setting: &Setting) -> Vec<Lever> {
         id: Id::Set(key.clone()),
         ..site.lever([set_to(yaml(&other))])
     }));
-    let today = value
-        .as_ref()
-        .and_then(Amount::read)
-        .map(|amount| match amount {
-            _ if has_type("Ratio") => Amount::Share(amount.value()),
-            Amount::Count(count) if has_type("number") && count < 2.0 => {
-                Amount::Of(Dimension::Number, count)
-            }
-            amount => amount,
-        });
+    let today = setting.amount();
     let raises = match role {
         Role::Hardware => Some(MORE_HARDWARE),
         Role::Threshold => None,
@@ -173,7 +146,7 @@ fn moves(site: &Site<'_>, setting: &Setting) -> Vec<Lever> {
                     edit(
                         &before,
                         format!("from {today} to {new}"),
-                        [site.set(path, new)],
+                        [setting.with(new)],
                     )
                 }));
                 if is_raise && *role != Role::Tuning {
@@ -183,34 +156,20 @@ fn moves(site: &Site<'_>, setting: &Setting) -> Vec<Lever> {
                 }
             }
             (None, Some(today)) if today.is_object() => {
-                site.lever(factors.iter().take(5).filter_map(|factor| {
-                    let new = Some(with_times(today, *factor)).filter(|new| new != today)?;
-                    let reach = factor.max(factor.recip());
-                    Some(Edit {
-                        reach,
-                        ..edit(
-                            &before,
-                            format!("by a factor of {}", significant(reach, 2)),
-                            [site.set(path, yaml(&new))],
-                        )
-                    })
+                let factors = &factors[..factors.len().min(5)];
+                site.lever(stretched(today, factors, |factor, new| {
+                    let reach = significant(factor.max(factor.recip()), 2);
+                    edit(
+                        &before,
+                        format!("by a factor of {reach}"),
+                        [site.set(path, new)],
+                    )
                 }))
             }
             (Some(_), _) if !is_raise => continue,
             _ if *role == Role::Hardware => continue,
             _ => {
-                let mut amounts = if has_type("Duration") {
-                    TIMES_MS.map(Amount::time).to_vec()
-                } else if has_type("Ratio") {
-                    vec![Amount::Share(0.5)]
-                } else {
-                    Vec::from_iter(
-                        COUNTS
-                            .map(Amount::Count)
-                            .into_iter()
-                            .filter(|_| has_type("integer")),
-                    )
-                };
+                let mut amounts = setting.first_amounts();
                 if !is_raise {
                     amounts.reverse();
                 }
@@ -231,9 +190,7 @@ fn moves(site: &Site<'_>, setting: &Setting) -> Vec<Lever> {
 
 /// Cuts or mends all values of one key.
 fn rework(site: &Site<'_>, alike: &[Setting]) -> Lever {
-    let Setting {
-        key, role, path, ..
-    } = &alike[0];
+    let Setting { key, role, .. } = &alike[0];
     let values = alike
         .iter()
         .filter_map(|setting| Some((&setting.path, setting.value.as_ref()?)));
@@ -294,7 +251,7 @@ fn rework(site: &Site<'_>, alike: &[Setting]) -> Lever {
     };
     let is_code = *role == Role::Defect
         || matches!(site.owner.part, Part::Endpoint(_))
-        || path.contains(".steps.");
+        || is_within(key, "startup.steps");
     Lever {
         id,
         effort: if is_code {

@@ -5,7 +5,9 @@ use crate::measure::explain::Effort;
 use crate::search::cure::change::{Caveat, Edit, Fact, Id, Lever, listed};
 use crate::search::cure::leads::Leads;
 use itertools::Itertools;
-use model::internal::{EndpointKind, effective_layers, endpoint_kind, is_stateful, timeline};
+use model::internal::{
+    EndpointKind, ModelPath, effective_layers, endpoint_kind, is_stateful, timeline,
+};
 use model::{Loaded, Model, ServiceId, Set, Target};
 use serde_json::Value;
 
@@ -21,9 +23,9 @@ pub(super) struct Site<'a> {
 
 impl<'a> Site<'a> {
     pub(super) fn new(loaded: &'a Loaded, leads: &'a Leads, owner: Owner) -> Self {
-        let mut value = match owner.path.strip_prefix("policies.") {
-            Some(policy) => effective_layers(loaded, policy),
-            None => loaded.sources.json(&owner.path),
+        let mut value = match ModelPath::parse(&owner.path) {
+            ModelPath::Policy(policy) => effective_layers(loaded, policy),
+            _ => loaded.sources.json(&owner.path),
         };
         if let (Part::Service(_) | Part::ThirdParty(_), Some(Value::Object(keys))) =
             (&owner.part, &mut value)

@@ -1,15 +1,18 @@
 //! Recipes that change the steps of an endpoint.
 
-use super::owner::{call_paths, called, values_within};
+use super::owner::{called, values_within};
 use super::site::{Site, edit};
 use crate::search::catalogue::yaml;
 use crate::search::cure::amount::Amount;
 use crate::search::cure::change::{Caveat, Edit, Lever, is_within, listed};
 use crate::trials::quantity::written;
 use itertools::Itertools;
-use model::internal::{Action, EndpointKind, actions, endpoint_kind, is_stateful};
+use model::internal::{
+    Action, EndpointKind, actions, call_sites, endpoint_kind, is_stateful, written_calls,
+};
 use model::{Dimension, Set, Target};
 use serde_json::{Value, json};
+use std::cell::LazyCell;
 
 /// From this length on, a constant wait keeps its callers in step, as that of a long poll does.
 const MIN_LONG_WAIT_MS: f64 = 1e3;
@@ -146,15 +149,14 @@ pub(super) fn queued_calls(site: &Site<'_>) -> Vec<Lever> {
 
 /// Reroutes a call to an unused service that has an identical endpoint.
 pub(super) fn reroutes(site: &Site<'_>) -> Vec<Lever> {
+    let all = LazyCell::new(|| call_sites(site.model));
     for_calls(site, |call| {
         let (services, Target { service, endpoint }) = (&site.model.services, call.target);
         let own = &services[service].endpoints[endpoint];
         let twin = services.iter().enumerate().find(|(id, other)| {
-            other.endpoints.contains(own)
-                && site
-                    .model
-                    .calls()
-                    .all(|(_, target, _)| target.service != *id)
+            *id != service
+                && other.endpoints.contains(own)
+                && all.iter().all(|call| call.target.service != *id)
         })?;
         let twin = format!("{}.{}", twin.1.name, own.name);
         let lever = site.switch(
@@ -352,15 +354,12 @@ pub(super) fn own_instances(site: &Site<'_>, own: Target) -> Option<Lever> {
     }
     let endpoint = &service.endpoints[own.endpoint].name;
     let copy = format!("{}-{endpoint}", service.name);
-    let calls = call_paths(site.loaded)
+    let calls = written_calls(site.loaded)
         .into_iter()
         .filter(|call| call.target == own);
     let calls = calls.map(|call| {
-        format!(
-            "{}.{}",
-            call.path,
-            if call.is_of_users { "target" } else { "call" }
-        )
+        let key = if call.is_of_users() { "target" } else { "call" };
+        format!("{}.{key}", call.path)
     });
     let queues = model.queues.iter().filter(|queue| queue.consumers == [own]);
     let paths = calls.chain(queues.map(|queue| format!("queues.{}.consumer", queue.name)));
@@ -423,7 +422,7 @@ pub(super) fn own_pools(site: &Site<'_>, own: Target) -> Vec<Lever> {
         let id = service.pools.iter().position(|pool| pool.name == name)?;
         let is_exclusive = |step: &Action<'_>| matches!(step, Action::Hold { pool, options, .. } if *pool == id && options.is_exclusive);
         let holders = (0..service.endpoints.len()).filter(|endpoint| {
-            Action::any(&actions(site.model, Target { endpoint: *endpoint, ..own }), &|step| matches!(step, Action::Hold { pool, .. } if *pool == id))
+            Action::holds(&actions(site.model, Target { endpoint: *endpoint, ..own }), id)
         });
         if holders.count() < 2 || model::internal::has_action(site.model, own.service, is_exclusive) {
             return None;
