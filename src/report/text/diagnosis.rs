@@ -42,6 +42,11 @@ pub fn diagnosis_document(
 ) -> Document {
     Document::write(|doc| {
         let mut lines = headline(explanation, diagnosis, doc);
+        if explanation.replications > 1 && !diagnosis.incidents.is_empty() {
+            let count = explanation.replications;
+            doc.note(&format!("The counts are totals of {count} replications."));
+            lines += 1;
+        }
         let doubts = explanation
             .findings
             .iter()

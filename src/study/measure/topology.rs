@@ -1,6 +1,7 @@
 //! Which parts of a model are connected, by the steps of its handlers.
 
 use crate::record::{Link, LinkKind, Node, NodeKind, Topology};
+use model::internal::{CallKind, call_sites};
 use model::{Model, Step, Target};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -103,33 +104,19 @@ pub(crate) fn steps(service: &model::Service) -> impl Iterator<Item = &Step> {
     all.into_iter()
 }
 
-/// The service that each call of a service goes to.
-pub(crate) fn callees(
-    model: &Model,
-    service: &model::Service,
-) -> impl Iterator<Item = usize> + use<> {
-    model
-        .calls_of(service)
-        .into_iter()
-        .map(|(target, _)| target.service)
-}
-
 /// By edge, where it is above 1: the most attempts that a call can make, in any version and configuration.
 pub(crate) fn max_attempts(model: &Model) -> BTreeMap<String, u32> {
-    let revised = model.revisions.iter().flat_map(|it| {
-        let calls = model.calls_of(&it.settings).into_iter();
-        calls.map(|(target, policy)| ((&*it.settings.name, target, policy), &it.policies))
-    });
     let mut most = BTreeMap::new();
-    for ((caller, target, policy), policies) in model
-        .calls()
-        .map(|call| (call, &model.policies))
-        .chain(revised)
+    for site in call_sites(model)
+        .iter()
+        .filter(|site| site.kind != CallKind::Participant)
     {
-        if let Some(attempts @ 2..) = policy.map(|at| policies[at].max_attempts() as u32) {
-            let known = most
-                .entry(format!("{caller}->{}", model.target_name(target)))
-                .or_default();
+        if let Some(attempts @ 2..) = site
+            .policy_in(model)
+            .map(|policy| policy.max_attempts() as u32)
+        {
+            let (caller, target) = (site.caller.name(model), model.target_name(site.target));
+            let known = most.entry(format!("{caller}->{target}")).or_default();
             *known = attempts.max(*known);
         }
     }

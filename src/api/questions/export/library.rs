@@ -31,9 +31,11 @@ fn blocks(before: &Loaded, after: &Loaded, policy: usize) -> Vec<LibraryBlock> {
     if old == new {
         return Vec::new();
     }
-    let calls = model.calls().filter(|(.., used)| *used == Some(policy));
+    let calls = model::internal::call_sites(model)
+        .into_iter()
+        .filter(|call| call.policy == Some(policy));
     let services =
-        BTreeSet::from_iter(calls.map(|(_, target, _)| &*model.services[target.service].name));
+        BTreeSet::from_iter(calls.map(|call| &*model.services[call.target.service].name));
     let mut blocks = Vec::new();
     for change in library_changes(&old, &new, &Vec::from_iter(services)) {
         let mut block = LibraryBlock::default();

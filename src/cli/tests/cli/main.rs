@@ -4,6 +4,7 @@
 //! module.
 
 mod agreement;
+mod answers;
 mod assumptions;
 mod capacity;
 mod change;

@@ -153,7 +153,7 @@ fn the_imported_shop_needs_more_of_catalog_and_a_way_out_of_overload() {
     );
 }
 
-/// 10 requests a second of 100 ms keep one core busy, and three times as many need more than three.
+/// 10 requests a second of 100 ms keep one core busy, and 3.5 times as many need more than three.
 #[test]
 fn a_database_gets_a_larger_machine_and_no_further_instances() {
     let model = "
@@ -162,7 +162,7 @@ slo: {latency: {p99: 1s}}
 services: {db: {stateful: true, workers: 50, cores: 2, price: 100, endpoints: {get: [{compute: 100ms}]}}}
 workloads: {u: {target: db.get, arrivals: {deterministic: {rate: 10/s}}}}
 ";
-    let args = format!("--effort  0.05  --growth  200%/year  {NO_RANKING}");
+    let args = format!("--effort  0.05  --growth  250%/year  {NO_RANKING}");
     let found = crate::harms::ask(model, "review", &args, 0);
     let horizon = &found["needs"][0]["horizon"];
     assert_eq!(

@@ -161,7 +161,7 @@ fn advice_keeps_its_promise(subject: &Subject, findings: &mut Findings) {
         if let Some(patch) = advice["patch"].as_str() {
             fs::write(subject.path("m.patch"), patch).unwrap();
             let patched = subject.json(&format!(
-                "patch -s -o {index}.yaml m.yaml m.patch && stormglass run {index}.yaml --replications 1"
+                "cp m.yaml own && git apply -p0 m.patch && mv m.yaml {index}.yaml && mv own m.yaml && stormglass run {index}.yaml --replications 1"
             ));
             let differs = patched["workloads"] != printed["workloads"];
             findings.forbid(differs, format!("{claim}, but its patch runs differently"));

@@ -321,8 +321,8 @@ mod tests {
     #[test]
     fn margins_are_shares_of_what_the_target_leaves() {
         let availability = criterion("availability", 0.99, Unit::Ratio);
-        assert!((availability.margin(0.995) - 0.5).abs() < 1e-9);
+        assert!((availability.objective.margin(0.995) - 0.5).abs() < 1e-9);
         let latency = criterion("latency.p99", 50.0, Unit::Milliseconds);
-        assert!((latency.margin(40.0) - 0.2).abs() < 1e-9);
+        assert!((latency.objective.margin(40.0) - 0.2).abs() < 1e-9);
     }
 }

@@ -3,7 +3,6 @@
 use crate::measure::figures::kind;
 use crate::measure::observed::Observed;
 use crate::measure::reach::Reach;
-use crate::measure::topology::callees;
 use model::{Model, ServiceId, Source};
 use std::collections::BTreeSet;
 
@@ -24,26 +23,15 @@ pub(super) fn spell(model: &Model, observed: &Observed, workload: usize) -> f64 
     for (other, seen) in observed.workloads.iter().enumerate() {
         let mean = seen.latency.map_or(0.0, |it| it.mean);
         if mean > (SLOWER * own).max(longest) && own > 0.0 {
-            let (mine, theirs) = (reached(model, workload), reached(model, other));
-            let shared = &mine & &theirs;
+            let both = [workload, other].map(|id| Reach::of_workload(model, id));
+            let is_shared = |id: &ServiceId| both.iter().all(|reach| reach.has_service(*id));
+            let shared = BTreeSet::from_iter((0..model.services.len()).filter(is_shared));
             if !shared.is_empty() && is_near_a_limit(model, observed, workload, &shared) {
                 longest = mean;
             }
         }
     }
     longest / 1e3
-}
-
-/// The services that a workload calls, directly or not.
-fn reached(model: &Model, workload: usize) -> BTreeSet<ServiceId> {
-    let mut open = vec![model.workloads[workload].target.service];
-    let mut reached = BTreeSet::new();
-    while let Some(service) = open.pop() {
-        if reached.insert(service) {
-            open.extend(callees(model, &model.services[service]));
-        }
-    }
-    reached
 }
 
 /// Whether the workers of these services, their pools that a workload holds, or any bulkhead of a service are nearly used up.

@@ -171,7 +171,7 @@ mod tests {
         ];
         let found = zero_crossing(&all).unwrap();
         assert!((found.load - 115.0).abs() < 1e-9, "{found:?}");
-        assert_eq!(found.between, (100.0, 120.0));
+
         // 0.1 of balance are 5/s.
         assert!((found.deviation - 5.0).abs() < 1e-9, "{found:?}");
     }

@@ -1,4 +1,5 @@
 use super::*;
+use crate::search::losses;
 use crate::testing;
 
 /// M/M/1 with service rate 100/s.

@@ -356,7 +356,7 @@ faults: [{at: 200s, for: 10s, errors: {service: app, ratio: 100%}}, {at: 60s, fo
     #[test]
     fn quantiles_allow_as_many_slow_requests_as_in_the_whole_run() {
         use LatencyQuantile::{P50, P90, P95, P99};
-        let limit = Duration::from_secs(1);
+        let limit = clock::Duration::from_secs(1);
         let limits = vec![(P50, limit), (P99, limit)];
         assert_eq!(concentrated(&limits, 0.1), [(P90, limit)]);
         assert_eq!(concentrated(&limits, 0.13), [(P95, limit)]);

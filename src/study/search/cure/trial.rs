@@ -1,5 +1,6 @@
 //! Confirms a change on the whole run with fresh seeds: whether it meets the SLOs, and what else it does.
 
+use super::Id;
 use super::change::Change;
 use super::common_cases::{CommonCases, slower};
 use super::ladder::HELPS;
@@ -137,7 +138,7 @@ impl<'a> Trial<'a> {
         }
         if change
             .levers()
-            .any(|lever| lever.paths().any(|path| path.ends_with(".startup.timeout")))
+            .any(|lever| matches!(&lever.id, Id::Raise(key) | Id::Lower(key) if key == "startup.timeout"))
             && stops_a_release(&self.today, variant)
         {
             return Ok(Err("a release cannot finish"));

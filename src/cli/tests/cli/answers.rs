@@ -1,0 +1,226 @@
+//! Commands agree on verdicts, capacities, bottlenecks and sizes. The models in `answers/` derive these in their comments.
+
+use crate::harms::{ask, assert_near};
+use crate::support::NO_RANKING;
+use serde_json::{Value, json};
+
+const LATENCY_ONLY: &str = include_str!("answers/latency_only.yaml");
+const DAILY_PEAK: &str = include_str!("answers/daily_peak.yaml");
+const ROUGH: &str = "--points  0  --replications  4  --max-replications  8  --within  50%";
+
+fn capacity(model: &str, options: &str) -> Value {
+    ask(model, "capacity", &format!("{ROUGH}  {options}"), 0)
+}
+
+fn review(model: &str) -> Value {
+    ask(model, "review", &format!("--effort  0.1  {NO_RANKING}"), 0)
+}
+
+/// 99.9 % of 30 days allow 2,592 s of failure, which no run of a minute uses up.
+#[test]
+fn an_error_budget_pays_only_for_incidents_that_end() {
+    let errors = |time: &str| format!("[{{{time}, errors: {{service: api, ratio: 50%}}}}]");
+    let passing = errors("at: 20s, for: 10s");
+    let peak = "[{at: 0s, rate: 100/s}, {at: 22s, rate: 200/s}, {at: 28s, rate: 100/s}]";
+    for (fails, faults, rate, verdict) in [
+        ("50%", "[]", "100/s", "missed"),
+        ("0%", &passing, "100/s", "met"),
+        ("1%", &passing, "100/s", "missed"),
+        ("0%", &errors("at: 50s"), "100/s", "missed"),
+        ("0%", &errors("at: 50s, for: 1h"), "100/s", "missed"),
+        ("0%", &errors("mtbf: 9s, mttr: 1s"), "100/s", "missed"),
+        // Too few requests are left to show 99.9 %.
+        ("0%", &errors("at: 1s, for: 58s"), "100/s", "unclear"),
+        // Every peak might fail as this one does.
+        ("0%", &passing, peak, "unclear"),
+    ] {
+        let model = format!(
+            "run: {{duration: 60s, replications: 4}}
+slo: {{availability: 99.9%, period: 30d}}
+services: {{api: {{workers: 10, endpoints: {{get: [compute: 5ms, fail: {fails}]}}}}}}
+workloads: {{users: {{target: api.get, arrivals: {{poisson: {{rate: {rate}}}}}}}}}
+faults: {faults}"
+        );
+        let run = ask(&model, "run", "", 0);
+        let compared = ask(
+            &model,
+            "compare",
+            "--with  run.work=1  --replications  4",
+            0,
+        );
+        let verdicts = [&run["slo"][0], &compared["settings"][0]["objectives"]];
+        assert_eq!(verdicts.map(|slo| &slo["verdict"]), [verdict; 2], "{model}");
+        if verdict == "missed" {
+            ask(&model, "run", "--fail-on  slo", 3);
+        }
+    }
+}
+
+/// After a pause of 10 s at a utilization of 80 %, the backlog drains in 40 s. Until 1 s of it is left, requests time out.
+#[test]
+fn a_run_that_ends_just_after_its_recovery_cannot_tell() {
+    let model = "
+slo: {availability: 99%, period: 30d}
+policies: {client: [timeout: 1s]}
+services: {db: {endpoints: {get: [compute: 10ms]}}}
+workloads: {users: {target: db.get, policy: client, arrivals: {deterministic: {rate: 80/s}}}}
+faults: [{at: 10s, for: 10s, pause: {service: db}}]";
+    for (duration, verdict) in [("50s", "missed"), ("70s", "unclear"), ("3m", "met")] {
+        let run = ask(
+            model,
+            "run",
+            &format!("--replications  2  --duration  {duration}"),
+            0,
+        );
+        assert_eq!(run["slo"][0]["verdict"], verdict, "{duration}");
+    }
+}
+
+#[test]
+fn explain_and_tune_spend_the_error_budget_as_run_does() {
+    let model = include_str!("answers/slow_provider.yaml");
+    let settings = json!({"policies.pay.timeout": "1.5s"});
+    let fix = &ask(model, "explain", "", 0)["cures"][0];
+    assert_eq!([&fix["settings"], &fix["holds"]], [&settings, &json!(true)]);
+    assert_eq!(ask(model, "tune", "", 0)["settings"], settings);
+    ask(
+        model,
+        "run",
+        "--set  policies.pay.timeout=1.5s  --replications  8  --fail-on  slo",
+        0,
+    );
+}
+
+#[test]
+fn rejections_buy_no_capacity_from_any_starting_load() {
+    for load in ["33/s", "696/s"] {
+        let sets = format!(
+            "--set  services.db.workers=4  --set  services.shop.queue.capacity=4  --load  {load}"
+        );
+        let found = capacity(LATENCY_ONLY, &sets)["cases"][0]["capacity"].as_f64();
+        assert!(
+            found > Some(40.0) && found <= Some(80.0),
+            "{found:?} from {load}"
+        );
+    }
+}
+
+#[test]
+fn size_and_review_buy_the_same_workers() {
+    let (sized, reviewed) = (
+        ask(
+            LATENCY_ONLY,
+            "size",
+            "--load  50/s  --max-replications  8",
+            0,
+        ),
+        review(LATENCY_ONLY),
+    );
+    for advice in [&sized["remedy"], &reviewed] {
+        assert_eq!(advice["settings"]["services.db.workers"], 3);
+    }
+    let promised = reviewed["together"]["capacity"].as_f64().unwrap();
+    assert!(promised <= 60.0, "{promised}");
+}
+
+#[test]
+fn the_bottleneck_is_what_the_failing_requests_wait_for() {
+    let model = include_str!("answers/transaction.yaml");
+    assert_eq!(
+        capacity(model, "")["cases"][0]["bottleneck"]["service"],
+        "db"
+    );
+    let found = ask(
+        include_str!("answers/row_locks.yaml"),
+        "capacity",
+        "--points  0  --replications  2  --max-replications  4",
+        0,
+    );
+    assert_eq!(found["cases"][0]["bottleneck"]["resource"], "locks");
+}
+
+#[test]
+fn a_workload_has_its_bottleneck_on_its_own_path() {
+    let model = include_str!("answers/two_workloads.yaml");
+    for (workload, service) in [("searching", "index"), ("ordering", "db")] {
+        let options = format!("--workload  {workload}  --set  slo={{latency: {{p90: 2s}}}}");
+        let found = &capacity(model, &options)["cases"][0]["bottleneck"];
+        assert_eq!(found["service"], service);
+        // A standby is no idle instance.
+        assert!(
+            found["busy"].as_f64() > Some(0.8) && found["busy_of_all"].is_null(),
+            "{found}"
+        );
+    }
+}
+
+#[test]
+fn utilization_is_that_of_the_peak() {
+    for options in ["", "--whole-run"] {
+        let found = &capacity(DAILY_PEAK, options)["cases"][0];
+        assert_eq!(found["bottleneck"]["service"], "api");
+        assert_near(&found["bottleneck"]["busy"], 0.9, 0.12);
+    }
+}
+
+/// A second instance that starts a minute late cannot help in a peak of two.
+#[test]
+fn a_slow_autoscaler_is_a_finding_and_no_lower_capacity() {
+    let scaled = "--set  services.api.instances=1  --set  services.api.startup=1m  --set  services.api.autoscale={min: 1, max: 2, utilization: 60%}";
+    let [fixed, scaled, whole] = ["", scaled, &format!("{scaled}  --whole-run")]
+        .map(|options| capacity(DAILY_PEAK, options));
+    let value = |found: &Value| found["cases"][0]["capacity"].as_f64().unwrap();
+    assert_near(&value(&scaled).into(), value(&fixed), 0.05);
+    assert!(value(&whole) <= 55.0, "{}", value(&whole));
+    let names_the_key = |found: &Value| found["warnings"].to_string().contains("autoscale.min");
+    assert_eq!([&fixed, &scaled].map(names_the_key), [false, true]);
+}
+
+/// Two of three zones need over 6 instances of `search`, and over 6.6 cores in each `index`.
+#[test]
+fn a_stateful_bottleneck_gets_a_larger_machine() {
+    let model = include_str!("answers/stateful_peak.yaml");
+    let remedy = &ask(model, "size", "--survive  zone  --max-replications  8", 0)["remedy"];
+    assert_eq!(remedy["helps"], true);
+    let count = |path: &str| remedy["settings"][path].as_u64().unwrap();
+    assert!(
+        (11..=12).contains(&count("services.search.autoscale.min")),
+        "{remedy}"
+    );
+    assert!((7..=8).contains(&count("services.index.cores")), "{remedy}");
+}
+
+#[test]
+fn a_diagnosis_does_not_rest_on_one_lucky_replication() {
+    let model = include_str!("answers/lucky_seed.yaml");
+    for seed in 1..=2 {
+        let found = &ask(model, "explain", &format!("--no-fixes  --seed  {seed}"), 0)["diagnosis"];
+        assert_eq!(
+            [0, 1].map(|slo| &found["slo"][slo]["verdict"]),
+            ["missed"; 2]
+        );
+        assert_eq!(found["incidents"][0]["root_causes"][0]["mechanism"], "pool");
+        for incident in found["incidents"].as_array().unwrap() {
+            assert_eq!(incident["triggers"][0]["confirmed"], true, "{incident}");
+        }
+    }
+    assert_eq!(
+        ask(model, "explain", "--no-fixes  --replications  1", 0)["replications"],
+        1
+    );
+}
+
+#[test]
+fn a_review_reads_the_model_and_not_its_text() {
+    let model = "
+run: {duration: 20s}
+slo: {availability: 99%}
+services: {api: {workers: 4, endpoints: {get: [cache: {keys: {count: 50}, ttl: 1s, flush_at: 10s, miss: [compute: 5ms]}]}}}
+workloads: {users: {target: api.get, arrivals: {poisson: {rate: 5/s}}}}
+\"scenarios\": {small: {set: {services.api.workers: 1}}}";
+    assert!(
+        review(model)["not_covered"]
+            .to_string()
+            .contains("`scenarios`")
+    );
+}
