@@ -37,7 +37,8 @@ use std::collections::BTreeMap;
 #[derive(Clone, Default)]
 pub(crate) struct Pooled {
     pub(crate) windows: Windows,
-    /// By workload.
+    /// By workload: the latencies of successful requests that were issued after the warm-up, and the ages of
+    /// those that count as unanswered.
     pub(crate) latencies: Vec<Histogram>,
     /// By queue.
     pub(crate) delays: Vec<Histogram>,
@@ -107,12 +108,13 @@ pub(crate) struct Observed {
     pub(crate) batches: BTreeMap<usize, Batches>,
     /// In the order in which the simulation numbers deployments and pushes.
     pub(crate) deployments: Vec<Deployment>,
+    /// The fault, its start and its end, in the order of the starts.
     pub(crate) faults: Vec<(usize, Instant, Instant)>,
     /// By fault.
     pub(crate) strikes: Vec<Strikes>,
     /// Absent for a part of a replication, if no time was measured, and without windows of resources.
     pub(crate) exhaustion: Option<Exhaustion>,
-    /// Only for a single replication.
+    /// Only for a single replication that ran to its end.
     pub(crate) sections: Option<Sectioned>,
 }
 
@@ -123,36 +125,16 @@ impl Observed {
         parts: &ModelParts<'_>,
         schedule: &Schedule,
     ) -> (Pooled, Self) {
-        let seconds = measured.time.as_secs_f64();
-        let has_windows = measured.windows.services.iter().all(|it| !it.is_empty());
-        let exhaustion = (seconds > 0.0 && has_windows)
-            .then(|| Exhaustion::of(parts, &measured.windows, schedule));
+        let (mut it, pooled) = (measured.observed, measured.pooled);
+        let seconds = it.seconds;
+        let has_windows = pooled.windows.services.iter().all(|it| !it.is_empty());
+        it.exhaustion = (seconds > 0.0 && has_windows)
+            .then(|| Exhaustion::of(parts, &pooled.windows, schedule));
+        it.nodes = Node::all(parts.model, measured.nodes, seconds);
+        it.phases = Phases::all(parts.model, schedule, &pooled.windows);
+        it.services = Vec::with_capacity(measured.services.len());
+        it.calls = Vec::with_capacity(measured.edges.len());
         // Plain loops, for the same reason as in the recorder.
-        let mut it = Self {
-            seconds,
-            nodes: Node::all(parts.model, measured.nodes, seconds),
-            busiest: measured.busiest,
-            transactions: measured.transactions,
-            discovery: measured.discovery,
-            queues: measured.queues,
-            queue_workloads: measured.queue_workloads,
-            batches: measured.batches,
-            deployments: measured.deployments,
-            faults: measured.faults,
-            strikes: measured.strikes,
-            exhaustion,
-            sections: measured.sections,
-            workloads: Vec::new(),
-            phases: Phases::all(parts.model, schedule, &measured.windows),
-            services: Vec::with_capacity(measured.services.len()),
-            calls: Vec::with_capacity(measured.edges.len()),
-            pools: Vec::new(),
-            groups: Vec::new(),
-            stores: Vec::new(),
-            limits: BTreeMap::new(),
-            keys: BTreeMap::new(),
-            orders: None,
-        };
         for (s, &(totals, extremes)) in measured.services.iter().enumerate() {
             it.services.push(Service {
                 seconds,
@@ -161,7 +143,7 @@ impl Observed {
                 extremes: Some(extremes),
             });
         }
-        for (w, latency) in measured.latencies.iter().enumerate() {
+        for (w, latency) in pooled.latencies.iter().enumerate() {
             let users = match parts.model.workloads[w].source {
                 Source::Closed { users, .. } => users,
                 _ => 0,
@@ -187,30 +169,15 @@ impl Observed {
                 it.pools.push(pool.of(slots, seconds, totals));
             }
         }
-        let mut group_times = Vec::new();
-        for (group, times) in measured.groups {
-            it.groups.push(group);
-            group_times.push(times);
-        }
-        for store in &measured.stores {
+        for store in &pooled.stores {
             it.stores.push(store.store());
         }
         let first = (schedule.warmup_end.as_nanos() / schedule.window.as_nanos()) as usize;
-        for (owner, rows) in &measured.windows.limits {
+        for (owner, rows) in &pooled.windows.limits {
             if let Some(limit) = rows.get(first..).and_then(Limit::of) {
                 it.limits.insert(*owner, limit);
             }
         }
-        let pooled = Pooled {
-            windows: measured.windows,
-            latencies: measured.latencies,
-            delays: measured.delays,
-            completion: None,
-            groups: group_times,
-            stores: measured.stores,
-            causes: PooledCauses::default(),
-            profiles: PooledProfiles::default(),
-        };
         (pooled, it)
     }
 

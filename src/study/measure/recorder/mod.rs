@@ -15,24 +15,25 @@ mod marks;
 mod observer;
 
 use crate::measure::causes::CauseRecorder;
-use crate::measure::fault_log::{FaultLog, Strikes};
+use crate::measure::fault_log::FaultLog;
 use crate::measure::figures::batch::Batches;
 use crate::measure::figures::bulkhead::BulkheadCounts;
-use crate::measure::figures::busiest::{Busiest, BusiestRecorder};
+use crate::measure::figures::busiest::BusiestRecorder;
 use crate::measure::figures::call::CallCounts;
 use crate::measure::figures::deployment::{Deployment, changes};
-use crate::measure::figures::discovery::{Discovery, DiscoveryRecorder};
-use crate::measure::figures::group::{Group, GroupRecorder, GroupTimes};
+use crate::measure::figures::discovery::DiscoveryRecorder;
+use crate::measure::figures::group::GroupRecorder;
 use crate::measure::figures::node::NodeUse;
-use crate::measure::figures::queue::{Queue, QueueRecorder, for_ever, poll_limit};
+use crate::measure::figures::queue::{QueueRecorder, for_ever, poll_limit};
 use crate::measure::figures::service::{Extremes, ServiceSize, ServiceTotals};
 use crate::measure::figures::store::StoreReads;
-use crate::measure::figures::tenants::{MessageRecorder, Messages};
+use crate::measure::figures::tenants::MessageRecorder;
 use crate::measure::figures::times::Times;
-use crate::measure::figures::transaction::{Transaction, TransactionRecorder};
+use crate::measure::figures::transaction::TransactionRecorder;
 use crate::measure::growth::Growth;
+use crate::measure::observed::{Observed, Pooled};
 use crate::measure::schedule::Schedule;
-use crate::measure::sections::{Sectioned, Sections};
+use crate::measure::sections::Sections;
 use crate::measure::unanswered::{Unanswered, hanging, unanswered};
 use crate::measure::windows::{Windowed, Windows, busiest, window_at};
 use checks::Checks;
@@ -110,11 +111,10 @@ pub(crate) struct Recorder<'a> {
     checks: Checks,
 }
 
-/// What was measured in one replication.
-#[derive(Clone, PartialEq, Debug)]
+/// What was measured in one replication. [`Observed::split`] adds the counts that need the model to `observed`.
 pub(crate) struct Measured {
-    /// Simulated time after warm-up.
-    pub(crate) time: Duration,
+    pub(crate) observed: Observed,
+    pub(crate) pooled: Pooled,
     pub(crate) edges: Vec<CallCounts>,
     /// By edge.
     pub(crate) bulkheads: Vec<BulkheadCounts>,
@@ -122,38 +122,12 @@ pub(crate) struct Measured {
     pub(crate) pools: Vec<BulkheadCounts>,
     pub(crate) services: Vec<(ServiceTotals, Extremes)>,
     pub(crate) nodes: Vec<NodeUse>,
-    pub(crate) busiest: Busiest,
-    /// By step.
-    pub(crate) transactions: Vec<Transaction>,
-    /// By service.
-    pub(crate) discovery: Vec<Discovery>,
-    /// By queue.
-    pub(crate) queues: Vec<Queue>,
-    pub(crate) queue_workloads: Vec<Messages>,
-    /// By service with batching.
-    pub(crate) batches: BTreeMap<usize, Batches>,
-    /// By queue.
-    pub(crate) delays: Vec<Histogram>,
-    /// By store.
-    pub(crate) stores: Vec<StoreReads>,
-    /// By workload: the latencies of successful requests that were issued after the warm-up, and the ages of
-    /// those that count as unanswered.
-    pub(crate) latencies: Vec<Histogram>,
     /// By workload: the requests that had been waiting for too long at the end.
     pub(crate) unanswered: Vec<Unanswered>,
     /// By workload: how its requests in flight still grow, and how many hang.
     pub(crate) backlogs: Vec<(f64, u64)>,
-    pub(crate) groups: Vec<(Group, GroupTimes)>,
-    pub(crate) windows: Windows,
     /// Only if they were requested.
     pub(crate) causes: Option<CauseRecorder>,
-    pub(crate) deployments: Vec<Deployment>,
-    /// Only if they were requested, and the replication ran to its end.
-    pub(crate) sections: Option<Sectioned>,
-    /// The fault, its start and its end, in the order of the starts.
-    pub(crate) faults: Vec<(usize, Instant, Instant)>,
-    /// By fault.
-    pub(crate) strikes: Vec<Strikes>,
 }
 
 impl<'a> Recorder<'a> {
@@ -365,29 +339,29 @@ impl<'a> Recorder<'a> {
         }
         let mut measured = Measured {
             backlogs,
-            time: end.since(warmup_end),
             unanswered: self.count_unanswered(end, counters),
             services: self.finish_services(end, counters),
-            busiest: self.busiest.finish(warmup_end, end, counters),
-            batches: self.batches,
-            stores: self.stores,
-            latencies: self.latencies,
-            windows: self.windows,
             causes: self.causes.map(CauseRecorder::finish),
-            deployments: self.deployments,
-            sections: self.sections.and_then(Sections::finish),
-            strikes: self.faults.strikes(warmup_end, end),
-            faults: self.faults.finish(end),
+            observed: Observed {
+                seconds,
+                busiest: self.busiest.finish(warmup_end, end, counters),
+                batches: self.batches,
+                deployments: self.deployments,
+                sections: self.sections.and_then(Sections::finish),
+                strikes: self.faults.strikes(warmup_end, end),
+                faults: self.faults.finish(end),
+                ..Observed::default()
+            },
+            pooled: Pooled {
+                stores: self.stores,
+                latencies: self.latencies,
+                windows: self.windows,
+                ..Pooled::default()
+            },
             edges: Vec::new(),
             nodes: Vec::new(),
             bulkheads: Vec::new(),
             pools: Vec::new(),
-            transactions: Vec::new(),
-            discovery: Vec::new(),
-            queues: Vec::new(),
-            queue_workloads: Vec::new(),
-            delays: Vec::new(),
-            groups: Vec::new(),
         };
         let taken = |before, slots| {
             if warm {
@@ -412,21 +386,24 @@ impl<'a> Recorder<'a> {
             let used = warm.then(|| NodeUse::of(node, end).since(before));
             measured.nodes.push(used.unwrap_or_default());
         }
+        let (observed, pooled) = (&mut measured.observed, &mut measured.pooled);
         for step in &self.transactions {
-            measured.transactions.push(step.finish());
+            observed.transactions.push(step.finish());
         }
         for service in &self.discovery {
-            measured.discovery.push(service.finish(end, seconds));
+            observed.discovery.push(service.finish(end, seconds));
         }
         for queue in &self.queues {
-            measured.queues.push(queue.finish(end, seconds));
-            measured.delays.push(queue.delays());
+            observed.queues.push(queue.finish(end, seconds));
+            pooled.delays.push(queue.delays());
         }
         if !self.queues.is_empty() {
-            measured.queue_workloads = self.queue_workloads.finish();
+            observed.queue_workloads = self.queue_workloads.finish();
         }
         for (_, group) in self.groups {
-            measured.groups.push(group.finish(end, warm));
+            let (group, times) = group.finish(end, warm);
+            observed.groups.push(group);
+            pooled.groups.push(times);
         }
         measured
     }

@@ -100,10 +100,13 @@ fn calls_count_when_they_began_after_the_warm_up() {
     let edge = measured.edges[0];
     assert_eq!((edge.calls, edge.attempts), (2, 2));
     assert_eq!(edge.ended, [0, 1, 0, 0, 0, 0, 0, 0]);
-    assert_eq!(measured.time, Duration::from_nanos(100 * MS));
+    assert_eq!(measured.observed.seconds, 0.1);
     // There is one latency, that of the request that was issued at the end of the warm-up.
     assert_eq!(
-        (measured.latencies[0].count(), measured.latencies[0].max()),
+        (
+            measured.pooled.latencies[0].count(),
+            measured.pooled.latencies[0].max()
+        ),
         (1, Some(50 * MS + 7))
     );
 }
@@ -119,7 +122,7 @@ fn a_request_belongs_to_the_window_in_which_it_ended() {
             (4 * MS, Fact::Ended(0, 4 * MS - 1, Outcome::Timeout)),
         ],
     );
-    let rows = &measured.windows.workloads[0];
+    let rows = &measured.pooled.windows.workloads[0];
     assert_eq!(rows.len(), 200);
     assert_eq!((rows[0].issued, rows[3].issued, rows[4].issued), (1, 1, 0));
     assert_eq!(rows[3].ended, [1, 0, 0, 0, 0, 0, 0, 0]);
@@ -129,7 +132,10 @@ fn a_request_belongs_to_the_window_in_which_it_ended() {
         ([(3 * MS).into(); 5], 1)
     );
     assert_eq!(rows[4].measured, 0);
-    assert!(measured.latencies[0].is_empty(), "all of it was warm-up");
+    assert!(
+        measured.pooled.latencies[0].is_empty(),
+        "all of it was warm-up"
+    );
 }
 
 #[test]
@@ -169,7 +175,7 @@ fn a_service_is_averaged_over_the_time_after_warm_up() {
     assert_eq!((wait.count, wait.max), (1, 6.0));
     // The work began ten milliseconds before the warm-up ended.
     assert_eq!(totals.wasted, u128::from(40 * MS));
-    let rows = &measured.windows.services[0];
+    let rows = &measured.pooled.windows.services[0];
     assert_eq!(
         (rows[95].arrived, rows[90].busy, rows[89].busy),
         (1, u128::from(MS), 0)
@@ -192,7 +198,7 @@ fn open_breakers_are_averaged_over_windows() {
             (4 * MS, Fact::Open(1, (1, 0))),
         ],
     );
-    let (edge, open) = &measured.windows.breakers[0];
+    let (edge, open) = &measured.pooled.windows.breakers[0];
     let open: Vec<u64> = open[..5]
         .iter()
         .map(|area| (area / u128::from(MS)) as u64)
@@ -209,7 +215,7 @@ fn faults_are_remembered_with_their_spans() {
     ];
     let measured = measure(0, &facts);
     assert_eq!(
-        measured.faults,
+        measured.observed.faults,
         [(3, at(1), at(5)), (0, at(2), at(200 * MS))]
     );
 }
@@ -236,10 +242,10 @@ fn a_run_that_is_cut_short_has_the_windows_that_it_reached() {
     assert_eq!(recorder.tick(at(MS + MS / 2), &mut counters), Tick::Stop);
     let measured = recorder.finish(at(MS + MS / 2), &mut counters);
     assert_eq!(
-        measured.windows.covered,
+        measured.pooled.windows.covered,
         [u128::from(MS), u128::from(MS / 2)]
     );
-    assert_eq!(measured.time, Duration::ZERO);
+    assert_eq!(measured.observed.seconds, 0.0);
     assert_eq!(measured.edges[0], CallCounts::default());
     assert_eq!(
         progress.fraction(),
@@ -279,14 +285,14 @@ proptest! {
             prop_assert_eq!(counted.ended.iter().sum::<u64>(), ended.clone().count() as u64);
             if edge == 0 {
                 let sum: u64 = ended.filter(|(.., outcome)| outcome.is_success()).map(|(_, _, length, _)| length).sum();
-                prop_assert_eq!(measured.latencies[0].sum(), u128::from(sum));
+                prop_assert_eq!(measured.pooled.latencies[0].sum(), u128::from(sum));
             }
         }
-        let rows = &measured.windows.workloads[0];
+        let rows = &measured.pooled.windows.workloads[0];
         let all = calls.iter().filter(|(edge, ..)| *edge == 0);
         prop_assert_eq!(rows.iter().map(|row| row.issued).sum::<u64>(), all.clone().count() as u64);
         let ended = rows.iter().flat_map(|row| row.ended).sum::<u64>();
         prop_assert_eq!(ended, all.filter(|(_, start, length, _)| start + length <= end).count() as u64);
-        prop_assert_eq!(measured.windows.covered.iter().sum::<u128>(), u128::from(end));
+        prop_assert_eq!(measured.pooled.windows.covered.iter().sum::<u128>(), u128::from(end));
     }
 }
