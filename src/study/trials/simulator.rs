@@ -133,13 +133,7 @@ impl<'a> Simulator<'a> {
         let ended = trial.run(&mut recorder);
         let world = &mut trial.world;
         let violations = violations(number, &ended, world, &parts.edges);
-        for queue in 0..self.model.queues.len() {
-            recorder.left_in_queue(ended.at, queue, world);
-        }
-        recorder.left_waiting(world.waiting_requests());
-        recorder.left_stuck(world.stuck_transactions());
-        recorder.left_unfinished(ended.at, cluster::internal::unfinished_transactions(world));
-        recorder.left_queued(world.queued_requests());
+        recorder.count_unfinished(ended.at, world);
         let mut measured = recorder.finish(ended.at, &mut world.counters);
         for (service, time) in world.work_being_wasted(ended.at) {
             measured.services[service].0.wasted +=

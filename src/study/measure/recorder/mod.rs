@@ -258,49 +258,33 @@ impl<'a> Recorder<'a> {
         self
     }
 
-    /// The run has ended: counts the messages that are left in a queue.
-    pub(crate) fn left_in_queue(&mut self, now: Instant, queue: usize, world: &World) {
+    /// The run has ended: counts the messages, requests and transactions that are not done.
+    pub(crate) fn count_unfinished(&mut self, end: Instant, world: &World) {
         let warmup_end = self.schedule.warmup_end;
-        self.queues[queue].left(now, warmup_end, world.messages_in_queue(queue));
-        self.queues[queue].never_stored = world.messages_never_stored(queue);
-        for (workload, published) in world.messages_by_workload(queue) {
-            if published >= warmup_end {
-                self.queue_workloads
-                    .count(queue, workload, now.since(published), None);
+        for (at, queue) in self.queues.iter_mut().enumerate() {
+            queue.left(end, warmup_end, world.messages_in_queue(at));
+            queue.never_stored = world.messages_never_stored(at);
+            for (workload, published) in world.messages_by_workload(at) {
+                if published >= warmup_end {
+                    self.queue_workloads
+                        .count(at, workload, end.since(published), None);
+                }
             }
         }
-    }
-
-    /// The run has ended with unanswered requests of workloads, which were issued at these times.
-    pub(crate) fn left_waiting(&mut self, requests: impl Iterator<Item = (usize, Instant)>) {
-        for (workload, issued) in requests {
+        for (workload, issued) in world.waiting_requests() {
             self.waiting[workload].push(issued);
         }
-    }
-
-    /// The run has ended with transactions whose undo keeps failing: their steps, and when they began.
-    pub(crate) fn left_stuck(&mut self, transactions: impl Iterator<Item = (usize, Instant)>) {
-        for (step, started) in transactions {
-            self.transactions[step].counts.stuck += u64::from(started >= self.schedule.warmup_end);
+        // Their undo keeps failing.
+        for (step, started) in world.stuck_transactions() {
+            self.transactions[step].counts.stuck += u64::from(started >= warmup_end);
         }
-    }
-
-    /// The run has ended with these transactions in progress.
-    pub(crate) fn left_unfinished(
-        &mut self,
-        end: Instant,
-        all: impl Iterator<Item = cluster::internal::UnfinishedTransaction>,
-    ) {
-        for transaction in all.filter(|transaction| transaction.started >= self.schedule.warmup_end)
-        {
-            self.transactions[transaction.step].count_unfinished(end, transaction);
+        for transaction in cluster::internal::unfinished_transactions(world) {
+            if transaction.started >= warmup_end {
+                self.transactions[transaction.step].count_unfinished(end, transaction);
+            }
         }
-    }
-
-    /// The run has ended with requests in the queues of services, which arrived at these times.
-    pub(crate) fn left_queued(&mut self, requests: Vec<(usize, Instant)>) {
-        for (service, arrived) in requests {
-            if arrived >= self.schedule.warmup_end {
+        for (service, arrived) in world.queued_requests() {
+            if arrived >= warmup_end {
                 self.queued[service].push(arrived);
             }
         }
