@@ -53,16 +53,13 @@ impl DiscoveryRecorder {
     }
 
     pub(crate) fn count(&mut self, now: Instant, is_warm: bool, fact: DiscoveryFact) {
-        if let DiscoveryFact::LeftOut { before, after } = fact {
-            let others = self.left_out.level() - u64::from(before);
-            self.left_out.set(now.as_nanos(), others + u64::from(after));
-            return;
-        }
-        if !is_warm {
-            return;
-        }
         let counts = &mut self.counts;
         match fact {
+            DiscoveryFact::LeftOut { before, after } => {
+                let others = self.left_out.level() - u64::from(before);
+                self.left_out.set(now.as_nanos(), others + u64::from(after));
+            }
+            _ if !is_warm => {}
             DiscoveryFact::Message => counts.messages += 1,
             DiscoveryFact::FalseAlarm => counts.false_positives += 1,
             DiscoveryFact::Noticed { after } => {
@@ -71,7 +68,6 @@ impl DiscoveryRecorder {
                 counts.detected_ns += u128::from(ns);
                 counts.slowest_ns = counts.slowest_ns.max(ns);
             }
-            DiscoveryFact::LeftOut { .. } => {}
         }
     }
 

@@ -14,7 +14,7 @@ use model::{LatencyQuantile, Replication, ReplicationProtocol, Service};
 use stats::Histogram;
 
 /// Counts the events in one group of replicas.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct GroupRecorder {
     counts: GroupCounts,
     times: GroupTimes,
@@ -62,22 +62,11 @@ pub(crate) struct Group {
 const SPANS_KEPT: usize = 1000;
 
 impl GroupRecorder {
-    /// There is no leader at the start.
-    fn new() -> Self {
-        Self {
-            counts: GroupCounts::default(),
-            times: GroupTimes::default(),
-            leaderless: Vec::new(),
-            since: Some(Instant::ZERO),
-            lost_at: Instant::ZERO,
-        }
-    }
-
-    /// A primary leads from the start.
+    /// A primary leads from the start; other groups begin without a leader.
     pub(crate) fn of(service: &Service) -> Self {
         Self {
             since: service.standby.is_none().then_some(Instant::ZERO),
-            ..Self::new()
+            ..Self::default()
         }
     }
 
@@ -254,7 +243,10 @@ mod tests {
         let leads = |ms| GroupFact::Leads {
             leaderless: Duration::from_millis(ms),
         };
-        let mut recorder = GroupRecorder::new();
+        let mut recorder = GroupRecorder {
+            since: Some(Instant::ZERO),
+            ..GroupRecorder::default()
+        };
         // The first is over before the warm-up is.
         recorder.count(at(200), leads(200), false);
         recorder.count(at(1000), GroupFact::Leaderless, true);

@@ -32,9 +32,9 @@ pub(crate) struct QueueRecorder {
     /// See [`cluster::World::messages_never_stored`].
     pub(crate) never_stored: u64,
     /// The delay with which they count.
-    pub(crate) for_ever: Duration,
+    for_ever: Duration,
     /// See [`poll_limit`].
-    pub(crate) poll_limit: Option<f64>,
+    poll_limit: Option<f64>,
     growth: Growth,
     depth: Gauge,
     /// How the queue drains after its peak.
@@ -91,16 +91,15 @@ impl QueueRecorder {
         }
     }
 
-    pub(crate) fn of(
-        model: &Model,
-        queue: &model::MessageQueue,
-        counters: &cluster::Counters,
-    ) -> Self {
+    pub(crate) fn of(model: &Model, at: usize, counters: &cluster::Counters) -> Self {
+        let queue = &model.queues[at];
         let consumers = Consumers::of(model, queue);
         Self {
             groups: queue.consumers.len() as u64,
             draining: Draining::new(consumers.at_once(counters)),
             consumers,
+            for_ever: for_ever(model, at),
+            poll_limit: poll_limit(model, at),
             ..Self::default()
         }
     }

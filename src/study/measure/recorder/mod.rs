@@ -24,7 +24,7 @@ use crate::measure::figures::deployment::{Deployment, changes};
 use crate::measure::figures::discovery::DiscoveryRecorder;
 use crate::measure::figures::group::GroupRecorder;
 use crate::measure::figures::node::NodeUse;
-use crate::measure::figures::queue::{QueueRecorder, for_ever, poll_limit};
+use crate::measure::figures::queue::QueueRecorder;
 use crate::measure::figures::service::{Extremes, ServiceSize, ServiceTotals};
 use crate::measure::figures::store::StoreReads;
 use crate::measure::figures::tenants::MessageRecorder;
@@ -178,13 +178,8 @@ impl<'a> Recorder<'a> {
         }
         if !model.queues.is_empty() {
             it.queue_workloads = MessageRecorder::of(model);
-            let queues = model.queues.iter();
-            let queues = queues.map(|queue| QueueRecorder::of(model, queue, &world.counters));
-            it.queues = queues.collect();
-            for (at, queue) in it.queues.iter_mut().enumerate() {
-                queue.for_ever = for_ever(model, at);
-                queue.poll_limit = poll_limit(model, at);
-            }
+            let recorder = |queue| QueueRecorder::of(model, queue, &world.counters);
+            it.queues = (0..model.queues.len()).map(recorder).collect();
             it.windows.queues = vec![Vec::new(); model.queues.len()];
         }
         let grows = |s| model.service_options(s).worker_growth.is_some();
