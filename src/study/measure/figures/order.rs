@@ -44,6 +44,14 @@ impl Orders {
         let completion = Times::of(&times);
         (Self { states, completion }, times)
     }
+
+    fn count(&self, state: OrderState) -> u64 {
+        self.states[state as usize]
+    }
+
+    fn placed(&self) -> u64 {
+        self.states.iter().sum()
+    }
 }
 
 pub(super) fn kind() -> ComponentKind {
@@ -56,50 +64,40 @@ pub(super) fn kind() -> ComponentKind {
         ))
     })
     .help("The workload that places the orders");
-    t.sum("placed", Neither, |orders| orders.states.iter().sum()).help(
+    t.sum("placed", Neither, Orders::placed).help(
         "All orders. Each has the first state that applies: `open`, `duplicated`, `corrupt`, then the others",
     );
-    t.sum("confirmed", More, |orders| {
-        orders.states[S::Confirmed as usize]
-    })
-    .help("Each effect was applied once, and the client saw success");
+    t.sum("confirmed", More, |orders| orders.count(S::Confirmed))
+        .help("Each effect was applied once, and the client saw success");
     t.sum("unacknowledged", Less, |orders| {
-        orders.states[S::Unacknowledged as usize]
+        orders.count(S::Unacknowledged)
     })
     .help("Each effect was applied once, but the client saw a failure or gave up");
-    t.sum("duplicated", Less, |orders| {
-        orders.states[S::Duplicated as usize]
-    })
-    .help("An effect was applied more than once");
-    t.sum("corrupt", Less, |orders| orders.states[S::Corrupt as usize])
+    t.sum("duplicated", Less, |orders| orders.count(S::Duplicated))
+        .help("An effect was applied more than once");
+    t.sum("corrupt", Less, |orders| orders.count(S::Corrupt))
         .help("An effect wrote wrong data");
-    t.sum("lost", Less, |orders| orders.states[S::Lost as usize])
+    t.sum("lost", Less, |orders| orders.count(S::Lost))
         .help("The client saw success, but effects are missing");
-    t.sum("stuck", Less, |orders| orders.states[S::Stuck as usize])
+    t.sum("stuck", Less, |orders| orders.count(S::Stuck))
         .help("The client saw a failure, and only some effects were applied, permanently");
     t.sum("compensated", Neither, |orders| {
-        orders.states[S::Compensated as usize]
+        orders.count(S::Compensated)
     })
     .help("The client saw a failure, and all effects were undone");
-    t.sum("refused", Neither, |orders| {
-        orders.states[S::Refused as usize]
-    })
-    .help("The client saw a failure, and no effect was applied");
-    t.sum("open", Neither, |orders| orders.states[S::Open as usize])
-        .help(
-            "The client was still waiting, or a call, message or transaction was still in progress",
-        );
+    t.sum("refused", Neither, |orders| orders.count(S::Refused))
+        .help("The client saw a failure, and no effect was applied");
+    t.sum("open", Neither, |orders| orders.count(S::Open)).help(
+        "The client was still waiting, or a call, message or transaction was still in progress",
+    );
     t.mean("confirmed_ratio", Ratio, More, |orders| {
-        per(
-            orders.states[S::Confirmed as usize] as f64,
-            orders.states.iter().sum::<u64>() as f64,
-        )
+        per(orders.count(S::Confirmed) as f64, orders.placed() as f64)
     })
     .help("Confirmed ÷ placed");
     let wrong = |orders: &Orders| {
         let states = [S::Duplicated, S::Corrupt, S::Lost, S::Stuck];
-        let wrong = states.iter().map(|state| orders.states[*state as usize]);
-        (wrong.sum(), orders.states.iter().sum())
+        let wrong = states.iter().map(|state| orders.count(*state));
+        (wrong.sum(), orders.placed())
     };
     t.share("wrong", Less, wrong)
         .help("Orders that are `duplicated`, `corrupt`, `lost` or `stuck`");
