@@ -20,22 +20,17 @@ pub(crate) fn warmup(
         return Ok(Warmup { length, warnings });
     }
     progress.expect(model.run.duration);
-    let mut pilot = Pilot::new(model.run.duration, progress);
+    let mut ticker = Ticker::new(model.run.duration, progress);
     let mut trial = Trial::new(model, options, progress, 0);
-    Pilot::prepare(&mut trial.world.counters);
-    let ended = trial.run(&mut pilot);
+    keep_latencies(&mut trial.world.counters);
+    let ended = trial.run(&mut ticker);
     if ended.reason == EndReason::Stopped {
         return Err(StudyError::Stopped);
     }
+    // The rest of a run that ended early counts as done.
+    ticker.tick(Instant::ZERO + model.run.duration);
     let names = model.workloads.iter().map(|w| w.name.as_str());
-    Ok(pilot.finish(ended.at, &trial.world.counters, names))
-}
-
-/// Records the latencies of each workload's successful requests, in the order in which they ended, as batch
-/// means.
-struct Pilot<'a> {
-    ticker: Ticker<'a>,
-    end: Instant,
+    Ok(find_warmup(ended.at, &trial.world.counters, names))
 }
 
 /// MSER-5 begins with batches of five.
@@ -54,70 +49,60 @@ pub(crate) struct Warmup {
     pub(crate) warnings: Vec<String>,
 }
 
-impl<'a> Pilot<'a> {
-    fn new(duration: Duration, progress: &'a Progress) -> Self {
-        Self {
-            ticker: Ticker::new(duration, progress),
-            end: Instant::ZERO + duration,
-        }
-    }
-
-    /// Makes a world keep latencies in their order.
-    fn prepare(counters: &mut Counters) {
-        for latencies in &mut counters.latencies {
-            latencies.series = Some(BoundedSeries::new(BATCH, MAX_BATCHES));
-        }
-    }
-
-    /// The warm-up of a run that lasted until `end`, by MSER-5 on each of the named workloads.
-    ///
-    /// If a series has not settled after half of the run, that half is cut, with a warning. If it is too short
-    /// to decide, nothing is cut, with a warning.
-    fn finish<'n>(
-        mut self,
-        end: Instant,
-        counters: &Counters,
-        names: impl IntoIterator<Item = &'n str>,
-    ) -> Warmup {
-        // The rest of a run that ended early counts as done.
-        self.ticker.tick(self.end);
-        let mut warmup = Warmup {
-            length: Duration::ZERO,
-            warnings: Vec::new(),
-        };
-        for (latencies, name) in counters.latencies.iter().zip(names) {
-            let series = latencies.series.as_ref();
-            let batches = series.map_or(&[][..], BoundedSeries::batches);
-            if batches.len() < MIN_BATCHES {
-                warmup.warnings.push(format!(
-                    "workload `{name}` has too few responses to estimate its warm-up (fewer than {}); set `run.warmup` to \
-                     a duration",
-                    MIN_BATCHES as u64 * BATCH
-                ));
-                continue;
-            }
-            let means: Vec<f64> = batches.iter().map(|batch| batch.mean).collect();
-            let cut = match mser(&means) {
-                Truncation::At(0) => Instant::ZERO,
-                // After the last batch that is dropped.
-                Truncation::At(cut) => Instant::from_nanos(batches[cut - 1].end + 1),
-                Truncation::TooShort => {
-                    warmup.warnings.push(format!(
-                        "the latency of workload `{name}` had not settled after half of the run, which is dropped as \
-                         warm-up; increase `run.duration`, or set `run.warmup`"
-                    ));
-                    Instant::from_nanos(end.as_nanos() / 2)
-                }
-            };
-            warmup.length = warmup.length.max(cut.since(Instant::ZERO));
-        }
-        warmup
+/// Makes a world keep the latencies of each workload's successful requests, in the order in which they ended, as
+/// batch means.
+fn keep_latencies(counters: &mut Counters) {
+    for latencies in &mut counters.latencies {
+        latencies.series = Some(BoundedSeries::new(BATCH, MAX_BATCHES));
     }
 }
 
-impl Observer for Pilot<'_> {
+/// The warm-up of a run that lasted until `end`, by MSER-5 on each of the named workloads.
+///
+/// If a series has not settled after half of the run, that half is cut, with a warning. If it is too short
+/// to decide, nothing is cut, with a warning.
+fn find_warmup<'n>(
+    end: Instant,
+    counters: &Counters,
+    names: impl IntoIterator<Item = &'n str>,
+) -> Warmup {
+    let mut warmup = Warmup {
+        length: Duration::ZERO,
+        warnings: Vec::new(),
+    };
+    for (latencies, name) in counters.latencies.iter().zip(names) {
+        let series = latencies.series.as_ref();
+        let batches = series.map_or(&[][..], BoundedSeries::batches);
+        if batches.len() < MIN_BATCHES {
+            warmup.warnings.push(format!(
+                "workload `{name}` has too few responses to estimate its warm-up (fewer than {}); set `run.warmup` to \
+                 a duration",
+                MIN_BATCHES as u64 * BATCH
+            ));
+            continue;
+        }
+        let means: Vec<f64> = batches.iter().map(|batch| batch.mean).collect();
+        let cut = match mser(&means) {
+            Truncation::At(0) => Instant::ZERO,
+            // After the last batch that is dropped.
+            Truncation::At(cut) => Instant::from_nanos(batches[cut - 1].end + 1),
+            Truncation::TooShort => {
+                warmup.warnings.push(format!(
+                    "the latency of workload `{name}` had not settled after half of the run, which is dropped as \
+                     warm-up; increase `run.duration`, or set `run.warmup`"
+                ));
+                Instant::from_nanos(end.as_nanos() / 2)
+            }
+        };
+        warmup.length = warmup.length.max(cut.since(Instant::ZERO));
+    }
+    warmup
+}
+
+/// On its own, it observes nothing but the time.
+impl Observer for Ticker<'_> {
     fn tick(&mut self, now: Instant, _: &mut Counters) -> Tick {
-        self.ticker.tick(now)
+        Ticker::tick(self, now)
     }
 
     fn wants_details(&self) -> bool {
@@ -140,18 +125,16 @@ mod tests {
 
     /// One request per millisecond, with a latency of `latency(i)` nanoseconds.
     fn found(requests: u64, latency: impl Fn(u64) -> u64) -> Warmup {
-        let progress = Progress::new();
         let end = Instant::from_nanos(requests * 1_000_000);
-        let pilot = Pilot::new(end.since(Instant::ZERO), &progress);
         let mut counters = Counters::new(1, 2, 0);
-        Pilot::prepare(&mut counters);
+        keep_latencies(&mut counters);
         for i in 0..requests {
             let started = Instant::from_nanos(i * 1_000_000);
             let ended = started + Duration::from_nanos(latency(i));
             counters.call_ended(ended, 0, started, Outcome::Success);
             counters.call_ended(ended, 1, started, Outcome::Success);
         }
-        pilot.finish(end, &counters, ["shoppers"])
+        find_warmup(end, &counters, ["shoppers"])
     }
 
     /// Noise of 0..1000 ns.
