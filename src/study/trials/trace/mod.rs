@@ -19,7 +19,7 @@ use crate::trials::run::Options;
 use crate::trials::trial::Trial;
 use clock::{Duration, Instant};
 use cluster::{Counters, EndReason, Ended, Observer, SpanFact, Tick};
-use follow::Tracer;
+use follow::{Tracer, put};
 use model::Model;
 use pick::{Picker, Request};
 use record::Traces;
@@ -60,7 +60,6 @@ pub fn trace(
     let warmup = warmup(model, &Options::default(), progress)?.length;
     let mut first = RequestEnds {
         pick: Picker::new(options.slowest, options.failed),
-        workloads: model.workloads.len(),
         only,
         from: Instant::ZERO + warmup,
         requests: vec![0; model.workloads.len()],
@@ -133,8 +132,6 @@ struct Listener<'a> {
 /// Records the ends of requests.
 struct RequestEnds {
     pick: Picker,
-    /// The number of workloads, whose edges come first.
-    workloads: usize,
     only: Option<usize>,
     /// Requests that began earlier do not count.
     from: Instant,
@@ -148,25 +145,23 @@ impl RequestEnds {
     fn observe(&mut self, now: Instant, fact: SpanFact) {
         match fact {
             SpanFact::CallBegins { call, by, edge, .. } => {
-                let call = call.index();
-                if self.calls.len() <= call {
-                    self.calls.resize(call + 1, None);
-                }
-                self.calls[call] = None;
-                if by.is_some() || edge as usize >= self.workloads {
+                put(&mut self.calls, call.index(), None);
+                // The edges of workloads come first.
+                if by.is_some() || edge as usize >= self.requests.len() {
                     return;
                 }
                 let count = &mut self.requests[edge as usize];
                 let number = core::mem::replace(count, *count + 1);
                 let wanted = self.only.is_none_or(|only| only == edge as usize);
-                self.calls[call] = (wanted && now >= self.from).then_some(Request {
+                let request = (wanted && now >= self.from).then_some(Request {
                     started: now,
                     workload: edge,
                     number,
                 });
+                put(&mut self.calls, call.index(), request);
             }
             SpanFact::CallEnds { call, outcome } => {
-                if let Some(request) = self.calls[call.index()].take() {
+                if let Some(request) = self.calls.get_mut(call.index()).and_then(Option::take) {
                     self.pick.ended(now, request, outcome);
                 }
             }

@@ -3,6 +3,7 @@
 
 use super::record::{Chosen, Ended};
 use clock::{Duration, Instant};
+use itertools::Itertools;
 use policy::Outcome;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -81,18 +82,10 @@ impl Picker {
         let mut kinds: Vec<&EvenSample> = self.failures.values().collect();
         kinds.sort_by_key(|kind| Reverse(kind.seen));
         let mut shares = vec![0; kinds.len()];
-        let mut left = self.failed;
-        while left > 0 {
-            let before = left;
-            for (share, kind) in shares.iter_mut().zip(&kinds) {
-                if left > 0 && *share < kind.kept.len() {
-                    *share += 1;
-                    left -= 1;
-                }
-            }
-            if left == before {
-                break;
-            }
+        let rounds = kinds.iter().map(|kind| kind.kept.len()).max().unwrap_or(0);
+        let turns = |round| kinds.iter().positions(move |kind| round < kind.kept.len());
+        for kind in (0..rounds).flat_map(turns).take(self.failed) {
+            shares[kind] += 1;
         }
         let taken = kinds.iter().zip(shares);
         let mut failed: Vec<_> = taken.flat_map(|(kind, share)| kind.take(share)).collect();
@@ -124,11 +117,7 @@ impl EvenSample {
     fn add(&mut self, request: Request) {
         if self.seen.is_multiple_of(self.step) {
             if self.kept.len() == self.most {
-                let mut number = 0;
-                self.kept.retain(|_| {
-                    number += 1;
-                    number % 2 == 1
-                });
+                self.kept = self.kept.iter().copied().step_by(2).collect();
                 self.step *= 2;
             }
             if self.seen.is_multiple_of(self.step) {

@@ -114,17 +114,17 @@ pub struct Span {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub outcome: Option<String>,
     /// Whether it had not ended at the end of the run.
-    #[serde(skip_serializing_if = "is_false")]
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub unfinished: bool,
     /// Whether it continued after its parent had ended, or began afterwards: work for a caller that had given
     /// up, a branch without a caller, the consumer of a message.
-    #[serde(skip_serializing_if = "is_false")]
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub outlives_parent: bool,
     /// For an attempt: the number of earlier attempts of its call.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub attempt: Option<u32>,
     /// Whether it is an attempt that started while another one was in flight.
-    #[serde(skip_serializing_if = "is_false")]
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub hedge: bool,
     /// For an attempt: the instance that it was sent to, as `service-instance`; absent if no instance was
     /// known.
@@ -240,9 +240,4 @@ impl Span {
 #[allow(clippy::trivially_copy_pass_by_ref)] // serde hands out references
 fn is_zero(n: &u64) -> bool {
     *n == 0
-}
-
-#[allow(clippy::trivially_copy_pass_by_ref)] // as above
-fn is_false(b: &bool) -> bool {
-    !*b
 }

@@ -26,7 +26,6 @@ pub(super) struct Tree {
     chosen: Chosen,
     key: u64,
     spans: Vec<Span>,
-    open: Vec<bool>,
     dropped: u64,
 }
 
@@ -39,7 +38,6 @@ impl Tree {
             chosen,
             key: 0,
             spans: Vec::new(),
-            open: Vec::new(),
             dropped: 0,
         }
     }
@@ -73,7 +71,7 @@ impl Tree {
             start_ns: at,
             end_ns: at,
             outcome: None,
-            unfinished: false,
+            unfinished: true,
             outlives_parent: false,
             attempt: None,
             hedge: false,
@@ -84,7 +82,6 @@ impl Tree {
             link: None,
             events: Vec::new(),
         });
-        self.open.push(true);
         Some(self.spans.len() as Id - 1)
     }
 
@@ -108,7 +105,7 @@ impl Tree {
     }
 
     pub(super) fn is_open(&self, id: Option<Id>) -> bool {
-        id.is_some_and(|id| self.open[id as usize])
+        id.is_some_and(|id| self.spans[id as usize].unfinished)
     }
 
     pub(super) fn start(&self, id: Id) -> Instant {
@@ -118,7 +115,7 @@ impl Tree {
     /// Ends a span, unless it has ended before.
     pub(super) fn end(&mut self, now: Instant, id: Option<Id>, outcome: Option<&str>) {
         if let Some(id) = id
-            && core::mem::replace(&mut self.open[id as usize], false)
+            && core::mem::replace(&mut self.spans[id as usize].unfinished, false)
         {
             let span = &mut self.spans[id as usize];
             span.end_ns = now.as_nanos();
@@ -137,11 +134,8 @@ impl Tree {
 
     /// The trace, at the end of the run.
     pub(super) fn finish(mut self, now: Instant) -> Trace {
-        for (span, open) in self.spans.iter_mut().zip(&self.open) {
-            if *open {
-                span.end_ns = now.as_nanos();
-                span.unfinished = true;
-            }
+        for span in self.spans.iter_mut().filter(|span| span.unfinished) {
+            span.end_ns = now.as_nanos();
         }
         let mut spans = joined(self.spans);
         for index in 0..spans.len() {

@@ -322,7 +322,7 @@ impl<'a> Tracer<'a> {
 const STOPPED: &str = "stopped";
 
 /// Assigns a slot; `None`: its owner is not followed.
-fn put<T>(slots: &mut Vec<Option<T>>, slot: usize, owner: Option<T>) {
+pub(super) fn put<T>(slots: &mut Vec<Option<T>>, slot: usize, owner: Option<T>) {
     if owner.is_some() && slots.len() <= slot {
         slots.resize_with(slot + 1, || None);
     }
