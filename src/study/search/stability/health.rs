@@ -9,8 +9,6 @@
 use crate::measure::counters::succeeded;
 use crate::measure::windows::{Windows, WorkloadWindow};
 use clock::{Duration, Instant};
-use policy::Outcome;
-use std::iter::Sum;
 use std::ops::Range;
 
 /// The requirements for a window.
@@ -43,44 +41,12 @@ struct WindowCounts {
     in_flight: (f64, f64),
 }
 
-/// The answers of a workload, and those among them with something missing or replaced.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(super) struct Degraded {
-    answered: u64,
-    degraded: u64,
-}
-
-impl Degraded {
-    /// In the part of the time after the trigger that is judged at the end.
-    pub(super) fn at_end(
-        windows: &Windows,
-        workload: usize,
-        length: Duration,
-        (from, end): (Instant, Instant),
-    ) -> Self {
-        let last = end.since(from).as_nanos() / LAST;
-        let first = end.as_nanos().saturating_sub(last) / length.as_nanos();
-        let rows = windows.workloads[workload].iter().skip(first as usize);
-        rows.map(|row| Self {
-            answered: succeeded(&row.ended),
-            degraded: row.ended[Outcome::Degraded as usize],
-        })
-        .sum()
-    }
-
-    /// `None` if nothing was answered.
-    pub(super) fn share(self) -> Option<f64> {
-        (self.answered > 0).then(|| self.degraded as f64 / self.answered as f64)
-    }
-}
-
-impl Sum for Degraded {
-    fn sum<I: Iterator<Item = Self>>(all: I) -> Self {
-        all.fold(Self::default(), |sum, window| Self {
-            answered: sum.answered + window.answered,
-            degraded: sum.degraded + window.degraded,
-        })
-    }
+/// When the part of the time after the trigger begins that is judged at the end.
+pub(super) fn last_part((from, end): (Instant, Instant)) -> Instant {
+    Instant::from_nanos(
+        end.as_nanos()
+            .saturating_sub(end.since(from).as_nanos() / LAST),
+    )
 }
 
 impl Health {
@@ -94,9 +60,8 @@ impl Health {
         (from, end): (Instant, Instant),
     ) -> Option<Duration> {
         let all = &windows.workloads[workload];
-        let last = Duration::from_nanos(end.since(from).as_nanos() / LAST);
         let start = |i: usize| Instant::ZERO + length.saturating_mul(i as u64);
-        let settled = Instant::from_nanos(end.as_nanos().saturating_sub(last.as_nanos()));
+        let settled = last_part((from, end));
         // A run that was stopped early has not reached its end.
         let expected = end.as_nanos().div_ceil(length.as_nanos());
         if (all.len() as u64) < expected {
@@ -222,6 +187,7 @@ fn surprise(answered: f64, all: f64, share: f64) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use policy::Outcome;
 
     const LENGTH: Duration = Duration::from_secs(1);
 

@@ -1,9 +1,10 @@
 //! Runs a model under several loads, with and without its trigger, and finds where it stops recovering.
 
-use super::health::{Degraded, Health};
+use super::health::{Health, last_part};
 use super::trigger::{TriggerSpan, without};
 use super::{Boundary, Cell, Outcome, StabilityPlan, TriggerRecord, boundary};
-use crate::measure::objectives::Verdict;
+use crate::measure::counters::{Counter, Ended, succeeded};
+use crate::measure::observed::per;
 use crate::measure::schedule::Schedule;
 use crate::record::Estimate;
 use crate::record::unit::Unit;
@@ -39,31 +40,6 @@ pub(super) struct Baseline {
     pub(super) boundary: Boundary,
     /// The tested loads, and whether all replications were healthy.
     pub(super) tried: Vec<(f64, bool)>,
-}
-
-/// The results of the replications of a load.
-#[derive(Default)]
-struct LoadResult {
-    load: f64,
-    /// Seconds, by replication; `None` if it was not healthy at the end.
-    recoveries: Vec<Option<f64>>,
-    /// At the end, over all replications.
-    degraded: Degraded,
-}
-
-impl LoadResult {
-    fn margin(&self) -> Option<f64> {
-        (self.verdict() != Verdict::Unclear).then(|| side(self.verdict() == Verdict::Met))
-    }
-
-    fn verdict(&self) -> Verdict {
-        let healthy = self.recoveries.iter().flatten().count();
-        match healthy {
-            0 => Verdict::Missed,
-            n if n == self.recoveries.len() => Verdict::Met,
-            _ => Verdict::Unclear,
-        }
-    }
 }
 
 impl<'a> MapRunner<'a> {
@@ -114,10 +90,10 @@ impl<'a> MapRunner<'a> {
         let (model, mut tried) = (without(model), Vec::new());
         let mut search = self.search(load.own(), FURTHEST_UP);
         while let Some(next) = search.next()
-            && let Some(runs) = self.run_load(&model, &load, next, Instant::ZERO)
+            && let Some(cell) = self.run_load(&model, &load, next, Instant::ZERO)
         {
-            search.tell(next, runs.margin());
-            tried.push((next, runs.verdict() == Verdict::Met));
+            search.tell(next, margin(&cell));
+            tried.push((next, cell.outcome == Outcome::Recovers));
         }
         Baseline {
             load,
@@ -129,19 +105,12 @@ impl<'a> MapRunner<'a> {
     /// Whether loads of the map are served without a trigger, if that is not known yet.
     pub(super) fn measure_baseline(&self, model: &Model, loads: &[f64], baseline: &mut Baseline) {
         let (Boundary { low, high, .. }, tried) = (baseline.boundary, &mut baseline.tried);
-        let mut open = Vec::new();
-        for load in loads {
-            // Loads below one that is served are served, and loads above one that is not are not.
-            if low.is_some_and(|low| *load <= low) {
-                tried.push((*load, true));
-            } else if high.is_some_and(|high| *load >= high) {
-                tried.push((*load, false));
-            } else {
-                open.push(*load);
-            }
-        }
-        for runs in self.run(&without(model), &baseline.load, &open, Instant::ZERO) {
-            tried.push((runs.load, runs.verdict() == Verdict::Met));
+        // Loads below one that is served are served, and loads above one that is not are not.
+        let is_known =
+            |load| low.is_some_and(|low| load <= low) || high.is_some_and(|high| load >= high);
+        let open = Vec::from_iter(loads.iter().copied().filter(|load| !is_known(*load)));
+        for cell in self.run(&without(model), &baseline.load, &open, Instant::ZERO) {
+            tried.push((cell.load, cell.outcome == Outcome::Recovers));
         }
     }
 
@@ -162,20 +131,23 @@ impl<'a> MapRunner<'a> {
         let mut search = self.search(low.unwrap_or(load.own()), high.map_or(1.0, |_| FURTHEST_UP));
         let (too_high, open): (Vec<f64>, Vec<f64>) = loads.iter().copied().partition(overloaded);
         let mut cells = Vec::from_iter(too_high.into_iter().map(overloaded_cell));
-        for runs in self.run(model, load, &open, times.ends) {
-            search.tell(runs.load, runs.margin());
-            cells.push(cell(&runs, false));
+        for cell in self.run(model, load, &open, times.ends) {
+            search.tell(cell.load, margin(&cell));
+            cells.push(cell);
         }
         while let Some(next) = search.next() {
             if overloaded(&next) {
                 search.tell(next, Some(side(false)));
                 continue;
             }
-            let Some(runs) = self.run_load(model, load, next, times.ends) else {
+            let Some(cell) = self.run_load(model, load, next, times.ends) else {
                 break;
             };
-            search.tell(next, runs.margin());
-            cells.push(cell(&runs, true));
+            search.tell(next, margin(&cell));
+            cells.push(Cell {
+                searched: true,
+                ..cell
+            });
         }
         cells.sort_by(|a, b| a.load.total_cmp(&b.load));
         TriggerRecord {
@@ -187,18 +159,19 @@ impl<'a> MapRunner<'a> {
 
     /// Runs all replications of some loads. They are healthy if they are so from some time after `from` on.
     /// Loads that a stop has interrupted are left out.
-    fn run(&self, model: &Model, load: &Load, loads: &[f64], from: Instant) -> Vec<LoadResult> {
+    fn run(&self, model: &Model, load: &Load, loads: &[f64], from: Instant) -> Vec<Cell> {
         let results = self
             .progress
             .step(|| each(loads, |rate| self.run_load(model, load, *rate, from)));
         results.into_iter().flatten().flatten().collect()
     }
 
-    fn run_load(&self, model: &Model, load: &Load, rate: f64, from: Instant) -> Option<LoadResult> {
+    fn run_load(&self, model: &Model, load: &Load, rate: f64, from: Instant) -> Option<Cell> {
         let model = &load.at(model, rate);
         let replications = self.plan.replications.max(1);
         let schedule = Schedule::new(model.run.duration, Duration::ZERO);
         let (span, length) = ((from, schedule.end), schedule.window);
+        let first_judged = (last_part(span).as_nanos() / length.as_nanos()) as usize;
         let mut simulator = Simulator::new(model, &self.options, self.progress, schedule);
         simulator.windowed.resources = false;
         let all = evaluate(&[(simulator, 0..replications)], &|_, simulated, own| {
@@ -211,42 +184,49 @@ impl<'a> MapRunner<'a> {
             let mut each = self.workloads.iter().map(recovery);
             let time = each.try_fold(Duration::ZERO, |latest, next| Some(latest.max(next?)));
             let time = time.filter(|_| simulated.ended.reason == EndReason::Finished);
-            let degraded = |at: &usize| Degraded::at_end(&own.windows, *at, length, span);
-            let degraded: Degraded = self.workloads.iter().map(degraded).sum();
-            Some((time.map(Duration::as_secs_f64), degraded))
+            let rows = |at: &usize| own.windows.workloads[*at].iter().skip(first_judged);
+            let ended = self.workloads.iter().flat_map(rows).map(|row| row.ended);
+            Some((time, ended.fold(Ended::default(), Counter::plus)))
         })
         .concat();
-        (all.len() == replications as usize).then(|| LoadResult {
-            load: rate,
-            recoveries: all.iter().map(|(time, _)| *time).collect(),
-            degraded: all.iter().map(|(_, degraded)| *degraded).sum(),
-        })
+        (all.len() == replications as usize).then(|| cell(rate, &all))
     }
 }
 
-fn cell(runs: &LoadResult, searched: bool) -> Cell {
-    let times: Summary = runs.recoveries.iter().flatten().copied().collect();
+/// `runs` has, by replication, the time to recover if it was healthy at the end, and how its last requests ended.
+fn cell(load: f64, runs: &[(Option<Duration>, Ended)]) -> Cell {
+    let seconds = runs
+        .iter()
+        .filter_map(|(time, _)| time.map(Duration::as_secs_f64));
+    let times: Summary = seconds.clone().collect();
+    let ended = runs.iter().map(|(_, ended)| *ended);
+    let ended = ended.fold(Ended::default(), Counter::plus);
+    let degraded = ended[policy::Outcome::Degraded as usize];
     Cell {
-        load: runs.load,
-        searched,
-        outcome: match runs.verdict() {
-            Verdict::Met => Outcome::Recovers,
-            Verdict::Missed => Outcome::Metastable,
-            Verdict::Unclear => Outcome::Sometimes,
+        load,
+        searched: false,
+        outcome: match times.count() as usize {
+            0 => Outcome::Metastable,
+            recovered if recovered == runs.len() => Outcome::Recovers,
+            _ => Outcome::Sometimes,
         },
         recovered: times.count() as u32,
-        replications: runs.recoveries.len() as u32,
-        degraded: runs.degraded.share(),
+        replications: runs.len() as u32,
+        degraded: per(degraded as f64, succeeded(&ended) as f64),
         time_to_recover_s: Estimate::of(&times, Unit::Count),
-        longest_s: runs.recoveries.iter().flatten().copied().reduce(f64::max),
+        longest_s: seconds.reduce(f64::max),
     }
+}
+
+/// The side of the boundary that a cell is on; `None` if its replications disagree.
+fn margin(cell: &Cell) -> Option<f64> {
+    (cell.outcome != Outcome::Sometimes).then(|| side(cell.outcome == Outcome::Recovers))
 }
 
 /// A load that is not served even without a trigger.
 fn overloaded_cell(load: f64) -> Cell {
     Cell {
-        load,
         outcome: Outcome::Overloaded,
-        ..cell(&LoadResult::default(), false)
+        ..cell(load, &[])
     }
 }
