@@ -86,27 +86,17 @@ fn hash(part: &dyn Debug) -> String {
     digest(format!("{part:?}").as_bytes())
 }
 
-/// The only difference that some values make.
-#[derive(Clone, Debug)]
-enum Change {
-    None,
-    /// This entry has this hash.
-    Entry(usize, String),
-}
+/// The entries that some values change, each with its new hash.
+type Change = Vec<(usize, String)>;
 
-impl Change {
-    /// `None` if something else differs, too.
-    fn between(base: &ModelHashes, other: &ModelHashes) -> Option<Self> {
-        let same = (&base.rest, base.entries.len()) == (&other.rest, other.entries.len());
-        let pairs = base.entries.iter().zip(&other.entries).enumerate();
-        let mut differ = pairs.filter(|(_, (base, other))| base != other);
-        match (differ.next(), differ.next()) {
-            _ if !same => None,
-            (None, _) => Some(Self::None),
-            (Some((at, (_, hash))), None) => Some(Self::Entry(at, hash.clone())),
-            _ => None,
-        }
+/// `None` if more than one entry differs, or anything else.
+fn change_between(base: &ModelHashes, other: ModelHashes) -> Option<Change> {
+    if (&base.rest, base.entries.len()) != (&other.rest, other.entries.len()) {
+        return None;
     }
+    let entries = other.entries.into_iter().enumerate();
+    let change = Change::from_iter(entries.filter(|(at, hash)| *hash != base.entries[*at]));
+    (change.len() <= 1).then_some(change)
 }
 
 /// The values of some axes, as the cells combine them.
@@ -204,7 +194,7 @@ impl<'a> Checker<'a> {
                 values[*axis].clone_from(&self.points[cell][*axis]);
             }
             let other = self.hashes(self.read(&values).ok()?);
-            Change::between(&parts, &other)
+            change_between(&parts, other)
         };
         let changes = |group: &Group| each(&group.first, |cell| change(group, *cell));
         let groups = self.own.iter().map(changes).collect();
@@ -237,9 +227,8 @@ impl<'a> Checker<'a> {
         let (base, groups) = self.known.get(self.global.of_cell[cell])?.as_ref()?;
         let mut parts = base.clone();
         for (group, changes) in self.own.iter().zip(groups) {
-            match changes[group.of_cell[cell]].as_ref()? {
-                Change::None => {}
-                Change::Entry(at, hash) => parts.entries[*at].clone_from(hash),
+            for (at, hash) in changes[group.of_cell[cell]].as_ref()? {
+                parts.entries[*at].clone_from(hash);
             }
         }
         Some(parts)

@@ -2,6 +2,7 @@
 
 use super::outline::Cell;
 use super::plan::SweepPlan;
+use crate::measure::observed::per;
 use crate::trials::progress::Progress;
 use crate::trials::run::Options;
 use crate::trials::variant::Variant;
@@ -31,13 +32,16 @@ pub fn forecast_by_clock(
     let pilots = cells.len().min(PILOTS);
     // The middles of equal parts of the plan.
     let places = (0..pilots).map(|i| (2 * i + 1) * cells.len() / (2 * pilots));
-    let speeds: Vec<f64> = places
-        .filter_map(|place| seconds_per_second(plan, cells[place], options, progress))
-        .collect();
-    if speeds.is_empty() {
-        return None;
-    }
-    let speed = speeds.iter().sum::<f64>() / speeds.len() as f64;
+    // Core seconds per simulated second.
+    let speeds = Vec::from_iter(places.filter_map(|place| {
+        let model = plan.model(cells[place]);
+        let speed = progress.speed_of(PATIENCE_S, |progress| {
+            // Only how far it comes matters.
+            let _ = Variant::new(&model, options, progress).and_then(|variant| variant.run(0));
+        });
+        speed.map(f64::recip)
+    }));
+    let speed = per(speeds.iter().sum(), speeds.len() as f64)?;
     let total = |replications: u32| {
         let of_cell = |cell: &&Cell| {
             let length = plan.length(cell);
@@ -50,19 +54,4 @@ pub fn forecast_by_clock(
         least_s: total(plan.replications.min),
         most_s: total(plan.replications.max),
     })
-}
-
-/// Core seconds per simulated second.
-fn seconds_per_second(
-    plan: &SweepPlan,
-    cell: &Cell,
-    options: &Options,
-    progress: &Progress,
-) -> Option<f64> {
-    let model = plan.model(cell);
-    let speed = progress.speed_of(PATIENCE_S, |progress| {
-        // Only how far it comes matters.
-        let _ = Variant::new(&model, options, progress).and_then(|variant| variant.run(0));
-    });
-    speed.map(f64::recip)
 }

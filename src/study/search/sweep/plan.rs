@@ -75,11 +75,7 @@ impl SweepPlan {
             let why = "no cell satisfies the constraints";
             return Err(PlanError::Points(why.to_owned()));
         }
-        let template = template.map_err(|report| PlanError::Model {
-            index: 0,
-            cell: shown(experiment, &labels(experiment, &points[0])),
-            report,
-        })?;
+        let template = template.map_err(|report| invalid(experiment, 0, &points[0], report))?;
         progress.expect_cells(points.len());
         progress.expect(EACH.saturating_mul(points.len() as u64));
         let checker = Checker::new(experiment, &template, &points);
@@ -102,18 +98,14 @@ impl SweepPlan {
             });
         let (mut cells, mut lengths) = (Vec::new(), Vec::new());
         for (index, (checked, values)) in checked.into_iter().flatten().zip(&points).enumerate() {
-            let labels = labels(experiment, values);
-            let (key, seed, length) = checked.map_err(|report| PlanError::Model {
-                index,
-                cell: shown(experiment, &labels),
-                report,
-            })?;
+            let (key, seed, length) =
+                checked.map_err(|report| invalid(experiment, index, values, report))?;
             cells.push(Cell {
                 index,
                 key,
                 seed,
                 values: values.clone(),
-                labels,
+                labels: labels(experiment, values),
             });
             lengths.push(length);
         }
@@ -145,7 +137,12 @@ fn labels(experiment: &Experiment, values: &[String]) -> Vec<String> {
         .collect()
 }
 
-fn shown(experiment: &Experiment, labels: &[String]) -> String {
-    let pairs = experiment.vary.iter().zip(labels);
-    pairs.map(|(a, v)| format!("{}={v}", a.path)).join(", ")
+fn invalid(experiment: &Experiment, index: usize, values: &[String], report: Report) -> PlanError {
+    let pairs = experiment.vary.iter().zip(labels(experiment, values));
+    let cell = pairs.map(|(a, v)| format!("{}={v}", a.path)).join(", ");
+    PlanError::Model {
+        index,
+        cell,
+        report,
+    }
 }
