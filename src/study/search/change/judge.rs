@@ -2,13 +2,14 @@
 
 use super::cases::counterparts;
 use super::record::{ChangeOutcome, ChangedFigure};
-use crate::measure::metrics::{Metric, Unit, find_metric};
+use crate::measure::metrics::{Metric, Unit};
 use crate::measure::objectives::{Harm, Objective, objectives_of};
 use crate::measure::observed::per;
 use crate::trials::variant::Variant;
 use model::{LatencyQuantile, MessageQueue, Model};
 use stats::Paired;
 use std::collections::BTreeMap;
+use std::iter::zip;
 
 /// The tolerances of a share and of a time, without and with a fault. That of a time is a part of its old value.
 const OF_A_SHARE: (f64, f64) = (0.001, 0.01);
@@ -222,12 +223,8 @@ impl Judge<'_> {
 
     /// By replication: a figure of something that has these names before and after the change.
     fn values(&self, names: [&str; 2], figure: &str) -> Vec<[Option<f64>; 2]> {
-        let [old, new] = [0, 1].map(|side| {
-            let variant = &self.both[side];
-            let at = find_metric(variant.metrics(), &format!("{}.{figure}", names[side]));
-            variant.runs.iter().map(move |run| run.values[at?])
-        });
-        old.zip(new).map(Into::into).collect()
+        let values = |side: usize| self.both[side].values(&format!("{}.{figure}", names[side]));
+        zip(values(0), values(1)).map(Into::into).collect()
     }
 
     fn figure(

@@ -340,12 +340,9 @@ impl<'a> Study<'a> {
 
     /// What the models do not allow to judge, and the figures that were left out of cases.
     fn left_out(&self) -> Vec<String> {
-        let mut counts = BTreeMap::<_, usize>::new();
-        for metric in self.tried.iter().flat_map(|it| &it.left_out) {
-            *counts.entry(metric).or_default() += 1;
-        }
+        let metrics = self.tried.iter().flat_map(|it| &it.left_out).sorted();
         let mut lines = unknown(self.versions.map(|it| &it.loaded.model));
-        lines.extend(counts.into_iter().map(|(metric, count)| {
+        lines.extend(metrics.dedup_with_count().map(|(count, metric)| {
             let why = if metric.ends_with(".latency") {
                 "many requests fail, or more in one model"
             } else {

@@ -76,7 +76,7 @@ impl Comparison {
                 }
             }
             let verdicts = compliance.objectives.iter().map(|one| one.verdict);
-            let weakest = verdicts.min_by_key(|verdict| verdict.strength());
+            let weakest = crate::record::Verdict::weakest(verdicts);
             compliance.verdict = weakest.unwrap_or(compliance.verdict);
         }
         self.assumptions = ranges;

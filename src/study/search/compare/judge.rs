@@ -11,6 +11,7 @@ use itertools::Itertools;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stats::{Paired, bonferroni, holm, share_interval};
+use std::iter::zip;
 
 /// With this probability, no interval and no verdict of a comparison is wrong.
 pub(super) const CONFIDENCE: f64 = 0.95;
@@ -170,7 +171,7 @@ pub(super) fn doubts(
 
 fn paired(pairing: &Pairing, done: &[&[ReplicationResult]]) -> Paired {
     let (first, other) = (done[0], done[pairing.of]);
-    (first.iter().zip(other))
+    zip(first, other)
         .filter_map(|(a, b)| a.values[pairing.here].zip(b.values[pairing.there]))
         .collect()
 }
@@ -183,19 +184,13 @@ fn full_answers(
 ) -> Option<FullAnswers> {
     let (here, there) = pairing.degraded?;
     let (first, other) = (done[0], done[pairing.of]);
-    let share = |run: &ReplicationResult, all: usize, degraded: usize| {
-        let (all, degraded) = (run.values[all]?, run.values[degraded]?);
-        Some((all - degraded, degraded))
-    };
-    let mut is_any = false;
-    let pairs: Paired = (first.iter().zip(other))
-        .filter_map(|(a, b)| {
-            let a = share(a, pairing.here, here)?;
-            let b = share(b, pairing.there, there)?;
-            is_any |= a.1 > 0.0 || b.1 > 0.0;
-            Some((a.0, b.0))
-        })
-        .collect();
+    let shares = zip(first, other).filter_map(|(a, b)| {
+        let answered = a.values[pairing.here].zip(b.values[pairing.there]);
+        answered.zip(a.values[here].zip(b.values[there]))
+    });
+    let is_any = shares.clone().any(|(_, (a, b))| a > 0.0 || b > 0.0);
+    let full = shares.map(|(all, degraded)| (all.0 - degraded.0, all.1 - degraded.1));
+    let pairs: Paired = full.collect();
     let mean = pairs.difference().mean().filter(|_| is_any)?;
     Some(FullAnswers {
         mean,
