@@ -59,8 +59,8 @@ impl<'a> Costs<'a> {
         })?;
         let (manual_recovery_s, _) = manual_recovery(&loaded.sources);
         let each = entries.iter().zip(like).map(|(entry, first)| {
-            let (odds, lasts) = (Odds::of(&[entry], 1.0), entry.passes.is_none());
-            let minutes = |course: &_| odds.minutes(course, lasts, manual_recovery_s);
+            let odds = Odds::of(&[entry], 1.0);
+            let minutes = |course: &_| odds.minutes(course, manual_recovery_s);
             courses[&first].of(subject).iter().map(minutes).collect()
         });
         Ok(each.collect())

@@ -192,18 +192,15 @@ impl Scale {
             let look = |brief: &Staged<'_>| {
                 Ok(Some(self.watch(brief, entries, None, at..at + 1)?).filter(Courses::are_plain))
             };
-            let found = if staged.usual.swings {
-                None
+            if !staged.usual.swings
+                && let Some(found) = staged.at_a_glance(entries, look)?
+            {
+                courses.0.extend(found.0);
             } else {
-                staged.at_a_glance(entries, look)?
-            };
-            let Some(found) = found else {
-                courses
-                    .0
-                    .extend(self.watch(staged, entries, None, at..replications.end)?.0);
+                let rest = self.watch(staged, entries, None, at..replications.end)?;
+                courses.0.extend(rest.0);
                 break;
-            };
-            courses.0.extend(found.0);
+            }
         }
         Ok(courses)
     }

@@ -10,6 +10,7 @@ use crate::measure::topology::steps;
 use crate::search::catalogue::{Entry, Kind, YEAR};
 use itertools::Itertools;
 use model::{Discovery, Model, Step};
+use std::iter::zip;
 use std::sync::{Mutex, PoisonError};
 
 /// A set is confirmed if it leaves less than this of an objective, and this much less than is left without faults.
@@ -156,11 +157,7 @@ impl<'a> Examiner<'a> {
     /// Whether the screen of a set leaves so little of an objective that it must be confirmed. Not if a part had hardly
     /// more on the same seed, and was then confirmed with twice the difference to spare.
     fn is_suspect(&self, screened: &Tested, parts: &[&Finding]) -> bool {
-        let each = screened
-            .judgement
-            .each
-            .iter()
-            .zip(&self.calm.judgement.each);
+        let each = zip(&screened.judgement.each, &self.calm.judgement.each);
         each.enumerate().any(|(at, (own, calm))| {
             let is_cleared = |part: &&Finding| {
                 let confirmed = part.judged.as_ref().filter(|it| it.is_confirmed);
@@ -206,11 +203,7 @@ impl<'a> Examiner<'a> {
 
     /// Slowness and load cost no more at their onset than later, unless something piles up.
     fn is_unfelt(&self, entry: &Entry, screened: &Tested) -> bool {
-        let mut each = screened
-            .judgement
-            .each
-            .iter()
-            .zip(&self.calm.judgement.each);
+        let mut each = zip(&screened.judgement.each, &self.calm.judgement.each);
         matches!(entry.kind, Kind::Slow | Kind::Surge)
             && screened.is_glance
             && each.all(|(own, calm)| own.margin >= calm.margin - UNFELT)
@@ -218,14 +211,13 @@ impl<'a> Examiner<'a> {
 
     /// Whether a set takes too little of each budget to be worth a further replication.
     fn is_cheap(&self, entries: &[&Entry], courses: &Courses) -> bool {
-        let lasts = entries.iter().all(|it| it.passes.is_none());
         let mut each = courses
             .0
             .iter()
             .flat_map(|all| all.iter().zip(&self.scale.0));
         each.all(|(course, subject)| {
             let budget = subject.allowed.unwrap_or(0.0) * YEAR / 60.0;
-            Odds::of(entries, 1.0).minutes(course, lasts, 0.0) <= CHEAP * budget
+            Odds::of(entries, 1.0).minutes(course, 0.0) <= CHEAP * budget
         })
     }
 

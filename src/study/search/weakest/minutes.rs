@@ -18,6 +18,8 @@ pub(super) struct Odds {
     pub(super) per_year: f64,
     /// Its share of all time.
     pub(super) share: f64,
+    /// Whether none of them passes by itself.
+    pub(super) lasts: bool,
 }
 
 impl Odds {
@@ -26,6 +28,7 @@ impl Odds {
         let mut all = Self {
             per_year: 0.0,
             share: 1.0,
+            lasts: entries.iter().all(|entry| entry.passes.is_none()),
         };
         for entry in entries {
             let per_year = scale * entry.rates.iter().map(Rate::per_year).sum::<f64>();
@@ -40,9 +43,9 @@ impl Odds {
     }
 
     /// The bad minutes a year of incidents with this course. The loss of one that `lasts` goes on for its whole duration.
-    pub(super) fn minutes(self, course: &Course, lasts: bool, manual_recovery_s: f64) -> f64 {
+    pub(super) fn minutes(self, course: &Course, manual_recovery_s: f64) -> f64 {
         let loss = course.loss + course.aftermath;
-        let loss = if lasts { loss } else { 0.0 };
+        let loss = if self.lasts { loss } else { 0.0 };
         let once = course.bad_s - loss * course.length_s + course.left * manual_recovery_s;
         (self.per_year * once + self.share * YEAR * loss).clamp(0.0, YEAR) / 60.0
     }
@@ -139,7 +142,7 @@ impl<'a> Ledger<'a> {
                 added.aftermath -= alone.aftermath;
                 added.left -= alone.left;
             }
-            unshared * odds.minutes(&added, set.iter().all(lasts), self.manual_recovery_s)
+            unshared * odds.minutes(&added, self.manual_recovery_s)
         };
         let all: Summary = self.courses(set).iter().map(minutes).collect();
         let mean = all.mean().unwrap_or(0.0);

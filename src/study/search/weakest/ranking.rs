@@ -3,7 +3,7 @@
 use super::course::Course;
 use super::examiner::Effect;
 use super::glance::FAR_MISSED;
-use super::minutes::{Ledger, Odds, total_of};
+use super::minutes::{Ledger, total_of};
 use super::scenarios::{self, implied, scenario, shown};
 use super::search::{Faults, Search};
 use super::staged::Staged;
@@ -128,7 +128,7 @@ impl<'a> Ranking<'a> {
         let (judged, is_stuck) = (finding.judged.as_ref()?, finding.courses.is_stuck());
         let as_tested = (!is_stuck).then(|| examiner.staged.as_tested(&entries, judged));
         let staged = as_tested.as_ref().unwrap_or(&examiner.staged);
-        let (minutes, Odds { per_year, share }) = (ledger.minutes(set), ledger.odds(set));
+        let (minutes, odds) = (ledger.minutes(set), ledger.odds(set));
         let (course, judgement) = (Course::mean(&ledger.courses(set)), &judged.judgement);
         let missed = judgement.only(|it| it.one.verdict == Verdict::Missed);
         let mut missed = missed.shown();
@@ -152,10 +152,9 @@ impl<'a> Ranking<'a> {
         let budget = ledger.budget().filter(|it| *it > 0.0);
         let budget_share = budget.map(|budget| minutes.mean / budget);
         let used = budget_share.filter(|share| *share > 0.0);
-        let duration_s = share * YEAR / per_year.max(f64::MIN_POSITIVE);
-        let lasts = entries.iter().all(|entry| entry.passes.is_none());
+        let duration_s = odds.share * YEAR / odds.per_year.max(f64::MIN_POSITIVE);
         let longer_s = course.aftermath * (duration_s - course.length_s);
-        let longer_s = if lasts { longer_s } else { 0.0 };
+        let longer_s = if odds.lasts { longer_s } else { 0.0 };
         let mut rates = entries.iter().flat_map(|entry| &entry.rates);
         Some(Weakness {
             name,
@@ -168,9 +167,9 @@ impl<'a> Ranking<'a> {
             minutes_in_total: None,
             noise: minutes.noise,
             budget_share,
-            times_per_year: per_year,
+            times_per_year: odds.per_year,
             duration_s,
-            times_per_year_for_budget: used.map(|share| per_year / share),
+            times_per_year_for_budget: used.map(|share| odds.per_year / share),
             assumed: rates.any(|rate| rate.assumed),
             loss: course.loss,
             recovery_s: (!is_stuck).then_some((course.recovery_s + longer_s).max(0.0)),
@@ -243,11 +242,10 @@ impl<'a> Ranking<'a> {
         let look = |brief: &Staged<'_>| {
             Ok(Some(Self::explained(brief, &entries, false)?).filter(|path| path.len() > 1))
         };
-        let found = is_plain
-            .then(|| staged.at_a_glance(&entries, look))
-            .transpose()?
-            .flatten();
-        found.map_or_else(|| Self::explained(staged, &entries, only_afterwards), Ok)
+        if is_plain && let Some(path) = staged.at_a_glance(&entries, look)? {
+            return Ok(path);
+        }
+        Self::explained(staged, &entries, only_afterwards)
     }
 
     fn explained(
