@@ -71,15 +71,15 @@ pub(super) fn state(record: &RunRecord, name: &str) -> Option<String> {
     }
 }
 
+/// The number of the partitions of a queue, if they are `exclusive`.
+pub(super) fn partitions(record: &RunRecord, name: &str) -> Option<u32> {
+    let settings = record.causes.settings.as_ref()?;
+    settings.queues.get(name)?.partitions
+}
+
 /// The number of a partition that gets far more than its share of the messages, and that share.
 pub(super) fn hot_partition(record: &RunRecord, name: &str) -> Option<(u64, f64)> {
-    let partitions = record
-        .causes
-        .settings
-        .as_ref()?
-        .queues
-        .get(name)?
-        .partitions?;
+    let partitions = partitions(record, name)?;
     let queue = record.queues.get(name)?;
     let share = queue
         .mean("busiest_partition.share")

@@ -108,6 +108,13 @@ pub struct Reason {
     pub at: String,
 }
 
+impl Reason {
+    pub(crate) fn new(mechanism: Mechanism, at: &str) -> Self {
+        let at = at.to_owned();
+        Self { mechanism, at }
+    }
+}
+
 /// Where the slow requests of a workload, or the slow messages of a queue, spent their time, against the others.
 #[derive(Clone, PartialEq, Debug, Serialize, JsonSchema)]
 pub struct Tail {

@@ -69,10 +69,7 @@ impl<'a> Witness<'a> {
     }
 
     pub(super) fn reason(&self) -> Reason {
-        Reason {
-            mechanism: self.mechanism,
-            at: self.place().to_owned(),
-        }
+        Reason::new(self.mechanism, self.place())
     }
 
     /// The links that explain the root cause in turn.
@@ -86,11 +83,8 @@ impl<'a> Witness<'a> {
             .first()
             .copied()
             .unwrap_or((Mechanism::Unknown, 0));
-        let at = self.chain.get(position).map(|link| link.at.clone());
-        Reason {
-            mechanism,
-            at: at.unwrap_or_default(),
-        }
+        let at = self.chain.get(position).map_or("", |link| &link.at);
+        Reason::new(mechanism, at)
     }
 
     /// The deepest link that names an event.

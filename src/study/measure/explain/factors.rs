@@ -47,23 +47,31 @@ pub(super) fn root_cause(record: &RunRecord, witnesses: &[&Witness<'_>], share: 
         words: String::new(),
     };
     factor.words = sentence(&view, &reason, witnesses, factor.behind.as_ref());
-    let cold = leading(all(), |witness| {
+    let cold = most(witnesses, |witness| {
         let mut causes = witness.chain.iter().filter_map(|link| link.due_to.as_ref());
         causes
             .any(|cause| cause.kind == DueKind::ColdCode)
             .then_some(())
     });
-    if reason.mechanism != M::ColdCode && cold.is_some_and(|((), share)| share >= MAJORITY) {
+    if reason.mechanism != M::ColdCode && cold.is_some() {
         factor.words += "; instances are slow while they warm up";
     }
-    let cache = leading(all(), |witness| {
+    let cache = most(witnesses, |witness| {
         let above = witness.chain.iter().take(witness.root);
         Some(&above.rev().find(|link| link.what == CauseKind::Missed)?.at)
     });
-    if let Some((owner, _)) = cache.filter(|(_, share)| *share >= MAJORITY) {
+    if let Some((owner, _)) = cache {
         factor.words += &format!("; these requests are cache misses of {owner}");
     }
     factor
+}
+
+/// The key that most of the evidence has, and its share.
+fn most<'w, 'a, K: Ord>(
+    witnesses: &[&'w Witness<'a>],
+    key: impl Fn(&'w Witness<'a>) -> Option<K>,
+) -> Option<(K, f64)> {
+    leading(witnesses.iter().copied(), key).filter(|(_, share)| *share >= MAJORITY)
 }
 
 fn sentence(
@@ -73,22 +81,21 @@ fn sentence(
     behind: Option<&Reason>,
 ) -> String {
     let (record, at, service) = (view.record, &*reason.at, edge::callee(&reason.at));
-    let most = |key: &dyn Fn(&Witness<'_>) -> Option<String>| {
-        leading(witnesses.iter().copied(), key).filter(|(_, share)| *share >= MAJORITY)
-    };
     let clause = phrases::clause(reason);
     let because = behind.map_or(String::new(), |behind| {
         format!(", because {}", phrases::clause(behind))
     });
     // The call for which those wait that hold the resource.
-    let awaited = most(&|witness| {
+    let awaited = most(witnesses, |witness| {
         let call = witness
             .behind()
             .iter()
             .find(|link| !matches!(link.what, CauseKind::InVain | CauseKind::Missed))?;
-        (call.what == CauseKind::Waiting).then(|| edge::target(&call.at).to_owned())
+        (call.what == CauseKind::Waiting).then(|| edge::target(&call.at))
     });
-    let holder = most(&|witness| Some(witness.chain.get(witness.root)?.holder()?.to_owned()));
+    let holder = most(witnesses, |witness| {
+        witness.chain.get(witness.root)?.holder()
+    });
     let holder =
         holder.filter(|_| reason.mechanism == M::Pool || view.endpoints_in_use(service) > 1);
     let held = match (&holder, &awaited) {
@@ -109,11 +116,11 @@ fn sentence(
         }
         M::Workers | M::Cores
             if !view.is_saturated(at)
-                && let Some((workload, _)) = most(&|witness| {
-                    Some(View::at(record, witness.window).spike(at)?.to_owned())
+                && let Some((workload, _)) = most(witnesses, |witness| {
+                    View::at(record, witness.window).spike(at)
                 }) =>
         {
-            phrases::spike(&workload, at)
+            phrases::spike(workload, at)
         }
         M::Workers | M::Cores => {
             let holder = holder.map(|(endpoint, part)| {
@@ -150,11 +157,11 @@ fn sentence(
                 ),
                 (None, None) => String::new(),
             };
-            let consumer = most(&|witness| {
-                Some(edge::service(edge::caller(&witness.behind().first()?.at)).to_owned())
+            let consumer = most(witnesses, |witness| {
+                Some(edge::service(edge::caller(&witness.behind().first()?.at)))
             });
             let held =
-                consumer.and_then(|(name, _)| record.services.get(&name)?.mean("workers_held"));
+                consumer.and_then(|(name, _)| record.services.get(name)?.mean("workers_held"));
             let is_idle =
                 reason.mechanism == M::Prefetch && held.is_some_and(|held| held < LOW_UTILIZATION);
             let limit = is_idle.then(|| ": `prefetch` leaves most workers idle".to_owned());
@@ -165,7 +172,7 @@ fn sentence(
                 + &busy
         }
         M::Deadlock => {
-            let cycle = most(&|witness| {
+            let cycle = most(witnesses, |witness| {
                 let resources = mechanisms(&witness.chain)
                     .into_iter()
                     .filter(|(mechanism, _)| mechanism.role() == Role::Resource);
@@ -236,8 +243,9 @@ fn sentence(
             findings::stuck(&View::at_end(record), service).map_or(clause, |finding| finding.words)
         }
         M::Restarts | M::Exits | M::Leak | M::Connections => {
-            let label =
-                most(&|witness| Some(witness.chain[witness.root].due_to.as_ref()?.label.clone()));
+            let label = most(witnesses, |witness| {
+                Some(witness.chain[witness.root].due_to.as_ref()?.label.clone())
+            });
             match (reason.mechanism, label) {
                 (_, None) => clause,
                 (M::Restarts, Some((label, _))) => format!("the {label} restarts its instances"),
@@ -250,13 +258,8 @@ fn sentence(
 }
 
 /// How the demand on a service compares with what it can serve.
-fn load(
-    view: &View<'_>,
-    Reason {
-        at: service,
-        mechanism,
-    }: &Reason,
-) -> String {
+fn load(view: &View<'_>, reason: &Reason) -> String {
+    let service = &reason.at;
     let requests = |view: &View<'_>| {
         view.demand(service) * view.windows.len() as f64 * view.record.series.window_s
     };
@@ -290,7 +293,7 @@ fn load(
             share(utilization)
         )
     } else {
-        let resource = if *mechanism == M::Cores {
+        let resource = if reason.mechanism == M::Cores {
             "cores"
         } else {
             "workers"
@@ -334,14 +337,8 @@ fn work(view: &View<'_>, service: &str) -> Option<f64> {
 
 /// `; partition 3 of 8 gets 80 % of them`, or ` (8 partitions)`.
 fn partitions(record: &RunRecord, reason: &Reason) -> Option<String> {
-    let all = record
-        .causes
-        .settings
-        .as_ref()?
-        .queues
-        .get(&reason.at)?
-        .partitions;
-    let all = all.filter(|_| reason.mechanism == M::Partition)?;
+    let all =
+        backlog::partitions(record, &reason.at).filter(|_| reason.mechanism == M::Partition)?;
     Some(match backlog::hot_partition(record, &reason.at) {
         Some((number, part)) => {
             format!("; partition {number} of {all} gets {} of them", share(part))
@@ -373,10 +370,8 @@ pub(super) fn made_worse(
                     _ => false,
                 }
             });
-        let reasons = steps.map(|(mechanism, position)| Reason {
-            mechanism,
-            at: witness.chain[position].at.clone(),
-        });
+        let reasons =
+            steps.map(|(mechanism, position)| Reason::new(mechanism, &witness.chain[position].at));
         reasons
             .sorted()
             .dedup()
@@ -430,10 +425,7 @@ pub(super) fn made_worse(
             figure(attempts),
             edge::target(call)
         );
-        let reason = Reason {
-            mechanism: M::Retries,
-            at: call.clone(),
-        };
+        let reason = Reason::new(M::Retries, call);
         factors.insert(factors.len().min(MAX_WORSE - 1), factor(reason, 1.0, words));
     }
     factors.truncate(MAX_WORSE);

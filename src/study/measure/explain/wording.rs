@@ -45,10 +45,7 @@ pub(super) fn link(cause: &Cause) -> String {
         _ if let (CauseKind::Held | CauseKind::Locked, Some(mechanism), Some(_)) =
             (cause.what, cause.mechanism(), how) =>
         {
-            clause(&Reason {
-                mechanism,
-                at: at.clone(),
-            })
+            clause(&Reason::new(mechanism, at))
         }
         CauseKind::Failed => format!("{to} {}", ended(how.unwrap_or("error"))),
         CauseKind::Waiting => format!("waiting for {to}"),
