@@ -94,8 +94,8 @@ pub(super) fn find(record: &RunRecord) -> Vec<Range<usize>> {
         }
         // The last few windows may have too few requests to stand out, and still fail as many.
         let tail = in_burst.iter().rposition(|it| *it).map_or(0, |w| w + 1)..ended.len();
-        let (failed, all) = (tail.clone().map(failed_in), tail.clone().map(|w| ended[w]));
-        let still_fails = failed.sum::<u64>() as f64 > CLEAR * most * all.sum::<u64>() as f64;
+        let (failed, all) = sums(tail.clone());
+        let still_fails = failed > CLEAR * most * all;
         // Or their requests pile up, and have not had the time to fail.
         let series = record.series.workloads.get(workload);
         let count =
@@ -275,11 +275,7 @@ fn threshold(mut shares: Vec<f64>) -> f64 {
 
 fn join(in_burst: &[bool]) -> Vec<Range<usize>> {
     let mut bursts: Vec<Range<usize>> = Vec::new();
-    for (w, _) in in_burst
-        .iter()
-        .enumerate()
-        .filter(|(_, is_in_burst)| **is_in_burst)
-    {
+    for w in in_burst.iter().positions(|is_in_burst| *is_in_burst) {
         match bursts.last_mut() {
             Some(last) if w <= last.end + PAUSE => last.end = w + 1,
             _ => bursts.push(w..w + 1),

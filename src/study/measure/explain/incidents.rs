@@ -9,6 +9,7 @@ use crate::record::profile::{Fate, Profile, queue_of};
 use crate::record::unit::Unit;
 use crate::record::{CauseCount, RunRecord, edge};
 use itertools::Itertools;
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// Steady failures or degraded responses of a smaller share are an incident only if they miss an SLO.
@@ -93,14 +94,10 @@ pub fn diagnose(record: &RunRecord) -> Diagnosis {
             tails.push(tail(subject, profile, [&slow, &ordinary]));
         }
     }
-    let most = |symptom| {
-        incidents
-            .iter()
-            .filter(|incident| incident.symptom == symptom)
-            .map(|incident| incident.affected)
-            .max()
-    };
-    let most_failed = most(Symptom::Failed).unwrap_or(0) as f64;
+    let failures = incidents
+        .iter()
+        .filter(|incident| incident.symptom == Symptom::Failed);
+    let most_failed = failures.map(|failure| failure.affected).max().unwrap_or(0) as f64;
     incidents.sort_by_key(|incident| {
         let is_minor = incident.symptom == Symptom::Failed
             && (incident.affected as f64) < VISIBLE * most_failed;
@@ -208,14 +205,12 @@ pub(super) fn core_windows<'w, 'a: 'w>(
     witnesses: impl IntoIterator<Item = &'w Witness<'a>>,
     margin: f64,
 ) -> Range<usize> {
-    let mut weights = ranked(
-        witnesses
-            .into_iter()
-            .map(|witness| (witness.window, witness.weight)),
-    );
-    weights.sort_by_key(|(window, _)| *window);
-    let left_out = margin * weights.iter().map(|(_, weight)| weight).sum::<f64>();
-    let is_margin = |sum: &mut f64, (window, weight): &(usize, f64)| {
+    let mut weights = BTreeMap::new();
+    for witness in witnesses {
+        *weights.entry(witness.window).or_insert(0.0) += witness.weight;
+    }
+    let left_out = margin * weights.values().sum::<f64>();
+    let is_margin = |sum: &mut f64, (window, weight): (&usize, &f64)| {
         *sum += weight;
         Some((*sum > left_out).then_some(*window))
     };
@@ -361,32 +356,20 @@ fn likely_triggers(record: &RunRecord, witnesses: &[Witness<'_>]) -> Vec<Trigger
 }
 
 fn tail(subject: String, profile: &Profile, [slow, ordinary]: [&[Witness<'_>]; 2]) -> Tail {
-    let [slow, ordinary] = [slow, ordinary].map(|witnesses| {
-        ranked(
-            witnesses
-                .iter()
-                .map(|witness| (witness.own_wait(), witness.weight)),
-        )
-    });
-    let parts = slow
-        .iter()
-        .chain(&ordinary)
-        .map(|(reason, _)| reason)
-        .sorted()
-        .dedup()
-        .map(|reason| {
-            let [slow_ms, ordinary_ms] = [&slow, &ordinary].map(|times| {
-                times
-                    .iter()
-                    .find(|(own, _)| own == reason)
-                    .map_or(0.0, |(_, ms)| *ms)
-            });
-            TailPart {
-                words: phrases::time_spent(reason),
-                reason: reason.clone(),
-                slow_ms,
-                ordinary_ms,
-            }
+    let mut times = BTreeMap::<Reason, (f64, f64)>::new();
+    for witness in slow {
+        times.entry(witness.own_wait()).or_default().0 += witness.weight;
+    }
+    for witness in ordinary {
+        times.entry(witness.own_wait()).or_default().1 += witness.weight;
+    }
+    let parts = times
+        .into_iter()
+        .map(|(reason, (slow_ms, ordinary_ms))| TailPart {
+            words: phrases::time_spent(&reason),
+            reason,
+            slow_ms,
+            ordinary_ms,
         });
     Tail {
         subject,

@@ -8,7 +8,7 @@ use super::view::View;
 use super::{factors, phrases, wording};
 use crate::record::mechanism::Mechanism as M;
 use crate::record::{Cause, CauseCount, CauseKind, DueKind, RunRecord};
-use itertools::Itertools;
+use itertools::{Itertools, izip};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
@@ -26,20 +26,15 @@ pub(super) fn count<'r, 'a>(
     is_burst: bool,
 ) -> Vec<Counted<'r, 'a>> {
     let own_keys = Vec::from_iter(witnesses.iter().map(|witness| key(record, witness)));
-    let mut groups = BTreeMap::<_, Vec<_>>::new();
-    let mut direct = BTreeMap::<_, u64>::new();
-    for (position, key) in first_causes(record, witnesses, &own_keys, is_burst)
-        .into_iter()
-        .enumerate()
-    {
-        *direct.entry(key.clone()).or_default() +=
-            rows[position].count * u64::from(key == own_keys[position]);
-        groups
-            .entry(key)
-            .or_default()
-            .push((rows[position], &witnesses[position]));
+    let keys = first_causes(record, witnesses, &own_keys, is_burst);
+    let mut groups = BTreeMap::<_, (u64, Vec<_>)>::new();
+    for (&row, witness, key, own_key) in izip!(rows, witnesses, keys, own_keys) {
+        let is_direct = key == own_key;
+        let (direct, own) = groups.entry(key).or_default();
+        *direct += row.count * u64::from(is_direct);
+        own.push((row, witness));
     }
-    let roots = groups.into_iter().map(|((kind, label), own)| {
+    let roots = groups.into_iter().map(|((kind, label), (direct, own))| {
         let failed = own.iter().map(|(row, _)| row.count).sum();
         let (first, last) = own
             .iter()
@@ -60,7 +55,7 @@ pub(super) fn count<'r, 'a>(
             from_s: span.map(|span| span.from_s),
             to_s: spans.iter().map(|span| span.to_s).reduce(f64::max),
             failed,
-            direct: direct[&(kind, label.clone())],
+            direct,
             note: is_load.then(|| {
                 factors::root_cause(
                     record,
@@ -127,45 +122,29 @@ fn first_causes(
 }
 
 fn key(record: &RunRecord, witness: &Witness<'_>) -> Key {
-    let event = witness.event_link().and_then(Cause::event);
-    let event = event
-        .filter(|_| witness.mechanism != M::CannotStart)
-        .map(|event| {
-            let kind = match event.kind {
-                DueKind::Deployment => RootKind::Deployment,
-                DueKind::Config => RootKind::Config,
-                _ => RootKind::Fault,
-            };
-            (kind, event.label.clone())
-        });
-    let surge = || {
-        let surge = View::at(record, witness.window).surge_behind(witness);
-        Some((
-            RootKind::Surge,
-            surge
-                .filter(|_| witness.mechanism != M::Contention)?
-                .to_owned(),
-        ))
-    };
-    event
-        .or_else(surge)
-        .unwrap_or_else(|| key_of_mechanism(record, witness))
+    if witness.mechanism != M::CannotStart
+        && let Some(event) = witness.event_link().and_then(Cause::event)
+    {
+        let kind = match event.kind {
+            DueKind::Deployment => RootKind::Deployment,
+            DueKind::Config => RootKind::Config,
+            _ => RootKind::Fault,
+        };
+        (kind, event.label.clone())
+    } else if witness.mechanism != M::Contention
+        && let Some(surge) = View::at(record, witness.window).surge_behind(witness)
+    {
+        (RootKind::Surge, surge.to_owned())
+    } else {
+        key_of_mechanism(record, witness)
+    }
 }
 
 fn key_of_mechanism(record: &RunRecord, witness: &Witness<'_>) -> Key {
     let view = View::at(record, witness.window);
-    let is_miss = || {
-        witness
-            .chain
-            .iter()
-            .any(|link| link.what == CauseKind::Missed)
-    };
-    let is_cold = || {
-        witness
-            .chain
-            .iter()
-            .any(|link| link.mechanism() == Some(M::ColdCode))
-    };
+    let links = || witness.chain.iter();
+    let is_miss = || links().any(|link| link.what == CauseKind::Missed);
+    let is_cold = || links().any(|link| link.mechanism() == Some(M::ColdCode));
     let kind = match witness.mechanism {
         _ if is_cold() => RootKind::ColdCode,
         M::Workers | M::Cores if is_miss() => RootKind::ColdCache,
@@ -200,20 +179,14 @@ fn key_of_mechanism(record: &RunRecord, witness: &Witness<'_>) -> Key {
     };
     let links = witness.chain.iter().skip(witness.root);
     let links = links.take_while(|link| link.at == witness.place());
-    let named = links.filter_map(|link| link.due_to.as_ref()).last();
-    let named = named.filter(|due| {
-        !matches!(
-            due.kind,
-            DueKind::Fault | DueKind::Deployment | DueKind::Config | DueKind::Neighbour
-        )
-    });
-    (
-        kind,
-        named.map_or_else(
-            || phrases::label(&witness.reason()),
-            |due| due.label.clone(),
-        ),
-    )
+    let named = links.filter(|link| link.due_to.is_some()).last();
+    let due = named
+        .filter(|link| link.event().is_none())
+        .and_then(|link| link.due_to.as_ref());
+    match due {
+        Some(due) if due.kind != DueKind::Neighbour => (kind, due.label.clone()),
+        _ => (kind, phrases::label(&witness.reason())),
+    }
 }
 
 /// All chains, the most frequent first.
