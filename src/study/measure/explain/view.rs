@@ -4,7 +4,9 @@ use super::evidence::Witness;
 use super::wording;
 use crate::measure::exhausted::SATURATED;
 use crate::record::profile::{Fate, ProfileRow};
-use crate::record::{CallSettings, Feature, NodeKind, RunRecord, ServiceSeries, Topology, edge};
+use crate::record::{
+    CallSettings, Feature, NodeKind, RunRecord, ServiceSeries, ServiceSettings, Topology, edge,
+};
 use itertools::Itertools;
 use std::ops::Range;
 
@@ -187,7 +189,7 @@ impl<'a> View<'a> {
     pub(super) fn instances_up(&self, service: &str) -> Option<(f64, f64)> {
         let up = self.of(service, |it| &it.instances_up)?;
         let wanted = self.of(service, |it| &it.instances);
-        let all = wanted.or_else(|| self.max_instances(service).map(f64::from))?;
+        let all = wanted.or_else(|| Some(self.service(service)?.instances.into()))?;
         (up + 0.5 <= all).then_some((up, all))
     }
 
@@ -224,8 +226,7 @@ impl<'a> View<'a> {
     }
 
     pub(super) fn has(&self, service: &str, feature: Feature) -> bool {
-        let settings = self.record.causes.settings.as_ref();
-        let service = settings.and_then(|it| it.services.get(service));
+        let service = self.service(service);
         service.is_some_and(|it| it.features.contains(&feature))
     }
 
@@ -238,9 +239,8 @@ impl<'a> View<'a> {
         }
     }
 
-    fn max_instances(&self, service: &str) -> Option<u32> {
-        let settings = self.record.causes.settings.as_ref()?;
-        Some(settings.services.get(service)?.instances)
+    fn service(&self, name: &str) -> Option<&'a ServiceSettings> {
+        self.record.causes.settings.as_ref()?.services.get(name)
     }
 
     pub(super) fn call(&self, edge: &str) -> Option<&'a CallSettings> {
@@ -262,18 +262,10 @@ impl<'a> View<'a> {
         }
         let Topology { nodes, links } = &self.record.topology;
         let is = |at: usize, kind, name: &str| nodes[at].kind == kind && nodes[at].name == name;
-        let mut reached =
-            Vec::from_iter((0..nodes.len()).filter(|at| is(*at, NodeKind::Workload, workload)));
-        let mut next = 0;
-        while let Some(&from) = reached.get(next) {
-            next += 1;
-            for link in links
-                .iter()
-                .filter(|it| it.from == from && nodes[it.to].kind != NodeKind::Store)
-            {
-                reached.extend((!reached.contains(&link.to)).then_some(link.to));
-            }
-        }
+        let start = (0..nodes.len()).filter(|at| is(*at, NodeKind::Workload, workload));
+        let links = links.iter().map(|link| (link.from, link.to));
+        let links = links.filter(|(_, to)| nodes[*to].kind != NodeKind::Store);
+        let reached = reachable(start.collect(), links);
         // Only the edges have the calls of later versions, and of start-up steps.
         reached
             .into_iter()
@@ -283,17 +275,21 @@ impl<'a> View<'a> {
 
     /// A workload or a service, and the services that it calls, directly or not; the nearer ones first.
     pub(super) fn reached_from<'s>(&'s self, start: &'s str) -> Vec<&'s str> {
-        let mut reached = vec![start];
-        let mut at = 0;
-        while let Some(from) = reached.get(at).copied() {
-            at += 1;
-            for edge in self.record.series.edges.keys() {
-                let to = edge::callee(edge);
-                if edge::caller(edge) == from && !reached.contains(&to) {
-                    reached.push(to);
-                }
+        let ends = |call: &'s String| (edge::caller(call), edge::callee(call));
+        reachable(vec![start], self.record.series.edges.keys().map(ends))
+    }
+}
+
+/// Some places, and all to which links lead from there; the nearer ones first.
+fn reachable<T: Copy + Eq>(mut reached: Vec<T>, links: impl Iterator<Item = (T, T)>) -> Vec<T> {
+    let (links, mut next) = (Vec::from_iter(links), 0);
+    while let Some(&place) = reached.get(next) {
+        next += 1;
+        for &(from, to) in &links {
+            if from == place && !reached.contains(&to) {
+                reached.push(to);
             }
         }
-        reached
     }
+    reached
 }
