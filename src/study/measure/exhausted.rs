@@ -71,15 +71,10 @@ impl Exhaustion {
             .iter()
             .filter(|((owner, _), _)| !matches!(owner, Owner::Node(_)));
         let mut all = Vec::from_iter(of_services.map(|(_, it)| it.clone()));
-        all.sort_by_key(|e| {
-            (
-                e.service.clone(),
-                e.resource,
-                e.call.clone(),
-                e.pool.clone(),
-            )
+        all.sort_by(|a, b| {
+            let [first, second] = [a, b].map(|it| (&it.service, it.resource, &it.call, &it.pool));
+            b.time.total_cmp(&a.time).then(first.cmp(&second))
         });
-        all.sort_by(|a, b| b.time.total_cmp(&a.time));
         all
     }
 }

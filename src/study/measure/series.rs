@@ -35,7 +35,7 @@ impl Combined<'_> {
         let services = model.services.iter().enumerate().map(|(s, service)| {
             let capacity = ServiceSize::of(model, s);
             let rows = &windows.services[s];
-            let mut series = service_series(rows, &seconds, capacity.busy());
+            let mut series = service_series(rows, &seconds, capacity.busy);
             let all = u128::from(service.instances);
             let mut lengths = rows.iter().zip(&windows.covered);
             if service.autoscale.is_some() || lengths.any(|(row, ns)| row.up != all * ns) {

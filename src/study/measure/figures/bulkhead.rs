@@ -94,11 +94,7 @@ impl Slots {
             return None;
         }
         let mut services = model.services.iter();
-        let caller = if edge.workload {
-            None
-        } else {
-            services.position(|service| service.name == edge.caller)
-        };
+        let caller = services.position(|service| !edge.workload && service.name == edge.caller);
         Some(Self {
             each: edge.bulkhead_places.into(),
             callers: caller.map_or(1, |caller| model.services[caller].max_instances()),

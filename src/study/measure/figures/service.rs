@@ -144,7 +144,7 @@ pub(crate) struct Extremes {
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(crate) struct ServiceSize {
     /// Workers, or cores if workers share them.
-    busy: WorkerCount,
+    pub(crate) busy: WorkerCount,
     /// Workers in any case.
     workers: WorkerCount,
     /// The memory of one instance.
@@ -192,11 +192,6 @@ impl ServiceSize {
             workers: count(service.workers.into(), true),
             memory: service.memory,
         }
-    }
-
-    /// Workers, or cores if workers share them.
-    pub(crate) const fn busy(self) -> WorkerCount {
-        self.busy
     }
 
     /// The utilization of the instances that were up; `None` if none was.
@@ -396,10 +391,8 @@ fn exhausted(t: &mut Table<Service>) {
 
 /// Liveness probes and memory limits that kill.
 fn restarts(t: &mut Table<Service>) {
-    let first = t.len();
     t.sum("restarts", Less, |s| s.totals.restarts)
-        .help("How often an instance restarted without a fault or a deployment");
-    t.from(first)
+        .help("How often an instance restarted without a fault or a deployment")
         .only("if it can", |parts, s| parts.model.may_restart(s));
     let first = t.len();
     t.sum("memory.kills", Less, |s| s.totals.memory_kills)
