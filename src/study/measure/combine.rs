@@ -50,7 +50,6 @@ impl Combined<'_> {
             .filter(|row| row.applies_to(self.parts, number));
         let figures = rows.filter_map(|row| {
             let value = match row.aggregation {
-                Aggregation::Setting(_, setting) => setting(self.parts, number),
                 Aggregation::Label(_, label) => {
                     label(self.parts, self.replications.first()?, number)
                 }

@@ -1,7 +1,7 @@
 //! How the rows of a table of figures are declared.
 
 use super::ModelParts;
-use super::table::{Aggregation, Condition, Getter, LabelGetter, Row, SettingGetter};
+use super::table::{Aggregation, Condition, Getter, LabelGetter, Row};
 use super::times::{Statistic, Times};
 use crate::measure::counters::Ended;
 use crate::measure::exhausted::Owner;
@@ -36,18 +36,7 @@ impl<S: 'static> Table<S> {
         Declared(&mut self.rows[first..])
     }
 
-    /// A setting of the model, as a value of this JSON type.
-    pub(super) fn setting(
-        &mut self,
-        key: &str,
-        json_type: &'static str,
-        setting: SettingGetter,
-    ) -> Declared<'_> {
-        let aggregation = Aggregation::Setting(json_type, setting);
-        self.row(key, Unit::Count, Better::Neither, aggregation, |_| None)
-    }
-
-    /// What the first replication names, as a value of this JSON type.
+    /// A setting of the model, or what the first replication names, as a value of this JSON type.
     pub(super) fn label(
         &mut self,
         key: &str,

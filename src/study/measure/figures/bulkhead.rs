@@ -159,7 +159,7 @@ impl Slots {
 
 pub(super) fn declare(t: &mut Table<Call>) {
     let first = t.len();
-    t.setting("bulkhead.places", "integer", |parts, edge| {
+    t.label("bulkhead.places", "integer", |parts, _, edge| {
         Some(Value::Count(slots_at(parts, edge)?.all()))
     })
     .help("Slots for concurrent calls, summed over the maximum number of caller instances and their bulkheads. If a change resizes them, the largest size counts");

@@ -89,11 +89,11 @@ impl Deployment {
 
 pub(super) fn kind() -> ComponentKind {
     let mut t = Table::<Deployment>::new(|observed, change| observed.deployments.get(change));
-    t.setting("service", "string", |parts, change| {
+    t.label("service", "string", |parts, _, change| {
         Some(Value::Word(name(parts, change)?.service.into()))
     })
     .help("The service, or `config` for a config change");
-    t.setting("version", "integer", |parts, change| {
+    t.label("version", "integer", |parts, _, change| {
         Some(Value::Count(name(parts, change)?.version.into()))
     })
     .help("Version number; the initial version is 0");
@@ -159,7 +159,7 @@ fn declare_outcome(t: &mut Table<Deployment>) {
         d.undone_writes - d.undone_wrong_writes
     })
     .help("Correct writes that were undone; lost unless a queue replays them");
-    t.setting("restart", "boolean", |parts, change| {
+    t.label("restart", "boolean", |parts, _, change| {
         Some(Value::Flag(name(parts, change)?.restart.is_some()))
     })
     .help("Whether the instances restart with their current version");
@@ -177,7 +177,7 @@ fn declare_outcome(t: &mut Table<Deployment>) {
             "Requests of workloads that failed until it was superseded, or had settled after its rollout or rollback: \
              no caller uses an old instance, and the new ones are warm. Unanswered requests are left out",
         );
-    t.setting("label", "string", |parts, change| {
+    t.label("label", "string", |parts, _, change| {
         Some(Value::Word(name(parts, change)?.label().into()))
     })
     .help("Label in charts: `web version 1`, `web restart`");

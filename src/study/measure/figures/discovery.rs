@@ -89,7 +89,7 @@ impl DiscoveryRecorder {
 
 pub(super) fn kind() -> ComponentKind {
     let mut t = Table::<Discovery>::new(|observed, s| observed.discovery.get(s));
-    t.setting("kind", "string", |parts, s| {
+    t.label("kind", "string", |parts, _, s| {
         let name = name(&parts.model.services[s])?;
         Some(Value::Word(name.into()))
     })

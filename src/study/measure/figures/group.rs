@@ -152,12 +152,12 @@ impl GroupTimes {
 
 pub(super) fn kind() -> ComponentKind {
     let mut t = Table::<Group>::new(|observed, group| observed.groups.get(group));
-    t.setting("protocol", "string", |parts, group| {
+    t.label("protocol", "string", |parts, _, group| {
         let name = replication(parts, group).map_or("standby", |it| it.protocol.name());
         Some(Value::Word(name.into()))
     })
     .help("The replication protocol");
-    t.setting("pre_vote", "boolean", |parts, group| {
+    t.label("pre_vote", "boolean", |parts, _, group| {
         let replication = replication(parts, group)?;
         let is_raft = replication.protocol == ReplicationProtocol::Raft;
         is_raft.then_some(Value::Flag(replication.pre_vote))

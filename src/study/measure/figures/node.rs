@@ -119,7 +119,7 @@ fn name(parts: &ModelParts<'_>, service: ServiceId) -> Value {
 
 pub(super) fn kind() -> ComponentKind {
     let mut t = Table::<Node>::new(|observed, node| observed.nodes.get(node));
-    t.setting("cores", "number", |parts, node| {
+    t.label("cores", "number", |parts, _, node| {
         Some(Value::Number(size(parts, node).cores))
     })
     .help("Its cores");

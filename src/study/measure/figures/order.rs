@@ -57,7 +57,7 @@ impl Orders {
 pub(super) fn kind() -> ComponentKind {
     use OrderState as S;
     let mut t = Table::<Orders>::new(|observed, _| observed.orders.as_ref());
-    t.setting("workload", "string", |parts, _| {
+    t.label("workload", "string", |parts, _, _| {
         let workload = parts.model.orders.as_ref()?.workload;
         Some(Value::Word(
             parts.model.workloads[workload].name.clone().into(),

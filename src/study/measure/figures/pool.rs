@@ -9,7 +9,7 @@ use crate::record::{Resource, Value};
 
 pub(super) fn kind() -> ComponentKind {
     let mut t = Table::<Bulkhead>::new(|observed, pool| observed.pools.get(pool));
-    t.setting("size", "integer", |parts, pool| {
+    t.label("size", "integer", |parts, _, pool| {
         let slots = Slots::of_pools(parts.model).nth(pool)?;
         Some(Value::Count(slots.all()))
     })

@@ -50,7 +50,6 @@ pub struct Row {
 }
 
 pub(super) type Getter = Box<dyn Fn(&Observed, usize) -> Option<f64> + Send + Sync>;
-pub(super) type SettingGetter = fn(&ModelParts<'_>, usize) -> Option<record::Value>;
 pub(super) type LabelGetter = fn(&ModelParts<'_>, &Observed, usize) -> Option<record::Value>;
 
 pub(super) struct Condition {
@@ -71,9 +70,7 @@ pub(crate) enum Aggregation {
     Kinds,
     /// It is in the record of the row above it, and otherwise only a metric.
     OneKind,
-    /// A setting of the model, which is no metric: a value of this JSON type.
-    Setting(&'static str, SettingGetter),
-    /// What the first replication names, which is no metric: a value of this JSON type.
+    /// A setting of the model, or what the first replication names. It is no metric, but a value of this JSON type.
     Label(&'static str, LabelGetter),
 }
 
@@ -129,9 +126,7 @@ impl ComponentKind {
                 Aggregation::Mean => estimate.clone(),
                 Aggregation::Pooled => json!({"type": ["number", "null"]}),
                 Aggregation::Kinds => json!({"type": "object", "additionalProperties": count}),
-                Aggregation::Setting(json_type, _) | Aggregation::Label(json_type, _) => {
-                    json!({"type": json_type})
-                }
+                Aggregation::Label(json_type, _) => json!({"type": json_type}),
             };
             object["description"] = row.meaning().into();
         }
@@ -159,10 +154,7 @@ impl Row {
     }
 
     pub(crate) fn is_metric(&self) -> bool {
-        !matches!(
-            self.aggregation,
-            Aggregation::Setting(..) | Aggregation::Label(..)
-        )
+        !matches!(self.aggregation, Aggregation::Label(..))
     }
 
     pub(crate) fn is_recorded(&self) -> bool {

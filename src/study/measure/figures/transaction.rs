@@ -136,7 +136,7 @@ pub(crate) struct Transaction {
 
 pub(super) fn kind() -> ComponentKind {
     let mut t = Table::<Transaction>::new(|observed, step| observed.transactions.get(step));
-    t.setting("protocol", "string", |parts, step| {
+    t.label("protocol", "string", |parts, _, step| {
         Some(Value::Word(parts.transactions[step].protocol.into()))
     })
     .help("The transaction protocol");
