@@ -82,7 +82,7 @@ pub fn trace(
         model.run.seed,
         options.replication,
     );
-    let mut counts = first.pick.counts();
+    let mut counts = first.pick.counts;
     let workloads = model.workloads.iter().enumerate();
     let workloads = workloads.filter(|(number, _)| only.is_none_or(|only| only == *number));
     Ok(Traces {

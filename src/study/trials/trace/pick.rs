@@ -24,8 +24,8 @@ pub(super) struct Picker {
     slow: BTreeSet<(Duration, Reverse<Request>)>,
     /// By number of the outcome.
     failures: BTreeMap<u8, EvenSample>,
-    /// By workload.
-    ended: BTreeMap<u32, BTreeMap<u8, u64>>,
+    /// The number of each outcome, by workload.
+    pub(super) counts: BTreeMap<u32, Ended>,
 }
 
 impl Picker {
@@ -35,42 +35,28 @@ impl Picker {
             failed: failed as usize,
             slow: BTreeSet::new(),
             failures: BTreeMap::new(),
-            ended: BTreeMap::new(),
+            counts: BTreeMap::new(),
         }
     }
 
     pub(super) fn ended(&mut self, now: Instant, request: Request, outcome: Outcome) {
-        let ended = self.ended.entry(request.workload).or_default();
-        *ended.entry(outcome as u8).or_default() += 1;
+        let ended = self.counts.entry(request.workload).or_default();
         if outcome.is_success() {
+            ended.succeeded += 1;
             // Of equally slow requests, the first one.
             let key = (now.since(request.started), Reverse(request));
             self.slow.insert(key);
             if self.slow.len() > self.slowest {
                 self.slow.pop_first();
             }
-        } else if self.failed > 0 {
+            return;
+        }
+        *ended.failed.entry(outcome.name().to_owned()).or_default() += 1;
+        if self.failed > 0 {
             let most = 2 * self.failed;
             let kind = self.failures.entry(outcome as u8);
             kind.or_insert_with(|| EvenSample::new(most)).add(request);
         }
-    }
-
-    /// The number of each outcome, by workload.
-    pub(super) fn counts(&self) -> BTreeMap<u32, Ended> {
-        let counts = self.ended.iter().map(|(&workload, ended)| {
-            let mut counted = Ended::default();
-            for (&outcome, &count) in ended {
-                let outcome = Outcome::ALL[usize::from(outcome)];
-                if outcome.is_success() {
-                    counted.succeeded += count;
-                } else {
-                    counted.failed.insert(outcome.name().to_owned(), count);
-                }
-            }
-            (workload, counted)
-        });
-        counts.collect()
     }
 
     /// The slowest first; then failed ones in the order in which they began. The kinds of failure take turns,
@@ -174,7 +160,7 @@ mod tests {
         let found = picked(&mut pick, &ends);
         assert_eq!(found.len(), 4);
         assert!(found.contains(&(777, Chosen::Failed)));
-        assert_eq!(pick.counts()[&0].failed["timeout"], 9999);
+        assert_eq!(pick.counts[&0].failed["timeout"], 9999);
     }
 
     #[test]
