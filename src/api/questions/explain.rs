@@ -142,12 +142,11 @@ impl ExplainRequest {
     }
 
     fn job_of_run(
-        mut self,
+        self,
         run: RunResult,
         project: Project,
         verbose: Option<bool>,
     ) -> Job<DiagnoseResult> {
-        self.run.replications = Some(run.record().replications);
         let file = &run.manifest().model.file;
         let project = project.with_file(file, run.model_text()).with_main(file);
         let (destination, time) = (

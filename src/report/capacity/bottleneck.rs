@@ -16,6 +16,9 @@ pub(crate) fn words(it: &Bottleneck) -> String {
         "closest to its limit"
     };
     match (it.resource, it.share) {
+        _ if let (Some(Limit::RateLimit), Some(call)) = (it.limit, &it.call) => {
+            format!("the `rate_limit` in the policy of `{call}` is the bottleneck")
+        }
         _ if it.limit == Some(Limit::RateLimit) => {
             format!("the `rate_limit` of `{service}` is {role}: demand is {busy} of the limit")
         }

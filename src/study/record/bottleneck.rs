@@ -19,7 +19,7 @@ pub struct Bottleneck {
     pub waiting: f64,
     /// Whether its queue was nearly always full.
     pub is_full: bool,
-    /// For connections: the call whose bulkhead is full.
+    /// The call whose bulkhead is full, or whose rate limit is reached.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub call: Option<String>,
     /// For connections: the pool of the service that is full.

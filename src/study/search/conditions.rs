@@ -1,13 +1,15 @@
 //! What `capacity`, `size` and `review` keep the same for all that they try: the baseline, and a load profile at its peak.
 
+use crate::StudyError;
 use crate::measure::objectives::objectives_of;
 use crate::measure::topology::has_cache;
 use crate::measure::wanted::Wanted;
 use crate::trials::baseline::Baseline;
 use crate::trials::load::Load;
 use crate::trials::pilot::fixed_warmup;
+use crate::trials::progress::Progress;
+use crate::trials::run::Options;
 use crate::trials::variant::Variant;
-use crate::{Options, Progress, StudyError};
 use clock::{Duration, Instant};
 use model::internal::{EventId, timeline};
 use model::{Model, RateProfile, RateSegment, Source, Warmup};

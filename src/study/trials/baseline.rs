@@ -66,9 +66,8 @@ impl Shares {
             Share { mean, noise }
         };
         let mut failed = share("availability", |available| 1.0 - available);
-        // Behind a backlog, most requests neither succeed nor fail before the run ends.
-        if mean("growth") > 0.0 {
-            failed.mean = failed.mean.max(1.0 - mean("succeeded") / mean("issued"));
+        if mean("issued") > 0.0 && mean("succeeded") == 0.0 {
+            failed.mean = 1.0;
         }
         let degraded = share("degraded", |degraded| degraded);
         Self { failed, degraded }

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 const LATENCY_ONLY: &str = include_str!("answers/latency_only.yaml");
 const DAILY_PEAK: &str = include_str!("answers/daily_peak.yaml");
-const ROUGH: &str = "--points  0  --replications  4  --max-replications  8  --within  50%";
+const ROUGH: &str = "--points  0  --replications  4  --max-replications  8";
 
 fn capacity(model: &str, options: &str) -> Value {
     ask(model, "capacity", &format!("{ROUGH}  {options}"), 0)
@@ -204,10 +204,6 @@ fn a_diagnosis_does_not_rest_on_one_lucky_replication() {
             assert_eq!(incident["triggers"][0]["confirmed"], true, "{incident}");
         }
     }
-    assert_eq!(
-        ask(model, "explain", "--no-fixes  --replications  1", 0)["replications"],
-        1
-    );
 }
 
 #[test]

@@ -324,9 +324,7 @@ fn the_winner_is_tried_under_faults() {
     let found = tune(&model, INSTANCES, FEWEST);
     assert_eq!(found["settings"]["services.api.instances"], 3);
     assert!(
-        found["warnings"]
-            .to_string()
-            .contains("requests get no full response"),
+        found["warnings"].to_string().contains("`users surge x2`"),
         "{}",
         found["warnings"]
     );
@@ -420,7 +418,7 @@ fn multiplying_a_single_instance_assumes_that_it_is_stateless() {
 
 #[test]
 fn the_policy_of_a_saga_is_tuned() {
-    let model = include_str!("../../../study/tests/incidents/fixes/saga_policy.yaml");
+    let model = include_str!("tunings/saga_policy.yaml");
     let found = tune_policies(model, "");
     assert_eq!(found["outcome"], "found");
     assert_eq!(found["settings"]["policies.step.timeout"], "120ms");

@@ -57,7 +57,7 @@ pub(crate) fn bottleneck(
             .flatten()
             .find_map(|reason| named(reason, &all, &variant.model))
         {
-            return Ok(Some(found.clone()));
+            return Ok(Some(found));
         }
     }
     Ok(fullest(measured, judgement))
@@ -97,11 +97,7 @@ pub fn is_short(found: &Bottleneck) -> bool {
 }
 
 /// The resource that a root cause is about, if any.
-fn named<'u>(
-    Reason { mechanism, at }: &Reason,
-    all: &'u [Usage],
-    model: &Model,
-) -> Option<&'u Bottleneck> {
+fn named(Reason { mechanism, at }: &Reason, all: &[Usage], model: &Model) -> Option<Bottleneck> {
     use Mechanism as M;
     let find = |is_named: &dyn Fn(&Bottleneck) -> bool| {
         let named = all.iter().filter(|used| is_named(&used.found));
@@ -122,7 +118,14 @@ fn named<'u>(
                 .any(|pool| *at == format!("{}.{pool}", found.service))
         })
     };
-    match mechanism {
+    let found = match mechanism {
+        M::RateLimit if edge::caller(at) != service => {
+            return Some(Bottleneck {
+                limit: Some(Limit::RateLimit),
+                call: Some(at.clone()),
+                ..Bottleneck::new(service, Resource::Workers, 1.0)
+            });
+        }
         M::Workers | M::Cores | M::HotInstance | M::CpuThrottling => workers(),
         M::LoadShedding => {
             find(&|found| found.service == service && found.queue.is_some()).or_else(workers)
@@ -140,7 +143,8 @@ fn named<'u>(
                 .or_else(|| Some(&all[queue.consumers.first()?.service].found))
         }
         _ => None,
-    }
+    };
+    found.cloned()
 }
 
 #[cfg(test)]

@@ -23,8 +23,9 @@ pub use relief::relieve;
 
 pub(crate) use estimate::estimate;
 
+use crate::StudyError;
 use crate::trials::loss::Loss;
-use crate::{Progress, StudyError};
+use crate::trials::progress::Progress;
 use model::Model;
 use question::CapacityQuestion;
 

@@ -3,13 +3,15 @@
 use super::case::{Search, SearchResult, curve_runs};
 use super::runner::LoadRunner;
 use super::{Bounded, CONFIDENCE, Capacity, CapacityPlan, Case};
+use crate::StudyError;
 use crate::measure::objectives::doubt::limit_note;
 use crate::measure::objectives::{Judged, Verdict};
 use crate::search::conditions::{Conditions, scaled_out, scaling};
 use crate::search::{losses, rounded, saturation};
 use crate::trials::baseline::Baseline;
 use crate::trials::load::Load;
-use crate::{Options, Progress, StudyError};
+use crate::trials::progress::Progress;
+use crate::trials::run::Options;
 use clock::Duration;
 use itertools::{Itertools, chain};
 use model::{Model, Slo};

@@ -2,13 +2,15 @@
 
 use super::trade_offs::wanted;
 use super::trial::seeds;
+use crate::StudyError;
 use crate::measure::objectives::{Judgement, Verdict};
 use crate::record::RunRecord;
 use crate::trials::baseline::Baseline;
 use crate::trials::bench::Bench;
+use crate::trials::progress::Progress;
+use crate::trials::run::Options;
 use crate::trials::run::run_with_profile;
 use crate::trials::variant::Variant;
-use crate::{Options, Progress, StudyError};
 use model::{Model, Set, Template};
 
 /// A model that uses twice what an SLO allows needs a fix, however wide its interval is.

@@ -16,8 +16,8 @@ use std::collections::BTreeMap;
 
 /// The maximum number of tested loads.
 pub(super) const MAX_LOADS: usize = 12;
-/// If this many loads were tested and none misses the objectives, the estimate is wrong.
-const MAX_WITHOUT_MISS: usize = 4;
+/// If this many loads leave a wide gap, or none of them misses the objectives, the estimate is wrong.
+const MAX_TRUSTED: usize = 4;
 /// The maximum number of tests of a load; the last one uses all replications.
 const LOOKS: usize = 3;
 /// How the error of a load is divided among its tests: those with few replications must be very certain.
@@ -94,13 +94,12 @@ pub(super) fn find<E>(
     let mut caution = [1.0, 1.0];
     while tried.len() < MAX_LOADS {
         let mut next = candidates(wanted, seen, &tried, caution);
-        if (next.is_empty() || tried.len() >= MAX_WITHOUT_MISS)
-            && let Some(higher) = higher(wanted, &tried)
-        {
-            next = vec![higher];
-        }
-        if next.is_empty() {
-            next.extend(lowest(wanted, &tried).or_else(|| halved(wanted, &tried)));
+        if next.is_empty() || tried.len() >= MAX_TRUSTED {
+            let lowest = lowest(wanted, &tried).filter(|_| next.is_empty());
+            let blind = higher(wanted, &tried)
+                .or(lowest)
+                .or_else(|| halved(wanted, &tried));
+            next = blind.map_or(next, |blind| vec![blind]);
         }
         let next = &next[..next.len().min(MAX_LOADS - tried.len())];
         if next.is_empty() {
