@@ -73,6 +73,7 @@ class Searches:
         points: int = 12,
         as_assumed: bool = False,
         time: str | None = None,
+        whole_run: bool = False,
         load: str | None = None,
         threads: int | None = None,
         progress: Progress = None,
@@ -95,6 +96,8 @@ class Searches:
             points: Number of extra loads for the latency curve.
             as_assumed: Only run the model with its assumed values, and do not try their ranges.
             time: Stop after this time, such as `30s`, and show the results so far.
+            whole_run: Simulate the whole load profile and the autoscalers, instead of a steady peak
+                with autoscalers at their maximum.
         """
         asked = request(
             "capacity",
@@ -108,6 +111,7 @@ class Searches:
             points=points,
             as_assumed=as_assumed,
             time=optional(time),
+            whole_run=whole_run,
         )
         return Capacity(self._project.at(load).ask(asked, threads, progress))
 

@@ -204,8 +204,7 @@ pub(crate) fn curves(record: &Review) -> [Option<Picture>; 2] {
     {
         let slos = capacity.objectives.iter().zip(&point.objectives);
         let mut stated = slos.filter(|(slo, _)| slo.harm().is_none());
-        if stated.any(|(slo, found)| !study::internal::holds(slo, found.verdict, found.value.mean))
-        {
+        if stated.any(|(slo, found)| found.value.mean.is_some_and(|mean| !slo.is_met_by(mean))) {
             point.verdict = Verdict::Missed;
         }
     }

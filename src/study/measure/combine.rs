@@ -5,8 +5,7 @@
 
 use crate::measure::figures::{Aggregation, ComponentKind, ModelParts, Row};
 use crate::measure::observed::{Observed, Pooled};
-use crate::record::RunRecord;
-use crate::record::{Entry, Estimate, MetricRecord, Value};
+use crate::record::{Entry, Estimate, MetricRecord, RunRecord, Value};
 use clock::Duration;
 use stats::Summary;
 use std::collections::BTreeMap;

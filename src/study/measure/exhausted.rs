@@ -8,8 +8,7 @@ use crate::measure::figures::bulkhead::Slots;
 use crate::measure::figures::service::{ServiceTotals, usable_cores};
 use crate::measure::schedule::Schedule;
 use crate::measure::windows::Windows;
-use crate::record::edge;
-use crate::record::{Exhausted, Resource};
+use crate::record::{Exhausted, Resource, edge};
 use model::Scheduling;
 use std::collections::BTreeMap;
 

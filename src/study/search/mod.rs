@@ -70,3 +70,14 @@ pub(crate) fn rounded(load: f64) -> f64 {
 pub(crate) fn with<T: Clone>(point: &[T], at: usize, value: T) -> Vec<T> {
     [&point[..at], &[value], &point[at + 1..]].concat()
 }
+
+/// Whether a path is another one, or leads below it.
+pub(crate) fn is_within(path: &str, outer: &str) -> bool {
+    let rest = path.strip_prefix(outer);
+    rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+}
+
+/// Whether setting one path changes the value at the other.
+pub(crate) fn overlap(a: &str, b: &str) -> bool {
+    is_within(a, b) || is_within(b, a)
+}

@@ -16,7 +16,8 @@ use model::{FaultKind, Loaded, Model, Set, Source, Template, Warmup};
 use std::borrow::Cow;
 use std::ops::Range;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::atomic::AtomicU64;
+use std::sync::atomic::Ordering::Relaxed;
 
 /// The first replication of a search. Confirmations begin at 0, as `run` does, so that the luck which a search has picked
 /// does not lead them.

@@ -220,3 +220,35 @@ workloads: {users: {target: api.get, arrivals: {poisson: {rate: 5/s}}}}
             .contains("`scenarios`")
     );
 }
+
+/// A fifth of the requests fail at any load. With an SLO just above that, short runs leave low loads unclear.
+#[test]
+fn an_unclear_error_budget_gives_no_capacity_that_its_mean_denies() {
+    let model = "
+slo: {availability: 83%, period: 30d}
+services: {api: {endpoints: {get: [compute: 100ms, fail: 20%]}}}
+workloads: {users: {target: api.get, arrivals: {poisson: {rate: 4/s}}}}";
+    let found = ask(
+        model,
+        "review",
+        &format!("--effort  0.1  --growth  5%/month  {NO_RANKING}"),
+        0,
+    );
+    assert_eq!(found["headroom"]["months"], Value::Null);
+}
+
+/// One instance admits 6 req/s and is then hardly busy, so the second one never starts.
+#[test]
+fn a_review_names_an_autoscaler_that_does_not_reach_its_capacity() {
+    let model = "
+slo: {availability: 95%}
+services:
+  api:
+    autoscale: {min: 1, max: 2, utilization: 60%}
+    admission: {rate_limit: {token_bucket: {rate: 6/s, burst: 10}}}
+    endpoints: {get: [compute: 10ms]}
+workloads: {users: {target: api.get, arrivals: {deterministic: {rate: 8/s}}}}";
+    let found = review(model);
+    assert_eq!(found["outcome"], "misses");
+    assert!(found["warnings"].to_string().contains("autoscale.min"));
+}

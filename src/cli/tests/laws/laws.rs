@@ -266,7 +266,8 @@ fn relieving_the_bottleneck_raises_capacity(subject: &Subject, findings: &mut Fi
     let before = subject.calm_capacity("");
     let fills = &subject.ask("review").json["headroom"]["fills"];
     let [first, second] = [0, 1].map(|rank| number(&fills[rank]["full_at"]));
-    if before["outcome"] != "found" || second <= first * CLOSE_FACTOR {
+    let is_close = (first / CLOSE_FACTOR..=first * CLOSE_FACTOR).contains(&second);
+    if before["capacity"].is_null() || is_close {
         return;
     }
     let Some(relief) = relief(subject, &before["bottleneck"]) else {

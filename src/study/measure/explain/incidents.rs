@@ -1,7 +1,6 @@
 //! Divides what went wrong in a run into incidents, and gathers the evidence of each.
 
-use super::diagnosis::Reason;
-use super::diagnosis::{Diagnosis, Incident, Symptom, Tail, TailPart, Trigger};
+use super::diagnosis::{Diagnosis, Incident, Reason, Symptom, Tail, TailPart, Trigger};
 use super::evidence::{self, Harm, Witness, leading, ranked};
 use super::view::View;
 use super::{VISIBLE, backlog, bursts, factors, phrases};

@@ -1,7 +1,6 @@
 //! Why a verdict is unclear, and what would settle it.
 
-use super::Criterion;
-use super::Objective;
+use super::{Criterion, Objective};
 use crate::measure::metrics::{Basis, Unit};
 use crate::measure::observed::per;
 use crate::measure::sample::{Bounds, ENOUGH_STRIKES, ERROR, Recurring, Sample, Tally};

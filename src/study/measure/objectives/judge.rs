@@ -9,14 +9,13 @@
 //! evidence. It is met while its value is good, and is then not shown.
 
 use super::compliance::{Compliance, ObjectiveVerdict};
-use super::doubt::limit_note;
-use super::doubt::{AFTERMATH, overspent};
-use super::doubt::{NO_MESSAGES, NO_REQUESTS, NOT_STEADY, UNFINISHED, doubt};
+use super::doubt::{
+    AFTERMATH, NO_MESSAGES, NO_REQUESTS, NOT_STEADY, UNFINISHED, doubt, limit_note, overspent,
+};
 use super::judgement::{Judged, Judgement, WORST};
 use crate::measure::metrics::{Metric, find_metric};
 use crate::measure::objectives::{Objective, objectives_of};
-use crate::measure::sample::Bounds;
-use crate::measure::sample::{ERROR, Sample};
+use crate::measure::sample::{Bounds, ERROR, Sample};
 use crate::record::{Estimate, Harm, Verdict};
 use model::Model;
 

@@ -1,9 +1,8 @@
 //! What the replications of a model add up to. These are whole numbers, so their order does not matter.
 
-use super::Phases;
-use super::Spread;
 use super::faults::{Recurring, unseen_share};
 use super::spells::{bursts, spell};
+use super::{Phases, Spread};
 use crate::measure::metrics::{Metric, Timed};
 use crate::measure::observed::{Observed, Pooled};
 use crate::measure::within_run::is_steady;

@@ -4,11 +4,9 @@
 use crate::StudyError;
 use crate::search::advice::{OtherAnswer, settings};
 use crate::trials::bench::Bench;
-use crate::trials::quantity::number;
-use crate::trials::quantity::{significant, written};
+use crate::trials::quantity::{number, significant, written};
 use crate::trials::threshold::{Scale, Threshold, side};
-use model::{Alternatives, Assumption, Set};
-use model::{Dimension, parse_quantity};
+use model::{Alternatives, Assumption, Dimension, Set, parse_quantity};
 
 /// An end of the range of an assumed value, or an alternative.
 pub(crate) struct End<'a> {

@@ -82,6 +82,22 @@ impl Figure {
 }
 
 impl Claim {
+    /// That a figure is at least a `limit`, or that it is not. The `words` are those for yes and no.
+    pub(crate) fn at_least(figure: usize, limit: f64, holds: bool, words: [&str; 2]) -> Self {
+        let [yes, no] = words.map(str::to_owned);
+        let (bounds, words) = if holds {
+            ((limit, f64::INFINITY), (yes, no))
+        } else {
+            ((f64::NEG_INFINITY, limit.next_down()), (no, yes))
+        };
+        Self {
+            figure,
+            bounds,
+            unmeasured: Some(f64::MIN),
+            words,
+        }
+    }
+
     pub(super) fn is_turned_by(&self, value: Option<f64>) -> bool {
         let (low, high) = self.bounds;
         (value.or(self.unmeasured)).is_some_and(|value| value < low || value > high)

@@ -1,8 +1,7 @@
 //! The questions about a run and about a comparison: figures of one or several settings, with the same random numbers.
 
 use super::{Assumed, Claim, Figure, Measured, Point, Question, Ranges, Reading, WORK, distinct};
-use crate::measure::metrics::Unit;
-use crate::measure::metrics::find_metric;
+use crate::measure::metrics::{Unit, find_metric};
 use crate::measure::objectives::{Objective, objectives_of};
 use crate::measure::sample::ERROR;
 use crate::measure::wanted::Wanted;
@@ -127,18 +126,10 @@ impl<'a> Asked<'a> {
             is_shown: false,
             ..Figure::new(&objective.metric(), name, objective.unit, margin)
         };
-        let (bounds, words) = if holds {
-            ((0.0, f64::INFINITY), ("met", "missed"))
-        } else {
-            ((f64::NEG_INFINITY, -f64::MIN_POSITIVE), ("missed", "met"))
-        };
+
         let figure = self.add(Probe::Margin(setting), figure);
-        self.claims.push(Claim {
-            figure,
-            bounds,
-            unmeasured: Some(f64::MIN),
-            words: (words.0.to_owned(), words.1.to_owned()),
-        });
+        self.claims
+            .push(Claim::at_least(figure, 0.0, holds, ["met", "missed"]));
     }
 
     /// The result took these events for these replications.

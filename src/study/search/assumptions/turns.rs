@@ -1,7 +1,6 @@
 //! The values that turn a verdict, and their thresholds.
 
-use super::ends::narrow;
-use super::ends::sides;
+use super::ends::{narrow, sides};
 use super::tried::{Point, Tried, joined, least};
 use super::{Claim, Dependence, Question, Threshold};
 use itertools::Itertools;

@@ -1,8 +1,7 @@
 //! How much of each resource the runs of a model use: workers, cores, pools, rate limits, locks, partitions and `prefetch`.
 
 use crate::measure::drain::Consumers;
-use crate::measure::exhausted::QUEUEING;
-use crate::measure::exhausted::SATURATED;
+use crate::measure::exhausted::{QUEUEING, SATURATED};
 use crate::measure::figures::busiest::{is_hot_partition, stands_out};
 use crate::measure::metrics::Metric;
 use crate::measure::observed::per;

@@ -5,12 +5,10 @@
 //! models", Computing Surveys 10, 1978), so that one or two steps come close. The rest is a search for a threshold.
 
 use super::Bounded;
-use super::crossing::Reading;
-use super::crossing::balance;
+use super::crossing::{Reading, balance};
 use crate::StudyError;
 use crate::measure::objectives::Judgement;
-use crate::search::FURTHEST_UP;
-use crate::search::rounded;
+use crate::search::{FURTHEST_UP, rounded};
 use crate::trials::threshold::{Scale, Steps, Threshold, side};
 use std::ops::Range;
 

@@ -3,10 +3,9 @@
 //! It is estimated from the capacity that was found, by the means of a few replications. So a
 //! value without influence costs two loads.
 
-use super::estimate;
 use super::question::CapacityQuestion;
 use super::runner::FULL_RUNS;
-use super::{Capacity, CapacityPlan, Case};
+use super::{Capacity, CapacityPlan, Case, estimate};
 use crate::measure::metrics::Unit;
 use crate::search::assumptions::{
     Assumed, Claim, Figure, Measured, Point, Question, Ranges, Reading, WORK,
@@ -81,18 +80,8 @@ impl CapacityQuestion<'_> {
             }
         };
         let claim = |(figure, case): (usize, &Case)| {
-            let own = record.own_load;
-            let (bounds, words) = if case.capacity.or(case.low) >= Some(own) {
-                ((own, f64::INFINITY), ("enough", "not enough"))
-            } else {
-                ((f64::NEG_INFINITY, own), ("not enough", "enough"))
-            };
-            Claim {
-                figure,
-                bounds,
-                unmeasured: None,
-                words: (words.0.to_owned(), words.1.to_owned()),
-            }
+            let holds = case.capacity.or(case.low) >= Some(record.own_load);
+            Claim::at_least(figure, record.own_load, holds, ["enough", "not enough"])
         };
         let question = Question {
             assumptions,

@@ -1,9 +1,8 @@
 //! Tries more of each resource a little above the capacity, that of the bottleneck first.
 
-use super::Capacity;
-use super::CapacityPlan;
 use super::case::BEYOND;
 use super::question::CapacityQuestion;
+use super::{Capacity, CapacityPlan};
 use crate::StudyError;
 use crate::record::bottleneck::Relief;
 use crate::search::advice::settings;

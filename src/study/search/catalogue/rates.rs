@@ -1,5 +1,6 @@
 //! How often faults happen and how long they last: as the model states under `failure_rates`, or else assumed.
 
+use crate::search::is_within;
 use model::{Dimension, Sources, parse_quantity};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -150,7 +151,7 @@ pub(crate) fn manual_recovery(sources: &Sources) -> (f64, bool) {
 /// Whether an assumption stands at a path, or within it.
 pub(super) fn is_assumed(sources: &Sources, path: &str) -> bool {
     let mut paths = sources.assumptions().iter().flat_map(|one| &one.paths);
-    paths.any(|own| format!("{own}.").starts_with(&format!("{path}.")))
+    paths.any(|own| is_within(own, path))
 }
 
 /// Durations are in seconds.

@@ -2,9 +2,9 @@
 
 use super::Version;
 use crate::search::catalogue::{
-    DEPLOYMENTS, Entry, FAULTS, Kind, Level, Mirrors, PUSHES, Scope, Stage, Way,
+    DEPLOYMENTS, Entry, FAULTS, Kind, Level, Mirrors, PUSHES, Scope, Stage, Way, catalogue,
+    dependencies, surging,
 };
-use crate::search::catalogue::{catalogue, dependencies, surging};
 use model::internal::call_sites;
 use model::{Model, Part, Place, Scenario, ServiceId, Set};
 use std::collections::BTreeMap;

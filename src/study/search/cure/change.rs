@@ -2,6 +2,7 @@
 
 use super::changes::Recipe;
 use crate::measure::explain::Effort;
+use crate::search::is_within;
 use crate::trials::bench::Bench;
 use itertools::Itertools;
 use model::Set;
@@ -275,12 +276,6 @@ impl Change {
         };
         (other.levers()).all(|theirs| self.levers().any(|own| covers(own, theirs)))
     }
-}
-
-/// Whether a path is another one, or leads below it.
-pub(super) fn is_within(path: &str, outer: &str) -> bool {
-    let rest = path.strip_prefix(outer);
-    rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
 }
 
 /// `a, b and c`, or `a, b, c and 4 more`.

@@ -12,8 +12,7 @@ use crate::trials::evaluate::fill;
 use crate::trials::quantity::number;
 use crate::trials::variant::Variant;
 use itertools::Itertools;
-use model::Model;
-use model::{Loaded, Place, Set};
+use model::{Loaded, Model, Place, Set};
 use std::fmt;
 
 use std::collections::BTreeMap;

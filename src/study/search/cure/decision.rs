@@ -8,8 +8,7 @@ use crate::record::RunRecord;
 use crate::trials::baseline::Baseline;
 use crate::trials::bench::Bench;
 use crate::trials::progress::Progress;
-use crate::trials::run::Options;
-use crate::trials::run::run_with_profile;
+use crate::trials::run::{Options, run_with_profile};
 use crate::trials::variant::Variant;
 use model::{Model, Set, Template};
 

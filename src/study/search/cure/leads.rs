@@ -1,6 +1,6 @@
 //! Where a search begins: the mechanisms and places that the diagnosis of a run names.
 
-use super::change::{Id, Lever, is_within};
+use super::change::{Id, Lever};
 use super::changes::Recipe;
 use super::remedies::{self, Cue};
 use crate::measure::exhausted::SATURATED;
@@ -9,6 +9,7 @@ use crate::measure::explain::incidents::diagnose;
 use crate::record::bottleneck::{Bottleneck, Limit, Resource};
 use crate::record::mechanism::{Mechanism, Role};
 use crate::record::{RunRecord, Value, edge};
+use crate::search::is_within;
 use itertools::{Itertools, izip};
 use std::collections::BTreeMap;
 

@@ -1,9 +1,9 @@
 //! The usual remedies of each mechanism, in the order in which an SRE would consider them.
 
 use super::change::Id::{self, Apply, Cut, Lower, Mend, Raise, Set};
-use super::change::is_within;
 use super::changes::Recipe::*;
 use crate::record::mechanism::Mechanism as M;
+use crate::search::is_within;
 
 /// Why a place is a lead.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]

@@ -1,6 +1,6 @@
 //! Tries the usual remedies of what the leads name, follows the bottleneck that they leave, and widens if none is enough.
 
-use super::change::{Change, Id, Lever, Step, is_within};
+use super::change::{Change, Id, Lever, Step};
 use super::changes::{Recipe, levers};
 use super::ladder::{HELPS, Ladder};
 use super::leads::{Leads, Scope};
@@ -8,6 +8,7 @@ use super::price::{self, Hardware};
 use super::ranking::{MAX_FIXES, family};
 use crate::StudyError;
 use crate::measure::explain::Effort;
+use crate::search::is_within;
 use crate::trials::bench::Bench;
 use crate::trials::evaluate::fill;
 use crate::trials::quantity::significant;

@@ -1,11 +1,12 @@
 //! What a change makes worse, with or without an SLO for it. Every fix is checked here, and by the same rules.
 
-use super::change::{Change, is_within};
+use super::change::Change;
 use super::changes::values_within;
 use super::price;
 use crate::measure::metrics::Metric;
 use crate::measure::wanted::Wanted;
 use crate::record::edge;
+use crate::search::overlap;
 use crate::trials::baseline::{TOLERANCE, percent, regressions};
 use crate::trials::quantity::written;
 use crate::trials::variant::Variant;
@@ -253,10 +254,7 @@ pub(super) fn unseen(today: &Loaded, change: &Change, changed: &Model) -> Vec<Tr
     let mut later = maps
         .filter_map(|(_, map)| map.as_object())
         .flat_map(|map| map.keys());
-    if later.any(|path| {
-        sets.iter()
-            .any(|set| is_within(path, &set.path) || is_within(&set.path, path))
-    }) {
+    if later.any(|path| sets.iter().any(|set| overlap(path, &set.path))) {
         all.push("a later release or config change sets the same part, and may undo it".to_owned());
     }
     let before = model.placed().waiting;

@@ -1,19 +1,18 @@
 //! How far the load can grow: the capacity, and the order in which resources fill.
 
-use super::ReviewPlan;
 use super::setup::Setup;
-use super::{Fill, Headroom, LoadRow};
+use super::{Fill, Headroom, LoadRow, ReviewPlan};
 use crate::StudyError;
-use crate::measure::objectives::compliance::holds;
+use crate::record::Verdict;
 use crate::search::assumptions::{Assumed, Ranges};
 use crate::search::bottleneck::resources;
 use crate::search::capacity::question::CapacityQuestion;
 use crate::search::capacity::{
     Bottleneck, Bounded, Capacity, CapacityPlan, Limit, LoadRecord, Outcome, Resource,
 };
-use crate::search::conditions::Conditions;
-use crate::search::conditions::scaled_out;
-use crate::search::conditions::scaling;
+use crate::search::conditions::{Conditions, scaled_out, scaling};
+use crate::trials::quantity::significant;
+use itertools::Itertools;
 use model::Model;
 use model::internal::is_stateful;
 
@@ -40,6 +39,7 @@ pub(super) fn headroom(
     rows: &[LoadRow],
     peak: f64,
     review: &ReviewPlan,
+    warnings: &mut Vec<String>,
 ) -> Result<(Headroom, Option<Ranges>), StudyError> {
     let mut fills = fills(setup, peak, 1.0)?;
     let likely = fills
@@ -66,6 +66,7 @@ pub(super) fn headroom(
     };
     let mut capacity = question.search()?;
     bench.progress.go_on()?;
+    warnings.extend(missed_below(&capacity, rows, &setup.model));
     // The rows have the instances that autoscalers want, and not their maximum.
     if scaling(&setup.model).next().is_none() {
         agree_with_rows(&mut capacity, rows);
@@ -116,11 +117,32 @@ pub(super) fn limit(found: &Capacity) -> Option<f64> {
     let case = found.cases.first()?;
     let meets = |point: &&LoadRecord| {
         let mut each = found.objectives.iter().zip(&point.objectives);
-        case.high.is_none_or(|high| point.load < high)
-            && each.all(|(slo, at)| holds(slo, at.verdict, at.value.mean))
+        point.verdict != Verdict::Missed
+            && case.high.is_none_or(|high| point.load < high)
+            && each.all(|(slo, at)| {
+                at.verdict == Verdict::Met || at.value.mean.is_none_or(|mean| slo.is_met_by(mean))
+            })
     };
     case.capacity
         .or_else(|| Some(case.loads.iter().rfind(meets)?.load))
+}
+
+/// Why a row clearly misses the SLOs at a load that has met them in the search.
+fn missed_below(capacity: &Capacity, rows: &[LoadRow], model: &Model) -> Option<String> {
+    let missed = rows
+        .iter()
+        .find(|row| row.cells[0].trial.verdict == Verdict::Missed)?;
+    let [load, met] = [missed.load?, capacity.cases[0].low?].map(|load| significant(load, 3));
+    let names = scaling(model).join("`, `");
+    let why = if missed.cells[0].trial.longer_s.is_some() || names.is_empty() {
+        "in short runs only, so the system may collapse at random; `stability` finds the load that is safe".to_owned()
+    } else {
+        format!(
+            "only with `{names}` at `autoscale.max`; raise `autoscale.min`, or lower the autoscaler's target"
+        )
+    };
+    (load < met)
+        .then(|| format!("the SLOs are missed at {load} req/s; {met} req/s meet them {why}"))
 }
 
 /// The rows were tested with longer runs than the search's. So the capacity is moved above the loads that meet the SLOs

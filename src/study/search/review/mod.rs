@@ -143,7 +143,8 @@ fn fill(
     }
     setup.begin(Part::Headroom);
     if let Some(peak) = setup.peak {
-        let (found, ranges) = headroom::headroom(setup, &record.loads, peak, plan)?;
+        let (found, ranges) =
+            headroom::headroom(setup, &record.loads, peak, plan, &mut record.warnings)?;
         record.assumptions = ranges.or(record.assumptions.take());
         let found = record.headroom.insert(found);
         if let Some(limit) = found.limit().filter(|_| !found.is_open()) {

@@ -1,7 +1,6 @@
 //! What is served while the load is twice as high, and whether the system comes back afterwards.
 
-use super::episode::retries;
-use super::episode::{Course, Episode, episode};
+use super::episode::{Course, Episode, episode, retries};
 use super::setup::{Setup, time};
 use super::{Headroom, Overload};
 use crate::StudyError;

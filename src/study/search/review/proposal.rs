@@ -5,6 +5,7 @@ use crate::StudyError;
 use crate::search::advice::{Advice, ModelFile};
 use crate::search::catalogue::DEPLOYMENTS;
 use crate::search::cure::{Budget, Change, Id, Leads, Lever, Outcome, Recipe, Search};
+use crate::search::overlap;
 use crate::trials::bench::Bench;
 use crate::trials::quantity::number;
 use itertools::Itertools;
@@ -150,13 +151,11 @@ pub(super) fn merged<'p>(
     setup: &Setup<'_>,
     proposals: impl Iterator<Item = &'p Proposal>,
 ) -> Vec<Set> {
-    let is_within = |a: &Set, b: &Set| format!("{}.", a.path).starts_with(&format!("{}.", b.path));
     let mut known = Vec::<Set>::new();
     for next in proposals {
         let mut all = known.clone();
         for set in &next.sets {
-            let overlaps = |it: &&mut Set| is_within(it, set) || is_within(set, it);
-            match all.iter_mut().find(overlaps) {
+            match all.iter_mut().find(|old| overlap(&old.path, &set.path)) {
                 Some(old) if old.path == set.path && number(&set.value) > number(&old.value) => {
                     *old = set.clone()
                 }

@@ -15,10 +15,8 @@ use super::{
 use crate::StudyError;
 use crate::measure::exhausted::QUEUEING;
 use crate::measure::explain::Price;
-use crate::search::capacity::Bottleneck;
 use crate::search::catalogue::Kind;
 use crate::search::cure::Hardware;
-use crate::search::size::Trial;
 use crate::trials::baseline::{TOLERANCE, Worse, regressions};
 use crate::trials::bench::{Bench, SEARCHING};
 use crate::trials::variant::Variant;
@@ -259,7 +257,11 @@ impl<'a> Adviser<'a> {
         let cells = record.peak().into_iter().flat_map(|row| &row.cells);
         let losses = cells.filter(|it| matches!(it.case, Case::Instance | Case::Node | Case::Zone));
         let missed = losses.filter(|it| !it.trial.holds && it.trial.lost.is_empty());
-        let short = Vec::from_iter(missed.filter_map(|it| full(&it.trial)));
+        let short = Vec::from_iter(
+            missed
+                .filter_map(|it| it.trial.bottleneck.as_ref())
+                .filter(|found| found.busy >= QUEUEING),
+        );
         // What fills first does the main work.
         let first = record.headroom.as_ref().and_then(|it| it.fills.first());
         let is_minor = |name: &&&str| first.is_none_or(|it| it.used.service != **name);
@@ -346,11 +348,6 @@ impl<'a> Adviser<'a> {
             .map(|it| Hardware::between(self.setup.own, &it, &sharing).price)
             .unwrap_or_default()
     }
-}
-
-/// The bottleneck of a trial, if it is short.
-fn full(trial: &Trial) -> Option<&Bottleneck> {
-    trial.bottleneck.as_ref().filter(|it| it.busy >= QUEUEING)
 }
 
 /// First what today's load needs with everything up, then the hardware for the growth and against the loss of an instance,

@@ -18,7 +18,8 @@ use crate::trials::quantity::{significant, written};
 use crate::trials::variant::Variant;
 use clock::Duration;
 use model::{Dimension, Loaded, Model, ScaleMetric, Set, Source, Template};
-use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+use std::sync::atomic::AtomicUsize;
+use std::sync::atomic::Ordering::Relaxed;
 
 /// A run is measured for about this many events, within these seconds; longer only if the model's own run is.
 const EVENTS: f64 = 300_000.0;

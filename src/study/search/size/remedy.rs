@@ -8,9 +8,8 @@ use crate::record::mechanism::Mechanism;
 use crate::search::bottleneck::is_short;
 use crate::search::cure::{Budget, Change, Id, Leads, Lever, Outcome, Recipe, Search};
 use itertools::Itertools;
-use model::Loaded;
-use model::Set;
 use model::internal::is_stateful;
+use model::{Loaded, Set};
 
 const BUDGET: Budget = Budget {
     usual: 5_000_000,

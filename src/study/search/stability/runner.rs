@@ -19,7 +19,8 @@ use clock::{Duration, Instant};
 use cluster::EndReason;
 use model::Model;
 use stats::Summary;
-use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::atomic::AtomicU64;
+use std::sync::atomic::Ordering::Relaxed;
 
 /// A boundary above this multiple of the highest given load is not searched.
 const FAR: f64 = 4.0;

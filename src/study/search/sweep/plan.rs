@@ -10,7 +10,8 @@ use clock::Duration;
 use itertools::Itertools;
 use model::{Experiment, Model, Replications, Report, Template};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+use std::sync::atomic::AtomicUsize;
+use std::sync::atomic::Ordering::Relaxed;
 
 /// The sweep to run.
 #[derive(Clone, Debug)]

@@ -8,8 +8,7 @@ use super::field::Field;
 use super::space::Point;
 use super::{Standing, TuneOutcome};
 use crate::StudyError;
-use crate::measure::objectives::Judgement;
-use crate::measure::objectives::Verdict;
+use crate::measure::objectives::{Judgement, Verdict};
 use crate::trials::stopping::{HalfWidth, until_precise};
 use std::iter::zip;
 

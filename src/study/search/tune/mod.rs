@@ -144,6 +144,17 @@ fn solve(search: &mut Field<'_>, record: &mut Tune) -> Result<(), StudyError> {
     }
     let confirmed = confirm::confirm(search)?;
     describe(&confirmed, record);
+    // A setting is not listed as good if its confirmation has refuted that.
+    for (point, found) in &mut search.found {
+        if let Some(fresh) = confirmed
+            .field
+            .found
+            .get(point)
+            .filter(|fresh| !fresh.tested.holds)
+        {
+            found.tested.clone_from(&fresh.tested);
+        }
+    }
     let problem = search.problem;
     record
         .warnings

@@ -9,6 +9,7 @@ use crate::measure::metrics::Metric;
 use crate::measure::objectives::objectives_of;
 use crate::measure::wanted::Wanted;
 use crate::search::advice::ModelFile;
+use crate::search::overlap;
 use crate::trials::bench::{Bench, SEARCHING};
 use crate::trials::memory_limit::check_memory;
 use crate::trials::progress::Progress;
@@ -179,9 +180,8 @@ impl<'a> Problem<'a> {
 
     /// Whether a setting changes the value at this path, or a part of it.
     pub(super) fn is_chosen(&self, path: &str) -> bool {
-        let has = |outer: &str, inner: &str| format!("{inner}.").starts_with(&format!("{outer}."));
         let mut chosen = self.space.knobs.iter().map(|knob| &knob.axis.path);
-        chosen.any(|chosen| has(chosen, path) || has(path, chosen))
+        chosen.any(|chosen| overlap(chosen, path))
     }
 
     /// How far a setting is from today's: 1 for each value that differs, and a tenth more for each doubling of it.

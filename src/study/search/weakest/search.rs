@@ -198,17 +198,7 @@ fn pool(parts: usize, size: usize) -> usize {
 
 /// All subsets of a size, each rising.
 fn subsets(parts: &[usize], size: usize) -> Vec<Faults> {
-    if size == 0 {
-        return vec![Vec::new()];
-    }
-    let mut all = Vec::new();
-    for (at, last) in parts.iter().enumerate() {
-        for mut set in subsets(&parts[..at], size - 1) {
-            set.insert(set.partition_point(|part| part < last), *last);
-            all.push(set);
-        }
-    }
-    all
+    parts.iter().copied().sorted().combinations(size).collect()
 }
 
 /// The sum, over all subsets of a size, of the product of their values.

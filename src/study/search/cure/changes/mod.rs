@@ -14,9 +14,10 @@ mod settings;
 mod site;
 mod steps;
 
-use super::change::{Change, Id, Lever, Step, is_within};
+use super::change::{Change, Id, Lever, Step};
 use super::leads::Leads;
 use crate::measure::explain::Effort;
+use crate::search::is_within;
 pub(crate) use keys::{Setting, policy_settings};
 use model::internal::mean_time_ns;
 use model::{Loaded, Model, Set};

@@ -4,7 +4,8 @@ use super::owner::{called, values_within};
 use super::site::{Site, edit};
 use crate::search::catalogue::yaml;
 use crate::search::cure::amount::Amount;
-use crate::search::cure::change::{Caveat, Edit, Lever, is_within, listed};
+use crate::search::cure::change::{Caveat, Edit, Lever, listed};
+use crate::search::is_within;
 use crate::trials::quantity::written;
 use itertools::Itertools;
 use model::internal::{
