@@ -84,6 +84,26 @@ fn the_shop_collapses_where_it_did() {
     );
 }
 
+/// The real shop served 24/s, and collapsed at 46/s.
+#[test]
+fn capacity_size_and_review_agree_on_the_shop() {
+    let (dir, _) = imported_shop();
+    let capacity = json(&dir, "capacity model.yaml --points 0");
+    let review = json(&dir, "review model.yaml --load 46/s --effort 0.1");
+    for case in [&capacity, &review["headroom"]["capacity"]].map(|found| &found["cases"][0]) {
+        assert!(
+            (24.0..46.0).contains(&case["capacity"].as_f64().unwrap()),
+            "{case}"
+        );
+        assert_eq!(case["bottleneck"]["service"], "catalog");
+    }
+    // Without a growth rate, a review sizes for 50 % more. No other recommendation may undo that.
+    let sized = json(&dir, "size model.yaml --load 69/s");
+    let path = "services.catalog.instances";
+    assert_eq!(review["settings"][path], sized["settings"][path]);
+    assert!(review["together"]["capacity"].as_f64() > Some(0.95 * 69.0));
+}
+
 #[test]
 fn an_event_loop_behind_a_proxy_collapses_where_it_did() {
     let (dir, _) = imported("quotes", "10/s");

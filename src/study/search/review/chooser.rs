@@ -6,6 +6,7 @@ use super::setup::Setup;
 use super::{Concern, NotRecommended, Rejection};
 use crate::StudyError;
 use crate::record::Estimate;
+use crate::record::Verdict;
 use crate::search::assumptions::try_ends;
 use crate::trials::baseline::regressions_without_faults;
 use crate::trials::variant::Variant;
@@ -89,6 +90,8 @@ pub(super) struct Chooser<'a> {
     /// The runs at the peak, with everything up.
     calm: &'a Variant<'a>,
     doubts: Vec<Doubt<'a>>,
+    /// The recommended size, and the multiple of the peak that it must also carry with the other changes.
+    size: Option<(Proposal, f64)>,
     pub(super) chosen: Vec<Chosen>,
     pub(super) rejected: Vec<NotRecommended>,
 }
@@ -99,6 +102,7 @@ impl<'a> Chooser<'a> {
             setup,
             calm,
             doubts,
+            size: None,
             chosen: Vec::new(),
             rejected: Vec::new(),
         }
@@ -173,13 +177,15 @@ impl<'a> Chooser<'a> {
         Ok(())
     }
 
-    /// Adds a change that has already been confirmed in another way.
-    pub(super) fn accept(
+    /// Adds a size that is already confirmed for a multiple of the peak.
+    pub(super) fn accept_size(
         &mut self,
-        against: Concern,
         change: Proposal,
+        factor: f64,
         gauge: &dyn Gauge,
     ) -> Result<(), StudyError> {
+        let against = Concern::Capacity;
+        self.size = Some((change.clone(), factor));
         if let Some(gain) = gauge.gain(&change, &[], Seeds::Fresh)? {
             let not_if = self.not_if(against, &change, gauge, gain.improvement(against))?;
             self.chosen.push(Chosen {
@@ -231,7 +237,20 @@ impl<'a> Chooser<'a> {
     fn is_harmful(&self, change: &Proposal) -> Result<bool, StudyError> {
         let changed = self.setup.calm(&change.sets, self.calm.runs.len() as u32)?;
         let found = regressions_without_faults(self.calm, &changed);
-        Ok(found.iter().any(|worse| !worse.is_offset))
+        Ok(found.iter().any(|worse| !worse.is_offset) || self.undoes_size(change)?)
+    }
+
+    /// A limit that suits today's size may reject the load for which the system is to grow.
+    fn undoes_size(&self, change: &Proposal) -> Result<bool, StudyError> {
+        let Some((size, factor)) = &self.size else {
+            return Ok(false);
+        };
+        let both = merged(self.setup, [size, change].into_iter());
+        let (_, judgement) = self
+            .setup
+            .bench
+            .on_average(self.setup.scaled_out(*factor, &both)?)?;
+        Ok(judgement.verdict == Verdict::Missed)
     }
 
     /// The assumed values with which a change has less than half of its `usual` gain.

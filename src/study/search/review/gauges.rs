@@ -87,9 +87,18 @@ impl<'a> OfCapacity<'a> {
 
     /// The [`estimate`] with these changes; `None` if they are not valid.
     pub(super) fn with(&self, changes: &[Set]) -> Result<Option<Bounded>, StudyError> {
+        self.at_least(0.0, changes)
+    }
+
+    /// The same for changes that are known to carry a load.
+    pub(super) fn at_least(
+        &self,
+        carried: f64,
+        changes: &[Set],
+    ) -> Result<Option<Bounded>, StudyError> {
         kept(&self.kept, key(changes, 0), || {
             let estimate = |_| {
-                estimate(self.expected, 0.0..f64::INFINITY, |load| {
+                estimate(self.expected.max(carried), carried..f64::INFINITY, |load| {
                     self.judge(load, changes)
                 })
             };

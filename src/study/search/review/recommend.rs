@@ -163,9 +163,12 @@ impl<'a> Adviser<'a> {
         };
         let now = size(peak)?;
         let both = size(last)?.into_iter().chain(now.clone());
-        match both.min_by_key(|(_, is_enough)| !is_enough) {
-            Some((change, true)) => chooser.accept(Concern::Capacity, change, gauge)?,
-            Some((change, false)) => chooser.among(Concern::Capacity, vec![change], gauge)?,
+        match both.min_by_key(|(_, carried)| carried.is_none()) {
+            Some((change, Some(load))) => {
+                gauge.at_least(load, &change.sets)?;
+                chooser.accept_size(change, load / headroom.capacity.own_load, gauge)?;
+            }
+            Some((change, None)) => chooser.among(Concern::Capacity, vec![change], gauge)?,
             None => {}
         }
         let now = now.filter(|_| !chooser.chosen.is_empty());

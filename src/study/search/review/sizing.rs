@@ -24,12 +24,12 @@ pub(super) fn is_short(row: &LoadRow, headroom: &Headroom) -> bool {
         || after_loss(headroom).is_some_and(|loss| Some(loss.capacity) < row.load)
 }
 
-/// The change for the load of a row, and whether it is enough; `None` if nothing is needed, or nothing helps.
+/// The change for the load of a row, with that load if it is enough; `None` if nothing is needed, or nothing helps.
 pub(super) fn size_for(
     setup: &Setup<'_>,
     row: &LoadRow,
     headroom: &Headroom,
-) -> Result<Option<(Proposal, bool)>, StudyError> {
+) -> Result<Option<(Proposal, Option<f64>)>, StudyError> {
     let load = row.load.unwrap_or(headroom.capacity.own_load);
     let sets = setup.at(load / headroom.capacity.own_load, &[]);
     let mut tester = setup.tester(
@@ -64,6 +64,6 @@ pub(super) fn size_for(
             sharing_cores: Vec::new(),
             kind: Kind::Capacity,
         };
-        (proposal, found.holds)
+        (proposal, found.holds.then_some(load))
     }))
 }
