@@ -77,10 +77,10 @@ fn of_service(it: &Bottleneck, what: &str) -> String {
             format!("`{service}` is the bottleneck: its {what} are {busy} utilized")
         }
         Some(_) => format!(
-            "no service is saturated: one instance of `{service}` is the busiest, with its {what} {busy} utilized"
+            "no service is saturated: one instance of `{service}` is the likeliest limit, with its {what} {busy} utilized"
         ),
         None => format!(
-            "no service is saturated: `{service}` is the busiest, with its {what} {busy} utilized"
+            "no service is saturated: `{service}` is the likeliest limit, with its {what} {busy} utilized"
         ),
     };
     text + only_if(it.is_full, ", and its queue is full")

@@ -139,6 +139,22 @@ fn the_bottleneck_is_what_the_failing_requests_wait_for() {
     assert_eq!(found["cases"][0]["bottleneck"]["resource"], "locks");
 }
 
+/// `db` can serve 8 req/s, and each of the 1,000 keys about 3.
+#[test]
+fn locks_whose_holders_wait_for_a_saturated_service_are_no_bottleneck() {
+    let model = "
+run: {duration: 60s, warmup: 5s, seed: 27}
+slo: {availability: 99%, latency: {p90: 3s}}
+services:
+  db: {workers: 2, endpoints: {work: [compute: {gamma: {mean: 250ms, cv: 0.5}}]}}
+  web: {workers: 99, endpoints: {buy: [transaction: {preset: postgres, keys: {count: 1000}, participants: [db.work]}]}}
+workloads: {users: {target: web.buy, arrivals: {poisson: {rate: 6/s}}}}";
+    assert_eq!(
+        capacity(model, "")["cases"][0]["bottleneck"]["service"],
+        "db"
+    );
+}
+
 #[test]
 fn a_workload_has_its_bottleneck_on_its_own_path() {
     let model = include_str!("answers/two_workloads.yaml");

@@ -6,7 +6,7 @@
 mod usage;
 
 use crate::StudyError;
-use crate::measure::exhausted::QUEUEING;
+use crate::measure::exhausted::{QUEUEING, SATURATED};
 use crate::measure::explain::diagnosis::Reason;
 use crate::measure::explain::incidents::root_causes;
 use crate::measure::objectives::Judgement;
@@ -44,6 +44,7 @@ pub(crate) fn bottleneck(
         .map(|model| variant.rerun(model))
         .transpose()?;
     let measured = peak.as_ref().unwrap_or(variant);
+    let fullest = fullest(measured, judgement);
     if let Some(tightest) = judgement.shown().first().filter(|_| variant.is_finished()) {
         let [failed, slow] = root_causes(&variant.profiled()?, &tightest.objective.workload);
         let reasons = if tightest.objective.unit == Unit::Ratio {
@@ -57,10 +58,16 @@ pub(crate) fn bottleneck(
             .flatten()
             .find_map(|reason| named(reason, &all, &variant.model))
         {
-            return Ok(Some(found));
+            // Behind a saturated service, requests also wait for locks and queues that have plenty of room.
+            let is_cause = |full: &Bottleneck| {
+                matches!(full.resource, Resource::Workers | Resource::Cores)
+                    && full.busy >= SATURATED
+                    && found.busy < QUEUEING
+            };
+            return Ok(fullest.filter(is_cause).or(Some(found)));
         }
     }
-    Ok(fullest(measured, judgement))
+    Ok(fullest)
 }
 
 /// The most utilized resource on the path of the tightest SLO's workload; `None` if nothing was used.
