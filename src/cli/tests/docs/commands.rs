@@ -10,6 +10,8 @@ use std::{env, fs};
 
 /// Programs whose commands are not run here. The tests of the Python package run the scripts.
 const TOOLCHAINS: [&str; 3] = ["cargo ", "pip ", "python "];
+/// How the program is run before it is installed.
+const FROM_A_CLONE: &str = "cargo run --release -- ";
 
 #[test]
 fn the_readme_prints_what_it_shows() {
@@ -68,7 +70,11 @@ fn check_page(page: &str) -> usize {
         }
         let shown = blocks.get(index + 1).filter(|next| next.language == "text");
         let mut outputs = Vec::new();
-        for line in block.text.replace("\\\n", " ").lines() {
+        let script = block
+            .text
+            .replace("\\\n", " ")
+            .replace(FROM_A_CLONE, "stormglass ");
+        for line in script.lines() {
             let is_ours = line.starts_with("stormglass ");
             let is_toolchain = TOOLCHAINS.iter().any(|name| line.starts_with(name));
             if (is_walkthrough(page) && !is_toolchain) || (is_ours && shown.is_some()) {
