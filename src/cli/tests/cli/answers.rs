@@ -155,6 +155,23 @@ workloads: {users: {target: web.buy, arrivals: {poisson: {rate: 6/s}}}}";
     );
 }
 
+/// By Erlang's B formula, 4 slots reject 1 % at 8.7 req/s. By then, `mailer` is over 90 % utilized, but keeps up.
+#[test]
+fn a_busy_consumer_is_not_blamed_for_rejected_requests() {
+    let model = "
+run: {duration: 20m}
+slo: {availability: 99%}
+services:
+  web: {workers: 50, admission: {concurrency_limit: {fixed: 4}}, endpoints: {buy: [compute: 100ms, publish: mails]}}
+  mailer: {endpoints: {send: [compute: 106ms]}}
+queues: {mails: {consumer: mailer.send}}
+workloads: {users: {target: web.buy, arrivals: {poisson: {rate: 8/s}}}}";
+    assert_eq!(
+        capacity(model, "")["cases"][0]["bottleneck"]["service"],
+        "web"
+    );
+}
+
 #[test]
 fn a_workload_has_its_bottleneck_on_its_own_path() {
     let model = include_str!("answers/two_workloads.yaml");

@@ -63,11 +63,18 @@ pub(crate) fn bottleneck(
                 matches!(full.resource, Resource::Workers | Resource::Cores)
                     && full.busy >= SATURATED
                     && found.busy < QUEUEING
+                    && !is_consumer(&variant.model, &full.service)
             };
             return Ok(fullest.filter(is_cause).or(Some(found)));
         }
     }
     Ok(fullest)
+}
+
+/// Those who publish a message do not wait for such a service.
+fn is_consumer(model: &Model, service: &str) -> bool {
+    let mut consumers = model.queues.iter().flat_map(|queue| &queue.consumers);
+    consumers.any(|target| model.services[target.service].name == service)
 }
 
 /// The most utilized resource on the path of the tightest SLO's workload; `None` if nothing was used.
