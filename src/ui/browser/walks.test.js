@@ -101,6 +101,8 @@ walk("the shop is imported, slowed, fixed, saved, and sent as a diff and a repor
   await sees(page, "#save", "Saved");
   assert.equal(readFileSync(join(folder, "shop.yaml"), "utf8"), await page.inputValue("#text"));
   await page.reload();
+  // The report has as many replications as the page has run by then.
+  await sees(page, "#ran", "16 replications");
   copyFileSync(compose, join(folder, "docker-compose.yml"));
   execFileSync("git", ["apply", "--unidiff-zero"], { cwd: folder, input: await share(page, /the diff/) });
   assert.notEqual(readFileSync(join(folder, "docker-compose.yml"), "utf8"), readFileSync(compose, "utf8"));
