@@ -63,6 +63,7 @@ questions! {
     PageRequest, PageResult;
     Run(RunRequest),
     Compare(CompareRequest),
+    Rank(RankRequest),
     Capacity(CapacityRequest),
     Size(SizeRequest),
     Weakest(WeakestRequest),

@@ -2,6 +2,7 @@
 
 use crate::args::{Sets, Values};
 use crate::exit::Exit;
+use crate::search::{CapacityArgs, WeakestArgs};
 use crate::search::{Search, file};
 use crate::{
     check, compare, explain, export, fit, import, manual, merge, new, report, run, schema,
@@ -116,8 +117,8 @@ pub(crate) enum Command {
 Examples:
   stormglass capacity shop.yaml
   stormglass capacity shop.yaml --workload shoppers --without node:a-1 --without zone:a
-  stormglass capacity shop.yaml --set policies.pay.retry.attempts=1 --within 1%")]
-    Capacity(Search<api::CapacityRequest>),
+  stormglass capacity shop.yaml --with 'larger pool: services.api.pools.db.size=20' --within 1%")]
+    Capacity(CapacityArgs),
     /// Find the fewest instances with which a model meets its SLOs.
     ///
     /// With `--survive`, also while any one instance, node or zone is down. Prints why fewer are not enough, and writes
@@ -146,10 +147,10 @@ Examples:
   stormglass tune shop.yaml --minimize users.latency.p99
   stormglass tune machines-experiment.yaml --minimize cost")]
     Tune(Search<api::TuneRequest>),
-    /// Find the faults that break an SLO, and rank them by downtime.
+    /// Find the tipping points, and the faults that break an SLO.
     ///
-    /// Injects crashes, slowdowns and load surges, alone and combined. Prints the smallest sets of faults that break an
-    /// SLO, with their root causes and their downtime per year, and writes them as scenarios.
+    /// Injects pauses, partitions, crashes, slowdowns and load surges. Prints the smallest faults whose damage spreads or
+    /// outlasts them, each with its root cause and a fix. Also ranks the sets of faults that break an SLO by downtime.
     #[command(mut_arg("file", file("FILE", "The model file, with SLOs under `slo`")))]
     #[command(after_help = "\
 Examples:
@@ -157,7 +158,7 @@ Examples:
   stormglass weakest shop.yaml --kinds refusing --places instance,zone
   stormglass weakest shop.yaml --kinds surge,slow --load 2x
   stormglass weakest shop.yaml --set 'failure_rates.instance.refusing={mtbf: 90d, mttr: 1h}'")]
-    Weakest(Search<api::WeakestRequest>),
+    Weakest(WeakestArgs),
     /// Write a capacity review: how long capacity lasts, and what to buy.
     ///
     /// Prints a summary, and writes slides, an HTML report and a patch of the model. Each recommended change was
@@ -234,10 +235,10 @@ impl Command {
             Self::Compare(args) => compare::compare(&args),
             Self::Sweep(args) => sweep::sweep(args),
             Self::Merge(args) => merge::merge(args),
-            Self::Capacity(search) => search.run(Values::project),
+            Self::Capacity(args) => args.run(),
             Self::Size(search) => search.run(Values::project),
             Self::Tune(search) => search.run(Values::experiment),
-            Self::Weakest(search) => search.run(Values::project),
+            Self::Weakest(args) => args.run(),
             Self::Review(search) => search.run(Values::project),
             Self::Stability(search) => search.run(Sets::project),
             Self::Validate(args) => validate::validate(&args),

@@ -46,7 +46,7 @@ pub(crate) struct CompareArgs {
     replications: Option<u32>,
 
     /// What to compare, such as `shoppers.latency.p99`; by default availability, p50, p99 and throughput of every
-    /// workload, attempts per call, the consistency of transactions, and the p99 delay of every message queue.
+    /// workload, the cascade, attempts per call, the consistency of transactions, and the p99 delay of every message queue.
     #[arg(long = "metric", value_name = "METRIC")]
     metrics: Vec<String>,
 
@@ -67,6 +67,9 @@ pub(crate) struct CompareArgs {
     #[arg(long, value_name = "TIME")]
     time: Option<Written<api::study::TimeLimit>>,
 
+    /// Also print each setting against the first, with all differences and their intervals.
+    #[arg(long, conflicts_with = "under_faults")]
+    verbose: bool,
     #[command(flatten)]
     assumptions: Assumptions,
 
@@ -114,7 +117,9 @@ pub(crate) fn compare(args: &CompareArgs) -> Result<Exit, Exit> {
     };
     request.time = args.time.clone();
     request.as_assumed = args.assumptions.as_assumed;
-    Ok(Exit::after(&answer(args, request)?))
+    let mut rank = api::RankRequest::default();
+    (rank.compare, rank.verbose) = (request, args.verbose);
+    Ok(Exit::after(&answer(args, rank)?))
 }
 
 /// The same for the verdict on a change.

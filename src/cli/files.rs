@@ -29,10 +29,23 @@ impl Output {
         request: Q,
         threads: Option<u16>,
     ) -> Result<Answer<Q::Result>, Exit> {
+        self.answer_and_print(project, request, threads, |result| {
+            self.format.print(result)
+        })
+    }
+
+    /// The same for a command that prints the result in its own way.
+    pub(crate) fn answer_and_print<Q: Question<Result: Saved + Send + 'static>>(
+        &self,
+        project: &Project,
+        request: Q,
+        threads: Option<u16>,
+        print: impl FnOnce(&Q::Result),
+    ) -> Result<Answer<Q::Result>, Exit> {
         let job = work::prepare(project, request)?;
         let out_dir = self.open(&job)?;
         let answer = work::answer(job, threads)?;
-        self.format.print(&answer.result);
+        print(&answer.result);
         if let Some(out_dir) = &out_dir {
             save(&answer.result, answer.result.files()?, out_dir, self.format)?;
         }

@@ -29,7 +29,12 @@ fn all() -> Vec<Schema> {
     ];
     for (kind, schema) in SEARCH_SCHEMAS {
         let name = kind.file().trim_end_matches(".json");
-        all.push(output(name, kind.command(), *schema));
+        let schema = match kind {
+            study::ResultKind::Comparison => schema_of::<api::RankedComparison>,
+            study::ResultKind::Capacity => schema_of::<api::Capacities>,
+            _ => *schema,
+        };
+        all.push(output(name, kind.command(), schema));
     }
     let message = "A JSON message to the library, with all requests";
     all.extend([

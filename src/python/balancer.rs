@@ -53,7 +53,7 @@ impl Instance {
 pub(crate) struct Attempt {
     now: f64,
     latency: f64,
-    outcome: Option<&'static str>,
+    outcome: Option<Py<PyAny>>,
     queued: Option<u32>,
 }
 
@@ -127,7 +127,10 @@ impl CustomBalancer for Balancer {
             let attempt = Attempt {
                 now: seconds(attempt.now),
                 latency: attempt.latency.as_secs_f64(),
-                outcome: attempt.outcome.map(|it| it.name()),
+                outcome: attempt
+                    .outcome
+                    .map(|outcome| crate::policy::checked(py, outcome).map(Bound::unbind))
+                    .transpose()?,
                 queued: attempt.queued,
             };
             let instance = self.instances.updated(py, instance)?;

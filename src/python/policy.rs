@@ -8,6 +8,7 @@ use clock::{Duration, Instant};
 use pyo3::exceptions::PyTypeError;
 use pyo3::intern;
 use pyo3::prelude::*;
+use pyo3::sync::PyOnceLock;
 use std::collections::BTreeMap;
 
 /// One call, as a policy sees it.
@@ -106,7 +107,8 @@ impl Custom for Layer {
         self.policy.ask(Record::End(outcome), |policy| {
             let py = policy.py();
             let call = at(py, self.calls.remove(number), now);
-            let said = policy.call_method1(intern!(py, "record"), (&call, outcome.name()))?;
+            let said =
+                policy.call_method1(intern!(py, "record"), (&call, checked(py, outcome)?))?;
             if said.is_none() {
                 return Ok(Record::End(outcome));
             }
@@ -137,6 +139,14 @@ impl Custom for Layer {
     fn boxed_clone(&self) -> Box<dyn Custom> {
         layer(self.policy.fresh())
     }
+}
+
+/// The name of an outcome, as a string that warns if it is compared with a word that is none.
+pub(crate) fn checked(py: Python<'_>, outcome: Outcome) -> PyResult<Bound<'_, PyAny>> {
+    static OUTCOMES: PyOnceLock<Py<PyAny>> = PyOnceLock::new();
+    OUTCOMES
+        .import(py, "stormglass.policy", "_OUTCOMES")?
+        .get_item(outcome.name())
 }
 
 /// The time in a `Wait` or a `Retry`, which have checked it.

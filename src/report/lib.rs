@@ -121,7 +121,10 @@ pub fn tables(record: &RunRecord) -> Result<Vec<File>, Error> {
 /// What only the other crates of stormglass need. It may change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::capacity::designs::{designs_document, designs_file};
+    pub use crate::compare::ranking::{ranking_document, ranking_files};
     pub use crate::text::diagnosis::diagnosis_document;
+    pub use crate::weakest::verbose_weakest_document;
 
     use crate::page::Page;
     use crate::style::{Style, Tone};
@@ -155,6 +158,14 @@ pub mod internal {
     /// A rate as reports write it.
     pub fn rate(per_second: f64) -> String {
         crate::units::rate(per_second)
+    }
+
+    /// A document as a report.
+    pub fn html(document: &Document, title: Option<&str>) -> String {
+        document.html(&crate::About {
+            title: title.map(str::to_owned),
+            manifest: None,
+        })
     }
 
     /// A document for the terminal.

@@ -166,6 +166,28 @@ pub(crate) fn clean(text: &str) -> String {
         .collect()
 }
 
+/// A name in lines of about this width, broken between its words.
+pub(crate) fn broken(name: &str, width: usize) -> String {
+    let words: Vec<&str> = name.split_inclusive(['.', '>', '_', '-', ' ']).collect();
+    // `->` stays whole.
+    let words = Vec::from_iter(words.chunk_by(|_, next| *next == ">").map(<[_]>::concat));
+    let width = words
+        .iter()
+        .map(|word| word.width())
+        .fold(width, usize::max);
+    let (mut lines, mut used) = (String::new(), 0);
+    for word in words {
+        if used > 0 && used + word.trim_end().width() > width {
+            lines.truncate(lines.trim_end().len());
+            lines.push('\n');
+            used = 0;
+        }
+        lines.push_str(&word);
+        used += word.width();
+    }
+    lines
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

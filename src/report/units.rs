@@ -55,15 +55,30 @@ pub(crate) fn amount(value: f64) -> String {
     figure(value, Unit::Count, None)
 }
 
-/// The same with the half-width of its interval: `99.87 ± 0.012 %`.
+/// The same with the half-width of its interval: `99.87 ± 0.01 %`.
 pub(crate) fn figure_within(value: f64, half: f64, unit: Unit, reference: Option<f64>) -> String {
     if !value.is_finite() || !half.is_finite() {
         return figure(value, unit, reference);
     }
-    let (shown, decimals) = rounded(value, unit, reference);
     let (scale, sign) = scale(value, unit);
-    let half = significant(half * scale, 2);
-    format!("{} ± {half}{sign}", fixed(shown, decimals))
+    let (shown, decimals) = rounded(value, unit, reference);
+    if half == 0.0 {
+        return format!("{} ± 0{sign}", fixed(shown, decimals));
+    }
+    // Both end at the same digit: the last of the mean, or the first or second of the half-width.
+    let places = decimals
+        .clamp(decimals_of(half * scale, 1), decimals_of(half * scale, 2))
+        .min(MAX_DECIMALS);
+    let (shown, decimals) = if places > decimals {
+        (round_to(value * scale, places), places)
+    } else {
+        (shown, decimals)
+    };
+    format!(
+        "{} ± {}{sign}",
+        padded(shown, decimals),
+        padded(round_to(half * scale, places), places)
+    )
 }
 
 /// Smaller mean counts are shown as `<0.001`.
@@ -166,6 +181,24 @@ pub(crate) fn seconds(s: f64) -> String {
     milliseconds(s * 1e3)
 }
 
+/// A time to recover, given the share of replications that do: `12 s`, `12 s in 70 %`, `never`.
+pub(crate) fn recovery_time(time: Option<String>, recovered: Option<f64>) -> String {
+    match (time, recovered) {
+        (None, None) => NOTHING.into(),
+        (None, Some(_)) => "never".into(),
+        (Some(time), Some(share)) if share < 1.0 => format!("{time} in {}", percent(share)),
+        (Some(time), _) => time,
+    }
+}
+
+/// The name of the share that recovers, if a metric is a time to recover.
+pub(crate) fn recovered_of(metric: &str) -> Option<String> {
+    Some(format!(
+        "{}.recovered",
+        metric.strip_suffix(".time_to_recover")?
+    ))
+}
+
 /// A ratio near 1 in percent, with enough digits to distinguish it from 100 %: `99.93 %`, `99.9992 %`. Only 1
 /// itself is `100 %`.
 pub(crate) fn availability(ratio: f64) -> String {
@@ -238,6 +271,16 @@ fn fixed(value: f64, decimals: i32) -> String {
     };
     let (whole, rest) = digits.split_at(digits.find('.').unwrap_or(digits.len()));
     format!("{sign}{}{rest}", grouped(whole))
+}
+
+/// As [`fixed`], with its trailing zeros.
+fn padded(value: f64, decimals: i32) -> String {
+    let text = fixed(value, decimals);
+    let (whole, fraction) = text.split_once('.').unwrap_or((&text, ""));
+    match usize::try_from(decimals) {
+        Ok(places @ 1..) => format!("{whole}.{fraction:0<places$}"),
+        _ => text,
+    }
 }
 
 fn trimmed(value: f64, decimals: usize) -> String {

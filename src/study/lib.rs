@@ -64,6 +64,10 @@ pub mod internal {
     pub use crate::record::profile::Population;
     pub use crate::search::bottleneck::is_short;
     pub use crate::search::capacity::question::CapacityQuestion;
+    pub use crate::search::compare::{
+        ranking::{RankedSetting, Ranking},
+        timeline::SettingTimeline,
+    };
     pub use crate::search::cure::internal::*;
     pub use crate::search::sweep::engine::check_metrics;
     pub use crate::search::tune::policies::tune_policies;

@@ -2,6 +2,7 @@
 
 use crate::questions::with_questions;
 use crate::{Answer, AnyResult, Destination, Error, File, PlannedSweep};
+use crate::{Capacities, RankedComparison};
 use crate::{Progress, Render, RunResult, Set, SweepResult};
 use serde::Serialize;
 use std::path::{Path, PathBuf};
@@ -81,6 +82,8 @@ impl AnyResult {
             Self::Scenarios(comparison) => to.save(&**comparison, out),
             Self::Explain(explanation) => to.save(&**explanation, out),
             Self::Diagnose(diagnosed) => to.save(&**diagnosed, out),
+            Self::Rank(ranked) => to.save(&**ranked, out),
+            Self::Capacities(designs) => to.save(&**designs, out),
             Self::Trace(traces) => to.save(&**traces, out),
             Self::Sweep(sweep) => {
                 let folder = to.save(&**sweep, out)?;
@@ -89,6 +92,14 @@ impl AnyResult {
             _ => save_search(self, to, out),
         }
     }
+}
+
+impl Saved for RankedComparison {
+    const KIND: ResultKind = ResultKind::Comparison;
+}
+
+impl Saved for Capacities {
+    const KIND: ResultKind = ResultKind::Capacity;
 }
 
 impl Saved for Explanation {
@@ -175,9 +186,18 @@ pub fn report(folder: &Path, title: Option<&str>) -> Result<String, Error> {
         let why = "an explanation has no report; name the model, or the folder of its run";
         return Err(Error::input(why));
     }
-    if let Some(kind) = kind
-        && let Some(search) = read_search(folder, kind)?
-    {
+    // These two files may have more keys than their released records.
+    let search: Option<Box<dyn Render>> = match kind {
+        Some(kind @ ResultKind::Comparison) => {
+            Some(Box::new(read_record::<RankedComparison>(folder, kind)?))
+        }
+        Some(kind @ ResultKind::Capacity) => {
+            Some(Box::new(read_record::<Capacities>(folder, kind)?))
+        }
+        Some(kind) => read_search(folder, kind)?,
+        None => None,
+    };
+    if let Some(search) = search {
         let report = search.report(title);
         return report.ok_or_else(|| Error::bug("this result has no report"));
     }

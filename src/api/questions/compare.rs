@@ -1,5 +1,6 @@
 //! Several settings under the same random numbers, and what differs.
 
+use super::{RankRequest, RankedComparison};
 use crate::project::{Input, ranges};
 use crate::request::request;
 use crate::values::values;
@@ -9,6 +10,7 @@ use itertools::{Itertools, chain};
 use std::path::{Path, PathBuf};
 use study::assumptions::{Assumed, of_comparison};
 use study::compare::{ComparePlan, Comparison, Correction, Precision, Setting};
+use study::internal::Ranking;
 
 /// Replications when neither the model nor the request gives a number.
 const REPLICATIONS: u32 = 10;
@@ -57,9 +59,11 @@ impl Question for CompareRequest {
     type Result = Comparison;
 
     fn prepare(self, project: &Project) -> Result<Job<Comparison>, Error> {
-        let inputs = inputs(project, &self.others, &self.settings)?;
-        let variants = values(&self.with);
-        self.job(inputs, &project.sets, variants)
+        let request = RankRequest {
+            compare: self,
+            verbose: false,
+        };
+        Ok(request.prepare(project)?.map(|ranked| ranked.comparison))
     }
 }
 
@@ -70,7 +74,7 @@ impl CompareRequest {
         inputs: Vec<Input>,
         sets: &[Set],
         variants: Vec<Variant>,
-    ) -> Result<Job<Comparison>, Error> {
+    ) -> Result<Job<RankedComparison>, Error> {
         let enough = limits::REPLICATIONS_FOR_INTERVAL;
         limits::check("replications", self.replications, enough.clone())?;
         limits::check("max_replications", self.max_replications, enough)?;
@@ -102,13 +106,21 @@ impl CompareRequest {
                     model: loaded.model,
                 });
             }
-            let mut record = study::compare::compare(&settings, &plan, progress)?;
+            let (mut record, ranking) = Ranking::with_comparison(&settings, &plan, progress)?;
             let search = || of_comparison(&assumed, &record, progress);
             let ranges = ranges(&assumed, self.as_assumed, progress, search);
             record.set_assumptions(ranges);
             let is_precise = record.precise != Some(false);
             record.warnings.splice(..0, doubts);
-            Ok(Answer::new(record.violations, is_precise, record))
+            Ok(Answer::new(
+                record.violations,
+                is_precise,
+                RankedComparison {
+                    comparison: record,
+                    ranking,
+                    verbose: false,
+                },
+            ))
         })
         .within(time))
     }

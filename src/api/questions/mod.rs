@@ -1,6 +1,7 @@
 //! The questions, each with its request, and their one list.
 
 mod batches;
+mod capacities;
 mod capacity;
 mod change;
 mod check;
@@ -14,6 +15,7 @@ mod fit;
 pub(crate) mod import;
 mod outline;
 mod proof;
+mod rank;
 mod review;
 mod run;
 mod scenarios;
@@ -28,6 +30,7 @@ mod view;
 mod weakest;
 
 pub use batches::Batches;
+pub use capacities::{Capacities, CapacitiesRequest};
 pub use capacity::{CapacityRequest, DEFAULT_WITHIN};
 pub use change::ChangeRequest;
 pub use check::{AssumedValue, CheckRequest, CheckResult, PlacedInstance};
@@ -41,6 +44,7 @@ pub use fit::{FitRequest, FitResult};
 pub use import::{Calibration, CalibrationErrors, ImportRequest, ImportResult, Note, SelfCheck};
 pub use outline::{ModelOutline, OutlineRequest};
 pub use proof::{Proof, ProofRequest};
+pub use rank::{RankRequest, RankedComparison};
 pub use review::ReviewRequest;
 pub use run::{ReplayRequest, RunRequest, RunResult};
 pub use scenarios::ScenariosRequest;
@@ -89,6 +93,8 @@ macro_rules! with_questions {
             Cures(CuresRequest),
             Proof(ProofRequest),
             Diagnose(DiagnoseRequest),
+            Rank(RankRequest),
+            Capacities(CapacitiesRequest),
         }
     };
 }

@@ -41,7 +41,9 @@ impl Question for ScenariosRequest {
             as_assumed: run.as_assumed,
             ..CompareRequest::default()
         };
-        compare.job(vec![input], &sets, variants)
+        Ok(compare
+            .job(vec![input], &sets, variants)?
+            .map(|ranked| ranked.comparison))
     }
 }
 

@@ -12,7 +12,8 @@ request! {
     ///
     /// The project's main file is the model or the experiment. For a model, the default goal is to meet its SLOs.
     TuneRequest with flags {
-        /// Make this small: a metric, a varied path, or `cost`. Two goals give their Pareto front.
+        /// Make this small: a metric, a varied path, or `cost`. `*.latency.p99` is the mean of all workloads. Two goals
+        /// give their Pareto front.
         #[arg(value_name = "GOAL")]
         minimize: Vec<String>,
         /// Make this large.

@@ -8,7 +8,7 @@ use study::advice::ModelFile;
 use study::weakest::{Kind, Scope, Weakest, WeakestPlan};
 
 request! {
-    /// Finds the smallest sets of faults that break an SLO, and ranks them by downtime per year.
+    /// Finds the tipping points of a model, and the smallest sets of faults that break an SLO.
     WeakestRequest with flags {
         /// Only these kinds of faults: `refusing` (a crash), `silent`, `paused`, `slow`, `failing`, `surge`, `failover`,
         /// `restart`, `bad_push`, or the model's `own`; by default all.
@@ -63,6 +63,7 @@ impl Question for WeakestRequest {
         plan.max_faults = self.max_faults;
         plan.effort = self.effort;
         plan.seed = self.seed;
+        plan.finds_tipping_points = true;
         plan.as_assumed = self.as_assumed;
         let destination = Destination::new(format!("{}-weakest", loaded.model.name), &input.file);
         let time = self.time.as_deref().copied();

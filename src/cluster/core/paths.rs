@@ -207,6 +207,7 @@ fn of_model(model: &Model) -> Path {
             }) || model.is_drained(it)
                 || model.service_options(it).worker_growth.is_some()
                 || model.service_options(it).refuse.is_some()
+                || model.service_options(it).custom_admission.is_some()
         })
     {
         return Path::General;

@@ -60,6 +60,7 @@ impl Service {
             && self.discipline == Discipline::Fifo
             && !self.is_fair
             && self.admission.layers.is_empty()
+            && self.pacing.is_empty()
             && self.degrade.is_none();
         let takes_any_instance = self.connections.is_none() && self.shard_size.is_none();
         let holds_workers = self.threading == Threading::Blocking;

@@ -9,6 +9,7 @@ use super::{
 };
 use crate::internal::{EndpointKind, FailoverAgent, TransactionOptions};
 use clock::Duration;
+use policy::config::CustomConfig;
 use policy::custom::balancer::CustomBalancerConfig;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -56,6 +57,8 @@ pub struct ServiceOptions {
     pub memory_pressure: Option<(f64, f64)>,
     /// The requests that it refuses before its `admission`.
     pub refuse: Option<Refuse>,
+    /// The `custom` layer of its `admission`, which is asked before the others.
+    pub custom_admission: Option<CustomConfig>,
     /// The places whose instances callers leave out.
     pub drained: Vec<Place>,
     /// The endpoints that each instance runs by itself, and their intervals.
@@ -179,6 +182,7 @@ static NO_OPTIONS: ServiceOptions = ServiceOptions {
     periodic: Vec::new(),
     memory_pressure: None,
     refuse: None,
+    custom_admission: None,
     worker_growth: None,
     drained: Vec::new(),
     connections: None,

@@ -266,13 +266,14 @@ class Model(Searches):
         precision: str | None = None,
         max_replications: int = 200,
         correction: Literal["holm", "bonferroni"] = "holm",
+        verbose: bool = False,
         load: str | None = None,
         as_assumed: bool = False,
         time: str | None = None,
         threads: int | None = None,
         progress: Progress = None,
     ) -> Comparison:
-        """Runs this model and others with the same requests, and says how sure each difference is.
+        """Runs this model and others with the same requests, and ranks them.
 
         Args:
             others: Models, which are called B, C and so on. Or, by name, models or changes of
@@ -284,6 +285,7 @@ class Model(Searches):
                 `"shoppers.latency.p99=5ms"`.
             max_replications: The most that `precision` leads to.
             correction: The correction for multiple comparisons.
+            verbose: The text has every pair, and not only the ranked table.
             time: Stop after this time, such as `30s`, and show the results so far.
         """
         project, settings = self._beside(others, load)
@@ -299,7 +301,8 @@ class Model(Searches):
             as_assumed=as_assumed,
             time=optional(time),
         )
-        return Comparison(project.ask(asked, threads, progress))
+        ranked = request("rank", compare=asked["compare"], verbose=verbose)
+        return Comparison(project.ask(ranked, threads, progress))
 
     def compare_under_faults(
         self,

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import math
+import warnings
 from dataclasses import dataclass
-from typing import ClassVar, Literal
+from typing import ClassVar, Literal, get_args
 
 from ._native import Call
 
@@ -14,6 +15,30 @@ Outcome = Literal[
     "success", "degraded", "timeout", "rejected", "unavailable", "error", "aborted", "conflict"
 ]
 """How a call has ended. The first two are successes, the others failures."""
+
+
+class _CheckedOutcome(str):
+    """An outcome. A comparison with a misspelled one would silently switch a policy off."""
+
+    __slots__ = ()
+    __hash__ = str.__hash__
+
+    def __eq__(self, other: object) -> bool:
+        _check_outcome(other)
+        return super().__eq__(other)
+
+    def __ne__(self, other: object) -> bool:
+        _check_outcome(other)
+        return super().__ne__(other)
+
+
+_OUTCOMES = {name: _CheckedOutcome(name) for name in get_args(Outcome)}
+
+
+def _check_outcome(other: object) -> None:
+    if type(other) is str and other not in _OUTCOMES:
+        known = ", ".join(map(repr, _OUTCOMES))
+        warnings.warn(f"no outcome is {other!r}; there are {known}", RuntimeWarning, stacklevel=3)
 
 
 @dataclass(frozen=True)
@@ -48,6 +73,9 @@ class Policy:
     `custom: {implementation: NAME, with: {...}}`. In every replication, each calling instance gets
     an object of its own for each service that it calls. The settings under `with` are the keyword
     arguments of `__init__`: durations in seconds, rates per second, and `20%` as 0.2.
+
+    Under a service's `admission`, the layer is that server's admission control instead: each
+    instance gets one object, and what `record` returns is ignored.
 
     Results are repeatable only if time and chance come from `call.now` and `call.random()`.
     An exception ends the question, and is raised by the method that asked it.

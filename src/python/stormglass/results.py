@@ -74,12 +74,14 @@ class Run(Result):
 
 
 class Comparison(Result):
-    """Settings under the same random numbers. Tables: `differences`, `replications`."""
+    """Settings under the same random numbers. Tables: `differences`, `replications`, `ranking`."""
 
     settings: list[Json]
     """Each with its `name`, `fingerprint` and `objectives`; the first is the baseline."""
     differences: list[Json]
     """By `setting` and `metric`: `mean`, `low` and `high` in the metric's `unit`, and `verdict`."""
+    ranking: Json
+    """Its `settings` are the best first, each with its `name`, `rank`, `metrics` and `timeline`."""
     seed: int
     replications: int
 
@@ -213,6 +215,8 @@ class Weakest(Result):
     in which all requests fail or are too slow, or two in which half of them do."""
 
     outcome: Literal["found", "none_found", "missed_without_faults", "unfinished"]
+    tipping: Json
+    """Its `points` are the smallest faults whose damage spreads or outlasts them."""
     weaknesses: list[Json]
     """The worst first: each with its `name`, `faults` as in a model, and `bad_minutes_per_year`."""
     bad_minutes_per_year: float

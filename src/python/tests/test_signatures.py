@@ -16,7 +16,7 @@ QUESTIONS = {
     "run": (Model.run, stormglass.Run),
     "diagnose": (Model.explain, stormglass.Explanation),
     "trace": (Model.trace, stormglass.Traces),
-    "compare": (Model.compare, stormglass.Comparison),
+    "rank": (Model.compare, stormglass.Comparison),
     "sweep": (stormglass.sweep, stormglass.Sweep),
     "capacity": (Model.capacity, stormglass.Capacity),
     "stability": (Model.stability, stormglass.Stability),
@@ -29,13 +29,13 @@ QUESTIONS = {
     "export": (Model.export, stormglass.Export),
     "import": (Model.imported, stormglass.Import),
 }
-ONLY_OF_THE_COMMAND = {"explain", "replay", "scenarios", "synthetic", "validate"}
-ONLY_OF_THE_PAGE = {"complete", "cures", "edit", "outline", "proof", "view"}
+ONLY_OF_THE_COMMAND = {"capacities", "explain", "replay", "scenarios", "synthetic", "validate"}
+ONLY_OF_THE_PAGE = {"compare", "complete", "cures", "edit", "outline", "proof", "view"}
 #: Arguments that are no keys of a request.
 OWN = {"self", "experiment", "new", "load", "threads", "progress", "client", "out"}
 #: Keys that have no argument: models stand for those of settings; `explain` has those of `run`.
 HIDDEN = {
-    "compare": {"with", "settings"},
+    "rank": {"compare", "with", "settings"},
     "change": {"others", "with", "settings"},
     "diagnose": {"explain", "run"},
 }
@@ -62,9 +62,8 @@ def test_arguments_and_defaults(command: Command, question: str) -> None:
     requests = by_question(command, "message", "Request")
     generated = requests.keys() & vars(Searches)
     assert requests.keys() == QUESTIONS.keys() | generated | ONLY_OF_THE_COMMAND | ONLY_OF_THE_PAGE
-    keys = requests[question] | (
-        requests["explain"] | requests["run"] if question == "diagnose" else {}
-    )
+    inner = {"diagnose": requests["explain"] | requests["run"], "rank": requests["compare"]}
+    keys = requests[question] | inner.get(question, {})
     expected = {
         key: it["default"] for key, it in keys.items() if key not in HIDDEN.get(question, ())
     }

@@ -1,6 +1,7 @@
 //! A capacity as files and charts: the answer in words, and the curve as a table, CSV and charts.
 
 pub(crate) mod bottleneck;
+pub(crate) mod designs;
 mod page;
 
 pub(crate) use page::{FARTHEST, is_overloaded, misses_at_any_load, name};

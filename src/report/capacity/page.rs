@@ -85,7 +85,7 @@ pub fn capacity_document(record: &Capacity) -> Document {
 }
 
 /// The capacity in words, and what explains it.
-fn answer(record: &Capacity, case: &Case) -> ((Tone, String), Vec<String>) {
+pub(super) fn answer(record: &Capacity, case: &Case) -> ((Tone, String), Vec<String>) {
     let limits = listed(record, &case.limits).map(|objectives| format!("limited by: {objectives}"));
     let found = case.low.filter(|_| case.outcome == Outcome::Found);
     let degraded = found.and_then(|low| {

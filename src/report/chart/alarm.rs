@@ -42,7 +42,7 @@ pub(super) fn of_run(record: &RunRecord) -> String {
 }
 
 /// The settings that miss their objectives: one that is better than the first may still be not good enough.
-pub(super) fn of_comparison(record: &Comparison) -> String {
+pub(crate) fn of_comparison(record: &Comparison) -> String {
     let settings = record.settings.iter();
     let missed = settings.filter(|one| {
         one.objectives

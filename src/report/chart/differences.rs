@@ -5,11 +5,16 @@ use super::picture::{Body, Column, Interval, Picture};
 use super::plot::{Axis, Color, measure};
 use super::round::{decimals, multiples, round_step};
 use crate::compare::changes;
+use crate::compare::sentences::is_significant;
 use crate::compare::sentences::{Amount, is_doubtful, metric, scale, several, with_unit};
 use crate::units::listed;
+use crate::units::only_if;
 use itertools::Itertools;
 use study::Unit;
 use study::compare::{Comparison, Difference, SettingRecord, Verdict};
+
+/// With more metrics, only those with a significant difference are drawn.
+const MAX_METRICS: usize = 6;
 
 pub(crate) fn picture(record: &Comparison) -> Picture {
     let names: Vec<&str> = record.settings.iter().map(|s| s.name.as_str()).collect();
@@ -23,7 +28,12 @@ pub(crate) fn picture(record: &Comparison) -> Picture {
         0 | 1 => "difference and its 95 % interval".to_owned(),
         n => format!("differences with simultaneous 95 % intervals ({n} of them)"),
     };
-    let metrics = record.differences.iter().map(|it| &*it.metric).unique();
+    // Of many metrics, those in which no setting differs would only take the room of the others.
+    let all = || record.differences.iter();
+    let is_crowded =
+        all().map(|d| &d.metric).unique().count() > MAX_METRICS && all().any(is_significant);
+    let shown = all().filter(|d| !is_crowded || is_significant(d));
+    let metrics = shown.map(|it| &*it.metric).unique();
     let several = several(record);
     let columns = metrics.map(|name| {
         let of = |setting: &&str| {
@@ -47,6 +57,7 @@ pub(crate) fn picture(record: &Comparison) -> Picture {
         about += ", grey: only by degraded or missing responses";
     }
     about += ", hollow: not significant";
+    about += only_if(is_crowded, " · only metrics that differ");
     let others = record.settings.iter().skip(1);
     let verdicts = others.map(|setting| Some(setting.objectives.as_ref()?.verdict));
     let body = Body::intervals(rows.into_iter().zip(verdicts), columns.collect());

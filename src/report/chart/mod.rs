@@ -24,6 +24,7 @@ pub(crate) mod queues;
 mod retries;
 pub(crate) mod review;
 mod round;
+pub(crate) mod settings;
 mod size;
 pub(crate) mod slide;
 pub(crate) mod slow_requests;

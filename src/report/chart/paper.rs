@@ -39,8 +39,9 @@ type Point = (f64, f64);
 /// What a figure shows.
 #[derive(Clone, PartialEq, Debug)]
 pub(super) struct Figure {
-    /// Its `about` is what a caption must say, and becomes the description of the file.
-    pub(super) plot: Plot,
+    /// Plots below each other, with the same axes and lines. The `about` of the first is what a caption must say, and
+    /// becomes the description of the file.
+    pub(super) panels: Vec<Plot>,
     /// The name of what differs between its lines.
     pub(super) legend: String,
     /// Whether the values of x are names. Each then has a row, and the values of y run across.
@@ -77,14 +78,15 @@ impl<'a> Scale<'a> {
 /// A figure with its measures.
 struct Layout<'a> {
     figure: &'a Figure,
-    across: Scale<'a>,
-    up: Scale<'a>,
+    plot: &'a Plot,
+    across: &'a Scale<'a>,
+    up: &'a Scale<'a>,
     frame: Area,
 }
 
 impl Figure {
     pub(super) fn svg(&self) -> String {
-        let Plot { x, y, curves, .. } = &self.plot;
+        let Plot { x, y, curves, .. } = &self.panels[0];
         let (across, up, frame_height) = if self.has_rows {
             let row_height = LINE_HEIGHT.max(5.0 * curves.len() as f64) + 3.0;
             let rows = row_height * x.marks.len() as f64;
@@ -93,26 +95,31 @@ impl Figure {
         } else {
             (Scale::of_numbers(x), Scale::of_numbers(y), FRAME_HEIGHT)
         };
-        let (legend, top) = self.legend();
+        let (legend, below_legend) = self.legend();
+        let has_titles = self.panels.len() > 1;
+        let top = below_legend + if has_titles { LINE_HEIGHT } else { 0.0 };
         let labels = widest(up.ticks.iter().map(|(_, label)| label), TEXT_SIZE);
         let left = MARGIN + LINE_HEIGHT + labels + 2.0 * TICK_LENGTH;
         let overhang = widest(across.ticks.last().iter().map(|tick| &tick.1), TEXT_SIZE) / 2.0;
         let frame = Area::new((left, WIDTH - MARGIN - overhang), (top, top + frame_height));
         let height = (frame.bottom + 2.0 * LINE_HEIGHT + 2.0 * MARGIN).ceil();
-        let layout = Layout {
-            figure: self,
-            across,
-            up,
-            frame,
-        };
+        let pitch = height - below_legend + MARGIN;
+        let total = (height + pitch * (self.panels.len() - 1) as f64).ceil();
+        let (across, up) = (&across, &up);
         let svg = html! {
-            svg xmlns="http://www.w3.org/2000/svg" width={ (WIDTH) "pt" } height={ (height) "pt" }
-                viewBox={ "0 0 " (WIDTH) " " (height) } role="img" font-family="Helvetica, Arial, sans-serif" font-size=(TEXT_SIZE) {
-                title { (printable(&self.plot.title)) }
-                desc { (printable(&self.plot.about)) }
+            svg xmlns="http://www.w3.org/2000/svg" width={ (WIDTH) "pt" } height={ (total) "pt" }
+                viewBox={ "0 0 " (WIDTH) " " (total) } role="img" font-family="Helvetica, Arial, sans-serif" font-size=(TEXT_SIZE) {
+                title { (printable(&y.name)) }
+                desc { (printable(&self.panels[0].about)) }
                 rect width="100%" height="100%" fill="#fff" {}
-                (layout.axes(height))
-                @for (index, curve) in curves.iter().enumerate() { (layout.curve(index, curve)) }
+                @for (number, plot) in self.panels.iter().enumerate() {
+                    @let layout = Layout { figure: self, plot, across, up, frame };
+                    g transform=[(number > 0).then(|| format!("translate(0 {})", pitch * number as f64))] {
+                        @if has_titles { (text((left, top - TEXT_SIZE), "start", &fit(&plot.title, TEXT_SIZE, WIDTH - left))) }
+                        (layout.axes(height))
+                        @for (index, curve) in plot.curves.iter().enumerate() { (layout.curve(index, curve)) }
+                    }
+                }
                 (legend)
             }
         };
@@ -121,7 +128,7 @@ impl Figure {
 
     /// The legend above the frame, and the top of the frame.
     fn legend(&self) -> (Markup, f64) {
-        let Plot { curves, rules, .. } = &self.plot;
+        let Plot { curves, rules, .. } = &self.panels[0];
         let (mut x, mut y) = (MARGIN, MARGIN + TEXT_SIZE / 2.0);
         let mut entries = Vec::new();
         let mut place = |name: &str, sample: f64| {
@@ -190,7 +197,7 @@ impl Layout<'_> {
             bottom,
         } = self.frame;
         let (middle, half_way) = self.frame.middle();
-        let Plot { x, rules, .. } = &self.figure.plot;
+        let Plot { x, rules, .. } = self.plot;
         let levels = Vec::from_iter(
             self.up
                 .ticks
@@ -226,7 +233,7 @@ impl Layout<'_> {
         };
         let (middle, across) = name_at(&self.across.name, middle, WIDTH);
         let (half_way, up) = name_at(&self.up.name, half_way, height);
-        html! { g #axes {
+        html! { g.axes {
             path d=(path(&Vec::from_iter(grid))) fill="none" stroke="#ddd" stroke-width="0.4" {}
             path d=(path(&lines)) fill="none" stroke="#000" stroke-width="0.6" {}
             @for rule in rules { (target([x.low, x.high].map(|end| self.point(end, rule.y)))) }
@@ -238,7 +245,7 @@ impl Layout<'_> {
     }
 
     fn curve(&self, index: usize, curve: &Curve) -> Markup {
-        let Figure { plot, has_rows, .. } = self.figure;
+        let (plot, has_rows) = (self.plot, &self.figure.has_rows);
         // The series of a row lie below each other.
         let count = plot.curves.len() as f64;
         let shift = if *has_rows {

@@ -13,8 +13,8 @@ const FAST: Rgb = Rgb(0xB8, 0xDE, 0x29);
 const MIDDLE: Rgb = Rgb(0x35, 0xB7, 0x79);
 const SLOW: Rgb = Rgb(0x31, 0x68, 0x8E);
 /// The colour of cells without a recovery.
-const NEVER: Rgb = Rgb(0x44, 0x01, 0x54);
-const SOMETIMES: Rgb = Rgb(0xCC, 0x79, 0xA7);
+pub(super) const NEVER: Rgb = Rgb(0x44, 0x01, 0x54);
+pub(super) const SOMETIMES: Rgb = Rgb(0xCC, 0x79, 0xA7);
 const OVERLOADED: Rgb = Rgb(0xDD, 0xE1, 0xE6);
 
 pub(crate) fn picture(record: &Stability) -> Picture {
@@ -92,7 +92,7 @@ fn line(record: &Stability, boundary: Boundary) -> Option<f64> {
 }
 
 /// The colour from 0 (immediate recovery) to 1 (the slowest).
-fn shade(share: f64) -> Rgb {
+pub(super) fn shade(share: f64) -> Rgb {
     if share < 0.5 {
         FAST.mixed(MIDDLE, share * 2.0)
     } else {

@@ -2,6 +2,7 @@
 
 pub(crate) mod overall;
 mod page;
+pub(crate) mod ranking;
 pub(crate) mod sentences;
 
 pub(crate) use page::{changes, verdicts, with_opening};

@@ -1,6 +1,7 @@
 //! The document of a comparison: the changes of each setting, the verdicts, then the figures.
 
 use super::overall::{Overall, overall};
+use super::sentences::cascade;
 use super::sentences::{
     consistency, effect_size, is_doubtful, is_load, is_significant, metric, p_value, repeated_call,
     several, signed, verdict,
@@ -34,30 +35,29 @@ pub fn compare_html(record: &Comparison, about: &About) -> String {
 
 /// Verdicts first, then the figures, then how they were measured.
 pub fn compare_document(record: &Comparison) -> Document {
-    with_opening(
-        record,
-        |doc| {
-            for setting in record.settings.iter().skip(1) {
-                // The title of a report names a single other setting already.
-                let media = if record.settings.len() > 2 {
-                    Media::ALL
-                } else {
-                    Media::SUMMARY
-                };
-                let heading = format!("{} against {}", setting.name, record.settings[0].name);
-                doc.only(media, |doc| doc.heading(&heading));
-                let Overall { tone, words, .. } = overall(record, setting);
-                doc.only(Media::HTML, |doc| doc.verdict((tone, words), &[]));
-                for change in changes(setting, &record.settings[0]) {
-                    if change != setting.name {
-                        doc.item(Tone::Faint, 2, change);
-                    }
-                }
-                verdicts(record, setting, UNFOLDED / (record.settings.len() - 1), doc);
+    with_opening(record, |doc| pairs(record, doc), |_| {})
+}
+
+/// The verdicts on each setting against the first.
+pub(super) fn pairs(record: &Comparison, doc: &mut Document) {
+    for setting in record.settings.iter().skip(1) {
+        // The title of a report names a single other setting already.
+        let media = if record.settings.len() > 2 {
+            Media::ALL
+        } else {
+            Media::SUMMARY
+        };
+        let heading = format!("{} against {}", setting.name, record.settings[0].name);
+        doc.only(media, |doc| doc.heading(&heading));
+        let Overall { tone, words, .. } = overall(record, setting);
+        doc.only(Media::HTML, |doc| doc.verdict((tone, words), &[]));
+        for change in changes(setting, &record.settings[0]) {
+            if change != setting.name {
+                doc.item(Tone::Faint, 2, change);
             }
-        },
-        |_| {},
-    )
+        }
+        verdicts(record, setting, UNFOLDED / (record.settings.len() - 1), doc);
+    }
 }
 
 /// The document of a comparison, with its own opening, and further sections after its warnings.
@@ -133,7 +133,7 @@ pub(crate) fn verdicts(
     }
 }
 
-fn warnings(record: &Comparison) -> Vec<String> {
+pub(super) fn warnings(record: &Comparison) -> Vec<String> {
     let missing = record.missing.iter();
     let missing = missing.map(|text| format!("{text}: not compared"));
     let wide = "the interval is still wider than requested at the maximum number of replications";
@@ -147,11 +147,14 @@ fn differences<'r>(record: &'r Comparison, of: &SettingRecord) -> Vec<&'r Differ
 }
 
 /// The differences that get a sentence; significant ones first, of these those of missed SLOs, and then the largest.
-/// Beside other metrics, attempts per call and consistency get one only if they differ.
-fn by_importance<'r>(record: &'r Comparison, of: &SettingRecord) -> Vec<&'r Difference> {
+/// Beside other metrics, attempts per call, consistency and the cascade get one only if they differ.
+pub(super) fn by_importance<'r>(record: &'r Comparison, of: &SettingRecord) -> Vec<&'r Difference> {
     let mut sorted = differences(record, of);
-    let is_main =
-        |d: &Difference| repeated_call(&d.metric).is_none() && consistency(&d.metric).is_none();
+    let is_main = |d: &Difference| {
+        repeated_call(&d.metric).is_none()
+            && consistency(&d.metric).is_none()
+            && cascade(&d.metric, false).is_none()
+    };
     if sorted.iter().any(|d| is_main(d)) {
         sorted.retain(|d| is_significant(d) || is_main(d));
     }
@@ -181,7 +184,7 @@ fn by_importance<'r>(record: &'r Comparison, of: &SettingRecord) -> Vec<&'r Diff
 }
 
 /// The sign of a difference, its word, and their colour.
-fn mark(record: &Comparison, d: &Difference) -> (&'static str, &'static str, Tone) {
+pub(super) fn mark(record: &Comparison, d: &Difference) -> (&'static str, &'static str, Tone) {
     match d.verdict {
         _ if crate::assumptions::depends(record, d) => ("?", "depends", Tone::Warning),
         Verdict::Better if is_load(record, d) => ("→", "more", Tone::Plain),
@@ -286,7 +289,10 @@ fn figures<'r>(record: &'r Comparison, setting: &SettingRecord) -> Table<&'r Dif
             let (sign, word, tone) = mark(record, d);
             (format!("{sign} {word}"), tone)
         })
-        .or(table("first", "this", "difference").optional(&["this", "first"]))
+        .with_whole_names()
+        .or(table("first", "this", "difference")
+            .with_wrapped_names()
+            .optional(&["p", "this", "first"]))
 }
 
 /// The value with enough digits to see on which side of an objective it is.
@@ -302,7 +308,7 @@ fn method(record: &Comparison) -> [String; 2] {
         1 => "one difference was tested, at 95 %; ± is its interval".to_owned(),
         n => format!(
             "{n} differences were tested: p is adjusted by {} so that all verdicts hold with 95 % confidence, and ± are \
-             simultaneous 95 % intervals (Bonferroni)",
+             95 % intervals that are adjusted, too",
             record.correction.name(),
         ),
     };

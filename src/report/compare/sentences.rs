@@ -102,7 +102,7 @@ pub(crate) fn metric(name: &str, several: bool) -> String {
     if let Some(call) = repeated_call(name) {
         return format!("attempts per call {call}");
     }
-    if let Some(words) = harm(name) {
+    if let Some(words) = harm(name).or_else(|| cascade(name, several)) {
         return words;
     }
     if let Some((what, step)) = consistency(name) {
@@ -126,7 +126,7 @@ pub(crate) fn metric(name: &str, several: bool) -> String {
         (".latency.max", "longest latency"),
         (".latency.p99_9", "p99.9"),
     ];
-    const OTHERS: [&str; 3] = [".availability", ".throughput", ".degraded"];
+    const OTHERS: [&str; 4] = [".availability", ".goodput", ".throughput", ".degraded"];
     let (workload, what) = if let Some((end, what)) = LATENCIES.iter().find(|l| name.ends_with(l.0))
     {
         (name.strip_suffix(end), (*what).to_owned())
@@ -147,6 +147,24 @@ pub(crate) fn metric(name: &str, several: bool) -> String {
         Some(workload) if several => format!("{what} of {workload}"),
         _ => what,
     }
+}
+
+/// `time to recover of users`, `collateral failures`; `None` for other metrics.
+pub(super) fn cascade(metric: &str, several: bool) -> Option<String> {
+    let (subject, figure) = metric.rsplit_once('.')?;
+    let of = subject
+        .strip_prefix("queues.")
+        .or(several.then_some(subject))
+        .map(|name| format!(" of {name}"))
+        .unwrap_or_default();
+    Some(match (subject, figure) {
+        ("cascade", "collateral") => "collateral failures".to_owned(),
+        ("cascade", "services") => "blast radius".to_owned(),
+        ("cascade", "amplification") => "load amplification".to_owned(),
+        (_, "time_to_recover") => format!("time to recover{of}"),
+        (_, "recovered") => format!("recovered runs{of}"),
+        _ => return None,
+    })
 }
 
 /// `wrong orders`, `lost messages of mail`; `None` if the metric is no harm.
@@ -258,19 +276,18 @@ pub(crate) fn verdict(record: &Comparison, d: &Difference, several: bool) -> Str
     sentence(d, several) + caveat
 }
 
-/// The verdict on one difference alone, which follows the setting's name: `loses 0.31 ± 0.04 points of availability`.
+/// The verdict on one difference alone: `availability 99.9 % → 99.6 %`.
 pub(super) fn sentence(d: &Difference, several: bool) -> String {
     let what = metric(&d.metric, several);
-    let amount = Amount::of(d.unit, d.mean.unwrap_or_default(), d.half_width);
-    let size = amount.size();
-    let up = d.mean.is_some_and(|mean| mean > 0.0);
     match d.verdict {
-        Verdict::Better if up => format!("gains {size} of {what}{}", degraded_part(d)),
-        Verdict::Worse if !up => format!("loses {size} of {what}{}", degraded_part(d)),
-        Verdict::Better => format!("takes {size} off {what}"),
-        Verdict::Worse => format!("adds {size} to {what}"),
-        Verdict::More => format!("raises {what} by {size}"),
-        Verdict::Less => format!("lowers {what} by {size}"),
+        Verdict::Better | Verdict::Worse | Verdict::More | Verdict::Less => {
+            let values = before_and_after(
+                d.unit,
+                d.baseline.unwrap_or_default(),
+                d.value.unwrap_or_default(),
+            );
+            format!("{what} {}{}", values.join(" → "), degraded_part(d))
+        }
         Verdict::Same => format!("{what} is the same in every replication"),
         Verdict::Unknown if d.pairs > 1 => format!("{what} is not judged: a run did not finish"),
         Verdict::Unknown => format!("{what} was measured in fewer than two pairs"),
@@ -284,11 +301,15 @@ pub(super) fn sentence(d: &Difference, several: bool) -> String {
     }
 }
 
+/// Each has the digits that tell it from the other.
+fn before_and_after(unit: Unit, old: f64, new: f64) -> [String; 2] {
+    [figure(old, unit, Some(new)), figure(new, unit, Some(old))]
+}
+
 /// `availability rises from 83.4 % to 100 %`.
 pub(crate) fn from_to(what: &str, unit: Unit, old: f64, new: f64) -> String {
     let verb = if new > old { "rises" } else { "falls" };
-    // Each has the digits that tell it from the other.
-    let (from, to) = (figure(old, unit, Some(new)), figure(new, unit, Some(old)));
+    let [from, to] = before_and_after(unit, old, new);
     format!("{what} {verb} from {from} to {to}")
 }
 
@@ -335,7 +356,7 @@ fn degraded_part(d: &Difference) -> String {
     let size = part.map(|part| Amount::of(d.unit, part, None).size());
     match (is_gain, size) {
         (true, _) if is_only_degraded(d) => ", but only by degraded responses".to_owned(),
-        (true, Some(size)) => format!(", {size} of them by degraded responses"),
+        (true, Some(size)) => format!(", {size} of that by degraded responses"),
         (false, _) if is_only_degraded(d) => {
             ": these requests now fail, where they got a degraded response".to_owned()
         }

@@ -13,6 +13,7 @@ use crate::csv_writer::CsvWriter;
 use crate::units::only_if;
 use crate::{Error, File, interval};
 use study::figures::{ComponentKind, Row, kind};
+use study::record::Entry;
 use study::record::{Estimate, RunRecord, Value};
 
 /// Tables with a row for each figure, and the kinds of components that they contain.
@@ -28,6 +29,7 @@ const BY_FIGURE: [(&str, &[&str]); 3] = [
             "calls",
             "stores",
             "discovery",
+            "cascade",
         ],
     ),
     ("queues.csv", &["queues", "queue_workloads"]),
@@ -64,7 +66,20 @@ fn by_figure(record: &RunRecord, keys: &[&str]) -> Result<Vec<u8>, Error> {
         "scope", "name", "metric", "mean", "low", "high", "unit", "method",
     ])?;
     for kind in keys.iter().map(|key| kind(key)) {
-        for (name, entry) in record.of(kind) {
+        // The cascade has no entry of its own in the record.
+        let metric = |row: &'static Row| {
+            Some((
+                &*row.key,
+                record.metrics.get(&kind.metric("", row))?.estimate().into(),
+            ))
+        };
+        let cascade: Option<Entry> =
+            (kind.key == "cascade").then(|| kind.rows.iter().filter_map(metric).collect());
+        for (name, entry) in record
+            .of(kind)
+            .into_iter()
+            .chain(cascade.iter().map(|entry| (String::new(), entry)))
+        {
             let mut write = |metric: &str, estimate: Estimate, unit: &str| {
                 let cell = |value: Option<f64>| value.map_or(String::new(), number);
                 let [mean, low, high] = [estimate.mean, estimate.low, estimate.high].map(cell);

@@ -4,6 +4,7 @@
 use super::Media;
 use super::table::{Cell, Grid};
 use crate::page::Page;
+use crate::shorten::broken;
 use crate::shorten::{clean, distinct, shorten};
 use crate::style::{Style, Tone};
 use unicode_width::UnicodeWidthStr;
@@ -44,6 +45,15 @@ impl Grid {
         let widths = self.widths(style);
         let name = if self.has_whole_names {
             widths[0]
+        } else if self.has_wrapped_names {
+            let words = self.columns[0]
+                .cells
+                .iter()
+                .map(|cell| broken(&style.printable(&cell.text), 0));
+            words
+                .filter_map(|name| name.lines().map(|line| line.width() + 1).max())
+                .max()
+                .unwrap_or(0)
         } else {
             widths[0].min(MIN_NAME)
         };
@@ -59,9 +69,26 @@ impl Grid {
             let cells = parts.map(|part| (part.unwrap_or_default(), Tone::Faint).into());
             line(&widths, cells, page);
         }
-        for (row, name) in self.names(widths[0], &page.style).into_iter().enumerate() {
+        let names = if self.has_wrapped_names {
+            let wrapped = |cell: &Cell| {
+                (
+                    broken(&clean(&page.style.printable(&cell.text)), widths[0]),
+                    cell.tone,
+                )
+                    .into()
+            };
+            self.columns[0].cells.iter().map(wrapped).collect()
+        } else {
+            self.names(widths[0], &page.style)
+        };
+        for (row, name) in names.into_iter().enumerate() {
             let figures = self.columns[1..].iter().map(|it| it.cells[row].clone());
-            line(&widths, [name].into_iter().chain(figures), page);
+            let mut parts = name
+                .text
+                .split('\n')
+                .map(|part| Cell::from((part, name.tone)));
+            line(&widths, parts.next().into_iter().chain(figures), page);
+            parts.for_each(|part| page.line(part.tone, INDENT + 1, &part.text));
             self.note(row, page);
         }
     }

@@ -24,6 +24,8 @@ pub(super) struct Grid {
     pub(super) rows: Vec<Row>,
     /// Whether the terminal must not shorten names to make the table fit.
     pub(super) has_whole_names: bool,
+    /// Whether it breaks them into lines instead.
+    pub(super) has_wrapped_names: bool,
     /// The headings of the columns that a narrow terminal leaves out, one after the other.
     pub(super) optional: Vec<String>,
     /// What these columns are, if the terminal is to count them.
@@ -216,6 +218,12 @@ impl<R: Copy> Table<R> {
     /// The same table, which fits a terminal only if its names do.
     pub(crate) fn with_whole_names(mut self) -> Self {
         self.grid.has_whole_names = true;
+        self
+    }
+
+    /// The same table, whose names a terminal breaks into lines if it has to.
+    pub(crate) fn with_wrapped_names(mut self) -> Self {
+        self.grid.has_wrapped_names = true;
         self
     }
 

@@ -6,7 +6,7 @@ mod choice;
 pub(crate) mod fixture;
 mod names;
 mod page;
-mod ranking;
+pub(crate) mod ranking;
 mod report;
 mod tables;
 mod values;

@@ -6,9 +6,11 @@ use super::choice::in_order;
 use super::{Names, Ranking, objectives};
 use crate::Style;
 use crate::document::{Document, Role, Table, WIDE};
+use crate::shorten::broken;
 use crate::shorten::distinct;
 use crate::style::{Tone, verdict_mark};
-use crate::units::{NOTHING, figure, figure_within, only_if, plural};
+use crate::units::{figure, figure_within, only_if, plural};
+use crate::units::{milliseconds, recovery_time};
 use itertools::Itertools;
 use std::collections::BTreeSet;
 use study::objectives::Verdict;
@@ -246,33 +248,16 @@ fn left_out(outline: &Outline, record: &SweepRecord, order: &[usize]) -> String 
     format!("{more}, or on a wider terminal: {names}")
 }
 
-/// The name of a metric in lines of about this width, broken between its words.
-fn broken(name: &str, width: usize) -> String {
-    let words: Vec<&str> = name.split_inclusive(['.', '>', '_', '-']).collect();
-    // `->` stays whole.
-    let words = Vec::from_iter(words.chunk_by(|_, next| *next == ">").map(<[_]>::concat));
-    let width = words
-        .iter()
-        .map(|word| word.width())
-        .fold(width, usize::max);
-    let (mut lines, mut used) = (String::new(), 0);
-    for word in words {
-        if used > 0 && used + word.width() > width {
-            lines.push('\n');
-            used = 0;
-        }
-        lines.push_str(&word);
-        used += word.width();
-    }
-    lines
-}
-
 /// The figure with enough digits to see on which side of an objective it is.
 fn shown(record: &SweepRecord, cell: usize, at: usize, has_interval: bool) -> String {
     let result = &record.results[cell];
     let estimate = record.estimate(cell, at);
-    let Some(mean) = estimate.mean else {
-        return NOTHING.to_owned();
+    let recovered = super::ranking::recovered(record, cell, at);
+    let Some(mean) = estimate
+        .mean
+        .filter(|_| recovered.is_none_or(|share| share == 1.0))
+    else {
+        return recovery_time(estimate.mean.map(milliseconds), recovered);
     };
     let metric = &record.figures[at];
     let compliance = result.compliance.as_ref();

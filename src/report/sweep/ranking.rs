@@ -4,9 +4,10 @@
 //! combination of choices, and is judged under all conditions.
 
 use super::choice::in_order;
+use crate::units::recovered_of;
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
-use study::figures::kinds;
+use study::figures::kind;
 use study::objectives::{ObjectiveVerdict, Verdict};
 use study::record::Estimate;
 use study::sweep::is_condition;
@@ -137,6 +138,7 @@ impl Setting {
                 record
                     .estimate(*cell, figure)
                     .mean
+                    .filter(|_| recovered(record, *cell, figure).is_none_or(|share| share == 1.0))
                     .map_or(f64::INFINITY, |mean| sign * mean)
             }
             _ => objectives(record, *cell).iter().map(used).sum(),
@@ -173,6 +175,22 @@ pub(crate) fn objectives(record: &SweepRecord, cell: usize) -> &[ObjectiveVerdic
     compliance.map_or(&[], |compliance| &compliance.objectives)
 }
 
+/// If a figure is a time to recover: the share of a cell's replications that have one.
+pub(crate) fn recovered(record: &SweepRecord, cell: usize, figure: usize) -> Option<f64> {
+    let (name, result) = (
+        recovered_of(&record.figures[figure].name)?,
+        &record.results[cell],
+    );
+    result
+        .estimate(
+            result
+                .figures
+                .iter()
+                .position(|figure| figure.name == name)?,
+        )
+        .mean
+}
+
 /// How much of what an objective allows is used: 0.5 by 99.5 % where 99 % are wanted, or by 100 ms of 200 ms.
 fn used(judged: &ObjectiveVerdict) -> f64 {
     /// What an objective counts as allowing if it allows nothing.
@@ -207,7 +225,7 @@ fn better(metric: &str) -> Option<Better> {
     } else {
         metric.split('.').next()?
     };
-    let rows = kinds().iter().find(|kind| kind.key == key)?.rows.iter();
+    let rows = kind(key).rows.iter();
     let rows = rows.filter(|row| {
         metric
             .strip_suffix(&row.name)

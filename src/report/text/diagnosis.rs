@@ -147,7 +147,7 @@ fn write_incidents(
     mut room: usize,
     doc: &mut Document,
 ) {
-    let all = summaries(explanation, diagnosis);
+    let all = summaries(diagnosis);
     let mut shown = 0;
     for summary in &all {
         let entries = summary
@@ -243,10 +243,7 @@ fn write(summary: &Summary<'_>, doc: &mut Document) {
 }
 
 /// The incidents, with those that repeat an earlier one counted there. Without any, the tail of the largest workload.
-pub(crate) fn summaries<'a>(
-    explanation: &Explanation,
-    diagnosis: &'a Diagnosis,
-) -> Vec<Summary<'a>> {
+pub(crate) fn summaries(diagnosis: &Diagnosis) -> Vec<Summary<'_>> {
     let cause = |incident: &Incident| {
         let root = incident
             .root_causes
@@ -290,7 +287,7 @@ pub(crate) fn summaries<'a>(
                 .any(|(earlier, _)| earlier.3 == key.3);
         let entries = match worst.root_causes.first().filter(|_| is_repeated) {
             Some(root) => vec![("Root cause", format!("the same as above, at {}", root.at))],
-            None => entries(worst, own, explanation),
+            None => entries(worst, own, diagnosis),
         };
         all.push(Summary {
             heading: heading(own, tail),
@@ -359,7 +356,7 @@ pub(crate) fn symptom(incidents: &[&Incident], tail: Option<&Tail>) -> String {
 fn entries(
     incident: &Incident,
     all: &[&Incident],
-    explanation: &Explanation,
+    diagnosis: &Diagnosis,
 ) -> Vec<(&'static str, String)> {
     let mut roots =
         Vec::from_iter(
@@ -393,7 +390,7 @@ fn entries(
         ("Root cause", roots),
         ("Assumed", Vec::from_iter(assumed)),
         ("Made worse", worse.collect()),
-        ("Recovery", Vec::from_iter(recovery(incident, explanation))),
+        ("Recovery", Vec::from_iter(recovery(incident, diagnosis))),
     ];
     let named = |(name, texts): (_, Vec<String>)| {
         std::iter::once(name)
@@ -456,29 +453,43 @@ fn triggers(triggers: &[Trigger], has_one_place: bool) -> Vec<String> {
     lines
 }
 
-/// How long failures go on after their triggers have ended, if that is long.
-fn recovery(incident: &Incident, explanation: &Explanation) -> Option<String> {
-    let burst = explanation.bursts.get(incident.burst?)?;
-    let triggers = incident
-        .triggers
+/// The recovery of an incident's subject, if it is long. It is that of the whole run, so it stands at the incident that goes on
+/// longest after its triggers.
+fn recovery(incident: &Incident, diagnosis: &Diagnosis) -> Option<String> {
+    let aftermath = |incident: &Incident| {
+        let triggers = incident
+            .triggers
+            .iter()
+            .filter(|trigger| trigger.confirmed != Some(false));
+        let ended = triggers
+            .map(|trigger| trigger.ended_s)
+            .collect::<Option<Vec<_>>>()?;
+        Some(incident.span_s?[1] - ended.into_iter().reduce(f64::max)?)
+    };
+    let own = aftermath(incident).filter(|seconds| *seconds >= MIN_AFTERMATH_S)?;
+    let mut alike = diagnosis
+        .incidents
         .iter()
-        .filter(|trigger| trigger.confirmed != Some(false));
-    let ended = triggers
-        .map(|trigger| trigger.ended_s)
-        .collect::<Option<Vec<_>>>()?;
-    let after = Some(burst.to_s - ended.into_iter().reduce(f64::max)?)
-        .filter(|after| *after >= MIN_AFTERMATH_S)?;
-    Some(if burst.end.recovered || burst.end.idle {
-        format!(
-            "failures go on for {} after the trigger has ended",
-            seconds(after)
-        )
-    } else {
-        format!(
-            "none by the end of the run, {} after the trigger has ended",
-            seconds(after)
-        )
-    })
+        .filter(|other| (&other.subject, other.symptom) == (&incident.subject, incident.symptom));
+    let recovered = diagnosis
+        .recovery
+        .get(&incident.subject)
+        .filter(|recovered| recovered.share < 1.0 || recovered.time_ms > Some(0.0));
+    Some(
+        match recovered.filter(|_| alike.all(|other| aftermath(other) <= Some(own))) {
+            Some(recovered) => format!(
+                "{} {}",
+                incident.subject,
+                super::cascade::recovery(recovered)
+            ),
+            None => incident.burst.map(|_| {
+                format!(
+                    "failures go on for at least {} after the trigger has ended",
+                    seconds(own)
+                )
+            })?,
+        },
+    )
 }
 
 /// The parts that make most of the difference.

@@ -110,7 +110,7 @@ pub(crate) fn title(burst: &Burst) -> String {
 /// The incidents and other problems, in the page of a run.
 pub(super) fn write(record: &RunRecord, folder: Option<&str>, doc: &mut Document) {
     let (explanation, diagnosis) = study::internal::explain_and_diagnose(record);
-    let incidents = diagnosis::summaries(&explanation, &diagnosis).into_iter();
+    let incidents = diagnosis::summaries(&diagnosis).into_iter();
     let incidents = Vec::from_iter(incidents.filter(|_| !diagnosis.incidents.is_empty()));
     let problems = Vec::from_iter(diagnosis::other_problems(&explanation, &diagnosis));
     if incidents.is_empty() && problems.is_empty() {
@@ -324,13 +324,13 @@ pub(crate) fn ended(burst: &Burst) -> String {
     };
     match (end.recovered, end.after_root_s) {
         (true, Some(after)) if after > 0.0 => {
-            format!("recovered {} after {cause} ended", seconds(after))
+            format!("failures stopped {} after {cause} ended", seconds(after))
         }
-        (true, Some(after)) if after < 0.0 => format!("recovered before {cause} ended"),
-        (true, Some(_)) => format!("recovered when {cause} ended"),
-        (true, None) => "recovered".to_owned(),
+        (true, Some(after)) if after < 0.0 => format!("failures stopped before {cause} ended"),
+        (true, Some(_)) => format!("failures stopped when {cause} ended"),
+        (true, None) => "failures stopped".to_owned(),
         (false, Some(after)) if after > 0.0 => format!(
-            "not recovered at the end of the run, {} after {cause} ended",
+            "still failing at the end of the run, {} after {cause} ended",
             seconds(after)
         ),
         (false, _) => "still failing at the end of the run".to_owned(),

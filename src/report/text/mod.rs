@@ -1,6 +1,7 @@
 //! The page that a run prints: the verdict first, then what explains it. It has only what is most important;
 //! everything else is in the files.
 
+mod cascade;
 mod columns;
 mod components;
 pub(crate) mod cures;
@@ -70,6 +71,7 @@ fn layout(record: &RunRecord, folder: Option<&str>, style: &Style) -> Document {
         explain::write(record, folder, doc);
         workloads::write(record, doc);
         timeline::write(record, style, doc);
+        cascade::write(record, doc);
         components::services(&record.services, doc);
         exhausted::write(record, doc);
         components::nodes(&record.nodes, doc);

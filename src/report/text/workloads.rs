@@ -35,7 +35,19 @@ pub(super) fn write(record: &RunRecord, doc: &mut Document) {
     ];
     let mut short = table(("workloads", "latency"), &record.workloads, &[]);
     let mut full = short.clone();
-    for (heading, key, unit) in columns {
+    let is_late = |entry: &Entry| {
+        entry
+            .mean("goodput")
+            .zip(entry.mean("throughput"))
+            .is_some_and(|(good, all)| good < 0.99 * all)
+    };
+    let goodput =
+        record
+            .workloads
+            .values()
+            .any(is_late)
+            .then_some(("goodput", "goodput", Unit::PerSecond));
+    for (heading, key, unit) in goodput.into_iter().chain(columns) {
         let of = |name| measured(record, name, key, unit);
         short = short.column(heading, |(name, _)| of(name)[0].clone());
         full = full.column(heading, |(name, _)| of(name).concat());

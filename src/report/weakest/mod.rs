@@ -1,5 +1,6 @@
 //! The smallest sets of faults that hurt, as a document and as files.
 
+mod tipping;
 mod words;
 
 pub(crate) use words::*;
@@ -9,32 +10,128 @@ use crate::columns::{Cells, DataTable};
 use crate::document::{Cell, Document, Media, Table};
 use crate::style::Style;
 use crate::units::percent;
+use crate::units::{listed, plural, rate};
 use crate::{About, Error, File};
+use itertools::Itertools;
+use std::cmp::Ordering;
+use study::weakest::Tipping;
 use study::weakest::{Weakest, WeakestOutcome};
+use tipping::Extent;
 
 /// The number of rows in a summary, and of those with details.
 const ROWS: usize = 15;
 const DETAILED: usize = 5;
+/// The lines of the first screen, without the list of files; and its rows and warnings.
+const MAX_LINES: usize = 34;
+const FIRST_ROWS: usize = 4;
+const FIRST_WARNINGS: usize = 2;
+const SLO_HEADING: &str = "Faults that break an SLO";
 
 /// [`weakest_document`] for the terminal.
 pub fn weakest_page(record: &Weakest, style: &Style) -> String {
     weakest_document(record).page(style)
 }
 
-/// [`weakest_document`] as a report.
+/// A report with all details.
 pub fn weakest_html(record: &Weakest, about: &About) -> String {
-    weakest_document(record).html(about)
+    verbose_weakest_document(record).html(about)
 }
 
-/// The ranking, the causes of the worst, and how sure it is.
+/// The tipping points, and then the faults that break an SLO, on one screen.
 pub fn weakest_document(record: &Weakest) -> Document {
+    let Some(tipping) = record.tipping.as_ref().filter(|tipping| tipping.faults > 0) else {
+        return verbose_weakest_document(record);
+    };
+    let screen = |(detailed, named)| first_screen(record, tipping, Extent { detailed, named });
+    let fits = |document: &Document| document.page(&Style::default()).lines().count() <= MAX_LINES;
+    [(3, 6), (3, 4), (3, 3), (2, 4), (2, 3)]
+        .into_iter()
+        .map(screen)
+        .find(fits)
+        .unwrap_or_else(|| screen((1, 3)))
+}
+
+fn first_screen(record: &Weakest, tipping: &Tipping, extent: Extent) -> Document {
+    let groups = record.groups();
+    let groups = Vec::from_iter(groups.iter().map(|group| Group(group)));
+    Document::write(|doc| {
+        doc.title(&format!(
+            "Tipping points of {} at {}",
+            record.model,
+            rate(tipping.load)
+        ));
+        tipping::write(tipping, extent, doc);
+        doc.heading(SLO_HEADING);
+        if record.rates.iter().any(|rate| !rate.assumed) {
+            doc.verdict(headline(record), &[]);
+            if !groups.is_empty() {
+                ranking(record, &groups, FIRST_ROWS, doc);
+            }
+        } else {
+            let worst = groups.iter().sorted_by(|a, b| {
+                (a.first().parts.len(), b.first().loss)
+                    .partial_cmp(&(b.first().parts.len(), a.first().loss))
+                    .unwrap_or(Ordering::Equal)
+            });
+            doc.say(
+                listed(worst.map(|group| plainly(group.first())), FIRST_ROWS, ", ")
+                    .as_deref()
+                    .unwrap_or("none of those that were tried"),
+            );
+            doc.say(&loss(record).unwrap_or_default());
+            doc.say(&format!(
+                "downtime at guessed `failure_rates`: {} minutes a year",
+                few_digits(record.bad_minutes_per_year)
+            ));
+        }
+        doc.say(
+            &listed(
+                record
+                    .depends
+                    .iter()
+                    .map(|value| format!("`{}`", value.path))
+                    .unique(),
+                2,
+                ", ",
+            )
+            .map(|paths| format!("this depends on the assumed {paths}"))
+            .unwrap_or_default(),
+        );
+        doc.facts(&format!(
+            "{} · seed {} · `--verbose` has details and commands",
+            plural(record.runs.into(), "run"),
+            record.seed
+        ));
+        // The reason for a stop is the last warning.
+        let is_stopped = record.outcome == WeakestOutcome::Unfinished;
+        let warnings = record
+            .warnings
+            .last()
+            .filter(|_| is_stopped)
+            .into_iter()
+            .chain(&record.warnings)
+            .unique();
+        warnings
+            .take(FIRST_WARNINGS)
+            .for_each(|warning| doc.warning(warning));
+        doc.more(record.warnings.len(), FIRST_WARNINGS, "warnings");
+    })
+}
+
+/// All tipping points; then the ranking by downtime, the causes of the worst, and how sure it is.
+pub fn verbose_weakest_document(record: &Weakest) -> Document {
     let groups = record.groups();
     let groups = Vec::from_iter(groups.iter().map(|group| Group(group)));
     Document::write(|doc| {
         doc.title(&title(record));
+        if let Some(tipping) = record.tipping.as_ref().filter(|tipping| tipping.faults > 0) {
+            doc.heading(&format!("Tipping points at {}", rate(tipping.load)));
+            tipping::write(tipping, Extent::ALL, doc);
+            doc.heading(SLO_HEADING);
+        }
         doc.verdict(headline(record), &[]);
         if !groups.is_empty() {
-            ranking(record, &groups, doc);
+            ranking(record, &groups, ROWS, doc);
             causes(record, &groups, doc);
         }
         if record.outcome != WeakestOutcome::MissedWithoutFaults {
@@ -57,7 +154,7 @@ pub fn weakest_document(record: &Weakest) -> Document {
     })
 }
 
-fn ranking(record: &Weakest, groups: &[Group<'_>], doc: &mut Document) {
+fn ranking(record: &Weakest, groups: &[Group<'_>], rows: usize, doc: &mut Document) {
     doc.html_section("ranking", "Ranking");
     doc.pictures(vec![chart::of_weakest(record)]);
     doc.gap();
@@ -79,11 +176,11 @@ fn ranking(record: &Weakest, groups: &[Group<'_>], doc: &mut Document) {
             Cell::from((group.share_in_words(), group.tone())).sorted_by(Some(group.minutes()))
         })
         .about("marked above a quarter")
-        .summary_rows(|at, _| at < ROWS)
+        .summary_rows(|at, _| at < rows)
         .with_whole_names()
         .optional(&["times\na year", "loss"])
         .write(doc);
-    doc.more(groups.len(), ROWS, "in the report and the CSV file");
+    doc.more(groups.len(), rows, "in the report and the CSV file");
 }
 
 fn causes(record: &Weakest, groups: &[Group<'_>], doc: &mut Document) {
@@ -143,6 +240,9 @@ pub fn weakest_files(record: &Weakest) -> Result<Vec<File>, Error> {
         .text("like", |it| it.like.as_deref().unwrap_or(""))
         .text("workload", |it| &it.workload);
     files.push(table.csv("weakest")?);
+    if let Some(tipping) = &record.tipping {
+        files.extend(tipping::files(tipping)?);
+    }
     if !record.weaknesses.is_empty() {
         files.extend(Chart::files(chart::weakest(record)?));
     }

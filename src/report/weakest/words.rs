@@ -87,7 +87,7 @@ impl<'a> Group<'a> {
                     .shortest_s
                     .map(|s| format!(", if it lasts {} or more", seconds(s)));
                 lines.push(format!(
-                    "has not recovered {} after its end{}; manual recovery takes {}{}",
+                    "requests still fail or are late {} after its end{}; manual recovery takes {}{}",
                     seconds(record.awaited_s),
                     from.unwrap_or_default(),
                     seconds(record.manual_recovery_s),
@@ -98,7 +98,10 @@ impl<'a> Group<'a> {
                     }
                 ));
             }
-            Some(s) if s > 0.0 => lines.push(format!("recovers within {} of its end", seconds(s))),
+            Some(s) if s > 0.0 => lines.push(format!(
+                "its downtime goes on for {} after its end",
+                seconds(s)
+            )),
             Some(_) => {}
         }
         let times = self.times_per_year();

@@ -108,6 +108,7 @@ impl RunRecord {
             "stores" => &self.stores,
             "queues" => &self.queues,
             "queue_workloads" => &self.queue_workloads,
+            "cascade" => return Vec::new(),
             "orders" => {
                 let orders = self.orders.iter();
                 return orders

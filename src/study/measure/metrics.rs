@@ -1,5 +1,6 @@
 //! The figures of a model by name, such as `shoppers.latency.p99`, for sweeps and comparisons.
 
+use super::figures::{kind, kinds_of_metrics};
 use crate::StudyError;
 use crate::measure::figures::times::Statistic;
 use crate::measure::figures::{ModelParts, Row, kinds};
@@ -7,6 +8,7 @@ use crate::measure::observed::Observed;
 use crate::measure::wanted::{Scope, Wanted};
 use crate::record::Harm;
 use cluster::World;
+use itertools::Itertools;
 use model::Model;
 use std::sync::LazyLock;
 
@@ -64,7 +66,7 @@ impl Metric {
     pub(crate) fn of_parts(parts: &ModelParts<'_>, wanted: &Wanted) -> Vec<Self> {
         let is_named = |start: &str| wanted.names.iter().any(|name| name.starts_with(start));
         let mut all = Vec::new();
-        for (at, kind) in kinds().iter().enumerate() {
+        for (at, kind) in kinds_of_metrics().iter().enumerate() {
             let (usual, every) = (&wanted.scope.rows()[at], &Scope::All.rows()[at]);
             let has_names = is_named(kind.key);
             if usual.is_empty() && !has_names {
@@ -74,7 +76,7 @@ impl Metric {
                 let start = kind.prefix(&subject);
                 let has_names = has_names && is_named(&start);
                 for &row in if has_names { every } else { usual } {
-                    if !row.applies_to(parts, number) {
+                    if row.is_of_cascade && !wanted.has_cascade || !row.applies_to(parts, number) {
                         continue;
                     }
                     let name = [&*start, &row.name].concat();
@@ -105,6 +107,21 @@ impl Metric {
         Some((self.name.rsplit_once('.')?.0, harm))
     }
 
+    /// Whether it measures a cascade or a recovery.
+    pub(crate) fn is_of_cascade(&self) -> bool {
+        self.row.is_of_cascade
+    }
+
+    /// Whether it is the share of replications that recover.
+    pub(crate) fn is_recovered(&self) -> bool {
+        self.row.is_of_cascade && self.row.key == "recovered"
+    }
+
+    /// The key of its kind, and its name within its component: `("workloads", "latency.p99")`.
+    pub(crate) fn figure(&self) -> (&'static str, &'static str) {
+        (self.kind, &self.row.name)
+    }
+
     /// The distribution of which it is the mean.
     pub(crate) fn mean_of(&self) -> Option<Timed> {
         // Few have a statistic, and that is quicker to see than the basis.
@@ -122,6 +139,7 @@ impl Metric {
     pub(crate) fn basis(&self) -> Basis {
         let (key, latency) = (self.row.key.as_str(), Timed::Latency(self.number));
         match (self.kind, self.row.statistic) {
+            _ if self.is_recovered() => Basis::Share(None),
             ("workloads", Some(statistic)) => Basis::Time(latency, statistic),
             ("workloads", _) if key == "throughput" => Basis::Throughput,
             ("workloads", _) if key.starts_with("keys.") || self.harm().is_some() => Basis::Other,
@@ -137,6 +155,9 @@ impl Metric {
 
     /// For a share: the cases of which it was counted in one replication. Otherwise 0.
     pub(crate) fn trials(&self, observed: &Observed) -> u64 {
+        if self.is_recovered() {
+            return self.value(observed).is_some().into();
+        }
         if self.kind == "workloads" && self.row.key == "availability" {
             return observed.workloads[self.number].judged();
         }
@@ -172,6 +193,17 @@ pub(crate) fn require_metric(metrics: &[Metric], word: &str) -> Result<usize, St
 }
 
 impl StudyError {
+    /// For one unknown name or several.
+    pub(crate) fn no_metrics(names: Vec<&String>, known: &[Metric]) -> Self {
+        match Vec::from_iter(names.into_iter().unique())[..] {
+            [name] => Self::no_metric(name, known),
+            ref names => Self::NoMetrics {
+                names: names.iter().copied().cloned().collect(),
+                known: known.iter().map(|metric| metric.name.clone()).collect(),
+            },
+        }
+    }
+
     pub(crate) fn no_metric(name: &str, known: &[Metric]) -> Self {
         Self::NoMetric {
             name: name.to_owned(),
@@ -183,7 +215,10 @@ impl StudyError {
 /// Whether the metric with this name belongs to a workload; all others begin with the kind of component.
 pub fn is_of_workload(name: &str) -> bool {
     let first = name.split('.').next();
+    // A workload may be called `cascade`.
+    let is_cascade = |rest| kind("cascade").rows.iter().any(|row| row.name == rest);
     kinds().iter().all(|kind| first != Some(kind.key))
+        && !name.strip_prefix("cascade.").is_some_and(is_cascade)
 }
 
 /// The name of a metric, given that name or its path in the JSON of results, which may begin with `workloads.`
@@ -199,4 +234,18 @@ pub(crate) fn plain_name(word: &str) -> String {
         start.ends_with('.').then(|| format!("{start}{}", row.name))
     });
     of.next().unwrap_or_else(|| word.to_owned())
+}
+
+/// Whether the metric with this name measures a cascade or a recovery.
+pub(crate) fn is_of_cascade(name: &str) -> bool {
+    let Some((subject, last)) = name.rsplit_once('.') else {
+        return false;
+    };
+    let is_among = |key| {
+        kind(key)
+            .rows
+            .iter()
+            .any(|row| row.is_of_cascade && row.name == last)
+    };
+    is_among("workloads") || subject == "cascade" && is_among("cascade")
 }

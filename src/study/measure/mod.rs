@@ -3,12 +3,14 @@
 //! `recorder` listens to one world, and `figures` declares each figure once. `sample` gives figures their intervals,
 //! `objectives` is the one judge of all commands, and `causes` and `explain` say why requests failed.
 
+pub(crate) mod cascade;
 pub(crate) mod causes;
 pub(crate) mod combine;
 pub(crate) mod counters;
 pub(crate) mod drain;
 pub(crate) mod exhausted;
 pub mod explain;
+pub(crate) mod exposure;
 pub(crate) mod fault_log;
 pub mod figures;
 pub(crate) mod growth;
@@ -18,6 +20,7 @@ pub mod objectives;
 pub(crate) mod observed;
 pub(crate) mod reach;
 pub(crate) mod recorder;
+pub(crate) mod recovery;
 pub(crate) mod sample;
 pub(crate) mod schedule;
 pub(crate) mod sections;

@@ -1,5 +1,6 @@
 //! What was observed in one replication: the source of all figures.
 
+use super::cascade::Cascade;
 use crate::measure::causes::PooledCauses;
 use crate::measure::causes::profile::PooledProfiles;
 use crate::measure::exhausted::Exhaustion;
@@ -114,6 +115,8 @@ pub(crate) struct Observed {
     pub(crate) strikes: Vec<Strikes>,
     /// Absent for a part of a replication, if no time was measured, and without windows of resources.
     pub(crate) exhaustion: Option<Exhaustion>,
+    /// Absent without a fault, and without all windows.
+    pub(crate) cascade: Option<Cascade>,
     /// Only for a single replication that ran to its end.
     pub(crate) sections: Option<Sectioned>,
 }
@@ -130,6 +133,9 @@ impl Observed {
         let has_windows = pooled.windows.services.iter().all(|it| !it.is_empty());
         it.exhaustion = (seconds > 0.0 && has_windows)
             .then(|| Exhaustion::of(parts, &pooled.windows, schedule));
+        it.cascade = has_windows
+            .then(|| Cascade::of(parts, &pooled.windows, schedule, &it.faults))
+            .flatten();
         it.nodes = Node::all(parts.model, measured.nodes, seconds);
         it.phases = Phases::all(parts.model, schedule, &pooled.windows);
         it.services = Vec::with_capacity(measured.services.len());
@@ -154,6 +160,7 @@ impl Observed {
                 hanging: per(hanging as f64, users.into()).map(|share| share.min(1.0)),
                 requests: measured.edges[w],
                 unanswered: measured.unanswered[w].count,
+                late: measured.late[w],
                 latency: Times::of(latency),
                 seconds,
             });
@@ -172,7 +179,7 @@ impl Observed {
         for store in &pooled.stores {
             it.stores.push(store.store());
         }
-        let first = (schedule.warmup_end.as_nanos() / schedule.window.as_nanos()) as usize;
+        let first = schedule.window_of(schedule.warmup_end);
         for (owner, rows) in &pooled.windows.limits {
             if let Some(limit) = rows.get(first..).and_then(Limit::of) {
                 it.limits.insert(*owner, limit);
@@ -188,6 +195,7 @@ impl Observed {
         let workloads = workloads.map(|(requests, latency)| Workload {
             requests: *requests,
             unanswered: 0,
+            late: 0,
             growth: 0.0,
             hanging: None,
             latency: *latency,

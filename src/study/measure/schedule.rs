@@ -52,6 +52,11 @@ impl Schedule {
         self.end.since(self.warmup_end).as_secs_f64()
     }
 
+    /// The number of whole windows before an instant, which is also the window that has it.
+    pub(crate) fn window_of(&self, at: Instant) -> usize {
+        (at.as_nanos() / self.window.as_nanos()) as usize
+    }
+
     /// How many windows the whole run has; the last one may be cut by its end.
     pub(crate) fn windows(&self) -> usize {
         self.end.as_nanos().div_ceil(self.window.as_nanos()) as usize

@@ -1,6 +1,8 @@
 //! Which metrics a study asks for. Only those are named and computed, and windows are recorded only if one needs them.
 
-use crate::measure::figures::{ComponentKind, Row, kinds};
+use super::figures::kinds_of_metrics;
+use super::metrics::is_of_cascade;
+use crate::measure::figures::{ComponentKind, Row};
 use crate::measure::metrics::{Metric, is_of_workload, plain_name};
 use crate::record::Harm;
 use std::sync::LazyLock;
@@ -11,6 +13,8 @@ pub(crate) struct Wanted {
     pub(super) scope: Scope,
     /// As metrics have them; sorted, each once.
     pub(super) names: Vec<String>,
+    /// Whether it has the metrics of cascades and of recovery.
+    pub(crate) has_cascade: bool,
 }
 
 /// Each scope includes those before it.
@@ -21,8 +25,8 @@ pub(super) enum Scope {
     All,
 }
 
-/// The kinds that objectives can be about.
-const OF_USERS: [&str; 2] = ["workloads", "queues"];
+/// The kinds that say what users get.
+const OF_USERS: [&str; 3] = ["workloads", "queues", "cascade"];
 
 /// By kind: the keys that searches read to find a bottleneck. None of them may need windows.
 const OF_RESOURCES: [(&str, &[&str]); 5] = [
@@ -68,12 +72,24 @@ impl Wanted {
 
     const fn of(scope: Scope) -> Self {
         let names = Vec::new();
-        Self { scope, names }
+        Self {
+            scope,
+            names,
+            has_cascade: matches!(scope, Scope::All),
+        }
+    }
+
+    pub(crate) fn with_cascade(self, has_cascade: bool) -> Self {
+        Self {
+            has_cascade,
+            ..self
+        }
     }
 
     /// Also these, by their names or their paths in the JSON. Those that a model does not have are ignored.
     pub(crate) fn and<'w>(mut self, words: impl IntoIterator<Item = &'w str>) -> Self {
         let names = words.into_iter().map(plain_name);
+        let names = names.inspect(|name| self.has_cascade |= is_of_cascade(name));
         let is_included = |name: &String| is_of_workload(name) || name.starts_with("queues.");
         self.names.extend(names.filter(|name| !is_included(name)));
         self.names.sort_unstable();
@@ -86,11 +102,6 @@ impl Wanted {
         self.scope == Scope::All
             || !self.names.is_empty() && metrics().iter().any(Metric::may_need_windows)
     }
-
-    /// The names that it has beside those of workloads and queues.
-    pub(crate) fn names(&self) -> &[String] {
-        &self.names
-    }
 }
 
 impl Scope {
@@ -102,7 +113,7 @@ impl Scope {
                     let metrics = kind.rows.iter().filter(|row| row.is_metric());
                     metrics.filter(|row| scope.has(kind.key, row)).collect()
                 };
-                kinds().iter().map(rows).collect()
+                kinds_of_metrics().iter().map(rows).collect()
             })
         });
         &ROWS[self as usize]

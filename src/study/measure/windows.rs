@@ -3,6 +3,7 @@
 //! Whole numbers can be added over replications in any order, by any number of threads, and give the same
 //! bytes. They are divided after all replications have ended.
 
+use super::counters::succeeded;
 use crate::measure::counters::{Counter, Ended, counters};
 use crate::measure::figures::limit::LimitWindow;
 use crate::measure::figures::node::NodeUse;
@@ -57,6 +58,8 @@ pub(crate) struct WorkloadWindow {
     pub(crate) issued: u64,
     /// By the number of the outcome.
     pub(crate) ended: Ended,
+    /// The successes that took longer than the latency SLO allows.
+    pub(crate) late: u64,
     /// The requests issued in this window that count as unanswered at the end of the run.
     pub(crate) unanswered: u64,
     /// Sums over replications of their [`QUANTILES`], in nanoseconds.
@@ -175,6 +178,11 @@ fn add_rows<T: Clone + Default>(mine: &mut Vec<T>, theirs: &[T], add: impl Fn(&m
 }
 
 impl WorkloadWindow {
+    /// The successes within the latency SLO.
+    pub(crate) fn good(&self) -> u64 {
+        succeeded(&self.ended).saturating_sub(self.late)
+    }
+
     /// Sets the quantiles of one replication.
     pub(crate) fn measure(&mut self, quantiles: [u64; QUANTILES.len()]) {
         self.quantiles = quantiles.map(u128::from);
@@ -202,6 +210,7 @@ impl WorkloadWindow {
         self.issued += other.issued;
         self.ended = self.ended.plus(other.ended);
         self.unanswered += other.unanswered;
+        self.late += other.late;
         for (a, b) in self.quantiles.iter_mut().zip(other.quantiles) {
             *a += b;
         }

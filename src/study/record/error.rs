@@ -23,6 +23,15 @@ pub enum StudyError {
         /// The names that exist.
         known: Vec<String>,
     },
+    /// Several metrics that the model does not have.
+    #[error("there are no metrics {}; there are {}", with_hints(names, known), related(names.first().map_or("", String::as_str), known))]
+    #[non_exhaustive]
+    NoMetrics {
+        /// The requested names.
+        names: Vec<String>,
+        /// The names that exist.
+        known: Vec<String>,
+    },
     /// A half-width in a unit other than its metric's.
     #[error("`{width}` is not a valid half-width for `{metric}`; use {allowed}")]
     Width {
@@ -187,6 +196,13 @@ fn related(name: &str, known: &[String]) -> String {
             "{names} and {more} more; `stormglass run FILE --format json` lists all under `metrics`"
         ),
     }
+}
+
+fn with_hints(names: &[String], known: &[String]) -> String {
+    names
+        .iter()
+        .map(|name| format!("`{name}`{}", nearest(name, known)))
+        .join(", ")
 }
 
 /// A hint at the most similar name; empty if none is similar.

@@ -217,7 +217,7 @@ pub struct QueueSeries {
 pub const MAX_FAULT_SPANS: usize = 500;
 
 /// A fault, as marked in charts.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct FaultSpan {
     /// Its label: `payment slow x8`.
     pub label: String,

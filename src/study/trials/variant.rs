@@ -21,6 +21,7 @@ use crate::trials::simulator::{Simulated, Simulator};
 use clock::{Duration, Instant};
 use cluster::EndReason;
 use model::Model;
+use model::internal::has_faults;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::{Mutex, OnceLock, PoisonError};
@@ -32,6 +33,8 @@ pub struct Variant<'a> {
     progress: &'a Progress,
     schedule: Schedule,
     is_single: bool,
+    /// Whether its tally keeps the windows of the workloads.
+    has_timeline: bool,
 
     wanted: Wanted,
     /// Their names need a world: that of the first replication, unless they are asked for earlier.
@@ -76,6 +79,7 @@ impl<'a> Variant<'a> {
             progress,
             schedule: Schedule::of(&model, warmup.length),
             is_single: false,
+            has_timeline: false,
 
             wanted,
             metrics: OnceLock::new(),
@@ -101,6 +105,14 @@ impl<'a> Variant<'a> {
     pub fn single(mut self) -> Self {
         self.is_single = true;
         self
+    }
+
+    /// Its tally will have the windows of the workloads.
+    pub(crate) fn with_timeline(self) -> Self {
+        Self {
+            has_timeline: true,
+            ..self
+        }
     }
 
     /// The warm-up of each replication.
@@ -247,10 +259,10 @@ impl<'a> Variant<'a> {
         if self.is_single {
             simulator.expect_single();
         }
-        if !simulator.single {
+        if !(simulator.single || self.wanted.has_cascade && has_faults(&self.model)) {
             let resources = self.wanted.needs_windows(|| self.metrics());
             simulator.windowed = Windowed {
-                requests,
+                requests: requests || self.has_timeline,
                 resources,
             };
         }
@@ -278,6 +290,10 @@ impl<'a> Variant<'a> {
         let metrics = (self.metrics).get_or_init(|| Metric::of_parts(parts, &self.wanted));
         let observed = std::slice::from_ref(&simulated.observed);
         let mut tally = Tally::of(&self.model, metrics, observed, own);
+        if self.has_timeline {
+            tally.timeline.covered.clone_from(&own.windows.covered);
+            tally.timeline.workloads.clone_from(&own.windows.workloads);
+        }
         let values = metrics.iter().map(|m| m.value(&simulated.observed));
         let run = ReplicationResult {
             replication: simulated.number,

@@ -44,6 +44,7 @@ interface Results {
   view: View;
   run: object;
   compare: Advised;
+  rank: Advised;
   import: {
     model: string;
     notes: { about: string; text: string }[];

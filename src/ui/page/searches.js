@@ -70,7 +70,8 @@ async function search(name) {
     state.textContent = `Searching for ${Math.round((performance.now() - began) / 1000)} s`;
   };
   const about = { ...model, text: name === "compare" ? textWithoutVariant() : text };
-  const reply = await askAbout(name, requestOf(panel), about, { signal: stop.signal, onProgress, render: ["report"] });
+  const request = name === "compare" ? { compare: requestOf(panel) } : requestOf(panel);
+  const reply = await askAbout(name === "compare" ? "rank" : name, request, about, { signal: stop.signal, onProgress, render: ["report"] });
   stop.signal.throwIfAborted();
   if (reply.error) return output.replaceChildren(...reply.error.diagnostics.map(reason => make("p", { className: "note" }, explained(reason))));
   askedSearches.set(name, { text, stop, result: reply.result });

@@ -5,6 +5,7 @@
 //! once, however it ends.
 
 use super::Instance;
+use super::custom_admission::CustomAdmission;
 use crate::cause::{Detail, Link};
 use crate::core::caller::decision::cost;
 use crate::core::{CallId, Core, TaskId};
@@ -21,6 +22,7 @@ const ADMISSION: u64 = 0x6164_6d69_7400_0000;
 /// The guard of one instance.
 #[derive(Debug)]
 pub(crate) struct Guard {
+    custom: Option<CustomAdmission>,
     admission: Admission,
     degrader: Option<Degrader>,
     /// See [`Service::pacing`].
@@ -40,10 +42,12 @@ impl Guard {
         if service.admission.layers.is_empty()
             && service.degrade.is_none()
             && options.refuse.is_none()
+            && options.custom_admission.is_none()
         {
             return None;
         }
         Some(Box::new(Self {
+            custom: options.custom_admission.as_ref().map(CustomAdmission::new),
             admission: Admission::new(&service.admission),
             degrader: service.degrade.as_ref().map(Degrader::new),
             pacing: service.pacing.as_slice().into(),
@@ -57,6 +61,9 @@ impl Guard {
     /// The instance gets new settings while it holds so many admitted requests. What does not change keeps its state.
     pub(super) fn reconfigure(&mut self, new: Self, admitted: u32) {
         let old = std::mem::replace(self, new);
+        if old.custom_config() == self.custom_config() {
+            self.custom = old.custom;
+        }
         self.admission = old.admission;
         self.admission
             .reconfigure(&old.config.0, &self.config.0, admitted);
@@ -66,12 +73,23 @@ impl Guard {
     }
 
     pub(super) fn settings(&self) -> impl PartialEq {
-        (&self.config, &self.pacing, &self.costs, &self.refuse)
+        (
+            &self.config,
+            &self.pacing,
+            &self.costs,
+            &self.refuse,
+            self.custom_config(),
+        )
+    }
+
+    fn custom_config(&self) -> Option<&policy::config::CustomConfig> {
+        self.custom.as_ref().map(|custom| &custom.config)
     }
 
     /// The instance has lost its memory and its requests.
     pub(crate) fn reset(&mut self) {
         self.refuses_until = Instant::ZERO;
+        self.custom = self.custom_config().map(CustomAdmission::new);
         self.admission = Admission::new(&self.config.0);
         self.degrader = self.config.1.as_ref().map(Degrader::new);
     }
@@ -194,6 +212,14 @@ impl Core {
             key: u64::from(task.origin.record()),
         };
         let mut bits = Keyed::new(task.key ^ ADMISSION);
+        let earliest = match &mut guard.custom {
+            Some(custom) => custom.admit(self.now, root, Keyed::new(bits.next_u64())),
+            None => Some(Instant::ZERO),
+        };
+        let Some(earliest) = earliest else {
+            self.turn_away(root, true, None);
+            return false;
+        };
         let tokens = |layer: usize| {
             let source = (*guard.costs.get(layer)?)?;
             let key = if task.call == CallId::NONE {
@@ -211,11 +237,14 @@ impl Core {
                 });
         match asked {
             Ok((permit, turn)) => {
-                task.due = turn;
+                task.due = turn.max(earliest);
                 *entry(&mut self.permits.admitted, root) = Some(permit);
                 true
             }
             Err(rejected) => {
+                if let Some(custom) = &mut guard.custom {
+                    custom.end(self.now, root, Some(Outcome::Rejected));
+                }
                 if let Some(at) = rejected.retry_at {
                     *entry(&mut self.permits.pushbacks, root) = (task.key, at.since(self.now));
                 }
@@ -262,6 +291,9 @@ impl Core {
         let (Some(guard), Some(permit)) = (&mut instance.guard, self.permits.take(root)) else {
             return;
         };
+        if let Some(custom) = &mut guard.custom {
+            custom.end(self.now, root, outcome);
+        }
         match outcome {
             Some(outcome) => guard.admission.ended(self.now, permit, outcome),
             None => guard.admission.dropped(self.now, permit),

@@ -9,6 +9,7 @@ mod answer;
 mod arrival;
 pub(super) mod batching;
 mod cancel;
+mod custom_admission;
 pub(super) mod held;
 pub(super) mod meter;
 pub(super) mod pool;

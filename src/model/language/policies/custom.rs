@@ -131,6 +131,14 @@ pub(super) fn resolve_custom(
 }
 
 impl CustomShape {
+    /// The layer of this name, which has accepted the settings, as a server's admission control.
+    pub(crate) fn admission(self, cx: &mut Reader<'_>) -> Option<CustomConfig> {
+        match resolve_custom(&self.implementation, self.with, [Role::Other], &[], cx)? {
+            LayerConfig::Custom(config) => Some(config),
+            _ => None,
+        }
+    }
+
     /// The balancer of this name, which has accepted the settings.
     pub(crate) fn balancer(self, cx: &mut Reader<'_>) -> Option<CustomBalancerConfig> {
         let Spanned { value: name, span } = self.implementation;

@@ -3,6 +3,7 @@
 
 use crate::language::defs::Defs;
 use crate::language::policies::concurrency::{AdmissionConcurrency, resolve_admission_concurrency};
+use crate::language::policies::custom::CustomShape;
 use crate::language::policies::rate_limit::{AdmissionRateShape, resolve_admission_rate};
 use crate::language::quantity::{Count, Number, PositiveDuration, PositiveRatio, Rate, Ratio};
 use crate::language::reader::{List, OptionalKey, Reader, Value, read};
@@ -31,6 +32,8 @@ choice! {
         "priority_shedding" => PriorityShedding(PrioritySheddingShape),
         /// Rejects a share of the requests while many fail (Envoy's admission control).
         "admission_control" => AdmissionControl(AdmissionControlShape),
+        /// Code from another crate, or from Python. It must be the first layer.
+        "custom" => Custom(CustomShape),
     }
 }
 
@@ -147,11 +150,24 @@ record! {
 
 /// The admission layers of a service, and its [pacing](crate::Service::pacing).
 pub(super) fn resolve_admission(
-    shape: &AdmissionShape,
+    mut shape: AdmissionShape,
     cx: &mut Reader<'_>,
 ) -> (AdmissionConfig, Vec<Duration>) {
+    let is_custom = |layer: &mut _| matches!(layer, AdmissionLayerShape::Custom(_));
+    let first = ..shape.0.len().min(1);
+    if let Some(AdmissionLayerShape::Custom(custom)) = shape.0.extract_if(first, is_custom).next() {
+        cx.service.custom_admission = custom.value.admission(cx);
+    }
     let layer = |step: &AdmissionLayerShape| {
         Some(match step {
+            AdmissionLayerShape::Custom(custom) => {
+                cx.problem(
+                    custom.span,
+                    "`custom` must be the first layer of `admission`",
+                )
+                .help("move it before the others, and keep only one");
+                return None;
+            }
             AdmissionLayerShape::RateLimit(limit) => resolve_admission_rate(limit, cx)?,
             AdmissionLayerShape::ConcurrencyLimit(limit) => {
                 AdmissionLayer::ConcurrencyLimit(resolve_admission_concurrency(limit, cx))
@@ -187,7 +203,10 @@ pub(super) fn resolve_admission(
         AdmissionLayerShape::RateLimit(limit) => limit.max_wait.plain().unwrap_or_default(),
         _ => Duration::ZERO,
     });
-    let paces = waits.clone().any(|wait| !wait.is_zero());
+    // A custom layer may delay requests, too.
+    let has_custom = cx.service.custom_admission.is_some();
+    let paces = has_custom || waits.clone().any(|wait| !wait.is_zero());
+    let waits = waits.chain(has_custom.then_some(Duration::ZERO));
     (
         AdmissionConfig { layers },
         waits.filter(|_| paces).collect(),

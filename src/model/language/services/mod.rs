@@ -290,8 +290,9 @@ fn resolve_service(
         let message = "`max_per_instance` does not work with connections or `slow_start`";
         cx.problem(most.span, message).help("remove one of them");
     }
-    let (admission, pacing) =
-        (shape.admission).map_or_else(Default::default, |layers| resolve_admission(&layers, cx));
+    let (admission, pacing) = (shape.admission).map_or_else(Default::default, |layers| {
+        resolve_admission(layers.value, cx)
+    });
     let queue = shape.queue.value;
     let (startup, startup_steps) = resolve_startup(shape.startup.value, id, names, cx);
     let replication = shape.replication.map(|key| key.value);

@@ -5,6 +5,7 @@ use super::labels::{Area, widest};
 use super::sheet::{Pixel, Sheet, drawn, fine, point, regular, stroke};
 use super::theme::{GRID, HEIGHT, SOFT, WIDTH};
 use crate::chart::plot::Axis;
+use crate::chart::plot::axis::extent;
 use paint::FINENESS;
 use paint::canvas::Canvas;
 use paint::font::width;
@@ -98,8 +99,15 @@ impl<'a> Frame<'a> {
     pub(super) fn x_axis(&mut self, many: usize, size: f64, marks: Marks) {
         let mut ticks = self.chart.as_coord_spec().x_spec().ticks(many as f64);
         // plotters draws every label, also one that lies on its neighbour or crosses the edge of the sheet.
-        // Zero has priority.
-        ticks.sort_by_key(|(value, _)| *value != 0.0);
+        // Zero has priority, unless it lies between two ends: alone, it would show no scale.
+        let is_around_zero = ticks.first().is_some_and(|(value, _)| *value < 0.0);
+        let (lowest, highest) = extent(ticks.iter().map(|(value, _)| *value));
+        ticks.sort_by_key(|(value, _)| {
+            (
+                !(is_around_zero && [lowest, highest].contains(value)),
+                *value != 0.0,
+            )
+        });
         let mut taken: Vec<(f64, f64)> = Vec::new();
         ticks.retain(|(value, text)| {
             let (middle, half) = (self.x(*value), width(text, size) / 2.0);

@@ -7,6 +7,7 @@ use crate::chart::plot::axis::extent;
 use crate::chart::plot::{Axis, ValueFormat};
 use crate::shorten::shorten;
 use crate::sweep::{Names, Ranking, by_interest, objectives};
+use crate::units::only_if;
 use itertools::Itertools;
 use std::collections::BTreeMap;
 use study::objectives::{Objective, Verdict};
@@ -16,11 +17,13 @@ use study::{Unit, is_of_workload};
 
 /// The largest number of letters of a text that is marked on an axis.
 const LONGEST_MARK: usize = 16;
+/// More panels cannot be read on one slide.
+const MAX_PANELS: usize = 12;
 
 /// The varied axes of a sweep and its figures.
 pub(super) struct Design<'a> {
     pub(super) name: &'a str,
-    record: &'a SweepRecord,
+    pub(super) record: &'a SweepRecord,
     pub(super) ranking: Ranking,
     /// The axes, those with the most values first.
     pub(super) axes: Vec<Dimension>,
@@ -108,11 +111,14 @@ impl<'a> Design<'a> {
         words::metric(self.figure(figure).0, !is_one)
     }
 
-    /// The estimate of a figure in a cell; `None` unless its mean is finite.
+    /// The estimate of a figure in a cell; `None` unless its mean is finite, and is that of all replications.
     pub(super) fn estimate(&self, cell: usize, figure: usize) -> Option<Estimate> {
         let estimate = self.record.estimate(cell, figure);
         estimate.mean.filter(|mean| mean.is_finite())?;
-        Some(estimate)
+        Some(estimate).filter(|_| {
+            crate::sweep::ranking::recovered(self.record, cell, figure)
+                .is_none_or(|share| share == 1.0)
+        })
     }
 
     /// Whether a cell meets all objectives.
@@ -146,6 +152,38 @@ impl<'a> Design<'a> {
         let mut all = levels.to_vec();
         all.resize(self.axes.len(), 0);
         self.places.get(&all).copied()
+    }
+
+    /// A panel for each combination of the axes after the first two, with its title and those values; one without such axes.
+    pub(super) fn panels(&self) -> Vec<(String, Vec<usize>)> {
+        let axes = self.axes.get(2..).unwrap_or_default();
+        let all = axes
+            .iter()
+            .map(|axis| 0..axis.levels.len())
+            .multi_cartesian_product();
+        let title = |levels: &[usize]| {
+            axes.iter()
+                .zip(levels)
+                .map(|(axis, level)| format!("{} {}", axis.name, axis.levels[*level].label))
+                .join(", ")
+        };
+        all.take(MAX_PANELS)
+            .map(|levels| (words::heading(&title(&levels)), levels))
+            .collect()
+    }
+
+    /// The remark in the subtitle about panels that are not drawn.
+    pub(super) fn left_out_panels(&self) -> String {
+        let all: usize = self
+            .axes
+            .iter()
+            .skip(2)
+            .map(|axis| axis.levels.len())
+            .product();
+        only_if(
+            all > MAX_PANELS,
+            format!("the first {MAX_PANELS} of {all} panels"),
+        )
     }
 
     /// The remark in the subtitle about figures that are not drawn.

@@ -1,46 +1,75 @@
-//! A figure against two axes, as a map with the value in each cell; for a third axis, several maps side by
+//! A figure against two axes, as a map with the value in each cell; for further axes, several maps side by
 //! side. Bright colours are high values, whether that is good or bad.
 
 use super::design::Design;
 use super::words::heading;
-use super::{half_width, held, shown};
+use super::{half_width, shown};
 use crate::chart::picture::{Body, Cell, Map, Maps, Picture};
 use crate::chart::plot::axis::extent;
 use crate::chart::plot::{Axis, ValueFormat};
+use crate::sweep::ranking::recovered;
+use crate::units::{milliseconds, recovery_time};
 use paint::color::{Rgb, viridis};
 use study::objectives::Verdict;
+use study::record::Estimate;
 
-/// The largest number of values that are drawn of each axis.
-const MAX_LEVELS: [usize; 3] = [48, 30, 6];
+/// The largest number of values that are drawn of the first two axes.
+const MAX_LEVELS: [usize; 2] = [48, 30];
 /// Colours follow a log scale if the largest value is at least this many times the smallest.
 const WIDE: f64 = 30.0;
-const NOT_MEASURED: Rgb = Rgb(0xDD, 0xE1, 0xE6);
+pub(super) const NOT_MEASURED: Rgb = Rgb(0xDD, 0xE1, 0xE6);
 
 pub(super) fn picture(design: &Design<'_>, figure: usize) -> Picture {
     let (name, unit) = design.figure(figure);
-    let [columns, rows] = [0, 1].map(|axis| &design.axes[axis]);
-    let count = |axis: usize| {
-        let levels = design.axes.get(axis).map_or(1, |a| a.levels.len());
-        levels.min(MAX_LEVELS[axis])
+    let means = (0..design.cells()).filter_map(|cell| design.estimate(cell, figure)?.mean);
+    let colors = colors(means, unit.into(), !name.ends_with("availability"));
+    let cell = |cell: usize| match design.estimate(cell, figure) {
+        Some(
+            estimate @ Estimate {
+                mean: Some(mean), ..
+            },
+        ) => Cell::new(
+            shown(name, unit, mean),
+            half_width(unit, estimate),
+            viridis(colors.share(mean)),
+        ),
+        _ => Cell::new(
+            recovery_time(
+                design.record.estimate(cell, figure).mean.map(milliseconds),
+                recovered(design.record, cell, figure),
+            ),
+            None,
+            NOT_MEASURED,
+        ),
     };
-    let cells = (0..design.cells()).filter_map(|cell| design.estimate(cell, figure)?.mean);
-    let colors = colors(cells, unit.into(), !name.ends_with("availability"));
-    let cell = |levels: [usize; 3]| {
-        let cell = design.cell(&levels[..design.axes.len().min(3)])?;
-        let (text, more, color) = match design.estimate(cell, figure) {
-            Some(estimate) => {
-                let mean = estimate.mean.unwrap_or(f64::NAN);
-                let more = half_width(unit, estimate).unwrap_or_default();
-                (shown(name, unit, mean), more, viridis(colors.share(mean)))
-            }
-            None => ("–".to_owned(), String::new(), NOT_MEASURED),
-        };
-        let is_missed = design.verdict(cell) == Some(Verdict::Missed);
+    let words = ["heatmap", "mean, ± half of the 95 % interval"];
+    Picture {
+        of: Some(name.to_owned()),
+        ..maps(
+            design,
+            words,
+            &design.words(figure),
+            Some(colors.clone()),
+            &cell,
+        )
+    }
+}
+
+/// A chart with a name and a remark, in which each cell of the sweep has a colour.
+pub(super) fn maps(
+    design: &Design<'_>,
+    [name, remark]: [&'static str; 2],
+    subject: &str,
+    key: Option<Axis>,
+    cell: &dyn Fn(usize) -> Cell,
+) -> Picture {
+    let [columns, rows] = [0, 1].map(|axis| &design.axes[axis]);
+    let count = |axis: usize| design.axes[axis].levels.len().min(MAX_LEVELS[axis]);
+    let at = |levels: &[usize]| {
+        let number = design.cell(levels)?;
         Some(Cell {
-            text,
-            more,
-            color,
-            is_missed,
+            is_missed: design.verdict(number) == Some(Verdict::Missed),
+            ..cell(number)
         })
     };
     // Numbers are sorted upwards, other values downwards.
@@ -48,13 +77,14 @@ pub(super) fn picture(design: &Design<'_>, figure: usize) -> Picture {
     if rows.is_numeric() {
         down.reverse();
     }
-    let maps = (0..count(2)).map(|panel| {
-        let row = |row: &usize| (0..count(0)).map(|c| cell([c, *row, panel])).collect();
-        let third = design.axes.get(2);
+    let maps = design.panels().into_iter().map(|(title, panel)| {
+        let row = |row: &usize| {
+            (0..count(0))
+                .map(|column| at(&[&[column, *row], &panel[..]].concat()))
+                .collect()
+        };
         Map {
-            title: third.map_or_else(String::new, |axis| {
-                format!("{} {}", axis.name, axis.levels[panel].label)
-            }),
+            title,
             cells: down.iter().map(row).collect(),
             lines: Vec::new(),
         }
@@ -66,29 +96,18 @@ pub(super) fn picture(design: &Design<'_>, figure: usize) -> Picture {
         rows: down.iter().map(|row| labels[*row].clone()).collect(),
         columns: columns.labels()[..count(0)].to_vec(),
         maps: maps.collect(),
-        key: Some(colors),
+        key,
     };
-    let mut about = vec![
-        "mean, ± half of the 95 % interval".to_owned(),
-        held(design, 3),
-    ];
-    for (at, axis) in design.axes.iter().enumerate().take(3) {
+    let mut about = vec![remark.to_owned(), design.left_out_panels()];
+    for (at, axis) in design.axes.iter().enumerate().take(2) {
         let (some, all) = (count(at), axis.levels.len());
         if some < all {
             about.push(format!("the first {some} of {all} values of {}", axis.name));
         }
     }
     about.push(design.left_out());
-    let title = format!(
-        "{} by {} and {}",
-        design.words(figure),
-        columns.name,
-        rows.name
-    );
-    Picture {
-        of: Some(name.to_owned()),
-        ..super::picture(design, "heatmap", title, &about, Body::Maps(maps))
-    }
+    let title = format!("{subject} by {} and {}", columns.name, rows.name);
+    super::picture(design, name, title, &about, Body::Maps(maps))
 }
 
 /// The colour scale, from the least value to the largest. On a log scale, an availability of 60 % would look like 100 %.

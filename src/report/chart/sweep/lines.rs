@@ -2,7 +2,6 @@
 //! the next axis, with its 95 % interval as a ribbon.
 
 use super::design::Design;
-use super::held;
 use super::words::heading;
 use crate::chart::paper::Figure;
 use crate::chart::picture::{Body, Picture};
@@ -14,14 +13,26 @@ use study::Unit;
 /// The largest number of lines in a panel.
 const MAX_LINES: usize = 8;
 
-pub(super) fn picture(design: &Design<'_>) -> Picture {
+/// With more than two axes, the panels are the values of the others, and each metric has a chart of its own.
+pub(super) fn pictures(design: &Design<'_>) -> Vec<Picture> {
+    if design.axes.len() <= 2 {
+        return vec![picture(design, &design.figures)];
+    }
+    let own = |(number, metric): (usize, &usize)| Picture {
+        of: (number > 0).then(|| design.figure(*metric).0.to_owned()),
+        ..picture(design, &[*metric])
+    };
+    design.figures.iter().enumerate().map(own).collect()
+}
+
+fn picture(design: &Design<'_>, figures: &[usize]) -> Picture {
     let about = [
         "means with 95 % confidence intervals".to_owned(),
         about_lines(design),
-        held(design, 2),
+        design.left_out_panels(),
         design.left_out(),
     ];
-    let metrics = match design.figures.as_slice() {
+    let metrics = match figures {
         few @ ([_] | [_, _]) => few.iter().map(|metric| design.words(*metric)).join(" and "),
         [first, others @ ..] => format!(
             "{} and {} other metrics",
@@ -31,7 +42,7 @@ pub(super) fn picture(design: &Design<'_>) -> Picture {
         [] => String::new(),
     };
     let title = format!("{metrics} against {}", design.axes[0].name);
-    let plots = design.figures.iter().map(|metric| plot(design, *metric));
+    let plots = figures.iter().flat_map(|metric| plots(design, *metric));
     super::picture(
         design,
         "lines",
@@ -43,15 +54,15 @@ pub(super) fn picture(design: &Design<'_>) -> Picture {
 
 /// One metric, for a paper. If the values of the first axis are names, each has a row.
 pub(super) fn figure(design: &Design<'_>, metric: usize) -> Figure {
-    let (axis, mut plot) = (&design.axes[0], plot(design, metric));
+    let (axis, mut panels) = (&design.axes[0], plots(design, metric));
     let about = [
         "means; error bars are 95 % confidence intervals".to_owned(),
         about_lines(design),
-        held(design, 2),
+        design.left_out_panels(),
     ];
-    plot.about = joined(&about, "; ");
+    panels[0].about = joined(&about, "; ");
     let has_rows = !axis.is_numeric();
-    if has_rows {
+    for plot in panels.iter_mut().filter(|_| has_rows) {
         let rows = Vec::from_iter((0..axis.levels.len()).map(|row| row as f64));
         plot.x.marks = rows.iter().copied().zip(axis.labels()).collect();
         for curve in &mut plot.curves {
@@ -68,11 +79,11 @@ pub(super) fn figure(design: &Design<'_>, metric: usize) -> Figure {
     {
         legend += &format!(" ({MAX_LINES} of {all})");
     }
-    if design.axes.len() > 2 {
-        legend += &format!(" ({})", held(design, 2));
+    if !design.left_out_panels().is_empty() {
+        legend += &format!(" ({})", design.left_out_panels());
     }
     Figure {
-        plot,
+        panels,
         legend,
         has_rows,
     }
@@ -102,54 +113,66 @@ fn shown(count: usize) -> Vec<usize> {
     (0..MAX_LINES).map(at).collect()
 }
 
-fn plot(design: &Design<'_>, figure: usize) -> Plot {
+/// The panels of a metric, which share their axes.
+fn plots(design: &Design<'_>, figure: usize) -> Vec<Plot> {
     let (name, unit) = (heading(&design.words(figure)), design.figure(figure).1);
     let lines = design
         .axes
         .get(1)
         .map_or_else(Vec::new, |next| shown(next.levels.len()));
-    let curves: Vec<Curve> = match design.axes.get(1) {
-        None => vec![curve(design, figure, None, "mean", Color::Blue)],
+    let curves_of = |panel: &[usize]| match design.axes.get(1) {
+        None => vec![curve(design, figure, &[], "mean", Color::Blue)],
         Some(next) => (lines.iter().enumerate())
             .map(|(at, line)| {
                 let color = Color::level(next.is_numeric(), at, lines.len());
                 let name = &next.levels[*line].label;
                 Curve {
                     pattern: Some(Pattern(at)),
-                    ..curve(design, figure, Some(*line), name, color)
+                    ..curve(design, figure, &[&[*line], panel].concat(), name, color)
                 }
             })
             .collect(),
     };
-    let ribbons = curves.iter().filter_map(|curve| curve.interval.as_ref());
+    let panels = Vec::from_iter(
+        design
+            .panels()
+            .into_iter()
+            .map(|(title, levels)| (title, curves_of(&levels))),
+    );
+    let curves = panels.iter().flat_map(|(_, curves)| curves);
+    let ribbons = curves.clone().filter_map(|curve| curve.interval.as_ref());
     let ends = ribbons.flat_map(|ribbon| ribbon.low.iter().chain(&ribbon.high));
     // An interval that reaches down to 0 must not rule out a log scale.
     let ends = ends.filter(|end| unit != Unit::Milliseconds || **end > 0.0);
-    let values = curves.iter().flat_map(|curve| &curve.y).chain(ends);
+    let values = curves.flat_map(|curve| &curve.y).chain(ends);
     let rules = Vec::from_iter(
         design
             .objective(figure)
             .map(|of| Rule::of(&of.objective, of.target)),
     );
     let y = Axis::of(unit, values.copied().chain(rules.iter().map(|rule| rule.y)));
-    Plot {
-        rules,
-        ..Plot::new(name, design.axes[0].axis(), y, curves)
-    }
+    Vec::from_iter(panels.into_iter().map(|(title, curves)| {
+        let title = if title.is_empty() {
+            name.clone()
+        } else {
+            title
+        };
+        Plot {
+            rules: rules.clone(),
+            ..Plot::new(title, design.axes[0].axis(), y.clone(), curves)
+        }
+    }))
 }
 
 fn curve(
     design: &Design<'_>,
     figure: usize,
-    line: Option<usize>,
+    other_levels: &[usize],
     name: &str,
     color: Color,
 ) -> Curve {
     let levels = 0..design.axes[0].levels.len();
-    let cells = levels.map(|level| match line {
-        Some(line) => design.cell(&[level, line]),
-        None => design.cell(&[level]),
-    });
+    let cells = levels.map(|level| design.cell(&[&[level], other_levels].concat()));
     let estimates = cells.clone().map(|cell| design.estimate(cell?, figure));
     let estimates = Vec::from_iter(estimates.map(Option::unwrap_or_default));
     Curve::of_estimates(name, color, CurveKind::Line, &estimates)

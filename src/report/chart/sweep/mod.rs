@@ -1,17 +1,18 @@
-//! The charts of a sweep. If its settings form a grid: lines against one axis, a heat map against two, several
-//! heat maps against three. If they are samples: a scatter plot for each axis. If the only axis has values that
+//! The charts of a sweep. If its settings form a grid: lines against one axis, a heat map against two, and
+//! panels of both against more. If they are samples: a scatter plot for each axis. If the only axis has values that
 //! are not numbers: a row for each.
 
 mod design;
 mod heatmap;
 mod lines;
+mod recovery;
 mod rows;
 mod scatter;
 mod words;
 
 use super::paper::Figure;
 use super::picture::{Body, Picture};
-use crate::units::{availability, joined, listed, milliseconds, percent, rate, three_digits};
+use crate::units::{availability, joined, milliseconds, percent, rate, three_digits};
 use design::Design;
 use study::Unit;
 use study::record::Estimate;
@@ -35,12 +36,13 @@ pub(crate) fn pictures(outline: &Outline, record: &SweepRecord, most: usize) -> 
     let mut pictures = Vec::new();
     // Axes with numbers come first.
     if design.axes[0].is_numeric() {
-        pictures.push(lines::picture(&design));
+        pictures.extend(lines::pictures(&design));
     } else if design.axes.len() == 1 {
         pictures.push(rows::picture(&design));
     }
     if design.axes.len() > 1 {
         pictures.extend(each(heatmap::picture));
+        pictures.extend(recovery::picture(&design));
     }
     pictures
 }
@@ -58,7 +60,9 @@ pub(super) fn figures<'a>(
         } else {
             scatter::figure(&design, *metric)
         };
-        figure.plot.y.name = words::heading(&design.words(*metric));
+        for plot in &mut figure.panels {
+            plot.y.name = words::heading(&design.words(*metric));
+        }
         (design.figure(*metric).0, figure)
     };
     let metrics = design.figures.iter().filter(|_| !design.axes.is_empty());
@@ -97,13 +101,6 @@ fn half_width(unit: Unit, estimate: Estimate) -> Option<String> {
         Unit::PerSecond | Unit::Count => three_digits(half),
     };
     Some(format!("± {text}"))
-}
-
-/// `only duration 2m, workers 3`: the axes that a chart does not vary, with their first value.
-fn held(design: &Design<'_>, from: usize) -> String {
-    let rest = design.axes.iter().skip(from);
-    let words = rest.map(|axis| format!("{} {}", axis.name, axis.levels[0].label));
-    listed(words, usize::MAX, ", ").map_or(String::new(), |words| format!("only {words}"))
 }
 
 #[cfg(test)]

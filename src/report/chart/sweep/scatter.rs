@@ -45,9 +45,9 @@ pub(super) fn figure(design: &Design<'_>, metric: usize) -> Figure {
             .iter()
             .find(is_its_axis)
             .is_some_and(|axis| !axis.is_numeric()),
-        plot: plot.about(
+        panels: vec![plot.about(
             "each point is the mean of one sampled setting, in which the other factors vary, too",
-        ),
+        )],
         legend: String::new(),
     }
 }

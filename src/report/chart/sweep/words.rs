@@ -89,6 +89,7 @@ pub(super) fn metric(name: &str, several_workloads: bool) -> String {
             phrase(keys),
             Some(&format!("{first}.{second}").replace("->", " → ")),
         ),
+        ["cascade", _] => sentences::metric(name, several_workloads),
         ["orders", keys @ ..] => of(phrase(keys), Some("orders")),
         [_, owner, keys @ ..] if !keys.is_empty() => of(phrase(keys), Some(owner)),
         _ => name.to_owned(),

@@ -32,7 +32,7 @@ pub(crate) fn of(it: &Explanation, diagnosis: &Diagnosis) -> Option<Markup> {
         return None;
     }
     Some(html! {
-        @for (number, incident) in summaries(it, diagnosis).iter().enumerate() {
+        @for (number, incident) in summaries(diagnosis).iter().enumerate() {
             h3 { (incident.heading.replacen("  ", ": ", 1)) }
             dl.why { @for (name, text) in &incident.entries { dt { (name) } dd { (prose(text)) } } }
             @if let Some(tail) = incident.tail { (tail_table(tail).id(&format!("tail-{number}")).markup()) }

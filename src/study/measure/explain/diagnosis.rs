@@ -6,6 +6,7 @@ use crate::record::mechanism::Mechanism;
 use crate::record::profile::Population;
 use schemars::JsonSchema;
 use serde::Serialize;
+use std::collections::BTreeMap;
 
 /// What went wrong in a run, and why.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, JsonSchema)]
@@ -16,6 +17,8 @@ pub struct Diagnosis {
     pub incidents: Vec<Incident>,
     /// For each workload and queue, those with missed SLOs first.
     pub tails: Vec<Tail>,
+    /// By workload and `queues.NAME`: its recovery from the faults. Empty if no fault ends early enough to tell.
+    pub recovery: BTreeMap<String, Recovered>,
     /// What was not checked, and why.
     pub notes: Vec<String>,
 }
@@ -144,4 +147,39 @@ pub struct TailPart {
     pub slow_ms: f64,
     /// Of an ordinary one.
     pub ordinary_ms: f64,
+}
+
+/// The metrics `recovered` and `time_to_recover` of a workload or a queue.
+#[derive(Clone, Copy, PartialEq, Debug, Serialize, JsonSchema)]
+pub struct Recovered {
+    /// The share of replications that recover.
+    pub share: f64,
+    /// Their mean time, in milliseconds.
+    pub time_ms: Option<f64>,
+}
+
+impl Recovered {
+    /// By workload and `queues.NAME`, where a run can tell.
+    pub fn all(record: &crate::record::RunRecord) -> BTreeMap<String, Self> {
+        let queues = record
+            .queues
+            .iter()
+            .map(|(name, entry)| (format!("queues.{name}"), entry));
+        let subjects = record
+            .workloads
+            .iter()
+            .map(|(name, entry)| (name.clone(), entry))
+            .chain(queues);
+        subjects
+            .filter_map(|(name, entry)| {
+                Some((
+                    name,
+                    Self {
+                        share: entry.mean("recovered")?,
+                        time_ms: entry.mean("time_to_recover_ms"),
+                    },
+                ))
+            })
+            .collect()
+    }
 }

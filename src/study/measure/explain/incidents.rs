@@ -104,6 +104,7 @@ pub fn diagnose(record: &RunRecord) -> Diagnosis {
     });
     tails.sort_by_key(|tail| (tail.objective.is_none(), std::cmp::Reverse(tail.slow.count)));
     Diagnosis {
+        recovery: super::diagnosis::Recovered::all(record),
         slo: record.slo.clone(),
         incidents,
         tails,

@@ -203,6 +203,7 @@ impl<S: 'static> Table<S> {
             only: None,
             measured: None,
             is_total: false,
+            is_of_cascade: false,
             statistic: None,
             value: self.value(value),
             denominator: None,
@@ -229,6 +230,11 @@ impl Declared<'_> {
     /// It grows with the measured time, so that a part of a replication does not estimate it.
     pub(super) fn total(self) -> Self {
         self.each(|row| row.is_total = true)
+    }
+
+    /// It needs all windows of a whole replication, so it is measured only where it is wanted.
+    pub(super) fn of_cascade(self) -> Self {
+        self.total().each(|row| row.is_of_cascade = true)
     }
 
     /// Not every component has it. `words` says which ones do: "where …", "with …".

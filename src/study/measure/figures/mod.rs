@@ -9,6 +9,7 @@ mod builder;
 pub(crate) mod bulkhead;
 pub(crate) mod busiest;
 pub(crate) mod call;
+mod cascade;
 pub(crate) mod deployment;
 pub(crate) mod discovery;
 pub(crate) mod group;
@@ -33,8 +34,13 @@ pub use table::{ComponentKind, Row};
 
 use std::sync::LazyLock;
 
-/// All kinds, in the order of metrics.
+/// All kinds that have a key in the record of a run, in the order of metrics.
 pub fn kinds() -> &'static [ComponentKind] {
+    &kinds_of_metrics()[..kinds_of_metrics().len() - 1]
+}
+
+/// The same, and then the cascade, which is only among the `metrics` of a run.
+pub(crate) fn kinds_of_metrics() -> &'static [ComponentKind] {
     static KINDS: LazyLock<Vec<ComponentKind>> = LazyLock::new(|| {
         vec![
             workload::kind(),
@@ -50,6 +56,7 @@ pub fn kinds() -> &'static [ComponentKind] {
             queue::kind(),
             tenants::kind(),
             deployment::kind(),
+            cascade::kind(),
         ]
     });
     &KINDS
@@ -60,7 +67,7 @@ pub fn kinds() -> &'static [ComponentKind] {
 /// # Panics
 /// When there is none.
 pub fn kind(key: &str) -> &'static ComponentKind {
-    let found = kinds().iter().find(|kind| kind.key == key);
+    let found = kinds_of_metrics().iter().find(|kind| kind.key == key);
     found.unwrap_or_else(|| panic!("no group of metrics is called `{key}`"))
 }
 
@@ -109,7 +116,7 @@ mod tests {
         let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/results.md");
         let old = fs::read_to_string(path).unwrap();
         let mut new = old.clone();
-        for kind in kinds() {
+        for kind in kinds_of_metrics() {
             let title = format!(
                 "### {}{}\n",
                 kind.key[..1].to_uppercase(),
@@ -134,7 +141,7 @@ mod tests {
 
     #[test]
     fn every_figure_has_a_name_of_its_own_and_an_explanation() {
-        for kind in kinds() {
+        for kind in kinds_of_metrics() {
             let mut keys = BTreeSet::new();
             let mut names = BTreeSet::new();
             for row in &kind.rows {

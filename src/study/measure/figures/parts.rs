@@ -1,10 +1,12 @@
 //! What figures need to know of a model, some of which is known only when its world is built.
 
+use crate::measure::exposure::Exposure;
 use crate::measure::figures::bulkhead::Slots;
 use cluster::{Edge, LimitOwner, TransactionStep, World};
 use model::FaultKind::{Crash, CrashLeader};
 use model::{Model, ZoneId};
 use std::collections::BTreeSet;
+use std::sync::OnceLock;
 
 /// The parts of a model that have figures. They are the same in every world of the model.
 pub(crate) struct ModelParts<'a> {
@@ -23,6 +25,10 @@ pub(crate) struct ModelParts<'a> {
     pub(crate) nodes: Vec<(ZoneId, u32)>,
     /// Whether instances can be down at all, so that something may be sent to them.
     pub(crate) can_crash: bool,
+    /// Whether it has faults, deployments or config changes.
+    pub(crate) has_faults: bool,
+    /// Who is exposed to them; only known once a cascade is measured.
+    pub(crate) exposure: OnceLock<Exposure>,
 }
 
 impl<'a> ModelParts<'a> {
@@ -33,6 +39,8 @@ impl<'a> ModelParts<'a> {
         Self {
             model,
             can_crash: can_crash(model),
+            has_faults: model::internal::has_faults(model),
+            exposure: OnceLock::new(),
             edges: edges.clone().map(name).collect(),
             bulkheads: edges.map(|edge| Slots::of(model, edge)).collect(),
             transactions: world.transactions().to_vec(),

@@ -328,6 +328,9 @@ pub(super) fn kind() -> ComponentKind {
     t.mean("growth", Ratio, Less, |q| Some(q.growth))
         .help("The share of the last messages by which the backlog still grows at the end; 0 if it does not")
         .total();
+    t.extend(super::cascade::recovery(|observed, q| {
+        observed.cascade.as_ref()?.queues[q].as_ref()
+    }));
     ComponentKind {
         key: "queues",
         singular: "queue",

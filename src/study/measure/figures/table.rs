@@ -42,6 +42,8 @@ pub struct Row {
     pub(crate) measured: Option<&'static str>,
     /// Whether it grows with the measured time.
     pub(super) is_total: bool,
+    /// Whether it measures a cascade or a recovery.
+    pub(crate) is_of_cascade: bool,
     /// If it belongs to a distribution of times: which part.
     pub(crate) statistic: Option<Statistic>,
     pub(super) value: Getter,

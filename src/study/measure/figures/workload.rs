@@ -7,6 +7,7 @@ use crate::measure::metrics::Better::{Less, More, Neither};
 use crate::measure::metrics::Unit::{PerSecond, Ratio};
 use crate::measure::observed::per;
 use model::Source;
+use model::{LatencyQuantile, Model};
 
 /// A workload in one replication, or in a part of it.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -15,6 +16,8 @@ pub(crate) struct Workload {
     pub(crate) requests: CallCounts,
     /// The requests in flight at the end that count as failed.
     pub(crate) unanswered: u64,
+    /// The successes above [`late_ns`]; not counted in a part of a replication.
+    pub(crate) late: u64,
     /// The latencies of successful requests, with the ages of the unanswered ones.
     pub(crate) latency: Option<Times>,
     pub(crate) growth: f64,
@@ -59,6 +62,7 @@ pub(super) fn kind() -> ComponentKind {
         per(w.requests.succeeded() as f64, w.seconds)
     })
     .help("Succeeded per second");
+    t.mean("goodput", PerSecond, More, |w| per(w.requests.succeeded().saturating_sub(w.late) as f64, w.seconds)).help("Successes per second that are within the highest latency SLO above the median; all of them without one").total();
     t.times("latency_ms", &Statistic::ALL, |w| w.latency).help(
         "Latency of succeeded requests as the client sees it, retries and back-off included; \
              unanswered requests count with their age",
@@ -72,6 +76,9 @@ pub(super) fn kind() -> ComponentKind {
         .help("The share of users who at the end have waited for twice as long as any response took, and a tenth of the run")
         .only("with `closed`", |parts, w| matches!(parts.model.workloads[w].source, Source::Closed { .. }))
         .total();
+    t.extend(super::cascade::recovery(|observed, w| {
+        observed.cascade.as_ref()?.workloads[w].as_ref()
+    }));
     ComponentKind {
         key: "workloads",
         singular: "workload",
@@ -105,6 +112,17 @@ fn error_budgets(t: &mut Table<Workload>) {
         slo.period.is_some() && slo.of_workload(w).degraded.is_some()
     })
     .total();
+}
+
+/// A response is late if it takes longer than the SLO for the slowest requests allows. That for the median says nothing
+/// about a single one.
+pub(crate) fn late_ns(model: &Model, workload: usize) -> u64 {
+    let limits = model.slo.of_workload(workload).latency.into_iter();
+    let tails = limits.filter(|(quantile, _)| *quantile != LatencyQuantile::P50);
+    tails
+        .map(|(_, limit)| limit.as_nanos())
+        .max()
+        .unwrap_or(u64::MAX)
 }
 
 #[cfg(test)]

@@ -134,17 +134,17 @@ impl Recorder<'_> {
 
     /// Must be called after `close_edges`.
     fn close_requests(&mut self, end: Instant, counters: &mut Counters) {
-        let edges = self.windows.edges.iter().filter_map(|rows| rows.last());
-        let latencies = counters.latencies.iter_mut().zip(&mut self.latencies);
-        for (((latencies, measured), edge), rows) in
-            latencies.zip(edges).zip(&mut self.windows.workloads)
-        {
+        for (workload, latencies) in counters.latencies.iter_mut().enumerate() {
+            let rows = &mut self.windows.workloads[workload];
+            let edge = &self.windows.edges[workload][rows.len()];
+            let ([of_warmup, measured], limit) = (&latencies.recent, self.late_ns[workload]);
             let mut row = WorkloadWindow {
                 issued: edge.started,
                 ended: edge.ended,
+                late: of_warmup.count_above(limit) + measured.count_above(limit),
                 ..Default::default()
             };
-            if let Some(quantiles) = close_latencies(latencies, measured) {
+            if let Some(quantiles) = close_latencies(latencies, &mut self.latencies[workload]) {
                 row.measure(quantiles);
             }
             rows.push(row);

@@ -14,6 +14,7 @@ mod checks;
 mod marks;
 mod observer;
 
+use super::figures::workload::late_ns;
 use crate::measure::causes::CauseRecorder;
 use crate::measure::fault_log::FaultLog;
 use crate::measure::figures::batch::Batches;
@@ -68,6 +69,8 @@ pub(crate) struct Recorder<'a> {
     /// By workload: the latencies of successful requests that were issued after the warm-up, in windows that
     /// have ended.
     latencies: Vec<Histogram>,
+    /// By workload: the nanoseconds above which a response is late.
+    late_ns: Vec<u64>,
     /// By workload: the issue times of the requests that are still waiting at the end.
     waiting: Vec<Vec<Instant>>,
     /// By workload: whether its requests are sessions. Their number is no backlog, and their length no waiting time.
@@ -124,6 +127,8 @@ pub(crate) struct Measured {
     pub(crate) nodes: Vec<NodeUse>,
     /// By workload: the requests that had been waiting for too long at the end.
     pub(crate) unanswered: Vec<Unanswered>,
+    /// By workload: the successes that were late.
+    pub(crate) late: Vec<u64>,
     /// By workload: how its requests in flight still grow, and how many hang.
     pub(crate) backlogs: Vec<(f64, u64)>,
     /// Only if they were requested.
@@ -154,6 +159,9 @@ impl<'a> Recorder<'a> {
         it.has_sessions = (0..model.workloads.len())
             .map(|at| model.has_sessions(at))
             .collect();
+        for (workload, limit) in it.late_ns.iter_mut().enumerate() {
+            *limit = late_ns(model, workload);
+        }
         it.busiest = BusiestRecorder::of(model, &world.counters);
         for (s, service) in model.services.iter().enumerate() {
             it.discovery
@@ -213,6 +221,7 @@ impl<'a> Recorder<'a> {
             bulkheads: vec![BulkheadCounts::default(); edges.len()],
             pools: Vec::new(),
             latencies: vec![Histogram::default(); workloads],
+            late_ns: vec![u64::MAX; workloads],
             waiting: vec![Vec::new(); workloads],
             has_sessions: vec![false; workloads],
             growth: vec![Growth::default(); workloads],
@@ -304,8 +313,9 @@ impl<'a> Recorder<'a> {
             .advance(self.schedule.end.since(self.checks.reported()));
         let (warm, warmup_end) = (self.warm, self.schedule.warmup_end);
         let seconds = end.since(warmup_end).as_secs_f64();
-        let mut backlogs = Vec::new();
+        let (mut backlogs, mut late) = (Vec::new(), Vec::new());
         for (w, growth) in self.growth.iter().enumerate() {
+            late.push(self.latencies[w].count_above(self.late_ns[w]));
             let hanging = hanging(&self.waiting[w], &self.latencies[w], (warmup_end, end));
             backlogs.push((
                 if self.has_sessions[w] {
@@ -318,6 +328,7 @@ impl<'a> Recorder<'a> {
         }
         let mut measured = Measured {
             backlogs,
+            late,
             unanswered: self.count_unanswered(end, counters),
             services: self.finish_services(end, counters),
             causes: self.causes.map(CauseRecorder::finish),

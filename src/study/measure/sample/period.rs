@@ -63,7 +63,7 @@ impl Phases {
             .workloads
             .iter()
             .any(|workload| peaks_only_between(&workload.source, first, recovered));
-        let window = |time: Instant| (time.as_nanos() / schedule.window.as_nanos()) as usize;
+        let window = |time: Instant| schedule.window_of(time);
         let phases = windows.workloads.iter().map(|rows| Self {
             before: Requests {
                 // They were in flight when the first incident began.

@@ -5,6 +5,7 @@ use super::spells::{bursts, spell};
 use super::{Phases, Spread};
 use crate::measure::metrics::{Metric, Timed};
 use crate::measure::observed::{Observed, Pooled};
+use crate::measure::windows::Windows;
 use crate::measure::within_run::is_steady;
 use clock::Duration;
 use model::Model;
@@ -34,6 +35,8 @@ pub(crate) struct Tally {
     /// By replication, then workload. Sorted, so that the order in which threads finish does not matter.
     pub(super) phases: Vec<Vec<Phases>>,
     unseen_share: f64,
+    /// The windows of the workloads, if they are kept.
+    pub(crate) timeline: Windows,
     /// By workload: the seconds of a [`spell`].
     spells: Vec<f64>,
     bursts: Vec<(f64, f64)>,
@@ -58,6 +61,7 @@ impl Tally {
             recurring: Recurring::all(model),
             phases: Vec::new(),
             unseen_share: 0.0,
+            timeline: Windows::default(),
             spells: vec![0.0; model.workloads.len()],
             bursts: bursts(model),
             is_near_a_limit: false,
@@ -126,6 +130,7 @@ impl Tally {
         self.measured += other.measured;
         self.is_near_a_limit |= other.is_near_a_limit;
         self.sections.clear();
+        self.timeline.merge(&other.timeline);
         self.phases.extend(other.phases);
         self.phases.sort();
         for (mine, theirs) in self.spells.iter_mut().zip(other.spells) {

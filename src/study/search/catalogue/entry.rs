@@ -238,6 +238,20 @@ impl Entry {
         }
     }
 
+    /// A place that keeps running, while all messages to it and from it are lost.
+    pub(crate) fn cut_off(model: &Model, place: Place) -> Self {
+        let loss = |end: &str| {
+            Element::of(
+                FAULTS,
+                json!({"loss": {end: place_keys(model, place), "ratio": "100%"}}),
+            )
+        };
+        Self {
+            elements: vec![loss("to"), loss("from")],
+            ..Self::at(model, place, Way::Silent)
+        }
+    }
+
     /// More requests of these workloads.
     pub(crate) fn surge(model: &Model, workloads: &[usize], factor: f64) -> Self {
         let name = |at: &usize| &model.workloads[*at].name;

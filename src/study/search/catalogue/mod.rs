@@ -20,7 +20,7 @@ pub use lost::Survive;
 pub(crate) use mirrors::{Mirrors, Shape};
 pub(crate) use places::dependencies;
 pub use rates::Rate;
-pub(crate) use rates::{SECTION, YEAR, manual_recovery};
+pub(crate) use rates::{SECTION, YEAR, manual_recovery, paths_of};
 pub(crate) use stage::{Level, Stage};
 pub(crate) use yaml::yaml;
 

@@ -100,20 +100,7 @@ pub(super) struct Stated {
 
 /// What the model says of a key such as `instance.slow`, for one service or for all; `None` if that never happens.
 pub(super) fn stated(sources: &Sources, service: Option<&str>, key: &str) -> Option<Stated> {
-    let own = service.map(|name| format!("{SECTION}.services.{name}"));
-    let mut paths = Vec::new();
-    for section in own.as_deref().into_iter().chain([SECTION]) {
-        let path = format!("{section}.{key}");
-        let parent = path.rsplit_once('.').map_or("", |(parent, _)| parent);
-        let is_none = |path: &str| sources.value(path).as_deref() == Some("none");
-        if is_none(&path) || is_none(parent) {
-            if paths.is_empty() {
-                return None;
-            }
-        } else if sources.value(&path).is_some() {
-            paths.push(path);
-        }
-    }
+    let paths = paths_of(sources, service, key)?;
     let read = |field: &str| {
         let mut paths = paths.iter().map(|path| format!("{path}.{field}"));
         paths.find_map(|path| Some((number(sources, &path)?, is_assumed(sources, &path))))
@@ -138,6 +125,25 @@ pub(super) fn stated(sources: &Sources, service: Option<&str>, key: &str) -> Opt
         factor: read("factor").map_or(FACTOR, |(factor, _)| factor),
         ratio: read("ratio").map_or(RATIO, |(ratio, _)| ratio),
     })
+}
+
+/// Where the model states a key, the most specific first; `None` if it says that this never happens.
+pub(crate) fn paths_of(sources: &Sources, service: Option<&str>, key: &str) -> Option<Vec<String>> {
+    let own = service.map(|name| format!("{SECTION}.services.{name}"));
+    let mut paths = Vec::new();
+    for section in own.as_deref().into_iter().chain([SECTION]) {
+        let path = format!("{section}.{key}");
+        let parent = path.rsplit_once('.').map_or("", |(parent, _)| parent);
+        let is_none = |path: &str| sources.value(path).as_deref() == Some("none");
+        if is_none(&path) || is_none(parent) {
+            if paths.is_empty() {
+                return None;
+            }
+        } else if sources.value(&path).is_some() {
+            paths.push(path);
+        }
+    }
+    Some(paths)
 }
 
 /// Seconds until a person ends a failure that outlives its fault, and whether that is assumed.

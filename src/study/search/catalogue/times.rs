@@ -90,6 +90,7 @@ fn filling(model: &Model) -> Option<f64> {
         options.recycle.is_some()
             || options.connections.is_some()
             || options.refuse.is_some()
+            || options.custom_admission.is_some()
             || !options.periodic.is_empty()
             || has_action(model, at, |step| step.is_extended())
     };

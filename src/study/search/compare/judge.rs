@@ -101,6 +101,9 @@ fn widen(found: &mut Difference, trials: u64, level: f64) {
     {
         (found.low, found.high) = (Some(mean - least), Some(mean + least));
         found.half_width = Some(least);
+        if !matches!(found.verdict, Verdict::Same | Verdict::Unknown) {
+            found.verdict = Verdict::Indistinguishable;
+        }
         found.detectable = found.detectable.map(|size| size.max(least));
     }
 }
@@ -204,6 +207,17 @@ fn difference(
     level: f64,
     p_adjusted: Option<f64>,
 ) -> Difference {
+    // Holm's test may find a difference that the simultaneous interval does not show. It then gets the interval of that test.
+    let is_hidden = pairs
+        .difference()
+        .interval(level)
+        .is_some_and(|interval| interval.low * interval.high <= 0.0);
+    let level = match pairs.p_value().zip(p_adjusted) {
+        Some((p, adjusted)) if is_hidden && p > 0.0 && adjusted <= 1.0 - CONFIDENCE => {
+            1.0 - (1.0 - CONFIDENCE) * p / adjusted
+        }
+        _ => level,
+    };
     let interval = pairs.difference().interval(level);
     let metric = &pairing.metric;
     Difference {

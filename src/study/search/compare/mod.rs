@@ -8,7 +8,9 @@ pub(crate) mod assumed;
 mod judge;
 mod pairing;
 mod precision;
+pub(crate) mod ranking;
 mod record;
+pub(crate) mod timeline;
 
 pub use judge::Correction;
 pub use precision::{Precision, Width};
@@ -26,6 +28,7 @@ use crate::trials::variant::{Variant, run_variants};
 use judge::{doubts, judge};
 use model::{Model, Warmup};
 use pairing::{keep_repeated, pairings, to_refine, values};
+use ranking::Ranking;
 
 /// One of the compared settings.
 #[derive(Clone, Debug)]
@@ -72,6 +75,18 @@ pub fn compare(
     plan: &ComparePlan,
     progress: &Progress,
 ) -> Result<Comparison, StudyError> {
+    compare_and_rank(settings, plan, progress).map(|(comparison, _)| comparison)
+}
+
+/// The same, with a ranking of the settings.
+///
+/// # Errors
+/// Those of [`compare`].
+pub(crate) fn compare_and_rank(
+    settings: &[Setting],
+    plan: &ComparePlan,
+    progress: &Progress,
+) -> Result<(Comparison, Ranking), StudyError> {
     let seed = plan.seed.unwrap_or(settings[0].model.run.seed);
     let options = Options::seeded(Some(seed));
     // Wrong names are reported before anything is simulated.
@@ -135,7 +150,8 @@ pub fn compare(
         let own = variant.warnings(done[of]).into_iter().chain(doubts);
         warnings.extend(own.map(|what| format!("{}: {what}", setting.name)));
     }
-    Ok(Comparison {
+    let ranking = Ranking::of(settings, &variants, &pairings, !plan.metrics.is_empty());
+    let comparison = Comparison {
         assumptions: None,
         stopped,
         seed,
@@ -150,7 +166,8 @@ pub fn compare(
         warnings,
         violations: done.iter().map(|done| violations(done)).sum(),
         values: values(&pairings, &done),
-    })
+    };
+    Ok((comparison, ranking))
 }
 
 /// Prepares the models. If the warm-up is found automatically, all use the longest one, so that pairs are
@@ -161,7 +178,7 @@ fn prepare<'a>(
     progress: &'a Progress,
 ) -> Result<Vec<Variant<'a>>, StudyError> {
     let found = each(settings, |setting| {
-        Variant::new(&setting.model, options, progress)
+        Variant::new(&setting.model, options, progress).map(Variant::with_timeline)
     });
     let mut found = found.into_iter().collect::<Result<Vec<_>, _>>()?;
     let both = settings.iter().zip(&mut found);

@@ -51,7 +51,16 @@ pub(super) fn pairings(
     };
     let mut optional: Vec<usize> = chosen.iter().copied().filter(is_inner).collect();
     let sought = plan.precision.iter().map(|precision| &precision.metric);
-    for word in plan.metrics.iter().chain(sought) {
+    let words = plan.metrics.iter().chain(sought);
+    let unknown = Vec::from_iter(
+        words
+            .clone()
+            .filter(|word| find_metric(first, word).is_none()),
+    );
+    if !unknown.is_empty() {
+        return Err(StudyError::no_metrics(unknown, first));
+    }
+    for word in words {
         let at = require_metric(first, word)?;
         optional.retain(|other| *other != at);
         if !chosen.contains(&at) {
@@ -118,10 +127,11 @@ fn is_inner_call(setting: &Setting, name: &str) -> bool {
     is_inner && name.ends_with(ATTEMPTS)
 }
 
-/// Whether a metric is a harm or a loss of consistency, which is compared if it occurs on either side.
+/// Whether a metric is a harm, a cascade or a loss of consistency, which is compared if it occurs on either side.
 fn is_cost(metric: &Metric) -> bool {
     let name = &metric.name;
-    metric.harm().is_some()
+    metric.is_of_cascade()
+        || metric.harm().is_some()
         || name.starts_with("transactions.") && CONSISTENCY.iter().any(|end| name.ends_with(end))
 }
 
@@ -139,9 +149,20 @@ pub(super) fn keep_repeated(pairings: &mut Vec<Pairing>, done: &[&[ReplicationRe
     repeated.retain(|(attempts, _)| *attempts > 1.0);
     repeated.sort_by(|a, b| b.0.total_cmp(&a.0));
     let mut kept = Vec::from_iter(repeated.iter().map(|it| it.1).unique().take(MAX_CALLS));
-    let harms = pairings
-        .iter()
-        .filter(|it| is_cost(&it.metric) && attempts(it) > 0.0);
+    let occurs = |pairing: &&Pairing| {
+        let harmless = f64::from(
+            pairing.metric.is_recovered()
+                || pairing.metric.figure() == ("cascade", "amplification"),
+        );
+        let mut sides = [(0, pairing.here), (pairing.of, pairing.there)].into_iter();
+        is_cost(&pairing.metric)
+            && sides.any(|(of, at)| {
+                summary(done[of], at)
+                    .mean()
+                    .is_some_and(|mean| mean != harmless)
+            })
+    };
+    let harms = pairings.iter().filter(occurs);
     kept.extend(harms.map(|it| it.here));
     pairings.retain(|pairing| !pairing.is_optional || kept.contains(&pairing.here));
 }

@@ -92,7 +92,8 @@ pub struct Difference {
     /// `value - baseline`.
     pub mean: Option<f64>,
     /// Lower end of the interval of the difference: Student's t over the pairs, at a confidence of
-    /// 1 - (1 - `confidence`)/`family` (Bonferroni), so that all intervals hold together.
+    /// 1 - (1 - `confidence`)/`family` (Bonferroni), so that all intervals hold together. A difference that only Holm's
+    /// test finds has the interval of that test.
     pub low: Option<f64>,
     /// Upper end.
     pub high: Option<f64>,

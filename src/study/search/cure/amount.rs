@@ -29,7 +29,7 @@ pub(crate) enum Amount {
 }
 
 impl Amount {
-    pub(super) fn time(milliseconds: f64) -> Self {
+    pub(crate) fn time(milliseconds: f64) -> Self {
         Self::Of(Dimension::Duration, milliseconds)
     }
 

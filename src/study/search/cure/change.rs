@@ -75,6 +75,22 @@ impl Lever {
                 .all(|caveat| matches!(caveat, Caveat::Unknown(..)))
     }
 
+    /// Whether it is a setting that may contain a fault. Hardware and more attempts only move a tipping point.
+    pub(crate) fn is_protection(&self) -> bool {
+        use Recipe::{Hedge, Retry, RetryAnyFailure, RetryWithBackoff, RetryWithTimeout};
+        let repeats = match &self.id {
+            Id::Raise(key) => key == "retry.attempts",
+            id => matches!(
+                id,
+                Id::Apply(Hedge | Retry | RetryAnyFailure | RetryWithBackoff | RetryWithTimeout)
+            ),
+        };
+        self.effort == Effort::Setting
+            && !self.is_resource
+            && !repeats
+            && !self.caveats.contains(&Caveat::RemovesProtection)
+    }
+
     /// The paths that it sets.
     pub(crate) fn paths(&self) -> impl Iterator<Item = &str> {
         self.rungs

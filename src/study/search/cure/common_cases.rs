@@ -32,7 +32,7 @@ pub(crate) fn slower(loaded: &Loaded) -> Set {
 
 /// A case in which users lose more with a change than without it.
 pub(crate) struct SideEffect {
-    pub(super) fault: Option<String>,
+    pub(crate) fault: Option<String>,
     pub(super) regression: Regression,
 }
 

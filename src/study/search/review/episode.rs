@@ -2,23 +2,21 @@
 
 use super::Retries;
 use crate::StudyError;
+use crate::measure::cascade::before_faults;
 use crate::measure::causes::calls;
-use crate::measure::counters::succeeded;
 use crate::measure::objectives::{Judged, Judgement, ObjectiveVerdict};
+use crate::measure::recovery::Health;
 use crate::measure::schedule::Schedule;
-use crate::measure::windows::{QUANTILES, Windows, WorkloadWindow};
+use crate::measure::windows::Windows;
 use crate::record::replication::ReplicationResult;
-use crate::search::stability::Health;
 use crate::trials::bench::Bench;
 use crate::trials::variant::Variant;
 use clock::{Duration, Instant};
-use model::{LatencyQuantile, Model};
+use model::Model;
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::{Mutex, PoisonError};
 
-/// A system has come back when it answers this share of its requests, or as many as its objective asks.
-const HEALTHY: f64 = 0.9;
 /// Calls with fewer attempts each are not worth a look.
 const MIN_ATTEMPTS: f64 = 1.01;
 
@@ -62,18 +60,19 @@ pub(super) fn episode<'a>(
     over: Instant,
     numbers: Range<u32>,
 ) -> Result<Episode<'a>, StudyError> {
-    let healths = Vec::from_iter((0..model.workloads.len()).map(|at| health(&model, at)));
+    let healths = Vec::from_iter((0..model.workloads.len()).map(|at| Health::of(&model, at)));
     let mut variant = bench.variant(model, numbers.start)?;
+    let schedule = Schedule::of(&variant.model, variant.warmup());
+    let before = before_faults(&variant.model, &schedule);
     let courses = Mutex::new(BTreeMap::new());
     let read = |run: &mut ReplicationResult, windows: &Windows, schedule: &Schedule| {
-        let course = course(windows, schedule, &healths, over);
+        let course = course(windows, schedule, &healths, before.clone(), over);
         let mut all = courses.lock().unwrap_or_else(PoisonError::into_inner);
         all.insert(run.replication, course);
     };
     bench.run([&mut variant], numbers.len() as u32, Some(&read))?;
     let courses = courses.into_inner().unwrap_or_else(PoisonError::into_inner);
 
-    let schedule = Schedule::of(&variant.model, variant.warmup());
     Ok(Episode {
         courses: courses.into_values().collect(),
         window_s: schedule.window.as_secs_f64(),
@@ -82,47 +81,38 @@ pub(super) fn episode<'a>(
     })
 }
 
-/// An answer is late if it takes longer than the objective for the slowest requests allows. That for the median says
-/// nothing about a single one.
-fn health(model: &Model, workload: usize) -> Health {
-    let slo = model.slo.of_workload(workload);
-    let limits = slo.latency.iter().filter(|it| it.0 != LatencyQuantile::P50);
-    Health {
-        share: slo.availability.unwrap_or(HEALTHY).min(HEALTHY),
-        slowest: limits.map(|(_, limit)| *limit).max(),
-    }
-}
-
-fn course(windows: &Windows, schedule: &Schedule, healths: &[Health], over: Instant) -> Course {
+fn course(
+    windows: &Windows,
+    schedule: &Schedule,
+    healths: &[Health],
+    before: Range<usize>,
+    over: Instant,
+) -> Course {
     let (mut offered, mut good) = (vec![0.0; schedule.windows()], vec![0.0; schedule.windows()]);
-    for (rows, health) in windows.workloads.iter().zip(healths) {
+    for rows in &windows.workloads {
         for ((row, offered), good) in rows.iter().zip(&mut offered).zip(&mut good) {
             *offered += row.issued as f64;
-            *good += in_time(row, health.slowest);
+            *good += row.good() as f64;
         }
     }
-    let first = (schedule.warmup_end.as_nanos() / schedule.window.as_nanos()) as usize;
+    let first = schedule.window_of(schedule.warmup_end);
     let [all, answered] = [&offered, &good].map(|counts| counts.iter().skip(first).sum::<f64>());
-    let recoveries = healths.iter().enumerate();
-    let mut recoveries =
-        recoveries.map(|(at, it)| it.recovery(windows, at, schedule.window, (over, schedule.end)));
+    let mut recoveries = healths
+        .iter()
+        .zip(&windows.workloads)
+        .map(|(health, rows)| {
+            health.as_before(rows.get(before.clone())?).recovery(
+                rows,
+                schedule.window,
+                (over, schedule.end),
+            )
+        });
     Course {
         lost: (1.0 - answered / all.max(1.0)).max(0.0),
         recovery: recoveries.try_fold(Duration::ZERO, |longest, next| Some(longest.max(next?))),
         offered,
         good,
     }
-}
-
-/// The answers of a window that came within a limit, as far as its quantiles tell.
-fn in_time(row: &WorkloadWindow, limit: Option<Duration>) -> f64 {
-    let limit = limit.map_or(u128::MAX, |limit| limit.as_nanos().into());
-    let share = match row.quantiles.iter().filter(|it| **it <= limit).count() {
-        0 => 0.0,
-        all if all == QUANTILES.len() => 1.0,
-        some => QUANTILES[some - 1],
-    };
-    share * succeeded(&row.ended) as f64
 }
 
 /// The calls that are retried, the one with the most attempts first.

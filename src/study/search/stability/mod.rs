@@ -7,16 +7,15 @@
 //! boundary between the two is the hidden capacity (L. Huang et al., "Metastable failures in the wild", OSDI
 //! 2022): above it, the load that the system can serve depends on what has happened before.
 
-mod health;
 mod partial;
 mod record;
 mod runner;
 mod trigger;
 
-pub(super) use health::Health;
 pub use record::{Boundary, Cell, Outcome, SettingRecord, Stability, State, TriggerRecord};
 
 use crate::StudyError;
+use crate::measure::recovery::Health;
 use crate::measure::schedule::Schedule;
 use crate::search::rounded;
 use crate::trials::load::Load;
@@ -80,8 +79,12 @@ pub fn stability(
         }
     }
     let load = Load::of(first, plan.workload.as_deref())?;
-    let slowest = first.slo.latency.iter().map(|(_, limit)| *limit).max();
-    let runner = MapRunner::new(plan, load.workloads(), slowest, progress);
+    let limits = load
+        .workloads()
+        .iter()
+        .filter_map(|at| Health::of(first, *at).slowest);
+    let slowest = limits.max();
+    let runner = MapRunner::new(plan, load.workloads(), progress);
     runner.reserve(first, settings.len() * lengths.len());
 
     let mut found: Vec<Baseline> = Vec::new();

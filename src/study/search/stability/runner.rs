@@ -1,10 +1,11 @@
 //! Runs a model under several loads, with and without its trigger, and finds where it stops recovering.
 
-use super::health::{Health, last_part};
 use super::trigger::{TriggerSpan, without};
 use super::{Boundary, Cell, Outcome, StabilityPlan, TriggerRecord, boundary};
+use crate::measure::cascade::before_faults;
 use crate::measure::counters::{Counter, Ended, succeeded};
 use crate::measure::observed::per;
+use crate::measure::recovery::{Health, last_part};
 use crate::measure::schedule::Schedule;
 use crate::record::Estimate;
 use crate::record::unit::Unit;
@@ -29,7 +30,6 @@ const FAR: f64 = 4.0;
 pub(super) struct MapRunner<'a> {
     workloads: &'a [usize],
     options: Options,
-    health: Health,
     plan: &'a StabilityPlan,
     progress: &'a Progress,
     pub(super) violations: AtomicU64,
@@ -44,18 +44,16 @@ pub(super) struct Baseline {
 }
 
 impl<'a> MapRunner<'a> {
-    /// For these workloads, whose median latency is at most `slowest` in a healthy system.
     pub(super) fn new(
         plan: &'a StabilityPlan,
         workloads: &'a [usize],
-        slowest: Option<Duration>,
+
         progress: &'a Progress,
     ) -> Self {
-        let share = plan.healthy;
         Self {
             workloads,
             options: Options::seeded(plan.seed),
-            health: Health { share, slowest },
+
             plan,
             progress,
             violations: AtomicU64::new(0),
@@ -172,7 +170,8 @@ impl<'a> MapRunner<'a> {
         let replications = self.plan.replications.max(1);
         let schedule = Schedule::new(model.run.duration, Duration::ZERO);
         let (span, length) = ((from, schedule.end), schedule.window);
-        let first_judged = (last_part(span).as_nanos() / length.as_nanos()) as usize;
+        let first_judged = schedule.window_of(last_part(span));
+        let before = before_faults(model, &schedule);
         let mut simulator = Simulator::new(model, &self.options, self.progress, schedule);
         simulator.windowed.resources = false;
         let all = evaluate(&[(simulator, 0..replications)], &|_, simulated, own| {
@@ -181,7 +180,16 @@ impl<'a> MapRunner<'a> {
             }
             self.violations
                 .fetch_add(simulated.violations.len() as u64, Relaxed);
-            let recovery = |at: &usize| self.health.recovery(&own.windows, *at, length, span);
+            let recovery = |at: &usize| {
+                let rows = &own.windows.workloads[*at];
+                let health = Health {
+                    share: self.plan.healthy,
+                    ..Health::of(model, *at)
+                };
+                health
+                    .as_before(rows.get(before.clone())?)
+                    .recovery(rows, length, span)
+            };
             let mut each = self.workloads.iter().map(recovery);
             let time = each.try_fold(Duration::ZERO, |latest, next| Some(latest.max(next?)));
             let time = time.filter(|_| simulated.ended.reason == EndReason::Finished);

@@ -1,11 +1,9 @@
 //! The trigger: the faults of a model, for a given duration, and the model without them.
 
 use crate::StudyError;
+use crate::measure::recovery::LATEST_END;
 use clock::{Duration, Instant};
 use model::{FaultKind, Model, Occurrence};
-
-/// The trigger must be over before this part of the run, so that there is time to recover.
-const LATEST: f64 = 0.8;
 
 /// When the faults of a model begin and end.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -66,7 +64,7 @@ pub(super) fn times(model: &Model) -> Result<TriggerSpan, StudyError> {
     }
     let times = times.ok_or_else(|| wrong("the model has no faults".to_owned()))?;
     let run = model.run.duration;
-    if times.ends.as_secs_f64() > LATEST * run.as_secs_f64() {
+    if times.ends.as_secs_f64() > LATEST_END * run.as_secs_f64() {
         let over = times.ends.since(Instant::ZERO);
         return Err(wrong(format!(
             "the trigger ends at {over}, and the run at {run}: there is no time to recover"

@@ -36,8 +36,7 @@ pub(super) struct ModelHashes {
     entries: Vec<String>,
     /// The hash of everything else.
     rest: String,
-    /// Its metrics, if it does not keep all.
-    kept: Option<Wanted>,
+    kept: Wanted,
     pub(super) seed: u64,
     pub(super) length: RunLength,
 }
@@ -64,8 +63,8 @@ impl ModelHashes {
     pub(super) fn key(&self, replications: &Replications, program: &Program) -> String {
         let mut text = format!("{}\n{replications:?}\n{}", program.hash, self.rest);
         self.entries.iter().for_each(|entry| text.push_str(entry));
-        if let Some(kept) = &self.kept {
-            text += &format!("\n{:?}", kept.names());
+        if self.kept != Wanted::ALL {
+            text += &format!("\n{:?}", self.kept);
         }
         digest(text.as_bytes())
     }

@@ -143,7 +143,7 @@ pub fn check_metrics(plan: &SweepPlan) -> Result<(), StudyError> {
     }
     let first = plan.outline.cells.first().map(|cell| plan.model(cell));
     let known = first.map_or_else(Vec::new, |model| Metric::of(&model, &Wanted::ALL));
-    Err(StudyError::no_metric(missing[0], &known))
+    Err(StudyError::no_metrics(missing, &known))
 }
 
 /// Runs the model of the cell with this key. Each cell decides for itself when it is precise enough, so that it does
@@ -160,10 +160,9 @@ pub fn run_cell(
     progress: &Progress,
 ) -> Result<CellResult, StudyError> {
     check_memory(model)?;
-    let kept = kept(model, metrics);
-    let left_out = kept.as_ref().map(|_| warning(model));
+    let left_out = warning(model, metrics);
     let until = replications.until.iter().map(|until| &*until.metric);
-    let wanted = kept.map_or(Wanted::ALL, |kept| kept.and(until));
+    let wanted = kept(model, metrics).and(until);
     let mut variant = Variant::of(Cow::Borrowed(model), wanted, options, progress)?;
     if replications.min == 1 && replications.until.is_none() {
         variant = variant.single();

@@ -2,22 +2,31 @@
 //!
 //! Usually all, so that other `metrics` need no new runs. A large model has hundreds of thousands, so its cells keep
 //! those that the experiment names, and those that objectives and reports need. The names are then part of a cell's key.
+//! The metrics of a cascade take time, so an experiment that names only others does without them.
 
 use crate::measure::schedule::Schedule;
 use crate::measure::wanted::Wanted;
 use model::Model;
+use model::internal::has_faults;
 
-/// `None`: all of them. `metrics` are those of the experiment.
-pub(super) fn kept(model: &Model, metrics: &[String]) -> Option<Wanted> {
-    let is_limited = Schedule::is_coarse(model) && !metrics.is_empty();
-    is_limited.then(|| Wanted::USERS.and(metrics.iter().map(String::as_str)))
+/// `metrics` are those of the experiment.
+pub(super) fn kept(model: &Model, metrics: &[String]) -> Wanted {
+    let named = Wanted::USERS.and(metrics.iter().map(String::as_str));
+    if is_limited(model, metrics) {
+        return named;
+    }
+    Wanted::ALL.with_cascade(named.has_cascade || metrics.is_empty() || !has_faults(model))
+}
+
+fn is_limited(model: &Model, metrics: &[String]) -> bool {
+    Schedule::is_coarse(model) && !metrics.is_empty()
 }
 
 /// For a cell that does not keep all.
-pub(super) fn warning(model: &Model) -> String {
-    format!(
+pub(super) fn warning(model: &Model, metrics: &[String]) -> Option<String> {
+    is_limited(model, metrics).then(|| format!(
         "with {} services, cells keep only the metrics of workloads and queues, and those in `metrics`; for others, \
          add them there and run the sweep again",
         model.services.len()
-    )
+    ))
 }

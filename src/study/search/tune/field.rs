@@ -223,10 +223,10 @@ impl<'a> Field<'a> {
             }
         }));
         let (mut goals, mut losses) = (Vec::new(), Vec::new());
-        for (goal, Values { each, .. }) in problem.goals.iter().zip(&values) {
-            let estimate = Estimate::of(&each.iter().flatten().copied().collect(), goal.unit);
+        for (goal, own) in problem.goals.iter().zip(&values) {
+            let estimate = Estimate::of(&own.each.iter().flatten().copied().collect(), goal.unit);
             goals.push(estimate);
-            losses.push(goal.loss(estimate.mean));
+            losses.push(goal.loss(estimate.mean.filter(|_| own.is_complete())));
         }
         let margins = judged.iter().map(|it| it.only(Judged::is_shown).margin());
         let worst = margins.position_min_by(f64::total_cmp).unwrap_or(0);

@@ -8,11 +8,14 @@ use crate::record::Estimate;
 use crate::record::replication::ReplicationResult;
 use crate::search::price;
 use crate::trials::quantity::ValueType;
+use itertools::Itertools;
 use model::{Loaded, Placement};
 use stats::Paired;
 
 /// The name of the goal that adds up prices.
 pub(super) const COST: &str = "cost";
+/// In the place of a workload, this makes a goal the mean of all workloads.
+pub(super) const ALL_WORKLOADS: &str = "*.";
 /// The confidence of a difference. It is looked at several times, and advice to change a setting should seldom be due to chance.
 const CONFIDENCE: f64 = 0.99;
 /// A measured difference does not matter below this share of the value; of a share near 100 %, of what it lacks.
@@ -37,6 +40,13 @@ pub(super) struct Values {
     pub(super) is_exact: bool,
 }
 
+impl Values {
+    /// False if a replication has no value, as when it does not recover. The mean of the others would then flatter the setting.
+    pub(super) fn is_complete(&self) -> bool {
+        self.each.iter().all(Option::is_some)
+    }
+}
+
 impl Goal {
     /// The goal that a user has named.
     pub(super) fn named(
@@ -58,6 +68,9 @@ impl Goal {
             (Some(ValueType::PerS), _) => (name, Unit::PerSecond),
             (Some(_), _) => (name, Unit::Count),
             (None, Some(at)) => (&*metrics[at].name, metrics[at].unit),
+            (None, None) if let Some(at) = of_all_workloads(name, metrics).next() => {
+                (name, metrics[at].unit)
+            }
             (None, None) if name == COST => (name, Unit::Count),
             (None, None) if loaded.sources.value(name).is_some() => {
                 return Err(refused(format!(
@@ -89,6 +102,9 @@ impl Goal {
 
     /// Whether `own` is better than `other` by enough to be worth one more changed value.
     pub(super) fn gains(&self, own: &Values, other: &Values) -> bool {
+        if own.is_complete() != other.is_complete() {
+            return own.is_complete();
+        }
         let pairs = own.each.iter().zip(&other.each);
         let pairs: Paired = pairs.filter_map(|(own, other)| other.zip(*own)).collect();
         let base = pairs.first().mean().unwrap_or_default();
@@ -114,6 +130,8 @@ impl Goal {
             _ => NEGLIGIBLE * base,
         };
         let verdict = match mean.zip(interval) {
+            _ if own.is_complete() && !other.is_complete() => Standing::Better,
+            _ if other.is_complete() && !own.is_complete() => Standing::Worse,
             None => Standing::Unknown,
             Some((mean, it)) if it.low * it.high <= 0.0 || mean.abs() <= negligible.abs() => {
                 Standing::Tie
@@ -134,10 +152,14 @@ impl Formula {
     }
 
     pub(super) fn metric(name: &str, metrics: &[Metric]) -> Self {
-        let at = find_metric(metrics, name);
+        let all = Vec::from_iter(
+            find_metric(metrics, name)
+                .into_iter()
+                .chain(of_all_workloads(name, metrics)),
+        );
         Self {
-            constant: at.map(|_| 0.0),
-            metrics: Vec::from_iter(at.map(|at| (at, 1.0))),
+            constant: (!all.is_empty()).then_some(0.0),
+            metrics: all.iter().map(|at| (*at, 1.0 / all.len() as f64)).collect(),
         }
     }
 
@@ -168,6 +190,16 @@ impl Formula {
             .map(|(at, factor)| Some(factor * run.values[*at]?));
         parts.chain([self.constant]).sum()
     }
+}
+
+/// The positions of the metrics whose mean is a goal such as `*.availability`.
+fn of_all_workloads(goal: &str, metrics: &[Metric]) -> impl Iterator<Item = usize> {
+    let figure = goal
+        .strip_prefix(ALL_WORKLOADS)
+        .map(|name| ("workloads", name));
+    metrics
+        .iter()
+        .positions(move |metric| Some(metric.figure()) == figure)
 }
 
 /// By service, the price of an instance; and a warning about those that the model does not state. They are the mean of the

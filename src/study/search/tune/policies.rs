@@ -1,16 +1,25 @@
 //! Tunes a model that comes without an experiment. Its space has round values around those of its policies.
 
 use super::confirm::Confirmed;
+use super::goal::ALL_WORKLOADS;
 use super::problem::Problem;
 use super::{Tune, TunePlan, refused, search};
 use crate::StudyError;
+use crate::measure::metrics::is_of_workload;
 use crate::measure::objectives::objectives_of;
 use crate::search::advice::ModelFile;
+use crate::search::catalogue::yaml;
 use crate::search::cure::{Amount, Setting, policy_settings};
 use crate::trials::progress::Progress;
 use itertools::Itertools;
+use model::internal::effective_layers;
 use model::internal::{CallSite, EndpointKind, call_sites, endpoint_kind};
 use model::{Experiment, Loaded, Set, Template};
+
+const SLOW_CALL: &str = "circuit_breaker.slow_call";
+/// The slow-call thresholds that are tried, as shares of a policy's shortest timeout, or else of so many milliseconds.
+const SLOW_CALL_SHARES: [f64; 3] = [0.5, 0.25, 0.1];
+const USUAL_TIMEOUT_MS: f64 = 2000.0;
 
 /// The values of a model's policies that are tuned.
 pub(super) struct Policies {
@@ -47,11 +56,22 @@ pub fn tune_policies(
     let (policies, mut own) = (Policies::of(template, loaded, file)?, plan.clone());
     if plan.goals.is_empty() {
         let first_slo = objectives_of(&loaded.model).into_iter().next();
-        let goal = first_slo.map(|slo| (slo.metric(), slo.is_least()));
-        let workload = loaded.model.workloads.first();
-        own.goals.extend(
-            goal.or(workload.map(|workload| (format!("{}.availability", workload.name), true))),
+        let (mut goal, maximize) = first_slo.map_or_else(
+            || {
+                (
+                    format!("{}.availability", loaded.model.workloads[0].name),
+                    true,
+                )
+            },
+            |slo| (slo.metric(), slo.is_least()),
         );
+        if let Some((_, figure)) = goal.split_once('.')
+            && loaded.model.workloads.len() > 1
+            && is_of_workload(&goal)
+        {
+            goal = format!("{ALL_WORKLOADS}{figure}");
+        }
+        own.goals.push((goal, maximize));
     }
     let mut problem = Problem::new(
         (template, loaded, file),
@@ -110,7 +130,16 @@ impl Policies {
                 let own = calls().filter(|call| endpoint_kind(model, call.target) == kind);
                 Vec::from_iter(own.map(|call| model.target_name(call.target)).unique())
             });
-            for setting in policy_settings(loaded, &model.policies[id].name) {
+            let name = &model.policies[id].name;
+            let mut settings = policy_settings(loaded, name);
+            if let Some((knob, axis)) = slow_calls(loaded, name, &settings)
+                && with(Set::new(&knob.path, &knob.baseline)).as_ref() == Some(model)
+            {
+                settings.retain(|setting| !setting.key.starts_with(SLOW_CALL));
+                axes += &axis;
+                knobs.push(knob);
+            }
+            for setting in settings {
                 // How long users wait in all is a fact about them.
                 let is_fact = is_timeout(&setting)
                     && !setting.is_per_attempt
@@ -163,6 +192,41 @@ impl Policies {
             writes: spared.into_iter().unique().collect(),
         })
     }
+}
+
+/// The knob and the axis of a breaker for which the model states no slow calls. Libraries' defaults hardly ever count one.
+fn slow_calls(loaded: &Loaded, policy: &str, settings: &[Setting]) -> Option<(PolicyKnob, String)> {
+    let path = Some(format!("policies.{policy}.{SLOW_CALL}"))
+        .filter(|path| loaded.sources.value(path).is_none())?;
+    let layers = effective_layers(loaded, policy)?;
+    let breaker = layers
+        .as_array()?
+        .iter()
+        .find_map(|layer| layer.get("circuit_breaker"))?;
+    let baseline = breaker
+        .get("slow_call")
+        .map_or_else(|| "none".to_owned(), yaml);
+    let timeouts = settings
+        .iter()
+        .filter(|setting| is_timeout(setting))
+        .filter_map(Setting::amount);
+    let timeout = timeouts
+        .min_by(|a, b| a.value().total_cmp(&b.value()))
+        .unwrap_or(Amount::time(USUAL_TIMEOUT_MS));
+    let limits = timeout.multiples(&SLOW_CALL_SHARES).into_iter();
+    let values = limits
+        .map(|limit| format!("half above {limit}: {{longer_than: {limit}, rate: 50%}}"))
+        .join(", ");
+    let axis = format!("  {path}: {{default: {baseline}, {values}}}\n");
+    Some((
+        PolicyKnob {
+            path,
+            baseline,
+            repeating: Vec::new(),
+            unknown: Vec::new(),
+        },
+        axis,
+    ))
 }
 
 fn is_timeout(setting: &Setting) -> bool {

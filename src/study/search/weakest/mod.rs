@@ -1,4 +1,4 @@
-//! The smallest sets of faults that hurt, ranked by bad minutes a year.
+//! The `tipping` points of a model, and the smallest sets of faults that hurt, ranked by bad minutes a year.
 //!
 //! `search` decides which sets of the catalogue to try, and leaves out mirror images. The `examiner` has them `staged`
 //! against the model when it is `calm`, at a `glance` if that is enough. `course` and `watch` measure what one incident
@@ -19,6 +19,7 @@ mod scenarios;
 mod search;
 mod shrink;
 mod staged;
+mod tipping;
 mod watch;
 
 pub use crate::search::catalogue::{Kind, Rate, Scope};
@@ -27,6 +28,7 @@ pub use record::{
     Budget, Coverage, Dependence, Part, Scenario, Threshold, Tolerated, Turn, Uncertainty, Weakest,
     WeakestOutcome, Weakness,
 };
+pub use tipping::{Tipping, TippingEffect, TippingFix, TippingPoint};
 
 use crate::StudyError;
 use crate::search::advice::ModelFile;
@@ -43,8 +45,9 @@ use search::Search;
 use staged::Staged;
 
 /// The parts of a search, in their order.
-const PARTS: [&str; 4] = [
+const PARTS: [&str; 5] = [
     "further sets",
+    "tipping points",
     "causes and smallest sizes",
     "thresholds",
     "any assumed values",
@@ -68,6 +71,8 @@ pub struct WeakestPlan {
     pub seed: Option<u64>,
     /// Neither explains nor shrinks, and looks for no thresholds and at no assumptions.
     pub rank_only: bool,
+    /// Whether it also searches for tipping points.
+    pub finds_tipping_points: bool,
     /// Does not try other values than the assumed ones.
     pub as_assumed: bool,
 }
@@ -82,17 +87,20 @@ impl Default for WeakestPlan {
             effort: 1.0,
             seed: None,
             rank_only: false,
+            finds_tipping_points: false,
             as_assumed: false,
         }
     }
 }
 
 impl WeakestPlan {
+    fn includes(&self, kind: Kind, scope: Option<Scope>) -> bool {
+        (self.kinds.is_empty() || self.kinds.contains(&kind))
+            && scope.is_none_or(|scope| self.places.is_empty() || self.places.contains(&scope))
+    }
+
     fn catalogue(&self, loaded: &Loaded) -> Vec<Entry> {
-        let mut entries = catalogue(loaded, &|kind, scope| {
-            (self.kinds.is_empty() || self.kinds.contains(&kind))
-                && scope.is_none_or(|scope| self.places.is_empty() || self.places.contains(&scope))
-        });
+        let mut entries = catalogue(loaded, &|kind, scope| self.includes(kind, scope));
         entries.retain(|entry| self.names.is_empty() || self.names.contains(&entry.label()));
         entries
     }
@@ -125,7 +133,8 @@ pub fn weakest(
         return Ok(record);
     }
     let entries = plan.catalogue(loaded);
-    if entries.is_empty() {
+    // Pauses have no default rate, but tipping points.
+    if entries.is_empty() && !(plan.finds_tipping_points && plan.kinds.contains(&Kind::Paused)) {
         let why = "the model has none of the chosen kinds at the chosen places, or `failure_rates` has turned them off";
         return Err(StudyError::NoFaults { why: why.into() });
     }
@@ -181,10 +190,17 @@ fn fill(
         return Ok(());
     }
     *open = &PARTS[1..];
-    ranking.deepen(record, &sets)?;
+    if plan.finds_tipping_points {
+        let Examiner {
+            staged, entries, ..
+        } = &search.examiner;
+        tipping::search(staged, (loaded, file), (plan, entries), record)?;
+    }
     *open = &PARTS[2..];
-    ranking.thresholds(record)?;
+    ranking.deepen(record, &sets)?;
     *open = &PARTS[3..];
+    ranking.thresholds(record)?;
+    *open = &PARTS[4..];
     assumed::depends(search, loaded, plan, record)
 }
 

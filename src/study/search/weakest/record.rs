@@ -1,5 +1,6 @@
 //! What a search for the weakest points has found.
 
+use super::Tipping;
 use crate::measure::objectives::{Harm, ObjectiveVerdict};
 use crate::record::bottleneck::Bottleneck;
 use crate::record::keywords::keywords;
@@ -35,6 +36,9 @@ pub struct Weakest {
     pub outcome: WeakestOutcome,
     /// The model's name.
     pub model: String,
+    /// The smallest faults whose damage spreads or outlasts them; absent if they were not searched for.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tipping: Option<Tipping>,
     /// The sets, the one that uses most of a budget first.
     pub weaknesses: Vec<Weakness>,
     /// The workload or queue that uses most of its own budget. The total, its uncertainty and the budget are its.

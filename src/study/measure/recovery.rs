@@ -1,4 +1,4 @@
-//! Whether a replication is healthy at its end, and since when.
+//! The definition of recovery: whether a replication is healthy at its end, and since when.
 //!
 //! In a healthy system, a large enough share of requests is answered, and half of the answers come soon enough.
 //! Requests are counted when they are issued or when they end, whichever gives more, so that neither failures
@@ -7,8 +7,9 @@
 //! if the last tenth of the time after the trigger is.
 
 use crate::measure::counters::succeeded;
-use crate::measure::windows::{Windows, WorkloadWindow};
+use crate::measure::windows::WorkloadWindow;
 use clock::{Duration, Instant};
+use model::{Model, Source};
 use std::ops::Range;
 
 /// The requirements for a window.
@@ -18,14 +19,23 @@ pub(crate) struct Health {
     pub(crate) share: f64,
     /// The maximum median latency.
     pub(crate) slowest: Option<Duration>,
+    /// Whether users wait for their responses, so that they send nothing while they hang.
+    pub(crate) is_closed: bool,
 }
+
+/// A healthy system answers this share of its requests, or as many as its SLO asks.
+const HEALTHY: f64 = 0.9;
+/// Without a latency SLO, responses are late if they take so many times as long as the slowest before the fault.
+const LATE_FACTOR: u128 = 4;
+/// A fault must be over before this part of a run, or the run cannot show that the system does not recover.
+pub(crate) const LATEST_END: f64 = 0.8;
 
 /// The part of the time after the trigger that is judged at the end.
 const LAST: u64 = 10;
 
 /// Deviations above this many standard deviations are not chance: a replication has hundreds of windows, and
 /// there are many replications, of which hardly one may be wrong.
-const CHANCE: f64 = 4.0;
+pub(crate) const CHANCE: f64 = 4.0;
 /// That threshold as a probability: the logarithm of one in this many.
 const ODDS: f64 = 10.0;
 
@@ -42,7 +52,7 @@ struct WindowCounts {
 }
 
 /// When the part of the time after the trigger begins that is judged at the end.
-pub(super) fn last_part((from, end): (Instant, Instant)) -> Instant {
+pub(crate) fn last_part((from, end): (Instant, Instant)) -> Instant {
     Instant::from_nanos(
         end.as_nanos()
             .saturating_sub(end.since(from).as_nanos() / LAST),
@@ -50,30 +60,49 @@ pub(super) fn last_part((from, end): (Instant, Instant)) -> Instant {
 }
 
 impl Health {
+    /// What the SLOs of a workload require.
+    pub(crate) fn of(model: &Model, workload: usize) -> Self {
+        let slo = model.slo.of_workload(workload);
+        Self {
+            share: slo.availability.unwrap_or(HEALTHY).min(HEALTHY),
+            slowest: slo.latency.iter().map(|(_, limit)| *limit).max(),
+            is_closed: matches!(model.workloads[workload].source, Source::Closed { .. }),
+        }
+    }
+
+    /// Without a latency SLO, takes the limit from the windows before a fault.
+    pub(crate) fn as_before(self, before: &[WorkloadWindow]) -> Self {
+        let measured = before.iter().filter(|window| window.measured > 0);
+        let slowest = measured.filter_map(|window| window.quantiles.last()).max();
+        let usual = slowest.map(|ns| Duration::from_nanos((LATE_FACTOR * ns) as u64));
+        Self {
+            slowest: self.slowest.or(usual),
+            ..self
+        }
+    }
+
     /// The time from `from` to the end of the window after which a workload was healthy; `None` if it was not
     /// before `end`.
     pub(crate) fn recovery(
         &self,
-        windows: &Windows,
-        workload: usize,
+        all: &[WorkloadWindow],
         length: Duration,
         (from, end): (Instant, Instant),
     ) -> Option<Duration> {
-        let all = &windows.workloads[workload];
         let start = |i: usize| Instant::ZERO + length.saturating_mul(i as u64);
         let settled = last_part((from, end));
         // A run that was stopped early has not reached its end.
         let expected = end.as_nanos().div_ceil(length.as_nanos());
-        if (all.len() as u64) < expected {
-            return None;
-        }
+        let all = all.get(..expected as usize)?;
         let first = (0..all.len()).find(|i| start(i + 1) > from)?;
         // In the window in which the trigger ends, only the part after it has to be answered.
         let skipped = from.since(start(first)).as_nanos() as f64 / length.as_nanos() as f64;
         let tail = (first..all.len()).find(|i| start(i + 1) > settled)?;
         let counts = self.counts(all, first, skipped);
         let last = tail - first..counts.len();
-        if self.is_bad(&counts, last.clone(), 0.0) {
+        let hangs = |window: &WindowCounts| window.ended == 0.0 && window.in_flight.0 > 0.0;
+        let is_stalled = self.is_closed && counts[counts.len() / 2..].iter().all(hangs);
+        if is_stalled || self.is_bad(&counts, last.clone(), 0.0) {
             return None;
         }
         // This many requests are in progress in a healthy system, so they are no backlog.
@@ -161,13 +190,18 @@ impl Health {
         let failed = sum.ended * self.share * (1.0 - self.share);
         let drift = (sum.in_flight.0 + sum.in_flight.1 + failed).sqrt();
         let deviation = (sum.answered / 4.0).sqrt();
-        let is_surprising = surprise(sum.answered, sum.ended, self.share) > ODDS;
+
         [
-            verdict(failures, is_surprising),
+            verdict(failures, falls_short(sum.answered, sum.ended, self.share)),
             verdict(backlog, backlog > CHANCE * drift),
             verdict(sum.late, sum.late > CHANCE * deviation),
         ]
     }
+}
+
+/// Whether fewer than a share of all requests were answered, by more than chance.
+pub(crate) fn falls_short(answered: f64, all: f64, share: f64) -> bool {
+    answered < share * all && surprise(answered, all, share) > ODDS
 }
 
 /// How unlikely it is that so few of all requests were answered if each is with the probability `share`: at
@@ -187,6 +221,7 @@ fn surprise(answered: f64, all: f64, share: f64) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::measure::windows::Windows;
     use policy::Outcome;
 
     const LENGTH: Duration = Duration::from_secs(1);
@@ -209,11 +244,12 @@ mod tests {
             ..Default::default()
         };
         let at = |s| Instant::ZERO + Duration::from_secs(s);
-        let time = health.recovery(&windows, 0, LENGTH, (at(from), at(end)))?;
+        let time = health.recovery(&windows.workloads[0], LENGTH, (at(from), at(end)))?;
         Some(time.as_nanos() / 1_000_000_000)
     }
 
     const NINETY: Health = Health {
+        is_closed: false,
         share: 0.9,
         slowest: None,
     };

@@ -1,0 +1,139 @@
+//! The capacities of several designs.
+
+use super::CapacityRequest;
+use super::compare::{OwnSetting, check_names, destination, inputs, wanted};
+use crate::request::request;
+use crate::values::values;
+use crate::{
+    Answer, Error, ErrorKind, File, Job, Project, Question, Render, Style, Variant, Written,
+};
+use report::Document;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use std::path::PathBuf;
+use study::capacity::Capacity;
+
+request! {
+    /// Finds the capacity of the model, of other models, and of changed copies of the model.
+    CapacitiesRequest {
+        /// How each is searched. Its `time` is that of all together.
+        capacity: CapacityRequest,
+        /// The files of other models. The project's changes apply to them, too.
+        others: Vec<PathBuf>,
+        /// Changed copies of the model: `[NAME:] PATH=VALUE; PATH=VALUE`.
+        with: Vec<Written<Variant>>,
+        /// Further models, each with changes of its own instead of the project's.
+        settings: Vec<OwnSetting>,
+    }
+}
+
+/// The highest load that meets the SLOs, with all tested loads; and the same for any other designs.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+pub struct Capacities {
+    #[serde(flatten)]
+    baseline: Design,
+    /// The designs that it is compared with; absent without any.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    others: Vec<Design>,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+struct Design {
+    /// Its name; absent unless designs are compared.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    design: String,
+    #[serde(flatten)]
+    capacity: Capacity,
+}
+
+impl Capacities {
+    /// Each design with its name, the baseline first.
+    pub fn designs(&self) -> Vec<(&str, &Capacity)> {
+        [&self.baseline]
+            .into_iter()
+            .chain(&self.others)
+            .map(|own| (&*own.design, &own.capacity))
+            .collect()
+    }
+
+    fn document(&self) -> Document {
+        match self.designs()[..] {
+            [(_, only)] => report::capacity_document(only),
+            ref all => report::internal::designs_document(all),
+        }
+    }
+}
+
+impl Question for CapacitiesRequest {
+    type Result = Capacities;
+
+    fn prepare(mut self, project: &Project) -> Result<Job<Capacities>, Error> {
+        let inputs = inputs(project, &self.others, &self.settings)?;
+        let wanted = wanted(&inputs, &project.sets, values(&self.with), &self.settings);
+        check_names(&wanted)?;
+        let time = self.capacity.time.take().as_deref().copied();
+        let jobs = Error::collect(wanted.iter().map(|design| {
+            let mut own = project.clone().with_main(&inputs[design.input].file);
+            own.sets.clone_from(&design.sets);
+            self.capacity.clone().prepare(&own)
+        }))?;
+        let mut destination = destination(&inputs, &wanted);
+        destination.name += "-capacity";
+        let warnings = jobs
+            .iter()
+            .take(1 + self.others.len())
+            .flat_map(|job| job.warnings.clone())
+            .collect();
+        Ok(Job::new(warnings, destination, move |progress| {
+            let (mut all, mut violations, mut is_precise) = (Vec::<Design>::new(), 0, true);
+            for (design, job) in wanted.into_iter().map(|design| design.name).zip(jobs) {
+                match (job.answer(progress), all.first_mut()) {
+                    (Err(error), Some(first)) if error.kind == ErrorKind::Stopped => first
+                        .capacity
+                        .warnings
+                        .push(format!("stopped before `{design}` was searched")),
+                    (answer, _) => {
+                        let answer = answer?;
+                        (violations, is_precise) =
+                            (violations + answer.violations, is_precise && answer.precise);
+                        all.push(Design {
+                            design,
+                            capacity: answer.result,
+                        });
+                    }
+                }
+            }
+            Ok(Answer::new(
+                violations,
+                is_precise,
+                Capacities {
+                    baseline: all.remove(0),
+                    others: all,
+                },
+            ))
+        })
+        .within(time))
+    }
+}
+
+impl Render for Capacities {
+    fn page(&self, style: &Style) -> String {
+        report::internal::page(&self.document(), style)
+    }
+
+    fn markdown(&self) -> Option<String> {
+        Some(self.document().markdown())
+    }
+
+    fn files(&self) -> Result<Vec<File>, Error> {
+        Ok([
+            vec![report::internal::designs_file(&self.designs())?],
+            self.baseline.capacity.files()?,
+        ]
+        .concat())
+    }
+
+    fn report(&self, title: Option<&str>) -> Option<String> {
+        Some(report::internal::html(&self.document(), title))
+    }
+}

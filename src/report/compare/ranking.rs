@@ -1,0 +1,341 @@
+//! A comparison as one table of ranked settings, with the one to take and what that costs.
+
+use super::page::{by_importance, changes, compare_document, mark, pairs, warnings, with_opening};
+use super::sentences::{
+    cascade, harm, is_load, is_significant, metric, repeated_call, several, verdict,
+};
+use crate::columns::DataTable;
+use crate::document::{Cell, Document, Media, Table};
+use crate::shorten::broken;
+use crate::style::{Tone, verdict_mark};
+use crate::units::{figure, listed, plural, quoted, recovered_of, recovery_time};
+use crate::{Error, File, chart};
+use itertools::Itertools;
+use study::Better;
+use study::compare::{Comparison, Difference, SettingRecord, Verdict};
+use study::internal::{RankedSetting, Ranking};
+use study::objectives::Verdict as Slos;
+
+/// The most metrics in the table, warnings below it, and effects in a sentence.
+const MAX_METRICS: usize = 14;
+const MAX_WARNINGS: usize = 2;
+const MAX_EFFECTS: usize = 3;
+/// A heading is broken into lines of about so many letters.
+const HEADING_WIDTH: usize = 10;
+
+/// The ranked table. If it is `verbose`, each pair follows.
+pub fn ranking_document(record: &Comparison, ranking: &Ranking, verbose: bool) -> Document {
+    if ranking.settings.is_empty() {
+        return compare_document(record);
+    }
+    let ranked = Ranked { record, ranking };
+    if verbose {
+        return with_opening(
+            record,
+            |doc| ranked.write(doc),
+            |doc| {
+                doc.html_section("time", "Over time");
+                doc.pictures(chart::settings::picture(record, ranking));
+                doc.html_section("pairs", "Pairs");
+                pairs(record, doc);
+            },
+        );
+    }
+    Document::write(|doc| {
+        doc.is_comment = true;
+        ranked.write(doc);
+        crate::assumptions::write(record.assumptions.as_ref(), doc);
+        doc.warnings(record.stopped.as_slice());
+        let warnings = warnings(record);
+        doc.warnings(&warnings[..warnings.len().min(MAX_WARNINGS)]);
+        doc.more(warnings.len(), MAX_WARNINGS, "warnings (see --verbose)");
+        let runs = plural(record.replications.into(), "replication");
+        doc.facts(&format!(
+            "{runs} of each · seed {} · `--verbose` has every pair",
+            record.seed
+        ));
+    })
+}
+
+/// The table as CSV, and the chart over time.
+///
+/// # Errors
+/// Only by a bug.
+pub fn ranking_files(record: &Comparison, ranking: &Ranking) -> Result<Vec<File>, Error> {
+    let rows = ranking.settings.iter().flat_map(|setting| {
+        setting
+            .metrics
+            .iter()
+            .map(move |(name, value)| (setting, name, *value))
+    });
+    let table = DataTable::of(rows)
+        .integer("rank", |(setting, ..)| setting.rank.into())
+        .text("setting", |(setting, ..)| &setting.name)
+        .text("metric", |(_, name, _)| name)
+        .estimate("mean", |(.., value)| value);
+    let mut files = vec![table.csv("ranking")?];
+    if let Some(picture) = chart::settings::picture(record, ranking) {
+        files.extend(chart::slide::draw(&picture, &chart::alarm::of_comparison(record))?.files());
+    }
+    Ok(files)
+}
+
+#[derive(Clone, Copy)]
+struct Ranked<'a> {
+    record: &'a Comparison,
+    ranking: &'a Ranking,
+}
+
+impl Ranked<'_> {
+    fn write(&self, doc: &mut Document) {
+        let (settings, baseline) = (&self.ranking.settings, &self.record.settings[0].name);
+        doc.only(Media::SUMMARY, |doc| {
+            doc.title(&format!(
+                "{} settings of {}, best first",
+                settings.len(),
+                self.record.settings[0].model
+            ))
+        });
+        self.advice(doc);
+        doc.html_section("ranking", "Ranking");
+        doc.gap();
+        let (metrics, left_out) = self.metrics();
+        self.table(&metrics).write(doc);
+        doc.note(&format!(
+            "✓ better, ✗ worse, → different than `{baseline}`, beyond chance (95 %)"
+        ));
+        for (sign, meaning) in [
+            ("!", "better only by degraded or missing responses"),
+            ("?", "it depends on assumed values"),
+        ] {
+            if self.record.differences.iter().any(|d| {
+                is_significant(d)
+                    && mark(self.record, d).0 == sign
+                    && metrics.iter().any(|shown| shown.metric == d.metric)
+            }) {
+                doc.note(&format!("{sign} {meaning}"));
+            }
+        }
+        doc.more(left_out, 0, "metrics in ranking.csv");
+    }
+
+    fn advice(&self, doc: &mut Document) {
+        let (Self { record, ranking }, best) = (*self, &self.ranking.settings[0]);
+        if !ranking.is_fair {
+            let why = "No setting is advised: they differ in their load, faults, SLOs or duration, or a run did not finish";
+            return doc.verdict((Tone::Plain, why.to_owned()), &[]);
+        }
+        let (own, baseline) = (self.recorded(best), &record.settings[0]);
+        let verb = if own.name == baseline.name {
+            "Keep"
+        } else {
+            "Take"
+        };
+        let (tone, slos) = match own.objectives.as_ref().map(|of| of.verdict) {
+            Some(Slos::Met) => (Tone::Good, "; it meets its SLOs"),
+            Some(Slos::Unclear) => (Tone::Warning, "; it is unclear whether it meets its SLOs"),
+            Some(Slos::Missed) => (Tone::Warning, ", but it misses an SLO"),
+            None => (Tone::Good, ""),
+        };
+        let effects = |is_wanted: fn(&Difference) -> bool| {
+            let all = by_importance(record, own)
+                .into_iter()
+                .filter(|d| is_wanted(d) && !is_load(record, d));
+            // In the order of the table, and with its values.
+            Vec::from_iter(all.sorted_by_key(|d| place(&d.metric)).map(|d| {
+                let [baseline, value] =
+                    [baseline, own].map(|setting| mean(self.ranked(setting), &d.metric));
+                verdict(
+                    record,
+                    &Difference {
+                        baseline,
+                        value,
+                        ..d.clone()
+                    },
+                    several(record),
+                )
+            }))
+        };
+        let mut costs = effects(|d| {
+            d.verdict == Verdict::Worse || d.verdict == Verdict::More && d.better == Better::Less
+        });
+        let before = self.ranked(baseline).instances;
+        if best.instances > before {
+            costs.insert(0, format!("instances {before} → {}", best.instances));
+        }
+        let costs = listed(costs, MAX_EFFECTS, "; ")
+            .unwrap_or_else(|| "no compared metric gets worse".to_owned());
+        let ties = ranking.settings[1..]
+            .iter()
+            .filter(|other| other.rank == best.rank)
+            .map(|other| &other.name);
+        let details = [
+            listed(changes(own, baseline), 2, "; ").map(|changes| format!("change: {changes}")),
+            listed(effects(|d| d.verdict == Verdict::Better), MAX_EFFECTS, "; ")
+                .map(|gains| format!("gain: {gains}")),
+            (own.name != baseline.name).then(|| format!("cost: {costs}")),
+            quoted(ties, MAX_EFFECTS)
+                .map(|names| format!("as good, as far as these runs show: {names}")),
+        ];
+        doc.verdict(
+            (tone, format!("{verb} `{}`{slos}", own.name)),
+            &Vec::from_iter(details.into_iter().flatten()),
+        );
+    }
+
+    /// A difference for each metric of the table, and how many more there are. Few are all shown.
+    fn metrics(&self) -> (Vec<&Difference>, usize) {
+        let differences = &self.record.differences;
+        let mut all = Vec::from_iter(differences.iter().unique_by(|d| &d.metric));
+        // The time to recover shows the share, too.
+        all.retain(|d| {
+            differences
+                .iter()
+                .all(|other| recovered_of(&other.metric).as_ref() != Some(&d.metric))
+        });
+        let count = all.len();
+        let differs = |own: &Difference| {
+            differences
+                .iter()
+                .any(|d| d.metric == own.metric && is_significant(d))
+        };
+        all.sort_by_key(|d| {
+            (
+                place(&d.metric) == Place::Detail,
+                !differs(d),
+                place(&d.metric),
+            )
+        });
+        if count > MAX_METRICS {
+            all.truncate(
+                all.iter()
+                    .filter(|d| place(&d.metric) != Place::Detail)
+                    .count()
+                    .clamp(MAX_METRICS / 2, MAX_METRICS),
+            );
+        }
+        all.sort_by_key(|d| {
+            (
+                place(&d.metric),
+                differences
+                    .iter()
+                    .position(|first| first.metric == d.metric),
+            )
+        });
+        let left_out = count - all.len();
+        (all, left_out)
+    }
+
+    /// A row for each setting. A terminal without room for that has a row for each metric.
+    fn table(&self, metrics: &[&Difference]) -> Table<usize> {
+        let settings = &self.ranking.settings;
+        let slos = |setting| Some(self.recorded(setting).objectives.as_ref()?.verdict);
+        let mut lines = vec![(
+            "rank".to_owned(),
+            Vec::from_iter(settings.iter().map(|setting| Cell::count(setting.rank))),
+        )];
+        if settings.iter().any(|setting| slos(setting).is_some()) {
+            lines.push((
+                "SLOs".to_owned(),
+                settings
+                    .iter()
+                    .map(|setting| verdict_mark(slos(setting)).into())
+                    .collect(),
+            ));
+        }
+        lines.extend(metrics.iter().map(|d| {
+            (
+                metric(&d.metric, several(self.record)),
+                settings
+                    .iter()
+                    .map(|setting| self.cell(setting, d))
+                    .collect(),
+            )
+        }));
+        let mut wide = Table::of(0..settings.len())
+            .id("ranking-table")
+            .column("setting", |row| &*settings[row].name);
+        for (name, cells) in &lines {
+            wide = wide.column(name, |row| cells[row].clone());
+        }
+        let mut tall = Table::of(0..lines.len()).column("", |row| &*lines[row].0);
+        for (column, setting) in settings.iter().enumerate() {
+            tall = tall.column(&broken(&setting.name, HEADING_WIDTH), |row| {
+                lines[row].1[column].clone()
+            });
+        }
+        wide.with_whole_names().or(tall.with_wrapped_names())
+    }
+
+    fn cell(&self, setting: &RankedSetting, Difference { metric, unit, .. }: &Difference) -> Cell {
+        let (value, recovered) = (mean(setting, metric), recovered_of(metric));
+        let target = self
+            .recorded(setting)
+            .objectives
+            .as_ref()
+            .and_then(|of| of.target(metric));
+        let text = recovery_time(
+            value.map(|value| figure(value, *unit, target)),
+            recovered.as_ref().and_then(|share| mean(setting, share)),
+        );
+        let real = |name: &String| {
+            self.record
+                .differences
+                .iter()
+                .find(|d| d.setting == setting.name && d.metric == *name && is_significant(d))
+        };
+        let cell = match recovered
+            .iter()
+            .chain([metric])
+            .find_map(real)
+            .map(|d| mark(self.record, d))
+        {
+            Some((sign, _, tone)) => Cell::from((format!("{sign} {text}"), tone)),
+            None => text.into(),
+        };
+        cell.sorted_by(value)
+    }
+
+    fn recorded(&self, setting: &RankedSetting) -> &SettingRecord {
+        self.record
+            .settings
+            .iter()
+            .find(|other| other.name == setting.name)
+            .unwrap_or(&self.record.settings[0])
+    }
+
+    fn ranked(&self, setting: &SettingRecord) -> &RankedSetting {
+        self.ranking
+            .settings
+            .iter()
+            .find(|other| other.name == setting.name)
+            .unwrap_or(&self.ranking.settings[0])
+    }
+}
+
+fn mean(setting: &RankedSetting, metric: &str) -> Option<f64> {
+    setting.metrics.get(metric)?.mean
+}
+
+/// The groups of metrics, in the order of the table.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Place {
+    Availability,
+    TailLatency,
+    Cascade,
+    Harm,
+    Other,
+    Detail,
+}
+
+fn place(metric: &str) -> Place {
+    match metric.rsplit('.').next().unwrap_or_default() {
+        "availability" | "goodput" => Place::Availability,
+        "p99" => Place::TailLatency,
+        "p50" | "throughput" => Place::Detail,
+        _ if repeated_call(metric).is_some() => Place::Detail,
+        _ if cascade(metric, false).is_some() => Place::Cascade,
+        _ if harm(metric).is_some() => Place::Harm,
+        _ => Place::Other,
+    }
+}

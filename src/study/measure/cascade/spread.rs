@@ -1,0 +1,190 @@
+//! What faults do to each service: whether it saturates or fails requests, and by how much its load is amplified.
+
+use crate::measure::counters::succeeded;
+use crate::measure::exhausted::SATURATED;
+use crate::measure::exposure::Exposure;
+use crate::measure::figures::service::ServiceSize;
+use crate::measure::observed::per;
+use crate::measure::recovery::{CHANCE, falls_short};
+use crate::measure::windows::Windows;
+use model::Model;
+use std::ops::Range;
+
+/// A service fails requests if it loses this share more than before.
+const MORE_FAILURES: f64 = 0.01;
+/// A busy service is saturated if it holds so many times the most requests that it held before, and so many more.
+const BACKLOG_FACTOR: f64 = 3.0;
+const MIN_BACKLOG: f64 = 5.0;
+/// With fewer requests before the first fault, the usual load of a service is not known.
+const MIN_REQUESTS: f64 = 20.0;
+
+/// The windows of a replication with a fault.
+pub(super) struct Spread<'a> {
+    model: &'a Model,
+    windows: &'a Windows,
+    exposure: &'a Exposure,
+    before: Range<usize>,
+    /// By workload.
+    issued: Vec<RunningSum>,
+}
+
+/// By window: the sum of all before it.
+struct RunningSum(Box<[f64]>);
+
+impl RunningSum {
+    fn of(count: usize, value: impl Fn(usize) -> u64) -> Self {
+        let mut sums = vec![0.0; count + 1].into_boxed_slice();
+        for window in 0..count {
+            sums[window + 1] = sums[window] + value(window) as f64;
+        }
+        Self(sums)
+    }
+
+    fn over(&self, windows: &Range<usize>) -> f64 {
+        self.0[windows.end] - self.0[windows.start]
+    }
+}
+
+impl<'a> Spread<'a> {
+    pub(super) fn new(
+        model: &'a Model,
+        windows: &'a Windows,
+        exposure: &'a Exposure,
+        before: Range<usize>,
+    ) -> Self {
+        let issued = windows
+            .workloads
+            .iter()
+            .map(|rows| RunningSum::of(rows.len(), |window| rows[window].issued));
+        Self {
+            model,
+            windows,
+            exposure,
+            before,
+            issued: issued.collect(),
+        }
+    }
+
+    /// Whether a service saturates or fails requests in these windows, as it did not before.
+    pub(super) fn suffers(&self, service: usize, during: Range<usize>) -> bool {
+        !during.is_empty()
+            && (self.saturates(service, during.clone()) || self.fails(service, during))
+    }
+
+    fn saturates(&self, service: usize, mut during: Range<usize>) -> bool {
+        let (rows, covered) = (&*self.windows.services[service], &*self.windows.covered);
+        let held = |window: usize| {
+            (rows[window].queue + rows[window].held.max(rows[window].busy)) as f64
+                / covered[window] as f64
+        };
+        let limit =
+            BACKLOG_FACTOR * self.before.clone().map(held).fold(0.0, f64::max) + MIN_BACKLOG;
+        let size = ServiceSize::of(self.model, service);
+        during.any(|window| {
+            held(window) > limit
+                && (rows[window].queue >= covered[window]
+                    || size.share_of_up(&rows[window]) >= Some(SATURATED))
+        })
+    }
+
+    /// Windows are added up for as long as they have too many failures together (Page's CUSUM).
+    fn fails(&self, service: usize, mut during: Range<usize>) -> bool {
+        let add = |(mut answered, mut all): (f64, f64), window: usize| {
+            let edges = &self.exposure.edges[service];
+            for &edge in edges {
+                let ended = &self.windows.edges[edge][window].ended;
+                answered += succeeded(ended) as f64;
+                all += ended.iter().sum::<u64>() as f64;
+            }
+            // Consumers and participants have no edge.
+            if edges.is_empty() {
+                let row = &self.windows.services[service][window];
+                answered += row.arrived.saturating_sub(row.refused + row.abandoned) as f64;
+                all += row.arrived as f64;
+            }
+            (answered, all)
+        };
+        let (answered, all) = self.before.clone().fold((0.0, 0.0), add);
+        let noise = CHANCE * (all - answered).sqrt();
+        let share = per(answered - noise, all).unwrap_or(1.0) - MORE_FAILURES;
+        let mut sum = (0.0, 0.0);
+        during.any(|window| {
+            let (answered, all) = add(sum, window);
+            sum = if answered < share * all {
+                (answered, all)
+            } else {
+                (0.0, 0.0)
+            };
+            falls_short(answered, all, share)
+        })
+    }
+
+    /// The peak is that of the span of windows whose factor is highest after its noise is taken off; 1 if none stands out.
+    pub(super) fn amplification(&self, service: usize) -> Option<f64> {
+        let (users, count) = (&self.exposure.users[service], self.windows.covered.len());
+        let load = self.load(service);
+        let requests = RunningSum::of(count, |window| {
+            users
+                .iter()
+                .map(|user| self.windows.workloads[*user][window].issued)
+                .sum()
+        });
+        let (usual_load, usual_requests) = (load.over(&self.before), requests.over(&self.before));
+        let sample =
+            Some(usual_load.min(usual_requests)).filter(|sample| *sample >= MIN_REQUESTS)?;
+        let (mut peak, mut certain, mut length) = (1.0, 1.0, 1);
+        while self.before.end + length <= count {
+            let mut span = self.before.end..self.before.end + length;
+            while span.end <= count {
+                let (growth, own) = (
+                    requests.over(&span) / usual_requests,
+                    load.over(&span) / usual_load,
+                );
+                let noise = 1.0 + CHANCE * ((1.0 + 1.0 / growth) / sample).sqrt();
+                if growth * sample >= MIN_REQUESTS && own > certain * noise * growth {
+                    let factor = own / growth.max(self.steepest_growth(users, &span));
+                    if factor > certain * noise {
+                        (peak, certain) = (factor, factor / noise);
+                    }
+                }
+                let step = length.div_ceil(2);
+                span = span.start + step..span.end + step;
+            }
+            length *= 2;
+        }
+        Some(peak)
+    }
+
+    /// What is sent to a service counts even while it is down or paused. Only calls are counted where they are sent.
+    fn load(&self, service: usize) -> RunningSum {
+        let (edges, rows) = (
+            &self.exposure.edges[service],
+            &*self.windows.services[service],
+        );
+        let sent = RunningSum::of(rows.len(), |window| {
+            edges
+                .iter()
+                .map(|edge| self.windows.edges[*edge][window].attempts)
+                .sum()
+        });
+        let arrived: u64 = rows[self.before.clone()]
+            .iter()
+            .map(|row| row.arrived)
+            .sum();
+        if 2.0 * sent.over(&self.before) >= arrived as f64 {
+            sent
+        } else {
+            RunningSum::of(rows.len(), |window| rows[window].arrived)
+        }
+    }
+
+    /// The requests of the workload that has grown most, as a multiple of those before. It may cause all of a load.
+    fn steepest_growth(&self, workloads: &[usize], span: &Range<usize>) -> f64 {
+        let growth = |workload: &usize| {
+            let [before, now] =
+                [&self.before, span].map(|windows| self.issued[*workload].over(windows));
+            (now - CHANCE * now.sqrt()) / before
+        };
+        workloads.iter().map(growth).fold(0.0, f64::max)
+    }
+}

@@ -1,0 +1,66 @@
+//! What users get over time with one setting.
+
+use crate::measure::schedule::Schedule;
+use crate::measure::windows::{P99, WorkloadWindow};
+use crate::record::FaultSpan;
+use crate::trials::quantity::significant;
+use crate::trials::variant::Variant;
+use model::internal::fault_events;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// Means over the replications, window by window.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+pub struct SettingTimeline {
+    /// The seconds of a window.
+    pub window_s: f64,
+    /// By workload: its successes per second within the latency SLO.
+    pub goodput: BTreeMap<String, Vec<Option<f64>>>,
+    /// By workload: its p99 in milliseconds; null without a success.
+    pub p99_ms: BTreeMap<String, Vec<Option<f64>>>,
+    /// The scheduled faults.
+    pub faults: Vec<FaultSpan>,
+}
+
+impl SettingTimeline {
+    pub(super) fn of(variant: &Variant<'_>) -> Self {
+        let (model, windows) = (&*variant.model, &variant.sample().tally.timeline);
+        let schedule = Schedule::of(model, variant.warmup());
+        let series = |value: fn(&WorkloadWindow, f64) -> f64| {
+            BTreeMap::from_iter(model.workloads.iter().zip(&windows.workloads).map(
+                |(workload, rows)| {
+                    let values = rows
+                        .iter()
+                        .zip(&windows.covered)
+                        .map(|(row, ns)| value(row, *ns as f64 / 1e9));
+                    (
+                        workload.name.clone(),
+                        values
+                            .map(|value| value.is_finite().then(|| significant(value, 4)))
+                            .collect(),
+                    )
+                },
+            ))
+        };
+        let faults = fault_events(model).filter_map(|(fault, event)| {
+            Some(FaultSpan {
+                label: fault.kind.label(model),
+                from_s: event
+                    .start
+                    .filter(|start| *start < schedule.end)?
+                    .as_secs_f64(),
+                to_s: event
+                    .end
+                    .map_or(schedule.end, |end| end.min(schedule.end))
+                    .as_secs_f64(),
+            })
+        });
+        Self {
+            window_s: schedule.window.as_secs_f64(),
+            goodput: series(|row, seconds| row.good() as f64 / seconds),
+            p99_ms: series(|row, _| row.quantiles[P99] as f64 / 1e6 / f64::from(row.measured)),
+            faults: faults.collect(),
+        }
+    }
+}

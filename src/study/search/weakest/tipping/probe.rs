@@ -1,0 +1,370 @@
+//! Runs a short fault, and tells whether its damage spreads or outlasts it.
+
+use super::record::TippingEffect as Effect;
+use super::triggers::Trigger;
+use crate::measure::cascade::{subjects, windows_before};
+use crate::measure::exposure::Hit;
+use crate::measure::observed::per;
+use crate::measure::recovery::{CHANCE, falls_short};
+use crate::measure::schedule::Schedule;
+use crate::measure::windows::{Windows, WorkloadWindow};
+use crate::record::error::StudyError;
+use crate::search::catalogue::{FAULTS, Kind, Stage};
+use crate::search::weakest::staged::Staged;
+use crate::trials::bench::Bench;
+use crate::trials::evaluate::evaluate;
+use crate::trials::simulator::Simulator;
+use clock::{Duration, Instant};
+use cluster::EndReason;
+use model::internal::{call_sites, fault_events};
+use model::{Model, Set, Source};
+
+/// Faults last up to so many times what the model's timeouts and leases need to react, and for at least so many seconds.
+const REACTIONS: f64 = 1.5;
+const MIN_LONGEST_S: f64 = 30.0;
+/// The time before a fault, which shows what is normal.
+const MIN_LEAD_IN: Duration = Duration::from_secs(6);
+/// A recovery is slow from this time on. A run first waits for the second time, and is repeated for longer if it has to.
+const SLOW_RECOVERY: Duration = Duration::from_secs(20);
+const FIRST_WAIT: Duration = Duration::from_secs(24);
+const MIN_AWAITED: Duration = Duration::from_secs(120);
+/// Damage has spread if a workload loses this share of its requests for so long, beyond this multiple of the exposed ones.
+const MIN_LOSS: f64 = 0.2;
+const WORST_SPAN: Duration = Duration::from_secs(10);
+const EXPOSURE_MARGIN: f64 = 1.5;
+/// A run with so many times the usual events has exploded, as a loop of messages does.
+const EXPLODES: f64 = 30.0;
+
+/// Runs the faults of one model.
+#[derive(Clone)]
+pub(super) struct Probe<'a> {
+    pub(super) bench: Bench<'a>,
+    stage: &'a Stage,
+    pub(super) onset: Duration,
+    pub(super) awaited: Duration,
+    pub(super) longest_s: f64,
+    /// By service: its requests per second.
+    rates: &'a [f64],
+    /// By workload and then queue; `None` for one that is not healthy even without a fault.
+    usual: Vec<Option<Usual>>,
+    pub(super) load: f64,
+}
+
+/// A workload without faults.
+#[derive(Clone, Copy, Default)]
+struct Usual {
+    rate: f64,
+    good_share: f64,
+    in_flight: f64,
+}
+
+/// One run of a fault.
+#[derive(Clone, Copy)]
+pub(super) struct Case<'t> {
+    pub(super) trigger: &'t Trigger,
+    pub(super) size: f64,
+    pub(super) replication: u32,
+}
+
+/// What a fault did beyond itself.
+#[derive(Clone, Default)]
+pub(super) struct Damage {
+    /// If a recovery is slow: its subject, and its time unless the run ended before.
+    pub(super) lasting: Option<(usize, Option<Duration>)>,
+    pub(super) spread: Option<Spread>,
+    /// The share of all requests from the onset on that failed or were late.
+    pub(super) loss: f64,
+}
+
+/// The workload to which most damage has spread.
+#[derive(Clone, Copy)]
+pub(super) struct Spread {
+    pub(super) workload: usize,
+    pub(super) loss: f64,
+    pub(super) exposed: f64,
+}
+
+impl Damage {
+    pub(super) fn has(&self, effect: Effect) -> bool {
+        match effect {
+            Effect::NoRecovery => matches!(self.lasting, Some((_, None))),
+            Effect::SlowRecovery => self.lasting.is_some(),
+            Effect::Spreads => self.spread.is_some(),
+        }
+    }
+}
+
+/// A run that has reached its end.
+struct Run {
+    model: Model,
+    schedule: Schedule,
+    windows: Windows,
+}
+
+impl<'a> Probe<'a> {
+    pub(super) fn new(staged: &'a Staged<'a>) -> Result<Self, StudyError> {
+        let stage = &staged.stage;
+        let reaction_s = stage.settled.saturating_sub(stage.onset).as_secs_f64();
+        let longest_s = (REACTIONS * reaction_s).max(MIN_LONGEST_S).ceil();
+        let (onset, awaited) = (stage.onset.max(MIN_LEAD_IN), stage.awaited.max(MIN_AWAITED));
+        let events_per_s = staged.usual_events as f64 / stage.fitted(&[]).end.as_secs_f64();
+        let events =
+            EXPLODES * events_per_s * (onset.as_secs_f64() + longest_s + awaited.as_secs_f64());
+        let mut probe = Self {
+            bench: staged.bench.capped(events as u64),
+            stage,
+            onset,
+            awaited,
+            longest_s,
+            rates: &staged.usual.rates,
+            usual: Vec::new(),
+            load: 0.0,
+        };
+        if let Some(calm) = probe.run(
+            &stage.sets_with([onset, onset.saturating_add(awaited)], |_| Vec::new()),
+            0,
+        )? {
+            probe.learn(&calm);
+        }
+        Ok(probe)
+    }
+
+    fn learn(&mut self, calm: &Run) {
+        let (first, seconds) = (
+            calm.schedule.window_of(calm.schedule.warmup_end),
+            calm.schedule.measured_seconds(),
+        );
+        for (subject, recovery) in calm.recoveries(self.onset).into_iter().enumerate() {
+            let usual = calm
+                .windows
+                .workloads
+                .get(subject)
+                .map_or_else(Usual::default, |rows| {
+                    let (issued, good) = issued_and_good(&rows[first..]);
+                    let in_flight: u128 = calm.windows.edges[subject][first..]
+                        .iter()
+                        .map(|row| row.in_flight)
+                        .sum();
+                    Usual {
+                        rate: issued / seconds,
+                        good_share: per(good, issued).unwrap_or(0.0).min(1.0),
+                        in_flight: in_flight as f64 / 1e9 / seconds,
+                    }
+                });
+            self.load += usual.rate;
+            self.usual
+                .push(recovery.filter(|time| *time < SLOW_RECOVERY).map(|_| usual));
+        }
+    }
+
+    /// The workloads and queues that cannot be judged.
+    pub(super) fn unhealthy(&self) -> impl Iterator<Item = usize> {
+        (0..self.usual.len()).filter(|subject| self.usual[*subject].is_none())
+    }
+
+    /// The same for a changed model.
+    pub(super) fn with(&self, changes: &[Set]) -> Self {
+        Self {
+            bench: self.bench.with(changes),
+            ..self.clone()
+        }
+    }
+
+    /// The changes of the model for a run that waits for the recovery briefly, or for the whole time.
+    pub(super) fn sets(&self, Case { trigger, size, .. }: Case<'_>, is_whole: bool) -> Vec<Set> {
+        let wait = if is_whole {
+            self.awaited
+        } else {
+            FIRST_WAIT.saturating_add(self.restart(trigger))
+        };
+        let end_s =
+            (self.onset.as_secs_f64() + trigger.duration(size).as_secs_f64() + wait.as_secs_f64())
+                .ceil();
+        let added = |list| {
+            if list == FAULTS {
+                trigger.faults(size, self.onset)
+            } else {
+                Vec::new()
+            }
+        };
+        self.stage
+            .sets_with([self.onset, Duration::from_secs_f64(end_s)], added)
+    }
+
+    /// The time that instances need to start after a crash is a part of the fault.
+    fn restart(&self, trigger: &Trigger) -> Duration {
+        if trigger.entry.kind == Kind::Refusing {
+            self.stage.starting
+        } else {
+            Duration::ZERO
+        }
+    }
+
+    /// Whether a case has an effect. `None` if the model is not valid with it, or the run explodes.
+    pub(super) fn shows(&self, case: Case<'_>, effect: Effect) -> Result<Option<bool>, StudyError> {
+        let has = |is_whole| {
+            Ok(self
+                .damage(case, is_whole)?
+                .map(|damage| damage.has(effect)))
+        };
+        match has(false)? {
+            Some(true) if effect == Effect::NoRecovery => has(true),
+            brief => Ok(brief),
+        }
+    }
+
+    pub(super) fn damage(
+        &self,
+        case: Case<'_>,
+        is_whole: bool,
+    ) -> Result<Option<Damage>, StudyError> {
+        let Some(run) = self.run(&self.sets(case, is_whole), case.replication)? else {
+            return Ok(None);
+        };
+        let slow = SLOW_RECOVERY.saturating_add(self.restart(case.trigger));
+        let recoveries =
+            run.recoveries(self.onset.saturating_add(case.trigger.duration(case.size)));
+        let judged = recoveries
+            .into_iter()
+            .enumerate()
+            .filter(|(subject, _)| matches!(self.usual.get(*subject), Some(Some(_))));
+        // Of equal ones, the first: a workload rather than a queue.
+        let longest = judged
+            .rev()
+            .max_by_key(|(_, time)| time.unwrap_or(Duration::MAX));
+        let first = run.schedule.window_of(run.schedule.warmup_end);
+        let (issued, good) =
+            issued_and_good(run.windows.workloads.iter().flat_map(|rows| &rows[first..]));
+        let exposed = self
+            .exposed(&run.model, case.trigger)
+            .into_iter()
+            .enumerate();
+        let spreads =
+            exposed.filter_map(|(workload, exposed)| self.spread(&run, workload, exposed));
+        Ok(Some(Damage {
+            lasting: longest.filter(|(_, time)| time.is_none_or(|time| time >= slow)),
+            spread: spreads.max_by(|a, b| (a.loss - a.exposed).total_cmp(&(b.loss - b.exposed))),
+            loss: (1.0 - good / issued.max(1.0)).max(0.0),
+        }))
+    }
+
+    /// By workload: at most this share of its requests needs what the fault hits. That is as if all requests there were its own.
+    fn exposed(&self, model: &Model, trigger: &Trigger) -> Vec<f64> {
+        let mut needed = call_sites(model);
+        needed.retain(|site| !site.is_optional || site.kind.queue().is_some());
+        let hits =
+            Vec::from_iter(fault_events(model).map(|(_, event)| Hit::of(model, &event, &needed)));
+        let is_called = |id: &usize| {
+            self.rates[*id] > 0.0 && model.queues.iter().all(|queue| queue.broker != Some(*id))
+        };
+        let rate =
+            trigger
+                .entry
+                .service
+                .filter(is_called)
+                .map_or(f64::INFINITY, |id| match trigger.entry.hits[..] {
+                    [_] => self.rates[id] / f64::from(model.services[id].instances),
+                    _ => self.rates[id],
+                });
+        let share = |(workload, usual): (usize, &Option<Usual>)| {
+            if hits.iter().any(|hit| hit.workloads.contains(&workload)) {
+                (rate / usual.unwrap_or_default().rate).min(1.0)
+            } else {
+                0.0
+            }
+        };
+        self.usual
+            .iter()
+            .enumerate()
+            .take(model.workloads.len())
+            .map(share)
+            .collect()
+    }
+
+    fn spread(
+        &self,
+        Run {
+            model,
+            schedule,
+            windows,
+        }: &Run,
+        workload: usize,
+        exposed: f64,
+    ) -> Option<Spread> {
+        let (source, unavoidable) = (&model.workloads[workload].source, EXPOSURE_MARGIN * exposed);
+        let usual = self.usual[workload]
+            .filter(|_| unavoidable + MIN_LOSS < 1.0 && !matches!(source, Source::Batch { .. }))?;
+        let length = schedule.window_of(Instant::ZERO + WORST_SPAN).max(1);
+        let spans =
+            windows.workloads[workload][schedule.window_of(schedule.warmup_end)..].windows(length);
+        let losses = spans.filter_map(|rows| {
+            let (mut issued, good) = issued_and_good(rows);
+            // The number of requests in flight varies by chance.
+            let mut variance = usual.in_flight;
+            if let Source::Closed { .. } = source {
+                issued = usual.rate * length as f64 * schedule.window.as_secs_f64();
+                variance += issued;
+            }
+            let expected = usual.good_share * issued;
+            falls_short(
+                good + CHANCE * variance.sqrt(),
+                expected,
+                1.0 - unavoidable - MIN_LOSS / 4.0,
+            )
+            .then(|| 1.0 - good / expected)
+        });
+        let loss = losses
+            .reduce(f64::max)
+            .filter(|loss| *loss >= unavoidable + MIN_LOSS)?;
+        Some(Spread {
+            workload,
+            loss,
+            exposed,
+        })
+    }
+
+    fn run(&self, sets: &[Set], replication: u32) -> Result<Option<Run>, StudyError> {
+        let Self { bench, .. } = self;
+        let Some(model) = bench.model(sets) else {
+            return Ok(None);
+        };
+        let schedule = Schedule::of(&model, self.onset);
+        let mut simulator =
+            Simulator::new(&model, &bench.options, bench.progress, schedule.clone());
+        simulator.windowed.resources = false;
+        let mut finished = evaluate(
+            &[(simulator, replication..replication + 1)],
+            &|_, simulated, own| {
+                bench.count(simulated.ended.events, simulated.violations.len() as u64);
+                (simulated.ended.reason == EndReason::Finished).then_some(own.windows)
+            },
+        );
+        bench.progress.go_on()?;
+        Ok(finished[0].pop().map(|windows| Run {
+            model,
+            schedule,
+            windows,
+        }))
+    }
+}
+
+impl Run {
+    /// By workload and then queue: the `time_to_recover` after a fault that is `over` at some time.
+    fn recoveries(&self, over: Duration) -> Vec<Option<Duration>> {
+        let Schedule {
+            warmup_end,
+            end,
+            window,
+        } = self.schedule;
+        let before = windows_before(warmup_end, &self.schedule);
+        subjects(&self.model, &self.windows, &before)
+            .map(|(health, rows)| health.recovery(&rows, window, (Instant::ZERO + over, end)))
+            .collect()
+    }
+}
+
+fn issued_and_good<'w>(rows: impl IntoIterator<Item = &'w WorkloadWindow>) -> (f64, f64) {
+    rows.into_iter().fold((0.0, 0.0), |(issued, good), row| {
+        (issued + row.issued as f64, good + row.good() as f64)
+    })
+}
