@@ -208,3 +208,37 @@ def test_settings_keep_their_types(shop: Model) -> None:
     model = using(shop, Any, **same, times=["1s", "20ms"])
     Model.from_dict(model.to_dict(), policies={"mine": Any})
     assert got[0] == got[-1] == {**same, "times": [1.0, 0.02]}
+
+
+def test_a_comparison_with_an_unknown_outcome_warns(shop: Model) -> None:
+    class Misspelled(Policy):
+        def record(self, call: Call, outcome: str) -> None:
+            assert outcome != "failure"
+
+    with pytest.warns(RuntimeWarning, match="'failure'.*'timeout'"):
+        using(shop, Misspelled).run(replications=1)
+
+
+def test_a_policy_is_the_admission_control_of_a_server(tmp_path: Path) -> None:
+    class Limit(Policy):
+        held = 0
+
+        def admit(self, call: Call) -> bool | Wait:
+            if self.held == 2:
+                return False
+            self.held += 1
+            return Wait(0.01)
+
+        def record(self, call: Call, outcome: Outcome) -> None:
+            self.held -= 1
+
+    file = tmp_path / "server.yaml"
+    file.write_text(
+        "run: {duration: 200s, replications: 1}\n"
+        "services: {db: {workers: 9, endpoints: {get: [compute: 10ms]}}}\n"
+        "workloads: {users: {target: db.get, arrivals: {poisson: {rate: 100/s}}}}\n"
+    )
+    change = {"services.db.admission": {"custom": {"implementation": "limit"}}}
+    run = Model.load(file).with_(change, policies={"limit": Limit}).run()
+    # Erlang's loss formula for 2 slots and a load of 2, within four standard errors.
+    assert run["users.failed.rejected"].mean == pytest.approx(0.4, abs=0.015)

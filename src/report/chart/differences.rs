@@ -13,7 +13,7 @@ use itertools::Itertools;
 use study::Unit;
 use study::compare::{Comparison, Difference, SettingRecord, Verdict};
 
-/// With more metrics, only those with a significant difference are drawn.
+/// With more metrics, only those with a significant difference are drawn, in up to three rows of so many.
 const MAX_METRICS: usize = 6;
 
 pub(crate) fn picture(record: &Comparison) -> Picture {
@@ -33,8 +33,7 @@ pub(crate) fn picture(record: &Comparison) -> Picture {
     let is_crowded =
         all().map(|d| &d.metric).unique().count() > MAX_METRICS && all().any(is_significant);
     let shown = all().filter(|d| !is_crowded || is_significant(d));
-    let metrics = shown.map(|it| &*it.metric).unique();
-    let several = several(record);
+    let metrics = shown.map(|it| &*it.metric).unique().sorted_by_key(|name| only_if(is_crowded, Some(crate::compare::ranking::place(name)))).take(3 * MAX_METRICS); let several = several(record);
     let columns = metrics.map(|name| {
         let of = |setting: &&str| {
             let mut all = record.differences.iter();
@@ -57,7 +56,7 @@ pub(crate) fn picture(record: &Comparison) -> Picture {
         about += ", grey: only by degraded or missing responses";
     }
     about += ", hollow: not significant";
-    about += only_if(is_crowded, " · only metrics that differ");
+    about += only_if(is_crowded, " · main differences only");
     let others = record.settings.iter().skip(1);
     let verdicts = others.map(|setting| Some(setting.objectives.as_ref()?.verdict));
     let body = Body::intervals(rows.into_iter().zip(verdicts), columns.collect());

@@ -26,7 +26,7 @@ pub(crate) fn picture(record: &Comparison, ranking: &Ranking) -> Option<Picture>
         others
             .take(Color::OWN.len())
             .zip(Color::OWN)
-            .chain([(baseline, Color::Grey)]),
+            .chain([(baseline, Color::Black)]),
     );
     let availability = |workload: &String| {
         baseline

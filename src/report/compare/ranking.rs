@@ -1,5 +1,7 @@
 //! A comparison as one table of ranked settings, with the one to take and what that costs.
 
+use std::collections::BTreeMap;
+use crate::units::only_if;
 use super::page::{by_importance, changes, compare_document, mark, pairs, warnings, with_opening};
 use super::sentences::{
     cascade, harm, is_load, is_significant, metric, repeated_call, several, verdict,
@@ -20,6 +22,9 @@ use study::objectives::Verdict as Slos;
 const MAX_METRICS: usize = 14;
 const MAX_WARNINGS: usize = 2;
 const MAX_EFFECTS: usize = 3;
+/// The first screen leaves out warnings and then metrics until it has so many lines, without the list of files.
+const MAX_LINES: usize = 35;
+const MIN_METRICS: usize = 8;
 /// A heading is broken into lines of about so many letters.
 const HEADING_WIDTH: usize = 10;
 
@@ -32,7 +37,7 @@ pub fn ranking_document(record: &Comparison, ranking: &Ranking, verbose: bool) -
     if verbose {
         return with_opening(
             record,
-            |doc| ranked.write(doc),
+            |doc| ranked.write(MAX_METRICS, doc),
             |doc| {
                 doc.html_section("time", "Over time");
                 doc.pictures(chart::settings::picture(record, ranking));
@@ -41,20 +46,18 @@ pub fn ranking_document(record: &Comparison, ranking: &Ranking, verbose: bool) -
             },
         );
     }
-    Document::write(|doc| {
-        doc.is_comment = true;
-        ranked.write(doc);
-        crate::assumptions::write(record.assumptions.as_ref(), doc);
-        doc.warnings(record.stopped.as_slice());
-        let warnings = warnings(record);
-        doc.warnings(&warnings[..warnings.len().min(MAX_WARNINGS)]);
-        doc.more(warnings.len(), MAX_WARNINGS, "warnings (see --verbose)");
-        let runs = plural(record.replications.into(), "replication");
-        doc.facts(&format!(
-            "{runs} of each · seed {} · `--verbose` has every pair",
-            record.seed
-        ));
-    })
+    let warnings = warnings(record);
+let screen = |(metrics, shown): (usize, usize)| Document::write(|doc| {
+ doc.is_comment = true;
+ ranked.write(metrics, doc);
+ crate::assumptions::write(record.assumptions.as_ref(), doc);
+ doc.warnings(record.stopped.as_slice());
+ doc.warnings(&warnings[..warnings.len().min(shown)]);
+ let runs = plural(record.replications.into(), "replication");
+ let hidden = only_if(warnings.len() > shown, format!(" and {}", plural(warnings.len() as u64, "warning")));
+ doc.facts(&format!("{runs} of each · seed {} · `--verbose` has every pair{hidden}", record.seed)); });
+let fewer = (MIN_METRICS..=MAX_METRICS).rev().map(|metrics| (metrics, 0));
+Document::first_within(MAX_LINES, [(MAX_METRICS, MAX_WARNINGS), (MAX_METRICS, 1)].into_iter().chain(fewer).map(screen))
 }
 
 /// The table as CSV, and the chart over time.
@@ -87,7 +90,7 @@ struct Ranked<'a> {
 }
 
 impl Ranked<'_> {
-    fn write(&self, doc: &mut Document) {
+    fn write(&self, max_metrics: usize, doc: &mut Document) {
         let (settings, baseline) = (&self.ranking.settings, &self.record.settings[0].name);
         doc.only(Media::SUMMARY, |doc| {
             doc.title(&format!(
@@ -99,7 +102,7 @@ impl Ranked<'_> {
         self.advice(doc);
         doc.html_section("ranking", "Ranking");
         doc.gap();
-        let (metrics, left_out) = self.metrics();
+        let (metrics, left_out) = self.metrics(max_metrics);
         self.table(&metrics).write(doc);
         doc.note(&format!(
             "✓ better, ✗ worse, → different than `{baseline}`, beyond chance (95 %)"
@@ -126,13 +129,13 @@ impl Ranked<'_> {
             return doc.verdict((Tone::Plain, why.to_owned()), &[]);
         }
         let (own, baseline) = (self.recorded(best), &record.settings[0]);
-        let verb = if own.name == baseline.name {
+        let has_period = own.objectives.iter().flat_map(|of| &of.objectives).any(|slo| slo.objective.period_s.is_some()); let verb = if own.name == baseline.name {
             "Keep"
         } else {
             "Take"
         };
         let (tone, slos) = match own.objectives.as_ref().map(|of| of.verdict) {
-            Some(Slos::Met) => (Tone::Good, "; it meets its SLOs"),
+            Some(Slos::Met) if has_period => (Tone::Good, "; it meets its SLOs over their `period`"), Some(Slos::Met) => (Tone::Good, "; it meets its SLOs"),
             Some(Slos::Unclear) => (Tone::Warning, "; it is unclear whether it meets its SLOs"),
             Some(Slos::Missed) => (Tone::Warning, ", but it misses an SLO"),
             None => (Tone::Good, ""),
@@ -183,8 +186,8 @@ impl Ranked<'_> {
         );
     }
 
-    /// A difference for each metric of the table, and how many more there are. Few are all shown.
-    fn metrics(&self) -> (Vec<&Difference>, usize) {
+    /// A difference for each metric of the table, and how many more there are. Each kind gets its turn before any gets a second.
+    fn metrics(&self, most: usize) -> (Vec<&Difference>, usize) {
         let differences = &self.record.differences;
         let mut all = Vec::from_iter(differences.iter().unique_by(|d| &d.metric));
         // The time to recover shows the share, too.
@@ -199,21 +202,13 @@ impl Ranked<'_> {
                 .iter()
                 .any(|d| d.metric == own.metric && is_significant(d))
         };
-        all.sort_by_key(|d| {
-            (
-                place(&d.metric) == Place::Detail,
-                !differs(d),
-                place(&d.metric),
-            )
-        });
-        if count > MAX_METRICS {
-            all.truncate(
-                all.iter()
-                    .filter(|d| place(&d.metric) != Place::Detail)
-                    .count()
-                    .clamp(MAX_METRICS / 2, MAX_METRICS),
-            );
-        }
+        all.sort_by_key(|d| (!differs(d), place(&d.metric)));
+let mut turns = BTreeMap::new();
+all.sort_by_cached_key(|d| {
+ let place = place(&d.metric);
+ let turn = *turns.entry(place).and_modify(|turn| *turn += 1).or_insert(0);
+ (place == Place::Detail, if place == Place::Spread { 0 } else { turn }) });
+all.truncate(most);
         all.sort_by_key(|d| {
             (
                 place(&d.metric),
@@ -319,22 +314,21 @@ fn mean(setting: &RankedSetting, metric: &str) -> Option<f64> {
 
 /// The groups of metrics, in the order of the table.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Place {
+pub(crate) enum Place {
     Availability,
-    TailLatency,
-    Cascade,
+    TailLatency, Recovery, Spread,
     Harm,
     Other,
     Detail,
 }
 
-fn place(metric: &str) -> Place {
+pub(crate) fn place(metric: &str) -> Place {
     match metric.rsplit('.').next().unwrap_or_default() {
         "availability" | "goodput" => Place::Availability,
         "p99" => Place::TailLatency,
         "p50" | "throughput" => Place::Detail,
         _ if repeated_call(metric).is_some() => Place::Detail,
-        _ if cascade(metric, false).is_some() => Place::Cascade,
+        "time_to_recover" | "recovered" => Place::Recovery, _ if cascade(metric, false).is_some() => Place::Spread,
         _ if harm(metric).is_some() => Place::Harm,
         _ => Place::Other,
     }

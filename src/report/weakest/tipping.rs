@@ -49,13 +49,12 @@ pub(super) fn write(tipping: &Tipping, extent: Extent, doc: &mut Document) {
             Tone::Warning
         };
         let more = if point.at_any_size {
-            ", the least that was tried"
+            " or even less"
         } else {
             " or more"
         };
         let length = only_if(
-            is_whole && point.factor.is_some(),
-            format!(", for {}", seconds(point.duration_s)),
+            point.factor.is_some(), format!(" for {}", seconds(point.duration_s)),
         );
         doc.text(
             Role::Verdict(tone.sign()),
@@ -131,7 +130,7 @@ fn effect(tipping: &Tipping, point: &TippingPoint) -> String {
             percent(exposed)
         ),
         (Some(loss), ..) => {
-            format!("{loss} of {name} fails or is late, which does not depend on it")
+            format!("{loss} of {name} fails or is late, although it does not need that")
         }
         (.., Some(time)) => format!("{name} takes {} to recover", seconds(time)),
         _ => format!(
@@ -151,9 +150,9 @@ fn fix(point: &TippingPoint) -> String {
     };
     let drawbacks = listed(&fix.drawbacks, usize::MAX, "; ").map(|all| format!(" ({all})"));
     format!(
-        "Fix: {}; it then holds at {}{}",
+        "Fix: {}; it then holds at {}{}{}",
         fix.change,
-        size(point, fix.holds_at),
+        size(point, fix.holds_at), only_if(fix.is_partial, ", but larger faults still cascade"),
         drawbacks.unwrap_or_default()
     )
 }

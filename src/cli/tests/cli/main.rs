@@ -7,6 +7,7 @@ mod agreement;
 mod answers;
 mod assumptions;
 mod capacity;
+mod cascades;
 mod change;
 mod compare;
 mod cures;

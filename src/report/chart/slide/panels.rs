@@ -1,5 +1,6 @@
 //! Plots side by side, which have the same curves. The names of the curves are above all plots.
 
+use super::bands::Bands;
 use super::curves;
 use super::frame::{Frame, Marks, x_count, y_width};
 use super::labels::{Area, abridged, fit, widest};
@@ -83,7 +84,7 @@ fn panel(sheet: &Sheet<'_>, plot: &Plot, place: Area, size: f64) {
         remark(plot),
         &regular(SOFT, size, HPos::Right),
     );
-    let mut frame = Frame::new(sheet, &plot.x, &plot.y, inner);
+    if !plot.bands.is_empty() { Bands::of(sheet, plot.bands.iter(), &plot.x, (inner.left, inner.right)).shade(sheet, inner.top, inner.bottom); } let mut frame = Frame::new(sheet, &plot.x, &plot.y, inner);
     frame.y_axis(TICKS, size, Marks::Grid);
     frame.x_axis(x_count(inner.right - inner.left, size), size, Marks::Ticks);
     curves::draw(sheet, &mut frame, plot);

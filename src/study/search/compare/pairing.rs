@@ -155,7 +155,7 @@ pub(super) fn keep_repeated(pairings: &mut Vec<Pairing>, done: &[&[ReplicationRe
                 || pairing.metric.figure() == ("cascade", "amplification"),
         );
         let mut sides = [(0, pairing.here), (pairing.of, pairing.there)].into_iter();
-        is_cost(&pairing.metric)
+        pairing.metric.figure() == ("orders", "wrong") || is_cost(&pairing.metric)
             && sides.any(|(of, at)| {
                 summary(done[of], at)
                     .mean()

@@ -53,7 +53,7 @@ impl Leads {
         Self::of_diagnosis(&diagnose(record), record)
     }
 
-    pub(crate) fn of_diagnosis(diagnosis: &Diagnosis, record: &RunRecord) -> Self {
+    pub(super) fn of_diagnosis(diagnosis: &Diagnosis, record: &RunRecord) -> Self {
         let mut leads = Self::default();
         leads.add_traffic(record);
         let has_miss = diagnosis

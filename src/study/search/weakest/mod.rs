@@ -44,6 +44,8 @@ use ranking::Ranking;
 use search::Search;
 use staged::Staged;
 
+/// Where all rates are guesses, the tipping points get the rest of the budgets for the ranking by downtime.
+const DETAIL_AT_GUESSED_RATES: f64 = 0.4;
 /// The parts of a search, in their order.
 const PARTS: [&str; 5] = [
     "further sets",
@@ -140,7 +142,7 @@ pub fn weakest(
     }
     let mut staged = Staged::at_peak(bench.clone(), loaded, plan.effort);
     progress.reserve(staged.stage.end.saturating_mul(entries.len() as u64));
-    let mut warnings = Vec::from_iter(crate::search::losses::moves_at_once(loaded));
+    if plan.finds_tipping_points && entries.iter().flat_map(|entry| &entry.rates).all(|rate| rate.assumed) { staged.detail = DETAIL_AT_GUESSED_RATES; } let mut warnings = Vec::from_iter(crate::search::losses::moves_at_once(loaded));
     let calm = calm::settle(&mut staged, loaded, &mut warnings)?;
     let mut record = blank(&staged, loaded, &entries, warnings);
     if let Some(calm) = calm.zip(staged.screen(&[])?) {

@@ -66,7 +66,7 @@ pub struct TippingPoint {
     pub exposed: Option<f64>,
     /// The root cause, and what made it worse; empty if none stands out.
     pub mechanism: Vec<String>,
-    /// The position of an earlier point with the same effect and root cause.
+    /// The position of an earlier point with the same effect, and the same root cause or stalled service.
     pub like: Option<usize>,
     /// Whether a fix was searched for.
     pub is_fix_searched: bool,
@@ -89,6 +89,8 @@ pub struct TippingFix {
     pub advice: Advice,
     /// The largest size of the fault at which it was confirmed: seconds, or a factor.
     pub holds_at: f64,
+/// Whether the largest fault that was tried still cascades.
+pub is_partial: bool,
     /// What it costs or assumes.
     pub drawbacks: Vec<String>,
 }

@@ -9,7 +9,8 @@ use model::{Loaded, Model, Place};
 use serde_json::Value;
 use std::ops::RangeInclusive;
 
-/// The shortest fault in seconds. A shorter crash is no different, as it loses the same state.
+/// The shortest fault in seconds. A shorter crash is no different, as it loses the same state; and TCP,
+/// which is not simulated, would hide a shorter partition.
 const MIN_PAUSE_S: f64 = 0.125;
 const MIN_CRASH_S: f64 = 1.0;
 /// What a slowdown and a surge add to a factor of 1.
@@ -18,7 +19,9 @@ const SURGES: RangeInclusive<f64> = 0.05..=3.0;
 /// Faults of these sizes rank alike. They are judgement, and decide only the order.
 const ORDINARY_S: f64 = 5.0;
 const ORDINARY_SLOWDOWN: f64 = 3.0;
-const ORDINARY_SURGE: f64 = 1.0;
+const ORDINARY_SURGE: f64 = 2.0;
+/// A partition loses messages for good, as a real one does only if it breaks connections. So it counts as a large fault.
+const PARTITION: f64 = 3.0;
 
 /// A fault whose size is its seconds, or else what it adds to a factor of 1.
 pub(super) struct Trigger {
@@ -85,7 +88,7 @@ impl Trigger {
             let sizes = match entry.kind {
                 Kind::Slow => SLOWDOWNS,
                 Kind::Surge => SURGES,
-                Kind::Refusing => MIN_CRASH_S..=longest_s,
+                Kind::Refusing | Kind::Silent => MIN_CRASH_S..=longest_s,
                 _ => MIN_PAUSE_S..=longest_s,
             };
             Self {
@@ -105,7 +108,10 @@ impl Trigger {
         Duration::from_secs_f64(self.entry.size.map_or(size, |_| self.longest_s))
     }
 
-    /// As in a model.
+    /// Whether both hold up the same service. A crash does more: it loses the service's state.
+pub(super) fn stalls_as(&self, other: &Self) -> bool { let stalled = |own: &Self| own.entry.service.filter(|_| own.entry.kind != Kind::Refusing); stalled(self).is_some() && stalled(self) == stalled(other) }
+
+/// As in a model.
     pub(super) fn faults(&self, size: f64, onset: Duration) -> Vec<Value> {
         let mut entry = self.entry.clone();
         entry.size = self.factor(size).map(Size::Factor);
@@ -115,10 +121,10 @@ impl Trigger {
     /// A size on one scale for all faults, on which 1 is ordinary. Even a short crash is no less than that.
     pub(super) fn magnitude(&self, size: f64) -> f64 {
         match self.entry.kind {
-            Kind::Slow => size / ORDINARY_SLOWDOWN,
-            Kind::Surge => size / ORDINARY_SURGE,
+            Kind::Slow => (1.0 + size) / ORDINARY_SLOWDOWN,
+            Kind::Surge => (1.0 + size) / ORDINARY_SURGE,
             Kind::Refusing => 1.0 + size / ORDINARY_S,
-            _ => size / ORDINARY_S,
+            Kind::Silent => PARTITION + size / ORDINARY_S, _ => size / ORDINARY_S,
         }
     }
 }
