@@ -45,7 +45,7 @@ pub(crate) struct CapacityArgs {
     #[command(flatten)]
     search: Search<api::CapacityRequest>,
     /// Other model files, whose capacities are compared with that of the first.
-    #[arg(value_name = "OTHER", value_parser = input_file())]
+    #[arg(index = 2, value_name = "OTHER", value_parser = input_file())]
     others: Vec<PathBuf>,
     /// Compare the capacity with that of a changed copy of the model; `;` separates several changes.
     #[arg(long = "with", value_name = "[NAME:] PATH=VALUE")]

@@ -69,8 +69,9 @@ pub(crate) fn figure_within(value: f64, half: f64, unit: Unit, reference: Option
     let places = decimals
         .clamp(decimals_of(half * scale, 1), decimals_of(half * scale, 2))
         .min(MAX_DECIMALS);
-    let (shown, decimals) = if places > decimals {
-        (round_to(value * scale, places), places)
+    // Only the digits that tell a mean from a reference, 0 % or 100 % may go beyond that.
+    let (shown, decimals) = if places > decimals || reference.is_none() && unit != Unit::Ratio {
+        (round_to(value * scale, places.max(decimals.min(0))), places)
     } else {
         (shown, decimals)
     };
@@ -486,7 +487,11 @@ mod tests {
         assert_eq!(figure(1.11e-8, Unit::Count, None), "<0.001");
         assert_eq!(figure(f64::NAN, Unit::Ratio, Some(0.9)), NOTHING);
         let within = figure_within(0.9987, 0.000_123, Unit::Ratio, Some(0.999));
-        assert_eq!(within, "99.87 ± 0.012 %");
+        assert_eq!(within, "99.87 ± 0.01 %");
+        assert_eq!(
+            figure_within(0.970_04, 0.000_83, Unit::Ratio, None),
+            "97.00 ± 0.08 %"
+        );
     }
 
     proptest::proptest! {

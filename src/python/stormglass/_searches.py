@@ -174,7 +174,7 @@ class Searches:
         threads: int | None = None,
         progress: Progress = None,
     ) -> Weakest:
-        """Finds the smallest sets of faults that break an SLO, and ranks them by downtime per year.
+        """Finds the tipping points of a model, and the smallest sets of faults that break an SLO.
 
         Args:
             kinds: Only these kinds of faults: `refusing` (a crash), `silent`, `paused`, `slow`,
@@ -339,8 +339,8 @@ def tune(
 
     Args:
         experiment: A model, an experiment, or the path of either file.
-        minimize: Make this small: a metric, a varied path, or `cost`. Two goals give their Pareto
-            front.
+        minimize: Make this small: a metric, a varied path, or `cost`. `*.latency.p99` is the mean
+            of all workloads. Two goals give their Pareto front.
         maximize: Make this large.
         settings: Number of settings to try; for a model, after each value was tried alone.
         seed: Random seed; by default the model's.

@@ -33,7 +33,12 @@ pub(crate) fn picture(record: &Comparison) -> Picture {
     let is_crowded =
         all().map(|d| &d.metric).unique().count() > MAX_METRICS && all().any(is_significant);
     let shown = all().filter(|d| !is_crowded || is_significant(d));
-    let metrics = shown.map(|it| &*it.metric).unique().sorted_by_key(|name| only_if(is_crowded, Some(crate::compare::ranking::place(name)))).take(3 * MAX_METRICS); let several = several(record);
+    let metrics = shown
+        .map(|it| &*it.metric)
+        .unique()
+        .sorted_by_key(|name| only_if(is_crowded, Some(crate::compare::ranking::place(name))))
+        .take(3 * MAX_METRICS);
+    let several = several(record);
     let columns = metrics.map(|name| {
         let of = |setting: &&str| {
             let mut all = record.differences.iter();

@@ -1,7 +1,5 @@
 //! A comparison as one table of ranked settings, with the one to take and what that costs.
 
-use std::collections::BTreeMap;
-use crate::units::only_if;
 use super::page::{by_importance, changes, compare_document, mark, pairs, warnings, with_opening};
 use super::sentences::{
     cascade, harm, is_load, is_significant, metric, repeated_call, several, verdict,
@@ -10,9 +8,11 @@ use crate::columns::DataTable;
 use crate::document::{Cell, Document, Media, Table};
 use crate::shorten::broken;
 use crate::style::{Tone, verdict_mark};
+use crate::units::only_if;
 use crate::units::{figure, listed, plural, quoted, recovered_of, recovery_time};
 use crate::{Error, File, chart};
 use itertools::Itertools;
+use std::collections::BTreeMap;
 use study::Better;
 use study::compare::{Comparison, Difference, SettingRecord, Verdict};
 use study::internal::{RankedSetting, Ranking};
@@ -47,17 +47,34 @@ pub fn ranking_document(record: &Comparison, ranking: &Ranking, verbose: bool) -
         );
     }
     let warnings = warnings(record);
-let screen = |(metrics, shown): (usize, usize)| Document::write(|doc| {
- doc.is_comment = true;
- ranked.write(metrics, doc);
- crate::assumptions::write(record.assumptions.as_ref(), doc);
- doc.warnings(record.stopped.as_slice());
- doc.warnings(&warnings[..warnings.len().min(shown)]);
- let runs = plural(record.replications.into(), "replication");
- let hidden = only_if(warnings.len() > shown, format!(" and {}", plural(warnings.len() as u64, "warning")));
- doc.facts(&format!("{runs} of each · seed {} · `--verbose` has every pair{hidden}", record.seed)); });
-let fewer = (MIN_METRICS..=MAX_METRICS).rev().map(|metrics| (metrics, 0));
-Document::first_within(MAX_LINES, [(MAX_METRICS, MAX_WARNINGS), (MAX_METRICS, 1)].into_iter().chain(fewer).map(screen))
+    let screen = |(metrics, shown): (usize, usize)| {
+        Document::write(|doc| {
+            doc.is_comment = true;
+            ranked.write(metrics, doc);
+            crate::assumptions::write(record.assumptions.as_ref(), doc);
+            doc.warnings(record.stopped.as_slice());
+            doc.warnings(&warnings[..warnings.len().min(shown)]);
+            let runs = plural(record.replications.into(), "replication");
+            let hidden = only_if(
+                warnings.len() > shown,
+                format!(" and {}", plural(warnings.len() as u64, "warning")),
+            );
+            doc.facts(&format!(
+                "{runs} of each · seed {} · `--verbose` has every pair{hidden}",
+                record.seed
+            ));
+        })
+    };
+    let fewer = (MIN_METRICS..=MAX_METRICS)
+        .rev()
+        .map(|metrics| (metrics, 0));
+    Document::first_within(
+        MAX_LINES,
+        [(MAX_METRICS, MAX_WARNINGS), (MAX_METRICS, 1)]
+            .into_iter()
+            .chain(fewer)
+            .map(screen),
+    )
 }
 
 /// The table as CSV, and the chart over time.
@@ -105,7 +122,7 @@ impl Ranked<'_> {
         let (metrics, left_out) = self.metrics(max_metrics);
         self.table(&metrics).write(doc);
         doc.note(&format!(
-            "✓ better, ✗ worse, → different than `{baseline}`, beyond chance (95 %)"
+            "against `{baseline}`, with 95 % confidence: ✓ better, ✗ worse, → different"
         ));
         for (sign, meaning) in [
             ("!", "better only by degraded or missing responses"),
@@ -119,7 +136,7 @@ impl Ranked<'_> {
                 doc.note(&format!("{sign} {meaning}"));
             }
         }
-        doc.more(left_out, 0, "metrics in ranking.csv");
+        doc.more(left_out, 0, "in ranking.csv");
     }
 
     fn advice(&self, doc: &mut Document) {
@@ -129,18 +146,26 @@ impl Ranked<'_> {
             return doc.verdict((Tone::Plain, why.to_owned()), &[]);
         }
         let (own, baseline) = (self.recorded(best), &record.settings[0]);
-        let has_period = own.objectives.iter().flat_map(|of| &of.objectives).any(|slo| slo.objective.period_s.is_some()); let verb = if own.name == baseline.name {
+        let has_period = own
+            .objectives
+            .iter()
+            .flat_map(|of| &of.objectives)
+            .any(|slo| slo.objective.period_s.is_some());
+        let verb = if own.name == baseline.name {
             "Keep"
         } else {
             "Take"
         };
         let (tone, slos) = match own.objectives.as_ref().map(|of| of.verdict) {
-            Some(Slos::Met) if has_period => (Tone::Good, "; it meets its SLOs over their `period`"), Some(Slos::Met) => (Tone::Good, "; it meets its SLOs"),
+            Some(Slos::Met) if has_period => {
+                (Tone::Good, "; it meets its SLOs over their `period`")
+            }
+            Some(Slos::Met) => (Tone::Good, "; it meets its SLOs"),
             Some(Slos::Unclear) => (Tone::Warning, "; it is unclear whether it meets its SLOs"),
             Some(Slos::Missed) => (Tone::Warning, ", but it misses an SLO"),
             None => (Tone::Good, ""),
         };
-        let effects = |is_wanted: fn(&Difference) -> bool| {
+        let effects = |own: &SettingRecord, is_wanted: fn(&Difference) -> bool| {
             let all = by_importance(record, own)
                 .into_iter()
                 .filter(|d| is_wanted(d) && !is_load(record, d));
@@ -159,7 +184,7 @@ impl Ranked<'_> {
                 )
             }))
         };
-        let mut costs = effects(|d| {
+        let mut costs = effects(own, |d| {
             d.verdict == Verdict::Worse || d.verdict == Verdict::More && d.better == Better::Less
         });
         let before = self.ranked(baseline).instances;
@@ -172,11 +197,29 @@ impl Ranked<'_> {
             .iter()
             .filter(|other| other.rank == best.rank)
             .map(|other| &other.name);
+        let gains = |own: &SettingRecord| {
+            listed(
+                effects(own, |d| d.verdict == Verdict::Better),
+                MAX_EFFECTS,
+                "; ",
+            )
+        };
+        let forgone = || {
+            let next = self.recorded(ranking.settings.get(1)?);
+            Some(format!(
+                "cost: it forgoes the gains of `{}`: {}",
+                next.name,
+                gains(next)?
+            ))
+        };
         let details = [
             listed(changes(own, baseline), 2, "; ").map(|changes| format!("change: {changes}")),
-            listed(effects(|d| d.verdict == Verdict::Better), MAX_EFFECTS, "; ")
-                .map(|gains| format!("gain: {gains}")),
-            (own.name != baseline.name).then(|| format!("cost: {costs}")),
+            gains(own).map(|gains| format!("gain: {gains}")),
+            if own.name == baseline.name {
+                forgone()
+            } else {
+                Some(format!("cost: {costs}"))
+            },
             quoted(ties, MAX_EFFECTS)
                 .map(|names| format!("as good, as far as these runs show: {names}")),
         ];
@@ -203,12 +246,22 @@ impl Ranked<'_> {
                 .any(|d| d.metric == own.metric && is_significant(d))
         };
         all.sort_by_key(|d| (!differs(d), place(&d.metric)));
-let mut turns = BTreeMap::new();
-all.sort_by_cached_key(|d| {
- let place = place(&d.metric);
- let turn = *turns.entry(place).and_modify(|turn| *turn += 1).or_insert(0);
- (place == Place::Detail, if place == Place::Spread { 0 } else { turn }) });
-all.truncate(most);
+        let mut turns = BTreeMap::new();
+        all.sort_by_cached_key(|d| {
+            let place = place(&d.metric);
+            let turn = *turns
+                .entry(place)
+                .and_modify(|turn| *turn += 1)
+                .or_insert(0);
+            (
+                place == Place::Detail,
+                if place == Place::Spread { 0 } else { turn },
+            )
+        });
+        all.truncate(most);
+        if all.iter().any(|d| place(&d.metric) != Place::Detail) {
+            all.retain(|d| differs(d) || repeated_call(&d.metric).is_none());
+        }
         all.sort_by_key(|d| {
             (
                 place(&d.metric),
@@ -316,7 +369,9 @@ fn mean(setting: &RankedSetting, metric: &str) -> Option<f64> {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Place {
     Availability,
-    TailLatency, Recovery, Spread,
+    TailLatency,
+    Recovery,
+    Spread,
     Harm,
     Other,
     Detail,
@@ -328,7 +383,8 @@ pub(crate) fn place(metric: &str) -> Place {
         "p99" => Place::TailLatency,
         "p50" | "throughput" => Place::Detail,
         _ if repeated_call(metric).is_some() => Place::Detail,
-        "time_to_recover" | "recovered" => Place::Recovery, _ if cascade(metric, false).is_some() => Place::Spread,
+        "time_to_recover" | "recovered" => Place::Recovery,
+        _ if cascade(metric, false).is_some() => Place::Spread,
         _ if harm(metric).is_some() => Place::Harm,
         _ => Place::Other,
     }

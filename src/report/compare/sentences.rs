@@ -118,7 +118,10 @@ pub(crate) fn metric(name: &str, several: bool) -> String {
     {
         return format!("{} delay of {queue}", statistic.replace('_', "."));
     }
-    if let Some(statistic) = name.strip_prefix("orders.completion.") { return format!("{} order completion", statistic.replace('_', ".")); } if !is_of_workload(name) {
+    if let Some(statistic) = name.strip_prefix("orders.completion.") {
+        return format!("{} order completion", statistic.replace('_', "."));
+    }
+    if !is_of_workload(name) {
         return name.to_owned();
     }
     const LATENCIES: [(&str, &str); 3] = [

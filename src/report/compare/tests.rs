@@ -9,14 +9,19 @@ use unicode_width::UnicodeWidthStr;
 
 fn difference(metric: &str, unit: Unit, better: Better, mean: f64, half: f64) -> Difference {
     let clear = mean.abs() > half;
+    let baseline = if unit == Unit::Milliseconds {
+        90.0
+    } else {
+        0.9
+    };
     Difference {
         setting: "B".into(),
         metric: metric.into(),
         unit,
         better,
         pairs: 20,
-        baseline: Some(0.9),
-        value: Some(0.9 + mean),
+        baseline: Some(baseline),
+        value: Some(baseline + mean),
         mean: Some(mean),
         low: Some(mean - half),
         high: Some(mean + half),
@@ -113,11 +118,11 @@ fn verdicts_are_sentences() {
     let words = |d: &Difference| sentence(d, false);
     assert_eq!(
         words(&availability(-0.0031, 0.0004)),
-        "loses 0.31 ± 0.04 points of availability"
+        "availability 90 % → 89.7 %"
     );
     assert_eq!(
         words(&availability(0.0031, 0.0004)),
-        "gains 0.31 ± 0.04 points of availability"
+        "availability 90 % → 90.3 %"
     );
     // A fallback is taken away: as many are answered in full as before.
     let without_fallback = Difference {
@@ -129,10 +134,10 @@ fn verdicts_are_sentences() {
     };
     assert_eq!(
         words(&without_fallback),
-        "loses 8.28 ± 0.19 points of availability: these requests now fail, where they got a degraded response"
+        "availability 90 % → 81.7 %: these requests now fail, where they got a degraded response"
     );
-    assert_eq!(words(&p99(-12.3, 3.1)), "takes 12 ± 3 ms off p99");
-    assert_eq!(words(&p99(12.3, 3.1)), "adds 12 ± 3 ms to p99");
+    assert_eq!(words(&p99(-12.3, 3.1)), "p99 90 ms → 77.7 ms");
+    assert_eq!(words(&p99(12.3, 3.1)), "p99 90 ms → 102 ms");
     let still = p99(1.0, 3.0);
     assert_eq!(
         words(&still),
@@ -145,10 +150,7 @@ fn verdicts_are_sentences() {
         -0.1,
         0.01,
     );
-    assert_eq!(
-        words(&busy),
-        "lowers services.s.utilization by 10.0 ± 1.0 points"
-    );
+    assert_eq!(words(&busy), "services.s.utilization 90 % → 80 %");
 }
 
 /// The setting fails quickly, and what is left is fast.
@@ -158,10 +160,10 @@ fn a_latency_is_no_better_if_fewer_requests_succeed() {
         let record = record(vec![availability(-loss, 0.0004), p99(-12.3, 3.1)]);
         compare_page(&record, &Style::default())
     };
-    let says = "! takes 12 ± 3 ms off p99, but fewer requests succeed";
+    let says = "! p99 90 ms → 77.7 ms, but fewer requests succeed";
     assert!(page(0.0031).contains(says), "{}", page(0.0031));
     assert!(
-        page(0.0001).contains("✓ takes 12 ± 3 ms off p99\n"),
+        page(0.0001).contains("✓ p99 90 ms → 77.7 ms\n"),
         "{}",
         page(0.0001)
     );
@@ -190,7 +192,7 @@ fn the_page_begins_with_the_verdict_and_keeps_its_width() {
             ..Style::default()
         };
         let page = compare_page(&record, &style);
-        let first = style.printable("✗ loses 0.31 ± 0.04 points of availability");
+        let first = style.printable("✗ availability 90 % → 89.7 %");
         let start = format!("B against shop\n  policies.charge.retry.attempts=1\n  {first}\n");
         assert!(page.starts_with(&start), "{page}");
         for line in page.lines() {

@@ -126,11 +126,12 @@ impl Document {
     }
 
     /// The first of ever shorter layouts that has at most so many lines on a usual terminal, or else the last.
-pub(crate) fn first_within(lines: usize, layouts: impl Iterator<Item = Self>) -> Self {
- let fits = |layout: &Self| layout.page(&Style::default()).lines().count() <= lines;
- itertools::Itertools::find_or_last(layouts, fits).expect("there is a layout") }
+    pub(crate) fn first_within(lines: usize, layouts: impl Iterator<Item = Self>) -> Self {
+        let fits = |layout: &Self| layout.page(&Style::default()).lines().count() <= lines;
+        itertools::Itertools::find_or_last(layouts, fits).expect("there is a layout")
+    }
 
-fn shown(&self, medium: Media) -> Vec<&Block> {
+    fn shown(&self, medium: Media) -> Vec<&Block> {
         let shown = self.blocks.iter().filter(|(media, _)| media.has(medium));
         shown.map(|(_, block)| block).collect()
     }

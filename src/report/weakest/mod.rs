@@ -43,7 +43,12 @@ pub fn weakest_document(record: &Weakest) -> Document {
         return verbose_weakest_document(record);
     };
     let screen = |(detailed, named)| first_screen(record, tipping, Extent { detailed, named });
-    Document::first_within(MAX_LINES, [(3, 6), (3, 4), (3, 3), (2, 4), (2, 3), (1, 3)].into_iter().map(screen))
+    Document::first_within(
+        MAX_LINES,
+        [(3, 6), (3, 4), (3, 3), (2, 4), (2, 3), (1, 3)]
+            .into_iter()
+            .map(screen),
+    )
 }
 
 fn first_screen(record: &Weakest, tipping: &Tipping, extent: Extent) -> Document {

@@ -54,7 +54,8 @@ pub(super) fn write(tipping: &Tipping, extent: Extent, doc: &mut Document) {
             " or more"
         };
         let length = only_if(
-            point.factor.is_some(), format!(" for {}", seconds(point.duration_s)),
+            point.factor.is_some(),
+            format!(" for {}", seconds(point.duration_s)),
         );
         doc.text(
             Role::Verdict(tone.sign()),
@@ -152,7 +153,8 @@ fn fix(point: &TippingPoint) -> String {
     format!(
         "Fix: {}; it then holds at {}{}{}",
         fix.change,
-        size(point, fix.holds_at), only_if(fix.is_partial, ", but larger faults still cascade"),
+        size(point, fix.holds_at),
+        only_if(fix.is_partial, ", but larger faults still cascade"),
         drawbacks.unwrap_or_default()
     )
 }

@@ -357,6 +357,7 @@ pub(crate) fn run_variants(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::measure::metrics::is_of_cascade;
     use crate::testing;
 
     const MODEL: &str = "
@@ -432,7 +433,9 @@ faults: [{at: 1s, for: 2s, slow: {service: db, factor: 20}}, {at: 3s, for: 500ms
         assert!(users.len() < resources.len() && resources.len() < all.len() / 2 + users.len());
         assert!(resources.iter().all(|it| all.contains(it)), "{resources:?}");
         for one in &all {
-            let expected = all.iter().filter(|it| *it == one || users.contains(it));
+            let expected = all.iter().filter(|it| {
+                *it == one || users.contains(it) || is_of_cascade(&one.0) && is_of_cascade(&it.0)
+            });
             let found = values(Wanted::USERS.and([&*one.0]), None);
             assert_eq!(found, Vec::from_iter(expected.cloned()), "{}", one.0);
         }
@@ -449,7 +452,8 @@ faults: [{at: 1s, for: 2s, slow: {service: db, factor: 20}}, {at: 3s, for: 500ms
         };
         assert_eq!(rows(Wanted::RESOURCES, false), (0, 0));
         assert_eq!(rows(Wanted::RESOURCES, true), (200, 0));
-        assert_eq!(rows(Wanted::ALL, false), (0, 200));
+        assert_eq!(rows(Wanted::ALL.with_cascade(false), false), (0, 200));
+        assert_eq!(rows(Wanted::ALL, false), (200, 200));
         let named = |name| rows(Wanted::USERS.and([name]), false);
         assert_eq!(named("services.db.utilization"), (0, 0));
         assert_eq!(named("services.db.utilization_peak"), (0, 200));

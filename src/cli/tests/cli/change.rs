@@ -131,7 +131,10 @@ fn markdown_fits_a_pull_request_and_the_folder_has_a_report() {
         "compare old.yaml --with services.mail.workers=9 --format markdown",
         0,
     );
-    assert!(text.starts_with("**B against old**\n\n- "), "{text}");
+    assert!(
+        text.contains("\n| old | 1 |") && text.contains("\n| B | 1 |"),
+        "{text}"
+    );
     let (_, error) = stormglass(
         dir.path(),
         "compare old.yaml --under-faults --with name=a --with name=b",

@@ -43,8 +43,12 @@ fn a_second_file_and_a_change_give_the_same_figures() {
 #[test]
 fn the_page_and_the_files() {
     let dir = place();
-    let (page, _) = compare(dir.path(), &["a.yaml", "b.yaml", "--replications", "6"], 0);
-    assert!(page.starts_with("b against a\n  b.yaml\n"), "{page}");
+    let (page, _) = compare(
+        dir.path(),
+        &["a.yaml", "b.yaml", "--replications", "6", "--verbose"],
+        0,
+    );
+    assert!(page.contains("b against a\n  b.yaml\n"), "{page}");
     assert!(page.contains("5 differences were tested"), "{page}");
     assert_fits_80_columns(&page);
     let out = dir.path().join("output/b-against-a");
@@ -71,6 +75,7 @@ fn several_settings_are_corrected_together() {
         "users.latency.mean",
         "--correction",
         "bonferroni",
+        "--verbose",
     ];
     let (page, _) = compare(dir.path(), &args, 0);
     assert!(

@@ -90,8 +90,12 @@ fn folders_without_a_list_of_files_still_work() {
         fs::write(out.join(&marker), format!("{before}\n}}\n")).unwrap();
         let old: Value = serde_json::from_slice(&fs::read(out.join(&marker)).unwrap()).unwrap();
         assert!(old.get("folder").is_none());
-        // No version that wrote format 1 drew figures for papers.
-        for name in names.iter().filter(|name| name.starts_with("figure-")) {
+        // No version that wrote format 1 drew figures for papers, or ranked settings.
+        for name in names.iter().filter(|name| {
+            ["figure-", "ranking.", "settings."]
+                .iter()
+                .any(|new| name.starts_with(new))
+        }) {
             fs::remove_file(out.join(name)).unwrap();
         }
         if !args.starts_with("trace") {

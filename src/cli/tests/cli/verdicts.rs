@@ -228,7 +228,7 @@ fn the_headline_is_the_weakest_of_its_lines() {
 #[test]
 fn a_comparison_keeps_missed_and_unclear_apart() {
     let top = "run: {duration: 62s, warmup: 2s}\nslo: {latency: {p50: 10ms, p99: 92.1ms}}";
-    let command = "compare m.yaml --with services.s.workers=2 --replications 5";
+    let command = "compare m.yaml --with services.s.workers=2 --replications 5 --verbose";
     let page = said(&mm1(top, 50), command, 0);
     let (missed, unclear) = page.split_once("unclear: p99 of u").unwrap();
     assert_says(missed, "missed: p50 of u");
@@ -253,15 +253,20 @@ fn compare_shop(policies: [&str; 2], steps: &str) -> String {
         ("a.yaml", &shop(policies[0])),
         ("b.yaml", &shop(policies[1])),
     ]);
-    let (page, _) = stormglass(dir.path(), "compare a.yaml b.yaml --replications 5", 0);
-    Vec::from_iter(page.split_whitespace()).join(" ")
+    let (page, _) = stormglass(
+        dir.path(),
+        "compare a.yaml b.yaml --replications 5 --verbose",
+        0,
+    );
+    let (_, pairs) = page.split_once("b against a").unwrap();
+    Vec::from_iter(pairs.split_whitespace()).join(" ")
 }
 
 #[test]
 fn requests_that_lose_their_fallback_fail() {
     let page = compare_shop(["[{fallback: {}}]", "[{timeout: 1m}]"], ", {fail: 50%}");
-    assert_says(&page, "points of availability: these requests now fail");
-    assert!(!page.contains("! loses"), "{page}");
+    assert_says(&page, "%: these requests now fail");
+    assert!(!page.contains("! availability"), "{page}");
 }
 
 /// A timeout of 20 ms fails e^-2 of the requests, and changes nothing else.
@@ -269,10 +274,10 @@ fn requests_that_lose_their_fallback_fail() {
 fn failing_slow_requests_does_not_make_a_setting_faster() {
     let (strict, patient) = ("[{timeout: 20ms}]", "[{timeout: 1m}]");
     let page = compare_shop([strict, patient], "");
-    assert_says(&page, "→ raises p99");
+    assert_says(&page, "→ p99");
     assert!(!page.contains('✗'), "{page}");
     let page = compare_shop([patient, strict], "");
-    assert_says(&page, "→ lowers p99");
+    assert_says(&page, "→ p99");
     assert!(!page.contains('✓'), "{page}");
 }
 
@@ -281,18 +286,12 @@ fn failing_slow_requests_does_not_make_a_setting_faster() {
 fn extra_load_is_compared_by_default() {
     let retry = "[{retry: {attempts: 2, retry_on: [error], backoff: 100ms}}]";
     let page = compare_shop(["[{timeout: 1m}]", retry], ", {fail: 50%}");
-    let (before, _) = page
-        .split_once(" to attempts per call shop->bank.pay")
+    let (_, after) = page
+        .split_once("✗ attempts per call shop->bank.pay 1 → ")
         .unwrap();
-    let added = before
-        .rsplit_once("✗ adds ")
-        .unwrap()
-        .1
-        .split(' ')
-        .next()
-        .unwrap();
+    let attempts = after.split(' ').next().unwrap();
     assert!(
-        (added.parse::<f64>().unwrap() - 0.5).abs() < 0.025,
+        (attempts.parse::<f64>().unwrap() - 1.5).abs() < 0.025,
         "{page}"
     );
 }

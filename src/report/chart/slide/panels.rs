@@ -84,7 +84,14 @@ fn panel(sheet: &Sheet<'_>, plot: &Plot, place: Area, size: f64) {
         remark(plot),
         &regular(SOFT, size, HPos::Right),
     );
-    if !plot.bands.is_empty() { Bands::of(sheet, plot.bands.iter(), &plot.x, (inner.left, inner.right)).shade(sheet, inner.top, inner.bottom); } let mut frame = Frame::new(sheet, &plot.x, &plot.y, inner);
+    if !plot.bands.is_empty() {
+        Bands::of(sheet, plot.bands.iter(), &plot.x, (inner.left, inner.right)).shade(
+            sheet,
+            inner.top,
+            inner.bottom,
+        );
+    }
+    let mut frame = Frame::new(sheet, &plot.x, &plot.y, inner);
     frame.y_axis(TICKS, size, Marks::Grid);
     frame.x_axis(x_count(inner.right - inner.left, size), size, Marks::Ticks);
     curves::draw(sheet, &mut frame, plot);

@@ -53,9 +53,9 @@ fn two_axes_give_a_map_for_each_metric_that_was_measured() {
         ]
     );
     assert_eq!(stems(&grid(&[BREAKER, RATE])).len(), 3);
-    assert_eq!(stems(&grid(&[ATTEMPTS, RATE, BREAKER])).len(), 3);
+    assert_eq!(stems(&grid(&[ATTEMPTS, RATE, BREAKER])).len(), 4);
     let more: Axis<'_> = ("run.seed", ValueType::Integer, &["1", "2"]);
-    assert_eq!(stems(&grid(&[ATTEMPTS, RATE, BREAKER, more])).len(), 3);
+    assert_eq!(stems(&grid(&[ATTEMPTS, RATE, BREAKER, more])).len(), 4);
 }
 
 fn paper_figure(axes: &[Axis<'_>]) -> String {

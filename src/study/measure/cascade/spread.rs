@@ -142,7 +142,7 @@ impl<'a> Spread<'a> {
                 );
                 let noise = 1.0 + CHANCE * ((1.0 + 1.0 / growth) / sample).sqrt();
                 if growth * sample >= MIN_REQUESTS && own > certain * noise * growth {
-                    let factor = own / growth.max(self.steepest_growth(users, &span));
+                    let factor = own / self.steepest_growth(users, &span, growth);
                     if factor > certain * noise {
                         (peak, certain) = (factor, factor / noise);
                     }
@@ -178,13 +178,14 @@ impl<'a> Spread<'a> {
         }
     }
 
-    /// The requests of the workload that has grown most, as a multiple of those before. It may cause all of a load.
-    fn steepest_growth(&self, workloads: &[usize], span: &Range<usize>) -> f64 {
+    /// The requests of a span as a multiple of those before: `of_all` workloads, unless one has clearly grown more. That one
+    /// may cause all of a load.
+    fn steepest_growth(&self, workloads: &[usize], span: &Range<usize>, of_all: f64) -> f64 {
         let growth = |workload: &usize| {
             let [before, now] =
                 [&self.before, span].map(|windows| self.issued[*workload].over(windows));
-            (now - CHANCE * now.sqrt()) / before
+            (now - CHANCE * now.sqrt() > of_all * before).then(|| now / before)
         };
-        workloads.iter().map(growth).fold(0.0, f64::max)
+        workloads.iter().filter_map(growth).fold(of_all, f64::max)
     }
 }

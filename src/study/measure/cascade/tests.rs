@@ -88,7 +88,7 @@ fn goodput_leaves_out_late_responses() {
 fn three_layers_of_three_attempts_give_27_times_the_load() {
     let record = simulate(
         "run: {duration: 1m, warmup: 0s}
-policies: {thrice: [retry: {attempts: 3, backoff: 0s, on: [error]}]}
+policies: {thrice: [retry: {attempts: 3, backoff: 0s, retry_on: [error]}]}
 services:
   a: {workers: 99, endpoints: {get: [{call: b.get, policy: thrice}]}}
   b: {workers: 99, endpoints: {get: [{call: c.get, policy: thrice}]}}

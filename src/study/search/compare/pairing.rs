@@ -155,12 +155,13 @@ pub(super) fn keep_repeated(pairings: &mut Vec<Pairing>, done: &[&[ReplicationRe
                 || pairing.metric.figure() == ("cascade", "amplification"),
         );
         let mut sides = [(0, pairing.here), (pairing.of, pairing.there)].into_iter();
-        pairing.metric.figure() == ("orders", "wrong") || is_cost(&pairing.metric)
-            && sides.any(|(of, at)| {
-                summary(done[of], at)
-                    .mean()
-                    .is_some_and(|mean| mean != harmless)
-            })
+        pairing.metric.figure() == ("orders", "wrong")
+            || is_cost(&pairing.metric)
+                && sides.any(|(of, at)| {
+                    summary(done[of], at)
+                        .mean()
+                        .is_some_and(|mean| mean != harmless)
+                })
     };
     let harms = pairings.iter().filter(occurs);
     kept.extend(harms.map(|it| it.here));

@@ -64,7 +64,8 @@ fn the_hidden_capacity_of_a_database_with_one_retry() {
 }
 
 /// At 60/s the pause leaves 600 first attempts and 540 retries, which shrink by 300 - 120 a second. An attempt is in time
-/// if 300 are before it: after 840 / 180 s. The last one that is not fails a second later, at 5.67 s. Windows are 0.2 s.
+/// if 300 are before it: after 840 / 180 s. The last one that is not fails a second later, at 5.67 s. The 120 that are left
+/// then shrink by 300 - 60 a second, until 6.17 s. Windows are 0.2 s.
 #[test]
 fn the_time_to_recover_is_that_of_the_backlog() {
     let text = database_text(2, 48).replace("poisson", "deterministic");
@@ -75,7 +76,7 @@ fn the_time_to_recover_is_that_of_the_backlog() {
     };
     let found = one(&testing::model(&text), &plan);
     let time = mapped(&found.settings[0].triggers[0])[0].longest_s.unwrap();
-    assert!((time - 5.67).abs() < 0.2, "{time}");
+    assert!((time - 6.17).abs() < 0.2, "{time}");
 }
 
 /// Without retries, nothing sustains the failure: a load that is served without a trigger is served again after

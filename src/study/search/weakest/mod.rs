@@ -142,7 +142,15 @@ pub fn weakest(
     }
     let mut staged = Staged::at_peak(bench.clone(), loaded, plan.effort);
     progress.reserve(staged.stage.end.saturating_mul(entries.len() as u64));
-    if plan.finds_tipping_points && entries.iter().flat_map(|entry| &entry.rates).all(|rate| rate.assumed) { staged.detail = DETAIL_AT_GUESSED_RATES; } let mut warnings = Vec::from_iter(crate::search::losses::moves_at_once(loaded));
+    if plan.finds_tipping_points
+        && entries
+            .iter()
+            .flat_map(|entry| &entry.rates)
+            .all(|rate| rate.assumed)
+    {
+        staged.detail = DETAIL_AT_GUESSED_RATES;
+    }
+    let mut warnings = Vec::from_iter(crate::search::losses::moves_at_once(loaded));
     let calm = calm::settle(&mut staged, loaded, &mut warnings)?;
     let mut record = blank(&staged, loaded, &entries, warnings);
     if let Some(calm) = calm.zip(staged.screen(&[])?) {

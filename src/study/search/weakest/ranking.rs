@@ -205,7 +205,9 @@ impl<'a> Ranking<'a> {
             Ok((smallest, shortest.transpose()?.flatten()))
         };
         let outcome = (staged.within((staged.detail * EXPLAINING, 1), &mut whys, &order, why))
-            .and_then(|()| staged.within((staged.detail * SHRINKING, 8), &mut shrunk, &order, shrink));
+            .and_then(|()| {
+                staged.within((staged.detail * SHRINKING, 8), &mut shrunk, &order, shrink)
+            });
         if whys.len().min(shrunk.len()) < order.len() {
             let (explained, shrunk, all) = (whys.len(), shrunk.len(), order.len());
             record.warnings.push(format!(
@@ -312,7 +314,12 @@ impl<'a> Ranking<'a> {
         });
         let mut found = BTreeMap::new();
         let work = |at: &usize| examiner.threshold(&examiner.entries[*at]);
-        let outcome = (examiner.staged).within((examiner.staged.detail * THRESHOLDS, 12), &mut found, &wanted, work);
+        let outcome = (examiner.staged).within(
+            (examiner.staged.detail * THRESHOLDS, 12),
+            &mut found,
+            &wanted,
+            work,
+        );
         if found.len() < wanted.len() {
             let (untried, all) = (wanted.len() - found.len(), wanted.len());
             let warning = format!("{untried} of {all} thresholds were not searched");

@@ -122,7 +122,11 @@ impl<'a> Search<'a> {
         order.sort_by(|a, b| shapes[b].1.total_cmp(&shapes[a].1));
         let (examiner, size) = (&self.examiner, sets[0].len());
         let budget = BUDGETS[size.min(BUDGETS.len()) - 1];
-        let work = if size == 1 { (budget, 6) } else { (examiner.staged.detail * budget, 1) };
+        let work = if size == 1 {
+            (budget, 6)
+        } else {
+            (examiner.staged.detail * budget, 1)
+        };
         let examine = |shape: &Shape| {
             let set = shapes[shape].0;
             let parts = subsets(set, size - 1);

@@ -31,8 +31,8 @@ pub(super) struct Staged<'a> {
     pub(super) without_faults: Baseline,
     /// Scales all budgets.
     pub(super) effort: f64,
-/// Scales the budgets for sets of several faults, and for the details of weaknesses.
-pub(super) detail: f64,
+    /// Scales the budgets for sets of several faults, and for the details of weaknesses.
+    pub(super) detail: f64,
     /// The events of a run without faults.
     pub(super) usual_events: u64,
     pub(super) usual: Usual,
@@ -65,7 +65,9 @@ impl<'a> Staged<'a> {
             bench,
             stage: Stage::of(loaded, Level::Peak),
             without_faults: Baseline::default(),
-            effort, detail: 1.0, usual_events: 0,
+            effort,
+            detail: 1.0,
+            usual_events: 0,
             usual: Usual::default(),
         }
     }

@@ -73,7 +73,8 @@ pub(super) fn fix(
                     change: change.words(),
                     advice: Advice::new(file, &change.folded(&probe.bench), |_| true),
                     holds_at: point.trigger.factor(size).unwrap_or(size),
-                    is_partial: size < largest, drawbacks: worse
+                    is_partial: size < largest,
+                    drawbacks: worse
                         .iter()
                         .map(ToString::to_string)
                         .chain(change.caveat_words())

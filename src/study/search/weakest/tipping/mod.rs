@@ -1,8 +1,9 @@
 //! Tipping points: the smallest faults whose damage spreads or outlasts them.
 //!
 //! The `probe` runs each of the `triggers` at its largest size. Those that cascade are narrowed roughly, ranked, and
-//! diagnosed. The first with each root cause is narrowed further, and may get a `fix`.
+//! get their `cause`. The first with each root cause is narrowed further, and may get a `fix`.
 
+mod cause;
 mod fix;
 mod probe;
 mod record;
@@ -10,19 +11,14 @@ mod triggers;
 
 pub use record::{Tipping, TippingEffect, TippingFix, TippingPoint};
 
-use crate::record::CauseCount;
-use crate::record::mechanism::Mechanism;
-use crate::measure::explain::diagnosis::Symptom;
 use super::staged::Staged;
 use super::{Weakest, WeakestPlan};
-use crate::measure::explain::diagnosis::Reason;
-use crate::measure::explain::incidents::diagnose;
 use crate::record::error::StudyError;
 use crate::search::advice::ModelFile;
 use crate::search::catalogue::Entry;
-use crate::search::cure::Leads;
 use crate::trials::threshold::{Scale, Threshold, side};
 use TippingEffect as Effect;
+use cause::Cause;
 use model::{Loaded, Model};
 use probe::{Case, Damage, Probe};
 use std::collections::BTreeMap;
@@ -49,14 +45,8 @@ struct Suspect<'t> {
     trigger: &'t Trigger,
     effect: Effect,
     threshold: Threshold,
-/// At the smallest size that is known to cascade.
-damage: Damage, }
-
-/// What a run of a suspect says about its cause.
-struct Cause {
-    root: Option<Reason>,
-    words: Vec<String>,
-    leads: Leads,
+    /// At the smallest size that is known to cascade.
+    damage: Damage,
 }
 
 struct Search<'a> {
@@ -127,11 +117,18 @@ impl<'t> Suspect<'t> {
     }
 
     /// The workload or queue that suffers most.
-fn subject(&self) -> usize {
- let spread = self.damage.spread.filter(|_| self.effect == Effect::Spreads).map(|spread| spread.workload);
- spread.or(self.damage.lasting.map(|(subject, _)| subject)).expect("its damage has its effect") }
+    fn subject(&self) -> usize {
+        let spread = self
+            .damage
+            .spread
+            .filter(|_| self.effect == Effect::Spreads)
+            .map(|spread| spread.workload);
+        spread
+            .or(self.damage.lasting.map(|(subject, _)| subject))
+            .expect("its damage has its effect")
+    }
 
-fn rank(&self) -> f64 {
+    fn rank(&self) -> f64 {
         let weight = if self.effect == Effect::NoRecovery {
             LASTING_WEIGHT
         } else {
@@ -141,46 +138,103 @@ fn rank(&self) -> f64 {
     }
 
     fn tell(&mut self, size: f64, damage: Option<Damage>) {
-self.threshold.tell(size, damage.map(|damage| side(!damage.has(self.effect))));
-self.damage = damage.filter(|damage| damage.has(self.effect)).unwrap_or(self.damage); }
+        self.threshold
+            .tell(size, damage.map(|damage| side(!damage.has(self.effect))));
+        self.damage = damage
+            .filter(|damage| damage.has(self.effect))
+            .unwrap_or(self.damage);
+    }
 
-/// Tells a slow recovery from none, at its size and at twice that. `None` if it is no longer than the fault.
-fn await_recovery(self, probe: &Probe<'_>) -> Result<Option<Self>, StudyError> {
- let case = self.case();
- let mut lasting = Self { effect: Effect::NoRecovery, ..self.clone() };
- let mut slow = None;
- for size in [case.size, 2.0 * case.size].into_iter().filter(|size| case.trigger.sizes.contains(size)) {
-  let damage = probe.damage(Case { size, ..case }, true)?;
-  lasting.tell(size, damage);
-  match damage.and_then(|damage| damage.lasting) {
-   Some((_, None)) => return Ok(Some(lasting)),
-   Some((_, Some(time))) if size == case.size && time > case.trigger.duration(size) => slow = damage,
-   _ => {} }
-  lasting.threshold = Threshold::between(SIZES, size, 2.0 * size); }
- Ok(slow.map(|damage| Self { damage, ..self })) }
+    /// Tells a slow recovery from none, at its size and at twice that. `None` if it is no longer than the fault.
+    fn await_recovery(self, probe: &Probe<'_>) -> Result<Option<Self>, StudyError> {
+        let case = self.case();
+        let mut lasting = Self {
+            effect: Effect::NoRecovery,
+            ..self.clone()
+        };
+        let mut slow = None;
+        for size in [case.size, 2.0 * case.size]
+            .into_iter()
+            .filter(|size| case.trigger.sizes.contains(size))
+        {
+            let damage = probe.damage(Case { size, ..case }, true)?;
+            lasting.tell(size, damage);
+            match damage.and_then(|damage| damage.lasting) {
+                Some((_, None)) => return Ok(Some(lasting)),
+                Some((_, Some(time)))
+                    if size == case.size && time > case.trigger.duration(size) =>
+                {
+                    slow = damage
+                }
+                _ => {}
+            }
+            lasting.threshold = Threshold::between(SIZES, size, 2.0 * size);
+        }
+        Ok(slow.map(|damage| Self { damage, ..self }))
+    }
 
-fn narrow(&mut self, probe: &Probe<'_>, steps: usize) -> Result<(), StudyError> {
+    fn narrow(&mut self, probe: &Probe<'_>, steps: usize) -> Result<(), StudyError> {
         for _ in 0..steps {
             let Some(size) = self.threshold.next() else {
                 break;
             };
-            self.tell(size, probe.damage_for(Case { size, ..self.case() }, self.effect)?);
+            self.tell(
+                size,
+                probe.damage_for(
+                    Case {
+                        size,
+                        ..self.case()
+                    },
+                    self.effect,
+                )?,
+            );
         }
         Ok(())
     }
 }
 
 impl Search<'_> {
-/// The first effect of a fault with a rough size, if it has any. `None` if it cannot be run.
-fn screen<'t>(&self, trigger: &'t Trigger) -> Result<Option<Option<Suspect<'t>>>, StudyError> {
- let (smallest, size) = trigger.sizes.clone().into_inner();
- let Some(damage) = self.probe.damage(Case { trigger, size, replication: 0 }, false)? else { return Ok(None); };
- let narrowed = |effect| {
-  let mut suspect = Suspect { trigger, effect, threshold: Threshold::between(SIZES, smallest, size), damage };
-  damage.has(effect).then(|| suspect.narrow(&self.probe, ROUGH_STEPS).map(|()| suspect)).transpose() };
- let lasting = narrowed(Effect::SlowRecovery)?.map_or(Ok(None), |suspect| suspect.await_recovery(&self.probe))?;
- if lasting.as_ref().is_some_and(|suspect| suspect.effect == Effect::NoRecovery) { return Ok(Some(lasting)); }
- Ok(Some(lasting.into_iter().chain(narrowed(Effect::Spreads)?).min_by(|a, b| a.rank().total_cmp(&b.rank())))) }
+    /// The first effect of a fault with a rough size, if it has any. `None` if it cannot be run.
+    fn screen<'t>(&self, trigger: &'t Trigger) -> Result<Option<Option<Suspect<'t>>>, StudyError> {
+        let (smallest, size) = trigger.sizes.clone().into_inner();
+        let Some(damage) = self.probe.damage(
+            Case {
+                trigger,
+                size,
+                replication: 0,
+            },
+            false,
+        )?
+        else {
+            return Ok(None);
+        };
+        let narrowed = |effect| {
+            let mut suspect = Suspect {
+                trigger,
+                effect,
+                threshold: Threshold::between(SIZES, smallest, size),
+                damage,
+            };
+            damage
+                .has(effect)
+                .then(|| suspect.narrow(&self.probe, ROUGH_STEPS).map(|()| suspect))
+                .transpose()
+        };
+        let lasting = narrowed(Effect::SlowRecovery)?
+            .map_or(Ok(None), |suspect| suspect.await_recovery(&self.probe))?;
+        if lasting
+            .as_ref()
+            .is_some_and(|suspect| suspect.effect == Effect::NoRecovery)
+        {
+            return Ok(Some(lasting));
+        }
+        Ok(Some(
+            lasting
+                .into_iter()
+                .chain(narrowed(Effect::Spreads)?)
+                .min_by(|a, b| a.rank().total_cmp(&b.rank())),
+        ))
+    }
 
     /// Confirms the suspects in their order, as far as the budget goes, and then searches for fixes.
     fn examine(&self, suspects: Vec<Suspect<'_>>, tipping: &mut Tipping) -> Result<(), StudyError> {
@@ -191,18 +245,28 @@ fn screen<'t>(&self, trigger: &'t Trigger) -> Result<Option<Option<Suspect<'t>>>
             if probe.bench.work() > limit {
                 break;
             }
-            let cause = self.cause(&suspect)?;
+            let cause = Cause::of(
+                probe,
+                suspect.case(),
+                suspect.effect,
+                &subject_name(&self.loaded.model, suspect.subject()),
+            )?;
             let is_alike = |(_, other, known): &&(_, Suspect<'_>, Cause)| {
-                other.effect == suspect.effect && (cause.root.is_some() && known.root == cause.root || other.trigger.stalls_as(suspect.trigger))
+                other.effect == suspect.effect
+                    && (cause.root.is_some() && known.root == cause.root
+                        || other.trigger.stalls_as(suspect.trigger))
             };
             let like = distinct
                 .iter()
                 .find(is_alike)
                 .map(|(position, ..)| *position);
             // At its very threshold, every slow recovery would take the same time.
-if like.is_none() && suspect.effect != Effect::SlowRecovery { suspect.narrow(probe, usize::MAX)?;
+            if like.is_none() && suspect.effect != Effect::SlowRecovery {
+                suspect.narrow(probe, usize::MAX)?;
             }
-            let Some(point) = self.confirm(&suspect, if like.is_none() { FRESH.len() } else { 1 })? else {
+            let Some(point) =
+                self.confirm(&suspect, if like.is_none() { FRESH.len() } else { 1 })?
+            else {
                 continue;
             };
             tipping.unconfirmed.retain(|name| *name != point.name);
@@ -230,27 +294,12 @@ if like.is_none() && suspect.effect != Effect::SlowRecovery { suspect.narrow(pro
         Ok(())
     }
 
-/// Diagnoses the cascade, and not the fault: only the requests to which it has spread, or those after its end.
-fn cause(&self, suspect: &Suspect<'_>) -> Result<Cause, StudyError> {
- let (bench, case) = (&self.probe.bench, suspect.case());
- let model = bench.model(&self.probe.sets(case, false)).expect("it has been run");
- let mut record = bench.record(&model, Some(1))?;
- let (leads, subject) = (Leads::of(&record), subject_name(&model, suspect.subject()));
- let over = self.probe.onset.saturating_add(case.trigger.duration(case.size));
- let from_s = if suspect.effect == Effect::Spreads { 0.0 } else { over.as_secs_f64().midpoint(record.simulated_s) };
- let is_cascade = |row: &CauseCount| row.workload == subject && f64::from(row.window) * record.series.window_s >= from_s;
- let has_failures = record.causes.counts.iter().any(is_cascade);
- record.causes.counts.retain(|row| !has_failures || is_cascade(row));
- let incidents = diagnose(&record).incidents;
- let explained = incidents.iter().filter(|incident| !incident.root_causes.is_empty());
- let worst = explained.max_by_key(|incident| (incident.subject == subject, has_failures == (incident.symptom == Symptom::Failed), incident.affected));
- let mut factors = Vec::from_iter(worst.into_iter().flat_map(|incident| incident.root_causes[..1].iter().chain(&incident.made_worse).chain(&incident.root_causes[1..])));
- // These only repeat the fault.
- factors.sort_by_key(|factor| matches!(factor.mechanism, Mechanism::Paused | Mechanism::Down));
- Ok(Cause { root: factors.first().map(|root| Reason::new(root.mechanism, &root.at)), words: factors.iter().map(|factor| factor.words.clone()).collect(), leads }) }
-
     /// `None` unless so many fresh seeds hold at half the size, and cascade at twice the size.
-    fn confirm(&self, suspect: &Suspect<'_>, seeds: usize) -> Result<Option<TippingPoint>, StudyError> {
+    fn confirm(
+        &self,
+        suspect: &Suspect<'_>,
+        seeds: usize,
+    ) -> Result<Option<TippingPoint>, StudyError> {
         let (
             Self { probe, .. },
             Suspect {
@@ -261,16 +310,27 @@ fn cause(&self, suspect: &Suspect<'_>) -> Result<Cause, StudyError> {
         let is_smallest = suspect.threshold.bracket().0 == Some(*trigger.sizes.start());
         let mut at_any_size = false;
         for replication in FRESH.take(seeds) {
-let [half, twice] = [0.5, 2.0].map(|times| Case { size: times * case.size, replication, trigger });
-at_any_size |= probe.shows(half, effect)? != Some(false);
-if at_any_size && !is_smallest || !probe.damage(twice, effect == Effect::NoRecovery)?.is_some_and(|damage| damage.has(effect)) { return Ok(None); } }
+            let [half, twice] = [0.5, 2.0].map(|times| Case {
+                size: times * case.size,
+                replication,
+                trigger,
+            });
+            at_any_size |= probe.shows(half, effect)? != Some(false);
+            if at_any_size && !is_smallest
+                || !probe
+                    .damage(twice, effect == Effect::NoRecovery)?
+                    .is_some_and(|damage| damage.has(effect))
+            {
+                return Ok(None);
+            }
+        }
         let is_whole = effect != Effect::Spreads;
         let damage = suspect.damage;
         let (lasting, spread) = (
             damage.lasting.filter(|_| is_whole),
             damage.spread.filter(|_| !is_whole),
         );
-        
+
         Ok(Some(TippingPoint {
             name: trigger.name.clone(),
             kind: trigger.entry.kind,

@@ -67,7 +67,8 @@ pub(super) struct Case<'t> {
 }
 
 /// What a fault did beyond itself.
-#[derive(Clone, Copy)] pub(super) struct Damage {
+#[derive(Clone, Copy)]
+pub(super) struct Damage {
     /// If a recovery is slow: its subject, and its time unless the run ended before.
     pub(super) lasting: Option<(usize, Option<Duration>)>,
     pub(super) spread: Option<Spread>,
@@ -105,7 +106,12 @@ impl<'a> Probe<'a> {
         let stage = &staged.stage;
         let reaction_s = stage.settled.saturating_sub(stage.onset).as_secs_f64();
         let longest_s = (REACTIONS * reaction_s).max(MIN_LONGEST_S).ceil();
-        let (onset, awaited) = (stage.onset.max(MIN_LEAD_IN), Duration::from_secs_f64(2.0 * longest_s).saturating_add(stage.starting).max(MIN_AWAITED));
+        let (onset, awaited) = (
+            stage.onset.max(MIN_LEAD_IN),
+            Duration::from_secs_f64(2.0 * longest_s)
+                .saturating_add(stage.starting)
+                .max(MIN_AWAITED),
+        );
         let events_per_s = staged.usual_events as f64 / stage.fitted(&[]).end.as_secs_f64();
         let events =
             EXPLODES * events_per_s * (onset.as_secs_f64() + longest_s + awaited.as_secs_f64());
@@ -120,7 +126,9 @@ impl<'a> Probe<'a> {
             load: 0.0,
         };
         if let Some(calm) = probe.run(
-            &stage.sets_with([onset, onset.saturating_add(awaited.mul_f64(0.5))], |_| Vec::new()),
+            &stage.sets_with([onset, onset.saturating_add(awaited.mul_f64(0.5))], |_| {
+                Vec::new()
+            }),
             0,
         )? {
             probe.learn(&calm);
@@ -200,11 +208,25 @@ impl<'a> Probe<'a> {
     }
 
     /// Whether a case has an effect. `None` if the model is not valid with it, or the run explodes.
-pub(super) fn shows(&self, case: Case<'_>, effect: Effect) -> Result<Option<bool>, StudyError> { Ok(self.damage_for(case, effect)?.map(|damage| damage.has(effect))) }
+    pub(super) fn shows(&self, case: Case<'_>, effect: Effect) -> Result<Option<bool>, StudyError> {
+        Ok(self
+            .damage_for(case, effect)?
+            .map(|damage| damage.has(effect)))
+    }
 
-/// By a run that is as long as it must be to show an effect.
-pub(super) fn damage_for(&self, case: Case<'_>, effect: Effect) -> Result<Option<Damage>, StudyError> {
- match self.damage(case, false)? { Some(brief) if effect == Effect::NoRecovery && brief.has(effect) => self.damage(case, true), brief => Ok(brief) } }
+    /// By a run that is as long as it must be to show an effect.
+    pub(super) fn damage_for(
+        &self,
+        case: Case<'_>,
+        effect: Effect,
+    ) -> Result<Option<Damage>, StudyError> {
+        match self.damage(case, false)? {
+            Some(brief) if effect == Effect::NoRecovery && brief.has(effect) => {
+                self.damage(case, true)
+            }
+            brief => Ok(brief),
+        }
+    }
 
     pub(super) fn damage(
         &self,

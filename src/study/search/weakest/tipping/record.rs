@@ -89,8 +89,8 @@ pub struct TippingFix {
     pub advice: Advice,
     /// The largest size of the fault at which it was confirmed: seconds, or a factor.
     pub holds_at: f64,
-/// Whether the largest fault that was tried still cascades.
-pub is_partial: bool,
+    /// Whether the largest fault that was tried still cascades.
+    pub is_partial: bool,
     /// What it costs or assumes.
     pub drawbacks: Vec<String>,
 }

@@ -109,9 +109,16 @@ impl Trigger {
     }
 
     /// Whether both hold up the same service. A crash does more: it loses the service's state.
-pub(super) fn stalls_as(&self, other: &Self) -> bool { let stalled = |own: &Self| own.entry.service.filter(|_| own.entry.kind != Kind::Refusing); stalled(self).is_some() && stalled(self) == stalled(other) }
+    pub(super) fn stalls_as(&self, other: &Self) -> bool {
+        let stalled = |own: &Self| {
+            own.entry
+                .service
+                .filter(|_| own.entry.kind != Kind::Refusing)
+        };
+        stalled(self).is_some() && stalled(self) == stalled(other)
+    }
 
-/// As in a model.
+    /// As in a model.
     pub(super) fn faults(&self, size: f64, onset: Duration) -> Vec<Value> {
         let mut entry = self.entry.clone();
         entry.size = self.factor(size).map(Size::Factor);
@@ -124,7 +131,8 @@ pub(super) fn stalls_as(&self, other: &Self) -> bool { let stalled = |own: &Self
             Kind::Slow => (1.0 + size) / ORDINARY_SLOWDOWN,
             Kind::Surge => (1.0 + size) / ORDINARY_SURGE,
             Kind::Refusing => 1.0 + size / ORDINARY_S,
-            Kind::Silent => PARTITION + size / ORDINARY_S, _ => size / ORDINARY_S,
+            Kind::Silent => PARTITION + size / ORDINARY_S,
+            _ => size / ORDINARY_S,
         }
     }
 }
