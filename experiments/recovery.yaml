@@ -8,6 +8,8 @@ model: ../models/metastable.yaml
 set:
   run.duration: 3m
   faults.0.at: 20s
+  # The pause itself fails 5.6 % of the requests of such a short run.
+  slo: {availability: 90%}
 vary:
   workloads.users.arrivals.poisson.rate: {from: 40/s, to: 240/s, steps: 6}
   policies.client.retry.attempts: [1, 2, 3]

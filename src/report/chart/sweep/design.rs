@@ -164,7 +164,7 @@ impl<'a> Design<'a> {
         let title = |levels: &[usize]| {
             axes.iter()
                 .zip(levels)
-                .map(|(axis, level)| format!("{} {}", axis.name, axis.levels[*level].label))
+                .map(|(axis, level)| format!("{}: {}", axis.name, axis.levels[*level].label))
                 .join(", ")
         };
         all.take(MAX_PANELS)
