@@ -18,6 +18,8 @@ pub(super) struct GossipMember {
     pub(super) config: GossipConfig,
     /// `None` while it is down.
     pub(super) machine: Option<Gossip>,
+    /// When its state machine was created.
+    pub(super) since: Instant,
     /// It has found the others, so that callers use what the state machine knows.
     pub(super) has_joined: bool,
     /// Its view of the service, if it calls the service.
@@ -44,6 +46,7 @@ impl ServiceDiscovery {
         let seed = Keyed::child(key, incarnation.into());
         let machine = Gossip::new(&member.config, address, &seeds, now, seed);
         member.machine = Some(machine.expect("a model states spans that fit"));
+        member.since = now;
     }
 
     pub(super) fn start_gossip(&mut self, core: &mut Core) {
@@ -64,6 +67,10 @@ impl ServiceDiscovery {
 
     /// A member starts among the others, as if it had been there for long.
     pub(super) fn start_member(&mut self, core: &mut Core, member: u32) {
+        // One that has started since then joins by itself. It would give the others identities that they never had.
+        if self.members[member as usize].since > Instant::ZERO {
+            return;
+        }
         let now = core.now;
         self.with_member(core, member, |machine, out| machine.start_among(now, out));
     }

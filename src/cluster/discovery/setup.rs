@@ -190,6 +190,7 @@ impl ServiceDiscovery {
                 group,
                 config,
                 machine: None,
+                since: Instant::ZERO,
                 has_joined: false,
                 view_id,
             });

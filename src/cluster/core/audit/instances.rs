@@ -140,7 +140,7 @@ impl TaskCounts {
             ),
             (instance.busy != held, "wrong count of busy workers"),
             (
-                instance.busy > instance.workers,
+                instance.busy > instance.workers.max(instance.busy_at_resize),
                 "more workers are busy than there are",
             ),
             (

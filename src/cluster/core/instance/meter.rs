@@ -127,6 +127,7 @@ impl Instance {
         }
         self.added_workers += workers as i32 - self.workers as i32;
         self.workers = workers;
+        self.busy_at_resize = self.busy;
         if is_up {
             self.report_workers(reporter, true);
         }

@@ -120,6 +120,8 @@ pub(crate) struct Instance {
     pub(crate) max_workers: u32,
     /// How many more workers it has than the model states.
     pub(crate) added_workers: i32,
+    /// The workers that were busy when their number last changed. They finish their requests even if there are fewer now.
+    pub(crate) busy_at_resize: u32,
 }
 
 /// Why an instance is killed by its own machine.
@@ -275,6 +277,7 @@ pub(super) fn instances(model: &Model, placed: &Placed) -> Table<InstanceId, Ins
                 revision: RevisionId::NONE,
                 max_workers: service.workers,
                 added_workers: 0,
+                busy_at_resize: 0,
                 guard: Guard::new(service, model.service_options(number)),
                 meter: has_meters.then(Box::default),
                 open: false,

@@ -221,3 +221,16 @@ config: {pushes: [{at: 1s, set: {services.a.workers: 2}}]}
     );
     assert_eq!(figure("transactions.a.e.committed")[1], 1.0);
 }
+
+#[test]
+fn requests_in_flight_keep_the_workers_that_a_push_removes() {
+    let log = crate::log::run_for(
+        "10s",
+        "
+services: {api: {workers: 2, endpoints: {get: [wait: 20s]}}}
+workloads: {users: {target: api.get, batch: {size: 2}}}
+config: {pushes: [{at: 5s, set: {services.api.workers: 1}}]}
+",
+    );
+    assert_eq!(log.busy("api").last(), Some(&(0.0, 2)));
+}

@@ -2,6 +2,7 @@
 
 use crate::log::{Log, run_for};
 use policy::Outcome::{Success, Unavailable};
+use stormglass_cluster::{Limits, World};
 
 /// Two instances of `s`, of which `s-1` is down from 10 s to 40 s. A client calls `web` ten times a second,
 /// which calls `s`.
@@ -344,4 +345,26 @@ config: {pushes: [{at: 1s, set: {services.s.instances: 1}}]}
 ",
     );
     assert_eq!(log.count("w->s.e", policy::Outcome::Success), 100);
+}
+
+#[test]
+fn an_instance_that_starts_within_the_first_probe_interval_causes_no_gossip_storm() {
+    let text = "
+run: {duration: 30s}
+network: {within_zone: {latency: 1ms}}
+services:
+  api:
+    instances: 0
+    autoscale: {min: 0, max: 4, utilization: 50%}
+    discovery: {gossip: {}}
+    endpoints: {get: [compute: 5ms]}
+workloads: {users: {target: api.get, arrivals: {deterministic: {rate: 5/s}}}}
+";
+    let model = model::read(text, "test.yaml", &(), &[]).unwrap().model;
+    let end = clock::Instant::ZERO + model.run.duration;
+    for seed in 1..=8 {
+        let ended = World::new(&model, seed, 0).run(&mut (), end, &Limits::default());
+        // Five requests and two members' probes need tens of events a second. A storm has a message every millisecond or two.
+        assert!(ended.events < 30 * 100, "seed {seed}: {}", ended.events);
+    }
 }
