@@ -9,6 +9,7 @@ use crate::system::{CallSettings, Origin, Slot, System};
 const MAX_ATTEMPTS: u32 = 5;
 
 pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut System) {
+    super::illegal::grpc(document, system);
     let throttling = document.get("retryThrottling");
     let budget = throttling.get("maxTokens").number().map(|tokens| {
         // gRPC takes up to 1000 tokens, and three decimals of the ratio.

@@ -12,6 +12,7 @@ mod files;
 mod formats;
 mod grpc;
 mod haproxy;
+mod illegal;
 mod kubernetes;
 mod memory;
 mod mesh;

@@ -88,6 +88,22 @@ impl Again {
         changed.is_ok_and(|changed| changed.model == self.loaded.model)
     }
 
+    /// What its software would not accept, unless the `earlier` files had that as often.
+    pub(super) fn illegal_since(&self, earlier: &Self) -> Option<&String> {
+        let count = |files: &Self, why: &String| {
+            files
+                .sites
+                .illegal
+                .iter()
+                .filter(|other| *other == why)
+                .count()
+        };
+        self.sites
+            .illegal
+            .iter()
+            .find(|why| count(self, why) > count(earlier, why))
+    }
+
     /// The number of places at which instances differ in what the model has once for all.
     pub(super) fn disagreements(&self) -> usize {
         let notes = self.notes.iter();

@@ -133,7 +133,8 @@ impl Exporter {
             edits: Vec::new(),
         });
         let mut failed = BTreeMap::new();
-        // A value whose edit changes others is tried again at the end, with further edits for those.
+        // A value whose edit changes others is tried again at the end, with further edits for those. So is an illegal one,
+        // as another edit may raise its limit.
         let mut open = VecDeque::from_iter(goals.iter().map(|key| (key, false)));
         while let Some((key, may_couple)) = open.pop_front() {
             let is_there =
@@ -158,7 +159,9 @@ impl Exporter {
                     Some(why) => drop(failed.insert(key, why)),
                     None => state = Some(next),
                 },
-                Err(Failure::Coupled(..)) if !may_couple => open.push_back((key, true)),
+                Err(Failure::Coupled(..) | Failure::Illegal(..)) if !may_couple => {
+                    open.push_back((key, true))
+                }
                 Err(why) => drop(failed.insert(
                     key,
                     reasons::of(&why, &files, target.get(key), comment(key)),

@@ -78,7 +78,9 @@ pub(super) fn find(line: &str) -> Vec<Number> {
             }
             value => (value.ok(), unit),
         };
-        found.extend(value.filter(|_| unit.len() <= 3).map(|value| Number {
+        // `5xx` is a class of statuses.
+        let is_unit = unit.len() <= 3 && !unit.ends_with(['x', 'X']);
+        found.extend(value.filter(|_| is_unit).map(|value| Number {
             range: before.len()..end,
             value,
             unit: unit.to_owned(),

@@ -60,6 +60,7 @@ pub(super) fn of(
              or a larger machine: set that up as its manual describes"
         ),
         Failure::Refused(why) => why.clone(),
+        Failure::Illegal(state, why) => format!("{} cannot give it: {why}", setting(state)),
         Failure::Unreachable(state, key) => {
             let near = state.again.values.get(key).map_or("", |it| &it.text);
             format!(

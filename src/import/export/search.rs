@@ -32,6 +32,8 @@ pub(super) enum Failure {
     Stateful(String),
     /// A reader says why.
     Refused(String),
+    /// The software would not accept the last edit, for this reason.
+    Illegal(State, String),
     /// The last edit changes the value, at this key, but no number there gives the wanted one.
     Unreachable(State, Key),
     /// The last edit changes these other values, too.
@@ -301,6 +303,10 @@ impl Search<'_> {
             };
             let found = number(&next.again, &goal.counted);
             let is_changed = found != old || !next.again.values.contains_key(goal.key);
+            // A retry also goes if the status that it is for becomes another one.
+            if guess > 1.0 && !self.target.contains_key(goal.key) && found == Some(1.0) {
+                return None;
+            }
             if (is_changed || is_same) && self.is_near(&next.again, goal.key) {
                 return Some((true, if is_same { state.clone() } else { next }));
             }
@@ -349,6 +355,9 @@ impl Search<'_> {
     /// The state after an edit, if that changes nothing else.
     fn checked(&self, state: &State, next: State, goal: &Goal<'_>) -> Result<State, Failure> {
         let (old, new) = (&state.again, &next.again);
+        if let Some(why) = new.illegal_since(old).cloned() {
+            return Err(Failure::Illegal(next, why));
+        }
         let wanted = self
             .goals
             .iter()

@@ -6,6 +6,8 @@ use std::collections::BTreeMap;
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Sites {
     pub(crate) all: Vec<Site>,
+    /// What is wrong with each setting that its software would not accept.
+    pub(crate) illegal: Vec<String>,
     /// The variables of containers, by service and name.
     pub(crate) variables: BTreeMap<(String, String), String>,
 }

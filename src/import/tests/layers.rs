@@ -21,7 +21,7 @@ const LAYERS: [(&[&str], &[&str]); 2] = [
         &[
             "document",
             "files",
-            "memory templates traced",
+            "illegal memory templates traced",
             "grpc proxies resilience4j servers",
             "compose dotnet envoy haproxy kubernetes nginx spring",
             "mesh",

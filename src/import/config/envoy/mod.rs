@@ -67,6 +67,7 @@ pub(crate) fn describe(file: usize, document: &Node) -> Proxy {
 }
 
 pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut System) {
+    super::illegal::envoy(document, system);
     // The proxy may call itself after the service beside which it runs.
     let own = document.at("node.cluster").text();
     let known = files

@@ -195,6 +195,7 @@ impl<'a> Scaler<'a> {
             let text = "its target is at or above the CPU limit, so the service's own work never adds an instance";
             system.note_at(node, text);
         }
+        crate::config::illegal::autoscaler(self.behavior, system);
         let behavior = FlowMap::default()
             .with_some("up", rules(self.behavior.get("scaleUp"), self.paused.up))
             .with_some(

@@ -18,7 +18,9 @@ pub(super) fn retries(node: &Node, aborts: bool, system: &mut System) -> Policy 
     let (each, named) = (node.get("perTryTimeout"), node.get("retryOn"));
     let Some(count) = node.get("attempts").integer().filter(|count| *count > 0) else {
         let text = "without `attempts` nothing is retried, and Istio refuses `perTryTimeout` and `retryOn`";
-        system.note_if_set(each.or(named), text);
+        if each.or(named).exists() {
+            system.note_illegal(each.or(named), text);
+        }
         node.dismiss_all();
         return policy;
     };

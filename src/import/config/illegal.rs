@@ -1,0 +1,74 @@
+//! Settings that a model could have, but that their software refuses or takes for something else.
+//!
+//! An import notes them, and an export writes none.
+
+use super::document::Node;
+use crate::notation::units;
+use crate::system::System;
+
+impl System {
+    /// Notes a setting that no export may produce.
+    pub(super) fn note_illegal(&mut self, node: &Node, text: &str) {
+        self.note_at(node, text);
+        if let Some(sites) = &mut self.sites {
+            sites.illegal.push(text.to_owned());
+        }
+    }
+
+    /// `rule` says what is wrong with an entry, given its key, its number if it is one, and its node.
+    fn check_entries(
+        &mut self,
+        map: &Node,
+        rule: impl Fn(&str, Option<f64>, &Node) -> Option<&'static str>,
+    ) {
+        map.walk_entries(&mut |key, node| {
+            if let Some(text) = rule(key, number(node), node) {
+                self.note_illegal(node, text);
+            }
+        });
+    }
+}
+
+/// A count, or a time in seconds. The node does not count as read by this.
+fn number(node: &Node) -> Option<f64> {
+    Some(units::nanos(node.peek(), 1e9)? / 1e9)
+}
+
+/// As Envoy 1.40.2 behaves.
+pub(super) fn envoy(document: &Node, system: &mut System) {
+    system.check_entries(document, |key, value, node| Some(match key {
+        "choice_count" if value? < 2.0 => "Envoy refuses a `choice_count` below 2; for one choice, use `lb_policy: RANDOM`",
+        "max_pending_requests" if value? == 0.0 => "with `max_pending_requests: 0`, Envoy opens no connection and refuses every request; for a limit without a queue, use `max_requests`",
+        "fill_interval" if value? < 0.05 => "Envoy refuses a `fill_interval` below 50 ms",
+        "retry_back_off" if number(node.get("base_interval"))? > number(node.get("max_interval"))? => "Envoy refuses a `base_interval` above `max_interval`; raise that, too",
+        _ if node.peek().ends_with('s') && value? > 0.0 && value? < 0.001 => "Envoy takes a time below 1 ms for 0, which turns a timeout off; use at least 1 ms",
+        _ => return None,
+    }));
+}
+
+/// The `behavior` of a HorizontalPodAutoscaler, as the API server 1.34.3 validates it.
+pub(super) fn autoscaler(behavior: &Node, system: &mut System) {
+    system.check_entries(behavior, |key, value, _| {
+        Some(match key {
+            "stabilizationWindowSeconds" if value? > 3600.0 => {
+                "Kubernetes refuses a `stabilizationWindowSeconds` above 3600"
+            }
+            "periodSeconds" if value? > 1800.0 => {
+                "Kubernetes refuses a scaling policy with a `periodSeconds` above 1800"
+            }
+            _ => return None,
+        })
+    });
+}
+
+/// A service config, by gRFC A6.
+pub(super) fn grpc(document: &Node, system: &mut System) {
+    system.check_entries(document, |key, value, _| {
+        Some(match key {
+            "maxAttempts" if value? < 2.0 => {
+                "gRPC requires a `maxAttempts` of at least 2; for one attempt, remove the policy"
+            }
+            _ => return None,
+        })
+    });
+}

@@ -1,0 +1,118 @@
+//! No diff has a value that its software refuses, or takes for something else.
+
+use super::{by_hand, export, patched};
+
+const ENVOY: &str = "\
+static_resources:
+  listeners:
+  - address: {socket_address: {address: 0.0.0.0, port_value: 80}}
+    filter_chains:
+    - filters:
+      - name: envoy.filters.network.http_connection_manager
+        typed_config:
+          route_config:
+            virtual_hosts:
+            - domains: ['*']
+              routes:
+              - match: {prefix: /}
+                route:
+                  cluster: api
+                  timeout: 3s
+                  retry_policy:
+                    retry_on: 5xx
+                    num_retries: 3
+                    retry_back_off: {base_interval: 0.05s, max_interval: 0.4s}
+  clusters:
+  - name: api
+    lb_policy: LEAST_REQUEST
+    circuit_breakers: {thresholds: [{max_connections: 8, max_pending_requests: 10}]}
+    load_assignment:
+      endpoints:
+      - lb_endpoints:
+        - endpoint: {address: {socket_address: {address: api, port_value: 81}}}
+";
+
+const KUBERNETES: &str = "\
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web}
+spec:
+  template:
+    spec:
+      containers: [{name: web, image: web, resources: {requests: {cpu: 250m}}}]
+---
+apiVersion: autoscaling/v2
+kind: HorizontalPodAutoscaler
+metadata: {name: web}
+spec:
+  scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}
+  maxReplicas: 30
+  behavior: {scaleDown: {stabilizationWindowSeconds: 60}}
+";
+
+#[test]
+fn a_value_is_written_up_to_the_limit_of_its_software() {
+    let window = "stabilizationWindowSeconds";
+    for (text, path, legal, illegal, key) in [
+        (
+            ENVOY,
+            "policies.to-api.bulkhead.queue",
+            "1",
+            "0",
+            "max_pending_requests",
+        ),
+        (ENVOY, "policies.to-api.timeout", "1ms", "500us", "timeout"),
+        (
+            ENVOY,
+            "services.api.balancer.least_requests.choices",
+            "3",
+            "1",
+            "choice_count",
+        ),
+        (
+            KUBERNETES,
+            "services.web.autoscale.behavior.down.stabilization",
+            "1h",
+            "2h",
+            window,
+        ),
+        (
+            KUBERNETES,
+            "services.web.autoscale.behavior.up.stabilization",
+            "1h",
+            "2h",
+            window,
+        ),
+    ] {
+        let files = [("system.yaml", text)];
+        assert_ne!(patched(&files, &format!("{path}={legal}")), text);
+        let listed = by_hand(&export(&files, &format!("{path}={illegal}")));
+        assert!(
+            listed.contains(&format!("{key}` at system.yaml:")),
+            "{listed}"
+        );
+    }
+}
+
+#[test]
+fn a_retry_is_turned_off_by_its_count_and_keeps_its_conditions() {
+    let statuses = "retriable-status-codes\n                    retriable_status_codes: [500]";
+    for text in [ENVOY.to_owned(), ENVOY.replace("5xx", statuses)] {
+        let patched = patched(&[("envoy.yaml", &text)], "policies.to-api.retry.attempts=1");
+        assert_eq!(patched, text.replace("num_retries: 3", "num_retries: 0"));
+    }
+}
+
+#[test]
+fn the_longest_backoff_rises_with_the_first() {
+    let set = "policies.to-api.retry.backoff={exponential: {initial: 2s, max: 2s}}";
+    let expected = ENVOY.replace("0.05s", "2s").replace("0.4s", "2s");
+    assert_eq!(patched(&[("envoy.yaml", ENVOY)], set), expected);
+}
+
+#[test]
+fn an_illegal_value_that_the_file_has_already_does_not_stop_other_edits() {
+    let text = ENVOY.replace("max_pending_requests: 10", "max_pending_requests: 0");
+    let patched = patched(&[("envoy.yaml", &text)], "policies.to-api.timeout=4s");
+    assert_eq!(patched, text.replace("timeout: 3s", "timeout: 4s"));
+}
