@@ -27,4 +27,4 @@ def test_the_tutorial_plots_its_sweep(root: Path, command: Command) -> None:
         Path(name).write_text(text, encoding="utf-8")
     command("sweep", "retries.yaml")
     subprocess.run([sys.executable, "plot.py"], check=True)
-    assert Path("availability.pdf").read_bytes().startswith(b"%PDF")
+    assert Path("goodput.pdf").read_bytes().startswith(b"%PDF")

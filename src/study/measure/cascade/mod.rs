@@ -218,9 +218,15 @@ pub(crate) fn subjects<'a>(
             .iter()
             .filter(|(of, _)| *of == queue)
             .flat_map(|(_, limits)| limits);
+        // A backlog that still grows at the end has not recovered just because it is still within its SLO.
+        let ages = rows.iter().map(|row| row.oldest);
+        let is_growing = !before.is_empty() && ages.clone().next_back() == ages.max();
         let health = Health {
             share: 0.0,
-            slowest: limits.map(|(_, limit)| *limit).max(),
+            slowest: limits
+                .map(|(_, limit)| *limit)
+                .max()
+                .filter(|_| !is_growing),
             is_closed: false,
         };
         (health, rows.iter().map(as_requests).collect())

@@ -158,3 +158,22 @@ faults: [{at: 20s, for: 10s, pause: {service: worker}}]",
         crate::is_of_workload("cascade.recovered") && !crate::is_of_workload("cascade.services")
     );
 }
+
+#[test]
+fn a_backlog_within_its_slo_has_recovered_only_if_it_no_longer_grows() {
+    for (factor, recovered) in [(1.5, 1.0), (3.0, 0.0)] {
+        let record = simulate(&format!(
+            "run: {{duration: 1m, warmup: 0s}}
+slo: {{queues: {{jobs: {{delay: {{p99: 5m}}}}}}}}
+queues: {{jobs: {{consumer: worker.run}}}}
+services:
+  web: {{endpoints: {{post: [publish: jobs]}}}}
+  worker: {{workers: 1, endpoints: {{run: [compute: 10ms]}}}}
+workloads: {{users: {{target: web.post, arrivals: {{deterministic: {{rate: 50/s}}}}}}}}
+faults:
+  - {{at: 10s, for: 5s, pause: {{service: worker}}}}
+  - {{at: 10s, slow: {{service: worker, factor: {factor}}}}}"
+        ));
+        assert_near(&record, "queues.jobs.recovered", recovered, 0.0);
+    }
+}
