@@ -57,10 +57,18 @@ pub(crate) fn overall<'r>(record: &'r Comparison, setting: &SettingRecord) -> Ov
         && losses
             .iter()
             .all(|d| is_latency(d) && meets_latency_objectives(setting, d));
+    // The share of runs that recover often goes from none to all, which would outweigh what users notice.
+    let weight = |d: &Difference| {
+        if d.metric.ends_with(".recovered") {
+            0.0
+        } else {
+            effect_size(d)
+        }
+    };
     let largest = |of: &[&'r Difference]| {
         of.iter()
             .copied()
-            .max_by(|a, b| effect_size(a).total_cmp(&effect_size(b)))
+            .max_by(|a, b| weight(a).total_cmp(&weight(b)))
     };
     let (gain, loss) = (largest(&gains), largest(&losses));
     let better = (Tone::Good, "better", [gain, None]);
