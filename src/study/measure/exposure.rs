@@ -14,7 +14,7 @@ pub(crate) struct Exposure {
     pub(super) users: Vec<Vec<usize>>,
 }
 
-/// What suffers from a fault by itself.
+/// The services and workloads that a fault affects directly.
 #[derive(Default)]
 pub(crate) struct Hit {
     pub(crate) services: BTreeSet<ServiceId>,
@@ -137,7 +137,7 @@ fn links(pairs: impl Iterator<Item = (Caller, Caller)>) -> Links {
     links
 }
 
-/// These, and all that they lead to.
+/// The callers in `open`, and all that can be reached from them.
 fn closure(links: &Links, mut open: Vec<Caller>) -> BTreeSet<Caller> {
     let mut seen = BTreeSet::new();
     while let Some(next) = open.pop() {

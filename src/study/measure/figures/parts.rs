@@ -27,7 +27,7 @@ pub(crate) struct ModelParts<'a> {
     pub(crate) can_crash: bool,
     /// Whether it has faults, deployments or config changes.
     pub(crate) has_faults: bool,
-    /// Who is exposed to them; only known once a cascade is measured.
+    /// The services and workloads that each fault hits. It is computed on first use.
     pub(crate) exposure: OnceLock<Exposure>,
 }
 

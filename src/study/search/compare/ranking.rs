@@ -171,7 +171,7 @@ impl RankedSetting {
     }
 }
 
-/// What a design cannot choose.
+/// The duration, load, SLOs and faults, which must be equal for a fair ranking.
 fn conditions(model: &Model) -> impl PartialEq {
     let workloads = model.workloads.iter().enumerate().map(|(id, workload)| {
         (
