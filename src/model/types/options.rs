@@ -47,6 +47,8 @@ pub struct ServiceOptions {
     pub costs: Vec<Option<u32>>,
     /// Whether callers close their connections to an instance at which a request has timed out.
     pub closes_on_timeout: bool,
+    /// The instances that make up the first level of its `priority` balancer; `None`: those in the caller's zone.
+    pub primaries: Option<u32>,
     /// The time after which an instance that is still starting is killed, and starts again.
     pub startup_timeout: Option<Duration>,
     /// The least and the most requests after which an instance restarts.
@@ -177,6 +179,7 @@ static NO_OPTIONS: ServiceOptions = ServiceOptions {
     steps: Vec::new(),
     costs: Vec::new(),
     closes_on_timeout: false,
+    primaries: None,
     startup_timeout: None,
     recycle: None,
     periodic: Vec::new(),

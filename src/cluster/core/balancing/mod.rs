@@ -91,6 +91,7 @@ pub(crate) struct BalancingConfig {
     has_dns: bool,
     needs_slots: bool,
     priority: Option<PriorityLevels>,
+    primaries: Option<u32>,
     hash_keys: Option<u64>,
     ejection: Option<ExtendedOutlier>,
     slow_start: Option<Duration>,
@@ -119,6 +120,7 @@ impl BalancingConfig {
             has_dns: matches!(service.discovery, Discovery::Dns { .. }),
             needs_slots: service.request_slots().is_some(),
             priority: service.priority,
+            primaries: model.service_options(id).primaries,
             hash_keys: hashed(&service.balancer),
             slow_start: service.slow_start,
             max_per_instance: (service.max_per_instance)
@@ -197,7 +199,16 @@ impl Peers {
         let (config, instances, salt) = (&choice.balancer, self.instances, self.salt);
         self.balancer = match (&choice.priority, config) {
             (Some(priority), _) => self.by_zone(all_instances, &|zones| {
-                Balancer::with_priority(priority, config, instances, salt, zones)
+                // Primaries count as the caller's own zone, and their backups as another.
+                let levels =
+                    |first| Vec::from_iter((0..instances).map(|at| u16::from(at >= first)));
+                let levels = choice.primaries.map(levels);
+                let zones = Zones {
+                    own: choice.primaries.map(|_| 0).or(zones.own),
+                    instances: levels.as_deref().unwrap_or(zones.instances),
+                    callers: zones.callers,
+                };
+                Balancer::with_priority(priority, config, instances, salt, &zones)
             }),
             (None, BalancerConfig::ZoneAware { .. }) => self.by_zone(all_instances, &|zones| {
                 Balancer::with_zones(config, instances, salt, zones)

@@ -144,6 +144,33 @@ fn a_zone_with_half_of_its_instances_sends_away_what_they_cannot_take() {
     assert_eq!(leaves("priority", ""), 0.0);
 }
 
+/// With one of two primaries down, Envoy keeps 1/2 × 140 % of the requests there.
+#[test]
+fn backups_get_what_the_primaries_cannot_take() {
+    let to_backups = |faults: &str| {
+        let log = run(&format!(
+            "
+services:
+  web: {{workers: 999, endpoints: {{e: [call: s.e]}}}}
+  s:
+    instances: 3
+    workers: 999
+    balancer: {{priority: {{primaries: 2}}}}
+    discovery: {{health_check: {{interval: 10ms, unhealthy: 1}}}}
+    endpoints: {{e: [compute: 1ms]}}
+workloads: {{w: {{target: web.e, batch: {{size: 900, at: 1s}}}}}}
+faults: [{{at: 0s, slow: {{instance: s-3, factor: 10}}}}, {faults}]
+"
+        ));
+        let calls = log.calls("web->s.e");
+        calls.iter().filter(|call| call.1 == 10.0).count() as f64 / 900.0
+    };
+    assert_eq!(to_backups(""), 0.0);
+    // Three standard errors.
+    let share = to_backups("{at: 0s, crash: {instance: s-1}}");
+    assert!((share - 0.3).abs() < 0.046, "{share}");
+}
+
 #[test]
 fn a_zone_aware_caller_stays_in_its_zone_where_that_is_fair() {
     // Two of each service in each zone; a message between zones takes 100 ms.

@@ -274,10 +274,13 @@ pub(super) fn resolve_balancing(
 /// A balancer, with its priority levels if it has any.
 fn resolve_levels(shape: BalancerShape, instances: u32, cx: &mut Reader<'_>) -> Balancing {
     let (priority, balancer) = match shape {
-        BalancerShape::Priority(shape) => (
-            Some(shape.levels()),
-            resolve_within(shape.value.within, instances, cx),
-        ),
+        BalancerShape::Priority(shape) => {
+            cx.service.primaries = shape.primaries.as_ref().map(|count| count.0);
+            (
+                Some(shape.levels()),
+                resolve_within(shape.value.within, instances, cx),
+            )
+        }
         other => (None, resolve_balancer(other, instances, cx)),
     };
     Balancing {

@@ -68,6 +68,8 @@ record! {
     PriorityLevelsShape {
         /// Which zones come first.
         default zones: ZoneOrder = "own_first",
+        /// How many instances come first, in place of those in the caller's zone; the others are their backups.
+        optional primaries: Count<1, 10_000>,
         /// The share of their normal load that the healthy instances of a zone take before requests spill over (Envoy's
         /// overprovisioning factor).
         default overflow: OverprovisioningFactor = "140%",
