@@ -234,7 +234,9 @@ fn model_of(
     }
     let (spans, mut configuration, tests) = (inputs.spans, inputs.configuration, inputs.tests);
     let traces = (!spans.all.is_empty()).then(|| Traces::add(spans, options.rate, &mut system));
-    let metrics = inputs.metrics.add(&importer.namespaces, &mut system);
+    let metrics = inputs
+        .metrics
+        .add(&importer.namespaces, options.rate.is_some(), &mut system);
     let parts = RefCell::new(Vec::new());
     let open = |path: &str| {
         let text = importer.text(path)?;

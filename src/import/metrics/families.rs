@@ -77,8 +77,9 @@ pub(super) const OF_METHOD: Words = Words("http_request_method http_method metho
 pub(super) const OF_PORT: Words = Words("server_port net_peer_port net_host_port");
 /// Labels with the kind of a data store.
 pub(super) const OF_STORE: Words = Words("db_system_name db_system");
-pub(super) const OF_HTTP_STATUS: Words =
-    Words("http_response_status_code http_status_code response_code status_code status code");
+pub(super) const OF_HTTP_STATUS: Words = Words(
+    "http_response_status_code http_status_code response_code status_code status code envoy_response_code",
+);
 pub(super) const OF_GRPC_STATUS: Words = Words(
     "grpc_response_status grpc_status grpc_code rpc_grpc_status_code rpc_response_status_code",
 );
@@ -236,6 +237,13 @@ const INGRESS_NGINX: Family = Family {
     counter: "nginx_ingress_controller_requests",
     ..BEHIND
 };
+const ENVOY: Family = Family {
+    histogram: "envoy_cluster_upstream_rq_time",
+    unit: MS,
+    counter: "envoy_cluster_upstream_rq",
+    service: Words("envoy_cluster_name"),
+    ..BEHIND
+};
 
 /// The same series as the calls of that gateway.
 const fn of_gateway(behind: Family) -> Family {
@@ -345,6 +353,8 @@ pub(super) static FAMILIES: &[Family] = &[
     },
     INGRESS_NGINX,
     of_gateway(INGRESS_NGINX),
+    ENVOY,
+    of_gateway(ENVOY),
 ];
 
 /// What a metric says about the platform or a server.

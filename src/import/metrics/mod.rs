@@ -123,8 +123,15 @@ impl MetricFiles {
     }
 
     /// Keeps the series of these namespaces, or of all. Adds the services that were timed, unless traces have given some.
-    pub(crate) fn add(mut self, namespaces: &[String], system: &mut System) -> Metrics {
-        let is_time_guessed = page::add(self.pages, &mut self.store);
+    pub(crate) fn add(
+        mut self,
+        namespaces: &[String],
+        has_rate: bool,
+        system: &mut System,
+    ) -> Metrics {
+        let has_traces = !system.services.is_empty();
+        let one_is_enough = has_rate && !has_traces && self.store.is_empty();
+        let is_time_guessed = page::add(self.pages, one_is_enough, &mut self.store);
         let is_chosen = |series: &Series| {
             let own = [Side::Server, Side::Client].map(|side| naming::namespace(series, side));
             namespaces.is_empty()
@@ -133,7 +140,6 @@ impl MetricFiles {
                     .any(|own| own.is_none_or(|own| namespaces.iter().any(|it| it == own)))
         };
         let recording = self.store.finish(&is_chosen, system);
-        let has_traces = !system.services.is_empty();
         if !has_traces {
             members::outline(&recording, system);
         }

@@ -11,6 +11,7 @@ use std::rc::Rc;
 /// The seconds that are taken to lie between two pages that do not say when they were taken.
 const APART: f64 = 60.0;
 
+#[derive(Clone)]
 pub(super) struct Page {
     file: Rc<str>,
     /// By the text of a series: its values, each with its time in seconds if the line has one.
@@ -166,6 +167,26 @@ impl Page {
         parts.find_map(of).unwrap_or_else(|| "service".to_owned())
     }
 
+    /// The page of the same process when it had counted nothing. Neither then says when it was taken.
+    fn at_start(&mut self) -> Self {
+        self.time = None;
+        self.samples
+            .values_mut()
+            .flatten()
+            .for_each(|(_, time)| *time = None);
+        let mut start = self.clone();
+        for (series, values) in &mut start.samples {
+            let is_counter = match self.descriptions.get(name(series)) {
+                Some(own) => own.kind == "counter",
+                None => Words("_total _count _sum _bucket").end(name(series)),
+            };
+            if is_counter {
+                values.fill((0.0, None));
+            }
+        }
+        start
+    }
+
     /// It grows from one page of a process to the next.
     fn counted(&self) -> f64 {
         let counts = self
@@ -190,8 +211,20 @@ fn date(text: &str) -> Option<f64> {
     CsvColumns::new("").times(&[(1, &date)]).ok()?.pop()
 }
 
-/// Adds the series of pages. Returns whether the time between some of them had to be guessed.
-pub(super) fn add(pages: Vec<Page>, store: &mut Store) -> bool {
+/// Adds the series of pages. Returns whether the time between some of them had to be guessed. If the user gives the
+/// rate, and no other file the times, then `one_is_enough`.
+pub(super) fn add(mut pages: Vec<Page>, one_is_enough: bool, store: &mut Store) -> bool {
+    let mut is_alone = false;
+    if let [only] = &mut *pages
+        && one_is_enough
+        && only.samples.values().all(|values| values.len() == 1)
+    {
+        let text = "is the only page: times and errors are those since its process started, with all warm-up and incidents";
+        store.note(&only.file, text);
+        let start = only.at_start();
+        pages.insert(0, start);
+        is_alone = true;
+    }
     let mut processes: BTreeMap<(String, String), Vec<Page>> = BTreeMap::new();
     for page in pages {
         let start = page.value("process_start_time_seconds").unwrap_or_default();
@@ -202,7 +235,7 @@ pub(super) fn add(pages: Vec<Page>, store: &mut Store) -> bool {
     }
     let times = processes.values().flatten().filter_map(|page| page.time);
     let (first, last) = extent(times.map(|at| (at, at)));
-    let mut is_guessed = false;
+    let mut is_guessed = is_alone;
     for ((service, instance), mut pages) in processes {
         pages.sort_by(|a, b| a.counted().total_cmp(&b.counted()));
         // Pages of several services are likely to be taken together.
@@ -214,7 +247,7 @@ pub(super) fn add(pages: Vec<Page>, store: &mut Store) -> bool {
         let step = length / (pages.len() - 1).max(1) as f64;
         let (has_times, count) = (pages.iter().all(|page| page.time.is_some()), pages.len());
         for (page, number) in pages.into_iter().zip(0..) {
-            if !has_times && count > 1 {
+            if !has_times && count > 1 && !is_alone {
                 is_guessed |= first >= last;
                 let text = format!(
                     "does not say when it was taken: {step:.0} s between pages are assumed. Save pages with `curl -i`, or give `--rate`"

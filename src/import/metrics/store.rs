@@ -59,6 +59,10 @@ impl Store {
         self.notes.insert(Note { about, text });
     }
 
+    pub(super) fn is_empty(&self) -> bool {
+        self.parts.is_empty()
+    }
+
     /// Adds a series. `query` is what it answers, if the file says that.
     pub(super) fn add(&mut self, file: &Rc<str>, query: &str, mut raw: Raw) {
         labels::normalize(&mut raw.labels);
@@ -123,7 +127,7 @@ impl Store {
             for one in
                 series.extract_if(.., |one| one.form == Form::Counter && one.points.len() < 2)
             {
-                let text = "has counters at one moment, which give no rate: add a later page, or query a range of time";
+                let text = "has counters at one moment, which give no rate: add a later page, query a range of time, or give `--rate`";
                 system.note(&*one.file, text);
             }
         }

@@ -3,6 +3,7 @@
 use super::recording::{Recording, steady};
 use super::{has, is_near, means};
 use crate::common::{imported, refused};
+use stormglass_import::{Options, Source, import};
 
 /// A page after so many requests of 40 ms. The first error comes after the first page.
 fn page(count: f64, end: &str) -> String {
@@ -152,4 +153,36 @@ fn gauges_are_no_requests() {
         .gauge("pod_condition", "status=true job=web", 1.0)
         .text();
     has(&refused(&[("a.json", &answer)]), &["such as pod_condition"]);
+}
+
+/// The names and labels are those of Envoy 1.40.2's `/stats/prometheus`.
+#[test]
+fn one_page_of_envoy_is_enough_with_a_rate() {
+    let page = r#"# TYPE envoy_cluster_upstream_rq counter
+envoy_cluster_upstream_rq{envoy_response_code="200",envoy_cluster_name="api"} 950
+envoy_cluster_upstream_rq{envoy_response_code="500",envoy_cluster_name="api"} 50
+# TYPE envoy_cluster_upstream_rq_total counter
+envoy_cluster_upstream_rq_total{envoy_cluster_name="api"} 1000
+# TYPE envoy_cluster_upstream_rq_time histogram
+envoy_cluster_upstream_rq_time_bucket{envoy_cluster_name="api",le="50"} 110
+envoy_cluster_upstream_rq_time_bucket{envoy_cluster_name="api",le="100"} 590
+envoy_cluster_upstream_rq_time_bucket{envoy_cluster_name="api",le="250"} 985
+envoy_cluster_upstream_rq_time_bucket{envoy_cluster_name="api",le="500"} 1000
+envoy_cluster_upstream_rq_time_bucket{envoy_cluster_name="api",le="+Inf"} 1000
+envoy_cluster_upstream_rq_time_sum{envoy_cluster_name="api"} 100000
+envoy_cluster_upstream_rq_time_count{envoy_cluster_name="api"} 1000
+"#;
+    let source = Source {
+        name: "envoy.prom".into(),
+        content: &mut page.as_bytes(),
+        found: false,
+    };
+    let options = Options {
+        name: "test".into(),
+        rate: Some(40.0),
+        ..Options::default()
+    };
+    let model = import(vec![source], &options).unwrap().model;
+    is_near(means(&model, "api").compute_ms, 100.0, &model);
+    has(&model, &["rate: 40/s", "fail: 5%", "call: api."]);
 }
