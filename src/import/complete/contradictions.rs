@@ -45,7 +45,8 @@ pub(crate) fn check(system: &mut System) {
 
 /// Attempts and pauses that last longer than the time for all of them.
 fn too_long(settings: &CallSettings, [whole, retry, each]: [Slot; 3]) -> Option<(String, String)> {
-    let whole = time(settings.layer(whole)?, "timeout: ")?;
+    let whole = settings.layer(whole)?;
+    let whole = time(whole, "timeout: ").or(time(whole, "deadline: "))?;
     let retry = settings.layer(retry)?;
     let attempts: u32 = word(&retry.value, "attempts: ")?.parse().ok()?;
     let each = settings.layer(each);

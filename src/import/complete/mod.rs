@@ -6,6 +6,7 @@ mod brokers;
 mod concurrency;
 mod contradictions;
 mod cycles;
+mod hedges;
 mod http_check;
 mod machines;
 mod pools;
@@ -29,6 +30,7 @@ const RATE: f64 = 10.0;
 
 /// Completes a system so that it can run, and notes what contradicts itself. `rate` and `workers` are the user's.
 pub(crate) fn complete(rate: Option<f64>, workers: Option<u32>, system: &mut System) {
+    hedges::add(system);
     proxied::insert(system);
     for at in 0..system.settings.len() {
         // A time of zero is none, for all of them.

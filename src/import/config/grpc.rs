@@ -24,7 +24,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
         return system.set(&to, "balancer", balancer, origin);
     }
     let place = document.get("methodConfig").location();
-    let text = "`timeout` applies to a call with all its attempts. Of the status codes, UNAVAILABLE is `unavailable`, \
+    let text = "`timeout` is a deadline for a call with all its attempts, and for the calls that it causes. Of the status codes, UNAVAILABLE is `unavailable`, \
          DEADLINE_EXCEEDED `timeout`, RESOURCE_EXHAUSTED `rejected`, ABORTED `conflict`, and the others `error`";
     system.note(&place, text);
     if files.hosts.is_empty() {
@@ -141,12 +141,14 @@ fn method_settings(methods: &Node, budget: Option<&str>) -> CallSettings {
     let mut settings = CallSettings::to("");
     settings.is_exclusive = true;
     let timeout = methods.get("timeout");
-    settings.timeout(Slot::Timeout, timeout.duration(1e9), timeout.origin());
+    if let Some(time) = timeout.positive(1e9) {
+        settings.add(Slot::Timeout, format!("deadline: {time}"), timeout.origin());
+    }
     let budget = budget.unwrap_or("none");
     let delay = |node: &Node| node.duration(1e9).unwrap_or_else(|| "0s".into());
-    let keys = |policy: &Node| {
-        let attempts = policy.get("maxAttempts").integer().unwrap_or(MAX_ATTEMPTS);
-        FlowMap::new("preset", "grpc").with("attempts", attempts.min(MAX_ATTEMPTS))
+    let attempts = |policy: &Node| {
+        let attempts = policy.get("maxAttempts").integer();
+        attempts.unwrap_or(MAX_ATTEMPTS).min(MAX_ATTEMPTS)
     };
     let retry = methods.get("retryPolicy");
     if retry.exists() {
@@ -155,7 +157,8 @@ fn method_settings(methods: &Node, budget: Option<&str>) -> CallSettings {
         let max = retry.get("maxBackoff").duration(1e9);
         let backoff = notation::exponential(&initial, Some(factor.max(1.0)), max.as_deref());
         let on = outcomes(retry.get("retryableStatusCodes"));
-        let keys = keys(retry)
+        let keys = FlowMap::new("preset", "grpc")
+            .with("attempts", attempts(retry))
             .with("backoff", backoff)
             .with("retry_on", on.as_deref().unwrap_or("[unavailable]"))
             .with("budget", budget);
@@ -164,11 +167,10 @@ fn method_settings(methods: &Node, budget: Option<&str>) -> CallSettings {
     let hedge = methods.get("hedgingPolicy");
     if hedge.exists() {
         let on = outcomes(hedge.get("nonFatalStatusCodes"));
-        let keys = keys(hedge)
-            .with("delay", delay(hedge.get("hedgingDelay")))
+        let keys = FlowMap::new("delay", delay(hedge.get("hedgingDelay")))
             .with("hedge_on", on.as_deref().unwrap_or("[]"))
             .with("budget", budget);
-        settings.add(Slot::Retry, format!("hedge: {keys}"), hedge.origin());
+        settings.grpc_hedge = Some(hedge.declares((attempts(hedge), keys)));
     }
     settings
 }

@@ -24,6 +24,12 @@ impl FlowMap {
         }
     }
 
+    /// Adds the keys of another map.
+    pub(crate) fn with_all(mut self, other: &Self) -> Self {
+        self.0.extend_from_slice(&other.0);
+        self
+    }
+
     pub(crate) fn len(&self) -> usize {
         self.0.len()
     }

@@ -20,6 +20,8 @@ const LANGUAGES: [(&str, Option<bool>, bool); 10] = [
 /// What files state about the server of a service. `None` is unknown.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Runtime {
+    /// As `telemetry.sdk.language` names it.
+    pub(crate) language: Option<String>,
     /// The processes of an instance that serve requests.
     pub(crate) processes: Option<Sourced<u32>>,
     /// The requests that one process serves at a time. An event loop has no such limit, unless one is set.
@@ -60,6 +62,9 @@ impl Pool {
 impl Runtime {
     /// Adds what follows from a language that this `source` names, where nothing else says it.
     pub(crate) fn add_language(&mut self, language: &str, source: &str) {
+        if !language.is_empty() {
+            self.language.get_or_insert_with(|| language.to_owned());
+        }
         if let Some((_, blocks, one_core)) = LANGUAGES.iter().find(|(name, ..)| *name == language) {
             let origin = Origin::Default(format!("{language}, which the {source} name"));
             let shown = |value| Sourced::new(value, origin.clone());

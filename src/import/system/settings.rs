@@ -1,6 +1,7 @@
 //! The policy of a caller for calls to a service, as configured: its layers.
 
 use super::origin::{Origin, Sourced};
+use crate::notation::FlowMap;
 
 /// The position of a layer in a policy, the outermost first. The order is that of Envoy, and of Resilience4j's
 /// annotations: `Retry ( CircuitBreaker ( RateLimiter ( TimeLimiter ( Bulkhead ( Function ) ) ) ) )`.
@@ -60,6 +61,8 @@ pub(crate) struct CallSettings {
     pub(crate) layers: Vec<(Slot, Sourced<String>)>,
     /// Of such settings, only the most specific apply to a call: they do not add to each other.
     pub(crate) is_exclusive: bool,
+    /// A hedge that only the clients in some languages carry out: its copies, and its other keys.
+    pub(crate) grpc_hedge: Option<Sourced<(u32, FlowMap)>>,
 }
 
 impl CallSettings {

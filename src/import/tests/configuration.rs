@@ -261,7 +261,7 @@ resilience4j.circuitbreaker.instances.stock.failure-rate-threshold=30
         "{model}"
     );
     assert!(
-        model.contains("timeout: 1.5s") && model.contains("target: Stock.Take"),
+        model.contains("deadline: 1.5s") && model.contains("target: Stock.Take"),
         "{model}"
     );
 }

@@ -61,8 +61,12 @@ impl Traces {
             .settings
             .iter()
             .filter(|known| known.fits(from, &to, &endpoint).is_some());
+        let is_hedged =
+            slots == [Slot::Retry] && fitting.clone().any(|known| known.grpc_hedge.is_some());
         let mut layers = fitting.flat_map(|known| &known.layers);
-        if !layers.any(|(slot, layer)| slots.contains(slot) && !layer.origin.is_assumed()) {
+        if !is_hedged
+            && !layers.any(|(slot, layer)| slots.contains(slot) && !layer.origin.is_assumed())
+        {
             let mut settings = CallSettings::between(from, &to);
             settings.endpoint = Some(endpoint);
             settings.layers.push((slots[0], layer));

@@ -114,7 +114,7 @@ fn times_are_written_as_their_format_takes_them() {
     for (name, path, old, new) in [
         (
             "grpc.json",
-            "to-Stock.timeout=250ms",
+            "to-Stock.deadline=250ms",
             "\"1.5s\"",
             "\"0.25s\"",
         ),
