@@ -75,6 +75,10 @@ pub(super) fn of_document(document: &Node) -> Option<(Node, &'static Format)> {
     if has(&["static_resources", "staticResources"]) {
         return Some((envoy::in_snake_case(document), &ENVOY));
     }
+    if envoy::dump::recognises(document) {
+        let configuration = envoy::dump::as_static(&envoy::in_snake_case(document));
+        return Some((configuration, &ENVOY));
+    }
     if has(&["methodConfig", "loadBalancingConfig", "loadBalancingPolicy"]) {
         return Some((document.clone(), &GRPC));
     }

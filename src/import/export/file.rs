@@ -79,7 +79,11 @@ impl File {
         ];
         let text = crate::input::text(name, &mut &*bytes)?;
         let plain = bytes.strip_prefix(BYTE_ORDER_MARK.as_bytes());
-        let obstacle = if checksum::of_file(&text) != *sum {
+        let obstacle = if text.contains("type.googleapis.com/envoy.admin.") {
+            Some(
+                "is a dump of a running Envoy, which reads other files or a management server: change it there",
+            )
+        } else if checksum::of_file(&text) != *sum {
             Some("has changed since the import: import it again, or change it there")
         } else if plain.unwrap_or(bytes) != text.as_bytes() {
             Some("is not in UTF-8, so a diff does not apply to it: change it there")

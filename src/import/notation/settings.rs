@@ -74,8 +74,12 @@ impl<'a> Balancer<'a> {
 
     /// The same for Envoy, in which new instances of two kinds may start slowly.
     pub(crate) fn with_slow_start(self, time: Option<String>) -> String {
-        let time = time.filter(|_| matches!(self.0, "round_robin" | "least_requests"));
+        let time = time.filter(|_| self.starts_slowly());
         self.with_some("slow_start", time)
+    }
+
+    pub(crate) fn starts_slowly(&self) -> bool {
+        matches!(self.0, "round_robin" | "least_requests")
     }
 }
 

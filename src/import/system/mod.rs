@@ -73,6 +73,8 @@ pub(crate) struct System {
     /// The duration of recorded rates in seconds.
     pub(crate) length: Option<(f64, Origin)>,
     pub(crate) notes: Vec<Note>,
+    /// Those of the notes that the model repeats as its `doubts`.
+    pub(crate) doubts: Vec<Note>,
     /// Settings that no reader has asked for: the file and the key, with the lines.
     pub(crate) unread: BTreeMap<(String, String), Vec<usize>>,
     /// What services are called in the files, where a model cannot have that name.

@@ -74,10 +74,18 @@ impl std::error::Error for Unreadable {}
 impl System {
     /// The notes, with equal ones about several places joined.
     pub(crate) fn joined_notes(&self) -> Vec<Note> {
+        Self::joined(&self.notes)
+    }
+
+    pub(crate) fn joined_doubts(&self) -> Vec<Note> {
+        Self::joined(&self.doubts)
+    }
+
+    fn joined(notes: &[Note]) -> Vec<Note> {
         const SHOWN: usize = 12;
         let mut joined: Vec<(&str, Vec<&str>)> = Vec::new();
         let (mut seen, mut places) = (BTreeSet::new(), BTreeMap::new());
-        for note in self.notes.iter().filter(|note| seen.insert(*note)) {
+        for note in notes.iter().filter(|note| seen.insert(*note)) {
             let place = *places.entry(&note.text).or_insert(joined.len());
             match joined.get_mut(place) {
                 Some((_, places)) => places.push(&note.about),

@@ -5,7 +5,9 @@ mod policies;
 use crate::complete::{self, SEE_CPU};
 use crate::notation::{Distribution, FlowMap, digits, duration, guess, names};
 use crate::system::data::EndpointKind;
-use crate::system::{Endpoint, Origin, Queue, Rate, Service, Sourced, Step, System, Workload};
+use crate::system::{
+    Endpoint, Note, Origin, Queue, Rate, Service, Sourced, Step, System, Workload,
+};
 use policies::{Policies, Policy};
 use std::collections::BTreeSet;
 
@@ -45,9 +47,16 @@ pub(crate) fn write(
     for fault in &system.faults {
         out.known(1, format!("- {}", fault.value), &fault.origin);
     }
-    if is_rate_guessed {
+    let doubts = system.joined_doubts();
+    if is_rate_guessed || !doubts.is_empty() {
         // Last, so that the check of the model can add its own doubt.
         out.section("doubts:");
+    }
+    for Note { about, text } in doubts {
+        let quoted = serde_json::Value::from(format!("{about}: {text}"));
+        out.line(1, format!("- {quoted}"));
+    }
+    if is_rate_guessed {
         let advice = "Write the real rates into `workloads`, then remove this line of `doubts`";
         out.line(1, format!("- {}. {advice}", model::GUESSED_RATE));
     }

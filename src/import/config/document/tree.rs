@@ -372,4 +372,18 @@ impl System {
             self.note_at(node, text);
         }
     }
+
+    /// Adds a note about something that the model lacks although it can change the results. It becomes a doubt, too.
+    pub(crate) fn doubt_at(&mut self, node: &Node, text: impl Into<String>) {
+        self.note_at(node, text);
+        self.doubts.extend(self.notes.last().cloned());
+    }
+
+    /// As [`Self::note_if_set`], with a doubt.
+    pub(crate) fn doubt_if_set(&mut self, node: &Node, text: impl Into<String>) {
+        if node.exists() {
+            node.dismiss_all();
+            self.doubt_at(node, text);
+        }
+    }
 }

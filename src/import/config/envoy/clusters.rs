@@ -36,6 +36,8 @@ pub(super) struct Cluster<'a> {
     pub(super) name: &'a str,
     pub(super) service: String,
     pub(super) limits: Limits,
+    /// Whether each endpoint is one instance of the service.
+    lists_instances: bool,
 }
 
 impl<'a> Cluster<'a> {
@@ -59,6 +61,11 @@ impl<'a> Cluster<'a> {
             system.note_if_set(node, format!("{service} is monitoring: left out"));
             return None;
         }
+        let is_own = |address: &&str| files.service(address).is_none_or(|own| own == service);
+        let stated = system.service(&service).instances.as_ref();
+        let lists_instances = stated.is_none_or(|count| {
+            count.value as usize == addresses.len() && addresses.iter().all(is_own)
+        });
         if addresses.len() > 1 {
             if addresses.iter().all(is_local) {
                 let addresses = addresses.join(", ");
@@ -76,6 +83,7 @@ impl<'a> Cluster<'a> {
             node,
             name,
             service,
+            lists_instances,
         };
         // A sidecar has one server, and does not choose among the instances of its service.
         if cluster.service == from {
@@ -84,6 +92,7 @@ impl<'a> Cluster<'a> {
             cluster.add_balancer(system);
             cluster.add_health(system);
         }
+        cluster.add_refusal(system);
         cluster.note_left_out(system);
         Some(cluster)
     }
@@ -116,7 +125,7 @@ impl<'a> Cluster<'a> {
             "round_robin" | "random" | "maglev" => Balancer::plain(name),
             other => {
                 let text = format!("the balancer `{other}` has no counterpart: it is left out");
-                return system.note_at(named, text);
+                return system.doubt_if_set(named, text);
             }
         };
         let origin = match (named.exists(), is_weighted || settings.exists()) {
@@ -125,8 +134,41 @@ impl<'a> Cluster<'a> {
             (false, false) => by_default(),
         };
         let window = time(settings.at("slow_start_config.slow_start_window"));
-        let text = kind.with_slow_start(window.map(|time| time.value));
+        let text = match self.failover(&kind, system) {
+            Some(levels) => {
+                let window = window.filter(|_| kind.starts_slowly());
+                levels.with_some("slow_start", window.map(|time| time.value))
+            }
+            None => kind.with_slow_start(window.map(|time| time.value)),
+        };
         system.set(&self.service, "balancer", text, origin);
+    }
+
+    /// The balancer `priority` around that of each level, if the endpoints have several priorities.
+    fn failover(&self, within: &Balancer<'_>, system: &mut System) -> Option<Balancer<'static>> {
+        let assignment = self.node.get("load_assignment");
+        let factor = assignment.at("policy.overprovisioning_factor").count();
+        let groups = groups(self.node);
+        let first = priority(groups.first()?);
+        let (primary, backup) =
+            groups.split_at(groups.partition_point(|group| priority(group) == first));
+        let second = priority(backup.first()?);
+        if !self.lists_instances {
+            let text = "these endpoints take over when too few others are healthy: they are left out, as other files give the service other instances";
+            system.doubt_if_set(backup[0], text);
+            return None;
+        }
+        for group in backup.iter().filter(|group| priority(group) > second) {
+            let text = "a model has two priorities: these endpoints share the second";
+            system.doubt_if_set(group.get("priority"), text);
+        }
+        let sizes = primary
+            .iter()
+            .map(|group| group.get("lb_endpoints").items().len());
+        let keys = FlowMap::new("primaries", sizes.sum::<usize>())
+            .with_some("overflow", factor.map(|percent| format!("{percent}%")))
+            .with("within", within);
+        Some(Balancer("priority", keys.to_string()))
     }
 
     /// Adds outlier detection and health checks.
@@ -159,6 +201,20 @@ impl<'a> Cluster<'a> {
         service.set_check(keys, path, check.origin());
     }
 
+    /// No request passes a limit of 0, not even that of pending ones: each is pending until its connection is open.
+    fn add_refusal(&self, system: &mut System) {
+        let keys = ["max_pending_requests", "max_requests"].into_iter();
+        let mut limits = keys.filter_map(|key| Some(thresholds(self.node)?.get(key)));
+        if let Some(zero) = limits.find(|limit| limit.integer() == Some(0)) {
+            system.set(&self.service, "refuse", "{}", zero.origin());
+            let text = format!(
+                "Envoy refuses every request to {}: in the model, that service refuses those of other callers, too",
+                self.service
+            );
+            system.doubt_at(zero, text);
+        }
+    }
+
     fn note_left_out(&self, system: &mut System) {
         if self.limits.bulkhead.is_none() && self.limits.of_callee.is_none() {
             let text = "limits of a million or more count as unlimited: no bulkhead";
@@ -168,12 +224,6 @@ impl<'a> Cluster<'a> {
         system.note_if_set(self.node.get("connect_timeout"), text);
         let text = "`hosts` is from API v2: since v3 it is `load_assignment`";
         system.note_if_set(self.node.get("hosts"), text);
-        let groups = self.node.at("load_assignment.endpoints").items().iter();
-        for group in groups.filter(|group| priority(group) > 0) {
-            let text =
-                "these endpoints take over when too few others are healthy: they are left out";
-            system.note_if_set(group, text);
-        }
     }
 }
 
@@ -188,13 +238,16 @@ fn protocol(cluster: &Node) -> Protocol {
     }
 }
 
-/// The first thresholds for requests of default priority (`circuit_breaker.proto`). `hosts` is `None` for the one
-/// server beside a sidecar.
-fn limits(cluster: &Node, protocol: Protocol, hosts: Option<u32>) -> Limits {
+/// The first thresholds for requests of default priority (`circuit_breaker.proto`).
+fn thresholds(cluster: &Node) -> Option<&Node> {
     let mut all = cluster.at("circuit_breakers.thresholds").items().iter();
-    let is_high = |set: &Node| set.get("priority").str().eq_ignore_ascii_case("high");
+    all.find(|set| !set.get("priority").str().eq_ignore_ascii_case("high"))
+}
+
+/// `hosts` is `None` for the one server beside a sidecar.
+fn limits(cluster: &Node, protocol: Protocol, hosts: Option<u32>) -> Limits {
     let missing = Node::default();
-    let set = all.find(|set| !is_high(set)).unwrap_or(&missing);
+    let set = thresholds(cluster).unwrap_or(&missing);
     let limits = ["max_connections", "max_pending_requests", "max_requests"];
     let limits = limits.map(|key| set.get(key).integer());
     let [connections, pending, requests] = limits.map(|limit| limit.unwrap_or(1024));
@@ -228,11 +281,17 @@ fn priority(group: &Node) -> u32 {
     group.get("priority").integer().unwrap_or(0)
 }
 
-/// The endpoints that get requests while they are healthy: those of the first priority.
+/// The groups that have endpoints, by priority.
+fn groups(cluster: &Node) -> Vec<&Node> {
+    let mut groups = Vec::from_iter(cluster.at("load_assignment.endpoints").items());
+    groups.retain(|group| !group.get("lb_endpoints").items().is_empty());
+    groups.sort_by_key(|group| priority(group));
+    groups
+}
+
+/// All endpoints, by priority.
 fn endpoints(cluster: &Node) -> Vec<&Node> {
-    let groups = cluster.at("load_assignment.endpoints").items();
-    let first = groups.iter().map(priority).min();
-    let groups = groups.iter().filter(|group| Some(priority(group)) == first);
+    let groups = groups(cluster).into_iter();
     let endpoints = groups.flat_map(|group| group.get("lb_endpoints").items());
     endpoints.chain(cluster.get("hosts").items()).collect()
 }

@@ -1,9 +1,15 @@
-//! Envoy's HTTP filters: services that are asked first, faults, and local rate limits.
+//! Envoy's HTTP filters: services that are asked first, faults, and limits on what is let in.
 
-use super::{Reader, by_default, nanos, other_condition, path, time, virtual_hosts};
+use super::{Reader, admission, by_default, nanos, other_condition, path, time, virtual_hosts};
 use crate::config::document::Node;
-use crate::notation::{self, FlowMap, digits};
+use crate::notation::{self, Words};
 use crate::system::{CallSettings, Paths, Slot, System};
+
+/// Filters that neither hold up requests nor refuse any because of load or failures.
+const HARMLESS: Words = Words(
+    "router cors csrf rbac jwtauthn healthcheck grpcweb grpcstats grpcjsontranscoder grpchttp1bridge compressor \
+     decompressor headertometadata headermutation setmetadata setfilterstate",
+);
 
 /// The settings of a filter, in API v3 or v2.
 pub(super) fn settings(filter: &Node) -> &Node {
@@ -23,18 +29,22 @@ pub(super) fn is(extension: &Node, kind: &str) -> bool {
 impl Reader<'_> {
     pub(super) fn filters(&self, listener: &Node, system: &mut System) {
         let filters = listener.find_all("http_filters").into_iter();
+        let mut limits = Vec::new();
         for filter in filters.flat_map(Node::items) {
             if filter.get("disabled").is_true() {
                 continue;
             }
             if is(filter, "fault") || is(filter, "httpfault") {
                 self.faults(effective(filter, listener, system), system);
-            } else if is(filter, "localratelimit") {
-                self.rate_limit(effective(filter, listener, system), system);
+            } else if let Some((_, read)) =
+                admission::FILTERS.iter().find(|(kind, _)| is(filter, kind))
+            {
+                limits.extend(read(effective(filter, listener, system), system));
             } else {
                 self.asked_first(filter, listener, system);
             }
         }
+        admission::add(self.from, &limits, listener, system);
     }
 
     /// Adds the call to a service that must agree to each request: for rate limits and authorization.
@@ -49,11 +59,11 @@ impl Reader<'_> {
         } else if is(filter, "extproc") {
             (Some(settings.get("message_timeout")), "200ms", allows())
         } else {
-            if is(filter, "router") || is(filter, "cors") {
+            if HARMLESS.iter().any(|kind| is(filter, kind)) {
                 filter.dismiss_all();
             } else {
                 let text = format!("the filter `{}` is left out", filter.get("name").str());
-                system.note_if_set(filter, text);
+                system.doubt_if_set(filter, text);
             }
             return;
         };
@@ -93,11 +103,11 @@ impl Reader<'_> {
         }
         let text = "this fault hits some requests only, and their share is unknown: it is left out";
         if conditions.into_iter().any(Node::exists) {
-            return system.note_if_set(settings, text);
+            return system.doubt_if_set(settings, text);
         }
-        system.note_if_set(delay.get("header_delay"), text);
+        system.doubt_if_set(delay.get("header_delay"), text);
         if abort.get("header_abort").exists() {
-            system.note_if_set(abort, text);
+            system.doubt_if_set(abort, text);
         } else {
             let share = percentage(abort.get("percentage"));
             let fault = notation::error_fault(self.from, share);
@@ -110,27 +120,6 @@ impl Reader<'_> {
         system
             .faults
             .extend(fault.map(|fault| delay.declares(fault)));
-    }
-
-    /// Adds the token bucket of each process (`local_rate_limit.proto`).
-    fn rate_limit(&self, settings: &Node, system: &mut System) {
-        let bucket = settings.get("token_bucket");
-        let interval = nanos(bucket.get("fill_interval")).filter(|interval| *interval > 0.0);
-        let (Some(burst), Some(interval)) = (bucket.get("max_tokens").count(), interval) else {
-            return;
-        };
-        let is_for_all = |key: &&str| percentage(settings.get(key).get("default_value")) >= 100.0;
-        let is_shared = !(settings.get("local_rate_limit_per_downstream_connection")).is_true();
-        if !(is_shared && ["filter_enabled", "filter_enforced"].iter().all(is_for_all)) {
-            let text = "this rate limit is left out: it is for each connection, or `filter_enabled` and \
-                        `filter_enforced` are not both 100 % (unset, they are 0)";
-            return system.note_if_set(settings, text);
-        }
-        let tokens = f64::from(bucket.get("tokens_per_fill").count().unwrap_or(1));
-        let rate = format!("{}/s", digits(tokens * 1e9 / interval));
-        let keys = FlowMap::new("rate", rate).with("burst", burst);
-        let text = format!("{{rate_limit: {{token_bucket: {keys}}}}}");
-        system.set(self.from, "admission", text, bucket.origin());
     }
 }
 
@@ -149,7 +138,7 @@ fn effective<'a>(filter: &'a Node, listener: &'a Node, system: &mut System) -> &
                 found = Some(own(route).or(own(host)));
             } else {
                 let text = format!("the settings of `{name}` for this route only are left out");
-                system.note_if_set(own(route), text);
+                system.doubt_if_set(own(route), text);
             }
         }
     }
@@ -157,7 +146,7 @@ fn effective<'a>(filter: &'a Node, listener: &'a Node, system: &mut System) -> &
 }
 
 /// A `FractionalPercent`; 0 if it is not set.
-fn percentage(node: &Node) -> f64 {
+pub(super) fn percentage(node: &Node) -> f64 {
     let scale = match &*node.get("denominator").str().to_ascii_uppercase() {
         "TEN_THOUSAND" | "1" => 1e-2,
         "MILLION" | "2" => 1e-4,

@@ -1,9 +1,12 @@
-//! Envoy's static configuration, APIs v2 and v3 (data-plane-api 84e8436, Envoy 1.37): listeners and their routes.
+//! Envoy's configuration, APIs v2 and v3 (data-plane-api 84e8436, Envoy 1.37): listeners and their routes.
 
+mod admission;
 mod clusters;
+pub(super) mod dump;
 pub(super) mod ejection;
 mod filters;
 pub(crate) mod keys;
+mod left_out;
 pub(super) mod policy;
 
 use super::document::{Node, Value};
@@ -92,7 +95,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
         reader.network_filters(listener, &mut routes, system);
     }
     reader.add(routes, system);
-    note_ineffective(document, system);
+    left_out::note(document, system);
 }
 
 struct Reader<'a> {
@@ -124,8 +127,6 @@ impl<'a> Reader<'a> {
 
     /// Adds the routes of a virtual host, of which the first that matches a request applies.
     fn routes(&self, host: &'a Node, routes: &mut Vec<Route<'a>>, system: &mut System) {
-        const HEDGED: &str =
-            "`hedge_policy` is left out: an attempt that times out is given up in the model";
         let mut is_closed = false;
         for node in host.get("routes").items() {
             if is_closed {
@@ -134,16 +135,12 @@ impl<'a> Reader<'a> {
             }
             let (condition, action) = (node.get("match"), node.get("route"));
             if let Some(key) = other_condition(condition) {
-                system.note_if_set(node, routes::conditional(key));
+                system.doubt_if_set(node, routes::conditional(key));
                 continue;
             }
             let path = path(condition);
             is_closed = path == Paths::all();
-            system.note_if_set(action.get("request_mirror_policies"), routes::MIRRORED);
-            system.note_if_set(
-                action.get("hedge_policy").or(host.get("hedge_policy")),
-                HEDGED,
-            );
+            system.doubt_if_set(action.get("request_mirror_policies"), routes::MIRRORED);
             let policy = route_policy(host, action, system);
             let targets = self.targets(action, &policy);
             for Target { service, .. } in &targets {
@@ -263,6 +260,18 @@ fn route_policy(host: &Node, action: &Node, system: &mut System) -> Policy {
     let timeout = action.get("timeout");
     // A route's policy replaces that of its virtual host whole.
     let retry = action.get("retry_policy").or(host.get("retry_policy"));
+    let hedge = action.get("hedge_policy").or(host.get("hedge_policy"));
+    // Envoy does not implement these.
+    hedge.dismiss("initial_requests additional_request_chance");
+    let attempt_timeout = time(retry.get("per_try_timeout"));
+    let hedges = hedge.get("hedge_on_per_try_timeout").is_true() && attempt_timeout.is_some();
+    if hedges {
+        let text = "in the model, a hedged request does not back off, and may go to a host that it has tried";
+        system.note_at(hedge, text);
+        for key in ["retry_back_off", "retry_host_predicate"] {
+            system.doubt_if_set(retry.get(key), format!("`{key}` is left out of the hedge"));
+        }
+    }
     Policy {
         // A timeout of 0 turns the default off.
         timeout: match nanos(timeout) {
@@ -270,7 +279,8 @@ fn route_policy(host: &Node, action: &Node, system: &mut System) -> Policy {
             None => Some(Sourced::new("15s".into(), by_default())),
         },
         retry: retries(retry, system),
-        attempt_timeout: time(retry.get("per_try_timeout")),
+        attempt_timeout,
+        hedges,
     }
 }
 
@@ -312,36 +322,4 @@ fn nanos(node: &Node) -> Option<f64> {
 pub(super) fn time(node: &Node) -> Option<Sourced<String>> {
     let time = nanos(node).map(duration).filter(|time| time != "0s")?;
     Some(node.declares(time))
-}
-
-/// Notes settings that Envoy would refuse, or that a model cannot have.
-fn note_ineffective(document: &Node, system: &mut System) {
-    const LISTS: Words = Words("thresholds access_log filters routes clusters hosts");
-    for key in LISTS.iter() {
-        for node in document.find_all(key) {
-            if !node.entries().is_empty() {
-                let text =
-                    format!("`{key}` is a map where the schema has a list: it is read as one item");
-                system.note_at(node, text);
-            }
-        }
-    }
-    let text = "comes from a management server or other files, which are not read: it is left out";
-    for key in ["rds", "lds_config", "cds_config", "eds_cluster_config"] {
-        for node in document.find_all(key) {
-            system.note_if_set(node, format!("what `{key}` names {text}"));
-        }
-    }
-    let listeners = document.at("static_resources.listeners").items();
-    let found = document.find_all("resource_limits");
-    let limits = found.iter().map(|limits| limits.get("listener"));
-    for (name, limits) in limits.flat_map(Node::entries) {
-        let known = |listener: &Node| listener.get("name").text() == Some(name);
-        let text = if listeners.iter().any(known) {
-            format!("the limit of connections of the listener `{name}` has no counterpart")
-        } else {
-            format!("limits the listener `{name}`, which does not exist")
-        };
-        system.note_if_set(limits, text);
-    }
 }

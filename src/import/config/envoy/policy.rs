@@ -13,6 +13,8 @@ pub(crate) struct Policy {
     pub retry: Option<Retry>,
     /// It begins when the attempt has a connection.
     pub attempt_timeout: Option<Sourced<String>>,
+    /// Whether an attempt goes on after its timeout, beside the next one.
+    pub hedges: bool,
 }
 
 /// A preset of `retry`, and the keys that replace its own.
@@ -35,6 +37,11 @@ pub(crate) struct Limits {
     /// The `budget` of retries, if it is not that of the preset.
     pub budget: Option<String>,
 }
+
+/// The most copies that the hedge of a model may send.
+const MAX_HEDGED: u32 = 16;
+/// The default of `max_retries`.
+const RETRIES_AT_A_TIME: u32 = 3;
 
 impl Retry {
     pub(crate) fn preset(preset: &'static str, origin: Origin) -> Self {
@@ -63,11 +70,23 @@ impl Policy {
                 .with_some("budget", limits.budget.as_ref());
             Sourced::new(format!("retry: {keys}"), retry.origin.clone())
         };
+        let hedge = |(retry, delay): (&Retry, &Sourced<String>)| {
+            let attempts = notation::attempts(retry.retries.unwrap_or(1));
+            let usual = || budget(0.0, RETRIES_AT_A_TIME);
+            let keys = FlowMap::new("attempts", attempts.min(MAX_HEDGED))
+                .with("delay", &delay.value)
+                .with_some("hedge_on", retry.on.as_ref())
+                .with("budget", limits.budget.clone().unwrap_or_else(usual));
+            Sourced::new(format!("hedge: {keys}"), retry.origin.clone())
+        };
         let retried = self.retry.as_ref().filter(|retry| retry.retries != Some(0));
-        let each = self.attempt_timeout.as_ref();
+        let (repeats, each) = match self.attempt_timeout.as_ref() {
+            delay if self.hedges => (retried.zip(delay).map(hedge), None),
+            each => (retried.map(retry), each),
+        };
         let layers = [
             (Slot::ProxyTimeout, self.timeout.as_ref().map(timeout)),
-            (Slot::ProxyRetry, retried.map(retry)),
+            (Slot::ProxyRetry, repeats),
             (Slot::ProxyLimit, limits.bulkhead.clone()),
             (Slot::ProxyAttemptTimeout, each.map(timeout)),
             (Slot::CalleeLimit, limits.of_callee.clone()),

@@ -151,8 +151,8 @@ fn paths(rule: &Node, system: &mut System) -> Vec<Paths> {
 fn timeouts(rule: &Node) -> Policy {
     Policy {
         timeout: time(rule.at("timeouts.request")),
-        retry: None,
         attempt_timeout: time(rule.at("timeouts.backendRequest")),
+        ..Policy::default()
     }
 }
 

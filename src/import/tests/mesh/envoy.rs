@@ -3,12 +3,12 @@
 use super::{has, lacks, layers, traces};
 use crate::common::imported;
 
-const CALL: &str = "call: api.request";
-const TIMEOUT: &str = "timeout: 15s";
-const LIMITS: &str = "bulkhead: {max_concurrent: 1024, queue: 1024}";
+pub(super) const CALL: &str = "call: api.request";
+pub(super) const TIMEOUT: &str = "timeout: 15s";
+pub(super) const LIMITS: &str = "bulkhead: {max_concurrent: 1024, queue: 1024}";
 
 /// A proxy with these filters and routes, and with these keys in its cluster of three servers.
-fn configuration(filters: &str, routes: &str, cluster: &str) -> String {
+pub(super) fn configuration(filters: &str, routes: &str, cluster: &str) -> String {
     format!(
         "
 static_resources:
@@ -26,7 +26,7 @@ static_resources:
 }
 
 /// The model and the notes for one route with these keys.
-fn envoy(filters: &str, route: &str, cluster: &str) -> (String, String) {
+pub(super) fn envoy(filters: &str, route: &str, cluster: &str) -> (String, String) {
     let route = format!("{{match: {{prefix: /}}, route: {{cluster: api, {route}}}}}");
     imported(&[("envoy.yaml", &configuration(filters, &route, cluster))])
 }
@@ -232,12 +232,6 @@ fn balancers_keep_their_settings() {
         &imported(&[("envoy.yaml", &weighted)]).0,
         &["{weighted: [4, 1, 1]}"],
     );
-    let spare =
-        "{priority: 1, lb_endpoints: [{endpoint: {address: {socket_address: {address: api4}}}}]}";
-    let spare = plain.replace("{endpoints: [", &format!("{{endpoints: [{spare}, "));
-    let (model, notes) = imported(&[("envoy.yaml", &spare)]);
-    has(&model, &["instances: 3"]);
-    has(&notes, &["take over when too few others are healthy"]);
 }
 
 #[test]

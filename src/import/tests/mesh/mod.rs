@@ -1,6 +1,8 @@
 //! Envoy, Istio and other routes into a cluster must have the same meaning in the model. The files are invented.
 
 mod envoy;
+mod envoy_dump;
+mod envoy_failures;
 mod gateways;
 mod istio;
 

@@ -39,7 +39,8 @@ pub(crate) const ENVOY: &str = "admin node access_log tracing stats_sinks stats_
     codec_type @type name listeners.address socket_address.protocol cluster_name domains dns_lookup_family clusters.type \
     generate_request_id request_headers_to_add response_headers_to_add request_headers_to_remove response_headers_to_remove \
     host_rewrite* auto_host_rewrite cors decorator redirect direct_response http_status grpc_status runtime_key \
-    traffic_direction start_child_span use_remote_address transport_api_version track_remaining http_health_check tcp_health_check grpc_health_check";
+    traffic_direction start_child_span use_remote_address transport_api_version track_remaining http_health_check tcp_health_check grpc_health_check \
+    version_info endpoints.locality health_check_config concurrency_limit_exceeded_status";
 
 pub(crate) const SPRING: &str = "logging management info springdoc eureka.client eureka.instance server.port server.servlet \
     server.error server.ssl spring.application.name spring.profiles spring.config spring.main.banner-mode \
