@@ -10,6 +10,7 @@ use crate::queues::events as queues;
 use crate::scaling::events as scaling;
 use crate::standby::events as standby;
 use crate::startup::events as startup;
+use crate::subchannels::events as subchannels;
 use crate::transactions::events as transactions;
 use crate::warm_up::events as warm_up;
 use crate::worker_growth::events as worker_growth;
@@ -21,6 +22,7 @@ pub(crate) enum Message {
     Group(groups::Message),
     Discovery(discovery::Message),
     Queue(queues::Packet),
+    Subchannel(subchannels::Message),
 }
 
 /// What the timers of stations are for.
@@ -34,6 +36,7 @@ pub(crate) enum Timer {
     Queue(queues::Timer),
     Scaling(scaling::Timer),
     Standby(standby::Timer),
+    Subchannel(subchannels::Timer),
     Probe(probes::Timer),
     WarmUp(warm_up::Timer),
     WorkerGrowth(worker_growth::Timer),

@@ -31,6 +31,7 @@ mod span;
 mod standby;
 mod startup;
 mod stations;
+mod subchannels;
 mod transactions;
 mod warm_up;
 mod worker_growth;

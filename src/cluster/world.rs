@@ -20,6 +20,7 @@ use crate::scaling::Scaling;
 use crate::standby::Standbys;
 use crate::startup::Startups;
 use crate::stations::Station;
+use crate::subchannels::Subchannels;
 use crate::transactions::{TransactionStep, Transactions};
 use crate::warm_up::WarmUps;
 use crate::worker_growth::GrowingWorkers;
@@ -51,6 +52,7 @@ pub struct World {
     warm_ups: WarmUps,
     growing_workers: GrowingWorkers,
     startups: Startups,
+    subchannels: Subchannels,
 }
 
 impl World {
@@ -77,6 +79,7 @@ impl World {
             warm_ups: WarmUps::new(model, &core),
             growing_workers: GrowingWorkers::new(model),
             startups: Startups::new(model, &core, seed, replication),
+            subchannels: Subchannels::new(model, &core, seed, replication),
             core,
         };
         world.each_station(|station, core| station.start(core));
@@ -104,6 +107,7 @@ impl World {
             &mut self.warm_ups,
             &mut self.growing_workers,
             &mut self.startups,
+            &mut self.subchannels,
         ];
         for station in stations {
             notify(station, &mut self.core);
@@ -181,6 +185,7 @@ impl World {
                 self.transactions.promoted(core, service);
             }
             Notice::Wanted { service } => self.scaling.wanted(core, service),
+            Notice::Connect(peers) => self.subchannels.connect_idle(core, peers),
             Notice::Step(step) => self.step(step),
             Notice::AtReplica(root) => self.groups.request(core, root),
             Notice::JobEnded(job) => {
@@ -251,6 +256,7 @@ impl World {
             (Message::Discovery(message), false) => {
                 self.discovery.undelivered(core, route, &message)
             }
+            (Message::Subchannel(message), _) => self.subchannels.message(core, route, message),
             (Message::Queue(message), true) => self.queues.message(core, route, message),
             (Message::Queue(message), false) => self.queues.undelivered(&message),
         }
@@ -278,6 +284,7 @@ impl World {
                 self.scaling.timer(core, timer, &backlog);
             }
             Timer::Standby(timer) => self.standbys.timer(core, timer),
+            Timer::Subchannel(timer) => self.subchannels.timer(core, timer),
             Timer::Probe(timer) => self.probes.timer(core, timer),
             Timer::WarmUp(timer) => self.warm_ups.timer(core, timer),
             Timer::WorkerGrowth(timer) => self.growing_workers.timer(core, timer),

@@ -2,11 +2,15 @@
 
 use crate::types::{Model, PolicyId, ServiceId, StepOptions, TransactionKeys};
 use clock::Duration;
+use policy::Outcome;
 
 pub use crate::language::policies::effective::effective_layers;
 pub use crate::syntax::set::ModelPath;
 pub use crate::types::actions::{
     Action, actions, actions_in_any_version, handler_actions, has_action,
+};
+pub use crate::types::balancer_options::{
+    BalancerOptions, BalancerPreset, ConnectsTo, GrpcChannel, Keepalive,
 };
 pub use crate::types::calls::{
     CallKind, CallSite, Caller, call_sites, calls_behind, written_calls,
@@ -74,6 +78,22 @@ pub fn failover_agent(model: &Model, service: ServiceId) -> Option<FailoverAgent
 /// The numbers of the faults that kill a primary's server, and leave its agent running.
 pub fn server_crashes(model: &Model) -> &[usize] {
     &model.options.server_crashes
+}
+
+/// The further settings of the `balancer` of a service.
+pub fn balancer_options(model: &Model, service: ServiceId) -> &BalancerOptions {
+    &model.service_options(service).balancer
+}
+
+/// Whether the handlers of a service fail with the outcome of a failed call, rather than with an error.
+pub fn passes_on_failures(model: &Model, service: ServiceId) -> bool {
+    model.service_options(service).passes_on_failures
+}
+
+/// How requests fail that the `errors` fault with this number hits.
+pub fn error_outcome(model: &Model, fault: usize) -> Outcome {
+    let stated = model.options.error_outcomes.get(&fault);
+    stated.copied().unwrap_or(Outcome::Error)
 }
 
 /// Whether the instances of a service stay on a node that is lost: `reschedule: never`.

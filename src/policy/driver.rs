@@ -21,6 +21,11 @@ pub trait Env {
         let _ = tried;
         self.target()
     }
+    /// Whether the balancer may pick an instance. A connection pool closes its idle connections to the others.
+    fn is_usable(&mut self, instance: u32) -> bool {
+        let _ = instance;
+        true
+    }
     /// The key (customer) of the request, for limits that keep a state for each.
     fn key(&mut self) -> u64 {
         0

@@ -85,7 +85,7 @@ impl Layer {
             LayerConfig::RateLimit(c) => {
                 Self::RateLimit(RateLimitLayer::new(c, options.cost, instances))
             }
-            LayerConfig::Bulkhead(c) => Self::Bulkhead(BulkheadLayer::new(c, instances)),
+            LayerConfig::Bulkhead(c) => Self::Bulkhead(BulkheadLayer::new(c, options, instances)),
             LayerConfig::Timeout(span) => Self::Timeout(TimeoutLayer::new(*span)),
             LayerConfig::Hedge(_) => unreachable!("a hedge is not a layer of one path"),
             LayerConfig::ConcurrencyLimit(c) => {
@@ -171,7 +171,7 @@ impl Layer {
             }
             Self::RateLimit(_) => Ascend::Pass(outcome),
             Self::Bulkhead(layer) => {
-                layer.release(id, frame, out);
+                layer.release(id, Some(outcome), frame, out);
                 Ascend::Pass(outcome)
             }
             Self::ConcurrencyLimit(layer) => {
@@ -241,7 +241,7 @@ impl Layer {
             Self::Retry(layer) => layer.release(id, frame, out),
             Self::CircuitBreaker(layer) => layer.release(now, frame),
             Self::RateLimit(layer) => layer.release(id, frame, out),
-            Self::Bulkhead(layer) => layer.release(id, frame, out),
+            Self::Bulkhead(layer) => layer.release(id, None, frame, out),
             Self::ConcurrencyLimit(layer) => layer.release(frame),
             Self::ClientThrottle(layer) => layer.release(frame),
             Self::Timeout(layer) => layer.disarm(id, frame, out),

@@ -69,6 +69,8 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use workload::Workload;
 
 // All that the stations and the world can name.
+pub(crate) use balancing::{Caller, Connectivity, Subchannel};
+pub(crate) use caller::broken::OpenAttempt;
 pub(crate) use causes::{Obstacle, Sampled, Snapshot};
 pub use causes::{ProfilePlan, ProfileSums, Subject};
 pub(crate) use compact::Compact;

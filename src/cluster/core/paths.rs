@@ -11,7 +11,7 @@ use super::id::{ReplicaId, RevisionId};
 use super::instance::{Instance, held, meter};
 use clock::Instant;
 use engine::TimerClass;
-use model::internal::{Action, actions, has_action};
+use model::internal::{Action, actions, balancer_options, has_action, passes_on_failures};
 use model::{
     Distribution, Link, Model, Network, Policy, PolicyId, Scheduling, Service, Source, Target,
     Threading, Workload,
@@ -311,6 +311,7 @@ fn of_service(model: &Model, number: usize) -> Path {
         && max_per_instance.is_none()
         && shard_size.is_none()
         && outlier_ejection.is_none()
+        && balancer_options(model, number).grpc().is_none()
         && *discovery == model::Discovery::Static;
     let never_changes =
         startup_steps.is_none() && warm_up.is_none() && liveness.is_none() && autoscale.is_none();
@@ -327,6 +328,7 @@ fn of_service(model: &Model, number: usize) -> Path {
     compact_if(
         picks_among_all
             && never_changes
+            && !passes_on_failures(model, number)
             && queue_capacity.is_none()
             && pools.is_empty()
             && (0..endpoints.len()).all(is_compact),
@@ -351,7 +353,7 @@ fn are_compact(model: &Model, steps: &[Action<'_>]) -> bool {
         | Action::Parallel { .. }
         | Action::Repeat { .. }
         | Action::Hold { .. }
-        | Action::Fail(_)
+        | Action::Fail(..)
         | Action::Read { .. }
         | Action::Write { .. }
         | Action::Replicate(_)

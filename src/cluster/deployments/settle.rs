@@ -45,12 +45,12 @@ impl Deployments {
             let instance = &core.instances[id];
             let mut callers = callers.iter();
             if instance.is_standby {
-                callers.all(|peers| !peers.is_candidate(instance.local))
+                callers.all(|peers| !peers.hosts.is_candidate(instance.local))
             } else if self.serving[service as usize][instance.local as usize]
                 && self.is_ready(core, id)
             {
                 instance.cold_slowdown == 1.0
-                    && callers.all(|peers| peers.is_candidate(instance.local))
+                    && callers.all(|peers| peers.hosts.is_candidate(instance.local))
             } else {
                 !instance.terminating
             }

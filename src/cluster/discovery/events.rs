@@ -1,7 +1,7 @@
 //! The messages and timers of this station: plain data, which the core keeps until it is due.
 
 use crate::core::id::InstanceId;
-use protocol::discovery::{GossipTimer, HealthTimer, SubscriberTimer};
+use protocol::discovery::{GossipTimer, HealthTimer, ProbeResult, SubscriberTimer};
 
 /// Messages about the state of instances. `view_id` is the number of the caller's view.
 #[derive(Debug)]
@@ -13,7 +13,7 @@ pub(crate) enum Message {
     ProbeAnswer {
         view_id: u32,
         number: u64,
-        is_healthy: bool,
+        result: ProbeResult,
     },
     /// To a registry, from this lease client.
     Register(u32),

@@ -8,7 +8,7 @@ use crate::events::Job;
 use crate::span::JobTrigger;
 use clock::{Duration, Instant};
 use engine::Keyed;
-use protocol::discovery::{HealthAction, HealthChecker, HealthTimer};
+use protocol::discovery::{HealthAction, HealthTimer, ProbeResult};
 
 impl ServiceDiscovery {
     pub(super) fn start_checks(&mut self, core: &mut Core) {
@@ -46,8 +46,7 @@ impl ServiceDiscovery {
                 continue;
             };
             for checker in checkers.iter_mut() {
-                *checker = HealthChecker::new(checker.config(), first_number)
-                    .expect("this configuration was accepted before");
+                checker.reset(first_number);
             }
             for local in 0..checkers.len() as u32 {
                 self.start_check(core, view_id, local, Duration::ZERO);
@@ -72,7 +71,10 @@ impl ServiceDiscovery {
     /// A probe has reached an instance that is up.
     pub(super) fn on_probe(&mut self, core: &mut Core, check: Check) {
         let instance = &core.instances[check.instance];
-        let stays = !instance.terminating && instance.refuses_since == Instant::NEVER;
+        if instance.refuses_since != Instant::NEVER {
+            return self.end_probe(core, check, ProbeResult::Unreachable);
+        }
+        let stays = !instance.terminating;
         let entry = self.views[check.view_id as usize].check_entry;
         let Some(entry) = entry.filter(|_| stays) else {
             return self.answer_probe(core, check, stays);
@@ -94,13 +96,23 @@ impl ServiceDiscovery {
         });
     }
 
-    /// An instance answers a probe, or its machine refuses the connection.
+    /// An instance answers a probe.
     pub(crate) fn answer_probe(&mut self, core: &mut Core, check: Check, is_healthy: bool) {
+        let result = if is_healthy {
+            ProbeResult::Passed
+        } else {
+            ProbeResult::Unhealthy
+        };
+        self.end_probe(core, check, result);
+    }
+
+    /// The same, or its machine refuses the connection.
+    pub(super) fn end_probe(&mut self, core: &mut Core, check: Check, result: ProbeResult) {
         let view = &self.views[check.view_id as usize];
         let message = Message::ProbeAnswer {
             view_id: check.view_id,
             number: check.number,
-            is_healthy,
+            result,
         };
         let route = (Address::Instance(check.instance), view.address);
         self.send(core, view.service, route, message);
@@ -112,15 +124,20 @@ impl ServiceDiscovery {
         from: Address,
         view_id: u32,
         number: u64,
-        is_healthy: bool,
+        result: ProbeResult,
     ) {
         let Address::Instance(id) = from else { return };
         let local = core.instances[id].local;
         let mut actions = Vec::new();
-        if let ViewSource::Checks(checkers) = &mut self.views[view_id as usize].source {
-            checkers[local as usize].on_answer(number, is_healthy, &mut actions);
-        }
+        let view = &mut self.views[view_id as usize];
+        let (peers, ViewSource::Checks(checkers)) = (view.peers, &mut view.source) else {
+            return;
+        };
+        let counts = checkers[local as usize].on_result(core.now, number, result, &mut actions);
         self.apply_check_actions(core, view_id, local, actions);
+        if counts && result == ProbeResult::Passed {
+            core.peers[peers].check_passed(&mut core.reporter, local);
+        }
     }
 
     fn apply_check_actions(

@@ -25,6 +25,7 @@ use engine::{Bits, Keyed};
 use events::{Check, Message, Timer, TimerKind};
 use gossip::GossipMember;
 use leases::{LeaseClient, RegistryHost};
+use protocol::discovery::ProbeResult;
 use std::collections::BTreeMap;
 use view::View;
 
@@ -148,8 +149,8 @@ impl ServiceDiscovery {
             Message::ProbeAnswer {
                 view_id,
                 number,
-                is_healthy,
-            } => self.probe_answered(core, from, view_id, number, is_healthy),
+                result,
+            } => self.probe_answered(core, from, view_id, number, result),
             Message::Register(client_id) => self.on_register(core, client_id),
             Message::Renew(client_id) => self.on_renew(core, client_id),
             Message::UnknownLease(client_id) => self.on_unknown_lease(core, client_id),
@@ -180,15 +181,12 @@ impl ServiceDiscovery {
         }
         match *message {
             Message::Probe { view_id, number } => {
-                self.answer_probe(
-                    core,
-                    Check {
-                        instance: id,
-                        view_id,
-                        number,
-                    },
-                    false,
-                );
+                let check = Check {
+                    instance: id,
+                    view_id,
+                    number,
+                };
+                self.end_probe(core, check, ProbeResult::Unreachable);
             }
             Message::Fetch { view_id, number } => {
                 let service = self.views[view_id as usize].service;

@@ -6,9 +6,10 @@ use super::endpoints::Endpoints;
 use super::gossip::GossipMember;
 use super::leases::{LeaseClient, RegistryHost, subscriber_config};
 use super::view::{View, ViewSource};
-use crate::core::{Address, Core, InstanceId, PeersId};
+use crate::core::{Address, Caller, Core};
 use clock::{Duration, Instant};
 use engine::stream_key;
+use model::internal::balancer_options;
 use model::{Discovery, Gossip, Lease, Model, ServiceId};
 use protocol::discovery::{
     GossipConfig, HealthCheckConfig, HealthChecker, LeaseHolder, RegistryConfig, Subscriber, Terms,
@@ -34,7 +35,7 @@ impl ServiceDiscovery {
 
         discovery.down_since = vec![Instant::NEVER; core.instances.len()];
         discovery.incarnations = vec![0; core.instances.len()];
-        for (service, callers) in callers(core).into_iter().enumerate() {
+        for (service, callers) in core.callers().into_iter().enumerate() {
             match &services[service].discovery {
                 Discovery::Static => continue,
                 Discovery::HealthCheck(check) => {
@@ -44,14 +45,21 @@ impl ServiceDiscovery {
                         unhealthy: check.unhealthy,
                         healthy: check.healthy,
                     };
-                    let checker = HealthChecker::new(config, 0).expect("a model's check is sound");
+                    let is_envoy = balancer_options(model, service).is_envoy();
+                    let checker = if is_envoy {
+                        HealthChecker::envoy(config, 0)
+                    } else {
+                        HealthChecker::new(config, 0)
+                    };
+                    let checker = checker.expect("a model's check is sound");
                     let checkers =
                         vec![checker.assured(); core.services[service].instances as usize];
                     for caller in &callers {
                         let source = ViewSource::Checks(checkers.clone().into());
                         let view = discovery.add_view(core, service, *caller, source);
                         let view = &mut discovery.views[view as usize];
-                        view.panic_threshold = check.panic_threshold;
+                        // An Envoy counts ejections, too.
+                        view.panic_threshold = if is_envoy { 0.0 } else { check.panic_threshold };
                         view.check_entry = check.endpoint.map(|e| core.program.entries[service][e]);
                     }
                 }
@@ -196,32 +204,4 @@ impl ServiceDiscovery {
             });
         }
     }
-}
-
-#[derive(Clone, Copy)]
-struct Caller {
-    address: Address,
-    peers: PeersId,
-}
-
-/// By service: its callers.
-fn callers(core: &Core) -> Vec<Vec<Caller>> {
-    let mut callers = vec![Vec::new(); core.services.len()];
-    for workload in 0..core.workloads.len() {
-        let channels = core.sites[(workload as u32).into()].channels;
-        let peers = core.channels[channels].peers;
-        let service = core.peers[peers].service as usize;
-        let address = Address::Clients(workload as u32);
-        callers[service].push(Caller { address, peers });
-    }
-    for (id, peers) in core.peers.entries() {
-        let caller = peers.caller();
-        if caller != InstanceId::NONE {
-            callers[peers.service as usize].push(Caller {
-                address: Address::Instance(caller),
-                peers: id,
-            });
-        }
-    }
-    callers
 }

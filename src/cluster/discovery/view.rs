@@ -84,7 +84,7 @@ impl ServiceDiscovery {
                 // It is a standby, or has only just come back.
             } else if core.instances[id].has_started() {
                 core.reporter.discovery(service, DiscoveryFact::FalseAlarm);
-            } else if was_undetected && core.peers[view.peers].is_in_rotation(local) {
+            } else if was_undetected && core.peers[view.peers].hosts.is_in_rotation(local) {
                 let after = core.now.since(self.down_since[id.index()]);
                 core.reporter
                     .discovery(service, DiscoveryFact::Noticed { after });
@@ -120,8 +120,7 @@ impl ServiceDiscovery {
             }
         }
         let all = known.len() == view.known.len();
-        core.peers[view.peers].set_discovered(core.now, (!all).then_some(known));
-        core.send_awaiting(view.service);
+        core.set_discovered(view.peers, (!all).then_some(&known));
     }
 
     /// An instance is down: callers that know it have not noticed yet, and its own knowledge is lost.

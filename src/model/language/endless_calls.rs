@@ -169,7 +169,7 @@ fn of_step(
             parts().fold(Termination::SUCCEEDS, Termination::or)
         }
         Action::Write { if_unchanged, .. } => Termination::SUCCEEDS.or_fails_if(*if_unchanged),
-        Action::Fail(ratio) | Action::Crash(ratio) => Termination {
+        Action::Fail(ratio, _) | Action::Crash(ratio) => Termination {
             succeeds: *ratio < 1.0,
             fails: *ratio > 0.0,
         },

@@ -9,6 +9,7 @@ use super::{
     Service, ServiceId, ServiceOptions, Step, StepOptions, Table, Target, Transaction, VariableId,
 };
 use clock::{Duration, Instant};
+use policy::Outcome;
 
 /// What a step does. Variants and fields without a comment are those of [`Step`].
 #[derive(Clone, PartialEq, Debug)]
@@ -60,7 +61,8 @@ pub enum Action<'m> {
         variable: VariableId,
         step: Box<Self>,
     },
-    Fail(f64),
+    /// The handler fails with this probability, and this outcome.
+    Fail(f64, Outcome),
     /// The instance crashes with this probability.
     Crash(f64),
     /// Takes memory until the request ends, or until the instance restarts if it `leaks`.
@@ -126,7 +128,7 @@ impl Action<'_> {
             | Self::Wait(_)
             | Self::Pause(_)
             | Self::Call { .. }
-            | Self::Fail(_)
+            | Self::Fail(..)
             | Self::Crash(_)
             | Self::Allocate { .. }
             | Self::Invalidate { .. }
@@ -173,7 +175,7 @@ impl Action<'_> {
             | Self::Parallel { .. }
             | Self::Choose(_)
             | Self::Repeat { .. }
-            | Self::Fail(_)
+            | Self::Fail(..)
             | Self::Read { .. }
             | Self::Write { .. }
             | Self::Replicate(_)
@@ -317,7 +319,8 @@ impl SideTables<'_> {
                 Some(Extension::Invalidate(all)) => Action::Invalidate { all },
                 Some(Extension::Add(variable, Some(amount))) => Action::Add { variable, amount },
                 Some(Extension::Add(variable, None)) => Action::Reset(variable),
-                _ => Action::Fail(ratio),
+                Some(Extension::FailWith(outcome)) => Action::Fail(ratio, outcome),
+                _ => Action::Fail(ratio, Outcome::Error),
             },
             Step::Read { table, fresh } => Action::Read { table, fresh },
             Step::Write {

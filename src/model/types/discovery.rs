@@ -40,7 +40,7 @@ pub struct Kubernetes {
 pub struct HealthCheck {
     /// The time between two probes; above 0.
     pub interval: Duration,
-    /// How long an answer may take; above 0, at most `interval`.
+    /// How long an answer may take; above 0, and at most `interval` unless callers are Envoys.
     pub timeout: Duration,
     /// The number of failures in a row after which an instance is not used, at least 1.
     pub unhealthy: u32,

@@ -12,6 +12,8 @@ use clock::Duration;
 pub enum Extension {
     /// Of [`Step::Fail`]: the whole instance crashes.
     Crash,
+    /// Of [`Step::Fail`]: the caller gets this outcome, rather than an error.
+    FailWith(policy::Outcome),
     /// Of a [`Step::Fail`] that never fails: the request takes so many bytes until it ends.
     Allocate(u64),
     /// The same until the instance restarts.

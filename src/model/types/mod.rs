@@ -5,6 +5,7 @@
 
 pub(crate) mod actions;
 mod autoscale;
+pub(crate) mod balancer_options;
 pub(crate) mod calls;
 mod deployments;
 mod discovery;

@@ -7,7 +7,7 @@ use super::{
     Distribution, Extension, MessageQueue, Model, Place, Policy, PolicyId, Pool, QueueId, Service,
     ServiceId, Step, Target,
 };
-use crate::internal::{EndpointKind, FailoverAgent, TransactionOptions};
+use crate::internal::{BalancerOptions, EndpointKind, FailoverAgent, TransactionOptions};
 use clock::Duration;
 use policy::config::CustomConfig;
 use policy::custom::balancer::CustomBalancerConfig;
@@ -33,6 +33,8 @@ pub struct ModelOptions {
     pub(crate) only_waiting: BTreeSet<(ServiceId, QueueId)>,
     /// The faults that have `only_server`.
     pub(crate) server_crashes: Vec<usize>,
+    /// The `with` of `errors` faults, by their numbers.
+    pub(crate) error_outcomes: BTreeMap<usize, policy::Outcome>,
     pub(crate) events: super::timeline::WrittenEvents,
 }
 
@@ -72,6 +74,8 @@ pub struct ServiceOptions {
     pub(crate) is_stateful: Option<bool>,
     /// The endpoints whose kind the model states.
     pub(crate) endpoint_kinds: Vec<(usize, EndpointKind)>,
+    pub(crate) balancer: BalancerOptions,
+    pub(crate) passes_on_failures: bool,
     /// By pool.
     pub(crate) pools: Vec<PoolOptions>,
     /// As `steps`, for the steps that can have an extension.
@@ -192,6 +196,11 @@ static NO_OPTIONS: ServiceOptions = ServiceOptions {
     failover_agent: None,
     is_stateful: None,
     endpoint_kinds: Vec::new(),
+    balancer: BalancerOptions {
+        preset: None,
+        weights: Vec::new(),
+    },
+    passes_on_failures: false,
     pools: Vec::new(),
     extensions: Vec::new(),
 };

@@ -1,6 +1,7 @@
 //! The fewest outstanding requests, among all or among a few drawn at random (the power of two
 //! choices; Envoy's and gRPC's least request).
 
+use super::earliest_deadline::Schedule;
 use super::{Usable, below};
 
 /// The usable instance with the fewest requests of this caller in flight; ties are broken at random.
@@ -11,6 +12,8 @@ pub struct LeastRequests {
     with_replacement: bool,
     /// Some order of all positions; each draw without replacement shuffles its beginning.
     order: Vec<u32>,
+    /// Picks while the weights of the usable instances differ.
+    schedule: Option<Box<Schedule>>,
 }
 
 impl LeastRequests {
@@ -20,6 +23,14 @@ impl LeastRequests {
             choices: choices.map(|n| n.max(1)),
             with_replacement,
             order: Vec::new(),
+            schedule: None,
+        }
+    }
+
+    pub(super) fn set_weights(&mut self, weights: &[f64]) {
+        match &mut self.schedule {
+            Some(schedule) => weights.clone_into(&mut schedule.weights),
+            None => self.schedule = Some(Box::new(Schedule::new(weights))),
         }
     }
 
@@ -32,6 +43,11 @@ impl LeastRequests {
         let n = usable.len(self.outstanding.len() as u32);
         if n <= 1 {
             return (n == 1).then(|| usable.at(0));
+        }
+        if let Some(schedule) = &mut self.schedule
+            && let Some(picked) = schedule.pick(usable, &self.outstanding)
+        {
+            return Some(picked);
         }
         match self.choices {
             Some(choices) if self.with_replacement => {

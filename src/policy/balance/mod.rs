@@ -5,6 +5,7 @@
 
 mod connections;
 mod consistent_hash;
+mod earliest_deadline;
 mod least_requests;
 mod maglev;
 mod peak_ewma;
@@ -137,6 +138,25 @@ impl Balancer {
     pub fn set_members(&mut self, members: Usable<'_>) {
         if let Self::ZoneAware(balancer) = self {
             balancer.set_members(members);
+        }
+    }
+
+    /// Gives each instance a weight above 0, which `weighted` uses in place of its own. While the usable instances differ in
+    /// theirs, `least_requests` divides each by the active requests plus one, as Envoy does. Other balancers ignore them.
+    pub fn set_weights(&mut self, weights: &[f64]) {
+        match self {
+            Self::Weighted(balancer) => balancer.set_weights(weights),
+            Self::LeastRequests(balancer) => balancer.set_weights(weights),
+            Self::ZoneAware(balancer) => balancer.set_weights(weights),
+            _ => {}
+        }
+    }
+
+    /// When all priority levels panic, spreads requests over all instances alike, as Envoy does. Otherwise the levels
+    /// keep the shares that their health gives them.
+    pub fn spread_in_total_panic(&mut self) {
+        if let Self::ZoneAware(balancer) = self {
+            balancer.spread_in_total_panic();
         }
     }
 

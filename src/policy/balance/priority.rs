@@ -13,6 +13,8 @@ pub(super) struct Levels {
     pub(super) config: PriorityLevels,
     /// The current instances of the service, ascending; `None`: all possible ones.
     pub(super) members: Option<Vec<u32>>,
+    /// See [`Balancer::spread_in_total_panic`](super::Balancer::spread_in_total_panic).
+    pub(super) spreads_in_total_panic: bool,
 }
 
 /// How many instances a level has, and how many of them are usable.

@@ -3,6 +3,9 @@
 
 use super::Usable;
 
+/// Weights that are set later may be fractions, and are kept in these parts.
+const PARTS_OF_A_WEIGHT: f64 = 1000.0;
+
 /// Picks instances in proportion to their weights, and never one with weight 0.
 #[derive(Clone, Debug)]
 pub struct Weighted {
@@ -35,6 +38,12 @@ impl Weighted {
                 .take(instances as usize)
                 .map(share)
                 .collect(),
+        }
+    }
+
+    pub(super) fn set_weights(&mut self, weights: &[f64]) {
+        for (share, weight) in self.instances.iter_mut().zip(weights) {
+            share.weight = (weight * PARTS_OF_A_WEIGHT) as i64;
         }
     }
 

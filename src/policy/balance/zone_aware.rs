@@ -112,6 +112,7 @@ impl ZoneAware {
         let rule = Rule::Priority(Levels {
             config: *config,
             members: None,
+            spreads_in_total_panic: false,
         });
         Some(Self::with_rule(rule, within, instances, 0, level_of, 2))
     }
@@ -135,6 +136,18 @@ impl ZoneAware {
         };
         balancer.find_routes(Usable::All);
         balancer
+    }
+
+    pub(super) fn set_weights(&mut self, weights: &[f64]) {
+        for balancer in self.within.iter_mut().chain([&mut self.everywhere]) {
+            balancer.set_weights(weights);
+        }
+    }
+
+    pub(super) fn spread_in_total_panic(&mut self) {
+        if let Rule::Priority(levels) = &mut self.rule {
+            levels.spreads_in_total_panic = true;
+        }
     }
 
     /// These instances make up the service from now on, usable or not.
@@ -224,7 +237,12 @@ impl ZoneAware {
 
     /// The same by priority.
     fn find_levels(&mut self, usable: Usable<'_>) {
-        let Rule::Priority(Levels { config, members }) = &self.rule else {
+        let Rule::Priority(Levels {
+            config,
+            members,
+            spreads_in_total_panic,
+        }) = &self.rule
+        else {
             return;
         };
         let count = self.within.len();
@@ -236,8 +254,12 @@ impl ZoneAware {
             all: all.len() as u64,
         });
         let levels: Vec<Level> = levels.collect();
-        let loads = config.loads(&levels);
+        let mut loads = config.loads(&levels);
         let total: u64 = loads.iter().sum();
+        let is_lost = |level: &Level| level.all == 0 || config.panics(*level, total);
+        if *spreads_in_total_panic && levels.iter().all(is_lost) {
+            loads = levels.iter().map(|level| level.all).collect();
+        }
         for ((zone, all), &level) in zones.iter_mut().zip(members).zip(&levels) {
             if config.panics(level, total) {
                 *zone = all;
@@ -247,7 +269,7 @@ impl ZoneAware {
         routes.zones = zones;
         // Without a usable instance, all requests stay in the first level: they fail there, or go to its instances in
         // panic mode.
-        routes.all = total;
+        routes.all = loads.iter().sum();
         routes.stays = loads[0];
         let mut sum = 0;
         routes.room.push(sum);

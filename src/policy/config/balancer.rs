@@ -107,8 +107,7 @@ pub struct OutlierConfig {
     pub max_ejection: f64,
     /// Ejects by the spread of success rates; on by default.
     pub success_rate: Option<SuccessRate>,
-    /// Ejects from this share of failures on, 0..=1, with Envoy's `failure_percentage_*` minimum
-    /// hosts (5) and volume (50); off by default, as in Envoy. 0.85 is its threshold.
+    /// Ejects from this share of failures on, 0..=1; off by default, as in Envoy. 0.85 is its threshold.
     pub failure_percentage: Option<f64>,
 }
 
@@ -128,6 +127,12 @@ pub struct OutlierOptions {
     pub failure_on: OutcomeSet,
     /// Which rules apply where Envoy, gRPC and nginx differ.
     pub rules: EjectionRules,
+    /// With fewer instances that have enough requests, `failure_percentage` ejects none; 5.
+    pub failure_minimum_hosts: u32,
+    /// The requests in an interval from which `failure_percentage` judges an instance; 50.
+    pub failure_request_volume: u32,
+    /// Whether [`OutlierDetector::check_passed`](crate::OutlierDetector::check_passed) ends an ejection; `true`.
+    pub uneject_on_health_check: bool,
 }
 
 impl Default for OutlierOptions {
@@ -144,6 +149,9 @@ impl Default for OutlierOptions {
             .into_iter()
             .collect(),
             rules: EjectionRules::Envoy,
+            failure_minimum_hosts: 5,
+            failure_request_volume: 50,
+            uneject_on_health_check: true,
         }
     }
 }

@@ -46,6 +46,9 @@ pub struct LayerOptions {
     pub fallback_call: Option<u32>,
     /// Timeout: whether the driver passes it on to the callee.
     pub is_deadline: bool,
+    /// Bulkhead: whether it is Envoy's pool of HTTP/1.1 connections. A call gets its instance first, and then waits for a
+    /// connection to that instance; only the two limits are shared. The scope has no effect.
+    pub is_connection_pool: bool,
 }
 
 /// The layers of a pipeline with their options.

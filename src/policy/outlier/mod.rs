@@ -5,8 +5,7 @@
 //! balancers (`source/extensions/load_balancing_policies/common/load_balancer_impl.cc`).
 //! [`EjectionRules::Grpc`] and [`EjectionRules::Nginx`] choose that of grpc-go or nginx. Every detection is enforced.
 //! An instance that violates both rates is ejected once (Envoy counts it twice). Not implemented: separate counters for gateway errors and errors of local
-//! origin (all failures are of one kind here), the jitter of the ejection time (0 by default), active health checks
-//! that end an ejection, and monitors from extensions.
+//! origin (all failures are of one kind here), the jitter of the ejection time (0 by default), and monitors from extensions.
 //!
 //! Instances are identified by their index.
 
@@ -18,13 +17,6 @@ use crate::outcome::Outcome;
 use clock::{Duration, Instant};
 
 mod nginx;
-
-/// Instances below this number are not judged by their share of failures (Envoy's
-/// `failure_percentage_minimum_hosts`).
-const FAILURE_MINIMUM_HOSTS: usize = 5;
-/// Instances with fewer requests in an interval are not judged by it either (Envoy's
-/// `failure_percentage_request_volume`).
-const FAILURE_REQUEST_VOLUME: u32 = 50;
 
 /// One caller's record of failures of the instances of one service.
 ///
@@ -119,6 +111,29 @@ impl OutlierDetector {
         }
     }
 
+    /// An instance that is healthy has passed an active health check, which ends its ejection.
+    pub fn check_passed(&mut self, now: Instant, instance: u32) {
+        self.advance(now);
+        if self.options.uneject_on_health_check && self.is_ejected(instance) {
+            let host = &mut self.hosts[instance as usize];
+            (host.is_ejected, host.since, host.failures_in_row) = (false, now.as_nanos(), 0);
+            self.ejected -= 1;
+            self.list();
+        }
+    }
+
+    /// The next evaluation that may eject an instance or return one, unless a request ends before.
+    pub fn next_change(&self) -> Option<Instant> {
+        let next = self.next?;
+        let ejected = self.hosts.iter().filter(|host| host.is_ejected);
+        let at = match self.ejected {
+            _ if self.counted => Some(next),
+            0 => None,
+            _ => ejected.filter_map(|host| self.may_return(host, next)).min(),
+        };
+        at.map(Instant::from_nanos)
+    }
+
     /// The usable instances: all if none is ejected, and also all in panic mode, when too few of them would be
     /// left.
     #[inline]
@@ -173,7 +188,7 @@ impl OutlierDetector {
 
     /// Catches up with the evaluations that are due until `now`.
     #[inline]
-    fn advance(&mut self, now: Instant) {
+    pub fn advance(&mut self, now: Instant) {
         if let Some(next) = self.next
             && now.as_nanos() >= next
         {
@@ -244,7 +259,6 @@ impl OutlierDetector {
             if host.is_ejected || host.multiplier == 0 {
                 continue;
             }
-            // The return was at the time of an evaluation, so this is one, too.
             let from = host.since.saturating_add(self.interval).max(first);
             if from <= last {
                 let times = (last - from) / self.interval + 1;
@@ -275,8 +289,8 @@ impl OutlierDetector {
             }
         }
         if let Some(share) = self.config.failure_percentage {
-            self.rates_from(FAILURE_REQUEST_VOLUME, &mut rates);
-            if rates.len() >= FAILURE_MINIMUM_HOSTS {
+            self.rates_from(self.options.failure_request_volume, &mut rates);
+            if rates.len() >= self.options.failure_minimum_hosts as usize {
                 for &(instance, _) in &rates {
                     let Host {
                         total, succeeded, ..

@@ -68,6 +68,7 @@ fn is_plain_retry(config: &RetryConfig, options: LayerOptions) -> bool {
         deposit_on_success: _,
         clamp: _,
         cost: _,
+        is_connection_pool: _,
         fallback_call: _,
         is_deadline: _,
         repicks,

@@ -8,7 +8,8 @@ use clock::{Duration, Instant};
 pub struct HealthCheckConfig {
     /// The time from one probe to the next; above 0.
     pub interval: Duration,
-    /// The time to answer a probe; above 0, and at most `interval`, so that there is one probe at a time.
+    /// The time to answer a probe; above 0, and at most `interval`, so that there is one probe at a time, except
+    /// for [`HealthChecker::envoy`].
     pub timeout: Duration,
     /// The number of consecutive failures that make a healthy instance unhealthy; at least 1.
     pub unhealthy: u32,
@@ -34,6 +35,18 @@ pub enum HealthTimer {
     Probe,
     /// The timeout of the probe with this number.
     Timeout(u64),
+}
+
+/// How a probe has ended.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum ProbeResult {
+    /// The instance has answered as expected.
+    Passed,
+    /// It has answered with another status, such as 503.
+    Unhealthy,
+    /// The connection was refused, or the answer did not come in time.
+    Unreachable,
 }
 
 /// One caller's view of one instance.
@@ -72,6 +85,10 @@ pub struct HealthChecker {
     /// The number of the last probe.
     number: u64,
     is_waiting: bool,
+    /// When that was sent.
+    sent: Instant,
+    /// See [`Self::envoy`].
+    is_envoy: bool,
 }
 
 impl HealthChecker {
@@ -80,13 +97,26 @@ impl HealthChecker {
     /// # Errors
     /// If a duration or a number is zero, or the timeout is longer than the interval.
     pub fn new(config: HealthCheckConfig, first_number: u64) -> Result<Self, ConfigError> {
+        let checker = Self::envoy(config, first_number)?;
+        if config.timeout > config.interval {
+            return Err(ConfigError::TooLong("timeout", "interval"));
+        }
+        Ok(Self {
+            is_envoy: false,
+            ..checker
+        })
+    }
+
+    /// The same with the rules of Envoy (`health_checker_base_impl.cc`): the interval begins when a probe has ended, so the
+    /// timeout may be longer, and one [`ProbeResult::Unhealthy`] is decisive.
+    ///
+    /// # Errors
+    /// If a duration or a number is zero.
+    pub fn envoy(config: HealthCheckConfig, first_number: u64) -> Result<Self, ConfigError> {
         positive("interval", config.interval.is_zero())?;
         positive("timeout", config.timeout.is_zero())?;
         positive("unhealthy", config.unhealthy == 0)?;
         positive("healthy", config.healthy == 0)?;
-        if config.timeout > config.interval {
-            return Err(ConfigError::TooLong("timeout", "interval"));
-        }
         Ok(Self {
             config,
             is_healthy: true,
@@ -94,7 +124,15 @@ impl HealthChecker {
             contradictions: 0,
             number: first_number,
             is_waiting: false,
+            sent: Instant::ZERO,
+            is_envoy: true,
         })
+    }
+
+    /// Forgets all results, as when its process restarts. Its probes are numbered from `first_number` + 1.
+    pub fn reset(&mut self, first_number: u64) {
+        (self.is_healthy, self.is_confirmed, self.is_waiting) = (true, false, false);
+        (self.contradictions, self.number) = (0, first_number);
     }
 
     /// Treats the instance as confirmed to be healthy, as after many successful probes.
@@ -126,30 +164,56 @@ impl HealthChecker {
             HealthTimer::Probe => {
                 if self.is_waiting {
                     // The process was paused until both timers were due.
-                    self.conclude(false, out);
+                    self.conclude(ProbeResult::Unreachable, out);
                 }
                 self.number += 1;
-                self.is_waiting = true;
+                (self.is_waiting, self.sent) = (true, now);
                 out.push(HealthAction::Probe(self.number));
                 // The timeout first: if both are due at once, the old probe ends before the new one.
                 let timeout = HealthTimer::Timeout(self.number);
                 out.push(HealthAction::SetTimer(timeout, now + self.config.timeout));
-                let next = now + self.config.interval;
-                out.push(HealthAction::SetTimer(HealthTimer::Probe, next));
+                if !self.is_envoy {
+                    self.start(now, self.config.interval, out);
+                }
             }
-            HealthTimer::Timeout(number) => self.on_answer(number, false, out),
+            HealthTimer::Timeout(number) => {
+                self.on_result(now, number, ProbeResult::Unreachable, out);
+            }
         }
     }
 
     /// The probe with this number was answered, well or badly (a refused connection is a bad answer).
-    /// Late answers are ignored.
+    /// Late answers are ignored. For Envoy's rules, use [`Self::on_result`], which knows the time.
     pub fn on_answer(&mut self, number: u64, is_good: bool, out: &mut Vec<HealthAction>) {
-        if self.is_waiting && number == self.number {
-            self.conclude(is_good, out);
-        }
+        let result = if is_good {
+            ProbeResult::Passed
+        } else {
+            ProbeResult::Unreachable
+        };
+        self.on_result(self.sent, number, result, out);
     }
 
-    fn conclude(&mut self, is_good: bool, out: &mut Vec<HealthAction>) {
+    /// The probe with this number has ended. Returns `false` if that comes too late, and is ignored.
+    pub fn on_result(
+        &mut self,
+        now: Instant,
+        number: u64,
+        result: ProbeResult,
+        out: &mut Vec<HealthAction>,
+    ) -> bool {
+        let counts = self.is_waiting && number == self.number;
+        if counts {
+            self.conclude(result, out);
+            if self.is_envoy {
+                self.start(now, self.config.interval, out);
+            }
+        }
+        counts
+    }
+
+    fn conclude(&mut self, result: ProbeResult, out: &mut Vec<HealthAction>) {
+        let is_good = result == ProbeResult::Passed;
+        let is_decisive = self.is_envoy && result == ProbeResult::Unhealthy;
         self.is_waiting = false;
         let was_confirmed = core::mem::replace(&mut self.is_confirmed, true);
         if is_good == self.is_healthy {
@@ -162,7 +226,7 @@ impl HealthChecker {
         } else {
             self.config.unhealthy
         };
-        if self.contradictions >= needed || !was_confirmed {
+        if self.contradictions >= needed || !was_confirmed || is_decisive {
             self.contradictions = 0;
             self.is_healthy = is_good;
             out.push(HealthAction::Changed(is_good));

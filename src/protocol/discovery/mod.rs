@@ -35,7 +35,7 @@ mod lease;
 mod registry;
 
 pub use gossip::{Gossip, GossipAction, GossipConfig, GossipTimer};
-pub use health::{HealthAction, HealthCheckConfig, HealthChecker, HealthTimer};
+pub use health::{HealthAction, HealthCheckConfig, HealthChecker, HealthTimer, ProbeResult};
 pub use lease::{
     LeaseAction, LeaseHolder, Subscriber, SubscriberAction, SubscriberConfig, SubscriberTimer,
 };

@@ -33,9 +33,7 @@ impl Peers {
     /// An attempt has ended, with an outcome if that says something about the instance.
     #[cold]
     pub(crate) fn count_end(&mut self, instance: u32, mut attempt: Attempt, server: &Instance) {
-        if let Some(max_per_instance) = &mut self.max_per_instance {
-            max_per_instance.ended(instance);
-        }
+        self.hosts.add_in_flight(instance, -1);
         if let Some(custom) = &mut self.custom {
             let is_answer = matches!(attempt.outcome, Some(Outcome::Success | Outcome::Degraded));
             attempt.queued = (is_answer && server.local == instance)

@@ -4,8 +4,8 @@ use super::Peers;
 use crate::core::{NO_KEY, NONE, Origin};
 use clock::Instant;
 use engine::{Bits, Keyed};
+use policy::Usable;
 use policy::balance::Balancer;
-use policy::{OutlierDetector, Usable};
 
 /// Separates the draws of a balancer from the other draws of an attempt.
 const BALANCER: u64 = 0x6261_6c61_6e63_6572;
@@ -59,13 +59,16 @@ impl Peers {
             if self.shards.is_some() {
                 return self.pick_in_shard(now, &[], hashed);
             }
-            if self.slow_start.is_some() {
-                return self.pick_with_slow_start(now, key, origin);
+            if let Some(slow_start) = &mut self.slow_start {
+                let (hosts, balancer, keys) = (&mut self.hosts, &mut self.balancer, self.hash_keys);
+                return slow_start.pick(now, key, hosts, balancer, |balancer, usable, key| {
+                    balance(balancer, now, usable, HashInput(keys, key, origin, 0))
+                });
             }
             if self.max_per_instance.is_some() {
                 return self.pick_below_max(now, &[], hashed);
             }
-            usable(&mut self.detector, &self.candidates, now)
+            self.hosts.usable(now)
         } else {
             Usable::All
         };
@@ -79,39 +82,30 @@ impl Peers {
         let Some(shards) = &self.shards else {
             return NONE;
         };
-        let members = self
-            .serving
-            .clone()
-            .unwrap_or_else(|| (0..self.instances).collect());
-        let mut shard = shards.of(hashed.2.tenant(), members);
-        shard.retain(|instance| self.is_candidate(*instance));
-        let healthy = without(
-            usable(&mut self.detector, &self.candidates, now),
-            self.instances,
-            &[],
-        );
-        let wishes: [&dyn Fn(&u32) -> bool; 2] =
-            [&|it| healthy.contains(it), &|it| !attempted.contains(it)];
-        for wish in wishes {
-            if shard.iter().any(wish) {
-                shard.retain(wish);
-            }
-        }
+        let members = (0..self.instances).filter(|it| self.hosts.is_in_rotation(*it));
+        let mut shard = shards.of(hashed.2.tenant(), members.collect());
+        shard.retain(|instance| self.hosts.is_candidate(*instance));
+        let healthy = self.hosts.usable_without(now, &[]);
+        prefer(&mut shard, |it| healthy.contains(it));
+        prefer(&mut shard, |it| !attempted.contains(it));
         if shard.is_empty() {
             return NONE;
         }
         balance(&mut self.balancer, now, Usable::Some(&shard), hashed)
     }
 
-    /// Picks among the instances with room.
+    /// Picks among the instances with room, if possible one that is not in `attempted`. If all are full, the request goes to
+    /// one of them and waits there.
     #[cold]
     fn pick_below_max(&mut self, now: Instant, attempted: &[u32], hashed: HashInput) -> u32 {
-        let usable = usable(&mut self.detector, &self.candidates, now);
-        let all = without(usable, self.instances, &[]);
-        let choice = match &self.max_per_instance {
-            Some(max_per_instance) => max_per_instance.candidates(all, attempted),
-            None => all,
+        let mut choice = self.hosts.usable_without(now, &[]);
+        let has_room = |it: &u32| {
+            self.max_per_instance
+                .is_none_or(|max| self.hosts.in_flight(*it) < max)
         };
+        if prefer(&mut choice, has_room) {
+            prefer(&mut choice, |it| !attempted.contains(it));
+        }
         if let Some(custom) = &mut self.custom {
             let HashInput(_, bits, origin, _) = hashed;
             let key = (origin.key != NO_KEY).then_some(origin.key.into());
@@ -122,36 +116,13 @@ impl Peers {
         balance(&mut self.balancer, now, Usable::Some(&choice), hashed)
     }
 
-    /// Picks new instances less often than others.
-    #[cold]
-    fn pick_with_slow_start(&mut self, now: Instant, key: u64, origin: Origin) -> u32 {
-        let Some(slow_start) = self.slow_start.take() else {
-            return NONE;
-        };
-        let picked = slow_start.pick(now, key, |key, refused| {
-            let hashed = HashInput(self.hash_keys, key, origin, 0);
-            let usable = usable(&mut self.detector, &self.candidates, now);
-            if refused.is_empty() {
-                return balance(&mut self.balancer, now, usable, hashed);
-            }
-            let others = without(usable, self.instances, refused);
-            match &others[..] {
-                [] => NONE,
-                others => balance(&mut self.balancer, now, Usable::Some(others), hashed),
-            }
-        });
-        self.slow_start = Some(slow_start);
-        picked
-    }
-
     /// The instance of one of the connections; one in `attempted` only if there is no other.
     #[cold]
     fn pick_connection(&mut self, now: Instant, attempted: &[u32], key: u64) -> u32 {
-        let kept = self.keeps_connections.then(|| {
-            let serving = usable(&mut self.detector, &self.serving, now);
-            without(serving, self.instances, &[])
-        });
-        let usable = usable(&mut self.detector, &self.candidates, now);
+        let kept = self
+            .keeps_connections
+            .then(|| self.hosts.usable_if_discovered(now));
+        let usable = self.hosts.usable(now);
         let kept = kept.as_deref().map_or(usable, Usable::Some);
         let mut random = Keyed::new(key ^ BALANCER);
         let connections = self.connections.as_mut();
@@ -180,8 +151,7 @@ impl Peers {
         if self.max_per_instance.is_some() {
             return self.pick_below_max(now, attempted, hashed);
         }
-        let usable = usable(&mut self.detector, &self.candidates, now);
-        let others = without(usable, self.instances, attempted);
+        let others = self.hosts.usable_without(now, attempted);
         let picked = match &others[..] {
             [] => NONE,
             others => balance(&mut self.balancer, now, Usable::Some(others), hashed),
@@ -194,28 +164,13 @@ impl Peers {
     }
 }
 
-/// The known instances that are not ejected.
-#[inline]
-fn usable<'a>(
-    detector: &'a mut Option<Box<OutlierDetector>>,
-    known: &'a Option<Vec<u32>>,
-    now: Instant,
-) -> Usable<'a> {
-    let known = known.as_deref().map_or(Usable::All, Usable::Some);
-    match detector {
-        None => known,
-        Some(detector) => detector.usable_among(now, known),
+/// Keeps the instances that meet a wish, if there are any. Returns whether there are.
+fn prefer(instances: &mut Vec<u32>, wish: impl Fn(&u32) -> bool) -> bool {
+    let is_possible = instances.iter().any(&wish);
+    if is_possible {
+        instances.retain(wish);
     }
-}
-
-/// The usable instances, without `some`.
-fn without(usable: Usable<'_>, instances: u32, some: &[u32]) -> Vec<u32> {
-    let mut others: Vec<u32> = match usable {
-        Usable::Some(usable) => usable.to_vec(),
-        Usable::All => (0..instances).collect(),
-    };
-    others.retain(|instance| !some.contains(instance));
-    others
+    is_possible
 }
 
 /// The input of a balancer that hashes: the number of keys over which requests without a key are spread, random

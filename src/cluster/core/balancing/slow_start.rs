@@ -1,12 +1,17 @@
 //! Slow start, as in Envoy: an instance that a caller has just learned of gets fewer requests at first.
 //!
-//! The balancer picks an instance as usual. If that is new, the pick is accepted with the instance's weight as
-//! the probability; otherwise the balancer picks again.
+//! With `preset: envoy`, that lowers its weight in the balancer. Any other balancer picks as usual; if the instance is new,
+//! the pick is accepted with the instance's share as the probability, and otherwise the balancer picks again.
 
+use super::BalancingConfig;
+use super::hosts::Hosts;
 use crate::core::NONE;
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed};
+use policy::Usable;
+use policy::balance::Balancer;
 use policy::config::BalancerConfig;
+use std::sync::Arc;
 
 /// Envoy's `min_weight_percent`.
 const MIN_WEIGHT: f64 = 0.1;
@@ -17,53 +22,55 @@ const MAX_PICKS: u64 = 100;
 /// Separates these random numbers from the others of an attempt.
 const NEWCOMER: u64 = 0x6e65_7763_6f6d_6572;
 
-/// The new instances of one caller.
+/// The slow start of one caller.
 #[derive(Debug)]
-pub(crate) struct SlowStart {
+pub(super) struct SlowStart {
     window: Duration,
     /// Whether the balancer compares instances, and would therefore pick the same one again.
     compares: bool,
-    /// By instance: when the caller learned of it; [`Instant::NEVER`] if that was long ago.
-    since: Box<[Instant]>,
+    /// By instance, if the balancer takes weights: the full ones.
+    full_weights: Option<Arc<[f64]>>,
+    /// The weights at the last pick.
+    weights: Vec<f64>,
 }
 
 impl SlowStart {
-    pub(crate) fn new(window: Duration, balancer: &BalancerConfig, instances: u32) -> Self {
-        Self {
-            window,
-            compares: compares(balancer),
-            since: vec![Instant::NEVER; instances as usize].into(),
-        }
+    pub(super) fn of(config: &BalancingConfig) -> Option<Self> {
+        Some(Self {
+            window: config.slow_start?,
+            compares: compares(&config.balancer),
+            full_weights: config.weights.clone(),
+            weights: Vec::new(),
+        })
     }
 
-    /// The instances that the caller knows have changed from `before` to `after`; `None`: all.
-    pub(crate) fn learn(&mut self, now: Instant, before: Option<&[u32]>, after: Option<&[u32]>) {
-        let knows = |list: Option<&[u32]>, local| list.is_none_or(|list| list.contains(&local));
-        for (local, since) in (0..).zip(&mut self.since) {
-            if knows(after, local) && !knows(before, local) {
-                *since = now;
-            }
-        }
-    }
-
-    /// The number of requests to an instance, as a share of the usual number.
-    fn weight(&self, now: Instant, local: u32) -> f64 {
-        let since = self.since[local as usize];
-        if since == Instant::NEVER {
-            return 1.0;
-        }
-        let time = now.since(since).as_secs_f64() / self.window.as_secs_f64();
-        time.clamp(MIN_WEIGHT, 1.0)
-    }
-
-    /// Lets a balancer pick until a pick is accepted. `balance` gets a key, and the new instances that it must
-    /// not pick.
-    pub(crate) fn pick(
-        &self,
+    /// Picks an instance. `balance` asks the balancer once, with a key.
+    #[cold]
+    pub(super) fn pick(
+        &mut self,
         now: Instant,
         key: u64,
-        mut balance: impl FnMut(u64, &[u32]) -> u32,
+        hosts: &mut Hosts,
+        balancer: &mut Balancer,
+        balance: impl Fn(&mut Balancer, Usable<'_>, u64) -> u32,
     ) -> u32 {
+        let window = self.window.as_secs_f64();
+        let share = |hosts: &Hosts, host| {
+            let age = hosts
+                .candidate_since(host)
+                .map(|since| now.since(since).as_secs_f64());
+            age.map_or(1.0, |age| (age / window).clamp(MIN_WEIGHT, 1.0))
+        };
+        if let Some(full) = &self.full_weights {
+            self.weights.clear();
+            self.weights.extend(
+                (0..)
+                    .zip(&**full)
+                    .map(|(host, full)| full * share(hosts, host)),
+            );
+            balancer.set_weights(&self.weights);
+            return balance(balancer, hosts.usable(now), key);
+        }
         let mut refused = Vec::new();
         let mut last = NONE;
         for number in 0..MAX_PICKS {
@@ -71,13 +78,21 @@ impl SlowStart {
                 0 => key,
                 again => Keyed::child(key, again),
             };
-            let picked = balance(key, &refused);
+            let picked = if refused.is_empty() {
+                balance(balancer, hosts.usable(now), key)
+            } else {
+                balance(
+                    balancer,
+                    Usable::Some(&hosts.usable_without(now, &refused)),
+                    key,
+                )
+            };
             if picked == NONE {
                 break;
             }
             last = picked;
-            let weight = self.weight(now, picked);
-            if weight == 1.0 || Keyed::new(key ^ NEWCOMER).unit() < weight {
+            let share = share(hosts, picked);
+            if share == 1.0 || Keyed::new(key ^ NEWCOMER).unit() < share {
                 break;
             }
             if self.compares {

@@ -122,12 +122,11 @@ impl Core {
         }
     }
 
-    /// The caller knows of no instance with room: the attempt fails at once, unless the service scales to zero.
+    /// The caller knows of no instance with room: the attempt fails at once, unless it may wait for one.
     #[cold]
-    fn find_no_instance(&mut self, call: CallId, slot: TaskId) {
-        let service = self.peers[self.calls[call].peers].service;
-        if self.services[service as usize].scales_to_zero {
-            self.await_instance(slot, service);
+    pub(super) fn find_no_instance(&mut self, call: CallId, slot: TaskId) {
+        if self.may_await_instance(call) {
+            self.await_instance(call, slot);
             return;
         }
         let task = &mut self.tasks[slot];

@@ -117,6 +117,12 @@ impl Env for CallEnv<'_> {
         self.peers[self.peers_id].pick_untried(self.now, tried, key, self.call.origin, repick)
     }
 
+    fn is_usable(&mut self, instance: u32) -> bool {
+        self.peers[self.peers_id]
+            .hosts
+            .is_usable(self.now, instance)
+    }
+
     fn pushback(&mut self) -> Pushback {
         self.pushback
     }

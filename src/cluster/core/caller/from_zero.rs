@@ -1,5 +1,6 @@
 //! Attempts that wait for an instance of a service that scales to zero, or for a free slot at one, as at the activator
-//! of Knative 1.23 (`throttler.go`). An attempt has its slot until it ends for its caller.
+//! of Knative 1.23 (`throttler.go`). An attempt has its slot until it ends for its caller. The attempts of a gRPC client
+//! wait in the same way while it connects.
 //!
 //! Such an attempt is in transit to no instance yet, so its caller can give it up like any other.
 
@@ -7,13 +8,31 @@ use crate::core::{CallId, Core, Event, InstanceId, NONE, Notice, TaskId};
 use crate::span::Activity;
 
 impl Core {
+    /// Whether an attempt of a call waits if it finds no instance.
+    pub(super) fn may_await_instance(&self, call: CallId) -> bool {
+        let peers = &self.peers[self.calls[call].peers];
+        self.services[peers.service as usize].scales_to_zero || peers.hosts.awaits_connection()
+    }
+
     /// An attempt has found no instance of a service, and waits for one.
-    pub(super) fn await_instance(&mut self, root: TaskId, service: u32) {
+    pub(super) fn await_instance(&mut self, call: CallId, root: TaskId) {
+        let id = self.calls[call].peers;
+        let service = self.peers[id].service;
         self.tasks[root].instance = InstanceId::NONE;
         self.services[service as usize].awaiting.push_back(root);
+        if self.reporter.details {
+            self.reporter.activity(root, Activity::AwaitingInstance);
+        }
+        if self.peers[id].hosts.is_grpc() {
+            self.notify(Notice::Connect(id));
+        }
+        if !self.services[service as usize].scales_to_zero {
+            return self.record_no_instance_cause(call, root);
+        }
         self.add_demand(service, 1);
-        let peers = &self.peers[self.calls[self.tasks[root].call].peers];
-        let are_busy = peers.needs_slots && (0..peers.instances).any(|it| peers.is_candidate(it));
+        let peers = &self.peers[id];
+        let are_busy =
+            peers.needs_slots && (0..peers.instances).any(|it| peers.hosts.is_candidate(it));
         if peers.needs_slots {
             self.reporter.add_queued(service, 1);
         }
@@ -21,9 +40,6 @@ impl Core {
             self.reporter.awaits_instance(service as usize);
         }
         self.record_awaiting_cause(root, service, are_busy);
-        if self.reporter.details {
-            self.reporter.activity(root, Activity::AwaitingInstance);
-        }
         self.notify(Notice::Wanted { service });
     }
 
@@ -57,12 +73,19 @@ impl Core {
         }
     }
 
-    /// Sends or drops a waiting attempt; returns `false` if it has to wait on.
+    /// Sends, fails or drops a waiting attempt; returns `false` if it has to wait on.
     fn end_wait(&mut self, root: TaskId, service: u32) -> bool {
-        if self.tasks[root].call == CallId::NONE {
+        let call = self.tasks[root].call;
+        if call == CallId::NONE {
             self.release_root(root);
         } else if !self.try_sending(root, service) {
-            return false;
+            if self.may_await_instance(call) {
+                return false;
+            }
+            self.find_no_instance(call, root);
+        }
+        if !self.services[service as usize].scales_to_zero {
+            return true;
         }
         self.add_demand(service, -1);
         if !self.services[service as usize].free_slots.is_empty() {

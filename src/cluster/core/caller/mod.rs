@@ -5,6 +5,7 @@
 //! [`attempt`] handles a single attempt.
 
 mod attempt;
+pub(super) mod broken;
 pub(super) mod call_graph;
 pub(super) mod decision;
 mod fallback;
@@ -244,8 +245,12 @@ impl Core {
             task.degraded = true;
             return Outcome::Success;
         }
-        // Whatever the failure of the call, it is an error of the handler.
-        Outcome::Error
+        let service = self.instances[task.instance].service;
+        if self.services[service as usize].passes_on_failures {
+            outcome
+        } else {
+            Outcome::Error
+        }
     }
 
     /// Whether what follows can be called directly, rather than put on the agenda: a chain of calls that take

@@ -161,7 +161,7 @@ impl Core {
         self.record_chain(root, |tracker, core| {
             let (record, edge) = (&core.calls[call], core.edge_of(call));
             let peers = &core.peers[core.channels[record.channel].peers];
-            let has_ejected = peers.detector.as_ref().is_some_and(|it| it.ejected() > 0);
+            let has_ejected = peers.hosts.ejected() > 0;
             let mut instances = core.instances_of(peers.service);
             if has_ejected && instances.any(|id| core.instances[id].has_started()) {
                 let why = tracker.why_any_down(core, peers.service);

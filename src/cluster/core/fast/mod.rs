@@ -235,7 +235,7 @@ impl Core {
                 self.read(id, table);
                 return Next::Run(id);
             }
-            Op::Fail { ratio } if step_bits(&self.tasks[id]).unit() >= ratio => {
+            Op::Fail { ratio, .. } if step_bits(&self.tasks[id]).unit() >= ratio => {
                 self.tasks[id].pc += 1;
                 return Next::Run(id);
             }

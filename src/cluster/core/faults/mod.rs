@@ -14,6 +14,7 @@ use crate::core::{Address, Core, Event, InstanceId, Table, sampler};
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed, Sampler, Stamp, Stream, stream_key};
 use model::{CrashMode, FaultKind, Model, Occurrence, Part, Place, ZoneId};
+use policy::Outcome;
 
 /// A fault while the world runs.
 #[derive(Debug)]
@@ -28,6 +29,8 @@ pub(crate) struct Fault {
     /// The instances at its place, in order; for a share of them or the crash of a leader, those of the last time.
     instances: Vec<InstanceId>,
     pub(crate) active: bool,
+    /// How requests fail, if it is one of errors.
+    outcome: Outcome,
     stream: Stream,
     /// Draws a share of the instances.
     victims: Keyed,
@@ -88,6 +91,7 @@ pub(crate) fn faults(
                 kind,
                 instances: place.map_or_else(Vec::new, |place| located(place, all_instances)),
                 active: false,
+                outcome: model::internal::error_outcome(model, number as usize),
                 stream: Stream::new(key("times")),
                 victims: Keyed::new(key("instances")),
             });
@@ -311,6 +315,21 @@ impl Core {
                 _ => 1.0,
             });
         factors.product()
+    }
+
+    /// How a request fails for which a number below the `error_ratio` of its instance was drawn. Each source of errors
+    /// has its part of that range.
+    pub(in crate::core) fn error_outcome(&self, id: InstanceId, drawn: f64) -> Outcome {
+        let mut good = 1.0 - self.revisions.conditions(self.instances[id].revision).1;
+        let mut outcome = Outcome::Error;
+        for fault in self.faults.iter().filter(|fault| fault.hits(id)) {
+            if let FaultKind::Errors { ratio, .. } = fault.kind
+                && drawn >= 1.0 - good
+            {
+                (good, outcome) = (good * (1.0 - ratio), fault.outcome);
+            }
+        }
+        outcome
     }
 
     /// Updates the speed and the errors of instances for the current faults; work in progress changes its

@@ -115,10 +115,10 @@ impl Core {
                     task.pc = self.program.alternative(table, step_bits(task).unit());
                 }
                 Op::Jump { to } => task.pc = to,
-                Op::Fail { ratio } => {
+                Op::Fail { ratio, outcome } => {
                     if step_bits(task).unit() < ratio {
                         self.record_fail_step_cause(id);
-                        self.task_ended(id, Outcome::Error);
+                        self.task_ended(id, outcome);
                         return;
                     }
                     task.pc += 1;

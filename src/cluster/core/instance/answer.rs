@@ -41,9 +41,10 @@ impl Core {
         let (open, service) = (instance.open, instance.service as usize);
         if instance.error_ratio > 0.0
             && outcome.is_success()
-            && Keyed::new(task.key ^ FAULT).unit() < instance.error_ratio
+            && let drawn = Keyed::new(task.key ^ FAULT).unit()
+            && drawn < instance.error_ratio
         {
-            outcome = Outcome::Error;
+            outcome = self.error_outcome(task.instance, drawn);
             self.record_failure_cause(root);
         }
         self.reporter.completed(service);

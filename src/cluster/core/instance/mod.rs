@@ -30,6 +30,7 @@ use admission::Guard;
 use clock::{Duration, Instant};
 use engine::{Sampler, Stamp};
 use meter::Meter;
+use model::internal::{balancer_options, passes_on_failures};
 use model::{Abandoned, CrashMode, Discovery, Model, Placed, Threading};
 use policy::Queue;
 use processor_sharing::ProcessorSharing;
@@ -181,6 +182,8 @@ pub(crate) struct ServiceState {
     pub(crate) startup: Sampler,
     /// Whether callers may know fewer than all of its instances.
     pub(crate) is_discovered: bool,
+    /// Whether its handlers fail with the outcome of a failed call, rather than with an error.
+    pub(crate) passes_on_failures: bool,
     /// The instance that leads, where it is replicated, as an observer of all replicas sees it.
     pub(crate) leader: Option<InstanceId>,
     /// Whether a version is being rolled out or back, so that autoscaling is suspended.
@@ -295,10 +298,13 @@ pub(super) fn services(model: &Model) -> Vec<ServiceState> {
         instances: model.slots(number),
         startup: sampler::lower(&service.startup),
         is_discovered: service.discovery != Discovery::Static
+            || balancer_options(model, number).grpc().is_some()
+            || balancer_options(model, number).is_envoy() && service.outlier_ejection.is_some()
             || model.is_drained(number)
             || service.autoscale.is_some()
             || model.deployments.iter().any(|d| d.service == number),
         leader: None,
+        passes_on_failures: passes_on_failures(model, number),
         is_changing: false,
         writes: (service.standby.as_ref()).map_or_else(Vec::new, |it| it.writes.clone()),
         scales_to_zero: service.autoscale.as_ref().is_some_and(|it| it.min == 0),

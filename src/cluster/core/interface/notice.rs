@@ -3,7 +3,7 @@
 //! The world delivers notices, the oldest first, before anything else happens at the instant.
 
 use crate::core::id::JobId;
-use crate::core::{Core, InstanceId, StepId, TaskId};
+use crate::core::{Core, InstanceId, PeersId, StepId, TaskId};
 
 /// One notice. Instances, roots and jobs are named by their numbers in the core.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -37,6 +37,8 @@ pub(crate) enum Notice {
     Promoted { service: u32 },
     /// A request waits for an instance of a service that scales to zero.
     Wanted { service: u32 },
+    /// A gRPC client may need another connection: its hosts have changed, or a request waits for one.
+    Connect(PeersId),
     /// A request that only the leader of a group may serve has reached one of its replicas.
     AtReplica(TaskId),
     /// A task waits for a station to do its step.

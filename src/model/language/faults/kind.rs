@@ -9,6 +9,7 @@ use crate::language::reader::{List, Reader, Spanned};
 use crate::language::shape::{record, words};
 use crate::types::{CrashMode, Distribution, Each, FaultKind, Place};
 use clock::Duration;
+use policy::Outcome;
 
 record! {
     /// A fault, once (`at`, `for`) or repeatedly (`mtbf`, `mttr`).
@@ -141,6 +142,8 @@ fault_at_place! {
     ErrorsShape {
         /// The share of requests that fail.
         required ratio: Ratio,
+        /// The kind of failure that their callers see, which decides about retries and ejection.
+        default with: Outcome = "error",
     }
 }
 

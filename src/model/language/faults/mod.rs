@@ -27,6 +27,10 @@ pub(crate) fn resolve(
     for mut fault in faults.0 {
         let mut when = occurrence(&mut fault);
         let only_server = fault.crash.as_ref().map(|crash| crash.only_server);
+        let outcome = fault.errors.as_ref().map(|errors| *errors.with);
+        if let Some(outcome) = outcome.filter(|it| *it != policy::Outcome::Error) {
+            cx.options.error_outcomes.insert(resolved.len(), outcome);
+        }
         let each = fault.each.span();
         let kind = match fault.config.take() {
             Some(Spanned { value, span }) => {

@@ -21,7 +21,9 @@ use crate::language::policies::hedge::{HedgeShape, resolve_hedge};
 use crate::language::policies::rate_limit::{RateLimitShape, resolve_rate_limit};
 use crate::language::policies::retry::{RetryShape, resolve_retry};
 use crate::language::quantity::Count;
-use crate::language::reader::{List, NamedMap, Reader, Spanned, WithKeySpans, apply_keys};
+use crate::language::reader::{
+    List, NamedMap, OptionalKey, Reader, Spanned, WithKeySpans, apply_keys,
+};
 use crate::language::shape::{choice, record, words};
 use crate::syntax::problem::Span as TextSpan;
 use crate::types::{Distribution, Policy};
@@ -138,9 +140,12 @@ words! {
 record! {
     /// Limits the number of concurrent calls.
     BulkheadShape {
+        /// With `envoy`, it is a pool of HTTP/1.1 connections: a call gets its instance first, and waits for a connection
+        /// to that one.
+        optional preset: BulkheadPreset,
         /// The maximum number of concurrent calls.
         #[role(Capacity)]
-        default max_concurrent: Count<1, 1_000_000> = "25",
+        optional max_concurrent: Count<1, 1_000_000> = "25",
         /// How many more may wait; with 0 they are rejected at once. With `max_wait` the default is no limit.
         #[role(Capacity)]
         optional queue: Count<0, 10_000_000> = "0",
@@ -149,6 +154,38 @@ record! {
         optional max_wait: Duration,
         /// What shares the limit.
         default scope: Scope = "service",
+    }
+}
+
+/// Envoy's connection pool.
+pub(crate) struct BulkheadPreset;
+
+words! {
+    /// The proxy whose limits are imitated.
+    "a preset": BulkheadPreset {
+        /// `max_concurrent` is Envoy's `max_connections`, and `queue` its `max_pending_requests`; both are 1024 when absent.
+        "envoy" => Self,
+    }
+}
+
+/// Envoy's default for both limits of its pool.
+const ENVOY_POOL_LIMIT: u32 = 1024;
+
+fn resolve_bulkhead(shape: &BulkheadShape, cx: &mut Reader<'_>) -> BulkheadConfig {
+    let of_preset = shape.preset.as_ref().map(|_| ENVOY_POOL_LIMIT);
+    if of_preset.is_some() && *shape.scope == Scope::Instance {
+        cx.problem(
+            shape.scope.span,
+            "the limits of `preset: envoy` hold for all instances together",
+        )
+        .help("remove `scope` or `preset`");
+    }
+    let unstated_queue = shape.max_wait.as_ref().map_or(0, |_| u32::MAX);
+    BulkheadConfig {
+        max_concurrent: shape.max_concurrent.plain().or(of_preset).unwrap_or(25),
+        queue: shape.queue.plain().or(of_preset).unwrap_or(unstated_queue),
+        max_wait: shape.max_wait.plain(),
+        scope: *shape.scope,
     }
 }
 
@@ -257,16 +294,10 @@ fn resolve_layer(
             options.cost = limit.value.value.resolve_cost(cx);
             resolve_rate_limit(limit.value, cx)?
         }
-        Layer::Bulkhead(bulkhead) => LayerConfig::Bulkhead(BulkheadConfig {
-            max_concurrent: bulkhead.max_concurrent.0,
-            queue: match (&bulkhead.queue, &bulkhead.max_wait) {
-                (Some(queue), _) => queue.0,
-                (None, Some(_)) => u32::MAX,
-                (None, None) => 0,
-            },
-            max_wait: bulkhead.max_wait.map(|wait| wait.value),
-            scope: *bulkhead.scope,
-        }),
+        Layer::Bulkhead(bulkhead) => {
+            options.is_connection_pool = bulkhead.preset.is_some();
+            LayerConfig::Bulkhead(resolve_bulkhead(&bulkhead, cx))
+        }
         Layer::ConcurrencyLimit(limit) => {
             LayerConfig::ConcurrencyLimit(resolve_concurrency(&limit, cx)?)
         }

@@ -1,5 +1,6 @@
 //! `balancer`: how callers choose an instance.
 
+use super::balancer_presets::{KeepaliveShape, ReconnectShape, Software, usual_kind};
 use super::balancing::{PerConnectionShape, PriorityLevelsShape, check_balancer};
 use super::outliers::OutlierShape;
 use crate::language::defs::{Defs, parsed};
@@ -10,6 +11,7 @@ use crate::language::shape::{choice, record};
 use crate::syntax::problem::Span;
 use crate::syntax::tree::{Node, NodeKind};
 use crate::types::Reconnect;
+use clock::Duration;
 use policy::config::{BalancerConfig, ConnectionConfig, PriorityLevels};
 use policy::custom::balancer::CustomBalancerConfig;
 use serde_json::{Value as Json, json};
@@ -17,56 +19,78 @@ use serde_json::{Value as Json, json};
 /// A balancer, with what may stand beside its kind.
 pub(crate) struct BalancerKey {
     pub(super) kind: BalancerShape,
-    pub(super) ejection: Option<Spanned<OutlierShape>>,
-    pub(super) slow_start: Option<Spanned<PositiveDuration>>,
-    pub(super) max_per_instance: Option<Spanned<MaxRequests>>,
+    pub(super) settings: BalancerSettings,
 }
 
-/// The most requests that a caller has at one instance.
-type MaxRequests = Count<1, 1_000_000>;
+record! {
+    /// The keys that are allowed beside the kind of a balancer.
+    BalancerSettings {
+        /// When callers stop using a failing instance for a while; never when absent.
+        optional outlier_ejection: OutlierShape,
+        /// The time over which a new instance gets more and more requests, up to its full share.
+        optional slow_start: PositiveDuration,
+        /// The most requests that a caller has at one instance, as long as another has room.
+        optional max_per_instance: Count<1, 1_000_000>,
+        /// The software that decides in each caller which instances are usable.
+        optional preset: Software,
+        /// For `envoy`: a change of health within this time after the last one waits for as long.
+        optional merge_window: Duration = "1s",
+        /// For `grpc`: whether calls wait while all connections have failed.
+        optional wait_for_ready: bool = "false",
+        /// For `grpc`: the pauses between attempts to connect.
+        optional reconnect_backoff: ReconnectShape,
+        /// For `grpc`: pings that find an unresponsive instance; none when absent.
+        optional keepalive: KeepaliveShape,
+    }
+}
 
-/// The keys that are allowed beside the kind.
-const EJECTION: &str = "outlier_ejection";
-const SLOW_START: &str = "slow_start";
-const MAX_PER_INSTANCE: &str = "max_per_instance";
-const EXTRA_KEYS: [&str; 3] = [EJECTION, SLOW_START, MAX_PER_INSTANCE];
+/// The keys of [`BalancerSettings`].
+const SETTINGS: [&str; 8] = [
+    "outlier_ejection",
+    "slow_start",
+    "max_per_instance",
+    "preset",
+    "merge_window",
+    "wait_for_ready",
+    "reconnect_backoff",
+    "keepalive",
+];
 
 impl Value for BalancerKey {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        let ejection = node.get(EJECTION).map(|node| Value::read(node, cx));
-        let slow_start = node.get(SLOW_START).map(|node| Value::read(node, cx));
-        let max_per_instance = node.get(MAX_PER_INSTANCE).map(|node| Value::read(node, cx));
-        let mut rest = node.clone();
-        if EXTRA_KEYS.iter().any(|key| node.get(key).is_some()) {
-            rest.remove_keys(|key| EXTRA_KEYS.contains(&key));
-            if rest.entries().is_empty() {
-                rest = Node::plain("random", node.span);
+        let (mut kind, mut settings) = (node.clone(), node.clone());
+        if SETTINGS.iter().any(|key| node.get(key).is_some()) {
+            settings.remove_keys(|key| !SETTINGS.contains(&key));
+            kind.remove_keys(|key| SETTINGS.contains(&key));
+            if kind.entries().is_empty() {
+                let usual = node
+                    .get("preset")
+                    .map_or("random", |it| usual_kind(it.text()));
+                kind = Node::plain(usual, node.span);
             }
+        } else {
+            settings.kind = NodeKind::Map(Vec::new().into());
         }
+        let settings = BalancerSettings::read(&settings, cx);
         Some(Self {
-            kind: BalancerShape::read(&rest, cx)?,
-            ejection: ejection.flatten(),
-            slow_start: slow_start.flatten(),
-            max_per_instance: max_per_instance.flatten(),
+            kind: BalancerShape::read(&kind, cx)?,
+            settings: settings?,
         })
     }
 
     fn schema(defs: &mut Defs) -> Json {
         BalancerShape::schema(defs);
-        let beside = [
-            (EJECTION, OutlierShape::schema(defs)),
-            (SLOW_START, PositiveDuration::schema(defs)),
-            (MAX_PER_INSTANCE, MaxRequests::schema(defs)),
-        ];
         let mut forms = defs.get("BalancerShape")["oneOf"].clone();
+        BalancerSettings::schema(defs);
+        let settings = defs.get("BalancerSettings");
         if let Some(forms) = forms.as_array_mut() {
             let alone = r#"{"type": "object", "minProperties": 1, "additionalProperties": false}"#;
             forms.push(parsed(alone));
         }
         for form in forms.as_array_mut().into_iter().flatten() {
             if form["type"] == "object" {
-                for (key, schema) in &beside {
-                    form["properties"][key] = schema.clone();
+                for key in SETTINGS {
+                    form["properties"][key] = settings["properties"][key].clone();
                 }
             }
         }
@@ -93,8 +117,8 @@ choice! {
         "zone_aware" => ZoneAware(ZoneAwareShape),
         /// In proportion to weights, by smooth weighted round robin.
         "weighted" => Weighted(WeightsShape),
-        /// One connection to a random instance, which all requests of the caller follow.
-        "pick_first" => PickFirst(NoSettings),
+        /// One connection, which all requests of the caller follow.
+        "pick_first" => PickFirst(PickFirstShape),
         /// One instance for each connection; requests follow the connections.
         "per_connection" => PerConnection(PerConnectionShape),
         /// In the caller's own zone while enough of its instances are healthy, then also in the others (Envoy).
@@ -146,6 +170,16 @@ record! {
         optional choices: Count<1, 10_000>,
         /// Whether one instance may be drawn twice.
         default with_replacement: bool = "false",
+        /// One weight per instance. If they differ, each is divided by the outstanding requests plus one, as in Envoy.
+        optional weights: List<Count<1, 1_000_000>, 1>,
+    }
+}
+
+record! {
+    /// One connection to one instance.
+    PickFirstShape {
+        /// Whether that is a random one, rather than the first. Only `preset: grpc` takes the first, and does so when absent.
+        optional shuffle: bool,
     }
 }
 
@@ -307,10 +341,14 @@ fn resolve_balancer(shape: BalancerShape, instances: u32, cx: &mut Reader<'_>) -
     match shape {
         BalancerShape::Random(_) => BalancerConfig::Random,
         BalancerShape::RoundRobin(_) => BalancerConfig::RoundRobin,
-        BalancerShape::LeastRequests(shape) => BalancerConfig::LeastRequests {
-            choices: shape.choices.as_ref().map(|choices| choices.0),
-            with_replacement: *shape.with_replacement,
-        },
+        BalancerShape::LeastRequests(shape) => {
+            let weights = shape.weights.iter().flat_map(|list| &list.0);
+            cx.service.balancer.weights = weights.map(|weight| weight.0).collect();
+            BalancerConfig::LeastRequests {
+                choices: shape.choices.as_ref().map(|choices| choices.0),
+                with_replacement: *shape.with_replacement,
+            }
+        }
         BalancerShape::PeakEwma(shape) => BalancerConfig::PeakEwma {
             decay: shape.decay.0,
         },

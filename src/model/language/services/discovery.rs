@@ -4,7 +4,7 @@ use super::ServiceShape;
 use super::lifecycle::{ProbeShape, probed_endpoint, resolve_probe};
 use crate::language::names::Names;
 use crate::language::quantity::{Count, PositiveDuration, Ratio};
-use crate::language::reader::{NamedMap, Reader, Spanned};
+use crate::language::reader::{NamedMap, OptionalKey, Reader, Spanned};
 use crate::language::shape::{choice, record};
 use crate::types::{Discovery, Distribution, Gossip, HealthCheck, Kubernetes, Lease, ServiceId};
 use clock::Duration;
@@ -36,7 +36,7 @@ choice! {
 record! {
     /// Active health checks; the defaults are HAProxy's.
     HealthCheckShape {
-        /// The time from the start of one probe to the start of the next.
+        /// The time from the start of one probe to the start of the next; from its end if callers are Envoys.
         #[role(Threshold)]
         default interval: PositiveDuration = "2s",
         /// How long a response may take; `interval` when absent.
@@ -47,9 +47,9 @@ record! {
         default unhealthy: Count<1, 1_000_000> = "3",
         /// The number of successes in a row after which it is used again.
         default healthy: Count<1, 1_000_000> = "2",
-        /// With a smaller share of healthy instances, a caller uses all of them; Envoy has 50 %.
+        /// With a smaller share of healthy instances, a caller uses all of them; 50 % when absent if callers are Envoys.
         #[role(Tuning)]
-        default panic_threshold: Ratio = "0%",
+        optional panic_threshold: Ratio = "0%",
         /// The endpoint that a probe runs like a request; when absent, the instance responds at once.
         optional endpoint: String,
     }
@@ -159,7 +159,8 @@ fn health_check(
 ) -> HealthCheck {
     let interval = shape.interval.0;
     let timeout = shape.timeout.as_ref();
-    if let Some(timeout) = timeout.filter(|timeout| timeout.0 > interval) {
+    let is_envoy = cx.service.balancer.is_envoy();
+    if let Some(timeout) = timeout.filter(|timeout| timeout.0 > interval && !is_envoy) {
         let message = format!("`timeout` is longer than `interval`, which is {interval}");
         cx.problem(timeout.span, message)
             .help("there is one probe at a time: shorten `timeout`, or make `interval` longer");
@@ -169,7 +170,11 @@ fn health_check(
         timeout: timeout.map_or(interval, |timeout| timeout.0),
         unhealthy: shape.unhealthy.0,
         healthy: shape.healthy.0,
-        panic_threshold: shape.panic_threshold.0,
+        panic_threshold: (shape.panic_threshold.plain()).unwrap_or(if is_envoy {
+            0.5
+        } else {
+            0.0
+        }),
         endpoint: probed_endpoint(shape.endpoint.as_ref(), service, names, cx),
     }
 }

@@ -3,6 +3,7 @@
 mod admission;
 mod autoscale;
 mod balancer;
+mod balancer_presets;
 mod balancing;
 mod batching;
 mod cores;
@@ -107,6 +108,8 @@ record! {
         /// What happens to a request whose caller has given up.
         #[role(Tuning)]
         default abandoned: Abandoned = "serve",
+        /// How a handler fails when one of its calls does.
+        default failed_calls: FailedCalls = "error",
         /// How callers choose an instance.
         default balancer: BalancerKey = "random",
         /// When callers stop using a failing instance for a while; never when absent.
@@ -180,6 +183,23 @@ words! {
         "drop_queued" => Self::DropQueued,
         /// It is removed from the queue, or stopped while it is being served.
         "cancel" => Self::Cancel,
+    }
+}
+
+/// How a handler fails when one of its calls does.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum FailedCalls {
+    Error,
+    PassOn,
+}
+
+words! {
+    /// How a handler fails when one of its calls does.
+    "a way to fail": FailedCalls {
+        /// With an `error`, such as HTTP 500.
+        "error" => Self::Error,
+        /// With the same kind of failure, like a gRPC handler that returns the status that it got.
+        "pass_on" => Self::PassOn,
     }
 }
 
@@ -259,13 +279,9 @@ fn resolve_service(
     let batching = resolve_batching(&shape, scheduling, cx);
     let usual = batching.map_or(Threading::Blocking, |_| Threading::Async);
     let endpoints = resolve_endpoints(id, shape.endpoints, names, cx);
-    let BalancerKey {
-        kind,
-        ejection,
-        slow_start,
-        max_per_instance,
-    } = shape.balancer.value;
-    let ejection = shape.outlier_ejection.or(ejection);
+    let BalancerKey { kind, settings } = shape.balancer.value;
+    let (slow_start, max_per_instance) = (settings.slow_start, settings.max_per_instance);
+    let ejection = shape.outlier_ejection.or(settings.outlier_ejection);
     let mut balancing = resolve_balancing(kind, instances, cx);
     if let Some(custom) = balancing.custom.take() {
         cx.options.custom_balancers.insert(id, custom);
@@ -385,7 +401,10 @@ fn check_combinations(shape: &ServiceShape, cx: &mut Reader<'_>) {
         cx.problem(shape.instances.span, "`instances` is 0, and nothing starts one")
             .help("use 1 or more, or start them on demand: `autoscale: {min: 0, max: 10, concurrency: 1}`");
     }
-    if let (Some(inner), Some(own)) = (&shape.balancer.ejection, &shape.outlier_ejection) {
+    if let (Some(inner), Some(own)) = (
+        &shape.balancer.settings.outlier_ejection,
+        &shape.outlier_ejection,
+    ) {
         cx.problem(inner.span, "`outlier_ejection` is set twice")
             .help("set it once: as a key of the service, or of its `balancer`")
             .note(own.span, "it is also set here");
@@ -396,8 +415,8 @@ fn check_combinations(shape: &ServiceShape, cx: &mut Reader<'_>) {
         cx.problem(at, "`pressure` does not work with `batching`")
             .help("remove one of them");
     }
-    let balancer = &shape.balancer;
-    if let BalancerShape::ShuffleShard(_) = balancer.kind
+    let balancer = &shape.balancer.settings;
+    if let BalancerShape::ShuffleShard(_) = shape.balancer.kind
         && let Some(at) = balancer
             .slow_start
             .span()

@@ -1,6 +1,7 @@
 //! The keys of a service that are only stored in its [`ServiceOptions`](crate::types::ServiceOptions).
 
-use super::ServiceShape;
+use super::balancer_presets::resolve_preset;
+use super::{FailedCalls, ServiceShape};
 use crate::language::names::{Names, PlaceKind};
 use crate::language::reader::{Reader, Spanned};
 use crate::types::{Place, ServiceId};
@@ -19,6 +20,8 @@ pub(super) fn resolve(id: ServiceId, shape: &ServiceShape, names: &Names, cx: &m
         let stated = endpoint(key, cx).zip(*kind);
         cx.service.endpoint_kinds.extend(stated);
     }
+    cx.service.balancer.preset = resolve_preset(&shape.balancer, cx);
+    cx.service.passes_on_failures = *shape.failed_calls == FailedCalls::PassOn;
     cx.service.is_stateful = shape.stateful.as_ref().map(|key| key.value);
     for word in shape.drained.iter().flat_map(|it| &it.0) {
         match names.place(

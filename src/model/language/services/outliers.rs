@@ -1,7 +1,7 @@
 //! `outlier_ejection`: when callers stop using a failing instance for a while.
 
 use crate::language::quantity::{Count, Number, PositiveDuration, Ratio};
-use crate::language::reader::{List, Nullable, OptionalKey, Reader, apply_keys};
+use crate::language::reader::{List, Nullable, OptionalKey, Reader, ShortOrMap, apply_keys};
 use crate::language::shape::{record, words};
 use policy::OutcomeSet;
 use policy::config::{EjectionRules, Extended, ExtendedOutlier, OutlierConfig, SuccessRate};
@@ -38,7 +38,10 @@ record! {
         /// Ejects instances whose success rate is far below the mean; `none` turns this off.
         optional success_rate: Nullable<SuccessRateShape> = "{}",
         /// Ejects instances with at least this share of failures (Envoy: 85 %); `none` turns this off.
-        optional failure_percentage: Nullable<Ratio> = "none",
+        optional failure_percentage: Nullable<ShortOrMap<Ratio, FailurePercentageShape>> = "none",
+        /// With `preset: envoy` in the `balancer`: whether an ejection ends when the instance passes a health check.
+        #[role(Tuning)]
+        optional uneject_on_health_check: bool = "true",
     }
     aliases { "always_one" => "always_eject_one", "panic" => "panic_threshold", "count_on" => "failure_on" }
 }
@@ -82,6 +85,18 @@ record! {
     }
 }
 
+record! {
+    /// Ejects instances of whose requests too many fail.
+    FailurePercentageShape {
+        /// The share of failures from which an instance is ejected.
+        default threshold: Ratio = "85%",
+        /// The minimum number of instances with enough requests; with fewer none is ejected.
+        default minimum_hosts: Count<1, 10_000> = "5",
+        /// The number of requests in an interval from which an instance is judged.
+        default request_volume: Count<1, 1_000_000_000> = "50",
+    }
+}
+
 pub(super) fn resolve_outlier(shape: &OutlierShape, cx: &mut Reader<'_>) -> ExtendedOutlier {
     let preset = shape.preset.as_ref().map(|preset| preset.value);
     let Extended {
@@ -89,8 +104,18 @@ pub(super) fn resolve_outlier(shape: &OutlierShape, cx: &mut Reader<'_>) -> Exte
         mut options,
     } = preset.unwrap_or_default();
     apply_keys!(shape => config: consecutive, interval, base_ejection_time, max_ejection_time, max_ejection);
-    apply_keys!(shape => config: failure_percentage);
-    apply_keys!(shape => options: always_eject_one, panic_threshold, failure_on, rules);
+    apply_keys!(shape => options: always_eject_one, panic_threshold, failure_on, rules, uneject_on_health_check);
+    if let Some(percentage) = &shape.failure_percentage {
+        config.failure_percentage = match &percentage.0 {
+            None => None,
+            Some(ShortOrMap::Short(threshold)) => Some(threshold.0),
+            Some(ShortOrMap::Map(keys)) => {
+                options.failure_minimum_hosts = keys.minimum_hosts.0;
+                options.failure_request_volume = keys.request_volume.0;
+                Some(keys.threshold.0)
+            }
+        };
+    }
     let (base, most) = (config.base_ejection_time, config.max_ejection_time);
     let written = (shape.max_ejection_time.span()).or(shape.base_ejection_time.span());
     if let Some(span) = written.filter(|_| most < base) {

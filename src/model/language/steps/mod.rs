@@ -8,13 +8,14 @@ mod variables;
 use crate::language::defs::Defs;
 use crate::language::quantity::{Bytes, Count, Number, PositiveDuration, Ratio};
 use crate::language::reader::{List, Reader, ShortOrMap, Value};
-use crate::language::shape::{record, unknown};
+use crate::language::shape::{record, unknown, words};
 use crate::language::transactions::TransactionStep;
 use crate::syntax::problem::Span;
 use crate::syntax::suggest::listed;
 use crate::syntax::tree::{Key, Node, NodeKind};
 use crate::types::Distribution;
 use cache::{CacheStep, InvalidateStep};
+use policy::Outcome;
 pub(crate) use resolve::resolve_steps;
 use serde_json::{Value as Json, json};
 use variables::{DecreaseStep, IfStep, IncreaseStep, ResetStep};
@@ -252,6 +253,24 @@ record! {
     FailStep {
         /// The probability.
         required fail: Ratio,
+        /// The kind of failure that its caller sees, which decides about retries and ejection.
+        default with: Outcome = "error",
+    }
+}
+
+words! {
+    /// A failure that a handler returns.
+    "a kind of failure": Outcome {
+        /// HTTP 500, or INTERNAL in gRPC.
+        "error" => Self::Error,
+        /// UNAVAILABLE in gRPC, or HTTP 502.
+        "unavailable" => Self::Unavailable,
+        /// HTTP 503 or 429, or RESOURCE_EXHAUSTED in gRPC.
+        "rejected" => Self::Rejected,
+        /// HTTP 504, or DEADLINE_EXCEEDED in gRPC.
+        "timeout" => Self::Timeout,
+        /// HTTP 409, or ABORTED in gRPC.
+        "conflict" => Self::Conflict,
     }
 }
 

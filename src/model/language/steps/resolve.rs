@@ -191,7 +191,8 @@ impl Handler<'_> {
                 ModelStep::Choose(alternatives)
             }
             Step::Fail(step) => {
-                cx.extensions.push(None);
+                let outcome = Some(*step.with).filter(|it| *it != policy::Outcome::Error);
+                cx.extensions.push(outcome.map(Extension::FailWith));
                 ModelStep::Fail(step.fail.0)
             }
             Step::Crash(step) => {

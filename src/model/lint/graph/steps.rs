@@ -78,7 +78,7 @@ impl Graph<'_> {
                 }));
                 Op::Hold { pool: *pool, ops }
             }
-            Action::Fail(ratio) | Action::Crash(ratio) => Op::Fail(*ratio),
+            Action::Fail(ratio, _) | Action::Crash(ratio) => Op::Fail(*ratio),
             Action::Allocate { .. }
             | Action::Invalidate { .. }
             | Action::Add { .. }

@@ -98,7 +98,13 @@ fn nested_steps_get_their_own_meaning() {
         (*timeout, options.is_shared),
         (Duration::from_secs(1), true)
     );
-    assert_eq!(miss[..], [Action::Fail(0.1), Action::Crash(0.2)]);
+    assert_eq!(
+        miss[..],
+        [
+            Action::Fail(0.1, policy::Outcome::Error),
+            Action::Crash(0.2)
+        ]
+    );
     assert!(matches!(&then[..], [Action::Per { step, .. }] if matches!(**step, Action::Pause(_))));
     assert_eq!(otherwise[..], [Action::Reset(0)]);
 }

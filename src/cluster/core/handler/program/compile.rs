@@ -306,7 +306,7 @@ impl Program {
                 steps,
                 connect,
             } => self.hold(caller, *pool as u32, *options, steps, connect.as_deref()),
-            &Action::Fail(ratio) => self.ops.push(Op::Fail { ratio }),
+            &Action::Fail(ratio, outcome) => self.ops.push(Op::Fail { ratio, outcome }),
             &Action::Crash(ratio) => self.ops.push(Op::Crash { ratio }),
             &Action::Allocate { bytes, leaks } => self.ops.push(Op::Allocate { bytes, leaks }),
             &Action::Invalidate { all } => self.ops.push(Op::Invalidate { all }),

@@ -12,6 +12,7 @@ use model::{
     Cache, Condition, HoldOptions, PolicyId, Reads, ServiceId, StepOptions, Target, Transaction,
     VariableId,
 };
+use policy::Outcome;
 use policy::config::ExtendedPolicy;
 
 /// Index into [`Program::ops`].
@@ -69,7 +70,7 @@ pub(crate) enum Op {
     /// Continues elsewhere.
     Jump { to: Pc },
     /// The handler fails with this probability.
-    Fail { ratio: f64 },
+    Fail { ratio: f64, outcome: Outcome },
     /// Reads a record of this table (counted over all stores).
     Read { table: u32 },
     /// Reads a record at a read replica of its store.

@@ -2,13 +2,11 @@
 //!
 //! A place that becomes free goes directly to the first waiting call; a new call cannot take it.
 
-use crate::config::BulkheadConfig;
-use crate::driver::{Action, Env, Sink, TimerId, Token};
-use crate::frame::{Frame, Root};
-use crate::layer::{Descend, Fired};
-use crate::outcome::Outcome;
-use crate::scoped::Scoped;
-use clock::{Duration, Instant};
+mod connection_pool;
+mod layer;
+
+use crate::driver::Token;
+pub(crate) use layer::BulkheadLayer;
 use std::collections::VecDeque;
 
 /// A bulkhead with a first-come, first-served queue.
@@ -131,12 +129,6 @@ impl Bulkhead {
     }
 }
 
-const HELD: u32 = 1;
-/// Waits; the frame's word is the ticket.
-const QUEUED: u32 = 2;
-/// Waits, with a timer running.
-const TIMED: u32 = 3;
-
 /// The current state of all bulkheads of a pipeline, and their events since it was created.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct BulkheadCounts {
@@ -157,160 +149,6 @@ impl BulkheadCounts {
             waiting: self.waiting + other.waiting,
             waited: self.waited + other.waited,
             refused: self.refused + other.refused,
-        }
-    }
-}
-
-/// The bulkheads of a pipeline.
-#[derive(Clone, Debug)]
-pub(crate) struct BulkheadLayer {
-    bulkheads: Scoped<Bulkhead>,
-    max_wait: Option<Duration>,
-    /// Over all of them.
-    counts: BulkheadCounts,
-}
-
-impl BulkheadLayer {
-    pub(crate) fn new(config: &BulkheadConfig, instances: u32) -> Self {
-        // A maximum wait of zero means no queue: it could only refuse a moment later.
-        let queue = if config.max_wait == Some(Duration::ZERO) {
-            0
-        } else {
-            config.queue
-        };
-        let fresh = Bulkhead::new(config.max_concurrent, queue);
-        Self {
-            bulkheads: Scoped::new(config.scope, instances, fresh),
-            max_wait: config.max_wait,
-            counts: BulkheadCounts::default(),
-        }
-    }
-
-    pub(crate) fn counts(&self) -> BulkheadCounts {
-        self.counts
-    }
-
-    /// Places of all of them.
-    pub(crate) fn places(&mut self) -> u32 {
-        let count = self.bulkheads.count();
-        count.saturating_mul(self.bulkheads.get(0).max_concurrent)
-    }
-
-    /// Calls one bulkhead, and updates the sums over all.
-    #[inline]
-    fn at<T>(&mut self, index: u32, act: impl FnOnce(&mut Bulkhead) -> T) -> T {
-        let bulkhead = self.bulkheads.get(index);
-        let (running, waiting) = (bulkhead.running, bulkhead.waiting);
-        let answer = act(bulkhead);
-        self.counts.running = self.counts.running + bulkhead.running - running;
-        self.counts.waiting = self.counts.waiting + bulkhead.waiting - waiting;
-        answer
-    }
-
-    #[cfg(test)]
-    pub(crate) fn is_idle(&self) -> bool {
-        self.bulkheads
-            .iter()
-            .all(|b| b.running == 0 && b.waiting == 0 && b.queue.is_empty())
-    }
-
-    #[allow(clippy::too_many_arguments)]
-    #[inline]
-    pub(crate) fn admit(
-        &mut self,
-        id: TimerId,
-        now: Instant,
-        token: Token,
-        root: &mut Root<'_>,
-        frame: &mut Frame,
-        env: &mut impl Env,
-        out: &mut impl Sink,
-    ) -> Descend {
-        let Some(index) = self.bulkheads.select(root, env) else {
-            return Descend::Pass;
-        };
-        match self.at(index, |bulkhead| bulkhead.admit(token)) {
-            BulkheadAdmission::Granted => {
-                *frame = Frame {
-                    state: HELD,
-                    index,
-                    word: 0,
-                };
-                Descend::Pass
-            }
-            BulkheadAdmission::Queued(ticket) => {
-                self.counts.waited += 1;
-                *frame = Frame {
-                    state: QUEUED,
-                    index,
-                    word: ticket.0,
-                };
-                if let Some(wait) = self.max_wait {
-                    frame.state = TIMED;
-                    out.push(Action::SetTimer(id, now + wait));
-                }
-                Descend::Wait
-            }
-            BulkheadAdmission::Rejected => {
-                self.counts.refused += 1;
-                Descend::Refuse
-            }
-        }
-    }
-
-    /// The call has waited for `max_wait`.
-    pub(crate) fn fire(&mut self, frame: &mut Frame) -> Fired {
-        if frame.state != TIMED {
-            return Fired::Stale;
-        }
-        let ticket = BulkheadTicket(frame.word);
-        match self.at(frame.index, |bulkhead| bulkhead.leave(ticket)) {
-            Left::Waiting => {
-                self.counts.refused += 1;
-                *frame = Frame::default();
-                Fired::GiveUp(Outcome::Rejected)
-            }
-            // Its wake is on the way.
-            Left::Granted => {
-                frame.state = QUEUED;
-                Fired::Stale
-            }
-        }
-    }
-
-    pub(crate) fn wake(&mut self, id: TimerId, frame: &mut Frame, out: &mut impl Sink) -> bool {
-        let waits = frame.state == QUEUED || frame.state == TIMED;
-        if !waits
-            || !self
-                .bulkheads
-                .get(frame.index)
-                .granted(BulkheadTicket(frame.word))
-        {
-            return false;
-        }
-        if frame.state == TIMED {
-            out.push(Action::CancelTimer(id));
-        }
-        frame.state = HELD;
-        true
-    }
-
-    /// The call returns its place, or leaves the queue.
-    #[inline]
-    pub(crate) fn release(&mut self, id: TimerId, frame: &mut Frame, out: &mut impl Sink) {
-        let Frame { state, index, word } = core::mem::take(frame);
-        if state == 0 {
-            return;
-        }
-        if state == TIMED {
-            out.push(Action::CancelTimer(id));
-        }
-        let next = self.at(index, |bulkhead| {
-            let holds = state == HELD || bulkhead.leave(BulkheadTicket(word)) == Left::Granted;
-            if holds { bulkhead.release() } else { None }
-        });
-        if let Some(next) = next {
-            out.push(Action::Wake(next));
         }
     }
 }

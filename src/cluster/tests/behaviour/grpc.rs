@@ -1,0 +1,139 @@
+//! Callers with `preset: grpc`: they use only hosts to which they have a connection.
+
+use crate::log::{Log, run_for};
+use policy::Outcome::{Error, Success, Timeout, Unavailable};
+
+/// A minute of requests every 100 ms, with a deadline of this length, to `s`, which has these keys and faults.
+fn calling(deadline: &str, keys: &str, faults: &str) -> Log {
+    let model = format!(
+        "
+policies: {{p: [deadline: {deadline}]}}
+services:
+  s: {{workers: 999, endpoints: {{e: [compute: 1ms]}}, {keys}}}
+workloads: {{w: {{target: s.e, policy: p, arrivals: {{deterministic: {{rate: 10/s}}}}}}}}
+faults: [{faults}]
+"
+    );
+    run_for("60s", &model)
+}
+
+/// When the failed calls ended.
+fn failures(log: &Log) -> Vec<f64> {
+    let failed = log
+        .calls("w->s.e")
+        .into_iter()
+        .filter(|call| !call.2.is_success());
+    failed.map(|call| call.1).collect()
+}
+
+#[test]
+fn a_killed_host_gets_no_requests() {
+    for kind in ["round_robin", "least_requests", "pick_first"] {
+        let keys = format!("instances: 3, balancer: {{{kind}: {{}}, preset: grpc}}");
+        let log = calling(
+            "1s",
+            &keys,
+            "{at: 1050ms, for: 30s, crash: {instance: s-1}}",
+        );
+        assert_eq!(failures(&log).len(), 0, "{kind}");
+    }
+}
+
+#[test]
+fn a_host_that_is_back_is_used_only_after_the_backoff() {
+    let outage = |lasts| {
+        let fault = format!("{{at: 1050ms, for: {lasts}, crash: {{service: s}}}}");
+        let log = calling("1s", "balancer: {preset: grpc}", &fault);
+        assert_eq!(log.count("w->s.e", Timeout), 0);
+        log.count("w->s.e", Unavailable)
+    };
+    // Attempts to connect follow at once, after 1 s, and after another 1.6 s ± 20 %.
+    assert_eq!(outage("200ms"), 10);
+    assert!((22..=30).contains(&outage("1200ms")));
+}
+
+#[test]
+fn the_backoff_has_a_maximum() {
+    let keys = "balancer: {preset: grpc, reconnect_backoff: {max: 2s}}";
+    let last = *failures(&calling(
+        "1s",
+        keys,
+        "{at: 1s, for: 40s, crash: {service: s}}",
+    ))
+    .last()
+    .unwrap();
+    assert!((40_900.0..43_400.0).contains(&last), "{last}");
+}
+
+#[test]
+fn with_wait_for_ready_requests_wait_until_their_deadline() {
+    let keys = "balancer: {preset: grpc, wait_for_ready: true}";
+    let fault = "{at: 1050ms, for: 200ms, crash: {service: s}}";
+    let log = calling("2s", keys, fault);
+    assert_eq!(failures(&log).len(), 0);
+    assert!(log.calls("w->s.e").contains(&(1100.0, 2051.0, Success)));
+    // The requests from 1100 to 1500 ms.
+    assert_eq!(
+        failures(&calling("500ms", keys, fault)),
+        [1600.0, 1700.0, 1800.0, 1900.0, 2000.0]
+    );
+}
+
+#[test]
+fn pick_first_takes_the_first_host_and_stays_with_the_next() {
+    let keys = "instances: 3, balancer: {preset: grpc}";
+    let errors = |faults: &str| calling("1s", keys, faults).count("w->s.e", Error);
+    assert_eq!(
+        errors("{at: 50ms, for: 1s, errors: {instance: s-1, ratio: 1}}"),
+        10
+    );
+    let faults = "{at: 1050ms, for: 1s, crash: {instance: s-1}}, {at: 50050ms, for: 1s, errors: {instance: s-2, ratio: 1}}";
+    assert_eq!(errors(faults), 10);
+}
+
+#[test]
+fn pick_first_passes_over_a_host_that_does_not_answer() {
+    let faults =
+        "{at: 1s, crash: {instance: s-2, mode: blackhole}}, {at: 2050ms, crash: {instance: s-1}}";
+    let log = calling("1s", "instances: 3, balancer: {preset: grpc}", faults);
+    assert_eq!(failures(&log).len(), 0);
+    assert!(log.calls("w->s.e").contains(&(2100.0, 2301.0, Success)));
+}
+
+#[test]
+fn keepalive_closes_the_connection_to_an_unresponsive_host() {
+    let keys = "instances: 2, balancer: {preset: grpc, keepalive: {time: 10s, timeout: 2s}}";
+    for fault in [
+        "pause: {instance: s-1}",
+        "crash: {instance: s-1, mode: blackhole}",
+        "partition: {groups: [[w], [s-1]]}",
+    ] {
+        let log = calling("1s", keys, &format!("{{at: 5050ms, {fault}}}"));
+        // The last response came at 5001 ms. The ten requests in flight 12 s later fail with the connection.
+        assert_eq!(failures(&log).last(), Some(&17_001.0), "{fault}");
+        assert_eq!(log.count("w->s.e", Unavailable), 10, "{fault}");
+        assert_eq!(log.count("w->s.e", Timeout), 110, "{fault}");
+    }
+}
+
+#[test]
+fn keepalive_leaves_a_slow_host_alone() {
+    let keys = "balancer: {preset: grpc, keepalive: {time: 1s, timeout: 1s}}";
+    let log = calling("20s", keys, "{at: 1s, slow: {service: s, factor: 10000}}");
+    assert_eq!(failures(&log).len(), 0);
+}
+
+#[test]
+fn a_caller_that_restarts_connects_with_its_first_request() {
+    let log = crate::log::run(
+        "
+network: {within_zone: {latency: 1ms}}
+services:
+  web: {endpoints: {e: [call: s.e]}}
+  s: {instances: 2, balancer: {round_robin: {}, preset: grpc}, endpoints: {e: []}}
+workloads: {w: {target: web.e, AT(0 2000 3000)}}
+faults: [{at: 1s, for: 100ms, crash: {service: web}}]
+",
+    );
+    assert_eq!(log.ends("w->web.e"), [4.0, 2006.0, 3004.0]);
+}
