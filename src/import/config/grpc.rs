@@ -2,8 +2,10 @@
 
 use super::document::Node;
 use super::files::Files;
+use crate::notation::guess::one_of;
 use crate::notation::{self, Balancer, FlowMap, names};
 use crate::system::{CallSettings, Origin, Slot, System};
+use std::collections::BTreeMap;
 
 /// gRPC treats more attempts as five.
 const MAX_ATTEMPTS: u32 = 5;
@@ -18,10 +20,10 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
         let ratio = ratio.clamp(0.001, 1000.0);
         format!("{{grpc: {{max_tokens: {tokens}, token_ratio: {ratio}}}}}")
     });
-    let (balancer, origin) = balancer(document, system);
+    let balancing = balancing(document, system);
     if !document.get("methodConfig").exists() {
         let to = files.configured_service(file, system);
-        return system.set(&to, "balancer", balancer, origin);
+        return balancing.add_to(&to, &[], files, system);
     }
     let place = document.get("methodConfig").location();
     let text = "`timeout` is a deadline for a call with all its attempts, and for the calls that it causes. Of the status codes, UNAVAILABLE is `unavailable`, \
@@ -40,6 +42,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
             .iter()
             .any(|name| name.get("service").str().is_empty())
     });
+    let mut by_service = BTreeMap::<String, Vec<&Node>>::new();
     for methods in entries {
         let settings = method_settings(methods, budget.as_deref());
         for name in methods.get("name").items() {
@@ -68,9 +71,8 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
                     system.note(format!("{to}.{method}"), text);
                 }
             }
-            let service = system.service(&to);
-            service.entry = true;
-            service.set("balancer", &balancer, origin.clone());
+            system.service(&to).entry = true;
+            by_service.entry(to.clone()).or_default().push(methods);
             system.settings.push(CallSettings {
                 endpoint: method,
                 to,
@@ -92,10 +94,75 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
             system.note_at(methods, "no `timeout`: gRPC waits without a limit");
         }
     }
+    for (service, methods) in by_service {
+        balancing.add_to(&service, &methods, files, system);
+        assume_statuses(&service, &methods, system);
+    }
+}
+
+/// Whether retries multiply along a chain depends on what a handler returns when its own call fails.
+fn assume_statuses(service: &str, methods: &[&Node], system: &mut System) {
+    let is_retried = methods
+        .iter()
+        .any(|entry| entry.get("retryPolicy").exists());
+    if is_retried && !system.service(service).all_callees().is_empty() {
+        let see = "whether its handlers return the status of a failed call, as `return nil, err` does in Go";
+        let origin = Origin::assumed("no file shows what its handlers return");
+        system.set(
+            service,
+            "failed_calls",
+            one_of("pass_on", "error", see),
+            origin,
+        );
+    }
+}
+
+/// How a channel picks instances.
+struct Balancing {
+    kind: Balancer<'static>,
+    /// Whether it is `pick_first` without `shuffleAddressList`.
+    takes_first: bool,
+    origin: Origin,
+}
+
+impl Balancing {
+    /// Sets the balancer of a service, whose methods have these entries.
+    fn add_to(&self, service: &str, methods: &[&Node], files: &Files, system: &mut System) {
+        let waits = Vec::from_iter(
+            methods
+                .iter()
+                .map(|entry| entry.get("waitForReady"))
+                .filter(|key| key.is_true()),
+        );
+        let all_wait = !waits.is_empty() && waits.len() == methods.len();
+        if let Some(key) = waits.first().filter(|_| !all_wait) {
+            let text = format!(
+                "other methods of {service} do not wait for a connection: in the model, none does"
+            );
+            system.doubt_at(key, text);
+        }
+        let instances = system.service(service).instances.as_ref();
+        let shuffle = match instances {
+            _ if !self.takes_first => None,
+            // A Kubernetes `Service` picks a pod for each connection.
+            _ if !files.versions_of(service).is_empty() => Some("true".into()),
+            Some(count) if count.value > 1 => Some(one_of(
+                false,
+                true,
+                "whether the name server or a layer-4 balancer shuffles the addresses",
+            )),
+            _ => None,
+        };
+        let shuffled =
+            shuffle.map(|value| Balancer("pick_first", FlowMap::new("shuffle", value).to_string()));
+        let keys = shuffled.as_ref().unwrap_or(&self.kind).with_preset("grpc");
+        let keys = keys.with_some("wait_for_ready", all_wait.then_some(true));
+        system.set(service, "balancer", keys, self.origin.clone());
+    }
 }
 
 /// The first policy that gRPC knows; `loadBalancingPolicy` is the older way to name one.
-fn balancer(document: &Node, system: &mut System) -> (String, Origin) {
+fn balancing(document: &Node, system: &mut System) -> Balancing {
     let (list, old) = (
         document.get("loadBalancingConfig"),
         document.get("loadBalancingPolicy"),
@@ -105,18 +172,20 @@ fn balancer(document: &Node, system: &mut System) -> (String, Origin) {
 
     for (name, node) in policies.chain(old.text().map(|name| (name, old))) {
         let choices = node.get("choiceCount").count().unwrap_or(2).clamp(2, 10);
-        let balancer = match name.to_ascii_lowercase().trim_end_matches("_experimental") {
-            "pick_first" => "pick_first",
-            "round_robin" => "round_robin",
+        let shuffles = node.get("shuffleAddressList").is_true();
+        let kind = match name.to_ascii_lowercase().trim_end_matches("_experimental") {
+            "pick_first" if shuffles => Balancer("pick_first", "{shuffle: true}".into()),
+            "pick_first" => Balancer::plain("pick_first"),
+            "round_robin" => Balancer::plain("round_robin"),
             "weighted_round_robin" => {
                 system.note_at(
                     node,
                     "the weights that servers report are unknown: all get the same share",
                 );
-                "round_robin"
+                Balancer::plain("round_robin")
             }
-            "least_request" => &Balancer::least_of(choices).to_string(),
-            "ring_hash" => "{consistent_hash: {}}",
+            "least_request" => Balancer::least_of(choices),
+            "ring_hash" => Balancer::plain("consistent_hash"),
             _ => {
                 system.note_at(
                     node,
@@ -131,9 +200,17 @@ fn balancer(document: &Node, system: &mut System) -> (String, Origin) {
         others
             .filter(|other| !std::ptr::eq(*other, node))
             .for_each(Node::dismiss_all);
-        return (balancer.to_owned(), node.origin());
+        return Balancing {
+            takes_first: kind.0 == "pick_first" && !shuffles,
+            kind,
+            origin: node.origin(),
+        };
     }
-    ("pick_first".into(), Origin::Default("gRPC 1.83".into()))
+    Balancing {
+        kind: Balancer::plain("pick_first"),
+        takes_first: true,
+        origin: Origin::Default("gRPC 1.83".into()),
+    }
 }
 
 /// The settings of a group of methods, without their service.

@@ -16,5 +16,6 @@ pub(crate) use flow_map::FlowMap;
 pub(crate) use numbers::{digits, duration, percent};
 pub(crate) use settings::{
     Balancer, MAX_COUNT, attempts, delay_fault, error_fault, exponential, outcome_list, probes,
+    sequential_probes,
 };
 pub(crate) use words::Words;

@@ -60,7 +60,13 @@ impl<'a> Balancer<'a> {
 
     /// Takes the least loaded of so many random instances, which may be the same.
     pub(crate) fn least_of(choices: u32) -> Self {
+        Self::weighted_least_of(choices, None)
+    }
+
+    /// The same while the usable instances have equal weights.
+    pub(crate) fn weighted_least_of(choices: u32, weights: Option<&[u32]>) -> Self {
         let keys = FlowMap::new("choices", choices.min(100)).with("with_replacement", true);
+        let keys = keys.with_some("weights", weights.map(|weights| format!("{weights:?}")));
         Self("least_requests", keys.to_string())
     }
 
@@ -72,14 +78,14 @@ impl<'a> Balancer<'a> {
         }
     }
 
-    /// The same for Envoy, in which new instances of two kinds may start slowly.
-    pub(crate) fn with_slow_start(self, time: Option<String>) -> String {
-        let time = time.filter(|_| self.starts_slowly());
-        self.with_some("slow_start", time)
+    /// The value of `balancer` for callers that are this software, with further keys.
+    pub(crate) fn with_preset(&self, preset: &str) -> FlowMap {
+        FlowMap::new(self.0, &self.1).with("preset", preset)
     }
 
+    /// Whether Envoy lets new instances start slowly with it.
     pub(crate) fn starts_slowly(&self) -> bool {
-        matches!(self.0, "round_robin" | "least_requests")
+        matches!(self.0, "round_robin" | "least_requests" | "weighted")
     }
 }
 
@@ -103,6 +109,16 @@ pub(crate) fn probes(
     let nanos = |time: &str| nanos(time, 1e9).unwrap_or(f64::MAX);
     let timeout =
         timeout.map(|time| std::cmp::min_by(time, interval, |a, b| nanos(a).total_cmp(&nanos(b))));
+    sequential_probes(interval, timeout, unhealthy, healthy)
+}
+
+/// The same for Envoy, whose pause begins when a probe has ended.
+pub(crate) fn sequential_probes(
+    interval: &str,
+    timeout: Option<&str>,
+    unhealthy: u32,
+    healthy: u32,
+) -> FlowMap {
     FlowMap::new("interval", interval)
         .with_some("timeout", timeout)
         .with("unhealthy", unhealthy.max(1))

@@ -113,6 +113,8 @@ pub(crate) struct Service {
     /// The CPU that all its instances used together while they were traced, in cores.
     pub(crate) cpu_used: Option<Sourced<f64>>,
     pub(crate) autoscaler: Option<Sourced<Autoscaler>>,
+    /// Whether its health check is only valid with the balancer that it has, which no other file may then replace.
+    pub(crate) keeps_balancer: bool,
     pub(crate) http_check: Option<Sourced<HttpCheck>>,
     pub(crate) runtime: Runtime,
     pub(crate) load: Load,
@@ -283,6 +285,7 @@ impl Service {
     pub(crate) fn set(&mut self, key: &'static str, value: impl ToString, origin: Origin) {
         let known = Sourced::new(value.to_string(), origin);
         match self.keys.iter_mut().find(|(other, _)| *other == key) {
+            Some(_) if key == "balancer" && self.keeps_balancer => {}
             Some((_, old)) => *old = known,
             None => self.keys.push((key, known)),
         }

@@ -88,6 +88,7 @@ impl<'a> Cluster<'a> {
         // A sidecar has one server, and does not choose among the instances of its service.
         if cluster.service == from {
             node.dismiss("lb_policy");
+            cluster.add_own_ejection(system);
         } else {
             cluster.add_balancer(system);
             cluster.add_health(system);
@@ -117,15 +118,18 @@ impl<'a> Cluster<'a> {
         let weights = weights(self.node);
         let is_weighted = weights.iter().any(|weight| *weight != weights[0]);
         let kind = match name {
-            "round_robin" | "least_request" if is_weighted => Balancer::weighted(&weights),
+            "round_robin" if is_weighted => Balancer::weighted(&weights),
             "least_request" => {
-                Balancer::least_of(settings.get("choice_count").count().unwrap_or(2))
+                let choices = settings.get("choice_count").count().unwrap_or(2);
+                Balancer::weighted_least_of(choices, is_weighted.then_some(&weights))
             }
             "ring_hash" => Balancer::plain("consistent_hash"),
             "round_robin" | "random" | "maglev" => Balancer::plain(name),
             other => {
-                let text = format!("the balancer `{other}` has no counterpart: it is left out");
-                return system.doubt_if_set(named, text);
+                let text =
+                    format!("the balancer `{other}` has no counterpart: the model picks at random");
+                system.doubt_if_set(named, text);
+                Balancer::plain("random")
             }
         };
         let origin = match (named.exists(), is_weighted || settings.exists()) {
@@ -134,13 +138,17 @@ impl<'a> Cluster<'a> {
             (false, false) => by_default(),
         };
         let window = time(settings.at("slow_start_config.slow_start_window"));
-        let text = match self.failover(&kind, system) {
-            Some(levels) => {
-                let window = window.filter(|_| kind.starts_slowly());
-                levels.with_some("slow_start", window.map(|time| time.value))
-            }
-            None => kind.with_slow_start(window.map(|time| time.value)),
-        };
+        let window = window.filter(|_| kind.starts_slowly());
+        let merge = self.node.at("common_lb_config.update_merge_window");
+        let text = (self.failover(&kind, system).unwrap_or(kind))
+            .with_preset("envoy")
+            .with_some("slow_start", window.map(|time| time.value))
+            .with_some(
+                "merge_window",
+                merge
+                    .exists()
+                    .then(|| time(merge).map_or("0s".into(), |time| time.value)),
+            );
         system.set(&self.service, "balancer", text, origin);
     }
 
@@ -171,11 +179,39 @@ impl<'a> Cluster<'a> {
         Some(Balancer("priority", keys.to_string()))
     }
 
+    fn panic_threshold(&self) -> Option<String> {
+        let threshold = self.node.at("common_lb_config.healthy_panic_threshold");
+        let share = || threshold.get("value").percent().unwrap_or("0%".into());
+        threshold.exists().then(share)
+    }
+
+    /// Without panic, a sidecar can eject its only server. In the model, the callers of the service do that.
+    fn add_own_ejection(&self, system: &mut System) {
+        let (detection, panic) = (self.node.get("outlier_detection"), self.panic_threshold());
+        if !detection.exists() || panic.as_deref() != Some("0%") {
+            return;
+        }
+        let service = system.service(&self.service);
+        if service
+            .instances
+            .as_ref()
+            .is_some_and(|count| count.value > 1)
+        {
+            let text = "each sidecar may eject its own server, and then fails its requests: that is left out";
+            return system.doubt_at(detection, text);
+        }
+        service.set(
+            "balancer",
+            FlowMap::new("preset", "envoy"),
+            detection.origin(),
+        );
+        let keys = ejection::read(detection, panic, system);
+        system.set(&self.service, "outlier_ejection", keys, detection.origin());
+    }
+
     /// Adds outlier detection and health checks.
     fn add_health(&self, system: &mut System) {
-        let threshold = self.node.at("common_lb_config.healthy_panic_threshold");
-        let panic = || threshold.get("value").percent().unwrap_or("0%".into());
-        let panic = threshold.exists().then(panic);
+        let panic = self.panic_threshold();
         let detection = self.node.get("outlier_detection");
         if detection.exists() {
             let text = ejection::read(detection, panic.clone(), system);
@@ -194,10 +230,13 @@ impl<'a> Cluster<'a> {
                         `healthy_threshold`: it is left out";
             return system.note_at(check, text);
         };
-        let keys = notation::probes(&interval.value, Some(&timeout.value), unhealthy, healthy)
-            .with("panic_threshold", panic.as_deref().unwrap_or("50%"));
+        let keys =
+            notation::sequential_probes(&interval.value, Some(&timeout.value), unhealthy, healthy)
+                .with("panic_threshold", panic.as_deref().unwrap_or("50%"));
         let service = system.service(&self.service);
         let path = check.at("http_health_check.path").text();
+        service.keeps_balancer =
+            super::nanos(check.get("timeout")) > super::nanos(check.get("interval"));
         service.set_check(keys, path, check.origin());
     }
 
@@ -264,7 +303,7 @@ fn limits(cluster: &Node, protocol: Protocol, hosts: Option<u32>) -> Limits {
         let least = budget.get("min_retry_concurrency").integer();
         policy::budget(percent.unwrap_or(20.0), least.unwrap_or(3))
     });
-    let keys = thresholds.bulkhead(protocol, hosts.unwrap_or(1));
+    let keys = thresholds.bulkhead(protocol, hosts);
     let layer = |keys: FlowMap| Sourced::new(format!("bulkhead: {keys}"), origin);
     let (bulkhead, of_callee) = match hosts {
         Some(_) => (keys.map(layer), None),

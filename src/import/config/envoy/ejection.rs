@@ -73,7 +73,19 @@ pub(super) fn read(detection: &Node, panic: Option<String>, system: &mut System)
         Some("none".into())
     };
     let threshold = detection.get("failure_percentage_threshold").percent();
-    let threshold = enforced("failure_percentage", 0).then(|| threshold.unwrap_or("85%".into()));
+    let threshold = enforced("failure_percentage", 0).then(|| {
+        let threshold = threshold.unwrap_or("85%".into());
+        let least = |key: &str| whole(key).map(|count| count.max(1));
+        let keys = FlowMap::new("threshold", &threshold)
+            .with_some("minimum_hosts", least("failure_percentage_minimum_hosts"))
+            .with_some("request_volume", least("failure_percentage_request_volume"));
+        if keys.len() > 1 {
+            keys.to_string()
+        } else {
+            threshold
+        }
+    });
+    let uneject = detection.get("successful_active_health_check_uneject_host");
     let span = |key: &str| time(detection.get(key)).map(|time| time.value);
     let most = detection.get("max_ejection_percent").percent();
     let always = detection.get("always_eject_one_host").is_true();
@@ -85,5 +97,9 @@ pub(super) fn read(detection: &Node, panic: Option<String>, system: &mut System)
         .with_ejection_times(span("base_ejection_time"), span("max_ejection_time"))
         .with_some("max_ejection", most)
         .with_some("always_eject_one", always.then_some(true))
+        .with_some(
+            "uneject_on_health_check",
+            uneject.exists().then(|| uneject.is_true()),
+        )
         .with_some("panic_threshold", panic)
 }

@@ -124,17 +124,22 @@ pub(crate) struct Thresholds {
 }
 
 impl Thresholds {
-    /// The limit that requests reach first (`conn_pool_base.cc`). Only those that lack a connection wait.
-    pub(crate) fn bulkhead(&self, protocol: Protocol, hosts: u32) -> Option<FlowMap> {
+    /// The limit that requests reach first (`conn_pool_base.cc`). Only those that lack a connection wait. `hosts` is `None`
+    /// for the one server beside a sidecar.
+    pub(crate) fn bulkhead(&self, protocol: Protocol, hosts: Option<u32>) -> Option<FlowMap> {
         // Each host gets a connection, even above the limit.
-        let connections = self.connections.max(hosts);
+        let lacks_connections = self.connections.max(hosts.unwrap_or(1)) <= self.requests;
         let (most, queue) = match protocol {
-            Protocol::Tcp => (self.connections, 0),
-            Protocol::Http1 if connections <= self.requests => (connections, self.pending),
-            Protocol::Http1 | Protocol::Http2 => (self.requests, 0),
+            Protocol::Tcp => (self.connections, None),
+            Protocol::Http1 if lacks_connections => {
+                (self.connections, Some(self.pending.min(MAX_COUNT)))
+            }
+            Protocol::Http1 | Protocol::Http2 => (self.requests, None),
         };
-        let keys = FlowMap::new("max_concurrent", most.max(1))
-            .with_some("queue", (queue > 0).then_some(queue.min(MAX_COUNT)));
+        let keys = FlowMap::default()
+            .with_some("preset", queue.and(hosts).map(|_| "envoy"))
+            .with("max_concurrent", most.max(1))
+            .with_some("queue", queue);
         (most < MAX_COUNT).then_some(keys)
     }
 }

@@ -65,7 +65,7 @@ pub(super) fn among_versions(route: &Route<'_>, to: &str, files: &Files, system:
     system.set(
         to,
         "balancer",
-        Balancer::weighted(&weights),
+        Balancer::weighted(&weights).with_preset("envoy"),
         route.node.origin(),
     );
     let text = format!(

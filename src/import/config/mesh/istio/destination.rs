@@ -178,7 +178,9 @@ impl Traffic<'_> {
         };
         let instances = system.service(service).instances.as_ref();
         let hosts = instances.map_or(1, |instances| instances.value);
-        let bulkhead = thresholds.bulkhead(self.protocol, hosts).zip(self.pool);
+        let bulkhead = thresholds
+            .bulkhead(self.protocol, Some(hosts))
+            .zip(self.pool);
         let budget = self.budget.map(|budget| {
             let least = budget.get("minRetryConcurrency").integer();
             let percent = budget.get("percent").number().unwrap_or(20.0);
@@ -186,7 +188,7 @@ impl Traffic<'_> {
         });
         let retries = limit("http.maxRetries").map(|most| policy::budget(0.0, most));
         if let Some(pool) = self.pool {
-            self.note_pool(pool, hosts, system);
+            self.note_pool(pool, system);
         }
         Limits {
             bulkhead: bulkhead.map(|(keys, pool)| pool.declares(format!("bulkhead: {keys}"))),
@@ -195,7 +197,7 @@ impl Traffic<'_> {
         }
     }
 
-    fn note_pool(&self, pool: &Node, hosts: u32, system: &mut System) {
+    fn note_pool(&self, pool: &Node, system: &mut System) {
         let connections = pool.at("tcp.maxConnections");
         let mut reasons = vec![
             ("tcp.connectTimeout", "connecting takes no time in a model"),
@@ -213,11 +215,6 @@ impl Traffic<'_> {
         } else if !connections.exists() {
             let why = "requests wait only above `tcp.maxConnections`, or while a connection opens";
             reasons.push(("http.http1MaxPendingRequests", why));
-        } else if self.protocol == Protocol::Http1 && connections.count() < Some(hosts) {
-            let text = format!(
-                "each instance gets a connection even above `maxConnections`: the limit is {hosts}"
-            );
-            system.note_at(connections, text);
         }
         for (key, why) in reasons {
             system.note_if_set(pool.at(key), format!("`{key}` is left out: {why}"));
@@ -253,7 +250,10 @@ impl Traffic<'_> {
             return None;
         }
         let Some(node) = self.balancer else {
-            return Some((Balancer::least_of(2).to_string(), by_default()));
+            return Some((
+                Balancer::least_of(2).with_preset("envoy").to_string(),
+                by_default(),
+            ));
         };
         let text = "`localityLbSetting` is left out, as the model has no zones: add them, and the balancer `priority`";
         system.note_if_set(node.get("localityLbSetting"), text);
@@ -269,8 +269,11 @@ impl Traffic<'_> {
         let warmup = node
             .at("warmup.duration")
             .or(node.get("warmupDurationSecs"));
-        let warmup = time(warmup).map(|time| time.value);
-        Some((kind.with_slow_start(warmup), node.origin()))
+        let warmup = time(warmup).filter(|_| kind.starts_slowly());
+        let keys = kind
+            .with_preset("envoy")
+            .with_some("slow_start", warmup.map(|time| time.value));
+        Some((keys.to_string(), node.origin()))
     }
 }
 
