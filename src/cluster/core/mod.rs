@@ -30,6 +30,7 @@ mod readings;
 mod rounding;
 pub(crate) mod sampler;
 mod slab;
+mod slot_set;
 mod table;
 mod wait_queue;
 mod workload;
@@ -64,6 +65,7 @@ use nodes::Nodes;
 use paths::Paths;
 use policy::{Action, Frame, Pushback};
 use protocol::ordered_map::OrderedMap;
+use slot_set::SlotSet;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use workload::Workload;
@@ -138,6 +140,8 @@ pub(crate) struct Core {
     pub(crate) channels: Table<ChannelId, Channel>,
     pub(crate) peers: Table<PeersId, Peers>,
     pub(crate) calls: Slab<CallId, Call>,
+    /// By workload: the calls of its requests, from which the profiler samples.
+    open_requests: Vec<SlotSet>,
     /// By call × stride: the state of the call in its policy, and its timers.
     frames: Vec<Frame>,
     timers: Vec<Stamp>,
@@ -252,6 +256,7 @@ impl Core {
             steps_left: 0,
             has_pipelines: false,
             calls: Slab::new(),
+            open_requests: workloads.iter().map(|_| SlotSet::default()).collect(),
             tasks: Slab::new(),
             forks: Slab::new(),
             frames: Vec::new(),

@@ -119,6 +119,8 @@ impl Core {
         self.calls[call].init(self.now, new, channel, &self.channels[channel]);
         if new.parent != TaskId::NONE {
             self.tasks[new.parent].state = TaskState::Calling(call);
+        } else if let Some(open) = self.open_requests.get_mut(new.site.index()) {
+            open.insert(call.index());
         }
         self.calls[call].mode
     }
@@ -210,6 +212,7 @@ impl Core {
         }
         self.calls.remove(call);
         if parent == TaskId::NONE {
+            self.open_requests[site.index()].remove(call.index());
             if order != OrderId::NONE {
                 self.data.orders.client_answered(order, outcome);
             }

@@ -208,14 +208,13 @@ impl Core {
     }
 
     fn sample_requests(&mut self, snapshot: &Snapshot) {
-        // A workload, its site and its edge have the same number.
-        let calls = self.live_calls();
-        let calls = calls.map(|call| (self.calls[call].site.index(), call));
-        let mut requests = Vec::from_iter(calls.filter(|(site, _)| *site < self.workloads.len()));
-        requests.sort_unstable();
-        for own in requests.chunk_by(|a, b| a.0 == b.0) {
-            let (skipped, stride) = snapshot.selection(own.len());
-            for &(workload, call) in own.iter().skip(skipped).step_by(stride) {
+        for workload in 0..self.workloads.len() {
+            let open = &self.open_requests[workload];
+            let (skipped, stride) = snapshot.selection(open.len());
+            let calls = open
+                .strided(skipped, stride)
+                .map(|slot| CallId::from(slot as u32));
+            for call in SmallVec::<[_; SAMPLES_PER_SUBJECT]>::from_iter(calls) {
                 let chain = self.find_cause(|tracker, core| tracker.attempts_cause(core, call, 0));
                 let sampled = (Subject::Workload(workload as u32), Sampled::Request(call));
                 self.calls[call].is_sampled = true;

@@ -152,7 +152,9 @@ impl CauseTracker {
             if works {
                 self.samples.offer(task.instance.index(), id);
             }
-            if let (TaskState::Forked(_), Some(pool)) = (task.state, core.pool_of(id)) {
+            if let TaskState::Forked(_) = task.state
+                && let Some(pool) = core.pool_of(id)
+            {
                 self.samples.offer(first_pool(core) + pool as usize, id);
             }
             if task.root == id && task.call != CallId::NONE {

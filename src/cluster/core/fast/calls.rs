@@ -29,6 +29,8 @@ impl Core {
         if new.parent != TaskId::NONE {
             let parent = &mut self.tasks[new.parent];
             (parent.state, from) = (TaskState::Calling(call), parent.instance);
+        } else {
+            self.open_requests[new.site.index()].insert(call.index());
         }
         record.init(now, new, id, channel);
         let (peers, frames, mut picked) = (record.peers, call.index() * self.stride, NONE);
@@ -220,6 +222,7 @@ impl Core {
         }
         // A workload, its site and its edge have the same number.
         counters.call_ended(self.now, site.index(), record.started, Outcome::Success);
+        self.open_requests[site.index()].remove(call.index());
         self.calls.remove(call);
         Next::Wait
     }
