@@ -2,9 +2,33 @@
 
 import asyncio
 import signal
+import socket
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from types import TracebackType
 from typing import Self
+
+PORTS_PER_RUN = 20
+PORTS = range(14000, 20000)
+"""Below those of outgoing connections, which could take the port of a server while it is down."""
+
+
+@contextmanager
+def free_ports() -> Iterator[range]:
+    """Finds a block of unused ports. Holding the port before them keeps other runs away."""
+    for first in PORTS[:: PORTS_PER_RUN + 1]:
+        ports = range(first + 1, first + 1 + PORTS_PER_RUN)
+        with socket.socket() as lock:
+            try:
+                lock.bind(("127.0.0.1", first))
+                for port in ports:
+                    socket.create_server(("127.0.0.1", port)).close()
+            except OSError:
+                continue
+            yield ports
+            return
+    raise RuntimeError(f"no {PORTS_PER_RUN} ports are free from {PORTS.start} to {PORTS.stop}")
 
 
 def configure(template: Path, folder: Path, **values: object) -> Path:
@@ -28,6 +52,13 @@ class Server:
         self.process = await asyncio.create_subprocess_exec(
             *self.command, stdout=asyncio.subprocess.DEVNULL
         )
+        try:
+            await self._until_listening()
+        except asyncio.CancelledError:
+            await self.stop(signal.SIGKILL)
+            raise
+
+    async def _until_listening(self) -> None:
         while self.process.returncode is None:
             try:
                 _, writer = await asyncio.open_connection("127.0.0.1", self.port)

@@ -1,0 +1,7 @@
+duration: 80
+rate: 50
+hosts: 4
+workers: 4
+mean_ms: 100
+cv: 0.5
+faults: [{kind: kill, hosts: [0], start: 20, end: 60}]

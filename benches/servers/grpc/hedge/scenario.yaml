@@ -1,0 +1,3 @@
+client: {callee: stock, rate: 40, length: 90}
+services:
+  stock: {instances: 3, p50: 30, p99: 400}

@@ -1,0 +1,76 @@
+"""Measures scenarios side by side, each run in a process of its own."""
+
+import asyncio
+import importlib
+import multiprocessing
+import os
+import signal
+import statistics
+import sys
+import time
+import zlib
+from collections.abc import Iterator
+from pathlib import Path
+
+from .driver import Driver, ScenarioError
+from .process import free_ports
+from .summary import Figures
+
+MAX_TIMER_LAG = 0.02
+"""Seconds, at the 99th percentile. Beyond it the machine was too busy, and the run is left out:
+it would widen the spread, and with it what counts as agreement."""
+START_AND_STOP = 60
+"""Seconds that a run may take beyond twice its load. Requests can take as long as the load did."""
+
+
+def driver_of(software: str) -> Driver:
+    driver: Driver = importlib.import_module(f"{__spec__.parent}.{software}")
+    return driver
+
+
+def measure(
+    software: str, scenarios: list[Path], repeats: int, together: int
+) -> Iterator[tuple[Path, list[Figures]]]:
+    """Yields each scenario with its valid runs, as soon as they have ended."""
+    with multiprocessing.Pool(together, maxtasksperchild=1) as pool:
+        pending = {
+            scenario: [pool.apply_async(run, (software, scenario, n + 1)) for n in range(repeats)]
+            for scenario in scenarios
+        }
+        for scenario, runs in pending.items():
+            yield scenario, [figures for each in runs if (figures := each.get())]
+
+
+def run(software: str, scenario: Path, repeat: int) -> Figures | None:
+    # Linux shares the CPU by session. And only the pool hears Ctrl-C, and stops each run once.
+    os.setsid()
+    name = f"{scenario.name}, repeat {repeat}"
+    try:
+        return asyncio.run(supervise(driver_of(software), scenario, zlib.crc32(name.encode())))
+    except asyncio.CancelledError:
+        sys.exit(1)
+    except (ScenarioError, RuntimeError, OSError) as error:
+        print(f"{name} is left out: {str(error) or repr(error)}", file=sys.stderr)
+        return None
+
+
+async def supervise(driver: Driver, scenario: Path, seed: int) -> Figures:
+    lags: list[float] = []
+
+    async def watch_timers() -> None:
+        while True:
+            due = time.monotonic() + 0.05
+            await asyncio.sleep(0.05)
+            lags.append(time.monotonic() - due)
+
+    watcher = asyncio.create_task(watch_timers())
+    with free_ports() as ports:
+        measurement = asyncio.create_task(driver.measure(scenario, ports, seed))
+        asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, measurement.cancel)
+        limit = 2 * driver.duration(scenario) + START_AND_STOP
+        figures = await asyncio.wait_for(measurement, limit)
+    watcher.cancel()
+    lag = statistics.quantiles(lags, n=100, method="inclusive")[-1]
+    if lag > MAX_TIMER_LAG:
+        raise ScenarioError(f"timers were {lag * 1000:.0f} ms late; use a lower --together")
+    return figures
