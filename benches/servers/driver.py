@@ -16,7 +16,7 @@ Tree = dict[str, Any]
 
 HERE = Path(__file__).parent
 INSTALLED = HERE / ".installed"
-REPLICATIONS = 40
+REPLICATIONS = 20
 """Far more than the repeats of a measurement, so that the simulation adds little noise."""
 
 FAILED, P50, P99, ATTEMPTS = "failed_pct", "p50_ms", "p99_ms", "attempts"

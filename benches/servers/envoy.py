@@ -96,10 +96,16 @@ def service_times(scenario: Path) -> Figures:
     return {P50: median, P99: median * tail}
 
 
+def backend_name(services: Tree) -> str:
+    """The import takes a single host on loopback for a sidecar's application, and merges the two."""
+    return "api" if "api" in services else next(iter(services))
+
+
 def model(scenario: Path) -> Tree:
     world, config = read_world(scenario), scenario / "envoy.yaml"
     tree = driver.imported(config, rate=world.rate, duration=world.duration)
-    api = tree["services"]["api"]
+    name = backend_name(tree["services"])
+    api = tree["services"][name]
     work = [{"compute": {"lognormal": {"mean": f"{world.mean_ms}ms", "cv": world.cv}}}]
     api |= {"workers": world.workers, "endpoints": dict.fromkeys(api["endpoints"], work)}
 
@@ -114,7 +120,7 @@ def model(scenario: Path) -> Tree:
             check["endpoint"] = "healthz"
 
     def effect(fault: Fault, host: int) -> Tree:
-        place = {"instance": f"api-{host + 1}"}
+        place = {"instance": f"{name}-{host + 1}"}
         # TODO: add `"with": "unavailable"` to both `errors` if `world.error_status` is 502 to 504.
         effects: dict[str, Tree] = {
             "kill": {"crash": place},
@@ -132,10 +138,11 @@ def model(scenario: Path) -> Tree:
 def predict(scenario: Path) -> Figures:
     result = driver.simulate(model(scenario))
     figures = driver.simulated_figures(result)
+    backend = backend_name(result["services"])
     for name, call in result["calls"].items():
-        if "->api." in name:
+        if f"->{backend}." in name:
             figures[ATTEMPTS] = call["amplification"]
-    if (ejections := result["services"]["api"].get("ejections")) is not None:
+    if (ejections := result["services"][backend].get("ejections")) is not None:
         figures[EJECTIONS] = ejections / result["replications"]
     for detected in values_of("down_detected_ms", result.get("discovery")):
         if detected and detected["mean"]:

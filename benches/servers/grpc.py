@@ -4,6 +4,7 @@ A scenario has a `service_config.json` and a `scenario.yaml`. README.md describe
 """
 
 import asyncio
+import copy
 import json
 import random
 import signal
@@ -136,11 +137,79 @@ def imported(scenario: Path, world: World) -> Tree:
 def model(scenario: Path) -> Tree:
     world = read_world(scenario)
     tree = imported(scenario, world)
+    services, callers = tree["services"], world.callers()
+    tree.pop("zones", None)  # The handlers sleep, and so do not compete for the machine's cores.
+
+    for name, facts in world.services.items():
+        service = services[name]
+        service["discovery"] = "static"  # The addresses are a fixed list.
+        ((endpoint, steps),) = service["endpoints"].items()
+        work: Tree = {"compute": {"lognormal": {"p50": f"{facts.p50}ms", "p99": f"{facts.p99}ms"}}}
+        if facts.pool:
+            # TODO: `"order": "random"`.
+            service["pools"] = {"db": {"size": facts.pool, "order": "race"}}
+            work = {"hold": "db", "steps": [work]}
+        # TODO: add `"with": "unavailable"`.
+        failures: list[Tree] = [{"fail": facts.unavailable}] if facts.unavailable else []
+        if facts.internal:
+            failures.append({"fail": facts.internal / (1 - facts.unavailable)})
+        # TODO: `step | {"passes_on": True}`.
+        calls = [step for step in steps if "call" in step]
+        service["endpoints"] = {endpoint: [work, *failures, *calls]}
+        # The limit on streams is per connection.
+        connections = sum(services[n]["instances"] for n, c in callers.items() if c.callee == name)
+        workers = min(facts.slots or UNLIMITED, facts.streams * connections or UNLIMITED)
+        service |= {"workers": workers, "threading": "blocking"}
+
+    for caller in callers.values():
+        if caller.keepalive:
+            # TODO: instead, the callee's balancer gets `keepalive: {time: 10s, timeout: 2s}`.
+            check = {"interval": "10s", "timeout": "2s", "unhealthy": 1, "healthy": 1}
+            services[caller.callee]["discovery"] = {"health_check": check}
+
+    ((endpoint, steps),) = services[CLIENT]["endpoints"].items()
+    services[CLIENT] |= {"workers": UNLIMITED, "balancer": "random"}
+    services[CLIENT]["endpoints"] = {endpoint: [step for step in steps if "call" in step]}
+    arrivals = {"poisson": {"rate": f"{world.client.rate}/s"}}
+    tree["workloads"] = {"users": {"target": f"{CLIENT}.{endpoint}", "arrivals": arrivals}}
+
+    tree["faults"] = []
+    if world.slow != 1:
+        slow = {"instance": f"{STOCK}-1", "factor": world.slow}
+        tree["faults"].append({"at": "0s", "slow": slow})
+    if fault := world.fault:
+        when = {"at": f"{fault.at}s", "for": f"{fault.length}s"}
+        kind = {"kill": "crash", "freeze": "pause"}[fault.kind]
+        tree["faults"] += [when | {kind: {"instance": f"{STOCK}-{n + 1}"}} for n in fault.instances]
     return tree
 
 
+def time_to_rejoin(tree: Tree, world: World, instance: int, back: float) -> float:
+    """No metric tells when an instance gets calls again. So it alone fails them from its return on,
+    and the failures that are missing from its even share tell how long it got none."""
+    marked, rate = copy.deepcopy(tree), world.client.rate
+    for steps in marked["services"][STOCK]["endpoints"].values():
+        steps[:] = [step for step in steps if "fail" not in step]
+    errors = {"instance": f"{STOCK}-{instance + 1}", "ratio": 1}
+    marked["faults"].append({"at": f"{back}s", "errors": errors})
+    marked["workloads"]["users"]["arrivals"] = {"deterministic": {"rate": f"{rate}/s"}}
+    result = driver.simulate(marked)
+    failures: float = client_call(result)["failed"].get("error", 0) / result["replications"]
+    return max(0, world.client.length - back - failures * world.services[STOCK].instances / rate)
+
+
+def client_call(result: Tree) -> Tree:
+    calls: dict[str, Tree] = result["calls"]
+    return next(call for name, call in calls.items() if name.startswith(f"{CLIENT}->"))
+
+
 def predict(scenario: Path) -> Figures:
-    return {}
+    world, tree = read_world(scenario), model(scenario)
+    result = driver.simulate(tree)
+    figures = driver.simulated_figures(result) | {ATTEMPTS: client_call(result)["amplification"]}
+    if rejoining := world.rejoining():
+        figures[REJOIN] = time_to_rejoin(tree, world, *rejoining)
+    return figures
 
 
 async def inject(fault: Fault | None, stock: list[Server], start: float) -> None:
