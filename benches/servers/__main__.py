@@ -1,6 +1,7 @@
 """Measures real software on loopback, and compares stormglass with it. See README.md."""
 
 import argparse
+import os
 import runpy
 import shutil
 import signal
@@ -29,7 +30,8 @@ def arguments() -> argparse.ArgumentParser:
     mode.add_argument("--replay", action="store_true", help="compare with stored measurements")
     mode.add_argument("--model", action="store_true", help="only print the models")
     parser.add_argument("--repeats", type=int, default=3)
-    parser.add_argument("--together", type=int, default=9, help="runs at the same time")
+    together = 3 * len(os.sched_getaffinity(0))
+    parser.add_argument("--together", type=int, default=together, help="runs at the same time")
     return parser
 
 
@@ -45,10 +47,12 @@ def find(names: list[str], stored: Path, world: str) -> list[Path]:
 
 def predict(driver: Driver, scenario: Path) -> Figures:
     try:
-        return driver.predict(scenario)
+        predicted = driver.predict(scenario)
     except ScenarioError as error:
         print(f"{scenario.name} has no prediction: {error}", file=sys.stderr)
         return {}
+    # The results have null for what never happened.
+    return {figure: value for figure, value in predicted.items() if value is not None}
 
 
 def main() -> None:

@@ -25,7 +25,7 @@ from typing import Any
 from . import driver
 from .backend import HEALTH_PATHS, Backend
 from .driver import ATTEMPTS, P50, P99, ScenarioError, Tree
-from .load import http_get, poisson
+from .load import KeepAlive, http_get, poisson
 from .process import Server
 from .summary import Figures
 
@@ -145,7 +145,7 @@ def predict(scenario: Path) -> Figures:
     if (ejections := result["services"][backend].get("ejections")) is not None:
         figures[EJECTIONS] = ejections / result["replications"]
     for detected in values_of("down_detected_ms", result.get("discovery")):
-        if detected and detected["mean"]:
+        if detected["count"]:
             figures[DETECTED] = detected["mean"]["mean"]
     return figures
 
@@ -228,7 +228,7 @@ async def observe(world: World, config: Tree, ports: range, seed: int) -> Figure
         for host in fault.hosts
     ]
     requests, counters, detections = await asyncio.gather(
-        poisson(lambda: http_get(listener, "/", world.duration), world.rate, world.duration, seed),
+        poisson(KeepAlive(listener, world.duration).get, world.rate, world.duration, seed),
         counters_after(world.duration, admin),
         asyncio.gather(*watches),
     )

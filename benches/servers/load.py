@@ -2,6 +2,7 @@
 
 import asyncio
 import random
+import re
 import statistics
 import time
 from collections.abc import Awaitable, Callable
@@ -63,6 +64,34 @@ async def http_get(port: int, path: str = "/", timeout: float = 30) -> str:
         raise ConnectionResetError
     status = status_line.split()[1].decode()
     return "ok" if status == "200" else status
+
+
+class KeepAlive:
+    """Sends requests over as many lasting connections as it needs, which saves both sides CPU time."""
+
+    def __init__(self, port: int, timeout: float) -> None:
+        self.port, self.timeout = port, timeout
+        self.idle: list[tuple[asyncio.StreamReader, asyncio.StreamWriter]] = []
+
+    async def get(self) -> str:
+        """The outcome is `ok` or the HTTP status. Responses must state their length."""
+        if not self.idle:
+            self.idle.append(await asyncio.open_connection("127.0.0.1", self.port))
+        reader, writer = self.idle.pop()
+        writer.write(b"GET / HTTP/1.1\r\nHost: api\r\n\r\n")
+        try:
+            async with asyncio.timeout(self.timeout):
+                head = (await reader.readuntil(b"\r\n\r\n")).decode().lower()
+                if length := re.search(r"content-length: (\d+)", head):
+                    await reader.readexactly(int(length[1]))
+        except asyncio.IncompleteReadError as error:
+            raise ConnectionResetError from error
+        if "connection: close" in head:
+            writer.close()
+        else:
+            self.idle.append((reader, writer))
+        status = head.split()[1]
+        return "ok" if status == "200" else status
 
 
 async def idle_round_trip(port: int) -> float:
