@@ -38,6 +38,8 @@ ENVOY = PACKAGE / "envoy/_bin/envoy"
 FIRST_PORT = 21000
 """The listener's port in a scenario. The admin interface and the hosts follow it."""
 EJECTIONS, DETECTED = "ejections", "detected_ms"
+OUTCOMES = {409: "conflict", 502: "unavailable", 503: "rejected", 504: "timeout"}
+"""What a model calls the statuses of back ends, as far as that is not `error`."""
 POLL = 0.1
 """Seconds between two questions to the admin interface."""
 
@@ -121,13 +123,13 @@ def model(scenario: Path) -> Tree:
 
     def effect(fault: Fault, host: int) -> Tree:
         place = {"instance": f"{name}-{host + 1}"}
-        # TODO: add `"with": "unavailable"` to both `errors` if `world.error_status` is 502 to 504.
+        failing = place | {"with": OUTCOMES.get(world.error_status, "error")}
         effects: dict[str, Tree] = {
             "kill": {"crash": place},
             "freeze": {"pause": place},
             "slow": {"slow": place | {"factor": fault.value}},
-            "error": {"errors": place | {"ratio": fault.value}},
-            "unhealthy": {"errors": place | {"ratio": 1}},
+            "error": {"errors": failing | {"ratio": fault.value}},
+            "unhealthy": {"errors": failing | {"ratio": 1}},
         }
         return {"at": f"{fault.start}s", "for": f"{fault.end - fault.start}s"} | effects[fault.kind]
 

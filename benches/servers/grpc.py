@@ -146,26 +146,23 @@ def model(scenario: Path) -> Tree:
         ((endpoint, steps),) = service["endpoints"].items()
         work: Tree = {"compute": {"lognormal": {"p50": f"{facts.p50}ms", "p99": f"{facts.p99}ms"}}}
         if facts.pool:
-            # TODO: `"order": "random"`.
             service["pools"] = {"db": {"size": facts.pool, "order": "race"}}
             work = {"hold": "db", "steps": [work]}
-        # TODO: add `"with": "unavailable"`.
-        failures: list[Tree] = [{"fail": facts.unavailable}] if facts.unavailable else []
+        failures: list[Tree] = []
+        if facts.unavailable:
+            failures.append({"fail": facts.unavailable, "with": "unavailable"})
         if facts.internal:
             failures.append({"fail": facts.internal / (1 - facts.unavailable)})
-        # TODO: `step | {"passes_on": True}`.
         calls = [step for step in steps if "call" in step]
         service["endpoints"] = {endpoint: [work, *failures, *calls]}
         # The limit on streams is per connection.
         connections = sum(services[n]["instances"] for n, c in callers.items() if c.callee == name)
         workers = min(facts.slots or UNLIMITED, facts.streams * connections or UNLIMITED)
-        service |= {"workers": workers, "threading": "blocking"}
+        service |= {"workers": workers, "threading": "blocking", "failed_calls": "pass_on"}
 
     for caller in callers.values():
         if caller.keepalive:
-            # TODO: instead, the callee's balancer gets `keepalive: {time: 10s, timeout: 2s}`.
-            check = {"interval": "10s", "timeout": "2s", "unhealthy": 1, "healthy": 1}
-            services[caller.callee]["discovery"] = {"health_check": check}
+            services[caller.callee]["balancer"]["keepalive"] = {"time": "10s", "timeout": "2s"}
 
     ((endpoint, steps),) = services[CLIENT]["endpoints"].items()
     services[CLIENT] |= {"workers": UNLIMITED, "balancer": "random"}
