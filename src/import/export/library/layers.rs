@@ -46,7 +46,7 @@ pub(super) fn number(value: &str) -> Option<f64> {
 pub(super) fn layers_of(library: Library, policy: &Json, first_preset: &str) -> Vec<Layer> {
     let (mut layers, mut preset) = (Vec::new(), first_preset);
     for (kind, settings) in entries(policy) {
-        preset = settings["preset"].as_str().unwrap_or(preset);
+        preset = preset_of(kind, settings).unwrap_or(preset);
         if preset == library.preset() {
             let mut values = BTreeMap::new();
             flatten(kind.clone(), settings, &mut values);
@@ -56,6 +56,11 @@ pub(super) fn layers_of(library: Library, policy: &Json, first_preset: &str) -> 
     }
     assign_parts(library, &mut layers);
     layers
+}
+
+/// The library that a layer names. That of a bulkhead names none, as Istio has Envoy's pool, too.
+pub(super) fn preset_of<'a>(kind: &str, settings: &'a Json) -> Option<&'a str> {
+    settings["preset"].as_str().filter(|_| kind != "bulkhead")
 }
 
 /// The key and the settings of each layer of a policy.

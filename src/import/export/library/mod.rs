@@ -8,7 +8,7 @@ mod layers;
 use super::numbers::filled;
 use crate::system::Note;
 use keys::{Library, Place};
-use layers::{ATTEMPTS, Layer, Part, entries, layers_of, number};
+use layers::{ATTEMPTS, Layer, Part, entries, layers_of, number, preset_of};
 use serde_json::Value as Json;
 use std::collections::BTreeMap;
 
@@ -26,7 +26,7 @@ pub struct LibraryChange {
 /// The changes between two results of `model::internal::effective_layers`, for the calls to these services.
 pub fn library_changes(before: &Json, after: &Json, services: &[&str]) -> Vec<LibraryChange> {
     let mut layers = entries(before).chain(entries(after));
-    let Some(first_preset) = layers.find_map(|(_, settings)| settings["preset"].as_str()) else {
+    let Some(first_preset) = layers.find_map(|(kind, settings)| preset_of(kind, settings)) else {
         return Vec::new();
     };
     let change = |library: Library| {

@@ -151,7 +151,7 @@ fn istio_reads_its_block() {
         ]
     };
     for sets in [
-        "retry.attempts=2; bulkhead={max_concurrent: 50, queue: 7}",
+        "retry.attempts=2; bulkhead={preset: envoy, max_concurrent: 50, queue: 7}",
         "timeout=300ms; bulkhead={max_concurrent: 50}",
         "retry.backoff={exponential: {initial: 100ms, max: 1s}}; before_0={timeout: 2s}",
         "retry=null; new={timeout: 2s}",

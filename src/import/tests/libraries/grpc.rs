@@ -6,10 +6,17 @@ use crate::common::imported;
 #[test]
 fn the_first_known_balancer_counts() {
     for (keys, right) in [
-        (r#""loadBalancingPolicy": "ROUND_ROBIN""#, "round_robin"),
+        (
+            r#""loadBalancingPolicy": "ROUND_ROBIN""#,
+            "{round_robin: {}, preset: grpc}",
+        ),
         (
             r#""loadBalancingConfig": [{"mine": {}}, {"pick_first": {}}, {"round_robin": {}}], "loadBalancingPolicy": "round_robin""#,
-            "pick_first",
+            "{pick_first: {}, preset: grpc}",
+        ),
+        (
+            r#""loadBalancingConfig": [{"pick_first": {"shuffleAddressList": true}}]"#,
+            "{pick_first: {shuffle: true}, preset: grpc}",
         ),
         (
             r#""loadBalancingConfig": [{"least_request_experimental": {"choiceCount": 3}}]"#,
@@ -39,7 +46,13 @@ fn a_config_may_have_only_a_balancer() {
         "stock.json",
         r#"{"loadBalancingConfig": [{"round_robin": {}}]}"#,
     )]);
-    has(&model, &["  stock:\n", "balancer: round_robin  # declared"]);
+    has(
+        &model,
+        &[
+            "  stock:\n",
+            "balancer: {round_robin: {}, preset: grpc}  # declared",
+        ],
+    );
 }
 
 /// By gRFC A6.
@@ -82,4 +95,27 @@ fn a_hedge_depends_on_the_language_of_the_caller() {
     assert_eq!(copies("python"), (None, false));
     assert_eq!(copies("java"), (Some("3".into()), false));
     assert_eq!(copies(""), (Some("3".into()), true));
+}
+
+#[test]
+fn calls_wait_for_a_connection_if_all_methods_do() {
+    for (other, waits) in [(true, true), (false, false)] {
+        let entry = |method, waits| {
+            format!(
+                r#"{{"name": [{{"service": "shop.Api", "method": "{method}"}}], "waitForReady": {waits}}}"#
+            )
+        };
+        let text = format!(
+            r#"{{"methodConfig": [{}, {}]}}"#,
+            entry("Get", true),
+            entry("Put", other)
+        );
+        let (model, _) = imported(&[("api.json", &text)]);
+        assert_eq!(model.contains("wait_for_ready: true"), waits);
+        assert_eq!(
+            model.contains("- api.json:1") || model.contains("- \"api.json:1"),
+            !waits,
+            "{model}"
+        );
+    }
 }

@@ -5,7 +5,7 @@ use crate::common::imported;
 
 pub(super) const CALL: &str = "call: api.request";
 pub(super) const TIMEOUT: &str = "timeout: 15s";
-pub(super) const LIMITS: &str = "bulkhead: {max_concurrent: 1024, queue: 1024}";
+pub(super) const LIMITS: &str = "bulkhead: {preset: envoy, max_concurrent: 1024, queue: 1024}";
 
 /// A proxy with these filters and routes, and with these keys in its cluster of three servers.
 pub(super) fn configuration(filters: &str, routes: &str, cluster: &str) -> String {
@@ -43,7 +43,7 @@ fn what_is_not_set_is_envoys_default() {
     assert_eq!(layers(&model, CALL), [TIMEOUT, LIMITS]);
     let lines = [
         "timeout: 15s  # default: Envoy",
-        "balancer: round_robin  # default: Envoy",
+        "balancer: {round_robin: {}, preset: envoy}  # default: Envoy",
         "instances: 3",
     ];
     has(&model, &lines);
@@ -129,10 +129,13 @@ fn only_requests_without_a_connection_wait() {
         (
             "{max_connections: 8, max_pending_requests: 4}",
             "",
-            "max_concurrent: 8, queue: 4",
+            "preset: envoy, max_concurrent: 8, queue: 4",
         ),
-        // Each of the three hosts gets a connection.
-        ("{max_connections: 2}", "", "max_concurrent: 3, queue: 1024"),
+        (
+            "{max_connections: 2}",
+            "",
+            "preset: envoy, max_concurrent: 2, queue: 1024",
+        ),
         ("{max_connections: 5000}", "", "max_concurrent: 1024"),
         (
             "{max_connections: 8}",
@@ -142,7 +145,7 @@ fn only_requests_without_a_connection_wait() {
         (
             "{priority: HIGH, max_connections: 2000}, {priority: DEFAULT, max_connections: 10}",
             "",
-            "max_concurrent: 10, queue: 1024",
+            "preset: envoy, max_concurrent: 10, queue: 1024",
         ),
     ] {
         let cluster = format!("circuit_breakers: {{thresholds: [{thresholds}]}}, {other}");
@@ -201,21 +204,45 @@ fn health_checks_panic_below_half() {
 }
 
 #[test]
+fn a_check_may_take_longer_than_its_interval() {
+    let checks = "health_checks: [{timeout: 5s, interval: 1s, unhealthy_threshold: 3, healthy_threshold: 1}]";
+    has(&envoy("", "", checks).0, &["{interval: 1s, timeout: 5s,"]);
+}
+
+#[test]
+fn ejection_keeps_its_minimums_and_its_answer_to_checks() {
+    let detection = "outlier_detection: {enforcing_failure_percentage: 100, failure_percentage_minimum_hosts: 2, \
+                     failure_percentage_request_volume: 9, successful_active_health_check_uneject_host: false}";
+    let percentage = "failure_percentage: {threshold: 85%, minimum_hosts: 2, request_volume: 9}";
+    has(
+        &envoy("", "", detection).0,
+        &[percentage, "uneject_on_health_check: false"],
+    );
+}
+
+#[test]
 fn balancers_keep_their_settings() {
     for (cluster, right) in [
         (
             "lb_policy: LEAST_REQUEST, least_request_lb_config: {choice_count: 3}",
-            "{least_requests: {choices: 3, with_replacement: true}}",
+            "{least_requests: {choices: 3, with_replacement: true}, preset: envoy}",
         ),
         (
             "round_robin_lb_config: {slow_start_config: {slow_start_window: 30s}}",
-            "{round_robin: {}, slow_start: 30s}",
+            "{round_robin: {}, preset: envoy, slow_start: 30s}",
         ),
         (
             "load_balancing_policy: {policies: [{typed_extension_config: {name: envoy.load_balancing_policies.maglev}}]}",
-            "maglev",
+            "{maglev: {}, preset: envoy}",
         ),
-        ("lb_policy: RING_HASH", "{consistent_hash: {}}"),
+        (
+            "lb_policy: RING_HASH",
+            "{consistent_hash: {}, preset: envoy}",
+        ),
+        (
+            "lb_policy: RANDOM, common_lb_config: {update_merge_window: 0s}",
+            "{random: {}, preset: envoy, merge_window: 0s}",
+        ),
     ] {
         has(
             &envoy("", "", cluster).0,

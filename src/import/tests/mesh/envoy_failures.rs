@@ -32,7 +32,7 @@ fn endpoints_of_a_lower_priority_are_backups() {
         &two,
         &[
             "instances: 4",
-            "{priority: {primaries: 3, within: round_robin}}",
+            "{priority: {primaries: 3, within: round_robin}, preset: envoy}",
         ],
     );
     assert_eq!(doubts(&two), [""; 0]);

@@ -96,7 +96,7 @@ fn a_route_of_a_service_is_for_calls_to_it() {
     let routes = route("HTTPRoute", "kind: Service, group: '', name: api", rule);
     let (model, _) = imported(&[("k8s.yaml", &manifests), ("routes.yaml", &routes)]);
     assert_eq!(layers(&model, "call: api.request"), ["timeout: 1s"]);
-    has(&model, &["balancer: {weighted: [90, 10]}"]);
+    has(&model, &["balancer: {weighted: [90, 10], preset: envoy}"]);
     lacks(&model, USERS);
 }
 

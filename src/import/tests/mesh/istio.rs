@@ -50,7 +50,7 @@ fn calls_in_a_mesh_have_retries_and_least_requests_without_a_route() {
     let (model, _) = with(&shop(), &rules);
     let lines = [
         "retry: {preset: istio}  # default: Istio",
-        "balancer: {least_requests: {choices: 2, with_replacement: true}}  # default: Istio",
+        "balancer: {least_requests: {choices: 2, with_replacement: true}, preset: envoy}  # default: Istio",
         "outlier_ejection: {preset: istio, consecutive: 3, max_ejection: 100%}",
     ];
     has(&model, &lines);
@@ -151,7 +151,10 @@ fn pools_and_budgets_limit_calls() {
         ),
         (
             "connectionPool: {tcp: {maxConnections: 2}}",
-            &[RETRY, "bulkhead: {max_concurrent: 3, queue: 1000000}"],
+            &[
+                RETRY,
+                "bulkhead: {preset: envoy, max_concurrent: 2, queue: 1000000}",
+            ],
         ),
         ("connectionPool: {tcp: {maxConnections: 0}}", &[RETRY]),
         (
@@ -197,14 +200,20 @@ fn the_policy_of_a_port_replaces_all_of_the_other() {
         ))
     };
     let (model, _) = with(&shop(), &policy(80));
-    has(&model, &["max_concurrent: 5,", "balancer: round_robin"]);
+    has(
+        &model,
+        &[
+            "max_concurrent: 5,",
+            "balancer: {round_robin: {}, preset: envoy}",
+        ],
+    );
     lacks(&model, "outlier_ejection");
     let (model, _) = with(&shop(), &policy(9000));
     has(
         &model,
         &[
             "max_concurrent: 100,",
-            "balancer: random",
+            "balancer: {random: {}, preset: envoy}",
             "outlier_ejection",
         ],
     );
@@ -214,7 +223,10 @@ fn the_policy_of_a_port_replaces_all_of_the_other() {
 fn a_rule_for_all_hosts_applies_where_none_names_the_service() {
     let all =
         traffic("loadBalancer: {simple: ROUND_ROBIN}").replace("host: api", "host: '*.local'");
-    has(&with(&shop(), &all).0, &["balancer: round_robin"]);
+    has(
+        &with(&shop(), &all).0,
+        &["balancer: {round_robin: {}, preset: envoy}"],
+    );
 }
 
 #[test]
@@ -242,7 +254,10 @@ fn gateway_errors_do_not_turn_off_the_rule_for_all_errors() {
 fn warmup_is_read_and_locality_is_noted() {
     let keys = "loadBalancer: {simple: ROUND_ROBIN, warmup: {duration: 60s}, localityLbSetting: {enabled: true}}";
     let (model, notes) = with(&shop(), &traffic(keys));
-    has(&model, &["balancer: {round_robin: {}, slow_start: 60s}"]);
+    has(
+        &model,
+        &["balancer: {round_robin: {}, preset: envoy, slow_start: 60s}"],
+    );
     has(&notes, &["`localityLbSetting` is left out"]);
 }
 
@@ -296,7 +311,10 @@ fn versions_of_a_service_share_its_requests() {
         {route: [{destination: {host: api, subset: old}, weight: 90}, {destination: {host: api, subset: new}, weight: 10}]}]";
     let (model, notes) = with(&versions(), &rule("VirtualService", routes));
     // Two instances share a weight of 90 %.
-    has(&model, &["balancer: {weighted: [45, 45, 10]}"]);
+    has(
+        &model,
+        &["balancer: {weighted: [45, 45, 10], preset: envoy}"],
+    );
     lacks(&model, "9s");
     has(&notes, &["applies to some requests only (`beta`)"]);
 }
@@ -307,7 +325,10 @@ fn a_route_to_one_version_has_its_policy_and_gives_the_others_nothing() {
     let (model, notes) = with(&versions(), &rule("VirtualService", routes));
     has(
         &model,
-        &["balancer: {weighted: [0, 0, 100]}", "max_concurrent: 7"],
+        &[
+            "balancer: {weighted: [0, 0, 100], preset: envoy}",
+            "max_concurrent: 7",
+        ],
     );
     has(&notes, &["the mirrored load is left out"]);
 }

@@ -70,6 +70,16 @@ choice! {
 /// The layers of a library or proxy.
 pub(crate) struct PolicyPreset(ExtendedPolicy);
 
+impl PolicyPreset {
+    /// A pool needs to know the instances, which a simulated caller does, and a live one may not.
+    fn with_connection_pool(mut policy: ExtendedPolicy) -> Self {
+        for layer in &mut policy.layers {
+            layer.options.is_connection_pool = matches!(layer.config, LayerConfig::Bulkhead(_));
+        }
+        Self(policy)
+    }
+}
+
 words! {
     /// A library or proxy with all layers that it puts around a call.
     "a preset": PolicyPreset {
@@ -80,7 +90,7 @@ words! {
         /// A command of Hystrix, with its defaults.
         "hystrix" => Self(ExtendedPolicy::hystrix()),
         /// A route of Envoy with retries on any 5xx, and the usual limits of its cluster.
-        "envoy" => Self(ExtendedPolicy::envoy()),
+        "envoy" => Self::with_connection_pool(ExtendedPolicy::envoy()),
         /// A route of Istio, with its defaults.
         "istio" => Self(ExtendedPolicy::istio()),
         /// A route of Linkerd with retries on any 5xx.

@@ -37,7 +37,7 @@ pub(crate) fn preset_layers(element: &Node) -> Option<&'static [&'static str]> {
         ("preset", "envoy") => &[
             "timeout: 15s",
             "retry: {preset: envoy}",
-            "bulkhead: {max_concurrent: 1024, queue: 1024}",
+            "bulkhead: {preset: envoy, max_concurrent: 1024, queue: 1024}",
         ],
         ("preset", "istio") => &["retry: {preset: istio}"],
         ("preset", "linkerd") => &["retry: {preset: linkerd}"],
