@@ -288,6 +288,10 @@ facts! {
     fn group(service: usize, fact: GroupFact);
     /// The [`GroupFact::Leads`] just before is of a leader that goes on after a pause, without an election.
     fn leader_resumed(service: usize);
+    /// A standby has replaced the primary, and lacks so many of the writes that the primary has acknowledged.
+    fn failed_over(service: usize, lost_writes: u64);
+    /// A primary that was replaced has acknowledged a write, which its successor will never have.
+    fn old_primary_wrote(service: usize);
     /// A fact about a message of a queue, which was published at `published` (when the broker had appended it).
     fn message(queue: usize, published: Instant, fact: MessageFact);
     /// A message for a workload has left a queue that several workloads can reach; `fact` says how. Reported beside

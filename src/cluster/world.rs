@@ -184,6 +184,8 @@ impl World {
                 self.discovery.name_changed(core, service);
                 self.transactions.promoted(core, service);
             }
+            Notice::NameChanged { service } => self.discovery.name_changed(core, service),
+            Notice::NetworkChanged => self.standbys.network_changed(core),
             Notice::Wanted { service } => self.scaling.wanted(core, service),
             Notice::Connect(peers) => self.subchannels.connect_idle(core, peers),
             Notice::Step(step) => self.step(step),

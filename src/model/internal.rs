@@ -55,10 +55,12 @@ pub enum FailoverAgent {
         ttl: Duration,
         /// The time between two checks of the server, each of which renews the lease.
         loop_wait: Duration,
+        /// How long an agent tries to renew the lease before it demotes its server.
+        retry_timeout: Duration,
         /// How long a crashed primary may take to restart in place.
         primary_start_timeout: Duration,
     },
-    /// Redis Sentinels on other machines.
+    /// Redis Sentinels.
     Sentinel {
         /// How long a ping may stay unanswered.
         down_after: Duration,
@@ -73,6 +75,16 @@ pub fn transaction_options(step: &StepOptions) -> Option<&TransactionOptions> {
 /// The agent of a service with a standby. [`Standby::promotion`](crate::Standby::promotion) is then only an estimate.
 pub fn failover_agent(model: &Model, service: ServiceId) -> Option<FailoverAgent> {
     model.service_options(service).failover_agent
+}
+
+/// The service whose instances are the etcd members or the Sentinels of an agent, if the model names one.
+pub fn failover_voters(model: &Model, service: ServiceId) -> Option<ServiceId> {
+    model.service_options(service).failover_voters
+}
+
+/// How long an acknowledged write takes to reach the standbys of a service, if the model says.
+pub fn standby_lag(model: &Model, service: ServiceId) -> Option<Duration> {
+    model.service_options(service).standby_lag
 }
 
 /// The numbers of the faults that kill a primary's server, and leave its agent running.

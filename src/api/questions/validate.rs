@@ -39,6 +39,14 @@ const MODELS: &[(&str, &str)] = &[
         include_str!("../validation/postgres_failover.yaml"),
     ),
     ("redis", include_str!("../validation/redis.yaml")),
+    (
+        "redis_partition",
+        include_str!("../validation/redis_partition.yaml"),
+    ),
+    (
+        "patroni_partition",
+        include_str!("../validation/patroni_partition.yaml"),
+    ),
     ("tower", include_str!("../validation/tower.yaml")),
     ("mosquitto", include_str!("../validation/mosquitto.yaml")),
     ("nginx", include_str!("../validation/nginx.yaml")),

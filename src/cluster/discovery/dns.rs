@@ -69,7 +69,11 @@ impl ServiceDiscovery {
     }
 
     pub(super) fn look_up(&mut self, core: &mut Core, view_id: u32) {
-        let name = self.names[&self.views[view_id as usize].service].clone();
+        let view = &self.views[view_id as usize];
+        if stays_with_old_primary(core, view.address, view.service) {
+            return;
+        }
+        let name = self.names[&view.service].clone();
         // The new ones first, so that the caller is never without any.
         for wanted in [true, false] {
             for (local, _) in (0..)
@@ -80,6 +84,16 @@ impl ServiceDiscovery {
             }
         }
     }
+}
+
+/// Whether a caller is on the side of a partition on which nobody has heard of the new primary.
+fn stays_with_old_primary(core: &Core, caller: Address, service: u32) -> bool {
+    let is_cut_off = |id| core.cut_by(caller, id).is_some();
+    let mut instances = core.instances_of(service);
+    core.services[service as usize]
+        .leader
+        .is_some_and(is_cut_off)
+        && instances.any(|id| core.instances[id].is_old_primary && !is_cut_off(id))
 }
 
 /// By instance of a service: whether its name should stand for it.

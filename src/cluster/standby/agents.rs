@@ -10,24 +10,32 @@ const PING_PERIOD: Duration = Duration::from_secs(1);
 const INFO_PERIOD: Duration = Duration::from_secs(10);
 const ALERT_INFO_PERIOD: Duration = Duration::from_secs(1);
 
-/// The time until a primary has lost its role, and from then until clients can write to the new one.
+/// How long a standby waits for the status of another member before it takes the lease (`ha.py` of Patroni 4.1.6).
+const STATUS_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// The time until a primary has lost its role, and from then until clients can write to the new one. A primary that
+/// `is_silent` neither answers nor refuses connections.
 pub(super) fn failover_times(
     agent: FailoverAgent,
-    refuses: bool,
+    is_silent: bool,
     stream: &mut Stream,
 ) -> (Duration, Duration) {
     match agent {
         // Standbys watch the lease, and so act as soon as it expires.
         FailoverAgent::Patroni { ttl, loop_wait, .. } => (
             ttl.saturating_sub(part_of(loop_wait, stream)),
-            Duration::ZERO,
+            if is_silent {
+                STATUS_TIMEOUT
+            } else {
+                Duration::ZERO
+            },
         ),
         FailoverAgent::Sentinel { down_after } => {
             // A closed connection is pinged at once, and an unresponsive one when that is due.
-            let ping = if refuses {
-                Duration::ZERO
-            } else {
+            let ping = if is_silent {
                 part_of(PING_PERIOD.min(down_after), stream)
+            } else {
+                Duration::ZERO
             };
             // It reconnects, marks the primary as down, and finds a quorum.
             let agreed = down_after
@@ -45,6 +53,25 @@ pub(super) fn failover_times(
             (agreed, announced.saturating_sub(agreed))
         }
     }
+}
+
+/// How long before its lease expires a primary demotes itself that cannot renew it. Redis never does.
+pub(super) fn demotion_margin(agent: FailoverAgent) -> Option<Duration> {
+    match agent {
+        FailoverAgent::Patroni {
+            ttl,
+            loop_wait,
+            retry_timeout,
+            ..
+        } => Some(ttl.saturating_sub(loop_wait.saturating_add(retry_timeout))),
+        FailoverAgent::Sentinel { .. } => None,
+    }
+}
+
+/// The time from when Sentinels can reach an old primary until it is a replica. They reconnect and ask for its role, and
+/// act only on an answer that comes more than 8 s after the first, which is the next one.
+pub(super) fn reconfiguration(stream: &mut Stream) -> Duration {
+    part_of(PING_PERIOD, stream).saturating_add(INFO_PERIOD)
 }
 
 /// The time between a random moment and the next, or the last, run of a loop.

@@ -1,7 +1,11 @@
 //! The timers of this station: plain data, which the core keeps until it is due.
 
-/// The current phase of a service's failover ends.
+use crate::core::InstanceId;
+
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Timer {
-    pub(super) service: u32,
+pub(crate) enum Timer {
+    /// The current phase of a service's failover ends.
+    Phase { service: u32 },
+    /// A Sentinel makes an old primary a replica.
+    Reconfigure(InstanceId),
 }

@@ -26,6 +26,7 @@ mod pools;
 mod queues;
 mod retries;
 mod rules;
+mod standby;
 mod tenants;
 #[cfg(test)]
 mod tests;
@@ -111,4 +112,5 @@ fn without_effect(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     no_effect::priorities(graph, out);
     no_effect::slow_disks(graph, out);
     no_effect::slow_services(graph, out);
+    standby::partitions(graph, out);
 }

@@ -176,6 +176,12 @@ rules! {
     STAYS_ON_OLD_PRIMARY:
         "Connections to a service with a `standby` never end, so they can stay on an old primary forever",
         "give `per_connection` a `lifetime`, or set `close_on_read_only: true`";
+    PARTITION_WITHOUT_FAILOVER:
+        "A partition cuts off the primary of a `standby` without a `preset`, which then does not fail over",
+        "use `preset: patroni` or `preset: sentinel`; for a managed database, `crash` its `leader` with `mode: blackhole`";
+    UNKNOWN_VOTERS:
+        "A partition divides an even number of instances with a `preset`, and the model does not say where the majority is",
+        "add the etcd members or the Sentinels as a service, and name it in `replication.voters`";
     SINGLE_REPLICA:
         "A replicated service has only one instance, so none can take over",
         "use 3 instances, which survive the loss of one";

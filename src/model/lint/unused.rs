@@ -3,6 +3,7 @@
 use super::graph::{Caller, Graph};
 use super::rules;
 use super::warnings::Warnings;
+use crate::internal::failover_voters;
 use crate::types::{Discovery, Target, calls};
 
 /// Warns of endpoints that no workload reaches. What only such an endpoint calls is not reported again.
@@ -63,7 +64,7 @@ pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     }
 }
 
-/// Registries and brokers, which are used without a call.
+/// Registries, brokers and voters, which are used without a call.
 fn infrastructure(graph: &Graph<'_>) -> Vec<usize> {
     let services = graph.model.services.iter();
     let registries = services.filter_map(|service| match &service.discovery {
@@ -71,7 +72,8 @@ fn infrastructure(graph: &Graph<'_>) -> Vec<usize> {
         _ => None,
     });
     let brokers = graph.model.queues.iter().filter_map(|queue| queue.broker);
-    registries.chain(brokers).collect()
+    let voters = (0..graph.model.services.len()).filter_map(|id| failover_voters(graph.model, id));
+    registries.chain(brokers).chain(voters).collect()
 }
 
 /// What probes and periodic jobs run.

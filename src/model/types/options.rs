@@ -70,6 +70,8 @@ pub struct ServiceOptions {
     /// How an instance gets its workers, if it does not have all from its start.
     pub worker_growth: Option<WorkerGrowth>,
     pub(crate) failover_agent: Option<FailoverAgent>,
+    pub(crate) failover_voters: Option<ServiceId>,
+    pub(crate) standby_lag: Option<Duration>,
     /// As the model states it.
     pub(crate) is_stateful: Option<bool>,
     /// The endpoints whose kind the model states.
@@ -194,6 +196,8 @@ static NO_OPTIONS: ServiceOptions = ServiceOptions {
     drained: Vec::new(),
     connections: None,
     failover_agent: None,
+    failover_voters: None,
+    standby_lag: None,
     is_stateful: None,
     endpoint_kinds: Vec::new(),
     balancer: BalancerOptions {

@@ -347,7 +347,7 @@ pub(super) fn groups(all: &Entries, doc: &mut Document) {
                     milliseconds(last)
                 );
             }
-            return vec![note];
+            return [note].into_iter().chain(failover_losses(group)).collect();
         }
         let mut notes = vec![
             format!("{protocol}: {} acknowledged", number("acknowledged")),
@@ -365,6 +365,32 @@ pub(super) fn groups(all: &Entries, doc: &mut Document) {
         notes
     });
     table.section("Replicated services", doc);
+}
+
+/// What the failovers of a standby have done to its data; nothing if there was none.
+fn failover_losses(group: &Entry) -> Vec<String> {
+    let mut notes = Vec::new();
+    let (failovers, split_writes) = (group.count("failovers"), group.count("split_brain.writes"));
+    if split_writes > 0 {
+        let time = milliseconds(group.mean("split_brain.time_ms").unwrap_or(0.0));
+        notes.push(format!("split brain: two primaries took writes for {time}"));
+    }
+    if failovers + split_writes > 0 {
+        let lost = match (
+            group.get("lost_writes.count"),
+            group.count("lost_writes.at_least"),
+        ) {
+            (Some(_), _) => count(group.count("lost_writes.count")),
+            (None, 0) => "not known without `replication.lag`".to_owned(),
+            (None, least) => format!("at least {}", count(least)),
+        };
+        let failovers = match failovers {
+            0 | 1 => "a failover".to_owned(),
+            several => format!("{} failovers", count(several)),
+        };
+        notes.push(format!("acknowledged writes lost in {failovers}: {lost}"));
+    }
+    notes
 }
 
 #[cfg(test)]

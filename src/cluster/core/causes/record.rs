@@ -204,7 +204,7 @@ impl Core {
     }
 
     /// A fault takes an instance down.
-    pub(in crate::core) fn record_crash_cause(&mut self, instance: InstanceId, fault: u32) {
+    pub(crate) fn record_crash_cause(&mut self, instance: InstanceId, fault: u32) {
         self.with_causes(|tracker, _| set(&mut tracker.crashed_by, instance, Some(fault), None));
     }
 

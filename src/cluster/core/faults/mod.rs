@@ -10,7 +10,7 @@ use crate::core::handler::task::TaskState;
 use crate::core::instance::Instance;
 use crate::core::network::DisturbanceKind;
 use crate::core::network::location::contains;
-use crate::core::{Address, Core, Event, InstanceId, Table, sampler};
+use crate::core::{Address, Core, Event, InstanceId, Notice, Table, sampler};
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed, Sampler, Stamp, Stream, stream_key};
 use model::{CrashMode, FaultKind, Model, Occurrence, Part, Place, ZoneId};
@@ -302,6 +302,7 @@ impl Core {
         } else {
             self.network.remove_disturbance(number);
         }
+        self.notify(Notice::NetworkChanged);
     }
 
     /// The product of the current surges.

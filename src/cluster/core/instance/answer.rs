@@ -54,6 +54,10 @@ impl Core {
         }
         if !open {
             self.detect(root, outcome);
+            let task = &self.tasks[root];
+            if self.held.is_write(root) && outcome.is_success() && task.call != CallId::NONE {
+                self.acknowledge_write(task.instance);
+            }
         }
         self.release_permit(root, Some(outcome));
         self.answer(root, outcome);

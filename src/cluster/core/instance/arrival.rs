@@ -96,6 +96,7 @@ impl Core {
     /// A request has reached an instance that can serve it.
     pub(crate) fn accept(&mut self, root: TaskId) {
         let entry = self.entry(root);
+        let is_write = self.instances[self.tasks[root].instance].is_tracked && self.is_write(root);
         let task = &mut self.tasks[root];
         task.pc = entry;
         let was_delayed = task.accept_delayed;
@@ -108,7 +109,7 @@ impl Core {
             return;
         }
         if is_tracked {
-            self.begin_holding(root);
+            self.begin_holding(root, is_write);
         }
         if was_delayed {
             self.serve_delayed(root);

@@ -42,6 +42,8 @@ pub(crate) struct Held {
 struct Request {
     /// `false` for a job, such as a message or a probe.
     is_call: bool,
+    /// Whether only a primary serves it.
+    is_write: bool,
     bytes: u64,
 }
 
@@ -93,6 +95,10 @@ impl Held {
         }
     }
 
+    pub(super) fn is_write(&self, root: TaskId) -> bool {
+        matches!(self.requests.get(root.index()), Some(Some(request)) if request.is_write)
+    }
+
     /// Whether most of the memory that an instance uses beyond its base has leaked.
     pub(in crate::core) fn has_leaked(&self, id: InstanceId) -> bool {
         self.usage[id.index()].leaked > self.usage[id.index()].bytes / 2
@@ -102,7 +108,7 @@ impl Held {
 impl Core {
     /// A tracked instance has admitted a request.
     #[cold]
-    pub(super) fn begin_holding(&mut self, root: TaskId) {
+    pub(super) fn begin_holding(&mut self, root: TaskId, is_write: bool) {
         let (task, held) = (&self.tasks[root], &mut self.held);
         let (id, service, is_call) = (
             task.instance,
@@ -112,7 +118,11 @@ impl Core {
         if held.requests.len() <= root.index() {
             held.requests.resize(root.index() + 1, None);
         }
-        held.requests[root.index()] = Some(Request { is_call, bytes: 0 });
+        held.requests[root.index()] = Some(Request {
+            is_call,
+            is_write,
+            bytes: 0,
+        });
         let usage = &mut held.usage[id.index()];
         usage.requests += 1;
         let requests = usage.requests;

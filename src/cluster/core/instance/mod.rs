@@ -19,6 +19,7 @@ mod read_only;
 pub(super) mod revision;
 mod shared_work;
 pub(super) mod workers;
+mod write_log;
 
 use crate::cause::RootCause;
 use crate::core::id::RevisionId;
@@ -37,6 +38,7 @@ use processor_sharing::ProcessorSharing;
 use protocol::ordered_map::OrderedMap;
 use stats::Gauge;
 use std::collections::VecDeque;
+use write_log::WriteLog;
 
 /// A running copy of a service.
 #[derive(Debug)]
@@ -92,6 +94,8 @@ pub(crate) struct Instance {
     pub(crate) is_tracked: bool,
     /// It was stopped on purpose, which counts as one crash.
     pub(crate) is_standby: bool,
+    /// It was replaced as the primary, and takes writes since it does not know that.
+    pub(crate) is_old_primary: bool,
     /// Whether the settings of its service allow it to be `plain`.
     pub(crate) is_plain_service: bool,
     /// The number of crashes that keep it down, and how callers find out.
@@ -190,6 +194,7 @@ pub(crate) struct ServiceState {
     pub(crate) is_changing: bool,
     /// By endpoint: whether only the primary serves it; empty without a standby.
     pub(crate) writes: Vec<bool>,
+    pub(crate) write_log: WriteLog,
     /// Whether attempts wait while there is no instance, and those that do.
     pub(crate) scales_to_zero: bool,
     pub(crate) awaiting: VecDeque<TaskId>,
@@ -259,6 +264,7 @@ pub(super) fn instances(model: &Model, placed: &Placed) -> Table<InstanceId, Ins
                 killed: None,
                 is_tracked: held::is_tracked(model, number),
                 is_standby,
+                is_old_primary: false,
                 is_plain_service,
                 crashes: u32::from(is_standby),
                 crash_mode: model::CrashMode::Refuse,
@@ -307,6 +313,10 @@ pub(super) fn services(model: &Model) -> Vec<ServiceState> {
         passes_on_failures: passes_on_failures(model, number),
         is_changing: false,
         writes: (service.standby.as_ref()).map_or_else(Vec::new, |it| it.writes.clone()),
+        write_log: (service.standby.as_ref()).map_or_else(WriteLog::default, |_| {
+            let lag = model::internal::standby_lag(model, number);
+            WriteLog::new(model.slots(number), lag.unwrap_or(Duration::ZERO))
+        }),
         scales_to_zero: service.autoscale.as_ref().is_some_and(|it| it.min == 0),
         awaiting: VecDeque::new(),
         startup_timeout: model.service_options(number).startup_timeout,

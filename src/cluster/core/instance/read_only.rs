@@ -5,10 +5,21 @@ use crate::facts::GroupFact;
 use policy::Outcome;
 
 impl Core {
-    /// Whether an instance is a standby, as every old primary is.
+    /// Whether an instance is a standby, as an old primary is once it knows that it was replaced.
     pub(in crate::core) fn is_read_only(&self, id: InstanceId) -> bool {
         let service = &self.services[self.instances[id].service as usize];
-        !service.writes.is_empty() && service.leader != Some(id)
+        !service.writes.is_empty()
+            && service.leader != Some(id)
+            && !self.instances[id].is_old_primary
+    }
+
+    /// Whether a request that has not begun is a call that only a primary serves.
+    pub(super) fn is_write(&self, root: TaskId) -> bool {
+        let task = &self.tasks[root];
+        let service = self.instances[task.instance].service as usize;
+        let writes = &self.services[service].writes;
+        let mut endpoints = self.program.entries[service].iter().zip(writes);
+        !task.is_job && endpoints.any(|(entry, writes)| *entry == task.pc && *writes)
     }
 
     /// Fails a request if it is a write that has reached a standby. Returns whether it did.
@@ -20,13 +31,7 @@ impl Core {
             self.instances[id].service as usize,
             self.instances[id].local,
         );
-        if task.is_job || !self.is_read_only(id) {
-            return false;
-        }
-        let mut endpoints = self.program.entries[service]
-            .iter()
-            .zip(&self.services[service].writes);
-        if !endpoints.any(|(entry, writes)| *entry == task.pc && *writes) {
+        if !self.is_read_only(id) || !self.is_write(root) {
             return false;
         }
         self.reporter.group(service, GroupFact::ReadOnly);

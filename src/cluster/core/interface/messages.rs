@@ -287,6 +287,12 @@ impl Core {
         self.paused != 0 && matches!(address, Address::Instance(id) if self.defer(id, event, stamp))
     }
 
+    /// The number in the model of a fault that allows no connection from an address to an instance.
+    pub(crate) fn cut_by(&self, from: Address, to: InstanceId) -> Option<u32> {
+        let fault = (self.network).cut_by(self.location(from), self.instances[to].location)?;
+        Some(self.faults[fault as usize].number)
+    }
+
     fn location(&self, address: Address) -> Location {
         match address {
             Address::Instance(id) => self.instances[id].location,

@@ -35,6 +35,10 @@ pub(crate) enum Notice {
     Unplaced(InstanceId),
     /// A standby of a service has become its primary.
     Promoted { service: u32 },
+    /// Callers of a service may get another answer when they look up its primary.
+    NameChanged { service: u32 },
+    /// A fault of the network has begun or ended.
+    NetworkChanged,
     /// A request waits for an instance of a service that scales to zero.
     Wanted { service: u32 },
     /// A gRPC client may need another connection: its hosts have changed, or a request waits for one.

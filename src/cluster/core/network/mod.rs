@@ -260,6 +260,19 @@ impl Network {
         met.map(|one| one.fault)
     }
 
+    /// A fault that loses all messages between two places, in at least one direction.
+    pub(crate) fn cut_by(&self, one: Location, other: Location) -> Option<u32> {
+        let cuts = |disturbance: &&Disturbance| match &disturbance.kind {
+            DisturbanceKind::Delay { .. } => false,
+            DisturbanceKind::Loss { from, to, ratio } => {
+                let loses = |a, b| matches(*from, a) && matches(*to, b);
+                *ratio >= 1.0 && one != other && (loses(one, other) || loses(other, one))
+            }
+            DisturbanceKind::Partition { groups } => divides(groups, one, other),
+        };
+        self.disturbances.iter().find(cuts).map(|cut| cut.fault)
+    }
+
     /// A fault that partitions the network.
     pub(crate) fn partitioned_by(&self) -> Option<u32> {
         let mut disturbances = self.disturbances.iter();

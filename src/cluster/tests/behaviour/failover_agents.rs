@@ -20,11 +20,12 @@ fn patroni_waits_for_its_lease_or_its_loop() {
     const SERVER: &str = "crash: {leader: db, only_server: true}";
     for (preset, fault, low, high) in [
         ("patroni", "crash: {leader: db}", 20.0, 30.0),
+        // The standby waits 2 s for the status of a member that does not answer.
         (
             "patroni, ttl: 20s, loop_wait: 2s",
             "pause: {leader: db}",
-            18.0,
             20.0,
+            22.0,
         ),
         // It is back before its lease ends.
         ("patroni", "for: 4s, crash: {leader: db}", 6.0, 6.0),

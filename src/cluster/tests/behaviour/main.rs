@@ -23,6 +23,7 @@ mod ejection;
 mod endpoints;
 mod envoy;
 mod failover_agents;
+mod failover_partitions;
 mod fallbacks;
 mod from_zero;
 mod groups;

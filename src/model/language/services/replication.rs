@@ -15,12 +15,13 @@ use serde_json::Value as Json;
 const DEFAULT_TIMEOUT: (f64, f64) = (150e6, 300e6);
 
 /// The keys that only a `standby` has; it has no others but `protocol` and those of its preset.
-const STANDBY_KEYS: [&str; 3] = ["preset", "promotion", "read_only"];
+const STANDBY_KEYS: [&str; 5] = ["preset", "promotion", "read_only", "lag", "voters"];
 
 /// The keys of presets, each with the name of its preset.
-const PRESET_KEYS: [(&str, FailoverPreset, &str); 4] = [
+const PRESET_KEYS: [(&str, FailoverPreset, &str); 5] = [
     ("ttl", FailoverPreset::Patroni, "patroni"),
     ("loop_wait", FailoverPreset::Patroni, "patroni"),
+    ("retry_timeout", FailoverPreset::Patroni, "patroni"),
     ("primary_start_timeout", FailoverPreset::Patroni, "patroni"),
     ("down_after", FailoverPreset::Sentinel, "sentinel"),
 ];
@@ -56,7 +57,7 @@ impl Value for ReplicationKey {
             }
             if is_standby {
                 cx.problem(key.span, format!("`standby` has no `{name}`"))
-                    .help("it has neither a log nor elections: its keys are `promotion` and `read_only`");
+                    .help("it has neither a log nor elections: its keys are `promotion`, `read_only` and `lag`");
             } else {
                 cx.problem(key.span, format!("`{name}` needs `protocol: standby`"))
                     .help("the other protocols elect their leader, and forward writes to it");
@@ -91,12 +92,22 @@ record! {
         /// For `patroni`: the time between two checks of the server, which renew the lease; 10s when absent.
         #[role(Threshold)]
         optional loop_wait: PositiveDuration,
+        /// For `patroni`: how long a primary tries to renew its lease before it demotes itself; 10s when absent, or as
+        /// much as `ttl` allows.
+        #[role(Threshold)]
+        optional retry_timeout: PositiveDuration,
         /// For `patroni`: how long a crashed server may take to restart as the primary; 300s when absent.
         #[role(Threshold)]
         optional primary_start_timeout: Duration,
         /// For `sentinel`: its `down-after-milliseconds`; 30s when absent.
         #[role(Tuning)]
         optional down_after: PositiveDuration,
+        /// For a `preset`: the service whose instances are the etcd members or the Sentinels. When absent, there is one
+        /// beside each instance, which never fails.
+        optional voters: String,
+        /// For `standby`: how long an acknowledged write takes to reach the standbys; not known when absent.
+        #[role(Cost)]
+        optional lag: Duration,
         /// For `standby`: the time from the failure of the primary until a standby has taken over; 30s when absent.
         #[role(Cost)]
         optional promotion: Distribution,

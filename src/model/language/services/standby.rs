@@ -16,7 +16,11 @@ const DEFAULT_PROMOTION: Distribution = Distribution::Constant(Duration::from_se
 /// Patroni 4.1.6 raises lower settings to these (`config.py`). It keeps the margin, twice its least `retry_timeout`, between them.
 const MIN_TTL: Duration = Duration::from_secs(20);
 const MIN_LOOP_WAIT: Duration = Duration::from_secs(1);
+const MIN_RETRY_TIMEOUT: Duration = Duration::from_secs(3);
 const LEASE_MARGIN: Duration = Duration::from_secs(6);
+
+const LEASE_RULE: &str =
+    "write the value in effect: Patroni keeps `loop_wait` + 2 × `retry_timeout` within `ttl`";
 
 /// The least and the most nanoseconds that Sentinels take to elect a leader and announce the new primary.
 const SENTINEL_TAKEOVER: (f64, f64) = (0.3e9, 1.6e9);
@@ -48,6 +52,10 @@ pub(super) fn resolve_standby(
         writes[number] = false;
     }
     cx.service.failover_agent = agent(shape, cx);
+    cx.service.standby_lag = shape.lag.map(|key| *key);
+    if let Some(word) = &shape.voters {
+        cx.service.failover_voters = voters(word, shape.preset.is_some(), names, cx);
+    }
     let promotion = match (cx.service.failover_agent, &shape.promotion) {
         (None, None) => DEFAULT_PROMOTION,
         (None, Some(time)) => time.value.clone(),
@@ -61,6 +69,26 @@ pub(super) fn resolve_standby(
     Standby { promotion, writes }
 }
 
+fn voters(
+    word: &Spanned<String>,
+    has_preset: bool,
+    names: &Names,
+    cx: &mut Reader<'_>,
+) -> Option<ServiceId> {
+    let service = names.service(word, cx)?;
+    if !has_preset {
+        cx.problem(word.span, "`voters` needs a `preset`")
+            .help("use `preset: patroni` or `preset: sentinel` instead of `promotion`");
+    } else if names.is_autoscaled(service) {
+        cx.problem(
+            word.span,
+            "`voters` cannot be autoscaled: their majority is fixed",
+        )
+        .help("name a service without `autoscale`");
+    }
+    Some(service)
+}
+
 /// The defaults are those of Patroni 4.1.6 and Redis 7.0.15.
 fn agent(shape: &ReplicationShape, cx: &mut Reader<'_>) -> Option<FailoverAgent> {
     let seconds = Duration::from_secs;
@@ -71,6 +99,8 @@ fn agent(shape: &ReplicationShape, cx: &mut Reader<'_>) -> Option<FailoverAgent>
     let ttl = shape.ttl.plain().unwrap_or(seconds(30));
     let loop_wait = shape.loop_wait.plain().unwrap_or(seconds(10));
     let longest_wait = ttl.saturating_sub(LEASE_MARGIN);
+    let longest_retry = ttl.saturating_sub(loop_wait).mul_f64(0.5);
+    let retry_timeout = (shape.retry_timeout.plain()).unwrap_or(seconds(10).min(longest_retry));
     if let Some(at) = shape.ttl.span().filter(|_| ttl < MIN_TTL) {
         cx.problem(at, format!("`ttl` must be at least {MIN_TTL}"))
             .help(format!(
@@ -79,12 +109,23 @@ fn agent(shape: &ReplicationShape, cx: &mut Reader<'_>) -> Option<FailoverAgent>
     } else if let Some(at) = shape.loop_wait.span()
         && !(MIN_LOOP_WAIT..=longest_wait).contains(&loop_wait)
     {
-        cx.problem(at, format!("`loop_wait` must be from {MIN_LOOP_WAIT} to {longest_wait}, as `ttl` is {ttl}"))
-            .help("write the value in effect: Patroni keeps `loop_wait` + 2 × `retry_timeout` within `ttl`");
+        cx.problem(
+            at,
+            format!(
+                "`loop_wait` must be from {MIN_LOOP_WAIT} to {longest_wait}, as `ttl` is {ttl}"
+            ),
+        )
+        .help(LEASE_RULE);
+    } else if let Some(at) = shape.retry_timeout.span()
+        && !(MIN_RETRY_TIMEOUT..=longest_retry).contains(&retry_timeout)
+    {
+        cx.problem(at, format!("`retry_timeout` must be from {MIN_RETRY_TIMEOUT} to {longest_retry}, as `ttl` is {ttl}"))
+            .help(LEASE_RULE);
     }
     Some(FailoverAgent::Patroni {
         ttl,
         loop_wait,
+        retry_timeout,
         primary_start_timeout: shape.primary_start_timeout.map_or(seconds(300), |key| *key),
     })
 }

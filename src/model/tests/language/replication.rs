@@ -160,6 +160,11 @@ fn settings_that_a_failover_preset_cannot_have_are_refused() {
     for (keys, key) in [
         ("preset: patroni, ttl: 10s", "ttl"),
         ("preset: patroni, loop_wait: 25s", "loop_wait"),
+        ("preset: patroni, retry_timeout: 11s", "retry_timeout"),
+        ("preset: sentinel, retry_timeout: 5s", "retry_timeout"),
+        ("preset: patroni, voters: etcd", "voters"),
+        ("protocol: standby, voters: db", "voters"),
+        ("protocol: primary_backup, lag: 1s", "lag"),
         ("preset: patroni, promotion: 5s", "promotion"),
         ("preset: patroni, down_after: 5s", "down_after"),
         ("preset: patroni, protocol: raft", "preset"),

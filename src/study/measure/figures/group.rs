@@ -10,7 +10,8 @@ use crate::measure::metrics::Unit::Milliseconds;
 use crate::record::Value;
 use clock::{Duration, Instant};
 use cluster::GroupFact;
-use model::{LatencyQuantile, Replication, ReplicationProtocol, Service};
+use model::internal::{failover_agent, standby_lag};
+use model::{LatencyQuantile, Replication, ReplicationProtocol, Service, ServiceId};
 use stats::Histogram;
 
 /// Counts the events in one group of replicas.
@@ -23,6 +24,8 @@ pub(crate) struct GroupRecorder {
     since: Option<Instant>,
     /// When it last lost its leader.
     lost_at: Instant,
+    /// When an old primary last acknowledged a write, if it has since the last failover.
+    split_write_at: Option<Instant>,
 }
 
 /// The number of events after the warm-up.
@@ -39,6 +42,11 @@ struct GroupCounts {
     read_only: u64,
     /// The longest time from the loss of the primary to a write that failed as read-only.
     read_only_for: Duration,
+    failovers: u64,
+    /// Acknowledged writes that a new primary lacks, and those of them that came after its promotion.
+    lost_writes: u64,
+    split_writes: u64,
+    split_for: Duration,
 }
 
 /// Times of a group, which can be added over replications in any order.
@@ -73,6 +81,21 @@ impl GroupRecorder {
     /// The last change of the leader was no election.
     pub(crate) fn leader_resumed(&mut self) {
         self.counts.elections -= 1;
+    }
+
+    pub(crate) fn failed_over(&mut self, lost_writes: u64) {
+        self.counts.failovers += 1;
+        self.counts.lost_writes += lost_writes;
+        self.split_write_at = None;
+    }
+
+    pub(crate) fn old_primary_wrote(&mut self, now: Instant) {
+        let counts = &mut self.counts;
+        counts.lost_writes += 1;
+        counts.split_writes += 1;
+        if let Some(previous) = self.split_write_at.replace(now) {
+            counts.split_for = counts.split_for.saturating_add(now.since(previous));
+        }
     }
 
     /// `is_warm`: whether the warm-up is over.
@@ -209,9 +232,27 @@ pub(super) fn kind() -> ComponentKind {
         Some(g.counts.read_only_for.as_millis_f64())
     })
     .help("Time from the failure of a primary to the last of these writes; the longest of a run");
+    t.sum("failovers", Less, |g| g.counts.failovers)
+        .help("How often a standby replaced the primary");
+    t.sum("split_brain.writes", Less, |g| g.counts.split_writes)
+        .help("Writes that an old primary acknowledged after its successor was promoted");
+    t.time("split_brain.time_ms", |g| {
+        Some(g.counts.split_for.as_millis_f64())
+    })
+    .help("How long two primaries took writes: from the first to the last of these writes, added over the failovers of a run")
+    .total();
     t.from(first).only("with `standby`", |parts, group| {
         replication(parts, group).is_none()
     });
+    t.sum("lost_writes.count", Less, |g| g.counts.lost_writes)
+        .help("Acknowledged writes that a new primary lacks, including those of a split brain")
+        .only("with `lag`", has_lag);
+    t.sum("lost_writes.at_least", Less, |g| g.counts.lost_writes)
+        .help("The same without the writes that were on their way to the standby, whose number is not known")
+        .only("with a `preset` and no `lag`", |parts, group| {
+            let agent = service(parts, group).and_then(|id| failover_agent(parts.model, id));
+            agent.is_some() && !has_lag(parts, group)
+        });
     ComponentKind {
         key: "groups",
         singular: "group",
@@ -225,8 +266,17 @@ pub(super) fn kind() -> ComponentKind {
 }
 
 fn replication<'a>(parts: &ModelParts<'a>, group: usize) -> Option<&'a Replication> {
-    let service = parts.model.replicated().nth(group)?;
-    parts.model.services[service].replication.as_ref()
+    parts.model.services[service(parts, group)?]
+        .replication
+        .as_ref()
+}
+
+fn has_lag(parts: &ModelParts<'_>, group: usize) -> bool {
+    service(parts, group).is_some_and(|id| standby_lag(parts.model, id).is_some())
+}
+
+fn service(parts: &ModelParts<'_>, group: usize) -> Option<ServiceId> {
+    parts.model.replicated().nth(group)
 }
 
 #[cfg(test)]
