@@ -234,7 +234,7 @@ pub enum JobTrigger {
         /// The number of the endpoint.
         endpoint: Option<u32>,
     },
-    /// A participant works for a transaction.
+    /// A participant works for a transaction on its own, or, without an endpoint, a coordinator calls a participant.
     Transaction {
         /// The transaction.
         transaction: u64,

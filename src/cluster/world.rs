@@ -190,6 +190,7 @@ impl World {
             Notice::Connect(peers) => self.subchannels.connect_idle(core, peers),
             Notice::Step(step) => self.step(step),
             Notice::AtReplica(root) => self.groups.request(core, root),
+            Notice::Call => self.transactions.call_event(core),
             Notice::JobEnded(job) => {
                 let (job, outcome) = core.take_job(job);
                 match job {

@@ -13,7 +13,7 @@ pub use crate::types::balancer_options::{
     BalancerOptions, BalancerPreset, ConnectsTo, GrpcChannel, Keepalive,
 };
 pub use crate::types::calls::{
-    CallKind, CallSite, Caller, call_sites, calls_behind, written_calls,
+    CallKind, CallSite, Caller, call_sites, calls_behind, participant_calls, written_calls,
 };
 pub use crate::types::mean_time::mean_time_ns;
 pub use crate::types::role::Role;
@@ -33,7 +33,7 @@ pub struct TransactionOptions {
     pub recovery: Option<RecoveryJob>,
     /// By participant: the keys that it has instead of those of the transaction.
     pub keys: Vec<Option<TransactionKeys>>,
-    /// By participant: the policy of its step, which only a saga uses.
+    /// By participant: the policy with which its work is called.
     pub policies: Vec<Option<PolicyId>>,
 }
 

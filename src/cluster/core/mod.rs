@@ -55,6 +55,7 @@ use instance::held::Held;
 use instance::pool::Pools;
 use instance::revision::Revisions;
 use instance::{Instance, ServiceState};
+use interface::attempts::StationCalls;
 use interface::detectors::Detectors;
 use interface::forward::Forwarded;
 use interface::jobs::RunningJob;
@@ -88,6 +89,7 @@ pub(crate) use id::{
 };
 pub(crate) use in_flight::InFlightAlarm;
 pub(crate) use instance::Kill;
+pub(crate) use interface::calls::{CallEvent, StationCall, TaskRef};
 pub(crate) use interface::detectors::WatchTarget;
 pub(crate) use interface::jobs::{NewJob, Writes};
 pub(crate) use interface::messages::{Address, TimerHandle};
@@ -199,6 +201,7 @@ pub(crate) struct Core {
     // What is kept for the stations.
     pub(crate) messages: Messages,
     jobs: Slab<JobId, RunningJob>,
+    station_calls: StationCalls,
     /// The number of steps that have waited for a station.
     station_waits: u32,
     forwarded: Vec<Forwarded>,
@@ -234,7 +237,8 @@ impl Core {
     pub(crate) fn new(model: &Model, seed: u64, replication: u32, limit: Path) -> Self {
         let program = Program::compile(model);
         let placed = model.placed();
-        let instances = instance::instances(model, &placed);
+        let mut instances = instance::instances(model, &placed);
+        instance::held::track_participants(&program, &mut instances);
         let workloads: Vec<_> = (0..model.workloads.len())
             .map(|number| Workload::new(model, number, seed, replication))
             .collect();
@@ -268,7 +272,7 @@ impl Core {
             down: instances.iter().filter(|i| !i.is_up()).count() as u32,
             pools: Pools::new(model, &instances, seed, replication),
             nodes: Nodes::new(model, placed, &instances),
-            held: Held::new(model, instances.len()),
+            held: Held::new(model, &instances),
             variables: Variables::new(model),
             batches: Batches::all(model, &instances),
             instances,
@@ -281,6 +285,7 @@ impl Core {
             program,
             messages,
             jobs: Slab::new(),
+            station_calls: StationCalls::default(),
             station_waits: 0,
             forwarded: Vec::new(),
             detectors: Detectors::default(),

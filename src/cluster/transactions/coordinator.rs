@@ -1,7 +1,8 @@
 //! The coordinator of a transaction and the handler that waits for it, which may be at different instances.
 
-use super::events::TimerKind;
+use super::events::{JobKind, TimerKind};
 use super::machines::Input;
+use super::transaction::Stage;
 use super::{Body, Transactions, Txn};
 use crate::core::Core;
 use crate::facts::TransactionFact;
@@ -25,6 +26,9 @@ impl Transactions {
             self.on_begin(core, txn);
         } else if transaction.site(handler).is_some() {
             self.enlist(core, txn, handler);
+            for part in self.ongoing[txn].parts_at(handler) {
+                self.call(core, (txn, part), JobKind::Work);
+            }
             self.work_at(core, txn, handler);
         } else {
             self.ask_coordinator_to_begin(core, txn);
@@ -59,12 +63,29 @@ impl Transactions {
         let (site, handler) = (transaction.coordinator, transaction.handler);
         transaction.progress.outcome = Some(outcome);
         transaction.drop_statements();
+        self.cancel_work(core, txn);
+        let transaction = &mut self.ongoing[txn];
         if transaction.xa.is_some() && outcome == Decision::Commit {
             // The handler waits for the commits.
             return;
         }
         if !transaction.concluded && (site == handler || transaction.site(handler).is_none()) {
             self.send(core, txn, site, handler, Body::Outcome(outcome));
+        }
+    }
+
+    /// The deadline of a handler has stopped it. That also ends the work of participants, but not a commit.
+    pub(super) fn deadline_expired(&mut self, core: &mut Core, txn: Txn) {
+        let transaction = &self.ongoing[txn];
+        let is_working = transaction
+            .parts
+            .iter()
+            .any(|part| part.stage != Stage::Done(true));
+        let is_up =
+            [transaction.handler, transaction.coordinator].map(|at| self.sites[at].is_up(core));
+        if is_working && transaction.progress.outcome.is_none() && is_up == [true; 2] {
+            self.abort(core, txn);
+            self.process(core, txn);
         }
     }
 
@@ -83,7 +104,6 @@ impl Transactions {
             Outcome::Aborted
         };
         self.cancel_timer(core, txn, handler, TimerKind::RepeatBegin);
-        self.report_to_balancers(core, txn, outcome);
         core.end_step(waiting, outcome);
     }
 }

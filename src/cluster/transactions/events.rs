@@ -12,7 +12,7 @@ pub(crate) struct Message {
     pub(super) body: Body,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) enum Body {
     /// To a coordinator at another instance: begin.
     Begin,
@@ -24,14 +24,8 @@ pub(super) enum Body {
     Saga(protocol::saga::Message),
     /// Between those of TCC.
     Tcc(protocol::tcc::Message),
-    /// XA, or an attempt of a saga's policy: do the work of the participant with this number.
-    Work(u32),
-    /// XA: that work is done.
-    Worked(u32),
-    /// A request has failed, and has had no effect. In a saga, the number is that of the step.
-    Failed(u32, policy::Outcome),
-    /// The connection to a participant has broken, so its request may have had an effect.
-    Reset(u32),
+    /// The connection to a peer was refused, or has broken.
+    Reset,
     /// XA: the connection to the coordinator has broken.
     Closed,
 }
@@ -69,22 +63,35 @@ pub(crate) enum TimerKind {
     DeadlockCheck(u32),
     /// Lost messages are sent again.
     Retransmit,
+    /// So are those of the calls for work.
+    RetransmitCalls,
     /// XA: the coordinator has waited too long for the work of a participant.
     StatementTimeout,
     /// XA: the recovery job looks at a prepared transaction.
     Recovery,
-    /// A timer of the policy of a saga's step.
-    Policy(policy::TimerId),
 }
 
-/// The work of a participant.
+impl TimerKind {
+    /// Whether it ends the coordinator's wait for the work of participants.
+    pub(super) fn limits_work(self) -> bool {
+        matches!(
+            self,
+            Self::StatementTimeout
+                | Self::TwoPhase(two_phase_commit::Wait::Votes)
+                | Self::Saga(saga::Wait::Step)
+                | Self::Tcc(tcc::Wait::Tries)
+        )
+    }
+}
+
+/// A handler of a participant: one that is called, or a job that its site runs on its own.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Job {
     pub(super) txn: Txn,
     /// The number of the participant in the transaction.
     pub(super) part: u32,
     pub(super) kind: JobKind,
-    /// That of its site when it began.
+    /// For a job: that of its site when it began.
     pub(super) epoch: u16,
 }
 

@@ -1,11 +1,13 @@
 //! Transactions in the simulated world.
 //!
 //! `plan` has the participating services, `transaction` the state of each transaction. `coordinator` connects the
-//! handler with the coordinator, and `work` runs the handlers of participants; `sites`, `transport`, `locks` and `disk`
-//! are shared by all. Each protocol has a file of its own, behind `machines`. `recovery` handles crashes and restarts,
-//! and `audit` checks the records.
+//! handler with the coordinator, which `calls` the participants. Their `attempts` do the `work`. `sites`, `transport`,
+//! `locks` and `disk` are shared by all. Each protocol has a file of its own, behind `machines`. `recovery` handles
+//! crashes and restarts, and `audit` checks the records.
 
+mod attempts;
 mod audit;
+mod calls;
 mod coordinator;
 mod disk;
 pub(crate) mod events;
@@ -15,7 +17,6 @@ mod plan;
 mod recovery;
 mod saga;
 mod sites;
-mod step_policy;
 mod tcc;
 mod transaction;
 mod transport;
@@ -33,17 +34,16 @@ use clock::Instant;
 use disk::Forced;
 use engine::{Bits, Keyed, stream_key};
 use events::{Body, Job, JobKind, Timer, TimerKind};
-use locks::Locks;
+use locks::{Claim, Locks};
 use machines::{Actions, Asker, Input, Machines, Role};
 use model::Model;
 pub use plan::TransactionStep;
-use plan::{Plan, purpose};
-use policy::{CallEvent, Outcome};
+use plan::{Participation, Plan, purpose};
+use policy::Outcome;
 use protocol::ordered_map::OrderedMap;
 use protocol::transaction::{Outcome as Decision, Site, Txn};
 use sites::Sites;
-use step_policy::StepPolicies;
-use transaction::{Few, OpenTransactions, Progress, SiteState, SiteTimer, Transaction};
+use transaction::{Few, NOWHERE, OpenTransactions, Progress, SiteState, SiteTimer, Transaction};
 pub use unfinished::UnfinishedTransaction;
 
 const fn disk_timer(site: Site) -> crate::events::Timer {
@@ -60,7 +60,8 @@ pub(crate) struct Transactions {
     /// By service.
     locks: Vec<Locks>,
     sites: Sites,
-    policies: StepPolicies,
+    /// By their steps: those that a deadline covers.
+    under_deadline: OrderedMap<StepId, Txn>,
     /// The share of their period that recovery jobs have behind them when the run begins.
     recovery_phase: f64,
     /// By site and step. A crash clears them.
@@ -88,7 +89,7 @@ impl Transactions {
             steps: plan::steps(&core.program, model),
             ongoing: OpenTransactions::new(),
             locks: (0..services).map(|_| Locks::default()).collect(),
-            policies: StepPolicies::default(),
+            under_deadline: OrderedMap::new(),
             recovery_phase: Keyed::new(stream_key(seed, replication, "transactions", "recovery"))
                 .unit(),
             machines: OrderedMap::new(),
@@ -114,13 +115,12 @@ impl Transactions {
         let coordinator = match plan.coordinator {
             None => Some(handler),
             Some(service) => {
-                let after_all = plan.parts.len() as u64;
-                let picked = plan::pick_at(core, service, key, after_all, origin, handler);
-                picked.map(|(instance, _)| instance)
+                let key = Keyed::child(key ^ purpose::PICK, plan.parts.len() as u64);
+                plan::pick_at(core, service, key, origin, handler)
             }
         };
-        let parts =
-            coordinator.and_then(|_| plan.pick_parts(core, &self.sites, key, origin, handler));
+        let parts = coordinator
+            .and_then(|at| plan.pick_parts(core, &self.sites, (key, origin), [handler, at]));
         let (Some(coordinator), Some(parts)) = (coordinator, parts) else {
             // The handler's instance knows of no instance for one of them.
             let fact = TransactionFact::Ended { committed: false };
@@ -128,7 +128,11 @@ impl Transactions {
             core.end_step(waiting, Outcome::Aborted);
             return;
         };
-        let sites = parts.iter().map(|part| (part.site, SiteState::default()));
+        // A site joins an XA transaction when it has done its work.
+        let known = parts
+            .iter()
+            .filter(|part| part.site != NOWHERE && !plan.options.is_xa);
+        let sites = known.map(|part| (part.site, SiteState::default()));
         let mut sites = Few::from_iter(sites);
         sites.sort_unstable_by_key(|(site, _)| *site);
         sites.dedup_by_key(|(site, _)| *site);
@@ -144,11 +148,12 @@ impl Transactions {
             concluded: false,
             messages: 0,
             parts,
-            timers: Vec::with_capacity(2 * sites.len() + 1),
+            timers: Vec::with_capacity(2 * plan.parts.len() + 1),
             protocol: plan.protocol,
             coordinator: coordinator.into(),
             xa: plan.options.is_xa.then(Box::default),
-            call: None,
+            has_deadline: core.has_deadline(waiting),
+            attempt_orders: Vec::new(),
             unsent: Vec::new(),
             progress: Progress::default(),
             sites,
@@ -156,6 +161,9 @@ impl Transactions {
         if core.reporter.details {
             let (task, what) = (waiting.task, Note::Transaction(txn.0));
             core.reporter.span(SpanFact::Note { task, what });
+        }
+        if core.has_deadline(waiting) {
+            self.under_deadline.insert(waiting, txn);
         }
         self.begin(core, txn);
         self.process(core, txn);
@@ -165,6 +173,10 @@ impl Transactions {
         &self.plans[self.ongoing[txn].step as usize]
     }
 
+    fn participation(&self, (txn, number): Claim) -> Participation {
+        self.plan(txn).parts[number as usize]
+    }
+
     pub(crate) fn timer(&mut self, core: &mut Core, timer: Timer) {
         match timer {
             Timer::Disk(site) if let Some(txn) = self.disk_done(core, site) => {
@@ -172,6 +184,9 @@ impl Transactions {
             }
             Timer::Transaction(txn, site, kind) if self.ongoing.get(txn).is_some() => {
                 self.ongoing[txn].take_timer(site, kind);
+                if kind.limits_work() {
+                    self.time_out_work(core, txn);
+                }
                 match kind {
                     TimerKind::WorkTimeout => self.work_timed_out(core, txn, site),
                     TimerKind::LockTimeout(part) => self.lock_timed_out(core, (txn, part)),
@@ -180,7 +195,7 @@ impl Transactions {
                     TimerKind::Retransmit => self.retransmit(core, txn, site),
                     TimerKind::StatementTimeout => self.roll_back(core, txn),
                     TimerKind::Recovery => self.run_recovery(core, txn, site),
-                    TimerKind::Policy(timer) => self.ask_policy(core, txn, CallEvent::Timer(timer)),
+                    TimerKind::RetransmitCalls => self.retransmit_calls(core, txn, site),
                     TimerKind::TwoPhase(_) | TimerKind::Saga(_) | TimerKind::Tcc(_) => {
                         self.input(core, txn, site, Input::Timer(kind))
                     }
@@ -201,8 +216,8 @@ impl Transactions {
         let timer = crate::events::Timer::Transaction(Timer::Transaction(txn, site, kind));
         let owner = self.sites[site].address();
         let handle = match kind {
-            // Their lengths vary.
-            TimerKind::Recovery | TimerKind::Policy(_) => core.set_timer(at, owner, timer),
+            // Its length varies.
+            TimerKind::Recovery => core.set_timer(at, owner, timer),
             _ => core.set_timeout(at, owner, timer),
         };
         self.ongoing[txn]
@@ -268,29 +283,14 @@ impl Transactions {
 
     /// Handles the consequences of what has just happened to a transaction, and drops it if it is over.
     fn process(&mut self, core: &mut Core, txn: Txn) {
+        let before = core.agenda.len();
         self.apply_actions(core);
-        if !self.policies.events.is_empty() {
-            self.run_policies(core);
+        // Calls that take no time arrive in their order, and the agenda returns its last entry first.
+        if let Some(added) = core.agenda.get_mut(before..) {
+            added.reverse();
         }
         self.report_violations(core);
         self.drop_if_over(core, txn);
-    }
-
-    /// A policy may wake the steps of other sagas, which may then end.
-    #[inline(never)]
-    fn run_policies(&mut self, core: &mut Core) {
-        let mut concerned = Vec::new();
-        while !self.policies.events.is_empty() {
-            // All of them first, so that no event of a step reaches the next one.
-            while let Some((txn, event)) = self.policies.events.pop_front() {
-                self.ask_policy(core, txn, event);
-                concerned.push(txn);
-            }
-            self.apply_actions(core);
-        }
-        for txn in concerned {
-            self.drop_if_over(core, txn);
-        }
     }
 
     #[inline(always)]
@@ -319,11 +319,23 @@ impl Transactions {
 
     #[inline(always)]
     fn drop_if_over(&mut self, core: &mut Core, txn: Txn) {
-        let Some(transaction) = self.ongoing.get(txn).filter(|one| one.is_over()) else {
-            return;
-        };
+        if self.ongoing.get(txn).is_some_and(Transaction::is_over) {
+            self.drop(core, txn);
+        }
+    }
+
+    fn drop(&mut self, core: &mut Core, txn: Txn) {
+        let transaction = self.ongoing.remove(txn);
         for timer in &transaction.timers {
             core.cancel_timer(timer.handle);
+        }
+        for part in &transaction.parts {
+            for call in [part.work.call, part.completion.call].into_iter().flatten() {
+                core.cancel_station_call(call);
+            }
+            for attempt in &part.attempts {
+                core.answer_attempt(attempt.task, Outcome::Aborted);
+            }
         }
         let sites = transaction.sites.iter().map(|(site, _)| *site);
         for site in sites.chain([transaction.coordinator]) {
@@ -333,13 +345,18 @@ impl Transactions {
             self.sites[site].disk.discard(txn);
         }
         self.checkers.forget(txn);
+        if transaction.has_deadline {
+            self.under_deadline.remove(&transaction.waiting);
+        }
         let committed = transaction.progress.outcome == Some(Decision::Commit);
         if !committed {
             core.reporter.abort_finished(transaction.step as usize);
         }
-        core.data
-            .orders
-            .end_transaction(core.now, transaction.origin.order, committed);
-        self.ongoing.remove(txn);
+        let orders = &mut core.data.orders;
+        for &order in &transaction.attempt_orders {
+            let counts = transaction.parts.iter().any(|part| part.order == order);
+            orders.end_transaction(core.now, order, counts);
+        }
+        orders.end_transaction(core.now, transaction.origin.order, committed);
     }
 }

@@ -1,14 +1,16 @@
 //! The `transaction` steps of a model, and what is drawn when a transaction begins: the participating
 //! instances, and the keys that they lock.
 
+use super::events::JobKind;
 use super::sites::Sites;
-use crate::core::{Core, InstanceId, Keys, NO_KEY, NONE, Origin, PeersId, Program, sampler};
-use crate::transactions::transaction::{Few, Part};
-use crate::transactions::{Transactions, Txn};
+use super::transaction::{Few, NOWHERE, Part};
+use crate::core::{Core, InstanceId, Keys, NO_KEY, NONE, Origin, Program, sampler};
 use clock::Duration;
 use engine::{Keyed, Sampler};
 use model::internal::{TransactionOptions, transaction_options};
-use model::{Model, OnConflict, PolicyId, Target, TransactionKeys, TransactionProtocol};
+use model::{
+    Model, OnConflict, Participant, PolicyId, Target, TransactionKeys, TransactionProtocol,
+};
 
 /// Separates the draws that are made from the key of a transaction.
 pub(crate) mod purpose {
@@ -17,7 +19,6 @@ pub(crate) mod purpose {
     pub(crate) const WORK: u64 = 0x776f_726b_0000_0000;
     pub(crate) const UNDO: u64 = 0x756e_646f_0000_0000;
     pub(crate) const CONFIRM: u64 = 0x636f_6e66_0000_0000;
-    pub(crate) const POLICY: u64 = 0x706f_6c69_0000_0000;
     pub(crate) const RACE: u64 = 0x7261_6365_0000_0000;
     pub(crate) const FORCE: u64 = 0x666f_7263_6500_0000;
 }
@@ -39,10 +40,6 @@ pub struct TransactionStep {
 pub(crate) struct Plan {
     pub(crate) protocol: TransactionProtocol,
     pub(crate) parts: Vec<Participation>,
-    /// By participant: the first operation of the handler that undoes its work, and of the one that makes it
-    /// final.
-    pub(crate) undo: Vec<Option<u32>>,
-    pub(crate) confirm: Vec<Option<u32>>,
     /// The coordinating service, if that is not the handler's own.
     pub(crate) coordinator: Option<u32>,
     pub(crate) timeout: Duration,
@@ -64,10 +61,20 @@ pub(crate) struct Plan {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Participation {
     pub(crate) service: u32,
-    /// The first operation of the work.
-    pub(crate) entry: u32,
-    /// Only in a saga.
+    endpoints: Participant,
+    /// That of the calls for its work.
     pub(crate) policy: Option<PolicyId>,
+}
+
+impl Participation {
+    /// `None` if a message is enough.
+    pub(super) fn target(&self, kind: JobKind) -> Option<Target> {
+        match kind {
+            JobKind::Work => Some(self.endpoints.work),
+            JobKind::Undo => self.endpoints.undo,
+            JobKind::Confirm => self.endpoints.confirm,
+        }
+    }
 }
 
 /// The steps of a model, by their numbers, with the names in results.
@@ -107,29 +114,18 @@ impl Plan {
         let options = transaction_options(&program.transaction_options[step])
             .cloned()
             .unwrap_or_default();
-        let is_saga = transaction.protocol == TransactionProtocol::Saga;
-        let entry = |target: Target| program.entries[target.service][target.endpoint];
-        let all = transaction.participants.iter();
-        let parts = all.clone().enumerate().map(|(number, part)| Participation {
-            service: part.work.service as u32,
-            entry: entry(part.work),
-            policy: options
-                .policies
-                .get(number)
-                .copied()
-                .flatten()
-                .filter(|_| is_saga),
+        let all = transaction.participants.iter().enumerate();
+        let parts = all.map(|(number, &endpoints)| Participation {
+            service: endpoints.work.service as u32,
+            endpoints,
+            policy: options.policies.get(number).copied().flatten(),
         });
         let parts = parts.collect();
-        let undo = all.clone().map(|part| part.undo.map(entry)).collect();
-        let confirm = all.map(|part| part.confirm.map(entry)).collect();
         // For a coordinator in the handler's own service, the handler's instance is chosen.
         let coordinator = (transaction.coordinator).filter(|service| *service != handler.service);
         Self {
             protocol: transaction.protocol,
             parts,
-            undo,
-            confirm,
             coordinator: coordinator.map(|service| service as u32),
             timeout: transaction.prepare_timeout,
             retry: transaction.retry_interval,
@@ -175,30 +171,35 @@ impl Plan {
         drawn
     }
 
-    /// Picks an instance for each participant, as a call by the handler's instance would. For the handler's own
-    /// service, that is the handler's instance. `None` if no instance is known for one of them.
+    /// The participants of a new transaction. For the handler's own service, the handler's instance takes part. In
+    /// two-phase commit and TCC, the coordinator's balancers pick the others now; `None` if one knows no instance.
     pub(super) fn pick_parts(
         &self,
         core: &mut Core,
         sites: &Sites,
-        key: u64,
-        origin: Origin,
-        handler: InstanceId,
+        (key, origin): (u64, Origin),
+        [handler, coordinator]: [InstanceId; 2],
     ) -> Option<Vec<Part>> {
-        let mut picked = Vec::with_capacity(self.parts.len());
-        for (number, participation) in (0..).zip(&self.parts) {
-            let keys = self.keys(key, number, origin);
-            let (instance, peers) =
-                pick_at(core, participation.service, key, number, origin, handler)?;
-            let site = sites.of_participant(participation.service, instance);
-            picked.push(Part::new(instance, site, peers, keys));
-        }
-        // Only after all were found are the balancers informed that something is sent.
-        for part in picked.iter().filter(|part| part.peers != PeersId::NONE) {
-            let local = core.instances[part.instance].local;
-            core.peers[part.peers].transaction_sent(core.now, local);
-        }
-        Some(picked)
+        let is_sequential = self.options.is_xa || self.protocol == TransactionProtocol::Saga;
+        let parts = (0..)
+            .zip(&self.parts)
+            .map(|(number, &Participation { service, .. })| {
+                let keys = self.keys(key, number, origin);
+                let instance = if service == core.instances[handler].service {
+                    handler
+                } else if is_sequential {
+                    return Some(Part::new(InstanceId::NONE, NOWHERE, keys));
+                } else {
+                    let key = Keyed::child(key ^ purpose::PICK, number);
+                    pick_at(core, service, key, origin, coordinator)?
+                };
+                Some(Part::new(
+                    instance,
+                    sites.of_participant(service, instance),
+                    keys,
+                ))
+            });
+        parts.collect()
     }
 }
 
@@ -212,41 +213,18 @@ fn drawn(keys: TransactionKeys) -> Option<(Keys, u32)> {
     }
 }
 
-/// The instance of a service that the handler's instance picks, with the peers that picked it; none if it
-/// is the handler's own.
-pub(crate) fn pick_at(
+/// The instance of a service that a caller picks: itself, if that is its own service.
+pub(super) fn pick_at(
     core: &mut Core,
     service: u32,
     key: u64,
-    number: u64,
     origin: Origin,
-    handler: InstanceId,
-) -> Option<(InstanceId, PeersId)> {
-    if service == core.instances[handler].service {
-        return Some((handler, PeersId::NONE));
+    caller: InstanceId,
+) -> Option<InstanceId> {
+    if service == core.instances[caller].service {
+        return Some(caller);
     }
-    let peers = core.peers_of(handler, service);
-    let key = Keyed::child(key ^ purpose::PICK, number);
+    let peers = core.peers_of(caller, service);
     let local = core.peers[peers].pick(core.now, key, origin);
-    (local != NONE).then(|| (core.first_instances[service as usize] + local, peers))
-}
-
-impl Transactions {
-    /// Informs the balancers of the outcome for all participants of a transaction.
-    pub(crate) fn report_to_balancers(
-        &mut self,
-        core: &mut Core,
-        txn: Txn,
-        outcome: policy::Outcome,
-    ) {
-        let transaction = &mut self.ongoing[txn];
-        let time = core.now.since(transaction.started);
-        for part in &mut transaction.parts {
-            let peers = std::mem::replace(&mut part.peers, PeersId::NONE);
-            if peers != PeersId::NONE {
-                let local = core.instances[part.instance].local;
-                core.peers[peers].transaction_ended(core.now, local, time, outcome);
-            }
-        }
-    }
+    (local != NONE).then(|| core.first_instances[service as usize] + local)
 }

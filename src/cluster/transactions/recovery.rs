@@ -11,7 +11,7 @@ use crate::stations::Station;
 use crate::transactions::disk::Record;
 use clock::Instant;
 use model::TransactionProtocol;
-use policy::Outcome as CallOutcome;
+use policy::Outcome::Unavailable;
 use protocol::ordered_map::OrderedMap;
 use protocol::saga::Record as SagaRecord;
 use protocol::transaction::{Outcome, Site};
@@ -36,6 +36,8 @@ impl Station for Transactions {
         if self.plans.is_empty() {
             return;
         }
+        // No answer may reach a caller that is gone.
+        core.abandon_calls();
         if let Some(site) = self.sites.replicated(core.instances[instance].service)
             && self.sites[site].instance == instance
         {
@@ -50,9 +52,18 @@ impl Station for Transactions {
         }
     }
 
+    fn step_stopped(&mut self, core: &mut Core, step: StepId) {
+        if let Some(&txn) = self.under_deadline.get(&step) {
+            self.deadline_expired(core, txn);
+        }
+    }
+
     fn owns_step(&self, step: StepId) -> bool {
-        let mut ongoing = self.ongoing.iter();
-        ongoing.any(|transaction| transaction.waiting == step && !transaction.concluded)
+        self.ongoing.iter().any(|transaction| {
+            let mut attempts = transaction.parts.iter().flat_map(|part| &part.attempts);
+            transaction.waiting == step && !transaction.concluded
+                || attempts.any(|attempt| attempt.task.id == step.task)
+        })
     }
 
     fn orders(&self, _: &Core) -> Vec<OrderId> {
@@ -107,8 +118,10 @@ impl Transactions {
             self.break_connections(core, txn, site);
             self.handler_down(core, txn, site);
             self.site_down(core, txn, site);
+            if self.ongoing[txn].coordinator == site {
+                self.coordinator_down(core, txn);
+            }
         }
-        self.policies.crash(site);
         self.sites[site].epoch = self.sites[site].epoch.wrapping_add(1);
         for txn in all {
             self.process(core, txn);
@@ -151,14 +164,21 @@ impl Transactions {
         transaction.timers = left;
         if transaction.handler == site && !transaction.concluded {
             transaction.concluded = true;
-            transaction.call = None;
             transaction.drop_statements();
             transaction.progress.begun |= transaction.xa.is_some();
             transaction.report(core, TransactionFact::Lost);
-            self.report_to_balancers(core, txn, CallOutcome::Unavailable);
         }
         for timer in gone {
             core.cancel_timer(timer.handle);
+        }
+    }
+
+    /// The calls of a coordinator are lost with it, so its participants expect no further attempt.
+    fn coordinator_down(&mut self, core: &mut Core, txn: Txn) {
+        self.cancel_work(core, txn);
+        for number in 0..self.ongoing[txn].parts.len() as u32 {
+            self.ongoing[txn].parts[number as usize].completion.call = None;
+            self.offer_work(core, (txn, number));
         }
     }
 
@@ -173,11 +193,17 @@ impl Transactions {
             progress.outcome = Some(Outcome::Abort);
             progress.ended |= !self.sites[site].disk.stable_of(txn).any(is_begun);
         }
-        if let Some(state) = transaction.site(site) {
+        let is_kept = transaction.site(site).is_some_and(|state| {
             (state.running, state.failed) = (0, false);
-            if is_saga || state.open && !state.prepared {
-                self.close_site(core, txn, site);
-            }
+            state.prepared && !is_saga
+        });
+        for number in transaction.parts_at(site) {
+            let part = &mut self.ongoing[txn].parts[number as usize];
+            part.was_interrupted |= !part.is_idle();
+            self.answer(core, (txn, number), |_| true, Unavailable);
+        }
+        if !is_kept {
+            self.close_site(core, txn, site);
         }
     }
 

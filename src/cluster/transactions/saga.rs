@@ -6,12 +6,13 @@
 use super::Transactions;
 use super::disk::{Forced, Record};
 use super::events::{Body, JobKind, TimerKind};
+use super::locks::Claim;
 use super::machines::{Actions, Asker, Input, Machines, UNIQUE, VALID};
 use super::plan::Plan;
+use super::transaction::NOWHERE;
 use crate::core::{Core, DirtyWrite};
 use crate::facts::TransactionFact;
 use clock::Instant;
-use policy::CallEvent;
 use protocol::saga::{
     Action, Message, Orchestrator, OrchestratorConfig, Participant, Record as LogRecord, StepId,
     TimerId,
@@ -81,7 +82,11 @@ impl Transactions {
             if self.set_dirty(core, step, is_done) && !is_done {
                 self.ongoing[step.txn].report(core, TransactionFact::Compensated);
             }
-            self.release_part(core, (step.txn, step.step));
+            let claim = (step.txn, step.step);
+            self.release_part(core, claim);
+            if !is_done {
+                self.answer_all(core, claim, JobKind::Work, policy::Outcome::Aborted);
+            }
         }
     }
 
@@ -89,17 +94,8 @@ impl Transactions {
     pub(super) fn apply_saga_action(&mut self, core: &mut Core, site: Site, action: Action) {
         match action {
             Action::Send(to, message) => {
-                let id @ StepId { txn, step } = message.step();
-                let to = if message.to_orchestrator() {
-                    to
-                } else {
-                    self.ongoing[txn].parts[step as usize].site
-                };
                 self.checkers.saga.sent(site, to, &message);
-                match (message, self.plan(txn).parts[step as usize].policy) {
-                    (Message::Do(_), Some(policy)) => self.call_step(core, id, policy),
-                    _ => self.send(core, txn, site, to, Body::Saga(message)),
-                }
+                self.saga_send(core, (site, to), message);
             }
             Action::SetTimer(TimerId { txn, wait }, at) => {
                 self.set_timer(core, at, (txn, site), TimerKind::Saga(wait))
@@ -121,17 +117,16 @@ impl Transactions {
                     .disk
                     .append(record.txn(), Record::Saga(record));
             }
-            // An attempt has done the work already.
-            Action::Do(StepId { txn, step }) if self.has_policy(txn, step) => {
-                self.input(core, txn, site, Input::Done(JobKind::Work, step, true));
-            }
+            // An attempt has done the work already, so that one that fails leaves no record, and can be retried.
             Action::Do(StepId { txn, step }) => {
-                self.set_work_timeout(core, txn, site);
-                self.begin_part(core, (txn, step));
+                self.input(core, txn, site, Input::Done(JobKind::Work, step, true));
             }
             Action::Undo(StepId { txn, step }) => {
                 if self.gives_up_undo(core, txn, step)
-                    || self.plan(txn).undo[step as usize].is_none()
+                    || self
+                        .participation((txn, step))
+                        .target(JobKind::Undo)
+                        .is_none()
                 {
                     self.input(core, txn, site, Input::Done(JobKind::Undo, step, true));
                 } else if self.plan(txn).options.has_row_locks {
@@ -148,9 +143,6 @@ impl Transactions {
                         self.set_dirty(core, StepId { txn, step }, false);
                     }
                 }
-                if self.ongoing[txn].call.is_some() {
-                    self.ask_policy(core, txn, CallEvent::Abandon);
-                }
                 self.coordinator_decided(core, txn, outcome);
             }
             Action::Ended(txn) => {
@@ -160,18 +152,54 @@ impl Transactions {
         }
     }
 
-    /// Tells the orchestrator that a step is done, or has had no effect.
-    pub(super) fn answer_step(&mut self, core: &Core, txn: Txn, step: u32, done: bool) {
-        let answer = Body::Saga(Message::Answer {
-            step: StepId { txn, step },
-            done,
-        });
-        self.input(
-            core,
-            txn,
-            self.ongoing[txn].coordinator,
-            Input::Message(Site(step), answer),
-        );
+    fn saga_send(&mut self, core: &mut Core, (from, to): (Site, Site), message: Message) {
+        let StepId { txn, step } = message.step();
+        let claim = (txn, step);
+        match message {
+            Message::Do(_) => self.call(core, claim, JobKind::Work),
+            Message::Answer { done: true, .. } => {
+                self.answer_all(core, claim, JobKind::Work, policy::Outcome::Success);
+            }
+            Message::Answer { done: false, .. } => {
+                self.release_part(core, claim);
+                self.answer_all(core, claim, JobKind::Work, policy::Outcome::Aborted);
+            }
+            Message::Undo(_) => {
+                self.place_uncalled(core, claim);
+                let to = self.ongoing[txn].parts[step as usize].site;
+                self.send(core, txn, from, to, Body::Saga(message));
+            }
+            Message::Undone(_) => self.send(core, txn, from, to, Body::Saga(message)),
+        }
+    }
+
+    /// An attempt has done the work of a step, which its site now logs.
+    pub(super) fn step_done(&mut self, core: &mut Core, (txn, step): Claim) {
+        let saga = &self.ongoing[txn];
+        let (site, from) = (saga.parts[step as usize].site, saga.coordinator);
+        self.cancel_timer(core, txn, site, TimerKind::WorkTimeout);
+        let request = Body::Saga(Message::Do(StepId { txn, step }));
+        self.input(core, txn, site, Input::Message(from, request));
+    }
+
+    /// The call of a step has ended. A step that has failed is compensated too, if it may have been done.
+    pub(super) fn step_ended(
+        &mut self,
+        core: &mut Core,
+        (txn, step): Claim,
+        outcome: policy::Outcome,
+    ) {
+        let (saga, done) = (&self.ongoing[txn], outcome.is_success());
+        let part = &saga.parts[step as usize];
+        let is_uncertain =
+            outcome == policy::Outcome::Timeout || part.was_interrupted || !part.is_idle();
+        let input = if !done && is_uncertain && part.site != NOWHERE {
+            Input::Abort
+        } else {
+            let id = StepId { txn, step };
+            Input::Message(Site(step), Body::Saga(Message::Answer { step: id, done }))
+        };
+        self.input(core, txn, saga.coordinator, input);
     }
 
     /// An attempt to compensate a step has ended.

@@ -9,7 +9,7 @@ use super::events::{Body, JobKind, TimerKind};
 use super::machines::{Actions, Asker, Input, Machines, UNIQUE, VALID};
 use super::plan::Plan;
 use super::transaction::SiteState;
-use crate::core::Core;
+use crate::core::{Core, OrderId};
 use crate::facts::TransactionFact;
 use clock::{Duration, Instant};
 use protocol::tcc::{
@@ -142,11 +142,11 @@ impl Transactions {
                 self.cancel_timer(core, txn, site, TimerKind::WorkTimeout);
                 let reserved = std::mem::take(&mut self.tcc_site(txn, site).prepared);
                 if reserved && release != Release::Confirmed {
-                    let transaction = &self.ongoing[txn];
+                    let transaction = &mut self.ongoing[txn];
                     transaction.report(core, TransactionFact::Compensated);
                     // The others may still commit, if this reservation has only expired.
                     for part in transaction.parts_at(site) {
-                        core.data.orders.cancel_part(transaction.origin.order, part);
+                        transaction.parts[part as usize].order = OrderId::NONE;
                     }
                 }
                 self.close_site(core, txn, site);
@@ -172,7 +172,7 @@ impl Transactions {
             self.ongoing[txn].report(core, TransactionFact::InDoubt(core.now.since(since)));
         }
         let mut jobs = self.ongoing[txn].parts_at(site);
-        jobs.retain(|&part| self.undo_or_confirm(core, (txn, part), kind));
+        jobs.retain(|part| self.undo_or_confirm(core, (txn, *part), kind));
         let state = self.tcc_site(txn, site);
         (state.open, state.running, state.failed) = (true, jobs.len() as u32, false);
         if jobs.is_empty() {

@@ -1,19 +1,27 @@
 //! A transaction in progress: the handler that began it, its participants, and what is in transit.
 
-use super::events::{Message, TimerKind};
-use super::step_policy::StepCall;
+use super::attempts::Attempt;
+use super::calls::Exchange;
+use super::events::{JobKind, Message, TimerKind};
+use super::plan::purpose;
 use super::xa::Statements;
-use crate::core::{Core, InstanceId, Obstacle, Origin, PeersId, Slab, StepId, TimerHandle};
+use crate::core::{
+    Core, InstanceId, NONE, Obstacle, OrderId, Origin, Slab, StepId, TaskRef, TimerHandle, Writes,
+};
 use crate::facts::TransactionFact;
 use clock::Instant;
+use engine::Keyed;
 use model::TransactionProtocol;
 use protocol::transaction::Site;
 use protocol::transaction::{Outcome, Txn};
 use smallvec::SmallVec;
-use std::ops::{Index, IndexMut, RangeFrom};
+use std::ops::{Index, IndexMut};
 
 /// A list that needs no allocation in most transactions.
 pub(crate) type Few<T> = SmallVec<[T; 4]>;
+
+/// The site of a step of a saga, or of an XA branch, that has not been called yet.
+pub(super) const NOWHERE: Site = Site(NONE);
 
 /// A transaction in progress.
 #[derive(Debug)]
@@ -36,7 +44,10 @@ pub(crate) struct Transaction {
     /// Those that were lost, and will be sent again.
     pub(super) unsent: Vec<Message>,
     pub(super) xa: Option<Box<Statements>>,
-    pub(super) call: Option<Box<StepCall>>,
+    /// Whether a deadline covers its handler, and so its work.
+    pub(super) has_deadline: bool,
+    /// Each attempt that has worked writes under a number of its own, within that of the transaction.
+    pub(super) attempt_orders: Vec<OrderId>,
     /// In the order of the model.
     pub(crate) parts: Vec<Part>,
     /// Timers that are set.
@@ -70,6 +81,8 @@ pub(crate) struct Progress {
 pub(crate) struct SiteState {
     /// Whether there may be something left to do here.
     pub(crate) open: bool,
+    /// Two-phase commit and TCC: whether its state machine has asked for the work, and not given it up.
+    pub(super) is_working: bool,
     /// Since when it has been in doubt.
     pub(crate) voted: Option<Instant>,
     /// Whether its vote or its reservation is stable.
@@ -91,8 +104,16 @@ pub(crate) struct Part {
     /// The instance that was picked for its work.
     pub(crate) instance: InstanceId,
     pub(crate) site: Site,
-    /// The peers that picked it; `NONE` if there are none, or they know the outcome already.
-    pub(crate) peers: PeersId,
+    /// The calls for its work, and for what undoes or confirms that.
+    pub(super) work: Exchange,
+    pub(super) completion: Exchange,
+    /// Their attempts that have arrived, the oldest first.
+    pub(super) attempts: Vec<Attempt>,
+    /// The attempt that has done its work, and the number under which that has written.
+    pub(super) served_by: Option<TaskRef>,
+    pub(super) order: OrderId,
+    /// Whether a crash has interrupted its work, so that its caller cannot know the result.
+    pub(super) was_interrupted: bool,
     /// The keys that it must lock, each once.
     pub(crate) keys: Few<u32>,
     /// The number of keys that it holds, which are the first ones.
@@ -100,11 +121,9 @@ pub(crate) struct Part {
     /// When it got the first one.
     pub(crate) held_since: Instant,
     pub(crate) stage: Stage,
-    /// How often its work has begun.
-    pub(crate) attempts: u32,
     /// Whether its stage is that of a compensation, which locks its rows too.
     pub(crate) is_undoing: bool,
-    /// The number of its compensations or confirmations, successful or not.
+    /// The number of its calls and jobs.
     pub(crate) rounds: u32,
     /// In a saga: how often its undo has failed, or found its instance down.
     pub(crate) failed_undos: u32,
@@ -119,7 +138,7 @@ pub(crate) enum Stage {
     Idle,
     /// Waits for the next key after those that it holds.
     Waiting,
-    /// Its job is running.
+    /// Its handler is running.
     Working,
     /// Done, successfully or not.
     Done(bool),
@@ -165,16 +184,11 @@ impl OpenTransactions {
             .filter(|transaction| transaction.txn == txn)
     }
 
-    pub(super) fn in_slot(&self, slot: u32) -> Txn {
-        self.slots[slot]
-            .as_ref()
-            .expect("the transaction is open")
-            .txn
-    }
-
-    pub(crate) fn remove(&mut self, txn: Txn) {
-        self.slots[slot(txn)] = None;
+    pub(crate) fn remove(&mut self, txn: Txn) -> Transaction {
         self.slots.remove(slot(txn));
+        self.slots[slot(txn)]
+            .take()
+            .expect("the transaction is open")
     }
 
     /// In the order of their slots.
@@ -202,7 +216,7 @@ impl IndexMut<Txn> for OpenTransactions {
 }
 
 /// The slot of a transaction.
-pub(super) fn slot(txn: Txn) -> u32 {
+fn slot(txn: Txn) -> u32 {
     txn.0 as u32
 }
 
@@ -216,6 +230,11 @@ impl Transaction {
 
     pub(crate) fn is_saga(&self) -> bool {
         matches!(self.protocol, TransactionProtocol::Saga)
+    }
+
+    /// Whether its participants work one after the other, each wherever its call arrives.
+    pub(super) fn is_sequential(&self) -> bool {
+        self.is_saga() || self.xa.is_some()
     }
 
     pub(crate) fn is_two_phase(&self) -> bool {
@@ -253,15 +272,50 @@ impl Transaction {
         }
     }
 
-    /// The work of a participant has ended: what is in the way now is its failure, or the work of another one.
-    pub(crate) fn work_ended(&self, core: &mut Core, part: u32, ok: bool) {
-        let mut others = (0..).zip(&self.parts).filter(|(other, _)| *other != part);
-        let obstacle = match others.find(|(_, other)| other.stage == Stage::Working) {
-            _ if !ok => Obstacle::Failure(self.parts[part as usize].instance),
-            Some((_, other)) => Obstacle::Work(other.instance),
-            None => Obstacle::None,
+    /// A call for work has ended: what is in the way now is its failure, or the work of another participant.
+    pub(super) fn work_ended(&self, core: &mut Core, call: TaskRef, outcome: policy::Outcome) {
+        use policy::Outcome::{Conflict, Timeout};
+        if outcome.is_success() {
+            let other = self.parts.iter().find_map(|part| part.work.call);
+            core.record_obstacle(self.waiting, other.map_or(Obstacle::None, Obstacle::Work));
+        } else if !(self.progress.has_met_lock && matches!(outcome, Conflict | Timeout)) {
+            core.record_failed_call(self.waiting, call);
+        }
+    }
+
+    /// The key from which the next call or job of a participant draws.
+    pub(super) fn next_key(&mut self, part: u32, kind: JobKind) -> u64 {
+        let purpose = match kind {
+            JobKind::Work => purpose::WORK,
+            JobKind::Undo => purpose::UNDO,
+            JobKind::Confirm => purpose::CONFIRM,
         };
-        core.record_obstacle(self.waiting, obstacle);
+        let rounds = &mut self.parts[part as usize].rounds;
+        *rounds += 1;
+        Keyed::child(
+            Keyed::child(self.key ^ purpose, part.into()),
+            (*rounds).into(),
+        )
+    }
+
+    pub(super) fn writes(&self, part: u32, kind: JobKind) -> Writes {
+        match kind {
+            JobKind::Undo => Writes::Undo(self.txn),
+            _ if self.xa.is_some() => Writes::Branch(self.txn, part),
+            _ => Writes::Provisional(self.txn, part),
+        }
+    }
+
+    /// That of a compensation or a confirmation. What a confirmation writes belongs to the work.
+    pub(super) fn completion_origin(&self, part: u32, kind: JobKind) -> Origin {
+        let order = match kind {
+            JobKind::Confirm => self.parts[part as usize].order,
+            _ => self.origin.order,
+        };
+        Origin {
+            order,
+            ..self.origin
+        }
     }
 
     #[inline(always)]
@@ -277,29 +331,25 @@ impl Transaction {
         Some(self.timers.swap_remove(at).handle)
     }
 
-    /// The first of these numbers that is of a participant at a site. It does not borrow the transaction for a loop.
-    pub(crate) fn next_part_at(&self, site: Site, numbers: &mut RangeFrom<u32>) -> Option<u32> {
-        let mut numbers = numbers.map_while(|at| Some((at, self.parts.get(at as usize)?)));
-        numbers
-            .find(|(_, part)| part.site == site)
-            .map(|(at, _)| at)
-    }
-
     /// The numbers of the participants at a site.
-    pub(crate) fn parts_at(&self, site: Site) -> Vec<u32> {
+    pub(crate) fn parts_at(&self, site: Site) -> Few<u32> {
         let is_here = |part: &u32| self.parts[*part as usize].site == site;
         (0..self.parts.len() as u32).filter(is_here).collect()
     }
 }
 
 impl Part {
-    pub(crate) fn new(instance: InstanceId, site: Site, peers: PeersId, keys: Few<u32>) -> Self {
+    pub(crate) fn new(instance: InstanceId, site: Site, keys: Few<u32>) -> Self {
         Self {
             instance,
             site,
-            attempts: 0,
             is_undoing: false,
-            peers,
+            work: Exchange::default(),
+            completion: Exchange::default(),
+            attempts: Vec::new(),
+            served_by: None,
+            order: OrderId::NONE,
+            was_interrupted: false,
             keys,
             held: 0,
             held_since: Instant::ZERO,
@@ -308,6 +358,18 @@ impl Part {
             failed_undos: 0,
             is_dirty: false,
         }
+    }
+
+    pub(super) fn exchange(&mut self, kind: JobKind) -> &mut Exchange {
+        match kind {
+            JobKind::Work => &mut self.work,
+            JobKind::Undo | JobKind::Confirm => &mut self.completion,
+        }
+    }
+
+    /// Whether its work is neither in progress nor done.
+    pub(super) fn is_idle(&self) -> bool {
+        matches!(self.stage, Stage::Idle | Stage::Released) && !self.is_dirty
     }
 
     /// It holds one more of its keys.

@@ -1,4 +1,4 @@
-//! Messages between sites, and what their senders learn from connections that are refused or break.
+//! Messages between sites that no call carries, and what their senders learn from connections that are refused or break.
 //!
 //! A lost message is usually left to the timeouts of its protocol. In XA and without a `prepare_timeout`, it is sent
 //! again, as TCP does.
@@ -6,10 +6,9 @@
 use super::Transactions;
 use super::events::{Body, JobKind, Message, TimerKind};
 use super::machines::Input;
-use super::transaction::{Stage, Transaction};
-use crate::core::{Address, Core, InstanceId, PeersId};
-use crate::facts::{GroupFact, TransactionFact};
-use policy::Outcome;
+use super::transaction::Transaction;
+use crate::core::{Address, Core, InstanceId};
+use crate::facts::TransactionFact;
 use protocol::transaction::{Outcome as Decision, Site, Txn};
 use protocol::two_phase_commit::Message as TwoPhase;
 use protocol::{saga, tcc};
@@ -24,6 +23,9 @@ impl Transactions {
             to,
             body,
         };
+        if self.send_by_call(core, &message) {
+            return;
+        }
         if from == to {
             return self.receive(core, message);
         }
@@ -35,11 +37,11 @@ impl Transactions {
     fn transmit(&mut self, core: &mut Core, message: Message) {
         let transaction = &mut self.ongoing[message.txn];
         let mut to = self.sites[message.to].instance;
-        // A request for a service with a standby goes where its caller believes the primary to be.
-        if Site::from(to) != message.to
-            && let Some(part) = message.requested_part(transaction)
+        // XA prepares over the connection of the work, also if a standby has taken over since.
+        if let Body::TwoPhase(TwoPhase::Prepare { .. }, _) = message.body
+            && let Some(part) = transaction.parts.iter().find(|it| it.site == message.to)
         {
-            to = transaction.parts[part as usize].instance;
+            to = part.instance;
         }
         match core.depart(self.sites[message.from].address(), Address::Instance(to)) {
             Some(slot) => {
@@ -68,7 +70,7 @@ impl Transactions {
     }
 
     #[inline(never)]
-    fn receive(
+    pub(super) fn receive(
         &mut self,
         core: &mut Core,
         Message {
@@ -88,37 +90,18 @@ impl Transactions {
                 self.before_message(core, (from, to), message);
                 self.input(core, txn, to, Input::Message(from, body));
             }
-            Body::Saga(saga::Message::Answer { step, done: true })
-                if self.has_policy(txn, step.step) =>
-            {
-                self.attempt_ended(txn, step.step, Outcome::Success);
-            }
             Body::Saga(_) | Body::Tcc(_) => self.input(core, txn, to, Input::Message(from, body)),
-            Body::Work(step) if self.ongoing[txn].is_saga() => self.on_attempt(core, txn, step),
-            Body::Work(part) => self.on_statement(core, txn, part),
-            Body::Worked(part) => self.request_work(core, txn, part + 1),
-            Body::Failed(step, outcome) if self.has_policy(txn, step) => {
-                self.attempt_failed(txn, step, outcome)
-            }
-            Body::Failed(step, _) if self.ongoing[txn].is_saga() => {
-                self.answer_step(core, txn, step, false)
-            }
-            Body::Reset(step) if self.has_policy(txn, step) => {
-                self.attempt_ended(txn, step, Outcome::Unavailable)
-            }
-            Body::Failed(..) | Body::Reset(_) => self.connection_failed(core, txn, (from, to)),
+            Body::Reset => self.connection_failed(core, txn, from),
             Body::Closed => self.input(core, txn, to, Input::Done(JobKind::Work, 0, false)),
         }
     }
 
     /// A site has learned that it cannot reach a peer, whose answer it needs.
     #[cold]
-    fn connection_failed(&mut self, core: &mut Core, txn: Txn, (peer, site): (Site, Site)) {
+    fn connection_failed(&mut self, core: &mut Core, txn: Txn, peer: Site) {
         let transaction = &mut self.ongoing[txn];
         if transaction.xa.is_some() {
             self.statement_failed(core, txn, peer);
-        } else if site == transaction.coordinator {
-            self.input(core, txn, site, Input::Abort);
         } else if !std::mem::replace(&mut transaction.progress.begun, true) {
             // The handler could not reach its coordinator, so nothing has begun.
             (transaction.progress.outcome, transaction.progress.ended) =
@@ -138,22 +121,15 @@ impl Transactions {
         if core.has_vanished(at) {
             return self.lost(core, message);
         }
-        let part = message.requested_part(transaction);
         let is_awaited = from == transaction.coordinator && transaction.awaited() == Some(to);
-        if part.is_none() && !is_awaited && !matches!(message.body, Body::Begin) {
+        if !is_awaited && !matches!(message.body, Body::Begin) {
             return;
         }
-        let mut outcome = Outcome::Unavailable;
-        if let Some(part) = part.filter(|_| core.instances[at].is_up()) {
-            outcome = Outcome::Error;
-            refuse_as_read_only(core, at, transaction.parts[part as usize].peers);
-        }
-        let body = Body::Failed(part.unwrap_or(0), outcome);
         let refusal = crate::events::Message::Transaction(Message {
             txn,
             from: to,
             to: from,
-            body,
+            body: Body::Reset,
         });
         if core.send(Address::Instance(at), self.sites[from].address(), refusal) {
             transaction.messages += 1;
@@ -210,30 +186,7 @@ impl Transactions {
     }
 }
 
-/// A standby has refused the work for which `peers` have picked it.
-fn refuse_as_read_only(core: &mut Core, at: InstanceId, peers: PeersId) {
-    let instance = &core.instances[at];
-    core.reporter
-        .group(instance.service as usize, GroupFact::ReadOnly);
-    if peers != PeersId::NONE {
-        core.peers[peers].write_refused(core.now, instance.local);
-    }
-}
-
 impl Message {
-    /// The participant whose work or vote it asks for.
-    fn requested_part(&self, transaction: &Transaction) -> Option<u32> {
-        match self.body {
-            Body::Work(step) | Body::Saga(saga::Message::Do(saga::StepId { step, .. })) => {
-                Some(step)
-            }
-            Body::TwoPhase(TwoPhase::Prepare { .. }, _) | Body::Tcc(tcc::Message::Try(_)) => {
-                transaction.next_part_at(self.to, &mut (0..))
-            }
-            _ => None,
-        }
-    }
-
     /// Whether its protocol makes up for its loss without a `prepare_timeout`.
     fn is_repeated_anyway(&self, transaction: &mut Transaction) -> bool {
         match &self.body {
@@ -244,44 +197,22 @@ impl Message {
             Body::TwoPhase(message, _) => {
                 !matches!(message, TwoPhase::Prepare { .. } | TwoPhase::Vote { .. })
             }
-            Body::Saga(message) => {
-                matches!(message, saga::Message::Undo(_) | saga::Message::Undone(_))
-            }
-            Body::Tcc(message) => {
-                !matches!(message, tcc::Message::Try(_) | tcc::Message::Tried { .. })
-            }
-            Body::Work(_) | Body::Worked(_) | Body::Failed(..) | Body::Reset(_) | Body::Closed => {
-                false
-            }
+            Body::Saga(_) => true,
+            Body::Tcc(message) => !matches!(message, tcc::Message::Tried { .. }),
+            Body::Reset | Body::Closed => false,
         }
     }
 }
 
 impl Transaction {
-    /// The peers that wait on a connection to a site, and what each learns if that breaks.
+    /// The peers that wait on an XA connection to a site, and what each learns if that breaks.
     fn waiting_for(&self, site: Site) -> Vec<(Site, Body)> {
-        let unprepared = self
-            .sites
-            .iter()
-            .filter(|(_, state)| state.open && !state.prepared);
-        let mut unprepared = unprepared.map(|&(site, _)| site);
-        if site == self.coordinator {
-            let peers = unprepared.filter(|&peer| self.xa.is_some() && peer != site);
-            return peers.map(|peer| (peer, Body::Closed)).collect();
+        if self.xa.is_some() && site == self.coordinator {
+            let unprepared = (self.sites.iter())
+                .filter(|(peer, state)| state.open && !state.prepared && *peer != site);
+            return unprepared.map(|&(peer, _)| (peer, Body::Closed)).collect();
         }
-        let is_unanswered = |part: &u32| {
-            !matches!(
-                self.parts[*part as usize].stage,
-                Stage::Idle | Stage::Released
-            )
-        };
-        let part = if self.xa.is_some() {
-            (self.awaited() == Some(site)).then_some(0)
-        } else if self.is_saga() {
-            self.parts_at(site).into_iter().find(is_unanswered)
-        } else {
-            unprepared.any(|other| other == site).then_some(0)
-        };
-        Vec::from_iter(part.map(|part| (self.coordinator, Body::Reset(part))))
+        let is_awaited = self.awaited() == Some(site);
+        Vec::from_iter(is_awaited.then_some((self.coordinator, Body::Reset)))
     }
 }

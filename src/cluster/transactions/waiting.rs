@@ -6,7 +6,6 @@ use super::locks::Claim;
 use crate::core::{Core, Obstacle};
 use crate::facts::TransactionFact;
 use clock::Duration;
-use policy::Outcome;
 
 /// PostgreSQL's default `deadlock_timeout`: a waiter looks for a deadlock once, after this time.
 const DEADLOCK_TIMEOUT: Duration = Duration::from_secs(1);
@@ -69,7 +68,7 @@ impl Transactions {
         let service = self.plan(txn).parts[number as usize].service;
         self.locks[service as usize].leave(key, claim);
         core.record_obstacle(self.ongoing[txn].waiting, self.lock_in_the_way(core, claim));
-        self.part_done(core, claim, Outcome::Conflict);
+        self.lock_failed(core, claim);
     }
 
     /// A participant finds one of its keys locked.

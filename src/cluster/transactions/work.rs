@@ -1,13 +1,13 @@
 //! The work of participants: locking the keys, running a handler at their instance, and releasing the keys once
 //! the outcome is known.
 
-use super::events::{Body, TimerKind};
+use super::events::TimerKind;
 use super::locks::Claim;
 use super::machines::Input;
 use super::plan::purpose;
 use super::transaction::Stage;
 use super::{Job, JobKind, Transactions, Txn};
-use crate::core::{Core, NewJob, Obstacle, Writes};
+use crate::core::{Core, NewJob};
 use crate::facts::TransactionFact;
 use crate::span::JobTrigger;
 use engine::Keyed;
@@ -16,17 +16,15 @@ use policy::Outcome;
 use protocol::transaction::Site;
 
 impl Transactions {
-    /// The work of all participants at a site begins. It must not wait forever for locks: the vote is no if it
-    /// takes longer than the time for all votes.
+    /// The participants at a site may work, each as soon as its call is there. They must not wait forever for locks: the
+    /// vote is no if it takes longer than the time for all votes.
     pub(crate) fn work_at(&mut self, core: &mut Core, txn: Txn, site: Site) {
         self.set_work_timeout(core, txn, site);
-        let mut parts = 0..;
-        while let Some(part) = self.ongoing[txn].next_part_at(site, &mut parts) {
-            self.begin_part(core, (txn, part));
-            if self.ongoing[txn].parts[part as usize].stage == Stage::Done(false) {
-                // A single no is enough: the others need not begin.
-                return;
-            }
+        if let Some(state) = self.ongoing[txn].site(site) {
+            state.is_working = true;
+        }
+        for part in self.ongoing[txn].parts_at(site) {
+            self.offer_work(core, (txn, part));
         }
     }
 
@@ -42,8 +40,10 @@ impl Transactions {
             return self.input(core, txn, site, Input::Done(JobKind::Work, 0, false));
         }
         for step in self.ongoing[txn].parts_at(site) {
-            if let Stage::Waiting | Stage::Working = self.ongoing[txn].parts[step as usize].stage {
-                self.input(core, txn, site, Input::Done(JobKind::Work, step, false));
+            let part = &self.ongoing[txn].parts[step as usize];
+            if matches!(part.stage, Stage::Waiting | Stage::Working) && !part.is_undoing {
+                self.release_part(core, (txn, step));
+                self.answer_all(core, (txn, step), JobKind::Work, Outcome::Aborted);
             }
         }
     }
@@ -58,8 +58,7 @@ impl Transactions {
         let conflict = part.keys.iter().any(|&key| !locks.is_free(key, txn));
         if conflict && plan.on_conflict == OnConflict::Abort {
             self.meet_lock(core, claim);
-            self.part_done(core, claim, Outcome::Conflict);
-            return;
+            return self.lock_failed(core, claim);
         }
         if let Some(timeout) = plan.lock_timeout.filter(|_| conflict) {
             let (late, site) = (core.now + timeout, part.site);
@@ -90,122 +89,129 @@ impl Transactions {
             self.undo_or_confirm(core, claim, JobKind::Undo);
             return;
         }
-        core.record_obstacle(transaction.waiting, Obstacle::Work(part.instance));
         if !core.data.dirty_keys.is_empty() {
             for &key in &part.keys {
                 core.check_dirty_key(participation.service, key, Some(txn));
             }
         }
-        let mut key = Keyed::child(transaction.key ^ purpose::WORK, number.into());
-        if part.attempts > 0 {
-            key = Keyed::child(key, part.attempts.into());
-            // The failed attempt was rolled back.
-            core.data
-                .orders
-                .cancel_part(transaction.origin.order, number);
+        if !self.serve_next(core, claim, JobKind::Work) {
+            self.work_failed(core, claim);
         }
-        part.attempts += 1;
-        self.run_job(core, claim, JobKind::Work, participation.entry, key);
     }
 
-    /// A participant runs the handler that begins at operation `entry`.
-    fn run_job(&self, core: &mut Core, (txn, part): Claim, kind: JobKind, entry: u32, key: u64) {
-        let transaction = &self.ongoing[txn];
-        let undoes = kind == JobKind::Undo;
-        let host = &self.sites[transaction.parts[part as usize].site];
-        core.run_job(NewJob {
-            job: crate::events::Job::Transaction(Job {
-                txn,
-                part,
-                kind,
-                epoch: host.epoch,
-            }),
-            instance: host.instance,
-            entry,
-            key,
-            origin: transaction.origin,
-            cause: JobTrigger::Transaction {
-                transaction: txn.0,
-                undoes,
-                endpoint: None,
-            },
-            writes: if undoes {
-                Writes::Undo(txn)
-            } else {
-                Writes::Provisional(txn, part)
-            },
-        });
+    /// A participant does not get its keys.
+    pub(super) fn lock_failed(&mut self, core: &mut Core, claim @ (txn, number): Claim) {
+        let part = &mut self.ongoing[txn].parts[number as usize];
+        if part.is_undoing {
+            self.answer_waiting(core, claim, JobKind::Undo, Outcome::Conflict);
+            self.undo_ended(core, txn, number, false);
+        } else {
+            self.answer_waiting(core, claim, JobKind::Work, Outcome::Conflict);
+            self.work_failed(core, claim);
+        }
     }
 
-    /// A job of a participant has ended. Nothing happens if the transaction no longer waits for it.
-    pub(crate) fn job_ended(&mut self, core: &mut Core, job: Job, outcome: Outcome) {
-        let (txn, part, kind, ok) = (job.txn, job.part, job.kind, outcome.is_success());
-        let site = self
-            .ongoing
-            .get(txn)
-            .map(|transaction| transaction.parts[part as usize].site);
-        let Some(site) = site.filter(|&site| self.sites[site].epoch == job.epoch) else {
-            return;
-        };
-        if kind != JobKind::Work {
-            let failures = &mut self.ongoing[txn].progress.failures;
-            if ok {
-                self.most_failures = self.most_failures.max(*failures);
-            }
-            *failures = if ok { 0 } else { *failures + 1 };
+    /// The work of a participant has failed. Its site votes no, unless another attempt may follow.
+    pub(super) fn work_failed(&mut self, core: &mut Core, claim: Claim) {
+        self.release_part(core, claim);
+        if self.participation(claim).policy.is_some() || self.ongoing[claim.0].is_sequential() {
+            self.offer_work(core, claim);
+        } else {
+            self.vote_no(core, claim);
         }
-        let transaction = &self.ongoing[txn];
-        let state = &transaction.parts[part as usize];
-        match kind {
-            JobKind::Work if state.stage == Stage::Working => {
-                transaction.work_ended(core, part, ok);
-                self.part_done(core, (txn, part), outcome);
-            }
-            JobKind::Work => return,
-            _ if transaction.is_saga() => self.undo_ended(core, txn, part, ok),
-            _ => {
-                if let Some(all) = self.confirm_or_cancel_done(txn, site, ok) {
-                    self.input(core, txn, site, Input::Done(kind, part, all));
-                }
-            }
-        }
-        self.process(core, txn);
     }
 
-    /// A participant begins a compensation or a confirmation. Returns `false` if it has no handler for that.
-    pub(super) fn undo_or_confirm(&mut self, core: &mut Core, claim: Claim, kind: JobKind) -> bool {
-        let (transaction, part) = (&mut self.ongoing[claim.0], claim.1 as usize);
-        let plan = &self.plans[transaction.step as usize];
-        let (entry, purpose) = match kind {
-            JobKind::Confirm => (plan.confirm[part], purpose::CONFIRM),
-            _ => (plan.undo[part], purpose::UNDO),
-        };
-        let key = Keyed::child(transaction.key ^ purpose, part as u64);
-        let key = Keyed::child(key, transaction.parts[part].rounds.into());
-        transaction.parts[part].rounds += 1;
-        if let Some(entry) = entry {
-            self.run_job(core, claim, kind, entry, key);
-        }
-        entry.is_some()
+    pub(super) fn vote_no(&mut self, core: &mut Core, (txn, number): Claim) {
+        let part = &mut self.ongoing[txn].parts[number as usize];
+        part.stage = Stage::Done(false);
+        let site = part.site;
+        self.cancel_timer(core, txn, site, TimerKind::WorkTimeout);
+        self.input(core, txn, site, Input::Done(JobKind::Work, number, false));
     }
 
-    /// A participant has done its work, or cannot. Except in a saga and in XA, its site votes once all have, or one cannot.
-    pub(super) fn part_done(&mut self, core: &mut Core, (txn, number): Claim, outcome: Outcome) {
-        let (has_policy, ok) = (self.has_policy(txn, number), outcome.is_success());
+    /// A participant has done its work. In two-phase commit and TCC, its site votes once all have.
+    pub(super) fn work_done(&mut self, core: &mut Core, claim @ (txn, number): Claim) {
         let transaction = &mut self.ongoing[txn];
         let part = &mut transaction.parts[number as usize];
-        part.stage = Stage::Done(ok);
-        let (site, is_undoing, handler) = (part.site, part.is_undoing, transaction.handler);
+        part.stage = Stage::Done(true);
+        let site = part.site;
         let mut here = transaction.parts.iter().filter(|part| part.site == site);
-        if is_undoing {
-            self.undo_ended(core, txn, number, ok);
-        } else if has_policy {
-            self.attempt_served(core, txn, number, outcome);
-        } else if ok && transaction.xa.is_some() {
-            self.send(core, txn, site, handler, Body::Worked(number));
-        } else if !ok || transaction.is_saga() || here.all(|part| part.stage == Stage::Done(true)) {
+        if transaction.is_saga() {
+            self.step_done(core, claim);
+        } else if transaction.xa.is_some() {
+            self.statement_done(core, claim);
+        } else if here.all(|part| part.stage == Stage::Done(true)) {
             self.cancel_timer(core, txn, site, TimerKind::WorkTimeout);
-            self.input(core, txn, site, Input::Done(JobKind::Work, number, ok));
+            self.input(core, txn, site, Input::Done(JobKind::Work, number, true));
+        }
+    }
+
+    /// A participant begins a compensation or a confirmation. Returns `false` if it has no endpoint for that.
+    ///
+    /// If no call waits for it, as when a reservation expires, its site runs the handler as a job.
+    pub(super) fn undo_or_confirm(&mut self, core: &mut Core, claim: Claim, kind: JobKind) -> bool {
+        let Some(target) = self.participation(claim).target(kind) else {
+            return false;
+        };
+        if !self.serve_next(core, claim, kind) {
+            let (txn, part) = claim;
+            let transaction = &mut self.ongoing[txn];
+            let host = &self.sites[transaction.parts[part as usize].site];
+            let epoch = host.epoch;
+            core.run_job(NewJob {
+                job: crate::events::Job::Transaction(Job {
+                    txn,
+                    part,
+                    kind,
+                    epoch,
+                }),
+                instance: host.instance,
+                entry: core.program.entries[target.service][target.endpoint],
+                key: transaction.next_key(part, kind),
+                origin: transaction.completion_origin(part, kind),
+                cause: JobTrigger::Transaction {
+                    transaction: txn.0,
+                    undoes: kind == JobKind::Undo,
+                    endpoint: None,
+                },
+                writes: transaction.writes(part, kind),
+            });
+        }
+        true
+    }
+
+    /// Such a job has ended. Nothing happens if the transaction no longer waits for it.
+    pub(crate) fn job_ended(&mut self, core: &mut Core, job: Job, outcome: Outcome) {
+        let transaction = self.ongoing.get(job.txn);
+        let site = transaction.map(|transaction| transaction.parts[job.part as usize].site);
+        if site.is_some_and(|site| self.sites[site].epoch == job.epoch) {
+            self.completion_ended(core, (job.txn, job.part), job.kind, outcome.is_success());
+            self.process(core, job.txn);
+        }
+    }
+
+    /// The handler of a compensation or a confirmation has ended.
+    pub(super) fn completion_ended(
+        &mut self,
+        core: &mut Core,
+        claim: Claim,
+        kind: JobKind,
+        ok: bool,
+    ) {
+        let (txn, part) = claim;
+        let transaction = &mut self.ongoing[txn];
+        let (site, is_saga) = (transaction.parts[part as usize].site, transaction.is_saga());
+        let failures = &mut transaction.progress.failures;
+        if ok {
+            self.most_failures = self.most_failures.max(std::mem::take(failures));
+        } else {
+            *failures += 1;
+            self.answer_waiting(core, claim, kind, Outcome::Aborted);
+        }
+        if is_saga {
+            self.undo_ended(core, txn, part, ok);
+        } else if let Some(all) = self.confirm_or_cancel_done(txn, site, ok) {
+            self.input(core, txn, site, Input::Done(kind, part, all));
         }
     }
 
@@ -217,15 +223,18 @@ impl Transactions {
         self.release_parts(core, txn, site);
     }
 
-    /// All participants at a site release their keys.
+    /// All participants at a site release their keys, and do no further work.
     pub(crate) fn release_parts(&mut self, core: &mut Core, txn: Txn, site: Site) {
-        let mut parts = 0..;
-        while let Some(part) = self.ongoing[txn].next_part_at(site, &mut parts) {
+        if let Some(state) = self.ongoing[txn].site(site) {
+            state.is_working = false;
+        }
+        for part in self.ongoing[txn].parts_at(site) {
             self.release_part(core, (txn, part));
+            self.answer_all(core, (txn, part), JobKind::Work, Outcome::Aborted);
         }
     }
 
-    /// A participant releases its keys, whatever it is doing; what it still does has no effect.
+    /// A participant releases its keys and its connections, whatever it is doing; what it still does has no effect.
     pub(crate) fn release_part(&mut self, core: &mut Core, claim: Claim) {
         let (txn, number) = claim;
         let transaction = &mut self.ongoing[txn];
@@ -236,6 +245,10 @@ impl Transactions {
             locks.leave(key, claim);
         }
         part.stage = Stage::Released;
+        part.dismiss_workers();
+        if let Some(attempt) = part.served_by.take() {
+            core.release_branch(attempt);
+        }
         let held = std::mem::take(&mut part.held) as usize;
         if held == 0 {
             return;

@@ -4,9 +4,10 @@
 //! their *Prepare* and *Commit* messages are sent in turn, and the handler continues after the last commit.
 
 use super::Transactions;
-use super::events::{Body, TimerKind};
+use super::events::{Body, JobKind, TimerKind};
+use super::locks::Claim;
 use super::machines::Input;
-use super::transaction::Transaction;
+use super::transaction::{SiteState, Transaction};
 use crate::core::Core;
 use clock::{Duration, Instant};
 use protocol::transaction::{Outcome, Site, Txn};
@@ -39,40 +40,42 @@ impl Transaction {
 }
 
 impl Transactions {
-    /// The handler asks for the work of a participant, or begins to commit after the last one.
+    /// The handler calls a participant, or begins to commit after the last one.
     pub(super) fn request_work(&mut self, core: &mut Core, txn: Txn, part: u32) {
-        let transaction = &mut self.ongoing[txn];
+        let transaction = &self.ongoing[txn];
         if transaction.progress.begun {
             return;
         }
-        let (handler, next) = (transaction.handler, transaction.parts.get(part as usize));
-        let next = next.map(|part| part.site);
-        transaction.statements().awaited = next;
-        let Some(site) = next else {
+        let handler = transaction.handler;
+        if part as usize == transaction.parts.len() {
             self.cancel_timer(core, txn, handler, TimerKind::StatementTimeout);
+            self.cancel_timer(core, txn, handler, TimerKind::RetransmitCalls);
             return self.on_begin(core, txn);
-        };
+        }
         let late = core.now + self.plan(txn).timeout;
         self.set_timer(core, late, (txn, handler), TimerKind::StatementTimeout);
-        self.send(core, txn, handler, site, Body::Work(part));
+        self.call(core, (txn, part), JobKind::Work);
     }
 
-    /// The request for the work of a participant has arrived.
-    pub(super) fn on_statement(&mut self, core: &mut Core, txn: Txn, part: u32) {
+    /// A participant has done its work, with which its site joins the transaction.
+    pub(super) fn statement_done(&mut self, core: &mut Core, claim @ (txn, part): Claim) {
         let transaction = &mut self.ongoing[txn];
-        let (handler, site) = (transaction.handler, transaction.parts[part as usize].site);
-        if transaction.progress.outcome.is_some() {
-            // The rollback follows on the same connection.
-        } else if transaction
-            .site(site)
-            .is_some_and(|state| state.enlisted && !state.open)
-        {
-            // The site has lost its earlier work.
-            self.send(core, txn, site, handler, Body::Reset(part));
-        } else {
-            self.enlist(core, txn, site);
-            self.begin_part(core, (txn, part));
+        let site = transaction.parts[part as usize].site;
+        match transaction.site(site) {
+            Some(state) if state.open => {}
+            Some(_) => {
+                // The site has lost its earlier work.
+                self.release_part(core, claim);
+                self.answer_all(core, claim, JobKind::Work, policy::Outcome::Aborted);
+                return;
+            }
+            None => {
+                transaction.sites.push((site, SiteState::default()));
+                self.checkers.two_phase.begun(txn, &[site]);
+                self.enlist(core, txn, site);
+            }
         }
+        self.answer_all(core, claim, JobKind::Work, policy::Outcome::Success);
     }
 
     /// The connection to a site has failed. After the decision to commit, that site is left to recovery.

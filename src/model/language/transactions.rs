@@ -142,8 +142,7 @@ record! {
         optional confirm: String,
         /// The keys that it locks, instead of those of the transaction.
         optional keys: LockedKeys,
-        /// The policy with which a `saga` calls `work`, such as a retry or a circuit breaker. The other protocols
-        /// ignore it.
+        /// The policy with which `work` is called, such as a retry or a circuit breaker.
         optional policy: String,
     }
 }
@@ -298,15 +297,15 @@ fn conflict_mode(shape: &TransactionShape, limit: Duration, cx: &mut Reader<'_>)
     mode.unwrap_or(ConflictMode::Wait)
 }
 
-/// The policy of a saga's step.
+/// The policy of a participant.
 fn step_policy(name: &Spanned<String>, names: &Names, cx: &mut Reader<'_>) -> Option<PolicyId> {
     let policy = names.policy(name, cx)?;
     if cx.policies_with_fallback.contains(&name.value) {
         cx.problem(
             name.span,
-            "the policy of a saga's step cannot have a `fallback`",
+            "the policy of a participant cannot have a `fallback`",
         )
-        .help("a step that fails is compensated: name a policy without that layer");
+        .help("work that fails aborts the transaction: name a policy without that layer");
     }
     Some(policy)
 }

@@ -31,6 +31,7 @@ mod tenants;
 #[cfg(test)]
 mod tests;
 mod timeouts;
+mod transactions;
 mod unused;
 mod unused_settings;
 mod warnings;
@@ -87,6 +88,7 @@ fn of_graph(loaded: &Loaded, graph: &Graph<'_>) -> Vec<Diagnostic> {
     lifecycle::startup_cycle(graph, &mut warnings);
     balancing::never_ejects(graph, &mut warnings);
     tenants::check(graph, &mut warnings);
+    transactions::check(graph, &mut warnings);
     balancing::few_connections(graph, &mut warnings);
     balancing::never_fails_over(graph, &mut warnings);
     balancing::stays_on_old_primary(graph, &mut warnings);

@@ -106,6 +106,18 @@ rules! {
     HEDGE_TOO_LATE:
         "A hedge never sends a copy of a slow call, because a timeout ends the call first",
         "use a `delay` well below the timeout, such as `{quantile: 95%, initial: …}`";
+    HEDGED_PARTICIPANT:
+        "A hedge cannot speed up the work of a participant, because its attempts share an instance or a lock",
+        "use a `retry` instead; a hedge helps in `saga` and `xa`, at another service whose work locks no keys";
+    PARTICIPANT_AT_ZERO:
+        "A participant of `two_phase_commit` or `tcc` scales to zero, and the transaction cannot start an instance",
+        "set `autoscale.min` to at least 1, or use `saga` or `xa`";
+    RECOVERY_OUTSIDE_XA:
+        "A transaction has a `recovery` job, but its protocol is not `xa`",
+        "remove `recovery`, or use `protocol: xa`";
+    LOCK_TIMEOUT_WITHOUT_KEYS:
+        "A transaction has a `lock_timeout`, but its participants lock no keys",
+        "add `keys: {count: …}` to the transaction, a participant or a workload, or remove `lock_timeout`";
     LIMIT_WITHOUT_KEYS:
         "A limit applies to each key, but no workload has `keys`, so all requests share it",
         "add `keys: {count: …}` to a workload, or remove `keys` from the limit";

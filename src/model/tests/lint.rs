@@ -636,3 +636,47 @@ fn a_stateful_service_is_not_told_to_get_more_instances() {
     assert!(help(false).contains("`instances: 3`"));
     assert!(!help(true).contains("`instances: "));
 }
+
+#[test]
+fn settings_of_transactions_that_cannot_take_effect() {
+    // The paths of the warnings below the step.
+    let warned = |transaction: &str, bank: &str| {
+        let text = format!(
+            "policies: {{p: [hedge: {{delay: 5ms}}]}}
+services:
+  shop: {{workers: 9, endpoints: {{buy: [transaction: {{{transaction}}}]}}}}
+  bank: {{instances: 2, endpoints: {{charge: [compute: 1ms]}}, {bank}}}
+workloads: {{users: {{target: shop.buy, policy: p, arrivals: {{poisson: {{rate: 1/s}}}}}}}}"
+        );
+        let loaded = read(&text, "model.yaml", &Late, &[]).expect("a valid model");
+        let below = |it: &Diagnostic| Some(it.key().split_once(".transaction.")?.1.to_owned());
+        Vec::from_iter(lint(&loaded).iter().filter_map(below))
+    };
+    let (plain, hedged) = (
+        "participants: [bank.charge]",
+        "participants: [{work: bank.charge, policy: p}]",
+    );
+    let (keys, from_zero) = (
+        "keys: {count: 9}",
+        "autoscale: {min: 0, max: 2, concurrency: 1}",
+    );
+    let (recovery, policy) = ("recovery: {every: 1s}", "participants.0.policy");
+    for (protocol, settings, bank, expected) in [
+        ("xa", [plain, recovery], "", None),
+        ("saga", [plain, recovery], "", Some("recovery")),
+        ("xa", [plain, "lock_timeout: 9ms"], "", Some("lock_timeout")),
+        ("xa, lock_timeout: 9ms", [plain, keys], "", None),
+        ("saga", [hedged, ""], "", None),
+        ("saga", [hedged, keys], "", Some(policy)),
+        ("tcc", [hedged, ""], "", Some(policy)),
+        ("xa", [plain, ""], from_zero, None),
+        ("tcc", [plain, ""], from_zero, Some("participants.0")),
+    ] {
+        let transaction = format!("protocol: {protocol}, {}", settings.join(", "));
+        assert_eq!(
+            warned(&transaction, bank),
+            Vec::from_iter(expected),
+            "{transaction}"
+        );
+    }
+}

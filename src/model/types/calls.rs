@@ -1,7 +1,10 @@
 //! Who calls whom: the one list of the places from which a request can reach an endpoint.
 
 use super::actions::{Action, handler_actions, version, versions};
-use super::{Loaded, Model, Policy, PolicyId, QueueId, ServiceId, Target, TransactionProtocol};
+use super::{
+    Loaded, Model, Participant, Policy, PolicyId, QueueId, ServiceId, Target, Transaction,
+    TransactionProtocol,
+};
 use crate::syntax::sources::Sources;
 use std::collections::BTreeSet;
 
@@ -149,6 +152,27 @@ pub fn calls_behind(model: &Model, callers: impl IntoIterator<Item = Caller>) ->
     sites
 }
 
+/// The service that calls a participant for a handler of `service`, and the endpoints that its protocol may call, the work
+/// first. The handler's instance does its own work, unless a standby may have to take that over.
+pub fn participant_calls(
+    model: &Model,
+    service: ServiceId,
+    transaction: &Transaction,
+    part: &Participant,
+) -> (ServiceId, Vec<Target>) {
+    let is_own = part.work.service == service && model.services[service].standby.is_none();
+    let caller = transaction.coordinator.filter(|_| !is_own);
+    let mut targets = vec![part.work];
+    match transaction.protocol {
+        TransactionProtocol::TwoPhaseCommit { .. } => {}
+        TransactionProtocol::Saga => targets.extend(part.undo),
+        TransactionProtocol::Tcc { .. } => {
+            targets.extend(part.undo.into_iter().chain(part.confirm))
+        }
+    }
+    (caller.unwrap_or(service), targets)
+}
+
 fn all_sites(model: &Model, sources: Option<&Sources>) -> Vec<CallSite> {
     let own = (0..model.services.len()).map(|service| (service, None));
     let revised = model.revisions.iter().enumerate();
@@ -246,11 +270,10 @@ impl Walk<'_> {
                 transaction,
                 ref options,
             } => {
-                let is_saga = transaction.protocol == TransactionProtocol::Saga;
-                let saga = options.transaction.as_ref().filter(|_| is_saga);
+                let options = options.transaction.as_ref();
                 for (index, part) in transaction.participants.iter().enumerate() {
                     let path = format!("{path}.transaction.participants.{index}");
-                    let policy = saga.and_then(|saga| *saga.policies.get(index)?);
+                    let policy = options.and_then(|options| *options.policies.get(index)?);
                     self.add(&path, CallKind::Participant, part.work).policy = policy;
                     for target in part.undo.into_iter().chain(part.confirm) {
                         self.add(&path, CallKind::Completion, target);

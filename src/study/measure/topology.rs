@@ -1,7 +1,7 @@
 //! Which parts of a model are connected, by the steps of its handlers.
 
 use crate::record::{Link, LinkKind, Node, NodeKind, Topology};
-use model::internal::{CallKind, call_sites};
+use model::internal::{call_sites, participant_calls};
 use model::{Model, Step, Target};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -36,7 +36,16 @@ pub fn topology(model: &Model) -> Topology {
                 Step::Publish(to) => link(at, queue(*to), LinkKind::Publish, None),
                 Step::Transaction(transaction) => {
                     for one in &transaction.participants {
-                        link(at, service(one.work.service), LinkKind::Transaction, None);
+                        let (caller, targets) =
+                            participant_calls(model, at - service(0), transaction, one);
+                        for target in targets {
+                            link(
+                                service(caller),
+                                service(target.service),
+                                LinkKind::Transaction,
+                                Some(target),
+                            );
+                        }
                     }
                 }
                 _ => {}
@@ -107,10 +116,7 @@ pub(crate) fn steps(service: &model::Service) -> impl Iterator<Item = &Step> {
 /// By edge, where it is above 1: the most attempts that a call can make, in any version and configuration.
 pub(crate) fn max_attempts(model: &Model) -> BTreeMap<String, u32> {
     let mut most = BTreeMap::new();
-    for site in call_sites(model)
-        .iter()
-        .filter(|site| site.kind != CallKind::Participant)
-    {
+    for site in call_sites(model) {
         if let Some(attempts @ 2..) = site
             .policy_in(model)
             .map(|policy| policy.max_attempts() as u32)

@@ -6,7 +6,6 @@
 use super::{BalancingConfig, Peers, zone};
 use crate::core::instance::Instance;
 use crate::core::{Core, InstanceId};
-use clock::{Duration, Instant};
 use policy::Outcome;
 use policy::custom::balancer::Attempt;
 use std::sync::Arc;
@@ -39,28 +38,6 @@ impl Peers {
             attempt.queued = (is_answer && server.local == instance)
                 .then_some(server.waiting + server.unaccepted);
             custom.ended(instance, &attempt);
-        }
-    }
-
-    /// A transaction begins at a participant. Only the balancer learns of it.
-    pub(crate) fn transaction_sent(&mut self, now: Instant, instance: u32) {
-        match &mut self.custom {
-            Some(custom) => custom.sent(instance),
-            None => self.balancer.sent(now, instance),
-        }
-    }
-
-    /// It has ended after this time.
-    pub(crate) fn transaction_ended(
-        &mut self,
-        now: Instant,
-        instance: u32,
-        time: Duration,
-        outcome: Outcome,
-    ) {
-        match &mut self.custom {
-            Some(custom) => custom.ended(instance, &Attempt::new(now, time, Some(outcome))),
-            None => self.balancer.ended(now, instance, time, outcome),
         }
     }
 }

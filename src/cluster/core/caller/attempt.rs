@@ -2,7 +2,7 @@
 //! or the caller stops waiting for it.
 
 use super::from_zero::take_slot;
-use super::state::{CallMode, SINGLE_INSTANCE};
+use super::state::{CallMode, PINNED, SINGLE_INSTANCE};
 use crate::core::handler::task::{Task, TaskState};
 use crate::core::instance::Instance;
 use crate::core::{AgendaItem, CallId, Core, Event, InstanceId, NONE, Slab, TaskId};
@@ -35,9 +35,10 @@ impl Core {
             peers => {
                 let peers = &mut self.peers[peers];
                 let mut picked = match picked {
-                    _ if site.instance != NONE => {
-                        nth_current(&self.instances, site.first_instance, site.instance)
-                    }
+                    _ if site.instance != NONE => match site.instance {
+                        PINNED => record.pinned.into(),
+                        nth => nth_current(&self.instances, site.first_instance, nth),
+                    },
                     NONE if site.needs_leader
                         && peers.leader != NONE
                         && record.attempts == TaskId::NONE =>
@@ -98,11 +99,15 @@ impl Core {
             };
             self.reporter.span(fact);
         }
+        let edge = site.edge as usize;
+        if site.is_of_station {
+            self.station_attempt_sent(slot, picked);
+        }
         if picked == NONE {
             self.find_no_instance(call, slot);
             return;
         }
-        self.reporter.attempt_sent(site.edge as usize, started);
+        self.reporter.attempt_sent(edge, started);
         if self.down != 0 {
             self.count_if_down(slot);
         }

@@ -1,7 +1,7 @@
 //! The call graph: for each call site the caller's policies and its view of the service that it calls.
 
 use super::decision::report_breakers;
-use super::state::{CallMode, Channel, Site};
+use super::state::{CallMode, Channel, PINNED, Site};
 use crate::core::balancing::{BalancingConfig, Peers};
 use crate::core::id::{ChannelId, RevisionId, SiteId};
 use crate::core::network::PathId;
@@ -9,10 +9,12 @@ use crate::core::network::location::Location;
 use crate::core::{Core, Edge, InstanceId, NONE, PeersId, Program};
 use crate::facts::BulkheadFact;
 use engine::stream_key;
-use model::{Model, PolicyId};
+use model::internal::{participant_calls, transaction_options};
+use model::{Model, PolicyId, Target};
 use policy::config::ExtendedPolicy;
 use policy::{BulkheadCounts, Pipeline};
 use protocol::ordered_map::OrderedMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// What is needed to find the channels and peers of an instance, and to create them again after a crash.
 pub(crate) struct CallGraph {
@@ -22,6 +24,8 @@ pub(crate) struct CallGraph {
     peers_between: OrderedMap<(u32, u32), PeersId>,
     /// By service: the channels and the peers of its first instance; those of the others follow.
     callers: Vec<CallerState>,
+    /// By calling service, endpoint and policy.
+    participant_sites: BTreeMap<(usize, Target, Option<PolicyId>), SiteId>,
 }
 
 /// What the instances of a service use to call others: the numbers of the first instance's.
@@ -39,6 +43,7 @@ impl CallGraph {
             balancing: BalancingConfig::of(model, seed, replication),
             peers_between: OrderedMap::new(),
             callers: vec![CallerState::default(); model.services.len()],
+            participant_sites: BTreeMap::new(),
         }
     }
 }
@@ -129,7 +134,7 @@ impl Core {
         model: &Model,
         existing: &mut Existing,
         caller: Caller,
-        (target, policy): (model::Target, Option<PolicyId>),
+        (target, policy): (Target, Option<PolicyId>),
     ) {
         let edge = (
             caller.number(),
@@ -186,6 +191,7 @@ impl Core {
             edge,
             first_instance: self.first_instances[target.service],
             needs_leader: self.program.needs_leader(entry),
+            is_of_station: false,
             entry,
             channels,
             request_path,
@@ -250,21 +256,62 @@ impl Core {
         })
     }
 
-    /// Adds what the handlers of transactions need to reach the participating services.
+    /// Adds the sites from which participants are called, and the peers by which handlers choose a coordinator.
     fn add_participants(&mut self, model: &Model, existing: &mut Existing) {
-        let steps = self.program.transactions.iter();
-        let pairs = steps.flat_map(|(handler, transaction)| {
-            let parts = transaction
-                .participants
-                .iter()
-                .map(|part| part.work.service);
-            let all = parts.chain(transaction.coordinator);
-            all.map(|service| (handler.service, service))
-        });
-        let pairs: Vec<_> = pairs.filter(|(own, service)| own != service).collect();
-        for (own, service) in pairs {
-            self.add_peers(existing, Caller::Service(own), model.slots(own), service);
+        for step in 0..self.program.transactions.len() {
+            let (handler, transaction) = self.program.transactions[step].clone();
+            let own = handler.service;
+            let coordinator = transaction.coordinator.unwrap_or(own);
+            if coordinator != own {
+                let callers = model.slots(own);
+                self.add_peers(existing, Caller::Service(own), callers, coordinator);
+            }
+            let options = transaction_options(&self.program.transaction_options[step]);
+            let policies = options.map(|it| it.policies.clone()).unwrap_or_default();
+            for (number, part) in transaction.participants.iter().enumerate() {
+                let (caller, targets) = participant_calls(model, own, &transaction, part);
+                let policy = policies.get(number).copied().flatten();
+                for policy in self.revisions_of(model, caller, policy) {
+                    self.add_participant_site(model, existing, (caller, part.work, policy));
+                }
+                for &target in &targets[1..] {
+                    self.add_participant_site(model, existing, (caller, target, None));
+                }
+            }
         }
+    }
+
+    /// The numbers that a policy has in all revisions of a service.
+    fn revisions_of(
+        &self,
+        model: &Model,
+        service: usize,
+        policy: Option<PolicyId>,
+    ) -> BTreeSet<Option<PolicyId>> {
+        let all = (0..).map(RevisionId::new).zip(&model.revisions);
+        let own = all.filter(|(_, revision)| revision.service == service);
+        let revised = own.map(|(id, _)| Some(self.program.policy_in(id, policy?)));
+        revised.chain([policy]).collect()
+    }
+
+    /// Adds a site whose balancer picks the instances, and after it one for calls that name theirs.
+    fn add_participant_site(
+        &mut self,
+        model: &Model,
+        existing: &mut Existing,
+        key @ (caller, target, policy): (usize, Target, Option<PolicyId>),
+    ) {
+        if self.call_graph.participant_sites.contains_key(&key) {
+            return;
+        }
+        let id = self.sites.next_id();
+        self.call_graph.participant_sites.insert(key, id);
+        self.add_site(model, existing, Caller::Service(caller), (target, policy));
+        self.sites[id].is_of_station = true;
+        self.sites.push(Site {
+            instance: PINNED,
+            ..self.sites[id]
+        });
     }
 
     fn channel(
@@ -302,10 +349,16 @@ impl Core {
         }
     }
 
-    /// A policy in its initial state, for calls to a service.
-    pub(crate) fn new_pipeline(&self, policy: PolicyId, service: u32) -> Pipeline {
-        let instances = self.services[service as usize].instances;
-        Pipeline::extended(&self.call_graph.policies[policy], instances)
+    /// The site from which an instance calls an endpoint of a participant, with this policy of the model.
+    pub(crate) fn participant_site(
+        &self,
+        from: InstanceId,
+        target: Target,
+        policy: Option<PolicyId>,
+    ) -> SiteId {
+        let caller = &self.instances[from];
+        let policy = policy.map(|policy| self.program.policy_in(caller.revision, policy));
+        self.call_graph.participant_sites[&(caller.service as usize, target, policy)]
     }
 
     /// The peers towards a service of an instance of another one.

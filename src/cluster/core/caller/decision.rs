@@ -3,7 +3,7 @@
 //! The policy is the same code as in a live service. Nothing here depends on its layers.
 
 use super::attempt::{GiveUpReason, list_attempted};
-use super::state::{Call, Channel, Site};
+use super::state::{Call, Channel, PINNED, Site};
 use crate::core::balancing::Peers;
 use crate::core::id::SiteId;
 use crate::core::{CallId, Core, Event, NONE, PeersId, Table};
@@ -82,6 +82,9 @@ impl Env for CallEnv<'_> {
     }
 
     fn target(&mut self) -> u32 {
+        if self.sites[self.call.site].instance == PINNED {
+            return self.call.pinned.into();
+        }
         let mut bits = self.call.policy_bits();
         let key = bits.next_u64();
         let peers = &mut self.peers[self.peers_id];
@@ -107,9 +110,10 @@ impl Env for CallEnv<'_> {
 
     fn another_target(&mut self, tried: &[u32]) -> u32 {
         let leader = self.peers[self.peers_id].leader;
-        let asks_leader = self.sites[self.call.site].needs_leader && leader != NONE;
+        let site = &self.sites[self.call.site];
+        let has_no_choice = site.needs_leader && leader != NONE || site.instance == PINNED;
         // With `attempted`, each answer differs from those before.
-        if asks_leader || self.attempted.is_some() {
+        if has_no_choice || self.attempted.is_some() {
             return self.target();
         }
         let (key, repick) = (self.call.policy_bits().next_u64(), self.repicks);

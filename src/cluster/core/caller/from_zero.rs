@@ -75,6 +75,8 @@ impl Core {
 
     /// Sends, fails or drops a waiting attempt; returns `false` if it has to wait on.
     fn end_wait(&mut self, root: TaskId, service: u32) -> bool {
+        // What has freed a slot may also have stopped the caller of this attempt.
+        self.abandon_calls();
         let call = self.tasks[root].call;
         if call == CallId::NONE {
             self.release_root(root);

@@ -10,6 +10,7 @@ pub(super) mod call_graph;
 pub(super) mod decision;
 mod fallback;
 mod from_zero;
+mod participants;
 mod shortcut;
 pub(super) mod state;
 
@@ -242,6 +243,9 @@ impl Core {
 
     /// The outcome of a call that did not simply succeed, for the handler that made it.
     fn handler_outcome(&mut self, parent: TaskId, outcome: Outcome) -> Outcome {
+        if self.tasks[parent].pc == self.program.station_call {
+            return self.keep_outcome(parent, outcome);
+        }
         let task = &mut self.tasks[parent];
         let op = self.program.ops[task.pc as usize];
         if outcome.is_success() || matches!(op, Op::Call { optional: true, .. }) {

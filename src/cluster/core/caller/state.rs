@@ -32,6 +32,8 @@ pub(crate) struct Call {
     pub(crate) has_deadline: bool,
     /// Whether the profiler waits for its end, which clears this.
     pub(crate) is_sampled: bool,
+    /// Only set at a site that is [`PINNED`]: the instance of all its attempts, by its number in the service.
+    pub(crate) pinned: u16,
 }
 
 const _: () = assert!(size_of::<Call>() == 64);
@@ -61,12 +63,16 @@ impl Call {
             origin: Origin::NONE,
             has_deadline: false,
             is_sampled: false,
+            pinned: 0,
         }
     }
 }
 
 /// Stands for the peers of a service with a single instance, where nothing has to be balanced.
 pub(crate) const SINGLE_INSTANCE: PeersId = PeersId::NONE;
+
+/// The [`Site::instance`] of calls that each name their instance.
+pub(crate) const PINNED: u32 = u32::MAX - 1;
 
 /// How the outcome of a call is decided. For the first two, the decisions of the policy are known without asking it; a
 /// test compares them with the policy.
@@ -80,7 +86,7 @@ pub(crate) enum CallMode {
     Pipeline,
 }
 
-/// A place in the model that calls: a workload, or a call step of a handler.
+/// A place in the model that calls: a workload, a call step of a handler, or the coordinator of a transaction.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Site {
     pub(crate) edge: u32,
@@ -92,6 +98,8 @@ pub(crate) struct Site {
     pub(crate) channels: ChannelId,
     /// Whether only the leader of a group can serve what it calls.
     pub(crate) needs_leader: bool,
+    /// Whether a station makes its calls, and follows their attempts.
+    pub(crate) is_of_station: bool,
     /// The paths of its requests and of their answers.
     pub(crate) request_path: PathId,
     pub(crate) answer_path: PathId,

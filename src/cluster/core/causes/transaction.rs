@@ -1,24 +1,25 @@
 //! Why a transaction does not commit: a locked key, or the work of a participant that is late or has failed.
 
-use super::waits::MAX_QUEUES;
-use super::{CauseTracker, set};
+use super::{CauseTracker, recorded, set};
 use crate::cause::{ChainId, Detail, Link, RootCause};
 use crate::core::handler::task::TaskState;
-use crate::core::{Core, InstanceId, Op, StepId, TaskId};
+use crate::core::interface::attempts::{Progress, StationTask};
+use crate::core::{Core, InstanceId, Op, StepId, TaskId, TaskRef};
+use policy::Outcome;
 
 /// What is in the way of a transaction. An obstacle is replaced only by one that is as grave.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Obstacle {
     /// No participant is at work.
     None,
-    /// The participant at this instance is at work.
-    Work(InstanceId),
-    /// It has found a key locked.
+    /// This task waits for the call of a participant.
+    Work(TaskRef),
+    /// The participant at this instance has found a key locked.
     Lock(InstanceId),
     /// It has found a key locked by a transaction that waits in doubt for the coordinator at the second instance.
     InDoubt(InstanceId, InstanceId),
-    /// Its work has failed.
-    Failure(InstanceId),
+    /// A call has failed for this reason.
+    Failure(ChainId),
 }
 
 impl Obstacle {
@@ -41,6 +42,27 @@ impl Core {
             let recorded = Some((step.number, obstacle));
             set(&mut tracker.obstacles, step.task, recorded, None);
         }
+    }
+
+    /// A call of the transaction for which a step waits has just failed.
+    pub(crate) fn record_failed_call(&mut self, step: StepId, caller: TaskRef) {
+        if let Some(tracker) = &self.causes {
+            let chain = recorded(&tracker.tasks, caller.id.index(), caller.key);
+            self.record_obstacle(step, Obstacle::Failure(chain));
+        }
+    }
+
+    /// A participant answers an attempt with a failure that is not its handler's.
+    pub(in crate::core) fn record_station_refusal_cause(&mut self, root: TaskId, outcome: Outcome) {
+        let service = self.service_of(root);
+        self.record_link(root, |tracker, core| match outcome {
+            Outcome::Conflict => Link::Locked { service },
+            _ => Link::Transaction {
+                service,
+                aborted: true,
+                why: tracker.why_unavailable(core, service),
+            },
+        });
     }
 
     /// The handler of a job has failed.
@@ -66,7 +88,7 @@ impl CauseTracker {
             return ChainId::EMPTY;
         };
         match self.obstacle(id, step) {
-            Obstacle::Failure(at) => self.job_cause(at),
+            Obstacle::Failure(chain) => chain,
             Obstacle::InDoubt(at, coordinator) => {
                 let service = core.instances[coordinator].service;
                 let rest = match self.why_no_instance(core, service) {
@@ -82,15 +104,31 @@ impl CauseTracker {
                 let service = core.instances[at].service;
                 self.chains.push(Link::Locked { service }, rest)
             }
-            Obstacle::Work(at) if queues < MAX_QUEUES => {
-                let work = self.sample_worker(core, at, queues);
-                if core.instances[at].waiting == 0 {
-                    return work;
-                }
-                let (service, why) = (core.instances[at].service, RootCause::Nothing);
-                self.chains.push(Link::Queued { service, why }, work)
+            Obstacle::Work(caller) if core.awaited_call(caller).is_some() => {
+                self.wait_cause(core, caller.id, queues)
             }
             Obstacle::Work(_) | Obstacle::None => ChainId::EMPTY,
+        }
+    }
+
+    /// Why a participant holds an attempt: for another attempt, for a key, or for its log.
+    pub(super) fn held_attempt_cause(
+        &mut self,
+        core: &Core,
+        (id, attempt): (TaskId, &StationTask),
+        queues: u32,
+    ) -> ChainId {
+        let service = core.service_of(id);
+        match (attempt.progress, attempt.behind) {
+            (Progress::Arrived, Some(other)) if core.is_at(other, Progress::Working) => {
+                self.wait_cause(core, other.id, queues)
+            }
+            (Progress::Arrived, None) => self.single(Link::Locked { service }),
+            _ => self.single(Link::Transaction {
+                service,
+                aborted: false,
+                why: core.delayed_by(core.tasks[id].instance),
+            }),
         }
     }
 }

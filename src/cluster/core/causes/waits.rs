@@ -71,6 +71,12 @@ impl CauseTracker {
                 return self.chains.push(Link::Queued { service, why }, work);
             }
             TaskState::Calling(call) => self.call_wait_cause(core, call, queues),
+            TaskState::AtStation(_)
+                if let Some(attempt) = core.station_task(id)
+                    && attempt.is_held() =>
+            {
+                self.held_attempt_cause(core, (id, attempt), queues)
+            }
             TaskState::AtStation(_) => self.station_step_cause(core, id, false, queues),
             TaskState::AwaitingConnection(_) => {
                 if queues == MAX_QUEUES {

@@ -258,7 +258,7 @@ impl Orders {
                 Some(false) => return self.orders[order].undone = true,
                 None => {
                     let writes = self.provisional.get_or_default(order);
-                    // Work that is repeated after a crash has the same effect.
+                    // A confirmation that is repeated has the same effect.
                     let is_same = |it: &Write| (it.effect, it.part) == (write.effect, write.part);
                     if write.part.is_none() || !writes.iter().any(is_same) {
                         writes.push(write);
@@ -319,22 +319,6 @@ impl Orders {
         let committed = None;
         self.transactions.push(Transaction { within, committed });
         id
-    }
-
-    /// A participant of the transaction with this number has given up the writes of its handler.
-    pub(crate) fn cancel_part(&mut self, id: OrderId, part: u32) {
-        let order = self.order_of(id);
-        let is_own = |write: &Write| (write.effect.order, write.part) == (id, Some(part));
-        if self
-            .provisional
-            .get(&order)
-            .is_some_and(|writes| writes.iter().any(is_own))
-        {
-            self.provisional
-                .get_or_default(order)
-                .retain(|write| !is_own(write));
-            self.orders[order].undone = true;
-        }
     }
 
     /// The saga with this number leaves a step done that it had to undo.
@@ -472,7 +456,7 @@ impl Core {
     pub(super) fn effect_done(&mut self, id: TaskId, effect: Effect, is_corrupt: bool, once: bool) {
         let part = match self.writes_of(self.tasks[id].root) {
             Writes::Final => None,
-            Writes::Provisional(_, part) => Some(part),
+            Writes::Provisional(_, part) | Writes::Branch(_, part) => Some(part),
             Writes::Undo(_) => return,
         };
         self.data.orders.add(

@@ -64,6 +64,7 @@ impl Core {
         self.assign_free_workers(id);
         self.serve_pools(id);
         self.resume_misses(id);
+        self.resume_attempts(id);
     }
 
     /// A fault or a step that pauses the instance is over.

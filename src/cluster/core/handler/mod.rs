@@ -153,6 +153,7 @@ impl Core {
                     self.delegate_step(id);
                     return;
                 }
+                Op::ReturnToStation => return self.return_to_station(id),
                 Op::End => {
                     self.task_ended(id, Outcome::Success);
                     return;

@@ -283,7 +283,7 @@ impl Core {
 
     /// A request leaves a guarded instance: answered with this outcome, or stopped because its caller has given
     /// up. It has no permit if it was not admitted, or has left before.
-    pub(super) fn release_permit(&mut self, root: TaskId, outcome: Option<Outcome>) {
+    pub(in crate::core) fn release_permit(&mut self, root: TaskId, outcome: Option<Outcome>) {
         if self.instances[self.tasks[root].instance].is_tracked {
             self.end_holding(root);
         }

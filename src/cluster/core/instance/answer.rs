@@ -39,6 +39,7 @@ impl Core {
         let task = &self.tasks[root];
         let instance = &self.instances[task.instance];
         let (open, service) = (instance.open, instance.service as usize);
+        let is_tracked = instance.is_tracked;
         if instance.error_ratio > 0.0
             && outcome.is_success()
             && let drawn = Keyed::new(task.key ^ FAULT).unit()
@@ -58,6 +59,9 @@ impl Core {
             if self.held.is_write(root) && outcome.is_success() && task.call != CallId::NONE {
                 self.acknowledge_write(task.instance);
             }
+            if is_tracked && self.hold_answer(root, outcome) {
+                return;
+            }
         }
         self.release_permit(root, Some(outcome));
         self.answer(root, outcome);
@@ -66,11 +70,7 @@ impl Core {
     /// A request has its answer, which is sent, or reaches the caller at once.
     #[inline(always)]
     fn answer(&mut self, root: TaskId, outcome: Outcome) {
-        let task = &self.tasks[root];
-        // Branches whose outcome no longer matters still use the worker of a blocking request.
-        if task.has_worker && task.descendants == 0 {
-            self.release_request_worker(root);
-        }
+        self.release_idle_worker(root);
         let task = &self.tasks[root];
         let arrives_at_once = task.call != CallId::NONE && self.network.is_instant();
         if arrives_at_once && self.paused == 0 && self.may_recurse() {
@@ -80,6 +80,15 @@ impl Core {
             if self.reporter.details {
                 self.trace_loss(root);
             }
+        }
+    }
+
+    /// A blocking request gives its worker back, unless branches whose outcome no longer matters still use it.
+    #[inline(always)]
+    pub(in crate::core) fn release_idle_worker(&mut self, root: TaskId) {
+        let task = &self.tasks[root];
+        if task.has_worker && task.descendants == 0 {
+            self.release_request_worker(root);
         }
     }
 

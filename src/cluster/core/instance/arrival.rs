@@ -105,7 +105,23 @@ impl Core {
         if !was_delayed || instance.replica != ReplicaId::NONE {
             self.report_arrival(root);
         }
+        if !(is_tracked && self.hold_attempt(root)) {
+            self.begin_serving(root, was_delayed, (blocking, is_tracked, is_write));
+        }
+    }
+
+    /// A request that was accepted meets admission control, and then a worker or the queue.
+    #[inline(always)]
+    pub(in crate::core) fn begin_serving(
+        &mut self,
+        root: TaskId,
+        was_delayed: bool,
+        (blocking, is_tracked, is_write): (bool, bool, bool),
+    ) {
         if !self.admit(root) {
+            if is_tracked {
+                self.attempt_leaves(root);
+            }
             return;
         }
         if is_tracked {

@@ -1,7 +1,8 @@
 //! The requests that instances hold, from their admission to their answer. They take memory, and autoscalers
 //! follow them. Only instances that are `is_tracked` count them.
 
-use crate::core::{Core, InstanceId, Kill, NONE, Notice, TaskId};
+use super::Instance;
+use crate::core::{Core, InstanceId, Kill, NONE, Notice, Program, TaskId};
 use engine::{Bits, Keyed};
 use model::internal::{Action, has_action};
 use model::{Memory, Model, ScaleMetric};
@@ -21,6 +22,19 @@ pub(in crate::core) fn is_tracked(model: &Model, number: usize) -> bool {
         || model.may_lack_memory(number)
         || model.service_options(number).recycle.is_some()
         || service.standby.is_some()
+}
+
+/// The instances of participants look at each request, too: it may belong to a transaction.
+pub(in crate::core) fn track_participants(program: &Program, instances: &mut [Instance]) {
+    for (_, transaction) in &program.transactions {
+        for part in &transaction.participants {
+            let is_own = |instance: &&mut Instance| instance.service as usize == part.work.service;
+            for instance in instances.iter_mut().filter(is_own) {
+                instance.is_tracked = true;
+                instance.update_flags();
+            }
+        }
+    }
 }
 
 /// The requests that are held.
@@ -59,14 +73,14 @@ struct Usage {
 }
 
 impl Held {
-    pub(in crate::core) fn new(model: &Model, instances: usize) -> Self {
+    pub(in crate::core) fn new(model: &Model, instances: &[Instance]) -> Self {
         let services = 0..model.services.len();
-        if !services.clone().any(|it| is_tracked(model, it)) {
+        if !instances.iter().any(|instance| instance.is_tracked) {
             return Self::default();
         }
         Self {
             requests: Vec::new(),
-            usage: vec![Usage::default(); instances],
+            usage: vec![Usage::default(); instances.len()],
             memory: services
                 .clone()
                 .map(|it| {
@@ -175,6 +189,7 @@ impl Core {
     /// A request leaves a tracked instance, which may not have admitted it.
     #[cold]
     pub(in crate::core) fn end_holding(&mut self, root: TaskId) {
+        self.attempt_leaves(root);
         let Some(request) = self
             .held
             .requests

@@ -14,12 +14,15 @@ impl Core {
     }
 
     /// Whether a request that has not begun is a call that only a primary serves.
-    pub(super) fn is_write(&self, root: TaskId) -> bool {
+    pub(in crate::core) fn is_write(&self, root: TaskId) -> bool {
         let task = &self.tasks[root];
         let service = self.instances[task.instance].service as usize;
         let writes = &self.services[service].writes;
         let mut endpoints = self.program.entries[service].iter().zip(writes);
-        !task.is_job && endpoints.any(|(entry, writes)| *entry == task.pc && *writes)
+        // A participant writes at least its log.
+        let takes_part = !writes.is_empty() && self.station_task(root).is_some();
+        !task.is_job
+            && (takes_part || endpoints.any(|(entry, writes)| *entry == task.pc && *writes))
     }
 
     /// Fails a request if it is a write that has reached a standby. Returns whether it did.

@@ -1,5 +1,5 @@
-//! Jobs: handlers that run for a station rather than for a caller (the work of a participant, the consumer of a
-//! message, a probe). A job queues for a worker, computes and fails like any request. The station that started
+//! Jobs: handlers that run for a station rather than for a caller (the consumer of a message, a probe, a
+//! reservation that expires). A job queues for a worker, computes and fails like any request. The station that started
 //! it learns of its end at the same instant, without the network.
 
 use crate::core::handler::task::{Task, TaskState};
@@ -31,6 +31,8 @@ pub(crate) enum Writes {
     Final,
     /// They are final if the transaction commits; the number is that of the participant.
     Provisional(Txn, u32),
+    /// The same in an XA branch, which also keeps its connections until the transaction is decided.
+    Branch(Txn, u32),
     /// They undo a part of a transaction.
     Undo(Txn),
 }
@@ -40,7 +42,7 @@ impl Writes {
     pub(in crate::core) fn txn(self) -> Option<Txn> {
         match self {
             Self::Final => None,
-            Self::Provisional(txn, _) | Self::Undo(txn) => Some(txn),
+            Self::Provisional(txn, _) | Self::Branch(txn, _) | Self::Undo(txn) => Some(txn),
         }
     }
 }
@@ -91,8 +93,10 @@ impl Core {
 
     /// What happens to the writes of a root task's request.
     pub(in crate::core) fn writes_of(&self, root: TaskId) -> Writes {
-        let job = self.tasks[root].job();
-        job.map_or(Writes::Final, |job| self.jobs[job].writes)
+        match self.tasks[root].job() {
+            Some(job) => self.jobs[job].writes,
+            None => (self.station_task(root)).map_or(Writes::Final, |attempt| attempt.writes),
+        }
     }
 
     /// The handler of a job has ended.
@@ -108,7 +112,7 @@ impl Core {
                 }
                 _ if outcome.is_success() => {}
                 Job::Startup(_) => self.record_startup_cause(root),
-                Job::Transaction(_) | Job::Message(_) => self.record_job_cause(root),
+                Job::Message(_) => self.record_job_cause(root),
                 _ => {}
             }
             self.jobs[running].outcome = outcome;

@@ -49,6 +49,8 @@ pub(crate) enum Notice {
     Step(StepId),
     /// That task was stopped, and waits no longer.
     StepStopped(StepId),
+    /// Something has happened to a station's call: see [`Core::take_call_event`].
+    Call,
     /// The handler of a job has ended.
     JobEnded(JobId),
     /// A job was lost with its instance.

@@ -17,7 +17,7 @@ impl Core {
         self.notify(Notice::Step(step));
     }
 
-    fn wait_for_station(&mut self, task: TaskId) -> StepId {
+    pub(super) fn wait_for_station(&mut self, task: TaskId) -> StepId {
         self.station_waits = self.station_waits.wrapping_add(1);
         let (waiting, number) = (&mut self.tasks[task], self.station_waits);
         waiting.state = TaskState::AtStation(number);
@@ -34,6 +34,11 @@ impl Core {
     pub(crate) fn step_context(&self, step: StepId) -> (InstanceId, u64, Origin) {
         let task = &self.tasks[step.task];
         (task.instance, step_key(task.key, task.pc), task.origin)
+    }
+
+    /// Whether a deadline covers the request for which a step waits.
+    pub(crate) fn has_deadline(&self, step: StepId) -> bool {
+        self.tasks[self.tasks[step.task].root].has_deadline
     }
 
     /// A step has ended: its task continues after it, or fails.

@@ -208,3 +208,22 @@ fn instances_beyond_the_spare_room_wait_for_nodes_that_stay_for_ten_minutes() {
         [12.0, 72.0, 72.0, 812.0, 872.0, 872.0]
     );
 }
+
+#[test]
+fn a_call_that_ends_with_the_holder_of_its_slot_is_not_sent() {
+    let log = run_for(
+        "10s",
+        "
+policies: {client: [deadline: 100ms]}
+services:
+  api:
+    instances: 1
+    workers: 1
+    autoscale: {min: 0, max: 1, concurrency: 1}
+    endpoints: {outer: [call: api.inner], inner: [compute: 10ms]}
+workloads: {w: {target: api.outer, policy: client, AT(1000)}}
+",
+    );
+    assert_eq!(log.lost("api->api.inner"), [(1000.0, 1100.0)]);
+    assert!(log.attempts("api->api.inner").is_empty());
+}

@@ -41,6 +41,7 @@ mod nodes;
 mod open_connections;
 mod orders;
 mod pacing;
+mod participants;
 mod paths;
 mod pause;
 mod places;

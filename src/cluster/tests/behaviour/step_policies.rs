@@ -43,11 +43,11 @@ fn a_refused_attempt_is_retried_at_another_instance() {
 
 #[test]
 fn a_step_that_has_timed_out_is_not_done_twice() {
-    // The second attempt is sent at 351, when the work is done.
+    // The second attempt is sent to the other instance at 351, when the work is done.
     let log = saga("pair.pay", &format!("{RETRY}, timeout: 250ms"), "0", "");
     assert_eq!(
-        (ended(&log), log.arrived("pair")),
-        (vec![(353.0, true)], vec![2.0])
+        (ended(&log), log.completed("pair")),
+        (vec![(353.0, true)], vec![302.0])
     );
 }
 

@@ -24,8 +24,9 @@ const WAITS: [&str; 4] = [
     "on_conflict: wait, prepare_timeout: 1s",
 ];
 
-const POLICIES: [&str; 5] = [
+const POLICIES: [&str; 6] = [
     "",
+    "retry: {attempts: 2}, deadline: 9ms",
     "retry: {attempts: 3, backoff: 5ms, another: true}",
     "retry: {attempts: 4, retry_on: [timeout, conflict, unavailable]}, timeout: 8ms",
     "bulkhead: {max_concurrent: 1, queue: 3, max_wait: 30ms}, circuit_breaker: {minimum_calls: 2, open_for: 20ms}",
@@ -70,6 +71,7 @@ proptest! {
         (protocol, wait, policy) in (select(&PROTOCOLS[..]), select(&WAITS[..]), select(&POLICIES[..])),
         services in prop::collection::vec(select(&["shop", "stock", "db"][..]), 1..4),
         (latency, force, keys) in (1..4, 0..3, 2..20),
+        abandoned in select(&["serve", "drop_queued", "cancel"][..]),
         faults in prop::collection::vec(fault(), 0..8),
     ) {
         let each = |text: &str| {
@@ -92,7 +94,7 @@ policies: {{client: [timeout: 20s], step: [{policy}]}}
 services:
   shop: {{instances: 2, workers: 99, endpoints: {{{shop}, book: [transaction: {{preset: postgres, {protocol}, {wait},
     retry_interval: 15ms, force: {force}ms, keys: {{count: {keys}}}, participants: [{parts}]}}]}}}}
-  stock: {{instances: 2, workers: 9, endpoints: {{{stock}}}}}
+  stock: {{instances: 2, workers: 9, abandoned: {abandoned}, endpoints: {{{stock}}}}}
   db: {{instances: 2, workers: 9, replication: {{protocol: standby, promotion: 25ms}}, discovery: {{dns: {{ttl: 20ms}}}}, endpoints: {{{db}}}}}
 stores: {{shop: {{owner: shop}}, stock: {{owner: stock}}, db: {{owner: db}}}}
 orders: {{workload: w, effects: [{effects}]}}

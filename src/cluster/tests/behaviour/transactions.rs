@@ -360,5 +360,6 @@ services:
 workloads: {w: {target: order.create, AT(0)}}
 ");
     assert_eq!(ended(&log), [(13.0, true)]);
-    assert_eq!(messages(&log), [1.0, 12.0, 13.0, 14.0]);
+    // Each has its own call, and both answers carry the one vote of their instance.
+    assert_eq!(messages(&log), [1.0, 1.0, 12.0, 12.0, 13.0, 14.0]);
 }

@@ -204,3 +204,35 @@ fn a_promoted_standby_commits_what_its_primary_had_prepared() {
     // It is promoted at 2510, and asks the coordinator.
     assert_eq!(locked(&log)[0], (2512.0, 2308.0));
 }
+
+/// `stock` has one connection, which its work holds twice for 100 ms.
+fn with_pool(protocol: &str, last: &str, faults: &str) -> Log {
+    let model = format!(
+        "
+network: {{within_zone: {{latency: 1ms}}}}
+services:
+  order: {{workers: 9, endpoints: {{create: [transaction: {{protocol: {protocol}, participants: [stock.take, money.pay]}}]}}}}
+  stock:
+    workers: 9
+    pools: {{db: {{size: 1}}}}
+    endpoints: {{take: [repeat: {{times: 2, steps: [{{hold: db, steps: [wait: 100ms]}}]}}], look: [{{hold: db, steps: []}}]}}
+  money: {{endpoints: {{pay: [wait: 300ms, fail: {last}]}}}}
+workloads: {{w: {{target: order.create, AT(0)}}, r: {{target: stock.look, AT(150)}}}}
+faults: [{faults}]
+"
+    );
+    run_for("60s", &model)
+}
+
+#[test]
+fn a_branch_keeps_its_connection_until_it_is_decided() {
+    // The answer of a reader that waits for the connection takes 1 ms.
+    let read = |protocol, last, faults| with_pool(protocol, last, faults).ends("r->stock.look");
+    assert_eq!(read("saga", "0", ""), [203.0]);
+    // `stock` learns of the commit at 510, and of the failure of `money` at 506.
+    assert_eq!(read("xa", "0", ""), [511.0]);
+    assert_eq!(read("xa", "1", ""), [507.0]);
+    // It has voted at 506, and asks for the outcome every 500 ms. `order` is back for the question of 2006.
+    let crash = "{at: 508500us, for: 1s, crash: {service: order}}";
+    assert_eq!(read("xa", "0", crash), [2009.0]);
+}

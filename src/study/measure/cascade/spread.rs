@@ -96,7 +96,7 @@ impl<'a> Spread<'a> {
                 answered += succeeded(ended) as f64;
                 all += ended.iter().sum::<u64>() as f64;
             }
-            // Consumers and participants have no edge.
+            // Consumers have no edge.
             if edges.is_empty() {
                 let row = &self.windows.services[service][window];
                 answered += row.arrived.saturating_sub(row.refused + row.abandoned) as f64;

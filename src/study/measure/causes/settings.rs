@@ -5,7 +5,7 @@ use super::profile::needs_profile;
 use crate::measure::combine::Combined;
 use crate::record::{CallSettings, Feature, QueueSettings, ServiceSettings, Settings};
 use itertools::Itertools;
-use model::internal::{CallKind, CallSite, Caller, call_sites, timeline};
+use model::internal::{CallSite, Caller, call_sites, timeline};
 use model::{Discovery, Model, Scheduling, Sharing};
 use policy::Outcome;
 use policy::config::{BalancerConfig, LayerConfig, Role};
@@ -65,11 +65,7 @@ fn events(model: &Model) -> BTreeMap<String, String> {
 pub(crate) fn calls(model: &Model) -> BTreeMap<String, CallSettings> {
     let mut calls: BTreeMap<String, CallSettings> = BTreeMap::new();
     let mut sites = call_sites(model);
-    sites.retain(|site| {
-        site.policy.is_some() || matches!(site.kind, CallKind::Direct | CallKind::Fallback)
-    });
-    // The metrics of an edge are those of its calls, so these come before a saga's steps.
-    sites.sort_by_key(|site| site.kind == CallKind::Participant);
+    sites.retain(|site| site.kind.queue().is_none());
     for site in sites {
         let (caller, target) = (site.caller.name(model), model.target_name(site.target));
         let known = calls.entry(format!("{caller}->{target}"));

@@ -88,6 +88,8 @@ impl Program {
                 .revised_startups
                 .extend(entry.map(|entry| (number, entry)));
         }
+        program.station_call = program.here();
+        program.ops.extend([Op::ReturnToStation; 2]);
         program
     }
 

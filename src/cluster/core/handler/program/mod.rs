@@ -102,6 +102,8 @@ pub(crate) enum Op {
     CoalescedMiss { cache: u32, lookup: Pc, body: Pc },
     /// The end of a miss of the [`Op::CacheLookup`] at `lookup`.
     CacheFill { cache: u32, lookup: Pc },
+    /// The call of a station, and its end.
+    ReturnToStation,
     /// The end of a handler, of a branch, of a round.
     End,
 }
@@ -158,6 +160,8 @@ pub(crate) struct Program {
     pub(crate) transactions: Vec<(Target, Transaction)>,
     /// By transaction.
     pub(crate) transaction_options: Vec<StepOptions>,
+    /// The operation at which tasks wait for the calls of stations.
+    pub(crate) station_call: Pc,
     /// By queue: the service that hosts its brokers.
     pub(crate) brokers: Vec<Option<ServiceId>>,
     /// By service, by endpoint.

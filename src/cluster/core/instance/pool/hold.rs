@@ -16,11 +16,11 @@ use engine::{Bits, Stamp};
 use policy::Outcome;
 
 /// What a task at a `hold` asks for.
-struct Claim {
+pub(super) struct Claim {
     /// The pool.
-    index: u32,
+    pub(super) index: u32,
     /// The number of connections.
-    count: u32,
+    pub(super) count: u32,
     body: Pc,
     step: Hold,
 }
@@ -30,6 +30,11 @@ impl Core {
     #[inline(never)]
     pub(in crate::core) fn hold(&mut self, id: TaskId) {
         let claim = self.claim(id);
+        if !self.pools.kept.is_empty() && self.reuse_for_branch(id, &claim) {
+            self.tasks[id].stamp = Stamp::NONE;
+            self.run_as_child(id, 1, claim.body, BranchKind::Hold);
+            return;
+        }
         let pool = &mut self.pools.list[claim.index as usize];
         if pool.in_use + claim.count <= pool.size && pool.wait_queue.len() == 0 {
             return self.grant(id, &claim, 0);
@@ -165,7 +170,10 @@ impl Core {
     pub(in crate::core) fn end_hold(&mut self, id: TaskId, pc: Pc, outcome: Outcome) {
         let claim = self.claim(id);
         let is_open = (claim.body..claim.step.connect).contains(&pc);
-        if !(is_open && self.leak(id, &claim, outcome)) {
+        let is_kept = is_open
+            && (self.leak(id, &claim, outcome)
+                || !self.program.transactions.is_empty() && self.keep_for_branch(id, &claim));
+        if !is_kept {
             self.release_connection(claim.index, claim.count, is_open);
         }
     }
@@ -184,7 +192,7 @@ impl Core {
         leaks
     }
 
-    fn release_connection(&mut self, index: u32, count: u32, stays_open: bool) {
+    pub(super) fn release_connection(&mut self, index: u32, count: u32, stays_open: bool) {
         let pool = &mut self.pools.list[index as usize];
         pool.in_use -= count;
         if pool.follows_connections && count > 0 {
@@ -259,7 +267,7 @@ impl Core {
         }
     }
 
-    /// An instance has crashed: its waiting tasks get no connection, and those that are idle or have leaked are closed.
+    /// An instance has crashed: its waiting tasks get no connection, and those that are idle, kept or leaked are closed.
     /// So are the idle ones to its service, if no other instance is up.
     pub(in crate::core) fn close_pools(&mut self, instance: InstanceId) {
         for index in self.pools.of(instance) {
@@ -277,6 +285,8 @@ impl Core {
             let change = pool.wait_queue.len() as i32 - before;
             self.report_pool(index, (0, change), [0, 0]);
         }
+        let kept = (self.pools.kept).extract_if(.., |kept| kept.instance == instance);
+        (self.pools.dropped).extend(kept.map(|kept| (kept.pool, kept.count)));
         self.release_dropped_connections();
         let service = self.instances[instance].service;
         if !self
@@ -301,6 +311,9 @@ impl Core {
     /// waits although a connection is free.
     pub(in crate::core) fn audit_pools(&self, tasks: &[TaskId]) -> Vec<String> {
         let mut counts = Vec::from_iter(self.pools.list.iter().map(|it| (it.leaked(), 0)));
+        for kept in &self.pools.kept {
+            counts[kept.pool as usize].0 += kept.count;
+        }
         for &id in tasks {
             match self.tasks[id].state {
                 TaskState::Forked(_) if let Some(index) = self.pool_of(id) => {

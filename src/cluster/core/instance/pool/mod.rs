@@ -1,11 +1,13 @@
 //! Pools of connections: what a request holds while it runs the steps of a [`hold`].
 
+mod branches;
 mod connections;
 mod hold;
 
 use super::Instance;
 use crate::core::wait_queue::WaitQueue;
 use crate::core::{InstanceId, Table};
+use branches::Kept;
 use clock::{Duration, Instant};
 use connections::Connections;
 use engine::{Keyed, stream_key};
@@ -24,6 +26,7 @@ pub(crate) struct Pools {
     /// By pool: the connections of a request that is being stopped. They are free once none of its tasks can get them
     /// again.
     dropped: Vec<(u32, u32)>,
+    kept: Vec<Kept>,
 }
 
 /// A pool of one instance, or of all instances of a service.

@@ -48,6 +48,15 @@ impl Tracer<'_> {
             JobTrigger::Message {
                 message, endpoint, ..
             } => (self.messages.get(&message), SpanKind::Consume, endpoint),
+            // The coordinator makes a call, which belongs to the span of the transaction.
+            JobTrigger::Transaction {
+                transaction,
+                endpoint: None,
+                ..
+            } => {
+                let &(tree, span) = self.transactions.get(&transaction)?;
+                return Some(Task::new(tree, Some(span), who));
+            }
             JobTrigger::Transaction {
                 transaction,
                 endpoint,

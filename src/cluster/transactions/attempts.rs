@@ -1,0 +1,316 @@
+//! The participant's side of its calls: which attempts run their handler, and when they are answered.
+//!
+//! Work is idempotent. The instances of a service share their data, so an attempt that finds the work running or done
+//! only waits for its result. The exception is a hedge at another instance, which races the first attempt unless that
+//! holds locks. Only the writes of the winner count.
+
+use super::Transactions;
+use super::events::{JobKind, Message, TimerKind};
+use super::locks::Claim;
+use super::transaction::{Few, NOWHERE, Part, SiteState, Stage};
+use crate::core::{Core, InstanceId, OrderId, TaskRef};
+use policy::Outcome;
+use protocol::transaction::Site;
+
+/// An attempt at an instance of a participant, which has not been answered.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Attempt {
+    pub(super) task: TaskRef,
+    pub(super) kind: JobKind,
+    instance: InstanceId,
+    pub(super) state: AttemptState,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum AttemptState {
+    /// For keys, for the state machine, or for the result of another attempt.
+    Waiting,
+    /// Its handler runs, and writes under this number.
+    Working(OrderId),
+    /// Its handler has succeeded, and the record of that is not stable yet.
+    Served,
+}
+
+impl Attempt {
+    pub(super) fn is_working(&self) -> bool {
+        matches!(self.state, AttemptState::Working(_))
+    }
+}
+
+impl Part {
+    /// The position of the oldest attempt of a kind that waits.
+    fn first_waiting(&self, kind: JobKind) -> Option<usize> {
+        let mut attempts = self.attempts.iter();
+        attempts.position(|it| it.kind == kind && it.state == AttemptState::Waiting)
+    }
+
+    fn workers(&self) -> impl Iterator<Item = &Attempt> {
+        let attempts = self.attempts.iter();
+        attempts.filter(|attempt| attempt.kind == JobKind::Work && attempt.is_working())
+    }
+
+    /// What the attempts that work still do has no effect.
+    pub(super) fn dismiss_workers(&mut self) {
+        (self.attempts).retain(|attempt| attempt.kind != JobKind::Work || !attempt.is_working());
+    }
+}
+
+impl Transactions {
+    pub(super) fn attempt_arrived(
+        &mut self,
+        core: &mut Core,
+        claim @ (txn, number): Claim,
+        kind: JobKind,
+        (task, instance): (TaskRef, InstanceId),
+    ) {
+        let transaction = &mut self.ongoing[txn];
+        let (from, is_sequential) = (transaction.coordinator, transaction.is_sequential());
+        let part = &mut transaction.parts[number as usize];
+        let state = AttemptState::Waiting;
+        part.attempts.push(Attempt {
+            task,
+            kind,
+            instance,
+            state,
+        });
+        let (to, request) = (part.site, part.exchange(kind).request.clone());
+        if kind == JobKind::Work && is_sequential {
+            if self.may_race(core, claim, instance) {
+                let last = self.ongoing[txn].parts[number as usize].attempts.len() - 1;
+                self.serve(core, claim, last);
+            }
+        } else if !self.sites[to].is_up(core) {
+            self.answer_waiting(core, claim, kind, Outcome::Unavailable);
+        } else if let Some(body) = request {
+            self.receive(
+                core,
+                Message {
+                    txn,
+                    from,
+                    to,
+                    body,
+                },
+            );
+            self.apply_actions(core);
+        }
+        if kind == JobKind::Work {
+            self.offer_work(core, claim);
+        }
+    }
+
+    /// Whether an attempt that arrives at an instance is a hedge that can run beside the attempts before it.
+    fn may_race(&self, core: &Core, (txn, number): Claim, instance: InstanceId) -> bool {
+        let part = &self.ongoing[txn].parts[number as usize];
+        let is_rival = |other: &Attempt| other.instance != instance && core.is_awaited(other.task);
+        part.stage == Stage::Working && part.keys.is_empty() && part.workers().all(is_rival)
+    }
+
+    /// Begins the work of a participant if an attempt waits for that, or answers from what is known.
+    pub(super) fn offer_work(&mut self, core: &mut Core, claim @ (txn, number): Claim) {
+        let transaction = &mut self.ongoing[txn];
+        let site = transaction.parts[number as usize].site;
+        let is_asked = transaction.site(site).is_some_and(|state| state.is_working);
+        let part = &transaction.parts[number as usize];
+        let is_idle = part.is_idle();
+        let Some(first) = part.first_waiting(JobKind::Work) else {
+            if is_asked && is_idle && part.work.call.is_none() {
+                // No further attempt will come.
+                self.vote_no(core, claim);
+            }
+            return;
+        };
+        let instance = part.attempts[first].instance;
+        if let Some(worker) = part.workers().next() {
+            for attempt in &part.attempts {
+                core.queue_attempt_behind(attempt.task, worker.task);
+            }
+        } else if !transaction.is_sequential() {
+            if is_asked && is_idle {
+                self.begin_part(core, claim);
+            }
+        } else if transaction.progress.outcome.is_some() || transaction.concluded {
+            self.answer_waiting(core, claim, JobKind::Work, Outcome::Aborted);
+        } else if part.is_dirty || transaction.xa.is_some() && part.stage == Stage::Done(true) {
+            self.answer_waiting(core, claim, JobKind::Work, Outcome::Success);
+        } else if is_idle {
+            let is_saga = transaction.is_saga();
+            let site = self.move_part(core, claim, instance);
+            if !self.sites[site].is_up(core) {
+                self.answer_waiting(core, claim, JobKind::Work, Outcome::Unavailable);
+                return;
+            }
+            if is_saga {
+                self.set_work_timeout(core, txn, site);
+            }
+            self.begin_part(core, claim);
+        }
+    }
+
+    /// A step of a saga or an XA branch is at this instance from now on. Returns its site.
+    pub(super) fn move_part(
+        &mut self,
+        core: &mut Core,
+        claim @ (txn, number): Claim,
+        instance: InstanceId,
+    ) -> Site {
+        let site = (self.sites).of_participant(self.participation(claim).service, instance);
+        let transaction = &mut self.ongoing[txn];
+        let part = &mut transaction.parts[number as usize];
+        let before = std::mem::replace(&mut part.site, site);
+        part.instance = instance;
+        if transaction.is_saga() && transaction.site(site).is_none() {
+            transaction.sites.push((site, SiteState::default()));
+        }
+        if before != site && before != NOWHERE {
+            use TimerKind::{DeadlockCheck, LockTimeout, WorkTimeout};
+            for kind in [WorkTimeout, LockTimeout(number), DeadlockCheck(number)] {
+                self.cancel_timer(core, txn, before, kind);
+            }
+        }
+        site
+    }
+
+    /// Lets the oldest attempt of a kind that waits run its handler. Returns `false` if there is none.
+    pub(super) fn serve_next(&mut self, core: &mut Core, claim: Claim, kind: JobKind) -> bool {
+        let first = self.ongoing[claim.0].parts[claim.1 as usize].first_waiting(kind);
+        if let Some(position) = first {
+            self.serve(core, claim, position);
+        }
+        first.is_some()
+    }
+
+    fn serve(&mut self, core: &mut Core, (txn, number): Claim, position: usize) {
+        let transaction = &mut self.ongoing[txn];
+        let Attempt { task, kind, .. } = transaction.parts[number as usize].attempts[position];
+        let order = if kind == JobKind::Work {
+            let own = core.data.orders.begin_transaction(transaction.origin.order);
+            transaction
+                .attempt_orders
+                .extend((own != OrderId::NONE).then_some(own));
+            own
+        } else {
+            transaction.completion_origin(number, kind).order
+        };
+        transaction.parts[number as usize].attempts[position].state = AttemptState::Working(order);
+        core.serve_attempt(task, order);
+    }
+
+    /// The handler of an attempt has succeeded.
+    pub(super) fn attempt_served(&mut self, core: &mut Core, claim: Claim, task: TaskRef) {
+        let transaction = &mut self.ongoing[claim.0];
+        let is_sequential = transaction.is_sequential();
+        let part = &mut transaction.parts[claim.1 as usize];
+        let known = part.attempts.iter_mut().find(|it| it.task == task);
+        let Some(attempt) = known else {
+            core.answer_attempt(task, Outcome::Aborted);
+            return core.release_branch(task);
+        };
+        let Attempt {
+            kind,
+            instance,
+            state,
+            ..
+        } = *attempt;
+        attempt.state = AttemptState::Served;
+        if let (JobKind::Work, AttemptState::Working(order)) = (kind, state) {
+            (part.order, part.served_by) = (order, Some(task));
+            part.dismiss_workers();
+            if is_sequential {
+                self.move_part(core, claim, instance);
+            }
+            self.work_done(core, claim);
+        } else {
+            self.completion_ended(core, claim, kind, true);
+        }
+    }
+
+    /// An attempt has failed, was refused or stopped, or is lost with its instance.
+    pub(super) fn attempt_left(
+        &mut self,
+        core: &mut Core,
+        claim: Claim,
+        task: TaskRef,
+        is_answered: bool,
+    ) {
+        let transaction = &mut self.ongoing[claim.0];
+        let is_sequential = transaction.is_sequential();
+        let part = &mut transaction.parts[claim.1 as usize];
+        if part.served_by != Some(task) {
+            core.release_branch(task);
+        }
+        let Some(position) = part.attempts.iter().position(|it| it.task == task) else {
+            return;
+        };
+        let attempt = part.attempts.remove(position);
+        let is_up = self.sites[part.site].is_up(core);
+        let rival = part.workers().next().map(|rival| rival.instance);
+        let is_unwanted = part.stage == Stage::Waiting
+            && !part.is_undoing
+            && part.first_waiting(JobKind::Work).is_none();
+        if is_answered {
+            self.count_message(core, claim, attempt.instance);
+        }
+        match (attempt.kind, rival) {
+            (JobKind::Work, Some(instance)) if is_sequential => {
+                self.move_part(core, claim, instance);
+            }
+            // The crash of its site follows.
+            _ if !is_up => {}
+            (JobKind::Work, _) if attempt.is_working() || is_unwanted => {
+                self.work_failed(core, claim)
+            }
+            (JobKind::Work, _) => {}
+            (kind, _) if attempt.is_working() => self.completion_ended(core, claim, kind, false),
+            _ => {}
+        }
+    }
+
+    /// Answers the attempts of a kind that have not run their handler.
+    pub(super) fn answer_waiting(
+        &mut self,
+        core: &mut Core,
+        claim: Claim,
+        kind: JobKind,
+        outcome: Outcome,
+    ) {
+        let is_due = |it: &Attempt| it.kind == kind && it.state == AttemptState::Waiting;
+        self.answer(core, claim, is_due, outcome);
+    }
+
+    /// Answers the attempts of a kind, unless their handler is running. Returns whether a caller waits for one.
+    pub(super) fn answer_all(
+        &mut self,
+        core: &mut Core,
+        claim: Claim,
+        kind: JobKind,
+        outcome: Outcome,
+    ) -> bool {
+        self.answer(
+            core,
+            claim,
+            |it| it.kind == kind && !it.is_working(),
+            outcome,
+        )
+    }
+
+    /// Answers these attempts, and forgets them. One whose handler is running is answered when that ends.
+    pub(super) fn answer(
+        &mut self,
+        core: &mut Core,
+        claim: Claim,
+        is_due: impl Fn(&Attempt) -> bool,
+        outcome: Outcome,
+    ) -> bool {
+        let attempts = &mut self.ongoing[claim.0].parts[claim.1 as usize].attempts;
+        let due = Few::from_iter(attempts.iter().copied().filter(&is_due));
+        attempts.retain(|attempt| !is_due(attempt));
+        let mut is_awaited = false;
+        for attempt in due {
+            if core.answer_attempt(attempt.task, outcome) {
+                is_awaited = true;
+                self.count_message(core, claim, attempt.instance);
+            }
+        }
+        is_awaited
+    }
+}
