@@ -6,7 +6,7 @@ use crate::values::split_outside_brackets;
 use crate::{Agreement, Answer, Error, ErrorKind, Job, Project, Question};
 use model::{Model, Set};
 use std::path::PathBuf;
-use study::validation::KnownAnswer;
+use study::validation::{CheckedFigure, KnownAnswer};
 use study::{Options, Progress, StudyError};
 
 /// The models of the suite, by name.
@@ -173,7 +173,7 @@ fn suite(progress: &Progress) -> Result<Answer<Agreement>, Error> {
         let record = record?;
         for Case { known, status, .. } in *cases {
             let missing = || Error::bug(format!("no metric `{}`", known.metric));
-            let figure = known.clone().beside(&record).ok_or_else(missing)?;
+            let figure = by_failures(known.clone().beside(&record).ok_or_else(missing)?);
             match &**status {
                 "input" => agreement.repeated_inputs.push(agreement.figures.len()),
                 "missed" if !figure.agrees() => {
@@ -188,6 +188,17 @@ fn suite(progress: &Progress) -> Result<Answer<Agreement>, Error> {
         return Err(StudyError::Stopped.into());
     }
     Ok(Answer::plain(agreement))
+}
+
+/// Turns an availability above a half into the share that fails. Otherwise 99 % would be within 10 % of 91 %.
+fn by_failures(mut figure: CheckedFigure) -> CheckedFigure {
+    let known = &mut figure.known;
+    if known.group == "server" && known.metric.ends_with(".availability") && known.expected > 0.5 {
+        known.metric = format!("1 - {}", known.metric);
+        known.expected = 1.0 - known.expected;
+        figure.simulated = figure.simulated.map(|share| 1.0 - share);
+    }
+    figure
 }
 
 /// A model of the suite with its changes made.

@@ -245,7 +245,7 @@ impl Primary {
         candidates.min_by_key(|&id| {
             let local = core.instances[id].local;
             let mut callers = core.running_callers(self.service);
-            let is_drained = callers.any(|peers| !peers.is_in_rotation(local));
+            let is_drained = callers.any(|peers| !peers.hosts.is_in_rotation(local));
             let (is_old, missing) = (u64::from(id == self.instance), log.missing(core.now, local));
             let rank = match self.agent {
                 None => (is_old, 0),

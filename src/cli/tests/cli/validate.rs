@@ -102,4 +102,8 @@ fn the_suite_misses_only_what_it_is_known_to() {
     let missed = (0..figures.len()).filter(|at| figures[*at]["agrees"] == false);
     assert_eq!(found["known_misses"], serde_json::Value::from_iter(missed));
     assert!(found["repeated_inputs"][0].is_u64());
+    for figure in figures.iter().filter(|it| it["group"] == "server") {
+        let is_share = figure["metric"].as_str().unwrap().ends_with("availability");
+        assert!(!is_share || figure["expected"].as_f64().unwrap() <= 0.5);
+    }
 }

@@ -113,8 +113,11 @@ impl Core {
         peers.sent(self.now, picked);
         task.instance = self.first_instances[service as usize] + picked;
         task.sent = self.now;
-        self.reporter
-            .attempt_sent(self.sites[call.site].edge as usize, call.started);
+        let site = &self.sites[call.site];
+        self.reporter.attempt_sent(site.edge as usize, call.started);
+        if site.is_of_station {
+            self.station_attempt_sent(root, picked);
+        }
         // By an event, which keeps them in their order.
         match self.request_time(root) {
             Some(time) => {
