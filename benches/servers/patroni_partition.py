@@ -28,7 +28,7 @@ MAX_STARTUP = 180
 SETTINGS = {"ttl": 30, "loop_wait": 10, "retry_timeout": 10}
 ETCD_PORT, PEER_PORT, API_PORT = 2379, 2380, 8008
 DATABASE = "postgres://postgres@127.0.0.1/postgres?sslmode=disable"
-FAILURES = (OSError, asyncpg.PostgresError, asyncpg.InterfaceError)
+FAILURES = (OSError, asyncpg.PostgresError, asyncpg.InterfaceError, asyncpg.InternalClientError)
 VARIANTS = {"zone": ("abc", "bc"), "only from etcd": ("c", "c")}
 """The hosts with a member of etcd, and those from which host a is cut off."""
 
@@ -114,8 +114,11 @@ async def write(begin: float) -> list[float]:
             at = time.perf_counter() - begin
             await connection.execute("INSERT INTO notes VALUES ($1)", at)
             acknowledged.append(at)
-        except FAILURES:
+        except asyncpg.ReadOnlySQLTransactionError:
             continue
+        except FAILURES:
+            if connection:
+                connection.terminate()
     if connection:
         connection.terminate()
     return acknowledged
@@ -146,7 +149,10 @@ async def one(name: str, seed: int) -> summary.Figures:
             old, new = await writers
             kept = {row["at"] for row in await b.run(query("SELECT * FROM notes"))}
 
+    if not new:
+        return {f"{name}: failovers": 0}
     figures = {
+        "failovers": 1,
         "seconds until the old primary stops": old[-1] - cut,
         "seconds until the new one takes writes": new[0] - cut,
         "seconds without a primary": max(0, new[0] - old[-1]),

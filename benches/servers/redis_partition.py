@@ -9,7 +9,7 @@ import asyncio
 import random
 import tempfile
 import time
-from contextlib import AsyncExitStack, closing
+from contextlib import AsyncExitStack, closing, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -147,9 +147,12 @@ async def one(name: str, variant: Variant, seed: int) -> summary.Figures:
         )
 
         async def promotion() -> float:
-            while (await command((b.address, REDIS_PORT), "ROLE"))[0] != "master":
+            while True:
+                # The promotion closes all connections.
+                with suppress(ConnectionError):
+                    if (await command((b.address, REDIS_PORT), "ROLE"))[0] == "master":
+                        return time.perf_counter()
                 await asyncio.sleep(0.1)
-            return time.perf_counter()
 
         await asyncio.sleep(CUT_AT)
         promoted = asyncio.create_task(b.run(promotion()))

@@ -338,7 +338,7 @@ pub(super) fn groups(all: &Entries, doc: &mut Document) {
         let (protocol, number) = (group.word("protocol"), |key| count(group.count(key)));
         if let Some(last) = group.mean("read_only.last_ms") {
             let mut note = format!(
-                "standby: {} writes reached an old primary",
+                "standby: {} writes failed at an old primary",
                 number("read_only.writes")
             );
             if last > 0.0 {
