@@ -5,7 +5,7 @@
 //! difference between its ends.
 
 use crate::facts::{BulkheadFact, EdgeId, QuotaFact};
-use crate::readings::{InstanceLoad, LimitOwner, NodeLoad, PartitionLoad};
+use crate::readings::{InstanceLoad, LimitOwner, NodeLoad, PartitionLoad, QuotaTime};
 use crate::slot_counters::SlotCounters;
 use clock::{Duration, Instant};
 use policy::Outcome;
@@ -24,6 +24,8 @@ pub struct Counters {
     pub calls: Vec<CallCounters>,
     /// By workload.
     pub latencies: Vec<Latencies>,
+    /// By workload: how long the requests took that began in the measured time, and failed.
+    pub(crate) failure_times: Vec<Histogram>,
     /// By service.
     pub services: Vec<ServiceCounters>,
     /// By edge.
@@ -85,13 +87,20 @@ impl ServiceCounters {
         waits
     }
 
-    /// Busy workers or cores × nanoseconds until now.
+    /// Busy workers or cores × nanoseconds until now. With a CPU quota it is as [last read](crate::Observer::wants_readings),
+    /// and no period counts for more than its quota.
     pub fn busy_time(&self, now: Instant) -> u128 {
+        if !self.quotas.is_empty() {
+            return self.quotas.iter().map(|it| it.serving + it.starting).sum();
+        }
         self.in_cores(self.busy.integral(now.as_nanos()))
     }
 
     /// The same without the work of start-up steps.
     pub fn serving_time(&self, now: Instant) -> u128 {
+        if !self.quotas.is_empty() {
+            return self.quotas.iter().map(|it| it.serving).sum();
+        }
         if self.by_instance.is_empty() {
             return self.busy_time(now);
         }
@@ -168,6 +177,8 @@ pub struct ServiceCounters {
     pub awaited_instance: u64,
     /// As [last read](crate::Observer::wants_readings); empty if nothing but chance sets the instances apart.
     pub by_instance: Vec<InstanceLoad>,
+    /// By instance, as last read; empty without a CPU quota.
+    pub(crate) quotas: Vec<QuotaTime>,
     /// On nodes with `cores`, as last read: the nanoseconds of a core that it has used.
     pub core_time: u128,
     /// The same that it could have used, but did not get.
@@ -185,6 +196,7 @@ impl Counters {
             from: Instant::ZERO,
             calls: vec![CallCounters::default(); edges],
             latencies: vec![Latencies::default(); workloads],
+            failure_times: vec![Histogram::default(); workloads],
             services: vec![ServiceCounters::default(); services],
             bulkheads: vec![SlotCounters::default(); edges],
             pools: Vec::new(),
@@ -233,10 +245,19 @@ impl Counters {
     pub fn call_ended(&mut self, now: Instant, edge: EdgeId, started: Instant, outcome: Outcome) {
         let phase = self.phase(started);
         self.calls[edge].ends(now, phase, outcome);
-        if outcome.is_success()
-            && let Some(latencies) = self.latencies.get_mut(edge)
-        {
-            latencies.record(now, phase, started);
+        if let Some(latencies) = self.latencies.get_mut(edge) {
+            if outcome.is_success() {
+                latencies.record(now, phase, started);
+            } else {
+                self.request_failed(now, edge, started);
+            }
+        }
+    }
+
+    #[inline(never)]
+    fn request_failed(&mut self, now: Instant, workload: usize, started: Instant) {
+        if started >= self.from {
+            self.failure_times[workload].record(now.since(started).as_nanos());
         }
     }
 

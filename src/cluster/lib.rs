@@ -58,8 +58,9 @@ pub use world::World;
 pub mod internal {
     pub use crate::cause::Detail;
     pub use crate::core::{ProfilePlan, ProfileSums, Subject};
+    pub use crate::readings::QuotaTime;
     pub use crate::transactions::UnfinishedTransaction;
-    use crate::{ChainId, Chains, Link, World};
+    use crate::{ChainId, Chains, Counters, Link, ServiceCounters, World};
     use clock::{Duration, Instant};
     use std::collections::BTreeMap;
 
@@ -81,6 +82,16 @@ pub mod internal {
     /// The links of a chain with their details.
     pub fn detailed_links(chains: &Chains, chain: ChainId) -> Vec<(Link, Option<Detail>)> {
         chains.detailed_links(chain).collect()
+    }
+
+    /// By instance of a service, as last read; empty without a CPU quota.
+    pub fn quota_times(service: &ServiceCounters) -> &[QuotaTime] {
+        &service.quotas
+    }
+
+    /// How long the failed requests of a workload took, in the measured time.
+    pub fn failure_times(counters: &Counters, workload: usize) -> &stats::Histogram {
+        &counters.failure_times[workload]
     }
 
     /// The transactions that are not over.

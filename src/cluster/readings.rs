@@ -14,6 +14,17 @@ pub struct InstanceLoad {
     pub waiting: Gauge,
 }
 
+/// Busy cores × nanoseconds of one instance with a CPU quota. No period counts for more than its quota.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct QuotaTime {
+    /// For requests and messages.
+    pub serving: u128,
+    /// For start-up steps.
+    pub starting: u128,
+    /// What its work has asked for beyond that, while it was paused or waited for the cores of its node.
+    pub beyond: u128,
+}
+
 /// The load of one node that has `cores` or `memory`.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[non_exhaustive]

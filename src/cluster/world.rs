@@ -163,6 +163,7 @@ impl World {
                 self.each_station(|station, core| station.terminating(core, id))
             }
             Notice::Draining(id) => self.each_station(|station, core| station.draining(core, id)),
+            Notice::DrainedChanged(id) => self.queues.drained_changed(core, id),
             Notice::StepStopped(step) => {
                 self.each_station(|station, core| station.step_stopped(core, step));
             }

@@ -15,6 +15,11 @@ impl Core {
             let service = &mut counters.services[instance.service as usize];
             service.by_instance.push(Default::default());
         }
+        for (number, service) in counters.services.iter_mut().enumerate() {
+            if model.services[number].quota.is_some() {
+                service.quotas = vec![Default::default(); model.slots(number) as usize];
+            }
+        }
         let partitions = model.queues.iter().map(|queue| match queue.sharing {
             Sharing::Exclusive { .. } => vec![Default::default(); queue.partitions as usize],
             Sharing::Competing => Vec::new(),
@@ -32,6 +37,10 @@ impl Core {
         for (service, &first) in services.zip(&self.first_instances) {
             for (load, local) in service.by_instance.iter_mut().zip(0..) {
                 *load = self.instances[first + local].load();
+            }
+            for (time, local) in service.quotas.iter_mut().zip(0..) {
+                let cores = self.instances[first + local].cores();
+                *time = cores.and_then(|it| it.quota_time(now)).unwrap_or_default();
             }
         }
         if !self.reporter.counters.limits.is_empty() {

@@ -204,11 +204,17 @@ impl Deployments {
         let drained = [core.revisions.newest().0, 0]
             .into_iter()
             .find_map(|config| self.drained.get(&(service, config)));
+        for id in core.instances_of(service) {
+            let is_drained = drained.is_some_and(|it| core.is_in(id, it));
+            if std::mem::replace(&mut core.instances[id].is_drained, is_drained) != is_drained {
+                core.notify(Notice::DrainedChanged(id));
+            }
+        }
         let all = &self.serving[service as usize];
         let serving = core
             .instances_of(service)
             .zip(all)
-            .filter(|(id, serves)| **serves && !drained.is_some_and(|it| core.is_in(*id, it)));
+            .filter(|(id, serves)| **serves && !core.instances[*id].is_drained);
         let serving = Vec::from_iter(serving.map(|(id, _)| core.instances[id].local));
         core.set_rotation(service, (serving.len() < all.len()).then_some(&serving));
     }

@@ -167,7 +167,8 @@ impl Queues {
     /// A consumer that had to leave its group because it was too slow joins it again with its next poll.
     fn rejoin(&mut self, core: &mut Core, poller: Poller) {
         let instance = &core.instances[poller.instance];
-        let takes_more = instance.is_up() && instance.refuses_since == Instant::NEVER;
+        let takes_more =
+            instance.is_up() && instance.refuses_since == Instant::NEVER && !instance.is_drained;
         let host = self.host(poller.queue, poller.broker);
         if takes_more && host.is_up && !self.polls.contains_key(&poller) {
             let now = core.now;

@@ -1,9 +1,10 @@
 //! What crashes and restarts of instances mean for queues: a broker loses its memory and keeps its log; a
-//! consumer loses its connection, and connects again once it has started.
+//! consumer loses its connection, and connects again once it has started. One that is `drained` leaves its groups.
 
 use super::Queues;
 use crate::core::{Core, InstanceId, OrderId, StepId};
 use crate::stations::Station;
+use clock::Instant;
 use protocol::broker::{Action, Broker, Consumer, Group};
 
 impl Station for Queues {
@@ -48,10 +49,7 @@ impl Station for Queues {
                 self.broker_up(core, queue, broker);
             }
         }
-        let now = core.now;
-        self.for_consumer_groups(core, id, |machine, group, consumer, out| {
-            machine.connect(now, group, consumer, out);
-        });
+        self.join_groups(core, id);
         for (queue, message) in std::mem::take(&mut self.dead_letters) {
             self.store_dead_letter(core, queue, message);
         }
@@ -75,6 +73,27 @@ impl Station for Queues {
 }
 
 impl Queues {
+    pub(crate) fn drained_changed(&mut self, core: &mut Core, id: InstanceId) {
+        let instance = &core.instances[id];
+        if !instance.has_started() || instance.refuses_since != Instant::NEVER {
+            return;
+        }
+        if instance.is_drained {
+            self.draining(core, id);
+        } else {
+            self.join_groups(core, id);
+        }
+    }
+
+    fn join_groups(&mut self, core: &mut Core, id: InstanceId) {
+        if !core.instances[id].is_drained {
+            let now = core.now;
+            self.for_consumer_groups(core, id, |machine, group, consumer, out| {
+                machine.connect(now, group, consumer, out);
+            });
+        }
+    }
+
     /// All brokers, by the numbers of their queue and in it.
     fn brokers(&self) -> Vec<(u32, u32)> {
         let queues = (0..).zip(&self.queues);
@@ -119,7 +138,7 @@ impl Queues {
         let hosted = &mut self.queues[queue as usize];
         let mut consumers = Vec::new();
         for (id, instance) in core.instances.entries() {
-            if instance.has_started() {
+            if instance.has_started() && !instance.is_drained {
                 let groups = hosted.groups_at(instance.service);
                 consumers.extend(groups.map(|group| (group, Consumer(id.into()))));
             }

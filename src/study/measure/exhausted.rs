@@ -96,29 +96,35 @@ impl Finder<'_> {
         let model = self.parts.model;
         let cpu_share = model.cpu_share(s);
         let windows = self.windows;
+        let mut consumers = model.queues.iter().flat_map(|queue| &queue.consumers);
+        // A standby serves no calls, but it consumes messages.
+        let has_idle_standbys = service.standby.is_some() && consumers.all(|it| it.service != s);
+        let rows_and_serving = || {
+            rows.iter().zip(&windows.covered).map(|(row, covered)| {
+                let most = if has_idle_standbys { *covered } else { row.up };
+                (row, row.up.min(most) as f64)
+            })
+        };
         let usage = |most: f64, used: fn(&ServiceTotals) -> u128| -> Vec<Usage> {
-            let usage = |(row, covered): (&ServiceTotals, _)| {
-                // A standby serves nothing.
-                let up = service
-                    .standby
-                    .as_ref()
-                    .map_or(row.up, |_| row.up.min(covered));
-                (used(row) as f64 / 1e9, most * up as f64 / 1e9)
-            };
-            rows.iter()
-                .zip(windows.covered.iter().copied())
-                .map(usage)
-                .collect()
+            let rows = rows_and_serving();
+            Vec::from_iter(
+                rows.map(|(row, serving)| (used(row) as f64 / 1e9, most * serving / 1e9)),
+            )
         };
         let mut judge = |resource, usage: &[Usage]| {
             self.judge(Owner::Service(s), resource, &service.name, usage);
         };
-        let workers = f64::from(service.workers);
+        let growth = model.service_options(s).worker_growth;
         let of_workers = |used: fn(&ServiceTotals) -> u128| {
-            let stated = usage(workers, used).into_iter().zip(rows);
-            Vec::from_iter(
-                stated.map(|((used, most), row)| (used, most + row.added_workers() / 1e9)),
-            )
+            Vec::from_iter(rows_and_serving().map(|(row, serving)| {
+                let up = row.up as f64;
+                let all = f64::from(service.workers) * up + row.added_workers();
+                let of_standby = growth.map_or(all / up.max(1.0), |it| it.min.into());
+                (
+                    used(row) as f64 / 1e9,
+                    (all - of_standby * (up - serving)) / 1e9,
+                )
+            }))
         };
         match service.scheduling {
             Scheduling::Fcfs => judge(Resource::Workers, &of_workers(|row| row.serving)),
@@ -128,7 +134,7 @@ impl Finder<'_> {
                 let mut cores = usage(usable, |row| row.serving);
                 // A core that the node does not give is not in use.
                 for (cores, row) in cores.iter_mut().zip(rows) {
-                    cores.0 -= row.core_wait as f64 / 1e9 / cpu_share;
+                    cores.0 += (row.beyond_quota as f64 - row.core_wait as f64 / cpu_share) / 1e9;
                 }
                 // An instance that starts holds up to one worker, and is not among those that are up.
                 let mut workers = of_workers(|row| row.held.saturating_sub(row.starting));
@@ -166,14 +172,15 @@ impl Finder<'_> {
             return;
         };
         let sum = |of: fn(&ServiceTotals) -> u128| rows.iter().map(of).sum::<u128>() as f64;
-        let up = sum(|row| row.up);
+        let (running, busy) = (sum(|row| row.up + row.starting), sum(|row| row.busy));
         let exhausted = Exhausted {
             service: service.name.clone(),
             resource: Resource::Quota,
             call: None,
             pool: None,
-            time: sum(|row| row.throttled) / up,
-            used: sum(|row| row.busy) / (up * service.cores()),
+            time: sum(|row| row.throttled) / running,
+            // The last period has its whole quota, although the run ends within it.
+            used: (busy / (running * service.cores())).min(1.0),
             since_s: (self.first + since) as f64 * self.window_s,
         };
         self.found
@@ -256,7 +263,8 @@ impl Finder<'_> {
             call: None,
             pool: None,
             time: count as f64 / usage.len() as f64,
-            used: sum(|w| w.0) / sum(|w| w.1),
+            // What is in use is there, too: the workers of an old primary, or removed ones that finish their requests.
+            used: sum(|w| w.0) / sum(|w| w.1.max(w.0)),
             since_s,
         };
         Some(self.found.entry((owner, resource)).or_insert(exhausted))

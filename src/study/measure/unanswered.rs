@@ -18,6 +18,8 @@ const PILE: f64 = 1.5;
 const BY_CHANCE: f64 = 3.0;
 /// A user does not hang before having waited for this share of the measured time.
 const OF_RUN: f64 = 0.1;
+/// Ages that agree in so many binary digits, or within 3 %, are judged together: millions may wait.
+const AGE_BITS: u32 = 5;
 
 /// The requests of a workload that count as unanswered.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -59,6 +61,26 @@ pub(crate) fn unanswered(
     };
     waited.retain(|waited| *waited > longest);
     waited
+}
+
+/// Of the ages of unanswered requests, those that count as latencies. Only successes have a latency, so a request is left
+/// out if most of those that took as long have failed, as they do when a timeout ends them.
+pub(crate) fn may_succeed(
+    mut ages: Vec<Duration>,
+    succeeded: &Histogram,
+    failed: &Histogram,
+) -> Vec<Duration> {
+    let rounded = |age: &Duration| {
+        let dropped = age.as_nanos().max(1).ilog2().saturating_sub(AGE_BITS);
+        age.as_nanos() >> dropped << dropped
+    };
+    ages.sort_unstable();
+    let alike = ages.chunk_by(|one, other| rounded(one) == rounded(other));
+    let likely = alike.filter(|ages| {
+        let shorter = rounded(&ages[0]).saturating_sub(1);
+        failed.count_above(shorter) <= succeeded.count_above(shorter)
+    });
+    likely.flatten().copied().collect()
 }
 
 /// How many of the requests that were issued at these times, in the warm-up or after it, hang at the end.

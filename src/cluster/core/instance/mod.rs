@@ -23,7 +23,7 @@ mod write_log;
 
 use crate::cause::RootCause;
 use crate::core::id::RevisionId;
-use crate::core::network::location::Location;
+use crate::core::network::location::{Location, contains};
 use crate::core::{Event, ReplicaId, Table};
 use crate::core::{InstanceId, NONE, TaskId, paths, sampler};
 use crate::span::InstanceRef;
@@ -84,6 +84,8 @@ pub(crate) struct Instance {
     pub(crate) is_current: bool,
     /// Whether it is in the set of a blue-green service that gets no work. It does not count as up.
     pub(crate) is_reserve: bool,
+    /// Whether it is in a place that its service has `drained`.
+    pub(crate) is_drained: bool,
     /// The deployment that is replacing it.
     pub(crate) replaced_by: Option<u32>,
     /// Whether it has begun to stop, and still runs.
@@ -279,6 +281,8 @@ pub(super) fn instances(model: &Model, placed: &Placed) -> Table<InstanceId, Ins
                 refuses_since: Instant::NEVER,
                 is_current: !is_standby,
                 is_reserve: false,
+                is_drained: (model.service_options(number).drained.iter())
+                    .any(|place| contains(*place, location)),
                 replaced_by: None,
                 slowdown: 1.0,
                 cold_slowdown: 1.0,

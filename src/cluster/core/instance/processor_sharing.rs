@@ -10,6 +10,7 @@ use crate::core::id::ShareId;
 use crate::core::rounding::{nanos, rounded};
 use crate::core::{Slab, TaskId};
 use crate::facts::QuotaFact;
+use crate::readings::QuotaTime;
 use clock::{Duration, Instant};
 use model::{Contention, Scheduling, Service};
 use std::cmp::Reverse;
@@ -186,6 +187,19 @@ impl ProcessorSharing {
     pub(crate) fn take_busy_change(&mut self) -> i32 {
         let busy = if self.counts_cores { self.busy() } else { 0 };
         busy.wrapping_sub(std::mem::replace(&mut self.reported_busy, busy)) as i32
+    }
+
+    /// Comes after a change of the busy cores was taken.
+    #[inline(always)]
+    pub(crate) fn count_demand(&mut self, now: Instant, is_starting: bool) {
+        if let Some(quota) = &mut self.quota {
+            quota.set_demand(now, self.reported_busy, is_starting);
+        }
+    }
+
+    /// `None` without a quota.
+    pub(crate) fn quota_time(&self, now: Instant) -> Option<QuotaTime> {
+        Some(self.quota.as_ref()?.time(now))
     }
 
     /// What its quota has done since the last report, if anything.

@@ -59,6 +59,7 @@ impl Core {
         }
         let (more, due) = (sharing.take_busy_change(), sharing.due());
         if more != 0 {
+            sharing.count_demand(self.now, instance.initializing);
             instance.load_changed(self.now);
             self.reporter.add_busy(instance.service, more);
         }

@@ -20,6 +20,8 @@ pub(crate) enum Notice {
     Terminating(InstanceId),
     /// An instance that is about to stop accepts nothing new.
     Draining(InstanceId),
+    /// An instance is `drained` from now on, or no longer.
+    DrainedChanged(InstanceId),
     /// The readiness probe of an instance has changed its result.
     Readiness {
         instance: InstanceId,

@@ -425,3 +425,12 @@ workloads: {w: {target: p.e, batch: {size: 100}}}
         .len();
     assert!(dead > 30 && log.arrived("c").len() == 100 + 8 * dead);
 }
+
+#[test]
+fn a_drained_consumer_gets_no_messages_until_it_is_back() {
+    let pushes = "config: {pushes: [{at: 10ms, set: {services.post.drained: [post-1]}}, {at: 50ms, back_to: 0}]}";
+    // The first message is handled from 1 to 21. The second is published at 21, and waits.
+    let log = shop("ack_timeout: 1s", "0 20", "compute: 20ms", pushes);
+    assert_eq!(log.messages("mail", FIRST), [1.0, 50.0]);
+    assert_eq!(log.messages("mail", Acknowledged), [21.0, 70.0]);
+}

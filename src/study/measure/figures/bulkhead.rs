@@ -80,8 +80,9 @@ impl BulkheadCounts {
 pub(crate) struct Slots {
     /// The slots of one instance.
     each: f64,
-    /// Instances, at most.
+    /// Instances, at most; and with those that a rollout may run beside them.
     callers: u32,
+    callers_in_rollout: u32,
     /// Their service, if each of its instances has slots of its own; and whether an autoscaler changes their number.
     owner: Option<usize>,
     is_scaled: bool,
@@ -98,6 +99,7 @@ impl Slots {
         Some(Self {
             each: edge.bulkhead_places.into(),
             callers: caller.map_or(1, |caller| model.services[caller].max_instances()),
+            callers_in_rollout: caller.map_or(1, |caller| model.slots(caller)),
             owner: caller,
             is_scaled: caller.is_some_and(|at| model.services[at].autoscale.is_some()),
         })
@@ -115,6 +117,7 @@ impl Slots {
                 } else {
                     service.max_instances()
                 },
+                callers_in_rollout: if is_shared { 1 } else { model.slots(number) },
                 owner: (!is_shared).then_some(number),
                 is_scaled: service.autoscale.is_some(),
             }
@@ -128,10 +131,12 @@ impl Slots {
         seconds: f64,
         totals: impl Fn(usize) -> ServiceTotals,
     ) -> Option<f64> {
-        let callers = match self.owner.filter(|_| self.is_scaled) {
-            Some(caller) => totals(caller).instances as f64 / 1e9,
+        let totals = self.owner.map(totals);
+        let wanted = match totals.filter(|_| self.is_scaled) {
+            Some(totals) => totals.instances as f64 / 1e9,
             None => f64::from(self.callers) * seconds,
         };
+        let callers = wanted.max(totals.map_or(0.0, |totals| totals.up as f64 / 1e9));
         // Callers that are stopping still hold some for a while.
         per(taken as f64 / 1e9, self.each * callers).map(|share| share.min(1.0))
     }
@@ -153,7 +158,7 @@ impl Slots {
 
     /// Over all callers.
     pub(crate) fn all(self) -> u64 {
-        self.each as u64 * u64::from(self.callers)
+        self.each as u64 * u64::from(self.callers_in_rollout)
     }
 }
 

@@ -1,5 +1,6 @@
 //! The busiest instance of a service, and the busiest partition of a queue: a mean over all of them hides a hot key.
 
+use super::service::can_overrun;
 use super::{ModelParts, Row, Table};
 use crate::measure::exhausted::NEARLY_ALL;
 use crate::measure::metrics::Better::{Less, Neither};
@@ -7,7 +8,8 @@ use crate::measure::metrics::Unit::{Count, Ratio};
 use crate::measure::observed::per;
 use crate::record::{Exhausted, Value};
 use clock::Instant;
-use cluster::{Counters, InstanceLoad, PartitionLoad, ServiceCounters};
+use cluster::internal::quota_times;
+use cluster::{Counters, PartitionLoad, ServiceCounters};
 use model::{Model, Sharing};
 use stats::Gauge;
 use std::cmp::Reverse;
@@ -58,6 +60,7 @@ pub(crate) struct BusiestRecorder {
 struct ServiceMarks {
     /// The workers of an instance, or the parts of its cores.
     capacity: f64,
+    can_overrun: bool,
     instances: Vec<InstanceMarks>,
 }
 
@@ -94,8 +97,13 @@ impl PartitionTotals {
     }
 }
 
-fn totals(load: &InstanceLoad, now: Instant) -> [u128; 2] {
-    [load.busy, load.waiting].map(|gauge| gauge.integral(now.as_nanos()))
+/// By instance: busy workers and waiting requests × nanoseconds.
+fn totals(service: &ServiceCounters, now: Instant) -> impl Iterator<Item = [u128; 2]> + Clone {
+    (service.by_instance.iter().enumerate()).map(move |(number, load)| {
+        let [busy, waiting] = [load.busy, load.waiting].map(|it| it.integral(now.as_nanos()));
+        let quota = quota_times(service).get(number);
+        [quota.map_or(busy, |it| it.serving), waiting]
+    })
 }
 
 impl BusiestRecorder {
@@ -116,6 +124,7 @@ impl BusiestRecorder {
         let services = services.map(|(s, (service, counted))| {
             let mut marks = ServiceMarks {
                 capacity: service.cores() * f64::from(service.core_parts()),
+                can_overrun: can_overrun(model, s),
                 instances: vec![InstanceMarks::default(); counted.by_instance.len()],
             };
             let initial = service.initial_instances() as usize;
@@ -144,9 +153,9 @@ impl BusiestRecorder {
     pub(crate) fn end_warmup(&mut self, now: Instant, counters: &Counters) {
         self.windows = 0;
         for (s, service) in &mut self.services {
-            let loads = &counters.services[*s].by_instance;
+            let loads = totals(&counters.services[*s], now);
             for (marks, load) in service.instances.iter_mut().zip(loads) {
-                (marks.warmup, marks.streak, marks.exhausted) = (totals(load, now), 0, 0);
+                (marks.warmup, marks.streak, marks.exhausted) = (load, 0, 0);
                 marks.up_in_warmup = marks.up.integral(now.as_nanos());
             }
         }
@@ -160,9 +169,8 @@ impl BusiestRecorder {
         self.windows += 1;
         for (s, service) in &mut self.services {
             let nearly_all = NEARLY_ALL * service.capacity * end.since(start).as_nanos() as f64;
-            let loads = &counters.services[*s].by_instance;
-            for (marks, load) in service.instances.iter_mut().zip(loads) {
-                let [busy, _] = totals(load, end);
+            let loads = totals(&counters.services[*s], end);
+            for (marks, [busy, _]) in service.instances.iter_mut().zip(loads) {
                 let is_full = (busy - marks.window) as f64 >= nearly_all;
                 marks.window = busy;
                 marks.streak = if is_full { marks.streak + 1 } else { 0 };
@@ -182,13 +190,16 @@ impl BusiestRecorder {
         }
         let time = end.since(from).as_nanos() as f64;
         let instances = self.services.iter().filter_map(|(s, service)| {
-            let loads = &counters.services[*s].by_instance;
-            let all = service.instances.iter().zip(loads).map(|(marks, load)| {
-                let [busy, waiting] = totals(load, end);
-                let [busy, waiting] = [busy - marks.warmup[0], waiting - marks.warmup[1]];
-                let up = marks.up.integral(end.as_nanos()) - marks.up_in_warmup;
-                (busy as f64, up as f64, waiting, marks.exhausted)
-            });
+            let loads = totals(&counters.services[*s], end);
+            let all = service
+                .instances
+                .iter()
+                .zip(loads)
+                .map(|(marks, [busy, waiting])| {
+                    let [busy, waiting] = [busy - marks.warmup[0], waiting - marks.warmup[1]];
+                    let up = marks.up.integral(end.as_nanos()) - marks.up_in_warmup;
+                    (busy as f64, up as f64, waiting, marks.exhausted)
+                });
             let mean = per(
                 all.clone().map(|it| it.0).sum(),
                 all.clone().map(|it| it.1).sum(),
@@ -202,9 +213,14 @@ impl BusiestRecorder {
                 });
             let (number, (_, busy, waiting, exhausted)) =
                 ranked.reduce(|best, next| if next.1 > best.1 { next } else { best })?;
+            let share = busy / service.capacity;
             let instance = Instance {
                 number,
-                utilization: busy / service.capacity,
+                utilization: if service.can_overrun {
+                    share.min(1.0)
+                } else {
+                    share
+                },
                 queue_length: waiting as f64 / time,
                 exhausted: f64::from(exhausted) / f64::from(self.windows.max(1)),
             };

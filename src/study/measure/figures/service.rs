@@ -10,7 +10,8 @@ use crate::measure::observed::per;
 use crate::record::Resource;
 use clock::Instant;
 use cluster::ServiceCounters;
-use model::{Memory, Model, Scheduling};
+use cluster::internal::quota_times;
+use model::{Memory, Model, Scheduling, Strategy};
 use stats::Gauge;
 
 counters! {
@@ -30,6 +31,8 @@ counters! {
         busy: u128,
         /// Busy workers × nanoseconds, without the work of start-up steps.
         serving: u128,
+        /// The cores that work has asked for beyond a quota × nanoseconds, which `busy` leaves out.
+        beyond_quota: u128,
         /// Workers busy with requests that were given up or dropped × nanoseconds, after warm-up.
         wasted: u128,
         /// Workers that hold a request × nanoseconds; 0 unless work shares cores.
@@ -74,10 +77,12 @@ impl ServiceTotals {
 
     /// The part of `busy` that was wasted. Where cores are counted, that also has the time in which they waited for their node.
     pub(crate) fn busy_in_vain(&self) -> u128 {
-        if self.held == 0 || self.core_time == 0 || self.core_wait == 0 {
+        if self.held == 0 || self.core_wait + self.beyond_quota == 0 {
             return self.wasted;
         }
-        (self.wasted as f64 * (1.0 + self.core_wait as f64 / self.core_time as f64)) as u128
+        let waits = per(self.core_wait as f64, self.core_time as f64).unwrap_or(0.0);
+        let counted = per(self.busy as f64, (self.busy + self.beyond_quota) as f64);
+        (self.wasted as f64 * (1.0 + waits) * counted.unwrap_or(1.0)) as u128
     }
 
     /// The totals of a service until now.
@@ -93,6 +98,7 @@ impl ServiceTotals {
             queue: until_now(&service.queue),
             busy: service.busy_time(now),
             serving: service.serving_time(now),
+            beyond_quota: quota_times(service).iter().map(|it| it.beyond).sum(),
             wasted: service.wasted,
             held: until_now(&service.held),
             throttled: until_now(&service.throttled),
@@ -149,6 +155,7 @@ pub(crate) struct ServiceSize {
     workers: WorkerCount,
     /// The memory of one instance.
     memory: Option<Memory>,
+    can_overrun: bool,
 }
 
 /// Workers or cores of a service.
@@ -172,6 +179,18 @@ pub(crate) fn usable_cores(model: &Model, s: usize) -> f64 {
         .fold(own.cores(), f64::max)
 }
 
+/// Whether a service can do more work than the capacity of its instances that are up, which is then fully used:
+/// - the quota of a whole period is there even if an instance is up, or measured, for only a part of it;
+/// - workers that a change removes finish their requests, and so do the instances that a blue-green switch leaves.
+pub(crate) fn can_overrun(model: &Model, s: usize) -> bool {
+    let service = &model.services[s];
+    service.quota.is_some()
+        || (model.revisions.iter())
+            .any(|it| it.service == s && it.settings.workers != service.workers)
+        || (model.deployments.iter())
+            .any(|it| it.service == s && it.strategy == Strategy::BlueGreen)
+}
+
 impl ServiceSize {
     pub(crate) fn of(model: &Model, s: usize) -> Self {
         let service = &model.services[s];
@@ -191,15 +210,19 @@ impl ServiceSize {
             ),
             workers: count(service.workers.into(), true),
             memory: service.memory,
+            can_overrun: can_overrun(model, s),
         }
     }
 
     /// The utilization of the instances that were up; `None` if none was.
     pub(crate) fn share_of_up(self, totals: &ServiceTotals) -> Option<f64> {
-        per(
-            totals.serving as f64,
-            totals.up as f64 * self.busy.each + self.busy.added(totals),
-        )
+        let there = totals.up as f64 * self.busy.each + self.busy.added(totals);
+        let share = per(totals.serving as f64, there)?;
+        Some(if self.can_overrun {
+            share.min(1.0)
+        } else {
+            share
+        })
     }
 
     /// The same totals, in which an instance with twice the model's workers counts as two that are up.
@@ -255,7 +278,7 @@ pub(super) fn kind() -> ComponentKind {
     })
     .help(
         "Busy worker time ÷ (workers × time); with `processor_sharing` busy core time ÷ (cores × \
-         time). With `autoscale`, of the instances that the autoscaler wanted, or of those that were up if these were more",
+         time), in which no period of a `quota` counts for more than 100 %. With `autoscale`, of the instances that the autoscaler wanted, or of those that were up if these were more",
     );
     t.mean("utilization_peak", Ratio, Neither, |s| {
         Some((s.extremes?.busiest? / s.capacity.busy.each).min(1.0))
@@ -365,7 +388,10 @@ fn quota(t: &mut Table<Service>) {
     })
     .help("Periods in which an instance used up its quota");
     t.mean("quota.throttled_time", Ratio, Less, |s| {
-        per(s.totals.throttled as f64, s.totals.up as f64)
+        per(
+            s.totals.throttled as f64,
+            (s.totals.up + s.totals.starting) as f64,
+        )
     })
     .help("Share of the time in which an instance was throttled");
     let has_quota = |parts: &ModelParts<'_>, s: usize| parts.model.services[s].quota.is_some();

@@ -65,7 +65,7 @@ pub(super) fn kind() -> ComponentKind {
     t.mean("goodput", PerSecond, More, |w| per(w.requests.succeeded().saturating_sub(w.late) as f64, w.seconds)).help("Successes per second that are within the highest latency SLO above the median; all of them without one").total();
     t.times("latency_ms", &Statistic::ALL, |w| w.latency).help(
         "Latency of succeeded requests as the client sees it, retries and back-off included; \
-             unanswered requests count with their age",
+             unanswered requests count with their age, unless most requests that took as long have failed",
     );
     error_budgets(&mut t);
     t.extend(tenants::of_workloads());

@@ -35,7 +35,7 @@ use crate::measure::growth::Growth;
 use crate::measure::observed::{Observed, Pooled};
 use crate::measure::schedule::Schedule;
 use crate::measure::sections::Sections;
-use crate::measure::unanswered::{Unanswered, hanging, unanswered};
+use crate::measure::unanswered::{Unanswered, hanging, may_succeed, unanswered};
 use crate::measure::windows::{Windowed, Windows, busiest, window_at};
 use checks::Checks;
 use clock::{Duration, Instant};
@@ -443,7 +443,7 @@ impl<'a> Recorder<'a> {
         services
     }
 
-    /// By workload. The latency of such a request is the time that it has waited.
+    /// By workload. If such a request may still succeed, its latency is the time that it has waited.
     fn count_unanswered(&mut self, end: Instant, counters: &Counters) -> Vec<Unanswered> {
         let seconds = end.since(self.schedule.warmup_end).as_secs_f64();
         let window = self.schedule.window;
@@ -463,9 +463,12 @@ impl<'a> Recorder<'a> {
                 &*latencies
             };
             let unanswered = unanswered(waited, answered, issued, seconds);
+            let failed = cluster::internal::failure_times(counters, w);
+            for age in may_succeed(unanswered.clone(), latencies, failed) {
+                latencies.record(age.as_nanos());
+            }
             let mut counted = Unanswered::default();
             for age in unanswered {
-                latencies.record(age.as_nanos());
                 let issued = Instant::from_nanos(end.as_nanos() - age.as_nanos());
                 counted.add(issued);
                 // A session may have been connected for most of its time.

@@ -95,8 +95,12 @@ impl Demand {
             let instances = mean("instances.mean").unwrap_or(service.instances.into());
             // An instance uses no more than one node.
             let nodes = node_cores(model, at).map_or(0.0, |node| cores / node);
-            it.instances
-                .push((busy * (1.0 - waits) * instances).max(nodes));
+            // With a quota, the utilization has only a part of the wait for cores.
+            let used = match service.quota {
+                Some(_) if waits > 0.0 => cores / model.cpu_share(at) / service.cores(),
+                _ => busy * (1.0 - waits) * instances,
+            };
+            it.instances.push(used.max(nodes));
             it.cores.push(cores);
             it.throttled.push(throttled);
         }
