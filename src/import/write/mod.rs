@@ -237,7 +237,17 @@ impl Writer<'_> {
             self.known(2, format!("instances: {text}"), origin);
         }
         for (key, Sourced { value, origin }) in &service.keys {
-            self.known(2, format!("{key}: {value}"), origin);
+            if matches!(*key, "balancer" | "outlier_ejection" | "abandoned")
+                && self.only_consumes(service)
+            {
+                self.commented(
+                    2,
+                    format!("# {key}: {value}"),
+                    "nothing calls it: it only consumes messages",
+                );
+            } else {
+                self.known(2, format!("{key}: {value}"), origin);
+            }
         }
         self.state(service);
         self.line(2, "endpoints:");
@@ -246,6 +256,15 @@ impl Writer<'_> {
             self.line(3, format!("{name}:{empty}"));
             self.steps(&service.name, steps, 4);
         }
+    }
+
+    fn only_consumes(&self, service: &Service) -> bool {
+        let (system, name) = (self.system, &service.name);
+        let mut consumers = system.queues.iter().flat_map(|queue| &queue.consumers);
+        let mut calls = system.services.iter().flat_map(Service::calls);
+        consumers.any(|(consumer, _)| consumer == name)
+            && !calls.any(|(callee, _)| callee == name)
+            && !system.workloads.iter().any(|it| it.service == *name)
     }
 
     /// Whether a service holds data, and what its endpoints do to it.

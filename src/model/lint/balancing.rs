@@ -99,3 +99,20 @@ pub(super) fn stays_on_old_primary(graph: &Graph<'_>, out: &mut Warnings<'_>) {
         }
     }
 }
+
+/// Warns of balancers that choose among the instances of a service with a standby, whose callers know only one.
+pub(super) fn only_the_primary(graph: &Graph<'_>, out: &mut Warnings<'_>) {
+    for service in &graph.model.services {
+        let path = format!("services.{}.balancer", service.name);
+        if service.standby.is_some()
+            && service.connections.is_none()
+            && out.sources.value(&path).is_some()
+        {
+            let message = format!(
+                "callers know only the primary of `{}`, so this balancer has nothing to choose from",
+                service.name
+            );
+            out.warn(&rules::NOTHING_TO_BALANCE, &path, message, None);
+        }
+    }
+}

@@ -10,6 +10,7 @@
 mod answer;
 mod balancing;
 mod breakers;
+mod consumers;
 mod discovery;
 mod flow;
 mod format;
@@ -33,6 +34,7 @@ mod tests;
 mod timeouts;
 mod transactions;
 mod unused;
+mod unused_changes;
 mod unused_settings;
 mod warnings;
 
@@ -93,6 +95,9 @@ fn of_graph(loaded: &Loaded, graph: &Graph<'_>) -> Vec<Diagnostic> {
     balancing::never_fails_over(graph, &mut warnings);
     balancing::stays_on_old_primary(graph, &mut warnings);
     unused_settings::check(graph, &mut warnings);
+    unused_changes::after_the_end(graph, &mut warnings);
+    consumers::settings_for_callers(graph, &mut warnings);
+    balancing::only_the_primary(graph, &mut warnings);
     placement::replicas(graph, &mut warnings);
     placement::check(graph, &mut warnings);
     without_effect(graph, &mut warnings);
@@ -115,4 +120,8 @@ fn without_effect(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     no_effect::slow_disks(graph, out);
     no_effect::slow_services(graph, out);
     standby::partitions(graph, out);
+    consumers::faults_without_broker(graph, out);
+    unused_changes::replaced_instances(graph, out);
+    unused_changes::policies(graph, out);
+    unused_changes::corrupt_without_writes(graph, out);
 }

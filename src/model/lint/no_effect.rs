@@ -5,8 +5,8 @@ use super::rules;
 use super::warnings::Warnings;
 use crate::types::timeline::{Event, EventId, fault_events, timeline};
 use crate::types::{
-    FaultKind, Occurrence, Place, RateProfile, Scheduling, Service, ServiceId, Source, Step,
-    Threading,
+    Distribution, FaultKind, Model, Occurrence, Place, RateProfile, Scheduling, Service, ServiceId,
+    Source, Step, Threading,
 };
 use clock::Instant;
 use policy::config::{AdmissionLayer, Discipline};
@@ -105,46 +105,52 @@ pub(super) fn priorities(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     }
 }
 
-/// Warns of slow disks at services that never wait for a disk.
+/// Warns of slow disks at services that never wait for a disk, or whose writes take no time.
 pub(super) fn slow_disks(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     let model = graph.model;
     for (fault, event) in fault_events(model) {
-        let FaultKind::SlowDisk { place, .. } = fault.kind else {
+        let FaultKind::SlowDisk { place, add, .. } = fault.kind else {
             continue;
         };
-        let Some(service) = place.part().and_then(|part| part.service) else {
-            continue;
-        };
-        if !writes(graph, service) {
-            let name = &model.services[service].name;
-            let path = format!("{}.slow_disk", event.path);
+        let service = place.part().and_then(|part| part.service);
+        let services = service.map_or(0..model.services.len(), |id| id..id + 1);
+        let times = Vec::from_iter(services.flat_map(|id| write_times(model, id)));
+        let name = service.map_or_else(|| place.label(model), |id| model.services[id].name.clone());
+        let path = format!("{}.slow_disk", event.path);
+        if times.is_empty() {
             let message = format!("`{name}` never waits for a disk, so this has no effect");
             out.warn(&rules::UNUSED_DISK, &path, message, None);
+        } else if add.is_zero() && times.iter().all(|time| *time == 0.0) {
+            let message = format!("the writes of `{name}` take no time, so `factor` has no effect");
+            out.warn(&rules::INSTANT_DISK, &path, message, None);
         }
     }
 }
 
-/// Whether a service forces anything to disk: a replicated log, the messages of a queue, or the records of a
-/// transaction.
-fn writes(graph: &Graph<'_>, service: ServiceId) -> bool {
-    let model = graph.model;
-    let mut queues = model.queues.iter();
-    if model.services[service].replication.is_some()
-        || queues.any(|queue| queue.broker == Some(service))
-    {
-        return true;
+/// The mean nanoseconds of all that a service forces to disk: a replicated log, the messages of queues, and the records
+/// of transactions.
+fn write_times(model: &Model, service: ServiceId) -> Vec<f64> {
+    let log = model.services[service]
+        .replication
+        .iter()
+        .map(|it| &it.force);
+    let queues = model.queues.iter().filter(|it| it.broker == Some(service));
+    let forces = log.chain(queues.map(|it| &it.force));
+    let mut times = Vec::from_iter(forces.map(Distribution::mean_ns));
+    let revised = model.revisions.iter().map(|it| (it.service, &it.settings));
+    for (handler, settings) in model.services.iter().enumerate().chain(revised) {
+        for endpoint in &settings.endpoints {
+            Step::walk(&endpoint.steps, &mut |step| {
+                if let Step::Transaction(transaction) = step
+                    && (transaction.coordinator.unwrap_or(handler) == service
+                        || (transaction.participants.iter()).any(|it| it.work.service == service))
+                {
+                    times.push(transaction.force.mean_ns());
+                }
+            });
+        }
     }
-    let mut services = model.services.iter().enumerate();
-    services.any(|(handler, other)| {
-        other.has_step(|step| {
-            let Step::Transaction(transaction) = step else {
-                return false;
-            };
-            let mut parts = transaction.participants.iter();
-            transaction.coordinator.unwrap_or(handler) == service
-                || parts.any(|part| part.work.service == service)
-        })
-    })
+    times
 }
 
 /// Warns of `slow` at services whose requests only wait, or almost only.

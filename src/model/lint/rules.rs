@@ -97,6 +97,12 @@ rules! {
     FEW_PARTITIONS:
         "An autoscaler may add more consumers than an `exclusive` queue has partitions; the extra ones are idle",
         "add `partitions`, or lower `max`";
+    ONLY_FOR_CALLS:
+        "A service only consumes messages, but has a `balancer`, `outlier_ejection`, `discovery` or `abandoned`, which act on calls",
+        "remove the key; to stop an instance from consuming, use `drained` or a `liveness` probe";
+    NO_BROKER_TO_CUT_OFF:
+        "A network fault aims at a consumer, but its queue has no `broker`, so messages do not cross the network",
+        "add a service for the broker, name it as the queue's `broker`, and put the fault between it and the consumer";
     NEVER_AT_ZERO:
         "An autoscaler has `idle` or `poll_every`, but never scales to zero",
         "remove them, or set `min: 0`";
@@ -136,6 +142,15 @@ rules! {
     NOTHING_OPTIONAL:
         "A service has `degrade`, but no optional calls that it could skip",
         "mark calls that it can do without with `optional: true`";
+    NOTHING_TO_INVALIDATE:
+        "An endpoint has an `invalidate` step, but its service has no cache with `keys`",
+        "move the step to the service that has the `cache`, and give that `keys` instead of a `hit_ratio`";
+    SINGLE_ZONE:
+        "The network has `between_zones`, but all instances are in one zone",
+        "add `zones`, or use `within_zone`";
+    UNUSED_POLICY:
+        "No call has a policy that the model defines",
+        "add `policy: NAME` to a `call` or a workload, or remove the policy";
     UNUSED_ENDPOINT:
         "No request reaches an endpoint",
         "add a `call` or a workload with this `target`, or remove the endpoint";
@@ -146,6 +161,18 @@ rules! {
         "A recording ends long before the run, so no request arrives in the rest",
         "shorten `run.duration`, or check the `unit`: a row of `per_second` stands for one second; for rates per second in \
          a row for each minute, use `per_minute` with `scale: 60`";
+    AFTER_THE_END:
+        "A fault, a deployment or a config change begins after the end of the run",
+        "lengthen `run.duration`, or choose an earlier time";
+    REPLACED_INSTANCE:
+        "A fault names an instance that a deployment has replaced by one with another number",
+        "name the new instance, which `stormglass check --places` lists, or use `service` with a `share`";
+    CHANGE_MISSES_CALLERS:
+        "A deployment or a config change sets a policy that none of the instances which get it use",
+        "deploy the service that makes the calls; to change the policy of a workload, use a scenario";
+    NOTHING_TO_CORRUPT:
+        "A version has `corrupt`, but its service writes nothing",
+        "deploy the service that has the `write` step, or add one";
     NOTHING_TO_SLOW:
         "A fault or a deployment slows a service that mostly waits, so it has little or no effect",
         "write the time that should grow as `compute` instead of `wait`, with enough `workers`";
@@ -161,6 +188,9 @@ rules! {
     UNUSED_DISK:
         "A `slow_disk` hits a service that never waits for a disk, so it has no effect",
         "name a replicated service, a `broker`, or one that takes part in transactions; `slow` delays all other work";
+    INSTANT_DISK:
+        "A `slow_disk` has only a `factor`, but the writes that it hits take no time",
+        "give the transaction, queue or replication a `force` time, or give the fault an `add`";
     LEASES_NEVER_EXPIRE:
         "Leases of crashed instances never expire, because a single crash triggers self-preservation",
         "lower `self_preservation`, or set it to 0 to turn it off";
@@ -194,6 +224,9 @@ rules! {
     UNKNOWN_VOTERS:
         "A partition divides an even number of instances with a `preset`, and the model does not say where the majority is",
         "add the etcd members or the Sentinels as a service, and name it in `replication.voters`";
+    NOTHING_TO_BALANCE:
+        "A service with a `standby` has a balancer that chooses an instance, but its callers know only the primary",
+        "remove the `balancer`, or use `per_connection` to model connections to the primary";
     SINGLE_REPLICA:
         "A replicated service has only one instance, so none can take over",
         "use 3 instances, which survive the loss of one";

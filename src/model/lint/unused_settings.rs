@@ -5,9 +5,12 @@ use super::graph::Graph;
 use super::layers::{rate_limit, retry};
 use super::rules;
 use super::warnings::Warnings;
-use crate::types::Step;
+use crate::types::actions::{Action, actions, has_action};
+use crate::types::calls::{Caller, call_sites};
+use crate::types::{CacheContent, Step};
 use policy::config::{AdmissionLayer, Extended, HedgeDelay, LayerConfig, Span};
 use policy::{Outcome, OutcomeSet};
+use std::collections::BTreeSet;
 
 pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     for policy in &graph.model.policies {
@@ -18,6 +21,59 @@ pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     limits_without_keys(graph, out);
     for service in 0..graph.model.services.len() {
         without_optional_calls(graph, service, out);
+    }
+    unused_policies(graph, out);
+    nothing_to_invalidate(graph, out);
+    without_zones(graph, out);
+}
+
+/// Warns of policies that no call has, not even in a scenario or before a `--set` replaced it.
+fn unused_policies(graph: &Graph<'_>, out: &mut Warnings<'_>) {
+    let sites = call_sites(graph.model);
+    let used = BTreeSet::from_iter(sites.iter().filter_map(|site| site.policy));
+    let words = (out.sources.text()).split(|it: char| !it.is_alphanumeric() && !"_-".contains(it));
+    let words = words.filter(|word| !word.is_empty());
+    let pairs = words.clone().zip(words.skip(1));
+    let named =
+        BTreeSet::from_iter(pairs.filter_map(|(key, name)| (key == "policy").then_some(name)));
+    for (id, policy) in graph.model.policies.iter().enumerate() {
+        if !used.contains(&id) && !named.contains(&*policy.name) {
+            let path = format!("policies.{}", policy.name);
+            out.warn(
+                &rules::UNUSED_POLICY,
+                &path,
+                "no call has this policy",
+                None,
+            );
+        }
+    }
+}
+
+/// Warns of `invalidate` at services whose caches have no entries.
+fn nothing_to_invalidate(graph: &Graph<'_>, out: &mut Warnings<'_>) {
+    let model = graph.model;
+    let invalidates = |step: &Action<'_>| matches!(step, Action::Invalidate { .. });
+    let has_entries = |step: &Action<'_>| matches!(step, Action::Cache { cache, .. } if !matches!(cache.content, CacheContent::HitRatio { .. }));
+    for target in graph.endpoints.iter().map(|handler| handler.target) {
+        if Action::any(&actions(model, target), &invalidates)
+            && !has_action(model, target.service, has_entries)
+        {
+            let name = &model.services[target.service].name;
+            let message =
+                format!("`{name}` has no `cache` with `keys`, so `invalidate` has no effect");
+            let path = Caller::Endpoint(target).path(model);
+            out.warn(&rules::NOTHING_TO_INVALIDATE, &path, message, None);
+        }
+    }
+}
+
+/// Warns of a link between zones where there is only one.
+fn without_zones(graph: &Graph<'_>, out: &mut Warnings<'_>) {
+    let (model, path) = (graph.model, "network.between_zones");
+    let has_external = (0..model.services.len()).any(|service| model.is_external(service));
+    if model.zones.len() < 2 && !has_external && out.sources.value(path).is_some() {
+        let message = "all instances are in one zone, so this has no effect";
+        out.warn(&rules::SINGLE_ZONE, path, message, None);
     }
 }
 

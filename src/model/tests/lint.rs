@@ -142,9 +142,9 @@ fn a_slow_disk_needs_writes() {
     let warnings = |service: &str| {
         let text = with(
             "- call: db.query",
-            "- transaction: {protocol: saga, participants: [db.query]}",
+            "- transaction: {protocol: saga, force: 1ms, participants: [db.query]}",
         );
-        let fault = format!("faults: [{{at: 1m, slow_disk: {{service: {service}, factor: 9}}}}]\n");
+        let fault = format!("faults: [{{at: 9s, slow_disk: {{service: {service}, factor: 9}}}}]\n");
         warned(&(text + &fault), &[])
     };
     assert_eq!(
@@ -156,7 +156,7 @@ fn a_slow_disk_needs_writes() {
 
 #[test]
 fn services_with_a_chosen_place_have_no_warnings() {
-    let faults = "faults: [{at: 1m, crash: {zone: b}}]";
+    let faults = "faults: [{at: 9s, crash: {zone: b}}]";
     let text =
         format!("zones: {{a: {{}}, b: {{}}}}\n{faults}\nstores: {{rows: {{owner: db}}}}\n{GOOD}");
     for place in ["zone=a", "zones=[b]", "external=true", "instances=2"] {
@@ -238,14 +238,14 @@ cases! {
     a_recording_after_the_end: with("arrivals: {poisson: {rate: 100/s}}", "arrivals: {trace: {file: late.csv, column: at, unit: s}}");
     a_recording_that_ends_early: with("arrivals: {poisson: {rate: 100/s}}", "arrivals: {trace: {file: late.csv, column: at, unit: s}}"), "run.duration=100h";
     a_slow_service_that_only_waits: format!(
-        "faults: [{{at: 1m, for: 1m, slow: {{service: db, factor: 9}}}}, {{at: 1m, for: 1m, slow: {{service: shop, factor: 9}}}}]\n\
-         deployments: [{{service: db, at: 4m, change: {{slow: 2}}}}]\n{}",
+        "faults: [{{at: 9s, for: 1m, slow: {{service: db, factor: 9}}}}, {{at: 9s, for: 1m, slow: {{service: shop, factor: 9}}}}]\n\
+         deployments: [{{service: db, at: 9s, change: {{slow: 2}}}}]\n{}",
         with("compute: {exponential: {mean: 20ms}}", "wait: 20ms")
     );
     // Discovery.
     leases_that_never_expire: with("  db:\n", "  db:\n    discovery: lease\n");
     refresh_slower_than_leases: with("  db:\n", "  db:\n    discovery: {lease: {self_preservation: 0, refresh: 5m}}\n");
-    instances_that_stop_before_callers_know: format!("{}deployments: [{{service: db, at: 1m}}]\n", with("  db:\n", "  db:\n    discovery: {kubernetes: {propagation: {uniform: {low: 0s, high: 2s}}}}\n"));
+    instances_that_stop_before_callers_know: format!("{}deployments: [{{service: db, at: 9s}}]\n", with("  db:\n", "  db:\n    discovery: {kubernetes: {propagation: {uniform: {low: 0s, high: 2s}}}}\n"));
     liveness_probe_that_calls_others: with("  shop:\n", "  shop:\n    liveness: {endpoint: get}\n");
     services_that_need_each_other_to_start: with("  db:\n", "  db:\n    startup: {steps: [{call: shop.get}]}\n").replace("  shop:\n", "  shop:\n    startup: {steps: [{call: db.query}]}\n");
     a_service_that_needs_itself_to_start: with("  db:\n", "  db:\n    startup: {steps: [{call: db.query}]}\n");
@@ -255,9 +255,119 @@ cases! {
     // Zones.
     a_zone_with_too_few_nodes: format!("zones: {{a: {{nodes: 2}}, b: {{}}}}\n{}", with("  db:\n", "  db:\n    instances: 3\n    zone: a\n"));
     database_in_an_accidental_zone: format!("zones: {{a: {{}}, b: {{}}}}\nstores: {{rows: {{owner: db}}}}\n{GOOD}");
-    accidental_zone_that_fails: format!("zones: {{a: {{}}, b: {{}}}}\nfaults: [{{at: 1m, crash: {{zone: b}}}}]\n{GOOD}");
+    accidental_zone_that_fails: format!("zones: {{a: {{}}, b: {{}}}}\nfaults: [{{at: 9s, crash: {{zone: b}}}}]\n{GOOD}");
     majority_in_one_zone: format!("zones: {{a: {{}}, b: {{}}}}\n{}", replicated(3, ""));
     warnings_about_sets: GOOD, "services.db.workers=1", "workloads.users.policy=patient", "policies.patient.3.timeout=20ms";
+}
+
+/// Each case has the sets that make a setting useless, the key of its warning, and a set that gives it an effect.
+#[test]
+fn a_setting_without_effect_has_a_warning_until_it_has_one() {
+    const WORKER: [&str; 2] = [
+        "queues={jobs: {consumer: db.query}}",
+        "services.shop.endpoints.get=[publish: jobs]",
+    ];
+    const CRASH: &str = "faults=[{at: 20s, crash: {instance: shop-1}}]";
+    let cases: [(&[&str], &str, &str); 13] = [
+        (
+            &[
+                "services.shop.endpoints.get=[transaction: {protocol: xa, participants: [db.query]}]",
+                "faults=[{at: 9s, slow_disk: {service: db, factor: 9}}]",
+            ],
+            "faults.0.slow_disk",
+            "services.shop.endpoints.get.0.transaction.force=1ms",
+        ),
+        (
+            &[
+                "stores={rows: {owner: db}}",
+                "deployments=[{service: db, at: 9s, change: {corrupt: 10%}}]",
+            ],
+            "deployments.0.change.corrupt",
+            "services.db.endpoints.query=[write: rows.orders]",
+        ),
+        (
+            &["services.db.endpoints.query=[invalidate: all, cache: {hit_ratio: 50%, miss: []}]"],
+            "services.db.endpoints.query",
+            "services.db.endpoints.query.1.cache={keys: {count: 9}, miss: []}",
+        ),
+        (
+            &["network={between_zones: {latency: 1ms}}"],
+            "network.between_zones",
+            "services.db.external=true",
+        ),
+        (
+            &[
+                "deployments=[{service: shop, at: 9s, change: {set: {policies.patient.0.timeout: 1s}}}]",
+            ],
+            "deployments.0.change.set",
+            "deployments.0.service=web",
+        ),
+        (
+            &["config={pushes: [{at: 9s, set: {policies.browser.0.timeout: 2s}}]}"],
+            "config.pushes.0.set",
+            "config.pushes.0.set={policies.patient.0.timeout: 1s}",
+        ),
+        (
+            &[CRASH, "run={duration: 20s}"],
+            "faults.0",
+            "run.duration=21s",
+        ),
+        (
+            &["deployments=[{service: db, at: 2m}]"],
+            "deployments.0",
+            "run={duration: 3m}",
+        ),
+        (
+            &[
+                CRASH,
+                "deployments=[{service: shop, at: 9s, strategy: {rolling: {max_surge: 1}}}]",
+            ],
+            "faults.0",
+            "services.shop.startup=10s",
+        ),
+        (
+            &["policies={browser: [timeout: 3s], patient: [timeout: 1s], spare: [timeout: 3s]}"],
+            "policies.spare",
+            "workloads.users.policy=spare",
+        ),
+        (
+            &[
+                WORKER[0],
+                WORKER[1],
+                "faults=[{at: 9s, loss: {to: db, ratio: 100%}}]",
+            ],
+            "faults.0",
+            "queues.jobs.broker=web",
+        ),
+        (
+            &[
+                WORKER[0],
+                WORKER[1],
+                CRASH,
+                "services.db.discovery={kubernetes: {readiness: {}}}",
+            ],
+            "services.db.discovery",
+            "services.shop.endpoints.get=[publish: jobs, call: db.query]",
+        ),
+        (
+            &[
+                "services.shop.replication={protocol: standby}",
+                "services.shop.balancer=round_robin",
+            ],
+            "services.shop.balancer",
+            "services.shop.balancer={per_connection: {lifetime: 1m}}",
+        ),
+    ];
+    let keys = |sets: &[&str]| {
+        let sets = Vec::from_iter(sets.iter().map(|set| set.parse().expect("a set")));
+        let loaded =
+            read(GOOD, "model.yaml", &Late, &sets).unwrap_or_else(|report| panic!("{report}"));
+        Vec::from_iter(lint(&loaded).iter().map(|warning| warning.key().to_owned()))
+    };
+    for (useless, key, remedy) in cases {
+        assert_eq!(keys(useless), [key], "{useless:?}");
+        assert_eq!(keys(&[useless, &[remedy]].concat()), [""; 0], "{remedy}");
+    }
 }
 
 /// Optional calls are found in all nested steps.
@@ -389,7 +499,7 @@ fn model() -> impl Strategy<Value = String> {
     let layer = layer(time);
     let source = prop::sample::select(vec![
         "arrivals: {poisson: {rate: 0/s}}",
-        "arrivals: {poisson: {rate: [{at: 0s, rate: 1/s}, {at: 1m, rate: 1000000/s}]}}",
+        "arrivals: {poisson: {rate: [{at: 0s, rate: 1/s}, {at: 9s, rate: 1000000/s}]}}",
         "arrivals: {deterministic: {rate: 30/min}}",
         "arrivals: {renewal: {pareto: {minimum: 1ms, shape: 0.5}}}",
         "arrivals: {mmpp: {states: [{rate: 0/s, hold: 1s}, {rate: 99/s, hold: {exponential: {mean: 1s}}}]}}",
