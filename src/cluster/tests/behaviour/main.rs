@@ -52,6 +52,7 @@ mod queues;
 mod restarts;
 mod rolling;
 mod sagas;
+mod settings;
 mod sources;
 mod standby;
 mod startup;

@@ -319,3 +319,33 @@ workloads: {{u: {{target: s.e, arrivals: {{deterministic: {{rate: 100/s}}}}}}}}
         ));
     }
 }
+
+/// A paused instance rejects nothing, also if a step has paused it.
+#[test]
+fn a_pause_step_lets_a_queue_exceed_its_capacity() {
+    holds(
+        "
+services: {api: {queue: {capacity: 2}, endpoints: {get: [compute: 1ms], collect: [pause: 500ms]}}}
+workloads:
+  users: {target: api.get, arrivals: {deterministic: {rate: 20/s}}}
+  gc: {target: api.collect, batch: {size: 1, at: 110ms}}
+",
+    );
+}
+
+/// JSON has to quote it.
+#[test]
+fn none_may_be_quoted() {
+    let model = |none: &str| {
+        let text = format!(
+            "
+services:
+  shop: {{endpoints: {{buy: [transaction: {{protocol: xa, prepare_timeout: {none}, participants: [db.put]}}]}}}}
+  db: {{endpoints: {{put: [compute: 1ms]}}}}
+workloads: {{users: {{target: shop.buy, batch: {{size: 1}}}}}}
+"
+        );
+        read(&text).expect("it can be read").model
+    };
+    assert_eq!(model("\"none\""), model("none"));
+}

@@ -60,9 +60,10 @@ fn with_inert_layers(model: &Model) -> Model {
 
 /// Removes parts for which the comparison does not hold: transactions, which may end with the outcome that
 /// these layers consider impossible; bulkheads, as they use the event queue, and the order of events at one
-/// instant may differ; versions, whose handlers would need the same changes.
+/// instant may differ; versions and config changes, whose handlers would need the same changes.
 fn made_plain(mut model: Model) -> Model {
     model.deployments.clear();
+    model.config = None;
     model.revisions.clear();
     let endpoints = model.services.iter_mut().flat_map(|s| &mut s.endpoints);
     endpoints.for_each(|endpoint| without_transactions(&mut endpoint.steps));

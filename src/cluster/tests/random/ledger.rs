@@ -1,6 +1,7 @@
 //! Observes every fact of a run and keeps its own counts, to check that every fact is possible.
 
 use clock::{Duration, Instant};
+use model::internal::{Action, has_action};
 use model::{Discovery, FaultKind, Model, Scheduling, Threading};
 use policy::Outcome;
 use std::collections::BTreeMap;
@@ -102,8 +103,16 @@ impl Ledger {
             // refuse them; nor can an instance that is paused.
             let is_pause =
                 |fault: &model::Fault| matches!(fault.kind, model::FaultKind::Pause { .. });
-            let pauses = model.faults.iter().any(is_pause);
-            let bound = service.queue_capacity.filter(|_| {
+            let pauses = model.faults.iter().any(is_pause)
+                || has_action(model, number, |step| matches!(step, Action::Pause(_)));
+            let revised = model.revisions.iter().filter(|it| it.service == number);
+            let versions = Vec::from_iter(revised.map(|it| &it.settings).chain([service]));
+            let workers = versions.iter().map(|it| it.workers).max().unwrap_or(0);
+            let cores = versions.iter().map(|it| it.cores()).fold(0.0, f64::max);
+            let room = versions
+                .iter()
+                .try_fold(0, |most, it| Some(it.queue_capacity?.max(most)));
+            let bound = room.filter(|_| {
                 service.threading == Threading::Blocking && !pauses && !service.is_fair
             });
             // Requests that wait for a leader are in the queue, too.
@@ -111,15 +120,15 @@ impl Ledger {
             let buffer = buffer.map_or(0, |buffer| buffer.capacity);
             // With a quota, all workers may compute at the same time for a while.
             let at_once = match service.quota {
-                Some(_) => service.workers,
-                None => (service.cores() * f64::from(service.core_parts())) as u32,
+                Some(_) => workers,
+                None => (cores * f64::from(service.core_parts())) as u32,
             };
             Service {
                 most_queued: bound.map(|bound| (bound + buffer) * instances),
                 most_busy: at_once * instances,
                 most_held: match service.scheduling {
                     Scheduling::Fcfs => 0,
-                    Scheduling::ProcessorSharing { .. } => service.workers * instances,
+                    Scheduling::ProcessorSharing { .. } => workers * instances,
                 },
                 queued: 0,
                 busy: 0,

@@ -1,9 +1,11 @@
 //! Random small models with all features of the language, run with every checker.
 
 mod check;
+mod figures;
 mod found;
 mod generator;
 mod inert;
+mod laws;
 mod ledger;
 mod simple;
 mod spans;

@@ -55,9 +55,14 @@ impl Generator<'_> {
                 );
                 continue;
             }
-            let change = self
-                .choices
-                .of(&["slow: 1", "slow: 5", "errors: 1", "corrupt: 50%"]);
+            let change =
+                match self
+                    .choices
+                    .of(&["slow: 1", "slow: 5", "errors: 1", "corrupt: 50%", "set"])
+                {
+                    "set" => format!("set: {{{}}}", self.change(service)),
+                    other => other.to_owned(),
+                };
             let mode = self.choices.of(&[
                 "none",
                 "automatic",
@@ -98,7 +103,12 @@ impl Generator<'_> {
             }
             1 | 2 => {
                 let users = 1 + self.choices.below(10);
-                format!("closed: {{users: {users}, think: {}}}", self.distribution())
+                let think = if self.is_bounded {
+                    self.moving()
+                } else {
+                    self.distribution()
+                };
+                format!("closed: {{users: {users}, think: {think}}}")
             }
             3 => format!("arrivals: {{deterministic: {{rate: {}}}}}", self.profile()),
             4 | 5 => format!("arrivals: {{poisson: {{rate: {}}}}}", self.profile()),
@@ -158,8 +168,11 @@ impl Generator<'_> {
             0 | 1 => {
                 let mode = self.choices.of(&["refuse", "blackhole"]);
                 let place = if !self.shape.replicated.is_empty() && self.choices.chance(5) {
-                    let replicated = self.shape.replicated.clone();
-                    format!("leader: s{}", self.choices.of(&replicated))
+                    let leader = self.choices.of(&self.shape.replicated);
+                    if self.shape.with_patroni.contains(&leader) && self.choices.chance(4) {
+                        return format!("crash: {{leader: s{leader}, only_server: true}}");
+                    }
+                    format!("leader: s{leader}")
                 } else {
                     self.machines()
                 };

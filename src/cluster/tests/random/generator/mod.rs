@@ -4,6 +4,7 @@
 //! always valid. There are few different times, and all are round, so that many events fall on the same instant
 //! and rare orders of events are frequent.
 
+mod changes;
 mod events;
 mod nodes;
 mod policies;
@@ -11,6 +12,7 @@ mod queues;
 mod scaling;
 mod services;
 mod steps;
+mod stretch;
 mod tenants;
 
 use std::fmt::Write;
@@ -22,7 +24,18 @@ pub(crate) const TRACE_FILE: &str = "trace.csv";
 
 /// Creates the model for these bytes.
 pub(crate) fn model(bytes: &[u8]) -> String {
+    generate(bytes, false)
+}
+
+/// Creates a model whose work is bounded, so that its run must reach the end: calls and messages form no cycles, rates
+/// are moderate, and nothing repeats in less than a millisecond.
+pub(crate) fn bounded_model(bytes: &[u8]) -> String {
+    generate(bytes, true)
+}
+
+fn generate(bytes: &[u8], is_bounded: bool) -> String {
     let mut generator = Generator {
+        is_bounded,
         choices: Choices { bytes, at: 0 },
         text: String::new(),
         shape: Shape::default(),
@@ -70,7 +83,12 @@ struct Shape {
     workloads: usize,
     /// Services with a leader.
     replicated: Vec<usize>,
+    /// Those of them with a standby, and those of these whose agent is Patroni.
+    with_standby: Vec<usize>,
+    with_patroni: Vec<usize>,
     queues: usize,
+    /// By queue: the first service that its messages can reach.
+    first_consumers: Vec<usize>,
     /// Services that have partitions of queues.
     brokers: Vec<usize>,
     /// Services whose number of instances must not change.
@@ -79,6 +97,7 @@ struct Shape {
 
 struct Generator<'a> {
     choices: Choices<'a>,
+    is_bounded: bool,
     text: String,
     shape: Shape,
 }
@@ -102,7 +121,11 @@ impl Generator<'_> {
     fn model(&mut self) {
         let duration = self.choices.of(&["300ms", "1s", "2s"]);
         let seed = self.choices.byte();
-        line!(self, "run: {{duration: {duration}, seed: {seed}}}");
+        let warmup = self.choices.of(&["0s", "0s", "50ms"]);
+        line!(
+            self,
+            "run: {{duration: {duration}, seed: {seed}, warmup: {warmup}}}"
+        );
         self.shape.workloads = 1 + self.choices.below(3);
         self.zones();
         self.services_shape();
@@ -126,7 +149,10 @@ impl Generator<'_> {
         self.standby();
         self.tenants();
         self.node_sizes();
+        self.pushes();
         self.options();
+        self.background();
+        self.stretch();
     }
 
     fn add_to_service(&mut self, service: usize, key: &str) {
@@ -206,7 +232,10 @@ impl Generator<'_> {
     }
 
     fn positive(&mut self) -> &'static str {
-        self.choices.of(&POSITIVE)
+        match self.choices.of(&POSITIVE) {
+            "1us" if self.is_bounded => "100ms",
+            time => time,
+        }
     }
 
     fn ratio(&mut self) -> &'static str {
@@ -246,7 +275,11 @@ impl Generator<'_> {
     }
 
     fn rate(&mut self, positive: bool) -> &'static str {
-        let rates = ["100/s", "10/s", "500/s", "2000/s", "1/s", "0/s"];
+        let rates = if self.is_bounded {
+            ["100/s", "10/s", "50/s", "200/s", "1/s", "0/s"]
+        } else {
+            ["100/s", "10/s", "500/s", "2000/s", "1/s", "0/s"]
+        };
         self.choices
             .of(&rates[..rates.len() - usize::from(positive)])
     }

@@ -18,6 +18,12 @@ impl Generator<'_> {
             }
             line!(self, "  p{policy}: [{}]", layers.join(", "));
         }
+        if self.shape.policies > 0 {
+            // A participant may have no fallback.
+            let mut layers = vec![self.layer(), self.hedge(), self.layer()];
+            layers.retain(|layer| !layer.starts_with("fallback") && self.choices.chance(5));
+            line!(self, "  step: [{}]", layers.join(", "));
+        }
     }
 
     pub(super) fn layer(&mut self) -> String {
@@ -62,7 +68,13 @@ impl Generator<'_> {
             2 => ", budget: {ratio: 20%, min_per_second: 1}",
             _ => ", budget: {tokens: {capacity: 10, cost: 5, refund: 1}}",
         };
-        let heed = self.choices.of(&["", ", heed: replace"]);
+        let heed = self.choices.of(&[
+            "",
+            ", heed: replace",
+            ", another: true",
+            ", same_instance: true",
+            ", repicks: 2",
+        ]);
         let on = self.failures();
         format!(
             "retry: {{attempts: {attempts}, backoff: {backoff}, jitter: {jitter}, \

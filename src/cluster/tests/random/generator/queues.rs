@@ -18,8 +18,10 @@ impl Generator<'_> {
     }
 
     fn message_queue(&mut self, queue: usize) -> Vec<String> {
+        self.shape.first_consumers.push(usize::MAX);
         let consumer = |g: &mut Self| {
             let service = g.choices.below(g.shape.services.len());
+            g.shape.first_consumers[queue] = service.min(g.shape.first_consumers[queue]);
             let endpoint = g.choices.below(g.shape.services[service].1);
             format!("s{service}.e{endpoint}")
         };
@@ -59,6 +61,8 @@ impl Generator<'_> {
         keys.push(format!("max_deliveries: {most}"));
         if queue > 0 && self.choices.chance(4) {
             keys.push(format!("dead_letter: q{}", queue - 1));
+            let first = &mut self.shape.first_consumers;
+            first[queue] = first[queue].min(first[queue - 1]);
         }
         let others = [
             "",
@@ -77,7 +81,12 @@ impl Generator<'_> {
             ));
         }
         keys.push(format!("force: {}", self.distribution()));
-        let others = ["", "deduplicate_for: 100ms", "poison: 10%"];
+        let others = [
+            "",
+            "deduplicate_for: 100ms",
+            "poison: 10%",
+            "purge_at: 100ms",
+        ];
         keys.push(self.choices.of(&others).into());
         if timeout != "none" && self.choices.chance(3) {
             keys.push("requeue: false".into());

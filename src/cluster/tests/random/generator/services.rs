@@ -44,6 +44,7 @@ impl Generator<'_> {
                 "pick_first",
                 "{priority: {overflow: 120%, within: round_robin}}",
                 "{per_connection: {balancer: priority}}",
+                "{per_connection: {connections: 2, lifetime: 200ms, close_on_timeout: true}}",
                 "{per_connection: {balancer: round_robin, connections: 2, lifetime: 50ms}}",
             ]);
             line!(self, "    balancer: {balancer}");
@@ -68,7 +69,7 @@ impl Generator<'_> {
             );
             self.replication(service);
             self.door();
-            self.discovery();
+            self.discovery(service);
             if self.choices.chance(3) {
                 let startup = self.distribution();
                 match self.choices.below(3) {
@@ -107,6 +108,9 @@ impl Generator<'_> {
         }
         self.shape.replicated.push(service);
         self.shape.settled.push(service);
+        if self.shape.services[service].0 > 1 && self.choices.chance(4) {
+            return self.failover(service);
+        }
         let protocols = ["raft", "primary_backup", "paxos"];
         let all = if self.shape.services[service].0 > 1 {
             3
@@ -134,13 +138,29 @@ impl Generator<'_> {
         );
     }
 
+    /// A primary with standbys, which any workload, call, transaction or queue may use.
+    fn failover(&mut self, service: usize) {
+        self.shape.with_standby.push(service);
+        let keys = match self.choices.below(4) {
+            0 | 1 => format!("protocol: standby, promotion: {}", self.distribution()),
+            2 => format!("preset: sentinel, down_after: {}", self.positive()),
+            _ => {
+                self.shape.with_patroni.push(service);
+                format!("preset: patroni, primary_start_timeout: {}", self.span())
+            }
+        };
+        line!(self, "    replication: {{{keys}}}");
+    }
+
     /// Services with the same registry must agree on its settings, which therefore depend on its number.
-    fn discovery(&mut self) {
+    fn discovery(&mut self, service: usize) {
         if !self.choices.chance(2) {
             return;
         }
         let pace = self.choices.of(&["20ms", "50ms", "200ms"]);
-        let discovery = match self.choices.below(5) {
+        let discovery = match self.choices.below(6) {
+            _ if self.shape.with_standby.contains(&service) => format!("{{dns: {{ttl: {pace}}}}}"),
+            5 if !self.shape.replicated.contains(&service) => format!("{{dns: {{ttl: {pace}}}}}"),
             0 => {
                 let (timeout, row) = (self.choices.of(&["5ms", "20ms"]), 1 + self.choices.below(3));
                 format!(
@@ -324,6 +344,7 @@ impl Generator<'_> {
                 "cores: 0.2, quota: {period: 10ms}",
                 "cores: 1.5, quota: {period: 20ms, node_cores: 2}",
                 "contention: {alpha: 10%, beta: 1%}",
+                "worker_growth: {min: 1, interval: 10ms, idle_timeout: 50ms}",
             ]);
             let head = format!("\n  s{service}:\n");
             let start = self.text.find(&head).map_or(0, |at| at + head.len());

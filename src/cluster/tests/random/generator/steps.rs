@@ -14,7 +14,9 @@ impl Generator<'_> {
 
     pub(super) fn step(&mut self, service: usize, depth: u32) -> String {
         let kinds = if depth < 3 { 16 } else { 10 };
+        let is_last = service + 1 == self.shape.services.len();
         match self.choices.below(kinds) {
+            3 | 4 | 8 if is_last && self.is_bounded => format!("{{compute: {}}}", self.moving()),
             0 | 1 => format!("{{compute: {}}}", self.distribution()),
             2 => format!("{{wait: {}}}", self.distribution()),
             3 | 4 => self.call(service),
@@ -26,6 +28,8 @@ impl Generator<'_> {
                     "fail: 1",
                     "crash: 1%",
                     "increase: v",
+                    "pause: 10ms",
+                    "invalidate: all",
                     "wait: 1ms, per: v",
                     "if: v, above: 1, then: [pause: 2ms, reset: v]"
                 ])
@@ -43,7 +47,7 @@ impl Generator<'_> {
                 )
             }
             8 => self.transaction(service),
-            9 => self.publish(),
+            9 => self.publish(service),
             10 => {
                 let branches = 1 + self.choices.below(3);
                 let require = 1 + self.choices.below(branches);
@@ -76,6 +80,7 @@ impl Generator<'_> {
                     "ttl: 20ms",
                     "capacity: 1, coalesce: true",
                     "ttl: 20ms, grace: 30ms, coalesce: true",
+                    "shared: true, flush_at: 100ms",
                 ]);
                 let steps = self.steps(service, depth + 1);
                 format!("{{cache: {{keys: {{{keys}}}, {more}, miss: {steps}}}}}")
@@ -112,11 +117,16 @@ impl Generator<'_> {
 
     /// Publishes to a queue, if there is one, but not always: a consumer that publishes to its own queue must
     /// stop at some point.
-    fn publish(&mut self) -> String {
+    fn publish(&mut self, service: usize) -> String {
         if self.shape.queues == 0 {
             return "{compute: 1ms}".into();
         }
         let queue = self.choices.below(self.shape.queues);
+        if service < self.shape.first_consumers[queue] {
+            return format!("{{publish: q{queue}}}");
+        } else if self.is_bounded {
+            return "{compute: 1ms}".into();
+        }
         let out = 1 + self.choices.below(4);
         format!(
             "{{choose: [{{weight: {out}, steps: []}}, {{weight: 1, steps: [{{publish: q{queue}}}]}}]}}"
@@ -138,7 +148,7 @@ impl Generator<'_> {
 
     /// Whether a step may call any endpoint.
     fn anywhere(&mut self, service: usize) -> bool {
-        service + 1 == self.shape.services.len() || self.choices.chance(1)
+        service + 1 == self.shape.services.len() || !self.is_bounded && self.choices.chance(1)
     }
 
     /// A step that may call any endpoint, with an alternative.
@@ -192,7 +202,10 @@ impl Generator<'_> {
             "keys: {count: 3, zipf: 1, each: 2}, on_conflict: wait, ",
             "keys: {count: 2, each: 2}, on_conflict: race, lock_timeout: 1ms, ",
         ]);
-        let timeout = self.choices.of(&["10ms", "1s", "2ms", "50ms"]);
+        let timeouts = ["10ms", "1s", "2ms", "50ms", "none"];
+        let timeout = self
+            .choices
+            .of(&timeouts[..4 + usize::from(protocol != "tcc")]);
         let retry = self.choices.of(&["5ms", "2ms", "50ms"]);
         let force = self.distribution();
         let step = format!(
@@ -213,6 +226,9 @@ impl Generator<'_> {
                 let endpoint = self.choices.below(self.shape.services[number].1);
                 write!(part, ", {key}: {at}.e{endpoint}").expect("a string takes all");
             }
+        }
+        if self.shape.policies > 0 && self.choices.chance(4) {
+            part += ", policy: step";
         }
         part + "}"
     }
