@@ -163,7 +163,7 @@ faults: [{{at: 0s, slow: {{instance: s-3, factor: 10}}}}, {faults}]
 "
         ));
         let calls = log.calls("web->s.e");
-        calls.iter().filter(|call| call.1 == 10.0).count() as f64 / 900.0
+        calls.iter().filter(|call| call.1 - call.0 > 5.0).count() as f64 / 900.0
     };
     assert_eq!(to_backups(""), 0.0);
     // Three standard errors.
