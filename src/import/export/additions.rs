@@ -15,7 +15,7 @@ pub(super) fn candidates(
         return Vec::new();
     };
     let one = match addition {
-        Addition::Key => return keys(lines, at, text),
+        Addition::Key | Addition::Switch => return keys(lines, at, text),
         Addition::Directive => directive(lines, at, text),
         Addition::Words => {
             let end = code(line).trim_end_matches([';', '}', ' ']).len();
@@ -177,7 +177,9 @@ fn in_brackets(path: &str, value: &str, is_json: bool) -> String {
             (key, format!("[{{{}}}]", in_brackets(rest, value, is_json)))
         }
         Some((key, rest)) => (key, format!("{{{}}}", in_brackets(rest, value, is_json))),
-        None if value.parse::<f64>().is_ok() || value.starts_with('"') => (path, value.to_owned()),
+        None if value.parse::<f64>().is_ok() || value.starts_with(['"', '[']) => {
+            (path, value.to_owned())
+        }
         None => (path, format!("{quote}{value}{quote}")),
     };
     format!("{quote}{}{quote}: {value}", key.trim_end_matches("[]"))

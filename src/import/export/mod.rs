@@ -1,7 +1,7 @@
 //! The way back: the values in which a model differs from the files that it was imported from, as a diff of those.
 //!
 //! The model's `record` tells which of its `values` were changed. For each, `search` tries edits: other numbers
-//! (`candidates`), and `additions` where readers allow them. It keeps the one whose import (`again`) has the value.
+//! (`candidates`), and `additions` and `switches` where readers allow them. It keeps the one whose import (`again`) has the value.
 
 mod additions;
 mod again;
@@ -14,6 +14,7 @@ mod reasons;
 mod record;
 mod search;
 mod secrets;
+mod switches;
 mod values;
 
 pub(crate) use record::Record;

@@ -115,7 +115,7 @@ fn no_place(wanted: Option<&Value>, comment: &str) -> String {
         "declared" if is_number => {
             format!("no number at {place} sets it: change what it follows from there")
         }
-        "declared" => format!("only numbers are written: change it at {place}"),
+        "declared" => format!("this change cannot be written: make it at {place}"),
         "measured" => {
             "it was measured, and no file sets it: change it in the code, or where the system runs"
                 .into()

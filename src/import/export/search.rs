@@ -92,7 +92,7 @@ impl Search<'_> {
     }
 
     /// The same, but for the digits that an import leaves out of a time or a fraction.
-    fn is_near(&self, again: &Again, key: &Key) -> bool {
+    pub(super) fn is_near(&self, again: &Again, key: &Key) -> bool {
         let [own, wanted] = [&again.values, self.target].map(|all| all.get(key)?.quantity());
         let is_rounded = |((kind, own), (_, wanted)): ((_, f64), (_, f64))| {
             let rounded = match kind {
@@ -116,7 +116,8 @@ impl Search<'_> {
         key: &Key,
         may_couple: bool,
     ) -> Result<State, Failure> {
-        let next = self.edited(state, key, may_couple)?;
+        let next = (self.edited(state, key, may_couple))
+            .or_else(|failure| self.switched(state, key, failure))?;
         let is_cloned = |name: &&String| next.again.instances(name) != state.again.instances(name);
         match self.stateful.iter().find(is_cloned) {
             Some(name) => Err(Failure::Shared(next, name.clone())),
@@ -125,7 +126,12 @@ impl Search<'_> {
     }
 
     /// The files with this value. With `may_couple`, further edits may take back what one does to the same service.
-    fn edited(&self, state: &State, key: &Key, may_couple: bool) -> Result<State, Failure> {
+    pub(super) fn edited(
+        &self,
+        state: &State,
+        key: &Key,
+        may_couple: bool,
+    ) -> Result<State, Failure> {
         let goal = self.goal(state, key).ok_or(Failure::NoPlace)?;
         let known = &state.again;
         let is_count = goal.value.name == "instances" || goal.value.name.starts_with("autoscale.");
@@ -140,7 +146,11 @@ impl Search<'_> {
             ["pools", _, key] => format!("pools.{key}"),
             _ => goal.value.name.clone(),
         };
-        let is_own = |site: &&Site| site.service == goal.value.subject && site.value == name;
+        let is_own = |site: &&Site| {
+            site.service == goal.value.subject
+                && site.value == name
+                && site.addition != Addition::Switch
+        };
         let mut sites = Vec::from_iter(known.sites.all.iter().filter(is_own));
         if let Some(site) = sites.iter().find(|site| site.addition == Addition::Refused) {
             return Err(Failure::Refused(format!(
@@ -168,7 +178,7 @@ impl Search<'_> {
         let tries = replaced(true).chain(added).chain(replaced(false));
         let (mut unreachable, mut failures) = (None, Vec::new());
         for (is_met, next) in tries.flatten() {
-            match is_met.then(|| self.checked(state, next.clone(), &goal)) {
+            match is_met.then(|| self.checked(state, next.clone(), &goal.value)) {
                 Some(Ok(next)) => return Ok(next),
                 Some(Err(failure)) => failures.push(failure),
                 None => drop(
@@ -177,7 +187,9 @@ impl Search<'_> {
             }
         }
         let coupled = failures.iter().filter(|_| may_couple).take(3);
-        let mended = coupled.into_iter().find_map(|it| self.mended(it, &goal));
+        let mended = coupled
+            .into_iter()
+            .find_map(|it| self.mended(it, key, &goal.value));
         let failure = failures.into_iter().next().or(unreachable);
         mended.ok_or(failure.unwrap_or(Failure::NoPlace))
     }
@@ -229,7 +241,8 @@ impl Search<'_> {
             return Some((true, next));
         }
         let counts = |twin: &&Candidate| {
-            let next = edit(twin, &[], 2.0 * own + 1.0).and_then(|it| self.tried(state, goal, it));
+            let next =
+                edit(twin, &[], 2.0 * own + 1.0).and_then(|it| self.tried(state, &goal.value, it));
             next.is_some_and(|next| next.again.disagreements() > disagreements)
         };
         let twins = Vec::from_iter(one.twins(all).filter(counts));
@@ -298,7 +311,7 @@ impl Search<'_> {
             };
             seen.push(guess);
             let (is_same, is_added) = (edit.old.as_ref() == Some(&edit.new), edit.old.is_none());
-            let Some(next) = self.tried(state, goal, edit) else {
+            let Some(next) = self.tried(state, &goal.value, edit) else {
                 continue;
             };
             let found = number(&next.again, &goal.counted);
@@ -339,11 +352,11 @@ impl Search<'_> {
     }
 
     /// The files after an edit; `None` if they give no model.
-    fn tried(&self, state: &State, goal: &Goal<'_>, edit: Edit) -> Option<State> {
+    pub(super) fn tried(&self, state: &State, wanted: &Value, edit: Edit) -> Option<State> {
         let (mut texts, mut edits) = (state.texts.clone(), state.edits.clone());
         let before = Rc::clone(&texts[edit.file]);
         edit.apply(Rc::make_mut(&mut texts[edit.file]));
-        edits.push((goal.value.path(), edit, before));
+        edits.push((wanted.path(), edit, before));
         let again = Rc::new(self.import(&texts)?);
         Some(State {
             texts,
@@ -353,7 +366,12 @@ impl Search<'_> {
     }
 
     /// The state after an edit, if that changes nothing else.
-    fn checked(&self, state: &State, next: State, goal: &Goal<'_>) -> Result<State, Failure> {
+    pub(super) fn checked(
+        &self,
+        state: &State,
+        next: State,
+        goal: &Value,
+    ) -> Result<State, Failure> {
         let (old, new) = (&state.again, &next.again);
         if let Some(why) = new.illegal_since(old).cloned() {
             return Err(Failure::Illegal(next, why));
@@ -362,13 +380,9 @@ impl Search<'_> {
             .goals
             .iter()
             .filter_map(|key| self.target.get(key).or(old.values.get(key)));
-        let owners = Vec::from_iter(
-            wanted
-                .filter(|it| it.name == goal.value.name)
-                .map(|it| &it.owner),
-        );
+        let owners = Vec::from_iter(wanted.filter(|it| it.name == goal.name).map(|it| &it.owner));
         for (key @ (service, _), value) in &new.sites.variables {
-            let is_own = *service == goal.value.owner || owners.contains(&service);
+            let is_own = *service == goal.owner || owners.contains(&service);
             if !is_own && old.sites.variables.get(key) != Some(value) {
                 let service = service.clone();
                 return Err(Failure::Shared(next, service));
@@ -399,18 +413,17 @@ impl Search<'_> {
     }
 
     /// The files after further edits, which give the other values of the same service or call what they are to have.
-    fn mended(&self, failure: &Failure, goal: &Goal<'_>) -> Option<State> {
+    pub(super) fn mended(&self, failure: &Failure, own: &Key, goal: &Value) -> Option<State> {
         let Failure::Coupled(state, effects) = failure else {
             return None;
         };
-        let is_own =
-            |key: &Key| key.0 == goal.key.0 || key.0.starts_with(&format!("{}.", goal.value.base));
+        let is_own = |key: &Key| key.0 == own.0 || key.0.starts_with(&format!("{}.", goal.base));
         effects.iter().all(is_own).then_some(())?;
         effects.iter().try_fold(state.clone(), |state, key| {
             if self.is_met(&state.again, key) {
                 Some(state)
             } else {
-                self.solve(&state, key, false).ok()
+                self.edited(&state, key, false).ok()
             }
         })
     }

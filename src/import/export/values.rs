@@ -121,7 +121,7 @@ pub(super) fn of(sources: &Sources) -> Values {
             let base = format!("{kind}.{name}");
             for (key, value) in entries(keys) {
                 // These describe the system, and no file sets them.
-                if matches!(&*key, "stateful" | "endpoint_kinds") {
+                if matches!(&*key, "stateful" | "endpoint_kinds" | "proxy") {
                     continue;
                 }
                 let item = format!("{base}.{key}");

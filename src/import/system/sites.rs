@@ -25,6 +25,8 @@ pub(crate) struct Site {
     pub(crate) addition: Addition,
     /// What is added. The number replaces `{}`, or with its unit one of `export::numbers::filled`.
     pub(crate) text: String,
+    /// The word that the key of a [`Addition::Switch`] has now.
+    pub(crate) replaces: Option<String>,
 }
 
 /// How something is added at a line.
@@ -32,6 +34,8 @@ pub(crate) struct Site {
 pub(crate) enum Addition {
     /// `a.b: value`, to the map that begins there. `a[]` is a list with one element.
     Key,
+    /// The same with a fixed value, which may replace a word. It brings a layer or a key of the model with all its values.
+    Switch,
     /// A directive behind the one there.
     Directive,
     /// Words at the end of the directive there.

@@ -22,6 +22,7 @@ impl System {
             lines: lines.iter().copied().collect(),
             addition,
             text: (*text).to_owned(),
+            replaces: None,
         }));
     }
 
@@ -35,7 +36,37 @@ impl System {
         }
     }
 
-    /// The same for rows whose values all begin with `starts[0]`, and whose keys with `starts[1]`.
+    /// Lets it set a key below a map to each of these words, for any value of the model within `value`.
+    pub(crate) fn allow_switch(
+        &mut self,
+        service: &str,
+        map: &Node,
+        value: &str,
+        path: &str,
+        words: &[&str],
+    ) {
+        let Some(sites) = &mut self.sites else {
+            return;
+        };
+        for text in words.iter().map(|word| format!("{path}: {word}")) {
+            let (at, text, old) = match deepest(map, &text) {
+                Some((map, rest)) => (map, rest, None),
+                None if map.at(path).peek().is_empty() => continue,
+                None => (map.at(path), &*text, Some(map.at(path).peek())),
+            };
+            sites.all.push(Site {
+                service: service.to_owned(),
+                value: value.to_owned(),
+                file: at.file().to_owned(),
+                lines: vec![at.line],
+                addition: Addition::Switch,
+                text: text.to_owned(),
+                replaces: old.map(str::to_owned),
+            });
+        }
+    }
+
+    /// The same as [`Self::allow_keys`] for rows whose values all begin with `starts[0]`, and whose keys with `starts[1]`.
     pub(crate) fn allow_below(&mut self, service: &str, map: &Node, starts: [&str; 2], rows: Rows) {
         for (value, text) in rows {
             let (value, text) = (starts[0].to_owned() + value, starts[1].to_owned() + text);

@@ -27,8 +27,32 @@ fn add_sites(service: &str, cluster: &Node, system: &mut System) {
         ("base_ejection_time", "base_ejection_time: {seconds}"),
         ("max_ejection", "max_ejection_percent: {%}"),
     ];
-    let detection = cluster.get("outlier_detection");
-    system.allow_below(service, detection, ["outlier_ejection.", ""], &ejection);
+    system.allow_below(
+        service,
+        cluster,
+        ["outlier_ejection.", "outlier_detection."],
+        &ejection,
+    );
+    system.allow_switch(
+        service,
+        cluster,
+        "outlier_ejection.preset",
+        "outlier_detection.consecutive_5xx",
+        &["5"],
+    );
+    let starts = [
+        "retry.budget.envoy.",
+        "circuit_breakers.thresholds[].retry_budget.",
+    ];
+    system.allow_below(service, cluster, starts, super::keys::BUDGET);
+    let policies = [
+        "ROUND_ROBIN",
+        "LEAST_REQUEST",
+        "RANDOM",
+        "RING_HASH",
+        "MAGLEV",
+    ];
+    system.allow_switch(service, cluster, "balancer", "lb_policy", &policies);
 }
 
 pub(super) struct Cluster<'a> {

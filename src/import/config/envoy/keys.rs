@@ -19,6 +19,21 @@ pub(crate) const RETRY: [(&str, &str); 4] = [
     ),
 ];
 
+/// The usual values of `retry_on`.
+pub(super) const CONDITIONS: [&str; 4] = ["5xx", "gateway-error", "reset", "connect-failure"];
+
+/// The `retry_host_predicate` that avoids hosts, in JSON, which is YAML too.
+pub(super) const PREVIOUS_HOSTS: &str = r#"[{"name": "envoy.retry_host_predicates.previous_hosts", "typed_config": {"@type": "type.googleapis.com/envoy.extensions.retry.host.previous_hosts.v3.PreviousHostsPredicate"}}]"#;
+
+/// Of a `retry_policy` that has it.
+pub(super) const REPICKS: Rows = &[("retry.repicks", "host_selection_retry_max_attempts: {}")];
+
+/// Of the `retry_budget` of a cluster.
+pub(super) const BUDGET: Rows = &[
+    ("share", "budget_percent.value: {%}"),
+    ("min_concurrency", "min_retry_concurrency: {}"),
+];
+
 pub(crate) const MAX_REQUESTS: (&str, &str) = ("bulkhead.max_concurrent", "max_requests: {}");
 
 /// Of the `thresholds` of a cluster.

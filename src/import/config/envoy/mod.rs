@@ -147,6 +147,20 @@ impl<'a> Reader<'a> {
                 system.allow_keys(service, action, keys::TIMEOUT);
                 let retry = action.get("retry_policy").or(host.get("retry_policy"));
                 system.allow_keys(service, retry, &keys::RETRY);
+                system.allow_keys(service, retry, keys::REPICKS);
+                system.allow_switch(
+                    service,
+                    retry,
+                    "retry.repicks",
+                    "retry_host_predicate",
+                    &[keys::PREVIOUS_HOSTS],
+                );
+                let (map, path) = if retry.exists() {
+                    (retry, "retry_on")
+                } else {
+                    (action, "retry_policy.retry_on")
+                };
+                system.allow_switch(service, map, "retry", path, &keys::CONDITIONS);
             }
             let path = routes::rewritten(path, action.get("prefix_rewrite"));
             routes.push(Route::new(node, vec![path], targets));

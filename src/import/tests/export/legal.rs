@@ -50,10 +50,54 @@ spec:
   behavior: {scaleDown: {stabilizationWindowSeconds: 60}}
 ";
 
+const GRPC: &str = r#"{"methodConfig": [{
+  "name": [{"service": "shop.api"}],
+  "retryPolicy": {"maxAttempts": 4, "initialBackoff": "0.1s", "retryableStatusCodes": ["UNAVAILABLE"]}
+}]}
+"#;
+
+const ISTIO: &str = "\
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata: {name: api}
+spec:
+  hosts: [api]
+  http:
+  - route: [{destination: {host: api}}]
+    retries: {attempts: 3, retryOn: reset}
+";
+
 #[test]
 fn a_value_is_written_up_to_the_limit_of_its_software() {
     let window = "stabilizationWindowSeconds";
+    let policies = "{policies: [{type: Pods, value: 4, periodSeconds: 15}]}";
+    let paced = KUBERNETES.replace("{stabilizationWindowSeconds: 60}", policies);
+    let filter = "http_filters:
+          - name: envoy.filters.http.local_ratelimit
+            typed_config:
+              token_bucket: {max_tokens: 20, fill_interval: 0.5s}
+              filter_enabled: {default_value: {numerator: 100}}
+              filter_enforced: {default_value: {numerator: 100}}
+          route_config:";
+    let limited = ENVOY.replace("route_config:", filter);
+    let attempts = "policies.to-api.retry.attempts";
     for (text, path, legal, illegal, key) in [
+        (GRPC, attempts, "2", "1", "maxAttempts"),
+        (ISTIO, attempts, "2", "1", "attempts"),
+        (
+            &limited,
+            "services.system.admission.rate_limit.token_bucket.rate",
+            "20/s",
+            "25/s",
+            "fill_interval",
+        ),
+        (
+            &paced,
+            "services.web.autoscale.behavior.down.policies.0.period",
+            "30m",
+            "31m",
+            "periodSeconds",
+        ),
         (
             ENVOY,
             "policies.to-api.bulkhead.queue",

@@ -5,6 +5,7 @@ mod legal;
 mod library;
 mod limits;
 mod numbers;
+mod switches;
 
 use model::Set;
 use stormglass_import::{Exported, Exporter};

@@ -25,6 +25,11 @@ pub(super) fn add_sites(service: &str, rule: &Node, system: &mut System) {
     ];
     let starts = ["outlier_ejection.", "spec.trafficPolicy.outlierDetection."];
     system.allow_below(service, rule, starts, &ejection);
+    let (path, kinds) = (
+        "spec.trafficPolicy.loadBalancer.simple",
+        ["ROUND_ROBIN", "LEAST_REQUEST", "RANDOM"],
+    );
+    system.allow_switch(service, rule, "balancer", path, &kinds);
 }
 
 pub(super) struct Destinations<'a> {
