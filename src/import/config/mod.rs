@@ -38,7 +38,7 @@ pub(crate) use document::{Node, ParseError, Value as NodeValue, yaml};
 pub(crate) use recognition::{NOTHING_KNOWN, is_settings_file};
 
 use crate::notation::names;
-use crate::system::{System, Unreadable};
+use crate::system::{Origin, System, Unreadable};
 use document::unread;
 use files::{Caller, Files};
 use std::collections::BTreeSet;
@@ -175,7 +175,27 @@ fn read_all(callers: Vec<Caller>, files: &Files, system: &mut System) {
             continue;
         }
         files.resolve(caller.file, &mut caller.document);
+        let (known, earlier) = (
+            system.settings.len(),
+            system.names_of(|one| !one.routes.is_empty()),
+        );
         (caller.format.read)(caller.file, &caller.document, files, system);
+        if caller.format.proxy.is_some() {
+            // A proxy that also passes requests to its own service runs beside an application.
+            let has_own_server =
+                |name: &str| system.settings[known..].iter().any(|it| it.to == name);
+            for name in system.names_of(|one| {
+                !one.routes.is_empty() && !earlier.contains(&one.name) && !has_own_server(&one.name)
+            }) {
+                let origin = Origin::Declared(files.names[caller.file].clone());
+                system.set(
+                    &name,
+                    "proxy",
+                    caller.format.name.to_ascii_lowercase(),
+                    origin,
+                );
+            }
+        }
         caller.document.dismiss(caller.format.harmless);
         unread::note_unread(&caller.document, system);
     }

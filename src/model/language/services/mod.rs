@@ -72,6 +72,8 @@ record! {
         default external: bool = "false",
         /// Whether it holds data that a further instance would not have, as a database does. No search or export clones it.
         optional stateful: bool,
+        /// The proxy that it is. Fixes then change only what that proxy can be configured to do, and no code.
+        optional proxy: Proxy,
         /// The number of requests that one instance serves at the same time.
         #[role(Capacity)]
         default workers: Count<1, 1_000_000> = "1",
@@ -159,6 +161,18 @@ words! {
         "blocking" => Self::Blocking,
         /// It holds a worker for `compute` only.
         "async" => Self::Async,
+    }
+}
+
+choice! {
+    /// A proxy whose settings are known.
+    "a proxy": Proxy {
+        /// Envoy, on its own and not as a sidecar.
+        "envoy" => Envoy,
+        /// HAProxy.
+        "haproxy" => Haproxy,
+        /// nginx.
+        "nginx" => Nginx,
     }
 }
 
@@ -271,8 +285,8 @@ fn resolve_service(
 ) -> Service {
     check_combinations(&shape, cx);
     options::resolve(id, &shape, names, cx);
-    // A price changes no run; searches read it from the model's sources.
-    let _ = shape.price;
+    // These change no run; searches read them from the model's sources.
+    let _ = (&shape.price, &shape.proxy);
     let (scheduling, quota) = resolve_scheduling(&shape, cx);
     let cpu = (most_cpu(&shape, scheduling), requested_cpu(&shape));
     let (initial, instances) = (shape.instances.0, shape.instances.0.max(1));

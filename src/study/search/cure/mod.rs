@@ -28,7 +28,7 @@ mod trial;
 
 pub(crate) use amount::Amount;
 pub(crate) use change::{Change, Id, Lever, listed};
-pub(crate) use changes::{Recipe, Setting, moved, places_of, policy_settings};
+pub(crate) use changes::{Recipe, Setting, Software, moved, places_of, policy_settings};
 pub(crate) use common_cases::{CommonCases, slower};
 pub use fixes::{CurePlan, cure};
 pub(crate) use leads::Leads;

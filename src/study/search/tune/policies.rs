@@ -9,7 +9,7 @@ use crate::measure::metrics::is_of_workload;
 use crate::measure::objectives::objectives_of;
 use crate::search::advice::ModelFile;
 use crate::search::catalogue::yaml;
-use crate::search::cure::{Amount, Setting, policy_settings};
+use crate::search::cure::{Amount, Setting, Software, policy_settings};
 use crate::trials::progress::Progress;
 use itertools::Itertools;
 use model::internal::effective_layers;
@@ -132,7 +132,11 @@ impl Policies {
             });
             let name = &model.policies[id].name;
             let mut settings = policy_settings(loaded, name);
+            let software = Software::of_calls(loaded, &Vec::from_iter(calls().cloned()));
+            let has = |key: &str| software.is_none_or(|known| known.has(key));
+            settings.retain(|setting| has(&setting.key));
             if let Some((knob, axis)) = slow_calls(loaded, name, &settings)
+                && has(SLOW_CALL)
                 && with(Set::new(&knob.path, &knob.baseline)).as_ref() == Some(model)
             {
                 settings.retain(|setting| !setting.key.starts_with(SLOW_CALL));
@@ -155,7 +159,10 @@ impl Policies {
                     continue;
                 };
                 let (mut values, mut repeating) = (Vec::new(), Vec::new());
-                for new in candidates(&setting, old) {
+                let is_taken = |new: &Amount| {
+                    *new == old || software.is_none_or(|known| known.takes(&setting.key, *new))
+                };
+                for new in candidates(&setting, old).into_iter().filter(is_taken) {
                     let (set, repeats) = (write(&setting, new), repeats_more(&setting, old, new));
                     if repeats && !writes.is_empty() {
                         spared.extend_from_slice(&writes);

@@ -15,9 +15,8 @@ use serde_json::Value;
 
 /// Timeouts, as multiples of the usual time of a call. The first never fires without a fault.
 const TIMEOUTS: [f64; 5] = [40.0, 20.0, 10.0, 5.0, 3.0];
-const BUDGET: &str = "{ratio: 20%, min_per_second: 2}";
-const ANY_FAILURE: &str = "[timeout, unavailable, error, aborted, conflict, rejected]";
-const BACKOFFS: [&str; 3] = ["100ms", "500ms", "2s"];
+const BACKOFFS_MS: [f64; 3] = [100.0, 500.0, 2e3];
+const LONGEST_BACKOFF_MS: f64 = 10e3;
 const BY_CHANCE: Caveat = Caveat::Assumes("a slow call is quick when it is repeated");
 
 fn layer<'v>(site: &'v Site<'_>, key: &str) -> Option<&'v Value> {
@@ -27,14 +26,39 @@ fn layer<'v>(site: &'v Site<'_>, key: &str) -> Option<&'v Value> {
         .find(|layer| word(layer) == Some(key))
 }
 
+/// The set that adds a layer to a policy, where the software of the calls has it.
+fn insertion(site: &Site<'_>, key: &str, value: &str, has_retry: bool) -> Set {
+    let is_outer =
+        |layer: &&Value| matches!(word(layer), Some("fallback" | "deadline" | "timeout"));
+    let outer = site
+        .value
+        .as_array()
+        .into_iter()
+        .flatten()
+        .take_while(is_outer);
+    let place = match key {
+        _ if !site.software().limits_all_attempts => return site.set(key, value),
+        "timeout" if has_retry => "new".to_owned(),
+        "timeout" | "retry" | "hedge" => format!("before_{}", outer.count()),
+        _ => return site.set(key, value),
+    };
+    site.set(&place, format!("{{{key}: {value}}}"))
+}
+
 /// Adds layers to the policy, or gives the calls a new one. It has no sets if the first layer is there already.
 fn add(site: &Site<'_>, calls: &Calls, what: &str, layers: &[(&str, &str)]) -> Edit {
-    let sets = if layer(site, layers[0].0).is_some() {
+    const REPEATS: [&str; 2] = ["retry", "hedge"];
+    let (first, has) = (layers[0].0, |key: &str| layer(site, key).is_some());
+    let is_rival = site.software().limits_all_attempts
+        && REPEATS.contains(&first)
+        && REPEATS.into_iter().any(has);
+    let sets = if has(first) || is_rival {
         Vec::new()
     } else if calls.bare.is_empty() {
+        let has_retry = first == "retry" || has("retry");
         layers
             .iter()
-            .map(|(key, value)| site.set(key, value))
+            .map(|(key, value)| insertion(site, key, value, has_retry))
             .collect()
     } else {
         let list = layers
@@ -68,7 +92,8 @@ fn times<const N: usize>(site: &Site<'_>, calls: &Calls, factors: [f64; N]) -> [
 
 pub(super) fn timeout(site: &Site<'_>, calls: &Calls) -> Option<Lever> {
     let rungs = times(site, calls, TIMEOUTS).map(|time| [format!("a {time} timeout"), time]);
-    adding(site, calls, "timeout", &rungs).filter(|_| layer(site, "deadline").is_none())
+    adding(site, calls, site.software().time_limit, &rungs)
+        .filter(|_| layer(site, "deadline").or(layer(site, "timeout")).is_none())
 }
 
 pub(super) fn deadline(site: &Site<'_>, calls: &Calls) -> Option<Lever> {
@@ -86,14 +111,43 @@ pub(super) fn deadline(site: &Site<'_>, calls: &Calls) -> Option<Lever> {
         .then(|| site.switch("pass the timeout of", "on as a deadline", [set]))
 }
 
+/// A retry with these further keys, as the software of the calls has it.
+fn retry_layer(site: &Site<'_>, attempts: u32, keys: &str) -> String {
+    match site.software() {
+        known if known.is_known() => {
+            format!("{{preset: {}, attempts: {attempts}{keys}}}", known.preset)
+        }
+        _ => format!("{{attempts: {attempts}{keys}}}"),
+    }
+}
+
+/// The keys of a backoff that grows from a first pause. `jitter` is taken unless the software has its own.
+fn backoff_keys(site: &Site<'_>, first_ms: f64, jitter: &str) -> Vec<(&'static str, String)> {
+    let (software, first) = (site.software(), Amount::time(first_ms));
+    if software.has_fixed_jitter {
+        let max = first.times(10.0);
+        return vec![(
+            "backoff",
+            format!("{{exponential: {{initial: {first}, max: {max}}}}}"),
+        )];
+    }
+    let jitter = software.jitter.unwrap_or(jitter);
+    vec![
+        ("backoff", format!("{{exponential: {{initial: {first}}}}}")),
+        ("jitter", jitter.to_owned()),
+    ]
+}
+
 pub(super) fn retry(site: &Site<'_>, calls: &Calls) -> Option<Lever> {
-    let rungs = [(2, true), (3, true), (3, false), (5, false)].map(|(attempts, has_budget)| {
-        let (budget, words) = if has_budget {
-            (format!(", budget: {BUDGET}"), ", 20 % budget")
-        } else {
-            Default::default()
-        };
-        let retry = format!("{{attempts: {attempts}, another: true{budget}}}");
+    let software = site.software();
+    // Known software has its default budget, or none.
+    let modest = (!software.is_known()).then_some(("20 % budget", software.budget.1));
+    let larger = software.larger_budget;
+    let rungs = [(2, modest), (3, modest), (3, larger), (5, larger)].map(|(attempts, budget)| {
+        let (words, budget) = budget.map_or_else(Default::default, |(words, value)| {
+            (format!(", {words}"), format!(", budget: {value}"))
+        });
+        let retry = retry_layer(site, attempts, &format!("{}{budget}", software.retry));
         add(
             site,
             calls,
@@ -111,11 +165,9 @@ pub(super) fn retry(site: &Site<'_>, calls: &Calls) -> Option<Lever> {
 }
 
 pub(super) fn retry_with_timeout(site: &Site<'_>, calls: &Calls) -> Option<Lever> {
+    let retry = retry_layer(site, 3, site.software().retry);
     let rungs = times(site, calls, TIMEOUTS).map(|time| {
-        let layers = [
-            ("retry", "{attempts: 3, another: true}"),
-            ("timeout", &time),
-        ];
+        let layers = [("retry", &*retry), ("timeout", &time)];
         add(
             site,
             calls,
@@ -127,8 +179,14 @@ pub(super) fn retry_with_timeout(site: &Site<'_>, calls: &Calls) -> Option<Lever
 }
 
 pub(super) fn retry_with_backoff(site: &Site<'_>, calls: &Calls) -> Option<Lever> {
-    let rungs = BACKOFFS.map(|first| {
-        let retry = format!("{{attempts: 5, backoff: {{exponential: {{initial: {first}}}}}, jitter: equal, retry_on: {ANY_FAILURE}}}");
+    let rungs = BACKOFFS_MS.map(|first| {
+        let mut keys = backoff_keys(site, first, "equal");
+        keys.push(("retry_on", site.software().failures.to_owned()));
+        let keys = keys
+            .iter()
+            .map(|(key, value)| format!(", {key}: {value}"))
+            .join("");
+        let (retry, first) = (retry_layer(site, 5, &keys), Amount::time(first));
         [format!("a retry (5 attempts, backoff from {first})"), retry]
     });
     Some(site.repeating(&calls.targets, adding(site, calls, "retry", &rungs)?))
@@ -138,35 +196,37 @@ pub(super) fn retry_any_failure(site: &Site<'_>, calls: &Calls) -> Option<Lever>
     let lever = site.switch(
         "let",
         "retry every kind of failure",
-        [site.set("retry.retry_on", ANY_FAILURE)],
+        [site.set("retry.retry_on", site.software().failures)],
     );
     layer(site, "retry").map(|_| site.repeating(&calls.targets, lever))
 }
 
 pub(super) fn retry_budget(site: &Site<'_>) -> Option<Lever> {
+    let (words, budget) = site.software().budget;
     let lever = site.switch(
         "give the retry of",
-        "a budget of 20 %",
-        [site.set("retry.budget", BUDGET)],
+        words,
+        [site.set("retry.budget", budget)],
     );
-    (!layer(site, "retry")?["retry"]["budget"].is_object()).then_some(lever)
+    let today = &layer(site, "retry")?["retry"]["budget"];
+    // Envoy's `max_retries` is a fixed number, and no share of the calls.
+    (!today.is_object() || today["envoy"]["share"] == "0%").then_some(lever)
 }
 
 pub(super) fn backoff(site: &Site<'_>) -> Option<Lever> {
-    let rungs = BACKOFFS.into_iter().chain(["10s"]).map(|first| {
-        let sets = [
-            site.set(
-                "retry.backoff",
-                format!("{{exponential: {{initial: {first}}}}}"),
-            ),
-            site.set("retry.jitter", "full"),
-        ];
-        edit(
-            "give the retry of",
-            format!("an exponential backoff from {first} with jitter"),
-            sets,
-        )
-    });
+    let rungs = BACKOFFS_MS
+        .into_iter()
+        .chain([LONGEST_BACKOFF_MS])
+        .map(|first| {
+            let keys = backoff_keys(site, first, "full").into_iter();
+            let sets = keys.map(|(key, value)| site.set(&format!("retry.{key}"), value));
+            let first = Amount::time(first);
+            edit(
+                "give the retry of",
+                format!("an exponential backoff from {first} with jitter"),
+                sets,
+            )
+        });
     layer(site, "retry").map(|_| site.lever(rungs))
 }
 
@@ -179,7 +239,7 @@ pub(super) fn hedge(site: &Site<'_>, calls: &Calls) -> Option<Lever> {
     let rungs = times(site, calls, [10.0, 5.0, 3.0, 1.5]).map(|time| {
         [
             format!("a hedge after {time}"),
-            format!("{{delay: {time}}}"),
+            format!("{{delay: {time}{}}}", site.software().hedge),
         ]
     });
     let lever = adding(site, calls, "hedge", &rungs)?;
@@ -188,7 +248,10 @@ pub(super) fn hedge(site: &Site<'_>, calls: &Calls) -> Option<Lever> {
 
 pub(super) fn breaker(site: &Site<'_>, calls: &Calls) -> Option<Lever> {
     let rungs = ["5s", "15s"].map(|time| {
-        let breaker = format!("{{window: {{count: 20}}, minimum_calls: 20, open_for: {time}}}");
+        let breaker = format!(
+            "{{{}, minimum_calls: 20, open_for: {time}}}",
+            site.software().breaker
+        );
         let what = format!("a circuit breaker (20 calls, open for {time})");
         [what, breaker]
     });

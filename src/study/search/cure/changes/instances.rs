@@ -1,6 +1,5 @@
-//! Recipes for how many instances there are, where they run, how callers choose among them, and how they start and stop.
+//! Recipes for how many instances there are, where they run, and how they start and stop.
 
-use super::keys::word;
 use super::settings::{MORE_HARDWARE, ladder, resource};
 use super::site::{Site, edit};
 use crate::search::catalogue::yaml;
@@ -14,7 +13,6 @@ use model::{
 };
 use serde_json::{Value, json};
 
-const HEALTH_CHECK: &str = "{health_check: {interval: 1s, timeout: 500ms, unhealthy: 2}}";
 /// The keys of the probes that decide whether an instance gets requests.
 const READINESS: [&str; 2] = ["discovery.health_check", "discovery.kubernetes.readiness"];
 
@@ -114,7 +112,7 @@ pub(super) fn second(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
         Discovery::Static => site.switch(
             "run a second instance of",
             "with health checks",
-            [two, site.set("discovery", HEALTH_CHECK)],
+            [two, site.set("discovery", site.balancing().health_check)],
         ),
         _ => site.switch("run a second instance of", "", [two]),
     };
@@ -197,76 +195,6 @@ pub(super) fn spread_zones(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
     };
     (is_confined && service.max_instances() > 1)
         .then(|| site.switch("spread", "over all zones", [site.set(key, "null")]))
-}
-
-/// Whether callers choose among several instances.
-fn is_balanced(site: &Site<'_>, id: ServiceId) -> bool {
-    let service = &site.model.services[id];
-    service.max_instances() > 1 && !service.has_leader()
-}
-
-pub(super) fn health_check(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
-    let is_blind = site.model.services[id].discovery == Discovery::Static;
-    (is_balanced(site, id) && is_blind).then(|| {
-        site.switch(
-            "add health checks to",
-            "",
-            [site.set("discovery", HEALTH_CHECK)],
-        )
-    })
-}
-
-pub(super) fn ejection(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
-    let set = site.set("outlier_ejection", "{consecutive: 5, max_ejection: 50%}");
-    (is_balanced(site, id) && site.model.services[id].outlier_ejection.is_none())
-        .then(|| site.switch("add outlier ejection to", "", [set]))
-}
-
-/// The instances of a stateful service are shards, among which callers have no choice.
-pub(super) fn balancer(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
-    let lever = site.switch(
-        "balance",
-        "by least requests",
-        [site.set("balancer", "least_requests")],
-    );
-    match word(&site.value["balancer"]) {
-        _ if !is_balanced(site, id) || is_stateful(site.model, id) == Some(true) => None,
-        None | Some("random" | "round_robin") => Some(lever),
-        Some("least_requests" | "peak_ewma") => None,
-        _ => Some(lever.but(Caveat::Assumes("callers need not keep to their instances"))),
-    }
-}
-
-pub(super) fn local_calls(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
-    let lever = site.switch(
-        "let callers of",
-        "prefer their own zone",
-        [site.set("balancer", "priority")],
-    );
-    (site.model.zones_of(id).len() > 1 && is_balanced(site, id)).then_some(lever)
-}
-
-pub(super) fn slow_start(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
-    let service = &site.model.services[id];
-    let ramp = |time| {
-        let set = match &site.value["balancer"] {
-            Value::Object(_) => site.set("balancer.slow_start", time),
-            word => site.set(
-                "balancer",
-                format!(
-                    "{{{}: {{}}, slow_start: {time}}}",
-                    word.as_str().unwrap_or("random")
-                ),
-            ),
-        };
-        edit(
-            "give new instances of",
-            format!("a slow start of {time}"),
-            [set],
-        )
-    };
-    (service.warm_up.is_some() && service.slow_start.is_none())
-        .then(|| site.lever(["30s", "1m", "3m"].map(ramp)))
 }
 
 /// Uses the places that are `drained` from the start, also after the pushes that drain more.

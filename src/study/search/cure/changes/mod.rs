@@ -4,6 +4,7 @@
 //! edits, its sentence and its caveat. None clones a database, repeats or drops a write, or makes users more patient.
 
 mod admission;
+mod balancing;
 mod calls;
 mod instances;
 mod keys;
@@ -12,7 +13,10 @@ mod queues;
 mod releases;
 mod settings;
 mod site;
+mod software;
 mod steps;
+#[cfg(test)]
+mod tests;
 
 use super::change::{Change, Id, Lever, Step};
 use super::leads::Leads;
@@ -25,6 +29,7 @@ pub(super) use owner::values_within;
 use owner::{Owner, Part};
 use site::Site;
 pub(super) use site::is_minor;
+pub(crate) use software::Software;
 use std::sync::Arc;
 
 /// Beside the parts that have a lead, so many others are looked at. That bounds the work for a model of thousands of services.
@@ -68,11 +73,11 @@ catalogue! { site;
     Standby = "standby", Platform, Part::Service(id) => instances::standby(site, *id);
     ReadReplicas = "read_replicas", Platform, Part::Service(id) => instances::read_replicas(site, *id);
     SpreadZones = "spread_zones", Setting, Part::Service(id) => instances::spread_zones(site, *id);
-    HealthCheck = "health_check", Setting, Part::Service(id) => instances::health_check(site, *id);
-    Ejection = "outlier_ejection", Setting, Part::Service(id) | Part::ThirdParty(id) => instances::ejection(site, *id);
-    Balancer = "least_requests", Setting, Part::Service(id) => instances::balancer(site, *id);
-    LocalCalls = "local_calls", Platform, Part::Service(id) => instances::local_calls(site, *id);
-    SlowStart = "slow_start", Setting, Part::Service(id) => instances::slow_start(site, *id);
+    HealthCheck = "health_check", Setting, Part::Service(id) => balancing::health_check(site, *id);
+    Ejection = "outlier_ejection", Setting, Part::Service(id) | Part::ThirdParty(id) => balancing::ejection(site, *id);
+    Balancer = "least_requests", Setting, Part::Service(id) => balancing::least_requests(site, *id);
+    LocalCalls = "local_calls", Platform, Part::Service(id) => balancing::local_calls(site, *id);
+    SlowStart = "slow_start", Setting, Part::Service(id) => balancing::slow_start(site, *id);
     Undrain = "undrain", Setting, Part::Service(_) => instances::undrain(site);
     Drain = "pre_stop", Setting, Part::Service(id) => instances::drain(site, *id);
     ShallowProbe = "shallow_probe", Setting, Part::Service(_) => instances::shallow_probes(site);
@@ -152,7 +157,8 @@ pub(super) fn levers(loaded: &Loaded, leads: &Leads) -> Vec<Lever> {
 fn of_owners(loaded: &Loaded, leads: &Leads, owners: impl Iterator<Item = Owner>) -> Vec<Lever> {
     let levers = owners.flat_map(|owner| {
         let site = Site::new(loaded, leads, owner);
-        [settings::levers(&site), recipes(&site)].concat()
+        let all = settings::levers(&site).into_iter().chain(recipes(&site));
+        Vec::from_iter(all.filter_map(|lever| software::deployable(&site, lever)))
     });
     levers.filter(|lever| !lever.rungs.is_empty()).collect()
 }

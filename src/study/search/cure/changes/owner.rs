@@ -1,5 +1,6 @@
 //! The parts of a model that a change may have as its owner.
 
+use super::software::Software;
 use crate::search::cure::change::listed;
 use itertools::Itertools;
 use model::internal::{
@@ -41,14 +42,34 @@ pub(super) struct Owner {
     pub(super) path: String,
     pub(super) subject: String,
     pub(super) places: Vec<String>,
+    /// What makes the calls, or chooses among the instances of the service.
+    pub(super) software: Option<&'static Software>,
+    /// Whether it is a proxy, its handler, or the calls that proxies make.
+    pub(super) is_in_proxy: bool,
 }
 
 impl Owner {
     pub(super) fn all(loaded: &Loaded) -> Vec<Self> {
         let (model, mut all) = (&loaded.model, Vec::new());
         let name_of = |service: ServiceId| model.services[service].name.clone();
-        let mut add = |part, path: String, subject: String, places: Vec<String>| {
+        let calls = call_sites(model)
+            .into_iter()
+            .sorted_by_key(|call| call.target.service)
+            .collect_vec();
+        let balancing = |service: ServiceId| {
+            let [start, end] = [service, service + 1]
+                .map(|id| calls.partition_point(|call| call.target.service < id));
+            Software::of_balancing(loaded, &calls[start..end])
+        };
+        let mut add = |part: Part, path: String, subject: String, places: Vec<String>| {
+            let (software, service) = match part {
+                Part::Service(id) | Part::ThirdParty(id) => (balancing(id), Some(id)),
+                Part::Endpoint(target) => (None, Some(target.service)),
+                _ => (None, None),
+            };
             all.push(Self {
+                software,
+                is_in_proxy: service.is_some_and(|id| Software::of_proxy(loaded, id).is_some()),
                 part,
                 path,
                 subject,
@@ -149,13 +170,14 @@ impl Owner {
             };
             add(part, event.path, subject, places);
         }
-        all.extend(Self::of_policies(model));
+        all.extend(Self::of_policies(loaded));
         all.extend(Self::of_bare_calls(loaded));
         all
     }
 
     /// The owner of calls that have this policy, or would get it.
-    fn of_calls(model: &Model, sites: &[CallSite], policy: &str, subject: String) -> Self {
+    fn of_calls(loaded: &Loaded, sites: &[CallSite], policy: &str, subject: String) -> Self {
+        let model = &loaded.model;
         let targets = Vec::from_iter(sites.iter().map(|site| site.target).sorted().dedup());
         let bare = sites.iter().filter(|site| site.policy.is_none());
         // The failure of a saga's step is diagnosed at the service that runs the saga.
@@ -172,16 +194,19 @@ impl Owner {
                 bare: bare.map(|site| site.path.clone()).collect(),
             }),
             path: format!("policies.{policy}"),
+            software: Software::of_calls(loaded, sites),
+            is_in_proxy: Software::of_callers(loaded, sites).is_some(),
             subject,
         }
     }
 
-    fn of_policies(model: &Model) -> impl Iterator<Item = Self> {
+    fn of_policies(loaded: &Loaded) -> impl Iterator<Item = Self> {
+        let model = &loaded.model;
         let sites = call_sites(model);
         model.policies.iter().enumerate().map(move |(id, policy)| {
             let own = Vec::from_iter(sites.iter().filter(|site| site.policy == Some(id)).cloned());
             Self::of_calls(
-                model,
+                loaded,
                 &own,
                 &policy.name,
                 format!("policy `{}`", policy.name),
@@ -216,7 +241,7 @@ impl Owner {
                 Ok(target) => format!("calls from {callers} to `{}`", model.target_name(target)),
                 Err(_) => format!("calls from {callers} to `{callee}`"),
             };
-            owners.push(Self::of_calls(model, &own, &name, subject));
+            owners.push(Self::of_calls(loaded, &own, &name, subject));
             taken.push(name);
         }
         owners

@@ -11,7 +11,7 @@ use crate::search::is_within;
 use crate::trials::quantity::significant;
 use itertools::Itertools;
 use model::internal::Role;
-use model::{Dimension, Scheduling, Threading};
+use model::{Dimension, Scheduling, Set, Threading};
 use serde_json::{Value, json};
 
 /// The multiples of today's amount that are tried. Hardware has small steps, as each costs money, and ends early.
@@ -340,6 +340,18 @@ fn allowed(site: &Site<'_>, mut lever: Lever) -> Option<Lever> {
         }
         (Part::Calls(calls), "timeout" | "deadline") if is_raise && calls.is_of_users => {
             return None;
+        }
+        (Part::Calls(_), "retry.another") => {
+            if let Some(repicks) = site.software().repicks {
+                let set = &lever.rungs[0].sets[0];
+                let path = format!("{}.repicks", set.path.rsplit_once('.')?.0);
+                let sets = (set.value == "true").then(|| Set::new(path, repicks.to_string()));
+                lever.rungs = vec![edit(
+                    "let the retry of",
+                    "avoid the instances that it has tried",
+                    [sets?],
+                )];
+            }
         }
         (Part::Calls(calls), "retry.attempts") => {
             lever

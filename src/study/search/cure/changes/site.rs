@@ -1,6 +1,7 @@
 //! What a recipe needs to write a lever: its owner's value, and the rules on state and writes.
 
 use super::owner::{Owner, Part};
+use super::software::{self, Balancing, Software};
 use crate::measure::explain::Effort;
 use crate::search::cure::change::{Caveat, Edit, Fact, Id, Lever, listed};
 use crate::search::cure::leads::Leads;
@@ -40,6 +41,15 @@ impl<'a> Site<'a> {
             owner,
             value,
         }
+    }
+
+    /// What makes its calls, or chooses among its instances.
+    pub(super) fn software(&self) -> &'static Software {
+        self.owner.software.unwrap_or(&software::ANY)
+    }
+
+    pub(super) fn balancing(&self) -> Balancing {
+        self.software().balancing.unwrap_or(software::ANY_BALANCING)
     }
 
     /// Sets a key below the owner.

@@ -1,0 +1,136 @@
+//! Recipes for how callers choose among the instances of a service.
+
+use super::site::{Site, edit};
+use crate::search::catalogue::yaml;
+use crate::search::cure::amount::Amount;
+use crate::search::cure::change::{Caveat, Lever};
+use model::internal::is_stateful;
+use model::{Discovery, ServiceId, Set};
+use policy::config::EjectionRules;
+use serde_json::Value;
+
+/// The keys that a `balancer` may have beside its kind.
+const BESIDE_KIND: [&str; 4] = [
+    "preset",
+    "slow_start",
+    "max_per_instance",
+    "outlier_ejection",
+];
+/// Lets callers eject one of two instances.
+const MAX_EJECTION: Amount = Amount::Share(0.5);
+
+/// Whether callers choose among several instances.
+fn is_balanced(site: &Site<'_>, id: ServiceId) -> bool {
+    let service = &site.model.services[id];
+    service.max_instances() > 1 && !service.has_leader()
+}
+
+/// The kind of a balancer; `None` for the default.
+fn kind(balancer: &Value) -> Option<&str> {
+    let keys = balancer
+        .as_object()
+        .into_iter()
+        .flat_map(|keys| keys.keys());
+    let mut kinds = keys
+        .map(String::as_str)
+        .filter(|key| !BESIDE_KIND.contains(key));
+    balancer.as_str().or_else(|| kinds.next())
+}
+
+/// Gives a service another kind of balancer, and keeps what stands beside that.
+fn with_kind(site: &Site<'_>, kind: &str, settings: &str) -> Set {
+    let keys = site.value["balancer"].as_object().into_iter().flatten();
+    let kept = keys.filter(|(key, _)| BESIDE_KIND.contains(&key.as_str()));
+    let kept = String::from_iter(kept.map(|(key, value)| format!(", {key}: {}", yaml(value))));
+    if kept.is_empty() && settings == "{}" {
+        site.set("balancer", kind)
+    } else {
+        site.set("balancer", format!("{{{kind}: {settings}{kept}}}"))
+    }
+}
+
+pub(super) fn health_check(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
+    let is_blind = site.model.services[id].discovery == Discovery::Static;
+    let set = site.set("discovery", site.balancing().health_check);
+    (is_balanced(site, id) && is_blind).then(|| site.switch("add health checks to", "", [set]))
+}
+
+/// Adds outlier ejection, or mends one that may not eject a single instance.
+pub(super) fn ejection(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
+    let service = Some(&site.model.services[id]).filter(|_| is_balanced(site, id))?;
+    let Some(today) = &service.outlier_ejection else {
+        let set = site.set("outlier_ejection", site.balancing().ejection);
+        return Some(site.switch("add outlier ejection to", "", [set]));
+    };
+    let never_ejects = today.options.rules == EjectionRules::Envoy
+        && !today.options.always_eject_one
+        && today.max_ejection * f64::from(service.max_instances()) < 1.0;
+    let within = if site.value["outlier_ejection"].is_null() {
+        "balancer."
+    } else {
+        ""
+    };
+    let set = site.set(
+        &format!("{within}outlier_ejection.max_ejection"),
+        MAX_EJECTION,
+    );
+    let amounts = format!(
+        "from {} to {MAX_EJECTION}",
+        Amount::Share(today.max_ejection)
+    );
+    never_ejects.then(|| site.switch("raise `outlier_ejection.max_ejection` of", amounts, [set]))
+}
+
+/// The instances of a stateful service are shards, among which callers have no choice. Backups stay backups.
+pub(super) fn least_requests(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
+    let (balancer, settings) = (&site.value["balancer"], site.balancing().least_requests);
+    let (today, set) = if has_backups(site, id) {
+        let within = format!("{{least_requests: {settings}}}");
+        (
+            &balancer["priority"]["within"],
+            site.set("balancer.priority.within", within),
+        )
+    } else {
+        (balancer, with_kind(site, "least_requests", settings))
+    };
+    let lever = site.switch("balance", "by least requests", [set]);
+    match kind(today) {
+        _ if !is_balanced(site, id) || is_stateful(site.model, id) == Some(true) => None,
+        None | Some("random" | "round_robin") => Some(lever),
+        Some("least_requests" | "peak_ewma") => None,
+        _ => Some(lever.but(Caveat::Assumes("callers need not keep to their instances"))),
+    }
+}
+
+fn has_backups(site: &Site<'_>, id: ServiceId) -> bool {
+    site.model.service_options(id).primaries.is_some()
+}
+
+pub(super) fn local_calls(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
+    let set = with_kind(site, "priority", "{}");
+    (site.model.zones_of(id).len() > 1 && is_balanced(site, id) && !has_backups(site, id))
+        .then(|| site.switch("let callers of", "prefer their own zone", [set]))
+}
+
+pub(super) fn slow_start(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
+    let service = &site.model.services[id];
+    let ramp = |time| {
+        let set = match &site.value["balancer"] {
+            Value::Object(_) => site.set("balancer.slow_start", time),
+            word => site.set(
+                "balancer",
+                format!(
+                    "{{{}: {{}}, slow_start: {time}}}",
+                    word.as_str().unwrap_or("random")
+                ),
+            ),
+        };
+        edit(
+            "give new instances of",
+            format!("a slow start of {time}"),
+            [set],
+        )
+    };
+    (service.warm_up.is_some() && service.slow_start.is_none())
+        .then(|| site.lever(["30s", "1m", "3m"].map(ramp)))
+}
