@@ -8,7 +8,8 @@ mod again;
 mod candidates;
 mod file;
 mod kustomize;
-pub(crate) mod library;
+pub(crate) mod implied;
+mod library;
 mod numbers;
 mod reasons;
 mod record;
@@ -226,8 +227,18 @@ impl Exporter {
             (Some(sum), _) => !self.0.sums.contains(sum) && !is_assumed(item),
             (None, old) => old.is_some_and(|sum| self.0.sums.contains(sum)),
         };
+        let mut wanted = wanted.clone();
+        for key in implied::complete(&mut wanted, &known) {
+            if is_changed(&key) {
+                out.notes.push(format!(
+                    "the files also imply `{}: {}`; without that, a run of the model can differ from the real software",
+                    wanted[&key].path(),
+                    wanted[&key].text
+                ));
+            }
+        }
         let mut goals = Vec::from_iter(
-            values::differences(&known, wanted)
+            values::differences(&known, &wanted)
                 .into_iter()
                 .filter(|key| is_changed(key))
                 .cloned(),

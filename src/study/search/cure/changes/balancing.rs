@@ -10,8 +10,12 @@ use policy::config::EjectionRules;
 use serde_json::Value;
 
 /// The keys that a `balancer` may have beside its kind.
-const BESIDE_KIND: [&str; 4] = [
+const BESIDE_KIND: [&str; 8] = [
     "preset",
+    "merge_window",
+    "wait_for_ready",
+    "reconnect_backoff",
+    "keepalive",
     "slow_start",
     "max_per_instance",
     "outlier_ejection",
