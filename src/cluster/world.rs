@@ -27,6 +27,7 @@ use crate::worker_growth::GrowingWorkers;
 use clock::Instant;
 use engine::Stamp;
 use model::{Model, Place};
+use policy::Outcome::Unavailable;
 use protocol::replication::{Node, Replica};
 
 /// The maximum number of errors in records that are reported.
@@ -208,6 +209,7 @@ impl World {
                 }
             }
             Notice::JobLost(job) => match core.take_job(job).0 {
+                Job::Transaction(job) => self.transactions.job_ended(core, job, Unavailable),
                 Job::Message(job) => self.queues.job_lost(job),
                 Job::Refresh(entry) => core.refreshed(entry),
                 _ => {}

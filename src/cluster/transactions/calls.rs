@@ -252,12 +252,13 @@ impl Transactions {
         }
         let reply = exchange.reply.take().filter(|(_, is_yes)| *is_yes == ok);
         let is_asked = exchange.request.is_some();
+        // The calls to one site share its reply.
+        let is_saga = transaction.is_saga();
         let mut here = transaction
             .parts
             .iter_mut()
             .filter(|part| part.site == from);
-        let is_last = transaction.protocol == model::TransactionProtocol::Saga
-            || here.all(|part| part.exchange(kind).call.is_none());
+        let is_last = is_saga || here.all(|part| part.exchange(kind).call.is_none());
         if kind == JobKind::Work {
             transaction.work_ended(core, call, outcome);
         } else if outcome == Outcome::Unavailable {
@@ -276,7 +277,7 @@ impl Transactions {
         }
         let transaction = &self.ongoing[txn];
         match kind {
-            JobKind::Work if transaction.is_saga() => self.step_ended(core, claim, outcome),
+            JobKind::Work if is_saga => self.step_ended(core, claim, outcome),
             JobKind::Work if transaction.xa.is_some() && ok => {
                 self.request_work(core, txn, number + 1)
             }

@@ -320,11 +320,11 @@ impl Transactions {
     #[inline(always)]
     fn drop_if_over(&mut self, core: &mut Core, txn: Txn) {
         if self.ongoing.get(txn).is_some_and(Transaction::is_over) {
-            self.drop(core, txn);
+            self.remove(core, txn);
         }
     }
 
-    fn drop(&mut self, core: &mut Core, txn: Txn) {
+    fn remove(&mut self, core: &mut Core, txn: Txn) {
         let transaction = self.ongoing.remove(txn);
         for timer in &transaction.timers {
             core.cancel_timer(timer.handle);

@@ -123,7 +123,7 @@ pub(crate) struct Part {
     pub(crate) stage: Stage,
     /// Whether its stage is that of a compensation, which locks its rows too.
     pub(crate) is_undoing: bool,
-    /// The number of its calls and jobs.
+    /// The number of its compensations or confirmations, successful or not.
     pub(crate) rounds: u32,
     /// In a saga: how often its undo has failed, or found its instance down.
     pub(crate) failed_undos: u32,
@@ -286,7 +286,8 @@ impl Transaction {
     /// The key from which the next call or job of a participant draws.
     pub(super) fn next_key(&mut self, part: u32, kind: JobKind) -> u64 {
         let purpose = match kind {
-            JobKind::Work => purpose::WORK,
+            // The work is called once.
+            JobKind::Work => return Keyed::child(self.key ^ purpose::WORK, part.into()),
             JobKind::Undo => purpose::UNDO,
             JobKind::Confirm => purpose::CONFIRM,
         };
@@ -294,7 +295,7 @@ impl Transaction {
         *rounds += 1;
         Keyed::child(
             Keyed::child(self.key ^ purpose, part.into()),
-            (*rounds).into(),
+            (*rounds - 1).into(),
         )
     }
 

@@ -158,6 +158,8 @@ impl Transactions {
             let transaction = &mut self.ongoing[txn];
             let host = &self.sites[transaction.parts[part as usize].site];
             let epoch = host.epoch;
+            // A replica leaves the work to its leader, as it does with a call.
+            let leader = core.services[target.service].leader;
             core.run_job(NewJob {
                 job: crate::events::Job::Transaction(Job {
                     txn,
@@ -165,7 +167,7 @@ impl Transactions {
                     kind,
                     epoch,
                 }),
-                instance: host.instance,
+                instance: leader.unwrap_or(host.instance),
                 entry: core.program.entries[target.service][target.endpoint],
                 key: transaction.next_key(part, kind),
                 origin: transaction.completion_origin(part, kind),
@@ -180,11 +182,12 @@ impl Transactions {
         true
     }
 
-    /// Such a job has ended. Nothing happens if the transaction no longer waits for it.
+    /// Such a job has ended, or is lost. Nothing happens if the transaction no longer waits for it.
     pub(crate) fn job_ended(&mut self, core: &mut Core, job: Job, outcome: Outcome) {
         let transaction = self.ongoing.get(job.txn);
         let site = transaction.map(|transaction| transaction.parts[job.part as usize].site);
-        if site.is_some_and(|site| self.sites[site].epoch == job.epoch) {
+        let host = site.map(|site| &self.sites[site]);
+        if host.is_some_and(|host| host.epoch == job.epoch && host.is_up(core)) {
             self.completion_ended(core, (job.txn, job.part), job.kind, outcome.is_success());
             self.process(core, job.txn);
         }

@@ -1,7 +1,7 @@
 //! The call graph: for each call site the caller's policies and its view of the service that it calls.
 
 use super::decision::report_breakers;
-use super::state::{CallMode, Channel, PINNED, Site};
+use super::state::{CallMode, Channel, Site};
 use crate::core::balancing::{BalancingConfig, Peers};
 use crate::core::id::{ChannelId, RevisionId, SiteId};
 use crate::core::network::PathId;
@@ -9,12 +9,11 @@ use crate::core::network::location::Location;
 use crate::core::{Core, Edge, InstanceId, NONE, PeersId, Program};
 use crate::facts::BulkheadFact;
 use engine::stream_key;
-use model::internal::{participant_calls, transaction_options};
 use model::{Model, PolicyId, Target};
 use policy::config::ExtendedPolicy;
 use policy::{BulkheadCounts, Pipeline};
 use protocol::ordered_map::OrderedMap;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// What is needed to find the channels and peers of an instance, and to create them again after a crash.
 pub(crate) struct CallGraph {
@@ -25,7 +24,7 @@ pub(crate) struct CallGraph {
     /// By service: the channels and the peers of its first instance; those of the others follow.
     callers: Vec<CallerState>,
     /// By calling service, endpoint and policy.
-    participant_sites: BTreeMap<(usize, Target, Option<PolicyId>), SiteId>,
+    pub(super) participant_sites: BTreeMap<(usize, Target, Option<PolicyId>), SiteId>,
 }
 
 /// What the instances of a service use to call others: the numbers of the first instance's.
@@ -49,7 +48,7 @@ impl CallGraph {
 }
 
 #[derive(Clone, Copy)]
-enum Caller {
+pub(super) enum Caller {
     Workload(usize),
     Service(usize),
 }
@@ -66,7 +65,7 @@ impl Caller {
 
 /// What exists already, by the number of the caller and the called service.
 #[derive(Default)]
-struct Existing {
+pub(super) struct Existing {
     /// Also by endpoint.
     edges: OrderedMap<(u32, u32, u32), u32>,
     peers: OrderedMap<(u32, u32), PeersId>,
@@ -129,7 +128,7 @@ impl Core {
             .unwrap_or(1);
     }
 
-    fn add_site(
+    pub(super) fn add_site(
         &mut self,
         model: &Model,
         existing: &mut Existing,
@@ -227,7 +226,7 @@ impl Core {
     }
 
     /// Adds the peers of `callers` callers towards a service; returns the first.
-    fn add_peers(
+    pub(super) fn add_peers(
         &mut self,
         existing: &mut Existing,
         caller: Caller,
@@ -254,64 +253,6 @@ impl Core {
             }
             first
         })
-    }
-
-    /// Adds the sites from which participants are called, and the peers by which handlers choose a coordinator.
-    fn add_participants(&mut self, model: &Model, existing: &mut Existing) {
-        for step in 0..self.program.transactions.len() {
-            let (handler, transaction) = self.program.transactions[step].clone();
-            let own = handler.service;
-            let coordinator = transaction.coordinator.unwrap_or(own);
-            if coordinator != own {
-                let callers = model.slots(own);
-                self.add_peers(existing, Caller::Service(own), callers, coordinator);
-            }
-            let options = transaction_options(&self.program.transaction_options[step]);
-            let policies = options.map(|it| it.policies.clone()).unwrap_or_default();
-            for (number, part) in transaction.participants.iter().enumerate() {
-                let (caller, targets) = participant_calls(model, own, &transaction, part);
-                let policy = policies.get(number).copied().flatten();
-                for policy in self.revisions_of(model, caller, policy) {
-                    self.add_participant_site(model, existing, (caller, part.work, policy));
-                }
-                for &target in &targets[1..] {
-                    self.add_participant_site(model, existing, (caller, target, None));
-                }
-            }
-        }
-    }
-
-    /// The numbers that a policy has in all revisions of a service.
-    fn revisions_of(
-        &self,
-        model: &Model,
-        service: usize,
-        policy: Option<PolicyId>,
-    ) -> BTreeSet<Option<PolicyId>> {
-        let all = (0..).map(RevisionId::new).zip(&model.revisions);
-        let own = all.filter(|(_, revision)| revision.service == service);
-        let revised = own.map(|(id, _)| Some(self.program.policy_in(id, policy?)));
-        revised.chain([policy]).collect()
-    }
-
-    /// Adds a site whose balancer picks the instances, and after it one for calls that name theirs.
-    fn add_participant_site(
-        &mut self,
-        model: &Model,
-        existing: &mut Existing,
-        key @ (caller, target, policy): (usize, Target, Option<PolicyId>),
-    ) {
-        if self.call_graph.participant_sites.contains_key(&key) {
-            return;
-        }
-        let id = self.sites.next_id();
-        self.call_graph.participant_sites.insert(key, id);
-        self.add_site(model, existing, Caller::Service(caller), (target, policy));
-        self.sites[id].is_of_station = true;
-        self.sites.push(Site {
-            instance: PINNED,
-            ..self.sites[id]
-        });
     }
 
     fn channel(
@@ -347,18 +288,6 @@ impl Core {
             policy: policy.map(|p| p as u32),
             edge,
         }
-    }
-
-    /// The site from which an instance calls an endpoint of a participant, with this policy of the model.
-    pub(crate) fn participant_site(
-        &self,
-        from: InstanceId,
-        target: Target,
-        policy: Option<PolicyId>,
-    ) -> SiteId {
-        let caller = &self.instances[from];
-        let policy = policy.map(|policy| self.program.policy_in(caller.revision, policy));
-        self.call_graph.participant_sites[&(caller.service as usize, target, policy)]
     }
 
     /// The peers towards a service of an instance of another one.

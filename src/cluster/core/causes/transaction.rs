@@ -4,7 +4,7 @@ use super::{CauseTracker, recorded, set};
 use crate::cause::{ChainId, Detail, Link, RootCause};
 use crate::core::handler::task::TaskState;
 use crate::core::interface::attempts::{Progress, StationTask};
-use crate::core::{Core, InstanceId, Op, StepId, TaskId, TaskRef};
+use crate::core::{CallId, Core, InstanceId, Op, StepId, TaskId, TaskRef};
 use policy::Outcome;
 
 /// What is in the way of a transaction. An obstacle is replaced only by one that is as grave.
@@ -58,11 +58,19 @@ impl Core {
         self.record_link(root, |tracker, core| match outcome {
             Outcome::Conflict => Link::Locked { service },
             _ => Link::Transaction {
-                service,
+                service: core.calling_service(root),
                 aborted: true,
                 why: tracker.why_unavailable(core, service),
             },
         });
+    }
+
+    /// The service that waits for an attempt of a participant, or else its own.
+    fn calling_service(&self, root: TaskId) -> u32 {
+        self.service_of(match self.tasks[root].call {
+            CallId::NONE => root,
+            call => self.calls[call].parent,
+        })
     }
 
     /// The handler of a job has failed.
@@ -125,7 +133,7 @@ impl CauseTracker {
             }
             (Progress::Arrived, None) => self.single(Link::Locked { service }),
             _ => self.single(Link::Transaction {
-                service,
+                service: core.calling_service(id),
                 aborted: false,
                 why: core.delayed_by(core.tasks[id].instance),
             }),

@@ -4,7 +4,7 @@ use crate::log::{Log, assert_agrees, measure, run};
 use crate::orders::states;
 use crate::transactions::ended;
 use policy::Outcome::{Error, Rejected, Success, Timeout};
-use stormglass_cluster::OrderState::Confirmed;
+use stormglass_cluster::OrderState::{Compensated, Confirmed};
 
 const ALL: [&str; 4] = ["saga", "xa", "two_phase_commit", "tcc"];
 /// Those whose attempts each go where the balancer sends them.
@@ -235,4 +235,34 @@ fn the_breaker_of_a_participant_is_reported() {
     let log = run(&exponential_saga(policy));
     assert!(matches!(log.breakers(EDGE)[..], [(..1000.0, (1, 0))]));
     assert!(10 * log.count(EDGE, Rejected) > 9 * log.calls(EDGE).len());
+}
+
+/// Each replica takes part in turn. A call reaches the leader, and so does the cancellation of an expired reservation.
+#[test]
+fn the_leader_of_a_group_does_the_work_of_its_replicas() {
+    let log = run("
+network: {within_zone: {latency: 1ms}}
+stores: {bank: {owner: bank}}
+orders: {workload: w, effects: [bank.paid]}
+services:
+  shop:
+    workers: 9
+    endpoints:
+      buy:
+        - transaction:
+            protocol: tcc
+            reserved_for: 200ms
+            participants: [{work: bank.charge, undo: bank.refund}, stock.take]
+  bank:
+    instances: 3
+    workers: 9
+    balancer: round_robin
+    replication: {protocol: primary_backup}
+    endpoints: {charge: [write: bank.paid], refund: [compute: 1ms]}
+  stock: {workers: 9, endpoints: {take: [wait: 500ms]}}
+workloads: {w: {target: shop.buy, AT(5000 5000 5000)}}
+faults: [{at: 5100ms, crash: {service: shop}}]
+");
+    assert_eq!(log.count(EDGE, Success), 3);
+    assert_eq!(states(&log), [(Compensated, 3)]);
 }

@@ -202,7 +202,7 @@ keywords! {
 }
 
 impl SpanKind {
-    /// Whether a span of this kind can continue, or begin, after its parent has ended.
+    /// Whether a span of this kind can continue, or begin, after its parent has ended. So can the calls of a transaction.
     pub const fn may_outlive(self) -> bool {
         matches!(
             self,

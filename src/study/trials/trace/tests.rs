@@ -43,7 +43,7 @@ pub(crate) fn sound(trace: &Trace) {
         assert!(above.start_ns <= span.start_ns, "{span:?} in {above:?}");
         assert_eq!(span.outlives_parent, span.end_ns > above.end_ns);
         assert!(
-            !span.outlives_parent || span.kind.may_outlive(),
+            !span.outlives_parent || span.kind.may_outlive() || above.kind == SpanKind::Transaction,
             "{span:?} in {above:?}"
         );
         let within: &[SpanKind] = match span.kind {
@@ -53,6 +53,9 @@ pub(crate) fn sound(trace: &Trace) {
             SpanKind::Rest => &[SpanKind::Call],
             SpanKind::Network | SpanKind::Start => &[SpanKind::Attempt],
             SpanKind::Leader => &[SpanKind::Attempt, SpanKind::Serve],
+            SpanKind::Call | SpanKind::Attempt if above.kind == SpanKind::Transaction => {
+                &[SpanKind::Transaction]
+            }
             SpanKind::Attempt => &[
                 SpanKind::Call,
                 SpanKind::Serve,

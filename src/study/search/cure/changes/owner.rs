@@ -3,9 +3,7 @@
 use super::software::Software;
 use crate::search::cure::change::listed;
 use itertools::Itertools;
-use model::internal::{
-    CallKind, CallSite, EventId, call_sites, endpoint_kind, timeline, written_calls,
-};
+use model::internal::{CallSite, EventId, call_sites, endpoint_kind, timeline, written_calls};
 use model::{FaultKind, Loaded, Model, QueueId, ServiceId, Target};
 use serde_json::Value;
 
@@ -180,12 +178,7 @@ impl Owner {
         let model = &loaded.model;
         let targets = Vec::from_iter(sites.iter().map(|site| site.target).sorted().dedup());
         let bare = sites.iter().filter(|site| site.policy.is_none());
-        // The failure of a saga's step is diagnosed at the service that runs the saga.
-        let sagas = sites
-            .iter()
-            .filter(|site| site.kind == CallKind::Participant);
-        let sagas = sagas.filter_map(|site| site.caller.service());
-        let services = targets.iter().map(|own| own.service).chain(sagas).unique();
+        let services = targets.iter().map(|own| own.service).unique();
         Self {
             places: services.map(|id| model.services[id].name.clone()).collect(),
             part: Part::Calls(Calls {
