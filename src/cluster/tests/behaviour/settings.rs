@@ -141,10 +141,10 @@ const ROWS: &[Row] = &[
     row(".autoscale={min: 2, max: 6, utilization: 20%, interval: 200ms}").reported(&[Standby]),
     row(".startup=500ms").given(&["faults=[{at: 500ms, for: 100ms, crash: {service: target}}]"]),
     row(".warm_up={for: 1s, slow: 5}").given(&["faults=[{at: 500ms, for: 100ms, crash: {service: target}}]"]),
-    row(".liveness={interval: 100ms, failures: 1}").given(&[PAUSED, ".shutdown={grace: 1ms}"]),
+    row(".liveness={interval: 100ms, failures: 1}").given(&["faults=[{at: 500ms, pause: {service: target}}]", ".shutdown={grace: 1ms}"]),
     row(".recycle={after: 20}"),
     row(".periodic={run: 100ms}"),
-    row(".shutdown={grace: 1ms}").given(&["faults=[]", "deployments=[{service: target, at: 500ms}]"]),
+    row(".shutdown={pre_stop: 100ms, grace: 101ms}").given(&["faults=[]", "deployments=[{service: target, at: 500ms}]"]),
     row(".endpoints.run=[compute: 1ms]"),
 ];
 
