@@ -130,7 +130,7 @@ const ROWS: &[Row] = &[
     row(".balancer={random: {}, max_per_instance: 1}").reported(&[Consumer, Standby]),
     row(CONNECTION).given(&[PAUSED]).reported(&[Consumer]),
     row(".balancer.per_connection.close_on_timeout=true").given(&[CONNECTION, PAUSED]).reported(&[Consumer]),
-    row(".outlier_ejection={consecutive: 2, max_ejection: 100%, panic_threshold: 0}").reported(&[Consumer]),
+    row(".outlier_ejection={consecutive: 2, max_ejection: 100%, panic_threshold: 0}").given(&["faults=[{at: 500ms, errors: {instance: target-1, ratio: 50%}}]"]).reported(&[Consumer]),
     row(".discovery={dns: {ttl: 300ms}}").reported(&[Consumer]),
     row(".discovery={kubernetes: {propagation: 0s, readiness: {interval: 100ms, failures: 1}}}").given(&[PAUSED]).reported(&[Consumer, Standby]),
     row(".drained=[target-2]"),

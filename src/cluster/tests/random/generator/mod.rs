@@ -179,7 +179,9 @@ impl Generator<'_> {
     fn orders(&mut self) {
         let services = 0..self.shape.services.len();
         let effects = services.map(|service| format!("st{service}.t"));
-        let is_written = |table: &String| self.text.contains(&format!("{{write: {table}"));
+        // The steps of a later version do not count.
+        let (handlers, _) = self.text.split_once("\nworkloads:").unwrap_or_default();
+        let is_written = |table: &String| handlers.contains(&format!("{{write: {table}"));
         let effects: Vec<String> = effects.filter(is_written).collect();
         if effects.is_empty() || !self.choices.chance(5) {
             return;
