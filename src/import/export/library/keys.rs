@@ -83,7 +83,7 @@ const ROUTE: Place = Place {
     title: "in each route to the cluster {service}",
     start: &["route"],
 };
-const RETRY_POLICY: Place = Place {
+pub(super) const RETRY_POLICY: Place = Place {
     start: &["route", "retry_policy"],
     ..ROUTE
 };

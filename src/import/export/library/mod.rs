@@ -118,6 +118,11 @@ impl Edits {
         {
             self.remove(new, path);
         }
+        // Envoy retries nothing without a condition. This is that of the preset.
+        if old.is_none() && (self.library, new.part) == (Library::Envoy, Part::Retry) {
+            self.keys
+                .push((&keys::RETRY_POLICY, "retry_on: 5xx".into()));
+        }
         if old.is_none() && self.library == Library::Resilience4j {
             self.note(
                 &new.kind,

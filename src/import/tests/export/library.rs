@@ -129,6 +129,12 @@ static_resources:
 }
 
 #[test]
+fn a_new_retry_of_envoy_gets_its_condition() {
+    let change = change("[{timeout: 2s}]", "new={retry: {preset: envoy}}");
+    assert!(change.yaml.contains("retry_on: 5xx"), "{}", change.yaml);
+}
+
+#[test]
 fn istio_reads_its_block() {
     let files = |yaml: &str| {
         let workload = |name: &str| {

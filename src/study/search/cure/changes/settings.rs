@@ -343,7 +343,7 @@ fn allowed(site: &Site<'_>, mut lever: Lever) -> Option<Lever> {
         }
         (Part::Calls(_), "retry.another") => {
             if let Some(repicks) = site.software().repicks {
-                let set = &lever.rungs[0].sets[0];
+                let set = lever.rungs.first()?.sets.first()?;
                 let path = format!("{}.repicks", set.path.rsplit_once('.')?.0);
                 let sets = (set.value == "true").then(|| Set::new(path, repicks.to_string()));
                 lever.rungs = vec![edit(
