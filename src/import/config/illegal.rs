@@ -38,12 +38,20 @@ fn number(node: &Node) -> Option<f64> {
 pub(super) fn envoy(document: &Node, system: &mut System) {
     system.check_entries(document, |key, value, node| Some(match key {
         "choice_count" if value? < 2.0 => "Envoy refuses a `choice_count` below 2; for one choice, use `lb_policy: RANDOM`",
+        "clusters" if node.items().iter().any(has_two_balancers) => "Envoy refuses a cluster with the settings of two balancers; remove the `*_lb_config` that its `lb_policy` does not use",
         "max_pending_requests" if value? == 0.0 => "with `max_pending_requests: 0`, Envoy opens no connection and refuses every request; for a limit without a queue, use `max_requests`",
         "fill_interval" if value? < 0.05 => "Envoy refuses a `fill_interval` below 50 ms",
         "retry_back_off" if number(node.get("base_interval"))? > number(node.get("max_interval"))? => "Envoy refuses a `base_interval` above `max_interval`; raise that, too",
         _ if node.peek().ends_with('s') && value? > 0.0 && value? < 0.001 => "Envoy takes a time below 1 ms for 0, which turns a timeout off; use at least 1 ms",
         _ => return None,
     }));
+}
+
+/// These keys of a cluster are one `oneof`.
+fn has_two_balancers(cluster: &Node) -> bool {
+    let keys = cluster.entries().iter().map(|(key, _)| key);
+    let own = keys.filter(|key| key.ends_with("_lb_config") && *key != "common_lb_config");
+    own.count() > 1
 }
 
 /// The `behavior` of a HorizontalPodAutoscaler, as the API server 1.34.3 validates it.

@@ -148,6 +148,16 @@ fn a_retry_is_turned_off_by_its_count_and_keeps_its_conditions() {
 }
 
 #[test]
+fn a_cluster_never_gets_the_settings_of_a_second_balancer() {
+    let text = ENVOY.replace(
+        "LEAST_REQUEST",
+        "LEAST_REQUEST\n    round_robin_lb_config: {}",
+    );
+    let set = "services.api.balancer.least_requests.choices=3";
+    assert_ne!(by_hand(&export(&[("envoy.yaml", &text)], set)), "");
+}
+
+#[test]
 fn the_longest_backoff_rises_with_the_first() {
     let set = "policies.to-api.retry.backoff={exponential: {initial: 2s, max: 2s}}";
     let expected = ENVOY.replace("0.05s", "2s").replace("0.4s", "2s");
