@@ -1,6 +1,7 @@
 //! No diff has a value that its software refuses, or takes for something else.
 
 use super::{by_hand, export, patched};
+use crate::common::imported;
 
 const ENVOY: &str = "\
 static_resources:
@@ -72,25 +73,10 @@ fn a_value_is_written_up_to_the_limit_of_its_software() {
     let window = "stabilizationWindowSeconds";
     let policies = "{policies: [{type: Pods, value: 4, periodSeconds: 15}]}";
     let paced = KUBERNETES.replace("{stabilizationWindowSeconds: 60}", policies);
-    let filter = "http_filters:
-          - name: envoy.filters.http.local_ratelimit
-            typed_config:
-              token_bucket: {max_tokens: 20, fill_interval: 0.5s}
-              filter_enabled: {default_value: {numerator: 100}}
-              filter_enforced: {default_value: {numerator: 100}}
-          route_config:";
-    let limited = ENVOY.replace("route_config:", filter);
     let attempts = "policies.to-api.retry.attempts";
     for (text, path, legal, illegal, key) in [
         (GRPC, attempts, "2", "1", "maxAttempts"),
         (ISTIO, attempts, "2", "1", "attempts"),
-        (
-            &limited,
-            "services.system.admission.rate_limit.token_bucket.rate",
-            "20/s",
-            "25/s",
-            "fill_interval",
-        ),
         (
             &paced,
             "services.web.autoscale.behavior.down.policies.0.period",
@@ -169,4 +155,21 @@ fn an_illegal_value_that_the_file_has_already_does_not_stop_other_edits() {
     let text = ENVOY.replace("max_pending_requests: 10", "max_pending_requests: 0");
     let patched = patched(&[("envoy.yaml", &text)], "policies.to-api.timeout=4s");
     assert_eq!(patched, text.replace("timeout: 3s", "timeout: 4s"));
+}
+
+#[test]
+fn a_bucket_is_filled_at_most_every_50_ms() {
+    let filter = "http_filters:
+          - name: envoy.filters.http.local_ratelimit
+            typed_config:
+              token_bucket: {max_tokens: 20, fill_interval: 0.5s}
+              filter_enabled: {default_value: {numerator: 100}}
+              filter_enforced: {default_value: {numerator: 100}}
+          route_config:";
+    let limited = ENVOY.replace("route_config:", filter);
+    let is_noted = |interval: &str| {
+        let (_, notes) = imported(&[("envoy.yaml", &limited.replace("0.5s", interval))]);
+        notes.contains("`fill_interval`")
+    };
+    assert!(is_noted("0.04s") && !is_noted("0.05s"));
 }
