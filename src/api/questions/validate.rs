@@ -47,6 +47,8 @@ const MODELS: &[(&str, &str)] = &[
         "patroni_partition",
         include_str!("../validation/patroni_partition.yaml"),
     ),
+    ("envoy", include_str!("../validation/envoy.yaml")),
+    ("grpc", include_str!("../validation/grpc.yaml")),
     ("tower", include_str!("../validation/tower.yaml")),
     ("mosquitto", include_str!("../validation/mosquitto.yaml")),
     ("nginx", include_str!("../validation/nginx.yaml")),

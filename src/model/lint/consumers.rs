@@ -19,7 +19,7 @@ pub(super) fn settings_for_callers(graph: &Graph<'_>, out: &mut Warnings<'_>) {
         let path = |key: &str| format!("services.{}.{key}", service.name);
         let is_written = |key: &&str| out.sources.value(&path(key)).is_some();
         let mut keys = Vec::from_iter(
-            ["balancer", "outlier_ejection"]
+            ["balancer", "outlier_ejection", "failed_calls"]
                 .into_iter()
                 .filter(is_written),
         );
@@ -33,6 +33,7 @@ pub(super) fn settings_for_callers(graph: &Graph<'_>, out: &mut Warnings<'_>) {
         for key in keys {
             let reason = match key {
                 "abandoned" => "a handler goes on after its `ack_timeout`",
+                "failed_calls" => "the broker treats all failures alike",
                 "discovery" => "an instance gets messages even if it is unready or unhealthy",
                 _ => "the broker chooses the instance",
             };

@@ -148,8 +148,16 @@ impl Core {
     fn count_if_down(&mut self, slot: TaskId) {
         let task = &self.tasks[slot];
         if !self.instances[task.instance].is_up() {
-            let site = self.calls[task.call].site;
-            self.reporter.sent_to_dead(self.sites[site].edge as usize);
+            self.report_sent_to_dead(task.call);
+        }
+    }
+
+    /// The attempts of a call that began in the warm-up do not count after it either.
+    pub(in crate::core) fn report_sent_to_dead(&mut self, call: CallId) {
+        let (call, counters) = (&self.calls[call], &self.reporter.counters);
+        if counters.phase(call.started) == counters.phase(self.now) {
+            let edge = self.sites[call.site].edge;
+            self.reporter.sent_to_dead(edge as usize);
         }
     }
 

@@ -145,10 +145,9 @@ impl Core {
         let task = &self.tasks[root];
         // If it was down when the request was sent, that was counted then.
         if task.sent > self.instances[task.instance].up_since {
-            let site = &self.sites[self.calls[task.call].site];
-            self.reporter.sent_to_dead(site.edge as usize);
+            self.report_sent_to_dead(task.call);
         }
-        if task.forwarded {
+        if self.tasks[root].forwarded {
             self.return_to_forwarder(root);
         } else {
             self.send_answer(root, Outcome::Unavailable);

@@ -95,7 +95,7 @@ impl Row {
 }
 
 /// The keys that only searches read, as the manual says.
-const FOR_SEARCHES: [&str; 3] = ["price", "stateful", "endpoint_kinds"];
+const FOR_SEARCHES: [&str; 4] = ["price", "proxy", "stateful", "endpoint_kinds"];
 
 const LOST_ZONE: &[&str] = &[
     "zones={a: {cores: 4}, b: {cores: 4}}",
@@ -128,6 +128,11 @@ const ROWS: &[Row] = &[
     row(".abandoned=cancel").given(&["policies.p=[timeout: 40ms]"]).reported(&[Consumer]),
     row(".balancer=least_requests").reported(&[Consumer, Standby]),
     row(".balancer={random: {}, max_per_instance: 1}").reported(&[Consumer, Standby]),
+    row(".failed_calls=pass_on").given(&[
+        ".endpoints.run=[call: extra.get]",
+        "services.extra.endpoints.get=[{fail: 50%, with: unavailable}]",
+        "policies.p=[retry: {attempts: 3, retry_on: [unavailable]}]",
+    ]).reported(&[Consumer]),
     row(CONNECTION).given(&[PAUSED]).reported(&[Consumer]),
     row(".balancer.per_connection.close_on_timeout=true").given(&[CONNECTION, PAUSED]).reported(&[Consumer]),
     row(".outlier_ejection={consecutive: 2, max_ejection: 100%, panic_threshold: 0}").given(&["faults=[{at: 500ms, errors: {instance: target-1, ratio: 50%}}]"]).reported(&[Consumer]),

@@ -257,7 +257,7 @@ fn balancers_keep_their_settings() {
     );
     has(
         &imported(&[("envoy.yaml", &weighted)]).0,
-        &["{weighted: [4, 1, 1]}"],
+        &["{weighted: [4, 1, 1], preset: envoy}"],
     );
 }
 

@@ -11,6 +11,7 @@ mod policies;
 mod queues;
 mod scaling;
 mod services;
+mod software;
 mod steps;
 mod stretch;
 mod tenants;
@@ -152,6 +153,7 @@ impl Generator<'_> {
         self.pushes();
         self.options();
         self.background();
+        self.software();
         self.stretch();
     }
 

@@ -105,7 +105,7 @@ impl Generator<'_> {
         }
     }
 
-    fn change_lines(&mut self, change: impl Fn(&str) -> Option<String>) {
+    pub(super) fn change_lines(&mut self, change: impl Fn(&str) -> Option<String>) {
         let lines = self.text.split_inclusive('\n');
         self.text = lines
             .map(|line| change(line).unwrap_or_else(|| line.to_owned()))
