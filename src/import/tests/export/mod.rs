@@ -1,6 +1,7 @@
 //! A changed model must give a diff that means the change, and nothing else. The files are invented.
 
 mod additions;
+mod earlier;
 mod legal;
 mod library;
 mod limits;

@@ -41,9 +41,9 @@ fn the_changed_file_gives_the_model_that_was_simulated() {
         &retry("attempts: 3, budget: {envoy: {share: 20%, min_concurrency: 3}}"),
         &retry("attempts: 5, backoff: {exponential: {initial: 100ms, max: 1s}}"),
         &(retry("attempts: 3") + ";policies.to-api.new={timeout: 500ms}"),
-        "services.api.balancer={least_requests: {choices: 2, with_replacement: true}}",
-        "services.api.balancer={least_requests: {choices: 3, with_replacement: true}}",
-        "services.api.balancer=maglev",
+        "services.api.balancer={least_requests: {choices: 2, with_replacement: true}, preset: envoy}",
+        "services.api.balancer={least_requests: {choices: 3, with_replacement: true}, preset: envoy}",
+        "services.api.balancer={maglev: {}, preset: envoy}",
         "services.api.outlier_ejection={preset: envoy}",
         "services.api.outlier_ejection={preset: envoy, consecutive: 3, max_ejection: 50%}",
     ] {
@@ -59,6 +59,12 @@ fn the_changed_file_gives_the_model_that_was_simulated() {
             );
         }
     }
+}
+
+#[test]
+fn a_balancer_may_leave_out_its_preset() {
+    let changed = patched(&[("envoy.yaml", BLOCKS)], "services.api.balancer=maglev");
+    assert_eq!(changed, BLOCKS.replace("RANDOM", "MAGLEV"));
 }
 
 #[test]
