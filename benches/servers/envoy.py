@@ -141,9 +141,10 @@ def predict(scenario: Path) -> Figures:
     result = driver.simulate(model(scenario))
     figures = driver.simulated_figures(result)
     backend = backend_name(result["services"])
+    (workload,) = result["workloads"].values()
     for name, call in result["calls"].items():
         if f"->{backend}." in name:
-            figures[ATTEMPTS] = call["amplification"]
+            figures[ATTEMPTS] = call["attempts"] / workload["issued"]
     if (ejections := result["services"][backend].get("ejections")) is not None:
         figures[EJECTIONS] = ejections / result["replications"]
     for detected in values_of("down_detected_ms", result.get("discovery")):
