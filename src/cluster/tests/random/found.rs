@@ -349,3 +349,21 @@ workloads: {{users: {{target: shop.buy, batch: {{size: 1}}}}}}
     };
     assert_eq!(model("\"none\""), model("none"));
 }
+
+/// The autoscaler's look at the instance moves its quota into a period in which it is not throttled.
+#[test]
+fn an_autoscaler_measures_an_instance_that_was_paused_while_throttled() {
+    holds(
+        "
+zones: {z: {cores: 2}}
+services:
+  s:
+    cores: 0.2
+    quota: {period: 10ms}
+    autoscale: {min: 1, max: 2, utilization: 50%, interval: 20ms}
+    endpoints: {e: [compute: 200ms]}
+workloads: {w: {target: s.e, batch: {size: 1}}}
+faults: [{at: 5ms, pause: {service: s}}]
+",
+    );
+}
