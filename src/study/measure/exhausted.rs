@@ -131,10 +131,10 @@ impl Finder<'_> {
             Scheduling::ProcessorSharing { cores: stated } => {
                 let usable = usable_cores(model, s);
                 let has_spare_cores = stated > usable;
-                let mut cores = usage(usable, |row| row.serving);
+                let mut cores = usage(usable, |row| row.serving.max(row.asked));
                 // A core that the node does not give is not in use.
                 for (cores, row) in cores.iter_mut().zip(rows) {
-                    cores.0 += (row.beyond_quota as f64 - row.core_wait as f64 / cpu_share) / 1e9;
+                    cores.0 -= row.core_wait as f64 / 1e9 / cpu_share;
                 }
                 // An instance that starts holds up to one worker, and is not among those that are up.
                 let mut workers = of_workers(|row| row.held.saturating_sub(row.starting));

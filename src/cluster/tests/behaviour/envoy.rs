@@ -155,12 +155,13 @@ services:
 workloads: {w: {target: web.e, arrivals: {deterministic: {rate: 1000/s}}}}
 faults:
   - {at: 0s, crash: {service: s, zone: a}}
-  - {at: 0s, crash: {instance: s-2}}
-  - {at: 0s, crash: {instance: s-4}}
+  - {at: 0s, crash: {instance: s-1}}
+  - {at: 0s, crash: {instance: s-3}}
 ");
-    // One host of six works, rather than one of the second level's three. The standard error is 30 of 10,000.
+    // One host of six works, rather than one of the second level's three. That is so for the 8.7 s after three probes
+    // and the merge window. The standard error is 35.
     assert!(
-        log.count("w->web.e", Success).abs_diff(1667) < 200,
+        log.count("w->web.e", Success).abs_diff(8700 / 6) < 150,
         "{}",
         log.count("w->web.e", Success)
     );

@@ -31,8 +31,8 @@ counters! {
         busy: u128,
         /// Busy workers × nanoseconds, without the work of start-up steps.
         serving: u128,
-        /// The cores that work has asked for beyond a quota × nanoseconds, which `busy` leaves out.
-        beyond_quota: u128,
+        /// With a quota: the cores that work has asked for × nanoseconds, also beyond that quota. Otherwise 0.
+        asked: u128,
         /// Workers busy with requests that were given up or dropped × nanoseconds, after warm-up.
         wasted: u128,
         /// Workers that hold a request × nanoseconds; 0 unless work shares cores.
@@ -77,11 +77,11 @@ impl ServiceTotals {
 
     /// The part of `busy` that was wasted. Where cores are counted, that also has the time in which they waited for their node.
     pub(crate) fn busy_in_vain(&self) -> u128 {
-        if self.held == 0 || self.core_wait + self.beyond_quota == 0 {
+        if self.held == 0 || self.core_wait + self.asked == 0 {
             return self.wasted;
         }
         let waits = per(self.core_wait as f64, self.core_time as f64).unwrap_or(0.0);
-        let counted = per(self.busy as f64, (self.busy + self.beyond_quota) as f64);
+        let counted = per(self.busy as f64, self.asked as f64);
         (self.wasted as f64 * (1.0 + waits) * counted.unwrap_or(1.0)) as u128
     }
 
@@ -98,7 +98,10 @@ impl ServiceTotals {
             queue: until_now(&service.queue),
             busy: service.busy_time(now),
             serving: service.serving_time(now),
-            beyond_quota: quota_times(service).iter().map(|it| it.beyond).sum(),
+            asked: match quota_times(service) {
+                [] => 0,
+                _ => until_now(&service.busy) / u128::from(service.core_parts.max(1)),
+            },
             wasted: service.wasted,
             held: until_now(&service.held),
             throttled: until_now(&service.throttled),
