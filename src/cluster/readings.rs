@@ -21,8 +21,6 @@ pub struct QuotaTime {
     pub serving: u128,
     /// For start-up steps.
     pub starting: u128,
-    /// What its work has asked for beyond that, while it was paused or waited for the cores of its node.
-    pub beyond: u128,
 }
 
 /// The load of one node that has `cores` or `memory`.

@@ -36,7 +36,7 @@ pub(crate) fn is_misspelled(word: &str, known: &[&str]) -> bool {
 
 /// "`a`, `b`, `c`", cut where it would fill the screen.
 pub(crate) fn listed(names: &[&str]) -> String {
-    const MAX: usize = 40;
+    const MAX: usize = 50;
     let shown = names.iter().take(MAX);
     let mut text: Vec<String> = shown.map(|name| format!("`{}`", truncated(name))).collect();
     if names.len() > MAX {

@@ -63,7 +63,6 @@ impl Demand {
         let asked = u128::from(self.cores) * u128::from(time.as_nanos());
         let within = asked.min(budget - self.in_period);
         self.in_period += within;
-        self.total.beyond += (asked - within) * periods;
         if self.is_starting {
             self.total.starting += within * periods;
         } else {
