@@ -67,7 +67,8 @@ class World:
 
 def read_world(scenario: Path) -> World:
     tree = driver.read(scenario / WORLD)
-    return World(**tree | {"faults": [Fault(**fault) for fault in tree.get("faults", [])]})
+    tree["faults"] = [Fault(**fault) for fault in tree.get("faults", [])]
+    return World(**tree)
 
 
 def values_of(key: str, node: Any) -> Iterator[Any]:
@@ -153,10 +154,10 @@ def predict(scenario: Path) -> Figures:
     return figures
 
 
-def on_ports(config: Tree, ports: range) -> Tree:
+def on_ports(original: Tree, ports: range) -> Tree:
     """Moves the scenario's addresses to the ports of one run."""
     admin = {"address": "127.0.0.1", "port_value": FIRST_PORT + 1}
-    config = json.loads(json.dumps(config))  # Separates what YAML's anchors have joined.
+    config: Tree = json.loads(json.dumps(original))  # Separates what YAML's anchors have joined.
     config["admin"] = {"address": {"socket_address": admin}}
     for address in values_of("socket_address", config):
         offset = address["port_value"] - FIRST_PORT
