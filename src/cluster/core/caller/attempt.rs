@@ -252,16 +252,16 @@ impl Core {
         is_conclusive: bool,
     ) {
         let (call, task) = (&self.calls[id], &self.tasks[root]);
-        let mut local = self.instances[task.instance].local;
+        let answered = self.instances[task.instance].local;
+        // A new version may forward what the caller's own did not.
+        let local = if task.forwarded {
+            self.instances[self.forwarded[root.index()].asked].local
+        } else {
+            answered
+        };
         let peers = &mut self.peers[call.peers];
-        if self.sites[call.site].needs_leader {
-            let answered = local;
-            if task.forwarded {
-                local = self.instances[self.forwarded[root.index()].asked].local;
-            }
-            if is_conclusive {
-                peers.update_leader(local, answered, outcome);
-            }
+        if is_conclusive && self.sites[call.site].needs_leader {
+            peers.update_leader(local, answered, outcome);
         }
         let attempted = self.now.since(task.sent);
         peers.balancer.ended(self.now, local, attempted, outcome);

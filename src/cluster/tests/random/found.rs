@@ -367,3 +367,22 @@ faults: [{at: 5ms, pause: {service: s}}]
 ",
     );
 }
+
+/// The balancer must learn of the end at the instance that it chose, not at the leader.
+#[test]
+fn a_new_version_forwards_requests_that_any_replica_used_to_serve() {
+    holds(
+        "
+stores: {st: {owner: s}}
+services:
+  s:
+    instances: 3
+    balancer: least_requests
+    replication: {protocol: primary_backup, heartbeat: 10ms, election_timeout: 30ms, reads: any}
+    endpoints: {e: [read: st.t]}
+workloads: {w: {target: s.e, arrivals: {deterministic: {rate: 100/s}}}}
+deployments:
+  - {service: s, at: 200ms, strategy: all_at_once, change: {set: {services.s.endpoints.e: [write: st.t]}}}
+",
+    );
+}
