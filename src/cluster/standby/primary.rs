@@ -42,7 +42,7 @@ enum Phase {
     Unnoticed(Duration),
     /// The agent restarts the server, and keeps the lease.
     Restarting,
-    /// The agent tries in vain to renew the lease. It then demotes its server, this long before the lease expires.
+    /// The agent cannot renew the lease, and retries. It demotes its server `margin` before the lease expires.
     Renewing {
         margin: Duration,
         promotion: Duration,
