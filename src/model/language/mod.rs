@@ -28,7 +28,7 @@ pub(crate) mod policies;
 mod queues;
 mod run;
 mod scenarios;
-mod services;
+pub(crate) mod services;
 mod steps;
 mod stores;
 mod transactions;

@@ -44,8 +44,8 @@ record! {
     }
 }
 
-/// The keys of [`BalancerSettings`].
-const SETTINGS: [&str; 8] = [
+/// The keys that a `balancer` may have beside its kind.
+pub const BALANCER_SETTINGS: [&str; 8] = [
     "outlier_ejection",
     "slow_start",
     "max_per_instance",
@@ -59,9 +59,9 @@ const SETTINGS: [&str; 8] = [
 impl Value for BalancerKey {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
         let (mut kind, mut settings) = (node.clone(), node.clone());
-        if SETTINGS.iter().any(|key| node.get(key).is_some()) {
-            settings.remove_keys(|key| !SETTINGS.contains(&key));
-            kind.remove_keys(|key| SETTINGS.contains(&key));
+        if BALANCER_SETTINGS.iter().any(|key| node.get(key).is_some()) {
+            settings.remove_keys(|key| !BALANCER_SETTINGS.contains(&key));
+            kind.remove_keys(|key| BALANCER_SETTINGS.contains(&key));
             if kind.entries().is_empty() {
                 let usual = node
                     .get("preset")
@@ -89,7 +89,7 @@ impl Value for BalancerKey {
         }
         for form in forms.as_array_mut().into_iter().flatten() {
             if form["type"] == "object" {
-                for key in SETTINGS {
+                for key in BALANCER_SETTINGS {
                     form["properties"][key] = settings["properties"][key].clone();
                 }
             }

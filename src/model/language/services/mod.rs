@@ -2,7 +2,7 @@
 
 mod admission;
 mod autoscale;
-mod balancer;
+pub(crate) mod balancer;
 mod balancer_presets;
 mod balancing;
 mod batching;

@@ -4,22 +4,11 @@ use super::site::{Site, edit};
 use crate::search::catalogue::yaml;
 use crate::search::cure::amount::Amount;
 use crate::search::cure::change::{Caveat, Lever};
-use model::internal::is_stateful;
+use model::internal::{BALANCER_SETTINGS, is_stateful};
 use model::{Discovery, ServiceId, Set};
 use policy::config::EjectionRules;
 use serde_json::Value;
 
-/// The keys that a `balancer` may have beside its kind.
-const BESIDE_KIND: [&str; 8] = [
-    "preset",
-    "merge_window",
-    "wait_for_ready",
-    "reconnect_backoff",
-    "keepalive",
-    "slow_start",
-    "max_per_instance",
-    "outlier_ejection",
-];
 /// Lets callers eject one of two instances.
 const MAX_EJECTION: Amount = Amount::Share(0.5);
 
@@ -37,14 +26,14 @@ fn kind(balancer: &Value) -> Option<&str> {
         .flat_map(|keys| keys.keys());
     let mut kinds = keys
         .map(String::as_str)
-        .filter(|key| !BESIDE_KIND.contains(key));
+        .filter(|key| !BALANCER_SETTINGS.contains(key));
     balancer.as_str().or_else(|| kinds.next())
 }
 
 /// Gives a service another kind of balancer, and keeps what stands beside that.
 fn with_kind(site: &Site<'_>, kind: &str, settings: &str) -> Set {
     let keys = site.value["balancer"].as_object().into_iter().flatten();
-    let kept = keys.filter(|(key, _)| BESIDE_KIND.contains(&key.as_str()));
+    let kept = keys.filter(|(key, _)| BALANCER_SETTINGS.contains(&key.as_str()));
     let kept = String::from_iter(kept.map(|(key, value)| format!(", {key}: {}", yaml(value))));
     if kept.is_empty() && settings == "{}" {
         site.set("balancer", kind)
