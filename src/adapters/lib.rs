@@ -14,6 +14,8 @@
 //! | `tower_budget` | `tower` | retry | `TpsBudget`, under a paused clock of tokio's |
 //! | `aws_smithy` | `aws` | retry | `StandardRetryStrategy` with a `TokenBucket` of its own |
 //!
+//! With the feature `plugins`, the module `plugin` lets a program in any language decide for a layer.
+//!
 //! Crates that read `std::time::Instant` directly cannot be used, because their time cannot be simulated: `recloser`,
 //! `tower-resilience-*`, `circuitbreaker-rs`.
 //!
@@ -31,6 +33,8 @@ mod backon;
 mod failsafe;
 #[cfg(feature = "governor")]
 mod governor;
+#[cfg(feature = "plugins")]
+pub mod plugin;
 mod settings;
 #[cfg(feature = "tower")]
 mod tower_budget;

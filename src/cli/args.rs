@@ -1,5 +1,6 @@
 //! The options that several commands share.
 
+use crate::plugins::Plugins;
 use crate::terminal;
 use api::{Project, Render};
 use clap::ValueEnum;
@@ -9,18 +10,22 @@ use serde::Serialize;
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
-/// New values for the model, by their paths.
+/// New values for the model, by their paths, and the plugins that it needs.
 #[derive(clap::Args, Clone, Debug)]
 pub(crate) struct Sets {
     /// Change a value of the model, such as `policies.browser.timeout=2s`.
     #[arg(long = "set", value_name = "PATH=VALUE")]
     pub(crate) sets: Vec<Set>,
+
+    #[command(flatten)]
+    pub(crate) plugins: Plugins,
 }
 
 impl Sets {
     /// The project of a file, with these changes.
     pub(crate) fn project(&self, file: &Path) -> Project {
-        Project::open(file).with_sets(self.sets.clone())
+        self.plugins
+            .add_to(Project::open(file).with_sets(self.sets.clone()))
     }
 }
 
@@ -44,7 +49,7 @@ impl Values {
 
     /// The project of a file, with these changes.
     pub(crate) fn project(&self, file: &Path) -> Project {
-        Project::open(file).with_sets(self.sets())
+        (self.by_path.plugins).add_to(Project::open(file).with_sets(self.sets()))
     }
 
     /// The same for an experiment. On standard input, it names its model from the current folder.

@@ -4,7 +4,7 @@ use crate::args::{Assumptions, Changes, Output, Threads, input_file};
 use crate::exit::Exit;
 use crate::files::save;
 use crate::work;
-use api::{DiagnoseRequest, Project, Render};
+use api::{DiagnoseRequest, Render};
 use std::path::PathBuf;
 
 /// Options of `explain`.
@@ -82,7 +82,7 @@ pub(crate) fn explain(args: ExplainArgs) -> Result<Exit, Exit> {
         );
         return Err(Exit::bad_input(why));
     }
-    let job = request.of_run(run, Project::open(&input));
+    let job = request.of_run(run, changes.values.project(&input));
     let out_dir = output.out.as_ref().map(|_| output.open(&job)).transpose()?;
     let answer = work::answer(job, args.threads.threads)?;
     output.format.print(&answer.result);

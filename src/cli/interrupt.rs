@@ -26,6 +26,7 @@ pub(crate) fn stop_on_signal(progress: &Arc<Progress>) -> Result<(), Exit> {
     let stop = move |signal: u8| {
         SIGNAL.store(signal, Relaxed);
         if FIRST.get_or_init(Stopwatch::start).seconds() > SAME_S {
+            crate::plugins::stop();
             std::process::exit(code().into());
         }
         if progress.is_stopped() {

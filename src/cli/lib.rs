@@ -21,6 +21,7 @@ mod manual;
 mod merge;
 mod messages;
 mod new;
+mod plugins;
 mod program;
 mod progress;
 mod prometheus;
@@ -52,7 +53,7 @@ pub fn main(words: Vec<OsString>) -> u8 {
     let matches = help::command().try_get_matches_from(words);
     let args = matches.and_then(|matches| Args::from_arg_matches(&matches));
     let args = args.unwrap_or_else(|error| with_hint(error).exit());
-    args.command.run().unwrap_or_else(|exit| exit).report()
+    plugins::around(|| args.command.run().unwrap_or_else(|exit| exit)).report()
 }
 
 /// A file in the place of a command was probably meant to be run.

@@ -9,12 +9,14 @@ use study::sweep::Program;
 /// The executable has a checksum for each of this many parts; together they are unlikely to collide.
 const PARTS: u64 = 4;
 
-/// The build that is running.
+/// The build that is running, with its plugins.
 pub(crate) fn program() -> Program {
-    match Host::get() {
+    let mut program = match Host::get() {
         Some(host) => host.program.clone(),
         None => program_in(&std::env::current_exe().unwrap_or_default()),
-    }
+    };
+    program.hash += &crate::plugins::versions();
+    program
 }
 
 /// The version, and a checksum of the executable or the shared library that has the code.

@@ -6,6 +6,7 @@ use crate::exit::Exit;
 use crate::files::{open, save};
 use crate::host::Dask;
 use crate::messages::warn;
+use crate::plugins::Plugins;
 use crate::program::program;
 use crate::progress::{rough_duration, with_progress};
 use crate::shard::Shard;
@@ -13,6 +14,7 @@ use crate::{terminal, work};
 use api::{
     Answer, ErrorKind, PlannedSweep, Progress, Project, Remaining, Render, Set, SweepResult,
 };
+use serde_json::Value as Json;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use study::OutDir;
@@ -48,7 +50,7 @@ pub(crate) struct SweepArgs {
     shard: Option<Shard>,
 
     /// Run the cells on the Dask cluster with this scheduler, such as `tcp://10.0.0.1:8786`; needs the Python package.
-    #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["dry_run", "shard"])]
+    #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["dry_run", "shard", "commands"])]
     dask: Option<String>,
 
     /// What to print; `json` is a plan for schedulers, and needs `--dry-run`.
@@ -176,7 +178,9 @@ pub(crate) fn finish(
 
 fn dry_run(args: &SweepArgs, planned: &PlannedSweep, folder: &Path) -> Result<Exit, Exit> {
     if args.format == Format::Json {
-        terminal::print_json(&planned.tasks(folder, args.shards, &args.changes.values.sets()));
+        let values = &args.changes.values;
+        let plan = planned.tasks(folder, args.shards, &values.sets());
+        terminal::print_json(&with_plugins(plan, &values.by_path.plugins));
         return Ok(Exit::Done);
     }
     let threads = work::pool(args.threads.threads)?.current_num_threads();
@@ -191,6 +195,19 @@ fn dry_run(args: &SweepArgs, planned: &PlannedSweep, folder: &Path) -> Result<Ex
         estimate(&left, threads)
     ));
     Ok(Exit::Done)
+}
+
+/// A plan whose tasks start the plugins, too.
+fn with_plugins(plan: String, plugins: &Plugins) -> String {
+    if plugins.is_empty() {
+        return plan;
+    }
+    let mut plan: Json = serde_json::from_str(&plan).expect("a plan is JSON");
+    let tasks = plan["tasks"].as_array_mut().into_iter().flatten();
+    for command in tasks.filter_map(|task| task["command"].as_array_mut()) {
+        command.extend(plugins.words().into_iter().map(Json::from));
+    }
+    study::to_json(&plan)
 }
 
 /// How long the missing cells take.

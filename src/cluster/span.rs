@@ -60,7 +60,8 @@ pub enum SpanFact {
     Sent {
         /// Its number from now on.
         task: TaskId,
-        /// The call.
+        /// The call. If that has ended with a timeout that does not cancel, the number is `u32::MAX`, and nothing waits for
+        /// the attempt.
         call: CallId,
         /// The number of the attempt, from 0.
         attempt: u8,

@@ -5,7 +5,9 @@ use clock::Duration;
 use policy::Outcome;
 
 pub use crate::language::policies::effective::effective_layers;
+pub use crate::language::policies::element::CANCELS;
 pub use crate::language::services::balancer::BALANCER_SETTINGS;
+pub use crate::syntax::quantity::parse_duration;
 pub use crate::syntax::set::ModelPath;
 pub use crate::types::actions::{
     Action, actions, actions_in_any_version, handler_actions, has_action,

@@ -4,16 +4,16 @@
 //! accepts, which limits the callee's cost of refusing. No request is throttled while the callee accepts one in
 //! `k`, and some requests are always sent, to notice when it accepts them again.
 //!
-//! A request is accepted unless its outcome is [`Outcome::Rejected`] or [`Outcome::Unavailable`]: errors and
+//! By default, a request is accepted unless its outcome is [`Outcome::Rejected`] or [`Outcome::Unavailable`]: errors and
 //! timeouts come from callees that accepted it. Requests count when they end, so that a slow callee is not
 //! taken for one that refuses. Throttled requests count immediately, as not accepted; this is how the throttled
 //! share grows with the demand.
 
-use crate::config::ClientThrottleConfig;
+use crate::config::{ClientThrottleConfig, LayerOptions};
 use crate::driver::Env;
 use crate::frame::{Frame, Root};
 use crate::layer::Descend;
-use crate::outcome::Outcome;
+use crate::outcome::{Outcome, OutcomeSet};
 use crate::rejected::Rejected;
 use crate::scoped::Scoped;
 use crate::slices::Slices;
@@ -42,6 +42,10 @@ pub struct ClientThrottle {
 
 /// The window advances in steps of a twelfth: 10 s with the book's two minutes.
 const SLICES: u32 = 12;
+
+const REFUSALS: OutcomeSet = OutcomeSet::NONE
+    .with(Outcome::Rejected)
+    .with(Outcome::Unavailable);
 
 #[derive(Clone, Copy, Debug, Default)]
 struct Counts {
@@ -93,8 +97,7 @@ impl ClientThrottle {
     /// A request that was sent ended. One that was given up without an outcome is not recorded.
     #[inline]
     pub fn record(&mut self, now: Instant, outcome: Outcome) {
-        let accepted = !matches!(outcome, Outcome::Rejected | Outcome::Unavailable);
-        self.count(now, accepted);
+        self.count(now, !REFUSALS.contains(outcome));
     }
 
     /// The share of requests that is refused just now, 0 to below 1.
@@ -121,13 +124,19 @@ const ADMITTED: u32 = 1;
 #[derive(Clone, Debug)]
 pub(crate) struct ClientThrottleLayer {
     throttles: Scoped<ClientThrottle>,
+    failure_on: OutcomeSet,
 }
 
 impl ClientThrottleLayer {
-    pub(crate) fn new(config: &ClientThrottleConfig, instances: u32) -> Self {
+    pub(crate) fn new(
+        config: &ClientThrottleConfig,
+        options: LayerOptions,
+        instances: u32,
+    ) -> Self {
         let fresh = ClientThrottle::new(config);
         Self {
             throttles: Scoped::new(config.scope, instances, fresh),
+            failure_on: options.throttle_on.unwrap_or(REFUSALS),
         }
     }
 
@@ -155,12 +164,18 @@ impl ClientThrottleLayer {
         }
     }
 
-    /// A refusal by an inner layer counts like one by the callee.
     #[inline]
-    pub(crate) fn record(&mut self, now: Instant, outcome: Outcome, frame: &mut Frame) {
+    pub(crate) fn record(
+        &mut self,
+        now: Instant,
+        outcome: Outcome,
+        by_caller: bool,
+        frame: &mut Frame,
+    ) {
         let Frame { state, index, .. } = core::mem::take(frame);
         if state == ADMITTED {
-            self.throttles.get(index).record(now, outcome);
+            let accepted = !self.failure_on.covers(outcome, by_caller);
+            self.throttles.get(index).count(now, accepted);
         }
     }
 

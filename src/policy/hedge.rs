@@ -97,6 +97,14 @@ impl Hedge {
         frame.state & ((1 << STARTED_SHIFT) - 1)
     }
 
+    /// The frame of a call that is one detached copy. It sends no others, and owes the budget nothing.
+    pub(crate) fn with_only(copy: usize) -> Frame {
+        Frame {
+            state: 1 << copy | FROZEN,
+            ..Frame::default()
+        }
+    }
+
     /// A call arrives, and its first copy starts. `more` says whether there is a number left for another
     /// attempt, here and below.
     pub(crate) fn begin(

@@ -83,16 +83,16 @@ impl Layer {
                 Self::CircuitBreaker(BreakerLayer::new(c, options, instances))
             }
             LayerConfig::RateLimit(c) => {
-                Self::RateLimit(RateLimitLayer::new(c, options.cost, instances))
+                Self::RateLimit(RateLimitLayer::new(c, options, instances))
             }
             LayerConfig::Bulkhead(c) => Self::Bulkhead(BulkheadLayer::new(c, options, instances)),
-            LayerConfig::Timeout(span) => Self::Timeout(TimeoutLayer::new(*span)),
+            LayerConfig::Timeout(span) => Self::Timeout(TimeoutLayer::new(*span, options.detaches)),
             LayerConfig::Hedge(_) => unreachable!("a hedge is not a layer of one path"),
             LayerConfig::ConcurrencyLimit(c) => {
                 Self::ConcurrencyLimit(ConcurrencyLayer::new(c, instances))
             }
             LayerConfig::ClientThrottle(c) => {
-                Self::ClientThrottle(ClientThrottleLayer::new(c, instances))
+                Self::ClientThrottle(ClientThrottleLayer::new(c, options, instances))
             }
             LayerConfig::Custom(c) => Self::Custom(CustomLayer::new(c, instances)),
         }
@@ -179,13 +179,10 @@ impl Layer {
                 Ascend::Pass(outcome)
             }
             Self::ClientThrottle(layer) => {
-                layer.record(now, outcome, frame);
+                layer.record(now, outcome, root.is_refused(), frame);
                 Ascend::Pass(outcome)
             }
-            Self::Timeout(layer) => {
-                layer.disarm(id, frame, out);
-                Ascend::Pass(outcome)
-            }
+            Self::Timeout(layer) => layer.record(id, outcome, frame, out),
             Self::Custom(layer) => layer.record(id, now, outcome, root, frame, env, out),
         }
     }

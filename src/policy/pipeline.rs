@@ -118,22 +118,32 @@ impl Pipeline {
     /// The model language's name of the layer that a timer belongs to.
     #[inline]
     pub fn layer_name(&self, timer: TimerId) -> Option<&'static str> {
-        match self.slot_owner(timer)? {
-            SlotOwner::Outside(at) => Some(self.layers[at].name()),
-            SlotOwner::Hedge => Some("hedge"),
-            SlotOwner::Inside(_, at) => Some(self.layers[self.outside + at].name()),
+        self.slot_owner(timer)?;
+        Some(self.layer_of(timer).map_or("hedge", Layer::name))
+    }
+
+    /// The position of the layer that a slot belongs to; `None` for the hedge.
+    #[inline]
+    pub(crate) fn position_of(&self, slot: TimerId) -> Option<usize> {
+        match self.slot_owner(slot)? {
+            SlotOwner::Outside(at) => Some(at),
+            SlotOwner::Hedge => None,
+            SlotOwner::Inside(_, at) => Some(self.outside + at),
         }
+    }
+
+    #[inline]
+    pub(crate) fn layer_of(&self, slot: TimerId) -> Option<&Layer> {
+        Some(&self.layers[self.position_of(slot)?])
     }
 
     /// The duration of a timer that is always the same, such as that of a constant timeout or hedging delay. A
     /// driver can keep such timers in a queue instead of a heap.
     pub fn is_constant_timeout(&self, timer: TimerId) -> Option<Duration> {
-        let layer = match self.slot_owner(timer)? {
-            SlotOwner::Outside(at) => &self.layers[at],
-            SlotOwner::Hedge => return self.hedge.as_ref()?.constant(),
-            SlotOwner::Inside(_, at) => &self.layers[self.outside + at],
-        };
-        match layer {
+        if let SlotOwner::Hedge = self.slot_owner(timer)? {
+            return self.hedge.as_ref()?.constant();
+        }
+        match self.layer_of(timer)? {
             Layer::Timeout(layer) => layer.constant(),
             _ => None,
         }

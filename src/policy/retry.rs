@@ -8,6 +8,7 @@ use crate::backoff;
 use crate::config::{self, Heed, LayerOptions, RetryConfig};
 use crate::driver::{Action, Attempt, Env, Pushback, Sink, TimerId};
 use crate::frame::{Frame, Root};
+use crate::java_backoff;
 use crate::layer::{Ascend, Descend, Fired};
 use crate::outcome::Outcome;
 use crate::retry_budget::{Drawn, RetryBudget};
@@ -226,9 +227,10 @@ impl RetryLayer {
         } else {
             call.word()
         };
-        let delay = backoff::jittered(backoff, self.config.jitter, n, base, memory, &mut || {
-            env.random()
-        });
+        let (jitter, random) = (self.config.jitter, &mut || env.random());
+        let delay = (self.options.library)
+            .and_then(|_| java_backoff::delay(*backoff, jitter, &self.options, n, random))
+            .unwrap_or_else(|| backoff::jittered(backoff, jitter, n, base, memory, random));
         match (self.config.heed, pushback) {
             (Heed::Clamp, Pushback::After(wish)) => {
                 let range = self.options.clamp;

@@ -39,6 +39,23 @@ impl<T: Copy + Default + AddAssign + SubAssign> Slices<T> {
         self.sum += amount;
     }
 
+    /// Adds to the slice of an earlier time, unless that has expired.
+    pub(crate) fn add_earlier(&mut self, now: Instant, then: Instant, amount: T) {
+        self.advance(now);
+        let age = (self.end - 1).saturating_sub(then.as_nanos()) / self.width;
+        let count = self.slots.len();
+        if age < count as u64 {
+            self.slots[(self.running + count - age as usize) % count] += amount;
+            self.sum += amount;
+        }
+    }
+
+    /// Forgets everything, and aligns the slices to this time from now on.
+    pub(crate) fn restart(&mut self, now: Instant) {
+        self.clear();
+        self.end = now.as_nanos().saturating_add(self.width);
+    }
+
     #[inline]
     pub(crate) fn sum(&mut self, now: Instant) -> T {
         self.advance(now);

@@ -3,20 +3,23 @@
 use crate::config::Span;
 use crate::driver::{Action, Env, Sink, TimerId};
 use crate::frame::Frame;
-use crate::layer::Fired;
+use crate::layer::{Ascend, Fired};
 use crate::outcome::Outcome;
 use clock::{Duration, Instant};
 
 const ARMED: u32 = 1;
+/// The timeout has fired, and this call is what it has left running.
+const DETACHED: u32 = 2;
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct TimeoutLayer {
     span: Span,
+    pub(crate) detaches: bool,
 }
 
 impl TimeoutLayer {
-    pub(crate) fn new(span: Span) -> Self {
-        Self { span }
+    pub(crate) fn new(span: Span, detaches: bool) -> Self {
+        Self { span, detaches }
     }
 
     pub(crate) fn constant(&self) -> Option<Duration> {
@@ -50,6 +53,32 @@ impl TimeoutLayer {
             state: ARMED,
             ..Frame::default()
         }
+    }
+
+    /// The frame of a call that goes on after the timeout.
+    pub(crate) fn detached() -> Frame {
+        Frame {
+            state: DETACHED,
+            ..Frame::default()
+        }
+    }
+
+    /// The inner call has ended. A detached one ends here, because the outer layers have had its timeout.
+    #[inline]
+    pub(crate) fn record(
+        &self,
+        id: TimerId,
+        outcome: Outcome,
+        frame: &mut Frame,
+        out: &mut impl Sink,
+    ) -> Ascend {
+        if frame.state == DETACHED {
+            core::hint::cold_path();
+            out.push(Action::Finish(outcome));
+            return Ascend::Wait;
+        }
+        self.disarm(id, frame, out);
+        Ascend::Pass(outcome)
     }
 
     /// The inner call has ended, or is given up.

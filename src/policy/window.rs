@@ -41,7 +41,8 @@ impl Tally {
                     Opens::Above => share > rate,
                 }
         };
-        reaches(self.failed, limits.failure_rate)
+        self.failed > limits.most_failures
+            || reaches(self.failed, limits.failure_rate)
             || limits
                 .slow_rate
                 .is_some_and(|rate| reaches(self.slow, rate))
@@ -70,6 +71,8 @@ impl SubAssign for Tally {
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(crate) struct Limits {
     pub(crate) failure_rate: f64,
+    /// It also opens with more failures than this.
+    pub(crate) most_failures: u32,
     pub(crate) slow_rate: Option<f64>,
     pub(crate) opens: Opens,
 }
@@ -223,10 +226,26 @@ impl Window {
         limits.is_some_and(|limits| sum.total >= minimum && sum.exceeds(limits))
     }
 
-    /// Adds to the sums of a window of time.
-    pub(crate) fn add(&mut self, now: Instant, calls: Tally) {
-        if let Self::Time { calls: sums, .. } = self {
-            sums.add(now, calls);
+    /// Adds to the sums of a window of time, as of the time `then` if its buckets are aligned.
+    pub(crate) fn add(&mut self, now: Instant, then: Instant, amount: Tally) {
+        match self {
+            Self::Time {
+                calls: Buckets::Epoch(calls),
+                ..
+            } => calls.add_earlier(now, then, amount),
+            Self::Time { calls, .. } => _ = calls.add(now, amount),
+            _ => {}
+        }
+    }
+
+    /// Empties the window. Aligned buckets count from this time on.
+    pub(crate) fn restart(&mut self, now: Instant) {
+        match self {
+            Self::Time {
+                calls: Buckets::Epoch(calls),
+                ..
+            } => calls.restart(now),
+            _ => self.clear(),
         }
     }
 

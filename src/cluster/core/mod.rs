@@ -151,6 +151,10 @@ pub(crate) struct Core {
     /// Whether any policy is more than a constant timeout.
     has_pipelines: bool,
     fallbacks: caller::state::Fallbacks,
+    /// The calls that go on after a timeout, each with the timer of that.
+    detached: std::collections::BTreeMap<CallId, policy::TimerId>,
+    /// As `timers`: when each is due. Only kept for calls that may be detached.
+    timers_due: Vec<Instant>,
     /// The distributions of the policies.
     pub(crate) policy_samplers: Vec<Sampler>,
     /// The pushback in the refusal that is about to be reported to a policy.
@@ -292,6 +296,8 @@ impl Core {
             permits: Permits::default(),
             pushback: Pushback::None,
             fallbacks: Default::default(),
+            detached: Default::default(),
+            timers_due: Vec::new(),
             policy_samplers: model.policy_spans.iter().map(sampler::lower).collect(),
             network: Network::new(model),
             paused: 0,
@@ -390,6 +396,7 @@ impl Core {
         (0..self.services[service as usize].instances).map(move |local| first + local)
     }
 
+    /// The calls for which a task or a workload waits.
     pub(crate) fn live_calls(&self) -> impl Iterator<Item = CallId> {
         let mut live = vec![true; self.calls.slots()];
         // A limit may have stopped the run before the calls were removed whose callers are gone.
@@ -398,6 +405,7 @@ impl Core {
             .free_slots()
             .iter()
             .chain(&self.urgent_work.orphaned_calls)
+            .chain(self.detached.keys())
         {
             live[slot.index()] = false;
         }

@@ -396,7 +396,10 @@ fn is_at_most_a_timeout(model: &Model, policy: Option<PolicyId>) -> bool {
         let Policy { name: _, config } = &model.policies[policy];
         match &config.layers[..] {
             [] => true,
-            [layer] => matches!(layer.config, LayerConfig::Timeout(Span::Constant(_))),
+            [layer] => {
+                matches!(layer.config, LayerConfig::Timeout(Span::Constant(_)))
+                    && !layer.options.detaches
+            }
             _ => false,
         }
     })

@@ -72,6 +72,8 @@ pub(super) fn never_fire(graph: &Graph<'_>, out: &mut Warnings<'_>) {
                     ),
                     format!("make it shorter than {shorter}, or remove it"),
                 ),
+                // The call goes on after it, until an inner timeout ends it.
+                _ if layer.options.detaches => outside = None,
                 _ => outside = Some(*time),
             }
         }

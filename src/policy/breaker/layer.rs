@@ -36,10 +36,11 @@ impl BreakerLayer {
             let mut state = old.state;
             if let State::HalfOpen { admitted, ended } = &mut state {
                 // The probes in flight report to the old breaker.
-                *admitted = ended.total.min(*admitted);
+                *admitted = i64::from(ended.total).min(*admitted);
             }
-            (new.window, new.evaluate_at) = (old.window.clone(), old.evaluate_at);
-            new.transition_to(state);
+            new.transition_to(old.since, state);
+            (new.window, new.due) = (old.window.clone(), old.due);
+            (new.current_open_for, new.is_tripped) = (old.current_open_for, old.is_tripped);
         }
         (self.open, self.half_open) = old.counts();
     }
@@ -124,10 +125,7 @@ impl BreakerLayer {
             self.watch(
                 index,
                 #[inline(always)]
-                |breaker| {
-                    let failed = breaker.failure_on.covers(outcome, by_caller);
-                    breaker.end(now, permit, failed);
-                },
+                |breaker| breaker.end(now, permit, |set| set.covers(outcome, by_caller)),
             );
         }
     }

@@ -1,19 +1,23 @@
-//! Circuit breaker: closed, open, half-open, with the behaviour of Resilience4j, Polly or Hystrix.
+//! Circuit breaker: closed, open, half-open.
 //!
 //! While closed, it records calls in a window, and opens if too many failed or were slow. While open, it
 //! refuses calls until its time has passed. While half-open, it admits a fixed number of probes, and decides by
-//! the first calls that end. [`BreakerConfig`] selects the details in which the three implementations differ.
+//! the first calls that end. [`BreakerConfig`] selects the details in which libraries differ. [`libraries`] has the
+//! rules that only one of them follows, and [`transitions`] the changes of state.
 
 mod layer;
+mod libraries;
+mod transitions;
 
 use crate::config::{
-    BreakerConfig, Counts, EndOfOpen, Extended, Judged, Late, Released, Window as Calls,
+    BreakerConfig, BreakerOptions, EndOfOpen, Extended, Judged, Late, Library, Released,
 };
 use crate::outcome::{Outcome, OutcomeSet};
 use crate::rejected::Rejected;
 use crate::window::{Limits, Tally, Window};
 use clock::{Duration, Instant};
 pub(crate) use layer::BreakerLayer;
+use libraries::Counting;
 
 /// A circuit breaker.
 ///
@@ -23,16 +27,19 @@ pub(crate) use layer::BreakerLayer;
 /// With a window of `n` consecutive failures and `slow_call`, `n` consecutive slow calls open the breaker as
 /// well; probes are always judged by `failure_rate` and the rate of slow calls.
 ///
-/// A breaker that is evaluated at fixed times ([`Judged::Every`]) has no timer: the next call of a method
-/// catches up with these times. A call at exactly such a time comes after the evaluation.
+/// A breaker has no timer: the next call of a method catches up with what was due at fixed times. A call at exactly
+/// the time of an evaluation ([`Judged::Every`]) comes after that.
 #[derive(Clone, Debug)]
 pub struct CircuitBreaker {
     limits: Limits,
     slow_from: Duration,
     failure_on: OutcomeSet,
     judged: Judged,
-    /// Calls count when they start: see [`Counts::Started`].
-    counts_starts: bool,
+    counting: Counting,
+    library: Option<Library>,
+    options: BreakerOptions,
+    /// Whether none of the rules in [`libraries`] applies.
+    is_plain: bool,
     late: Late,
     released: Released,
     end_of_open: EndOfOpen,
@@ -43,9 +50,14 @@ pub struct CircuitBreaker {
     state: State,
     /// Counts the changes of state, skipping 0; a permit carries the epoch that it was given in.
     epoch: u32,
-    /// When it is judged next, in nanoseconds; [`NEVER`] unless it is closed and judged at fixed
-    /// times.
-    evaluate_at: u64,
+    /// When the state began. While it is closed, its window and its evaluations may count from then.
+    since: Instant,
+    /// How long it is open this time, or was the last time.
+    current_open_for: Duration,
+    /// Hystrix: whether the last evaluation was bad, so that the next call opens it.
+    is_tripped: bool,
+    /// When something is due without a call, in nanoseconds; otherwise [`NEVER`].
+    due: u64,
 }
 
 const NEVER: u64 = u64::MAX;
@@ -77,8 +89,8 @@ enum State {
         ends: Option<Instant>,
     },
     HalfOpen {
-        /// Probes admitted, minus those returned.
-        admitted: u32,
+        /// Probes admitted, minus those returned; Resilience4j returns more than it has admitted.
+        admitted: i64,
         /// Calls that have ended while it is half-open.
         ended: Tally,
     },
@@ -92,32 +104,37 @@ impl CircuitBreaker {
     }
 
     /// The same with options.
-    pub fn extended(Extended { config, options }: &Extended<BreakerConfig>) -> Self {
+    pub fn extended(extended: &Extended<BreakerConfig>) -> Self {
+        let Extended { config, options } = extended;
         let probes = config.half_open_calls.max(1);
-        Self {
-            limits: Limits {
-                failure_rate: config.failure_rate,
-                slow_rate: config.slow_call.map(|slow| slow.rate),
-                opens: options.opens,
-            },
+        let counting = Counting::of(extended);
+        let mut breaker = Self {
+            limits: libraries::limits(extended),
             slow_from: config
                 .slow_call
                 .map_or(Duration::MAX, |slow| slow.longer_than),
             failure_on: config.failure_on,
             judged: config.judged,
-            counts_starts: options.counts == Counts::Started
-                && matches!(config.window, Calls::Time { .. }),
+            counting,
+            library: options.library,
+            options: options.breaker,
+            is_plain: libraries::is_plain(extended),
             late: config.late,
             released: config.released,
             end_of_open: config.end_of_open,
             open_for: config.open_for,
             probes,
             judged_by: config.half_open_minimum.unwrap_or(probes).clamp(1, probes),
-            window: Window::new(config.window, config.alignment, config.minimum_calls),
+            window: counting.window(config),
             state: State::Closed,
             epoch: 1,
-            evaluate_at: next_evaluation(config.judged, Instant::ZERO).unwrap_or(NEVER),
-        }
+            since: Instant::ZERO,
+            current_open_for: config.open_for,
+            is_tripped: false,
+            due: NEVER,
+        };
+        breaker.start();
+        breaker
     }
 
     /// Requests a permit for a call.
@@ -128,32 +145,27 @@ impl CircuitBreaker {
     /// without a free probe (which then depends on the end of another one).
     #[inline(always)]
     pub fn admit(&mut self, now: Instant) -> Result<Permit, Rejected> {
-        self.advance(now);
-        if self.counts_starts {
-            core::hint::cold_path();
-            let start = Tally {
-                total: 1,
-                ..Tally::default()
-            };
-            self.window.add(now, start);
+        if !self.is_plain {
+            return self.admit_by_library(now);
         }
-        match &mut self.state {
-            State::Closed => {}
-            State::Open { ends } => {
-                if ends.is_none_or(|ends| now < ends) {
-                    return Err(Rejected { retry_at: *ends });
-                }
-                self.transition_to(State::HalfOpen {
-                    admitted: 1,
-                    ended: Tally::default(),
-                });
+        self.advance(now);
+        self.pass(now)
+    }
+
+    /// Gives a permit if the state allows it.
+    #[inline(always)]
+    fn pass(&mut self, now: Instant) -> Result<Permit, Rejected> {
+        if let State::Open { ends } = self.state {
+            if ends.is_none_or(|ends| now < ends) {
+                return Err(Rejected { retry_at: ends });
             }
-            State::HalfOpen { admitted, .. } => {
-                if *admitted >= self.probes {
-                    return Err(Rejected { retry_at: None });
-                }
-                *admitted += 1;
+            self.half_open(now);
+        }
+        if let State::HalfOpen { admitted, .. } = &mut self.state {
+            if *admitted >= self.probes.into() {
+                return Err(Rejected { retry_at: None });
             }
+            *admitted += 1;
         }
         Ok(Permit {
             epoch: self.epoch,
@@ -165,11 +177,16 @@ impl CircuitBreaker {
     /// failure if `failure_on` contains its outcome.
     #[inline]
     pub fn record(&mut self, now: Instant, permit: Permit, outcome: Outcome) {
-        self.end(now, permit, self.failure_on.contains(outcome));
+        self.end(now, permit, |outcomes| outcomes.contains(outcome));
     }
 
     #[inline(always)]
-    fn end(&mut self, now: Instant, permit: Permit, failed: bool) {
+    fn end(&mut self, now: Instant, permit: Permit, is_among: impl Fn(OutcomeSet) -> bool) {
+        let failed = is_among(self.failure_on);
+        if !self.is_plain {
+            let is_ignored = is_among(self.options.ignore_on);
+            return self.end_by_library(now, permit, (!is_ignored).then_some(failed));
+        }
         self.advance(now);
         if self.counts(&permit) {
             let slow = now.since(permit.admitted) > self.slow_from;
@@ -179,29 +196,34 @@ impl CircuitBreaker {
 
     /// A call was given up, and its outcome is unknown: see [`Released`].
     pub fn release(&mut self, now: Instant, permit: Permit) {
-        self.advance(now);
-        let counts = self.counts(&permit);
-        match (self.released, &mut self.state) {
-            (Released::GivesBack, State::HalfOpen { admitted, .. })
-                if permit.epoch == self.epoch =>
-            {
-                *admitted -= 1;
+        match self.released {
+            _ if self.options.fails_when_released => {
+                self.end(now, permit, |outcomes| outcomes.contains(Outcome::Timeout));
             }
-            (Released::Succeeds, _) if counts => {
-                let slow = now.since(permit.admitted) > self.slow_from;
-                self.count(now, false, slow);
+            Released::GivesBack => self.end_by_library(now, permit, None),
+            Released::Succeeds => self.end_by_library(now, permit, Some(false)),
+            Released::Reopens => {
+                let now = self.own_time(now);
+                self.advance(now);
+                if self.counts(&permit) && matches!(self.state, State::HalfOpen { .. }) {
+                    self.reopen(now);
+                }
             }
-            (Released::Reopens, State::HalfOpen { .. }) if counts => self.open(now),
-            _ => {}
         }
     }
 
     /// The state that a call would meet now: an open breaker whose time has passed is half-open.
     #[inline]
     pub fn state(&mut self, now: Instant) -> BreakerState {
+        let now = if self.is_plain {
+            now
+        } else {
+            self.own_time(now)
+        };
         self.advance(now);
         match self.state {
             State::Open { ends: Some(ends) } if now >= ends => BreakerState::HalfOpen,
+            State::Closed if self.is_tripped => BreakerState::Open,
             _ => self.last_state(),
         }
     }
@@ -224,21 +246,7 @@ impl CircuitBreaker {
     // Inlined for the caller that is on the path of every call.
     #[inline(always)]
     fn count(&mut self, now: Instant, failed: bool, slow: bool) {
-        if self.counts_starts {
-            let end = Tally {
-                total: 0,
-                ..Tally::one(failed, slow)
-            };
-            self.window.add(now, end);
-        }
         match &mut self.state {
-            State::Closed if self.counts_starts => {
-                if (failed || slow || self.judged == Judged::EveryCall)
-                    && self.window.is_bad(now, self.limits)
-                {
-                    self.open(now);
-                }
-            }
             State::Closed => {
                 let is_judged = match self.judged {
                     Judged::EveryCall => true,
@@ -254,7 +262,7 @@ impl CircuitBreaker {
                 *ended += Tally::one(failed, slow);
                 if ended.total >= self.judged_by {
                     if ended.exceeds(self.limits) {
-                        self.open(now);
+                        self.reopen(now);
                     } else {
                         self.close(now);
                     }
@@ -264,81 +272,15 @@ impl CircuitBreaker {
         }
     }
 
-    /// Catches up with the fixed times up to `now`.
-    #[inline]
-    fn advance(&mut self, now: Instant) {
-        if now.as_nanos() >= self.evaluate_at {
-            self.evaluate_past(now);
-        }
-    }
-
-    /// Evaluates the window at each fixed time up to `now`: the first time with all recorded calls, later ones
-    /// with those that are still in the window. Nothing changes in between.
-    #[cold]
-    fn evaluate_past(&mut self, now: Instant) {
-        if self.evaluate_at == NEVER {
-            // The clock ends here.
-            return;
-        }
-        let mut at = self.evaluate_at;
-        while at <= now.as_nanos() {
-            let before = Instant::from_nanos(at - 1);
-            if self.window.is_bad(before, self.limits) {
-                return self.open(Instant::from_nanos(at));
-            }
-            let change = self.window.next_change(before).map(Instant::from_nanos);
-            match change.and_then(|change| next_evaluation(self.judged, change)) {
-                Some(next) => at = next,
-                None => break,
-            }
-        }
-        self.evaluate_at = next_evaluation(self.judged, now).unwrap_or(NEVER);
-    }
-
-    #[cold]
-    fn open(&mut self, now: Instant) {
-        let ends = now
-            .checked_add(self.open_for)
-            .and_then(|end| match self.end_of_open {
-                EndOfOpen::At => Some(end),
-                EndOfOpen::After => end.checked_add(Duration::from_nanos(1)),
-            });
-        self.transition_to(State::Open { ends });
-        self.evaluate_at = NEVER;
-    }
-
-    #[cold]
-    fn close(&mut self, now: Instant) {
-        if !self.counts_starts {
-            self.window.clear();
-        }
-        self.transition_to(State::Closed);
-        self.evaluate_at = next_evaluation(self.judged, now).unwrap_or(NEVER);
-    }
-
-    fn transition_to(&mut self, state: State) {
-        self.state = state;
-        self.epoch = self.epoch.checked_add(1).unwrap_or(1);
-    }
-
     /// Whether no probe is in flight. If late calls count, they may have taken the place of probes.
     #[cfg(test)]
     fn is_idle(&self) -> bool {
         match (self.state, self.late) {
-            (State::HalfOpen { admitted, ended }, Late::Ignored) => admitted == ended.total,
-            (State::HalfOpen { admitted, ended }, Late::Counts) => admitted <= ended.total,
+            (State::HalfOpen { admitted, ended }, Late::Ignored) => admitted == ended.total.into(),
+            (State::HalfOpen { admitted, ended }, Late::Counts) => admitted <= ended.total.into(),
             _ => true,
         }
     }
-}
-
-/// The first of the fixed times after `now`, in nanoseconds.
-fn next_evaluation(judged: Judged, now: Instant) -> Option<u64> {
-    let Judged::Every(span) = judged else {
-        return None;
-    };
-    let span = span.as_nanos().max(1);
-    (now.as_nanos() / span).checked_add(1)?.checked_mul(span)
 }
 
 #[cfg(test)]

@@ -133,6 +133,16 @@ impl BulkheadLayer {
         }
     }
 
+    /// A call that may be waiting has another token from now on.
+    pub(crate) fn rename(&mut self, frame: &Frame, token: Token) {
+        if matches!(frame.state, QUEUED | TIMED) {
+            let bulkhead = self.bulkheads.get(frame.index);
+            if let Some(place) = frame.word.checked_sub(bulkhead.first) {
+                bulkhead.queue[place as usize] = Some(token);
+            }
+        }
+    }
+
     /// The call has waited for `max_wait`.
     pub(crate) fn fire(&mut self, frame: &mut Frame) -> Fired {
         if frame.state != TIMED {

@@ -3,7 +3,9 @@
 //! Programs may name every field of a struct such as [`RetryConfig`](super::RetryConfig), and would not compile if it
 //! got another one. So all further settings are *options*, in structs that may grow.
 
-use super::{ClampRange, Counts, LayerConfig, Opens, PolicyConfig};
+use super::{BreakerOptions, ClampRange, Counts, LayerConfig, Opens, PolicyConfig};
+use crate::outcome::OutcomeSet;
+use clock::Duration;
 use core::ops::{Deref, DerefMut};
 
 /// A configuration, to which it dereferences, and its options. Types that take one have a constructor `extended`
@@ -49,6 +51,45 @@ pub struct LayerOptions {
     /// Bulkhead: whether it is Envoy's pool of HTTP/1.1 connections. A call gets its instance first, and then waits for a
     /// connection to that instance; only the two limits are shared. The scope has no effect.
     pub is_connection_pool: bool,
+    /// Timeout: whether it only stops waiting. The call inside goes on, and keeps its permits until it ends. This needs a
+    /// driver that calls [`Pipeline::detach`](crate::Pipeline::detach); with others the timeout cancels the call.
+    pub detaches: bool,
+    /// Retry, circuit breaker and rate limit: the library whose edge cases apply.
+    pub library: Option<Library>,
+    /// Retry: whether a pause is drawn between its own length and the next one's (Spring Retry's `random`), in place of
+    /// the jitter.
+    pub jitters_up_to_next: bool,
+    /// Circuit breaker: its further settings.
+    pub breaker: BreakerOptions,
+    /// Rate limit with a token bucket: the time in which its rate rises from a third to the whole after a pause.
+    pub warm_up: Option<Duration>,
+    /// Client throttle: the outcomes that do not count as accepted; `None`: `rejected` and `unavailable`.
+    pub throttle_on: Option<OutcomeSet>,
+}
+
+/// A library with behaviour that its users cannot configure, and that no other option describes.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Library {
+    /// Resilience4j 2.4.
+    Resilience4j,
+    /// Hystrix 1.5.18.
+    Hystrix,
+    /// Alibaba Sentinel 1.8.
+    AlibabaSentinel,
+    /// gobreaker 2.4.
+    Gobreaker,
+    /// Spring Retry 2.0.
+    SpringRetry,
+    /// The retries of Spring Framework 7.0.
+    SpringFramework,
+}
+
+impl Library {
+    /// A configuration with the edge cases of this library.
+    pub fn with<C>(self, config: C) -> Extended<C> {
+        Extended::<C>::new(config, |options| options.library = Some(self))
+    }
 }
 
 /// The layers of a pipeline with their options.

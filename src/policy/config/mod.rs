@@ -23,10 +23,11 @@ pub use balancer::{
     OutlierOptions, PriorityLevels, SuccessRate,
 };
 pub use breaker::{
-    Alignment, BreakerConfig, Counts, EndOfOpen, Judged, Late, Opens, Released, SlowCall, Window,
+    Alignment, BreakerConfig, BreakerOptions, Counts, EndOfOpen, Judged, Late, Opens, Released,
+    SlowCall, Window,
 };
 pub use custom::{CustomConfig, Role};
-pub use extended::{Extended, ExtendedPolicy, LayerOptions};
+pub use extended::{Extended, ExtendedPolicy, LayerOptions, Library};
 pub use hedge::{AllFailed, HedgeConfig, HedgeDelay};
 pub use limit::{
     BulkheadConfig, ClientThrottleConfig, ConcurrencyAlgorithm, ConcurrencyConfig, RateAlgorithm,

@@ -2,13 +2,19 @@
 //! only makes on request are included.
 
 use super::{
-    BreakerConfig, BulkheadConfig, Extended, ExtendedPolicy, LayerConfig, RateAlgorithm,
+    BreakerConfig, BulkheadConfig, Extended, ExtendedPolicy, LayerConfig, Library, RateAlgorithm,
     RateLimitConfig, RetryConfig, Scope, Span,
 };
 use clock::Duration;
 
 fn timeout(seconds: u64) -> Extended<LayerConfig> {
     LayerConfig::Timeout(Span::Constant(Duration::from_secs(seconds))).into()
+}
+
+fn detaching_timeout(seconds: u64) -> Extended<LayerConfig> {
+    let mut layer = timeout(seconds);
+    layer.options.detaches = true;
+    layer
 }
 
 fn bulkhead(max_concurrent: u32, queue: u32) -> Extended<LayerConfig> {
@@ -22,12 +28,14 @@ fn bulkhead(max_concurrent: u32, queue: u32) -> Extended<LayerConfig> {
 }
 
 impl ExtendedPolicy {
-    /// Resilience4j's annotations, in the order in which its aspects wrap a method.
+    /// Resilience4j's annotations, in the order in which its aspects wrap a method. Its time limiter completes a future,
+    /// which does not stop the work behind that (`TimeLimiterImpl.java`).
     pub fn resilience4j() -> Self {
         Self {
             layers: vec![
-                LayerConfig::Retry(RetryConfig::resilience4j()).into(),
-                LayerConfig::CircuitBreaker(BreakerConfig::resilience4j()).into(),
+                Library::Resilience4j.with(LayerConfig::Retry(RetryConfig::resilience4j())),
+                Library::Resilience4j
+                    .with(LayerConfig::CircuitBreaker(BreakerConfig::resilience4j())),
                 LayerConfig::RateLimit(RateLimitConfig {
                     algorithm: RateAlgorithm::Cycles {
                         limit: 50,
@@ -38,7 +46,7 @@ impl ExtendedPolicy {
                     keys: None,
                 })
                 .into(),
-                timeout(1),
+                detaching_timeout(1),
                 bulkhead(25, 0),
             ],
         }
@@ -57,13 +65,14 @@ impl ExtendedPolicy {
         }
     }
 
-    /// A command of Hystrix without a fallback, isolated by a semaphore or a pool of ten.
+    /// A command of Hystrix without a fallback, in a pool of ten threads. Its timeout interrupts the thread, which
+    /// does not end a read from a socket.
     pub fn hystrix() -> Self {
         Self {
             layers: vec![
-                LayerConfig::CircuitBreaker(BreakerConfig::hystrix()).into(),
+                Library::Hystrix.with(LayerConfig::CircuitBreaker(BreakerConfig::hystrix())),
+                detaching_timeout(1),
                 bulkhead(10, 0),
-                timeout(1),
             ],
         }
     }
@@ -101,12 +110,12 @@ impl ExtendedPolicy {
         }
     }
 
-    /// opossum, whose `timeout` is inside of its breaker.
+    /// opossum, whose `timeout` is inside of its breaker. It aborts the call only if it was given an `AbortController`.
     pub fn opossum() -> Self {
         Self {
             layers: vec![
                 BreakerConfig::opossum().map(LayerConfig::CircuitBreaker),
-                timeout(10),
+                detaching_timeout(10),
             ],
         }
     }

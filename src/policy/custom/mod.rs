@@ -10,6 +10,7 @@ use balancer::{CustomBalancerConfig, MakeBalancer};
 use clock::{Duration, Instant};
 use core::fmt;
 use std::collections::BTreeMap;
+use std::panic::RefUnwindSafe;
 use std::sync::Arc;
 
 pub mod balancer;
@@ -183,8 +184,11 @@ impl Settings {
 #[derive(Clone)]
 pub struct Maker {
     name: Arc<str>,
-    make: Make,
+    make: Arc<MakeWithState>,
 }
+
+type MakeWithState =
+    dyn Fn(&CustomConfig) -> Result<Box<dyn Custom>, String> + Send + Sync + RefUnwindSafe;
 
 /// A function that makes a layer in its first state, or says why it cannot do what the
 /// configuration asks for.
@@ -232,10 +236,24 @@ impl Registry {
 
     /// Adds an implementation under a name; one of the same name is replaced.
     #[must_use]
-    pub fn with(mut self, name: &str, make: Make) -> Self {
+    pub fn with(self, name: &str, make: Make) -> Self {
+        self.with_closure(name, make)
+    }
+
+    /// The same for an implementation that needs more than its configuration.
+    #[must_use]
+    pub fn with_closure(
+        mut self,
+        name: &str,
+        make: impl Fn(&CustomConfig) -> Result<Box<dyn Custom>, String>
+        + Send
+        + Sync
+        + RefUnwindSafe
+        + 'static,
+    ) -> Self {
         let maker = Maker {
             name: name.into(),
-            make,
+            make: Arc::new(make),
         };
         self.makers.insert(name.to_owned(), maker);
         self

@@ -20,6 +20,9 @@ pub(crate) trait Meter: Clone + Debug {
     /// Before the first call.
     fn initial_state(&self) -> Self::State;
 
+    /// A call arrives, whether or not it gets a slot.
+    fn observe(&self, _state: &mut Self::State, _now: Instant) {}
+
     /// The first free slot, `now` or later; [`Instant::NEVER`] if there is none any more.
     fn next_slot(&self, state: &Self::State, now: Instant) -> Instant;
 
@@ -85,6 +88,7 @@ impl<S> Lane<S> {
                 Err(refusal(turn, max_wait, Instant::ZERO))
             };
         }
+        meter.observe(&mut self.state, now);
         let turn = meter.next_slot(&self.state, now);
         let opens_at = meter.opens_at(&self.state);
         if turn > latest || now < opens_at || turn == Instant::NEVER {

@@ -9,10 +9,12 @@ mod fixed_window;
 mod flow;
 mod lane;
 mod layer;
+mod sentinel;
 mod sliding_counter;
 mod sliding_log;
+mod warming_up;
 
-use crate::config::{RateAlgorithm, RateLimitConfig};
+use crate::config::{LayerOptions, Library, RateAlgorithm, RateLimitConfig};
 use crate::rejected::Rejected;
 pub(crate) use cells::Cells;
 use cells::LeakyBucket;
@@ -22,8 +24,10 @@ use fixed_window::FixedWindow;
 use lane::Lane;
 pub(crate) use lane::{Meter, refusal};
 pub(crate) use layer::RateLimitLayer;
+use sentinel::FlowRule;
 use sliding_counter::SlidingCounter;
 use sliding_log::SlidingLog;
+use warming_up::WarmingUp;
 
 /// Limits a rate, by any of the algorithms.
 ///
@@ -98,6 +102,8 @@ enum Lanes {
     SlidingLog(Pages<SlidingLog>),
     SlidingCounter(Pages<SlidingCounter>),
     Cycles(Pages<Cycles>),
+    WarmingUp(Pages<WarmingUp>),
+    FlowRule(Pages<FlowRule>),
 }
 
 macro_rules! with_pages {
@@ -109,6 +115,8 @@ macro_rules! with_pages {
             Lanes::SlidingLog($pages) => $do,
             Lanes::SlidingCounter($pages) => $do,
             Lanes::Cycles($pages) => $do,
+            Lanes::WarmingUp($pages) => $do,
+            Lanes::FlowRule($pages) => $do,
         }
     };
 }
@@ -143,6 +151,20 @@ impl KeyedRateLimiter {
             keys: keys.max(1),
             lanes,
         }
+    }
+
+    /// The limiter of a layer, whose options may put another algorithm in the place of a token bucket.
+    fn of_layer(config: &RateLimitConfig, options: LayerOptions) -> Self {
+        let mut limiter = Self::new(&config.algorithm, config.keys.unwrap_or(1));
+        if let RateAlgorithm::TokenBucket { rate, .. } = config.algorithm {
+            if options.library == Some(Library::AlibabaSentinel) {
+                let rule = FlowRule::new(rate, !config.max_wait.is_zero(), options.warm_up);
+                limiter.lanes = Lanes::FlowRule(Pages::new(rule));
+            } else if let Some(warm_up) = options.warm_up {
+                limiter.lanes = Lanes::WarmingUp(Pages::new(WarmingUp::new(rate, warm_up)));
+            }
+        }
+        limiter
     }
 
     /// See [`RateLimiter::try_acquire`].

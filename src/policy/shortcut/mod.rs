@@ -76,6 +76,12 @@ fn is_plain_retry(config: &RetryConfig, options: LayerOptions) -> bool {
         same_instance,
         opens: _,
         counts: _,
+        detaches: _,
+        library: _,
+        jitters_up_to_next: _,
+        breaker: _,
+        warm_up: _,
+        throttle_on: _,
     } = options;
     adaptive.is_none() && repicks == 0 && !same_instance
 }
@@ -126,7 +132,9 @@ impl Shortcut {
                 {
                     continue;
                 }
-                LayerConfig::Timeout(Span::Constant(_)) if way.outer_timeout == ABSENT => {
+                LayerConfig::Timeout(Span::Constant(_))
+                    if way.outer_timeout == ABSENT && !options.detaches =>
+                {
                     way.outer_timeout = std::mem::replace(&mut way.timeout, at);
                     continue;
                 }

@@ -63,7 +63,10 @@ pub(crate) trait Policies: Sized {
 
 impl Policies for Document {
     fn layers(&self, policy: &str) -> Option<Vec<String>> {
-        let key = |(_, layer): (String, Rc<WrittenValue>)| match layer.children().into_iter().next()
+        let key = |(_, layer): (String, Rc<WrittenValue>)| match layer
+            .children()
+            .into_iter()
+            .find(|(key, _)| key != model::internal::CANCELS)
         {
             Some((key, _)) => key,
             None => layer.word().to_owned(),

@@ -72,7 +72,7 @@ impl Core {
                 }
             }
         };
-        let started = record.started;
+        let (started, is_detached) = (record.started, record.mode == CallMode::Detached);
         let slot = self.tasks.take(Task::blank);
         let others = std::mem::replace(&mut record.attempts, slot);
         if others != TaskId::NONE {
@@ -88,12 +88,13 @@ impl Core {
         task.attempt = attempt;
         task.origin = record.origin;
         task.has_deadline = record.has_deadline;
+        task.gave_up = is_detached;
         task.next = others;
         if self.reporter.details {
             let to = (picked != NONE).then(|| self.instances[task.instance].at());
             let fact = SpanFact::Sent {
                 task: slot,
-                call,
+                call: if is_detached { CallId::NONE } else { call },
                 attempt,
                 to,
             };
@@ -182,7 +183,7 @@ impl Core {
 
     /// The caller of an attempt, which still waits for it, gets its outcome.
     pub(in crate::core) fn attempt_answered(&mut self, root: TaskId, outcome: Outcome) {
-        if self.reporter.details {
+        if self.reporter.details && !self.tasks[root].gave_up {
             let task = root;
             self.reporter
                 .span(SpanFact::AnswerReceived { task, outcome });
@@ -191,7 +192,7 @@ impl Core {
             self.record_answer_cause(root, outcome);
         }
         let attempt = self.tasks[root].attempt;
-        let call = self.detach(root, outcome, true);
+        let call = self.drop_attempt(root, outcome, true);
         self.release_root(root);
         self.continue_call(call, root, attempt, outcome);
     }
@@ -208,7 +209,7 @@ impl Core {
         match self.calls[call].mode {
             CallMode::NoPolicy => {}
             CallMode::TimeoutOnly(_) => self.timers[call.index() * self.stride] = Stamp::NONE,
-            CallMode::Pipeline => {
+            CallMode::Pipeline | CallMode::Detached => {
                 if outcome == Outcome::Rejected {
                     self.pushback = self.pushback_of(root);
                 }
@@ -222,25 +223,41 @@ impl Core {
     /// `is_conclusive`, its end counts for or against the instance; otherwise the caller had other reasons to end it.
     /// Returns the call.
     #[inline(always)]
-    fn detach(&mut self, root: TaskId, outcome: Outcome, is_conclusive: bool) -> CallId {
+    fn drop_attempt(&mut self, root: TaskId, outcome: Outcome, is_conclusive: bool) -> CallId {
+        let id = self.unlink(root);
+        let peers = self.calls[id].peers;
+        let is_balanced = peers != SINGLE_INSTANCE && self.tasks[root].instance != InstanceId::NONE;
+        if is_balanced && self.peers[peers].tracks_attempts {
+            self.report_to_peers(id, root, outcome, is_conclusive);
+        }
+        id
+    }
+
+    /// Takes an attempt out of the list of its call, and returns that.
+    #[inline(always)]
+    pub(super) fn unlink(&mut self, root: TaskId) -> CallId {
         let task = &mut self.tasks[root];
         let (next, prev) = (task.next, task.prev);
         let id = std::mem::replace(&mut task.call, CallId::NONE);
-        let call = &mut self.calls[id];
-        let is_balanced = call.peers != SINGLE_INSTANCE && task.instance != InstanceId::NONE;
-        let is_tracked = is_balanced && self.peers[call.peers].tracks_attempts;
         if prev == TaskId::NONE {
-            call.attempts = next;
+            self.calls[id].attempts = next;
         } else {
             self.tasks[prev].next = next;
         }
         if next != TaskId::NONE {
             self.tasks[next].prev = prev;
         }
-        if is_tracked {
-            self.report_to_peers(id, root, outcome, is_conclusive);
-        }
         id
+    }
+
+    /// Makes an attempt the newest of a call.
+    pub(super) fn link(&mut self, root: TaskId, call: CallId) {
+        let others = std::mem::replace(&mut self.calls[call].attempts, root);
+        if others != TaskId::NONE {
+            self.tasks[others].prev = root;
+        }
+        let task = &mut self.tasks[root];
+        (task.call, task.next, task.prev) = (call, others, TaskId::NONE);
     }
 
     /// The end of an attempt, for balancers that choose an instance for the next one.
@@ -286,6 +303,28 @@ impl Core {
             debug_assert!(false, "a policy cancels attempts that are out");
             return;
         };
+        self.stop_waiting(root, why);
+        self.drop_attempt(root, Outcome::Timeout, why == GiveUpReason::TooSlow);
+        let task = &self.tasks[root];
+        match task.state {
+            // When the message arrives, no caller waits for it.
+            TaskState::RequestInTransit | TaskState::AnswerInTransit => {}
+            TaskState::Lost => self.release_root(root),
+            _ if task.has_deadline
+                || self.instances[task.instance].abandoned == Abandoned::Cancel =>
+            {
+                self.stop_request(root);
+            }
+            _ => {}
+        }
+    }
+
+    /// The response to an attempt is of no use from now on, whether or not the callee learns that.
+    #[inline(always)]
+    pub(super) fn stop_waiting(&mut self, root: TaskId, why: GiveUpReason) {
+        if self.tasks[root].gave_up {
+            return;
+        }
         if self.reporter.details {
             let (task, too_slow) = (root, why == GiveUpReason::TooSlow);
             self.reporter.span(SpanFact::GivenUp { task, too_slow });
@@ -293,22 +332,15 @@ impl Core {
         if why == GiveUpReason::TooSlow && self.causes.is_some() {
             self.record_timeout_cause(root);
         }
-        self.detach(root, Outcome::Timeout, why == GiveUpReason::TooSlow);
         let task = &mut self.tasks[root];
         task.gave_up = true;
-        match task.state {
-            // When the message arrives, no caller waits for it.
-            TaskState::RequestInTransit | TaskState::AnswerInTransit => {}
-            TaskState::Lost => self.release_root(root),
-            _ => {
-                let instance = &self.instances[task.instance];
-                self.reporter.abandoned(instance.service as usize);
-                let cancels = task.has_deadline || instance.abandoned == Abandoned::Cancel;
-                self.waste_work(root);
-                if cancels {
-                    self.stop_request(root);
-                }
-            }
+        if !matches!(
+            task.state,
+            TaskState::RequestInTransit | TaskState::AnswerInTransit | TaskState::Lost
+        ) {
+            let service = self.instances[task.instance].service;
+            self.reporter.abandoned(service as usize);
+            self.waste_work(root);
         }
     }
 }

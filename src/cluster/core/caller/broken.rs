@@ -14,7 +14,8 @@ pub(crate) struct OpenAttempt {
 impl Core {
     /// The attempts of a caller at an instance.
     pub(crate) fn open_attempts(&self, peers: PeersId, instance: InstanceId) -> Vec<OpenAttempt> {
-        let calls = self.live_calls().map(|call| &self.calls[call]);
+        let calls = self.live_calls().chain(self.detached.keys().copied());
+        let calls = calls.map(|call| &self.calls[call]);
         let roots = calls
             .filter(|call| call.peers == peers)
             .flat_map(|call| self.tasks.list(call.attempts));

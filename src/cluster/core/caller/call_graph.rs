@@ -270,8 +270,14 @@ impl Core {
             .map(|slot| pipeline.is_constant_timeout(slot as u8))
             .map(|timeout| timeout.map(|timeout| self.engine.timer_class(timeout)));
         let timers: Box<[_]> = timers.collect();
-        let (mode, shortcut) = self.paths.for_calls(&pipeline, &timers);
+        let detaches = config.layers.iter().any(|layer| layer.options.detaches);
+        let (mode, shortcut) = if detaches {
+            (CallMode::Pipeline, None)
+        } else {
+            self.paths.for_calls(&pipeline, &timers)
+        };
         Channel {
+            detaches,
             shortcut,
             timers,
             has_breakers: pipeline.breaker_state().is_some(),

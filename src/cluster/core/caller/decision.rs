@@ -3,7 +3,7 @@
 //! The policy is the same code as in a live service. Nothing here depends on its layers.
 
 use super::attempt::{GiveUpReason, list_attempted};
-use super::state::{Call, Channel, PINNED, Site};
+use super::state::{Call, CallMode, Channel, PINNED, Site};
 use crate::core::balancing::Peers;
 use crate::core::id::SiteId;
 use crate::core::{CallId, Core, Event, NONE, PeersId, Table};
@@ -142,6 +142,8 @@ struct ActionSink<'a> {
     /// The timers of the call, and the classes of those that always have the same duration.
     timers: &'a mut [Stamp],
     classes: &'a [Option<TimerClass>],
+    /// When each timer is due; empty unless a timeout may move them to another call.
+    due: &'a mut [Instant],
     /// The number of the first timer.
     first: u32,
     send: Option<u8>,
@@ -163,6 +165,9 @@ impl Sink for ActionSink<'_> {
         match action {
             Action::Send(attempt) if self.send.is_none() => self.send = Some(attempt),
             Action::SetTimer(timer, at) => {
+                if let Some(due) = self.due.get_mut(timer as usize) {
+                    *due = at;
+                }
                 let event = Event::Timer(self.first + u32::from(timer));
                 self.timers[timer as usize] = match self.classes[timer as usize] {
                     Some(class) => self.engine.arm(class, event),
@@ -310,6 +315,11 @@ impl Core {
             engine: &mut self.engine,
             timers: &mut self.timers[first..first + channel.timers.len()],
             classes: &channel.timers,
+            due: if channel.detaches {
+                &mut self.timers_due[first..]
+            } else {
+                &mut []
+            },
             first: first as u32,
             extra_actions: &mut self.extra_actions,
             waits_for: &mut self.waits_for,
@@ -326,7 +336,7 @@ impl Core {
         (channel.pipeline).handle(self.now, call.into(), frames, event, &mut env, &mut sink);
         let (send, finish, refused_by) = (sink.send, sink.finish, sink.refused_by);
         let (cancel, falls_back) = (sink.cancel, sink.falls_back);
-        if self.reporter.details {
+        if self.reporter.details && env.call.mode != CallMode::Detached {
             report_layers(
                 &mut self.reporter,
                 call,

@@ -8,6 +8,7 @@ mod attempt;
 pub(super) mod broken;
 pub(super) mod call_graph;
 pub(super) mod decision;
+mod detached;
 mod fallback;
 mod from_zero;
 mod participants;
@@ -16,7 +17,7 @@ pub(super) mod state;
 
 use crate::core::handler::task::TaskState;
 use crate::core::id::{ChannelId, SiteId};
-use crate::core::{AgendaItem, CallId, Core, Event, NONE, Op, OrderId, Origin, TaskId};
+use crate::core::{AgendaItem, CallId, Core, Event, InstanceId, NONE, Op, OrderId, Origin, TaskId};
 use crate::span::SpanFact;
 use attempt::GiveUpReason;
 use clock::Instant;
@@ -72,14 +73,7 @@ impl Core {
             site, key, parent, ..
         } = new;
         self.reporter.call_started(self.sites[site].edge as usize);
-        let call = self.calls.take(Call::blank);
-        let end = (call.index() + 1) * self.stride;
-        if self.timers.len() < end {
-            self.timers.resize(end, Stamp::NONE);
-            if self.has_pipelines {
-                self.frames.resize(end, Frame::default());
-            }
-        }
+        let call = self.take_call_slot();
         let mode = self.fill_call(call, new);
         if mode == CallMode::Pipeline {
             let is_passed_on =
@@ -102,6 +96,33 @@ impl Core {
             self.reporter.span(fact);
         }
         call
+    }
+
+    #[inline(always)]
+    fn take_call_slot(&mut self) -> CallId {
+        let call = self.calls.take(Call::blank);
+        let end = (call.index() + 1) * self.stride;
+        if self.timers.len() < end {
+            self.timers.resize(end, Stamp::NONE);
+            if self.has_pipelines {
+                self.frames.resize(end, Frame::default());
+                self.timers_due.resize(end, Instant::ZERO);
+            }
+        }
+        call
+    }
+
+    /// The instance that makes a call; none for a workload.
+    #[inline(always)]
+    pub(in crate::core) fn caller_of(&self, call: CallId) -> InstanceId {
+        let record = &self.calls[call];
+        match record.parent {
+            TaskId::NONE if record.mode == CallMode::Detached => {
+                self.peers[self.channels[record.channel].peers].caller
+            }
+            TaskId::NONE => InstanceId::NONE,
+            parent => self.tasks[parent].instance,
+        }
     }
 
     /// Asks the policy of a new call, or sends its only attempt.
@@ -143,6 +164,15 @@ impl Core {
             return;
         }
         let timer = (slot as usize - call.index() * self.stride) as u8;
+        let channel = &self.channels[self.calls[call].channel];
+        if channel.detaches && channel.pipeline.detaches(timer) {
+            if self.detached.get(&call) == Some(&timer) {
+                return self.end_lost_attempts(call, timer);
+            }
+            if self.may_detach(call) {
+                return self.detach_call(call, timer);
+            }
+        }
         self.decide(call, CallEvent::Timer(timer));
     }
 
@@ -190,7 +220,7 @@ impl Core {
                     self.timers[call.index() * self.stride] = Stamp::NONE;
                     self.give_up(call, 0, GiveUpReason::Unwanted);
                 }
-                CallMode::Pipeline => self.decide(call, CallEvent::Abandon),
+                CallMode::Pipeline | CallMode::Detached => self.decide(call, CallEvent::Abandon),
             }
             self.calls.remove(call);
         }
@@ -198,6 +228,10 @@ impl Core {
 
     /// A call ends: its handler continues, or its request is over.
     pub(super) fn end_call(&mut self, call: CallId, outcome: Outcome) {
+        if self.calls[call].mode == CallMode::Detached {
+            self.remove_detached(call);
+            return self.calls.remove(call);
+        }
         if let Some(first) = self.take_first_call(call) {
             return self.end_both_calls(first, call, outcome);
         }

@@ -84,6 +84,8 @@ pub(crate) enum CallMode {
     TimeoutOnly(TimerClass),
     /// Anything else: the policy is asked.
     Pipeline,
+    /// The same for a call that goes on after its timeout, and for which nothing waits.
+    Detached,
 }
 
 /// A place in the model that calls: a workload, a call step of a handler, or the coordinator of a transaction.
@@ -129,6 +131,8 @@ pub(crate) struct Channel {
     pub(crate) has_breakers: bool,
     pub(crate) has_bulkheads: bool,
     pub(crate) has_deadline: bool,
+    /// Whether it has a timeout that does not cancel.
+    pub(crate) detaches: bool,
     /// Whether several attempts of a call can be in flight at once.
     pub(crate) hedged: bool,
     /// Open and half-open breakers, as last reported.

@@ -164,7 +164,7 @@ impl Core {
     #[inline(always)]
     pub(super) fn fast_answered(&mut self, root: TaskId) -> Next {
         let task = &mut self.tasks[root];
-        if (task.next, task.prev) != (TaskId::NONE, TaskId::NONE) {
+        if (task.next, task.prev) != (TaskId::NONE, TaskId::NONE) || task.gave_up {
             return self.slow_path(|core| core.attempt_answered(root, Outcome::Success));
         }
         let (call, attempt) = (task.call, task.attempt);

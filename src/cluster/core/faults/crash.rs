@@ -84,6 +84,7 @@ impl Core {
                 }
             }
         }
+        self.abandon_detached(id);
         if mode == CrashMode::Refuse {
             self.disconnect(id);
         }

@@ -120,9 +120,9 @@ impl Core {
         event: Event,
         stamp: Stamp,
     ) -> bool {
-        match self.calls[call].parent {
-            TaskId::NONE => false,
-            parent => self.defer(self.tasks[parent].instance, event, stamp),
+        match self.caller_of(call) {
+            InstanceId::NONE => false,
+            caller => self.defer(caller, event, stamp),
         }
     }
 

@@ -71,6 +71,12 @@ pub(crate) struct Task {
 const _: () = assert!(size_of::<Task>() == 128);
 
 impl Task {
+    /// Whether its instance can tell that the caller has given up.
+    #[inline(always)]
+    pub(crate) fn is_cancelled(&self) -> bool {
+        self.gave_up && self.call == CallId::NONE
+    }
+
     /// Initialises a task in a slot that may have been used before. The caller sets the fields that are written
     /// before they are read (`root`, `call` or `parent`, `origin`, `sent`, `since`, `due`).
     #[inline]

@@ -16,7 +16,7 @@ impl Core {
             self.deliver_general(root);
             return;
         }
-        if task.gave_up && (task.has_deadline || instance.abandoned != Abandoned::Serve) {
+        if task.is_cancelled() && (task.has_deadline || instance.abandoned != Abandoned::Serve) {
             self.release_root(root);
             return;
         }
@@ -53,7 +53,7 @@ impl Core {
             self.refuse_while_stopping(root);
             return;
         }
-        if task.gave_up && (task.has_deadline || instance.abandoned != Abandoned::Serve) {
+        if task.is_cancelled() && (task.has_deadline || instance.abandoned != Abandoned::Serve) {
             self.release_root(root);
             return;
         }

@@ -235,7 +235,7 @@ impl Core {
         let next = TaskId::from(popped.item);
         let root = self.tasks[next].root;
         let instance = &self.instances[self.tasks[next].instance];
-        if self.tasks[root].gave_up && instance.abandoned != Abandoned::Serve {
+        if self.tasks[root].is_cancelled() && instance.abandoned != Abandoned::Serve {
             self.tasks[next].state = TaskState::Stopped;
             self.stop_request(root);
             return true;

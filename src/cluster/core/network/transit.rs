@@ -98,12 +98,8 @@ impl Core {
     /// The paths of a request and of its answer, if they are known without a search, and not disturbed.
     #[inline(always)]
     fn paths_of(&self, root: &Task) -> Option<[PathId; 2]> {
-        let call = &self.calls[root.call];
-        let from = match call.parent {
-            TaskId::NONE => InstanceId::NONE,
-            parent => self.tasks[parent].instance,
-        };
-        self.paths_between(&self.sites[call.site], from, root.instance)
+        let site = &self.sites[self.calls[root.call].site];
+        self.paths_between(site, self.caller_of(root.call), root.instance)
     }
 
     /// As [`Self::paths_of`]; `from` is none for a workload, whose paths never depend on zones.
@@ -133,10 +129,9 @@ impl Core {
     /// The location of a call's caller.
     #[inline(always)]
     pub(in crate::core) fn caller_location(&self, call: CallId) -> Location {
-        let record = &self.calls[call];
-        match record.parent {
-            TaskId::NONE => Location::Client(record.origin.workload),
-            parent => self.instances[self.tasks[parent].instance].location,
+        match self.caller_of(call) {
+            InstanceId::NONE => Location::Client(self.calls[call].origin.workload),
+            caller => self.instances[caller].location,
         }
     }
 
@@ -161,7 +156,7 @@ impl Core {
 
     /// Reports the loss of an attempt's message, if it was lost.
     pub(in crate::core) fn trace_loss(&mut self, root: TaskId) {
-        if self.tasks[root].state == TaskState::Lost {
+        if self.tasks[root].state == TaskState::Lost && !self.tasks[root].gave_up {
             self.reporter.span(SpanFact::MessageLost { task: root });
         }
     }

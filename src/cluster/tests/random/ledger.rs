@@ -1,7 +1,7 @@
 //! Observes every fact of a run and keeps its own counts, to check that every fact is possible.
 
 use clock::{Duration, Instant};
-use model::internal::{Action, has_action};
+use model::internal::{Action, balancer_options, has_action};
 use model::{Discovery, FaultKind, Model, Scheduling, Threading};
 use policy::Outcome;
 use std::collections::BTreeMap;
@@ -123,6 +123,7 @@ impl Ledger {
                 Some(_) => workers,
                 None => (cores * f64::from(service.core_parts())) as u32,
             };
+            let has_preset = balancer_options(model, number).preset.is_some();
             Service {
                 most_queued: bound.map(|bound| (bound + buffer) * instances),
                 most_busy: at_once * instances,
@@ -135,7 +136,8 @@ impl Ledger {
                 degrades: service.degrade.is_some(),
                 ejected: 0,
                 most_ejected: match service.outlier_ejection {
-                    Some(_) if instances > 1 => callers * i64::from(instances),
+                    // Only a preset ejects the only instance.
+                    Some(_) if instances > 1 || has_preset => callers * i64::from(instances),
                     _ => 0,
                 },
                 unknown: 0,

@@ -155,12 +155,13 @@ impl Observer for SpanChecker {
                 }
             }
             SpanFact::Sent { task, call, .. } => {
-                if let Some(of) = self.call(fact, call) {
+                let is_detached = u32::from(call) == u32::MAX;
+                if !is_detached && let Some(of) = self.call(fact, call) {
                     of.out += 1;
                 }
                 let sent = Task {
                     call: Some(call),
-                    waited_for: true,
+                    waited_for: !is_detached,
                     ..Task::default()
                 };
                 self.begin(fact, task, sent);

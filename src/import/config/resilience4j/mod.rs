@@ -103,7 +103,7 @@ impl<'a> Modules<'a> {
                 "retry" => instance.retry(is_limited, system),
                 "circuitbreaker" => instance.breaker(Outcomes::ALL, is_limited, system),
                 "ratelimiter" => Some(instance.rate_limiter()),
-                "timelimiter" => Some(instance.time_limiter()),
+                "timelimiter" => Some(instance.time_limiter(false)),
                 "bulkhead" => Some(instance.bulkhead()),
                 _ => Some(instance.thread_pool()),
             };
@@ -297,7 +297,38 @@ impl Instance<'_> {
                 "failure_on",
                 self.outcomes("recordExceptions", sees, is_limited, system)?,
             );
+        let (ignored, _) = Outcomes::of_classes(self.get("ignoreExceptions"), is_limited);
+        let ignored = Some(ignored.within(sees)).filter(|ignored| *ignored != Outcomes::NONE);
+        let keys = self.with_transitions(keys.with_some("ignore_on", ignored));
         Some(format!("circuit_breaker: {keys}"))
+    }
+
+    /// How long a breaker stays open and half-open, beyond its first wait.
+    fn with_transitions(&self, mut keys: FlowMap) -> FlowMap {
+        // As for a retry, the wait is built only where its length stands.
+        let has_wait = |level: &&Node| level.named("waitDurationInOpenState").exists();
+        if let Some(level) = self.0.iter().position(has_wait)
+            && let own = Instance(self.0[level..].to_vec())
+            && own.get("enableExponentialBackoff").is_true()
+        {
+            let factor = own.get("exponentialBackoffMultiplier").number();
+            let max = || {
+                own.get("exponentialMaxWaitDurationInOpenState")
+                    .positive(MILLIS)
+            };
+            keys = keys
+                .with("open_factor", factor.unwrap_or(1.5).clamp(1.0, 1000.0))
+                .with_some("max_open_for", factor.and_then(|_| max()));
+        }
+        let is_automatic = self
+            .get("automaticTransitionFromOpenToHalfOpenEnabled")
+            .is_true();
+        let limit = self.get("maxWaitDurationInHalfOpenState").positive(MILLIS);
+        let next = self.get("transitionToStateAfterWaitDuration").str();
+        let closes = limit.is_some() && units::is_same_name(next, "CLOSED");
+        keys.with_some("automatic_half_open", is_automatic.then_some(true))
+            .with_some("max_half_open", limit)
+            .with_some("after_max_half_open", closes.then_some("closed"))
     }
 
     fn rate_limiter(&self) -> String {
@@ -309,9 +340,15 @@ impl Instance<'_> {
         format!("rate_limit: {keys}")
     }
 
-    pub(super) fn time_limiter(&self) -> String {
+    /// Only Reactor cancels a call. A future is completed or its thread interrupted, and neither ends a read from a socket.
+    pub(super) fn time_limiter(&self, is_reactive: bool) -> String {
         let span = self.get("timeoutDuration").duration(MILLIS);
-        format!("timeout: {}", span.as_deref().unwrap_or("1s"))
+        let span = span.as_deref().unwrap_or("1s");
+        if is_reactive || span == "0s" {
+            return format!("timeout: {span}");
+        }
+        self.get("cancelRunningFuture");
+        format!("{{timeout: {span}, cancels: false}}")
     }
 
     fn bulkhead(&self) -> String {

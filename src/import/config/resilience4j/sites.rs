@@ -26,6 +26,12 @@ pub(crate) const CIRCUIT_BREAKER: Rows = &[
     ("open_for", "waitDurationInOpenState: {time}"),
     ("slow_call.longer_than", "slowCallDurationThreshold: {time}"),
     ("slow_call.rate", "slowCallRateThreshold: {%}"),
+    ("max_half_open", "maxWaitDurationInHalfOpenState: {time}"),
+    ("open_factor", "exponentialBackoffMultiplier: {fraction}"),
+    (
+        "max_open_for",
+        "exponentialMaxWaitDurationInOpenState: {time}",
+    ),
 ];
 pub(crate) const RATE_LIMIT: Rows = &[
     ("cycles.limit", "limitForPeriod: {}"),
@@ -50,6 +56,17 @@ pub(crate) const RETRY_MODES: Rows = &[
     (
         "backoff.exponential.max",
         "exponentialMaxWaitDuration: {time}",
+    ),
+];
+pub(crate) const BREAKER_MODES: Rows = &[
+    ("open_factor", "enableExponentialBackoff: true"),
+    (
+        "automatic_half_open",
+        "automaticTransitionFromOpenToHalfOpenEnabled: true",
+    ),
+    (
+        "after_max_half_open",
+        "transitionToStateAfterWaitDuration: CLOSED",
     ),
 ];
 pub(crate) const TIME_WINDOW: Rows = &[

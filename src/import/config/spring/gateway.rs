@@ -164,7 +164,7 @@ impl Application<'_> {
     ) {
         let sees = Outcomes::NO_ANSWER.with(Outcomes::of_statuses(arguments.named("statusCodes")));
         // Of several breakers, that of the route counts, which comes last.
-        self.cloud_breaker(name, sees, &mut filters.settings, system);
+        self.cloud_breaker(name, sees, true, &mut filters.settings, system);
         let fallback = arguments
             .named("fallbackUri")
             .or(arguments.named("fallbackPath"));

@@ -106,7 +106,7 @@ impl Application<'_> {
             }
             if feign.named("circuitbreaker").get("enabled").is_true() {
                 let breaker = self.feign_breaker(name, system);
-                self.cloud_breaker(breaker, Outcomes::ALL, &mut settings, system);
+                self.cloud_breaker(breaker, Outcomes::ALL, false, &mut settings, system);
                 if !self.modules.has_instance("retry", breaker) {
                     used.push(breaker.to_owned());
                 }
@@ -144,6 +144,7 @@ impl Application<'_> {
         &self,
         name: &str,
         sees: Outcomes,
+        is_reactive: bool,
         settings: &mut CallSettings,
         system: &mut System,
     ) {
@@ -168,7 +169,7 @@ impl Application<'_> {
             let limiter = self.modules.instance("timelimiter", name);
             settings.add(
                 Slot::TimeLimit,
-                limiter.time_limiter(),
+                limiter.time_limiter(is_reactive),
                 limiter.origin(SOFTWARE),
             );
         }

@@ -68,6 +68,7 @@ const RESILIENCE4J: &[Section] = &[
     (Part::Retry, RETRY, resilience4j::RETRY_MODES),
     (Part::Breaker, BREAKER, resilience4j::CIRCUIT_BREAKER),
     (Part::Breaker, BREAKER, resilience4j::TIME_WINDOW),
+    (Part::Breaker, BREAKER, resilience4j::BREAKER_MODES),
     (Part::RateLimit, RATE_LIMITER, resilience4j::RATE_LIMIT),
     (Part::AttemptTimeout, TIME_LIMITER, resilience4j::TIME_LIMIT),
     (Part::Bulkhead, BULKHEAD, resilience4j::BULKHEAD),

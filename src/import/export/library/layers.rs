@@ -1,6 +1,7 @@
 //! The layers of a policy that a library provides, as flat settings in the form in which it takes them.
 
 use super::keys::Library;
+use model::internal::CANCELS;
 use model::parse_quantity;
 use serde_json::Value as Json;
 use std::collections::BTreeMap;
@@ -36,7 +37,13 @@ const FACTOR: &str = "retry.backoff.exponential.factor";
 const MAX: &str = "retry.backoff.exponential.max";
 
 /// Values that mean the same as leaving them out.
-const NEUTRAL: [(&str, &str); 3] = [("another", "false"), ("scope", "service"), ("queue", "0")];
+const NEUTRAL: [(&str, &str); 5] = [
+    ("another", "false"),
+    ("scope", "service"),
+    ("queue", "0"),
+    ("automatic_half_open", "false"),
+    ("after_max_half_open", "open"),
+];
 
 pub(super) fn number(value: &str) -> Option<f64> {
     parse_quantity(value).map(|(_, number)| number)
@@ -66,7 +73,7 @@ pub(super) fn preset_of<'a>(kind: &str, settings: &'a Json) -> Option<&'a str> {
 /// The key and the settings of each layer of a policy.
 pub(super) fn entries(policy: &Json) -> impl Iterator<Item = (&String, &Json)> {
     let layers = policy.as_array().into_iter().flatten();
-    layers.filter_map(|layer| layer.as_object()?.iter().next())
+    layers.filter_map(|layer| layer.as_object()?.iter().find(|(key, _)| *key != CANCELS))
 }
 
 fn flatten(path: String, value: &Json, values: &mut BTreeMap<String, String>) {
@@ -146,6 +153,10 @@ impl Layer {
             .is_some()
         {
             self.default("circuit_breaker.slow_call.rate", "100%");
+        }
+        // Resilience4j reads a maximum only beside a multiplier.
+        if self.number("circuit_breaker.max_open_for").is_some() {
+            self.default("circuit_breaker.open_factor", "1");
         }
         // Resilience4j has a bucket for each second.
         if let Some(millis) = self.number("circuit_breaker.window.time") {

@@ -91,9 +91,12 @@ impl Edits {
         };
         let paths = old_values.keys().chain(new.values.keys());
         let mut changed = Vec::from_iter(paths.filter(is_changed).map(|path| key_of(path)));
-        // Resilience4j reads how a pause is randomised only beside its length.
+        // Resilience4j reads how a pause is randomised, or how a wait grows, only beside its length.
         if self.library == Library::Resilience4j && changed.contains(&"jitter") {
             changed.push("backoff");
+        }
+        if changed.contains(&"open_factor") || changed.contains(&"max_open_for") {
+            changed.extend(["open_for", "open_factor"]);
         }
         if old.is_none() && self.rows(new.part).next().is_none() {
             let values = new

@@ -1,14 +1,17 @@
 //! `circuit_breaker`: which calls it counts, and what opens and closes it.
 
 use super::custom::{SettingsShape, resolve_custom};
-use crate::language::quantity::{Count, PositiveDuration, PositiveRatio};
-use crate::language::reader::{List, Nullable, Reader, WithKeySpans, apply_keys};
+use crate::language::quantity::{Count, Number, PositiveDuration, PositiveRatio};
+use crate::language::reader::{
+    List, Nullable, OptionalKey, Reader, Spanned, WithKeySpans, apply_keys,
+};
 use crate::language::shape::{choice, record, words};
+use crate::syntax::problem::Span;
 use clock::Duration;
 use policy::OutcomeSet;
 use policy::config::{
-    Alignment, BreakerConfig, Counts, EndOfOpen, Extended, Judged, Late, LayerConfig, Opens,
-    Released, Role, Scope, SlowCall, Window,
+    Alignment, BreakerConfig, BreakerOptions, Counts, EndOfOpen, Extended, Judged, Late,
+    LayerConfig, Library, Opens, Released, Role, Scope, SlowCall, Window,
 };
 
 record! {
@@ -23,7 +26,10 @@ record! {
         /// It opens when this share of the calls in the window has failed.
         #[role(Tuning)]
         optional failure_rate: PositiveRatio = "50%",
-        /// Whether exactly this share opens it, or only a greater one.
+        /// It opens at this number of failures in the window, in place of `failure_rate`.
+        #[role(Tuning)]
+        optional failure_count: Count<1, 1_000_000>,
+        /// Whether exactly this share or number opens it, or only a greater one.
         optional opens: Opens = "at",
         /// It opens only with at least this many calls in the window, which is capped at the window's size.
         #[role(Tuning)]
@@ -33,6 +39,17 @@ record! {
         /// How long it stays open before it lets trial calls through.
         #[role(Tuning)]
         optional open_for: PositiveDuration = "60s",
+        /// The factor for the open time whenever it opens again from half-open.
+        optional open_factor: Number<1> = "1",
+        /// The longest open time; unlimited when absent.
+        optional max_open_for: PositiveDuration,
+        /// Whether it becomes half-open at the end of the open time, and not with the next call.
+        optional automatic_half_open: bool = "false",
+        /// The longest time for which it is half-open; unlimited when absent.
+        #[role(Tuning)]
+        optional max_half_open: PositiveDuration,
+        /// Its state after that time.
+        optional after_max_half_open: AfterHalfOpen = "open",
         /// The number of trial calls when half-open.
         optional half_open_calls: Count<1, 1_000_000> = "10",
         /// The number of finished trial calls after which it closes or opens again; `half_open_calls` when
@@ -47,11 +64,13 @@ record! {
         /// Where the buckets of a time window begin.
         optional alignment: Alignment = "epoch",
         /// The kinds of failure that count; all when absent.
-        optional failure_on: List<OutcomeSet, 1>,
+        optional failure_on: List<OutcomeSet>,
+        /// The kinds of failure that count neither as failures nor as successes.
+        optional ignore_on: List<OutcomeSet>,
         /// How a call is counted if the breaker changed its state while the call was in flight.
         optional late: Late = "counts",
         /// How a call is counted if its caller cancels it.
-        optional released: Released = "gives_back",
+        optional released: ReleasedMode = "gives_back",
         /// What shares the breaker.
         #[role(Tuning)]
         default scope: Scope = "service",
@@ -60,7 +79,7 @@ record! {
         /// Settings of that implementation.
         optional with: WithKeySpans<SettingsShape>,
     }
-    requires { "with" => "implementation" }
+    requires { "with" => "implementation", "after_max_half_open" => "max_half_open" }
 }
 
 type BreakerPreset = Extended<BreakerConfig>;
@@ -69,17 +88,31 @@ words! {
     /// The library whose circuit breaker is imitated.
     "a preset": BreakerPreset {
         /// Resilience4j, with its defaults.
-        "resilience4j" => BreakerConfig::resilience4j().into(),
+        "resilience4j" => Library::Resilience4j.with(BreakerConfig::resilience4j()),
         /// Polly 8, with its defaults.
         "polly" => BreakerConfig::polly().into(),
         /// .NET's standard resilience handler, with its defaults.
         "dotnet" => BreakerConfig::dotnet().into(),
         /// Hystrix, with its defaults.
-        "hystrix" => BreakerConfig::hystrix().into(),
+        "hystrix" => Library::Hystrix.with(BreakerConfig::hystrix()),
         /// opossum, with its defaults.
         "opossum" => BreakerConfig::opossum(),
         /// cockatiel, as in the example of its documentation.
         "cockatiel" => BreakerConfig::cockatiel().into(),
+        /// Alibaba Sentinel's rule for the share of errors, at 50 % and 10 s.
+        "alibaba_sentinel" => BreakerConfig::alibaba_sentinel(),
+        /// gobreaker, with its defaults.
+        "gobreaker" => BreakerConfig::gobreaker(),
+    }
+}
+
+choice! {
+    /// The state of a breaker that has been half-open for `max_half_open`.
+    "a state": AfterHalfOpen {
+        /// It opens again.
+        "open" => Open,
+        /// It closes.
+        "closed" => Closed,
     }
 }
 
@@ -146,15 +179,20 @@ words! {
     }
 }
 
+/// How a call is counted if its caller cancels it; `None`: as a failure.
+pub(crate) struct ReleasedMode(Option<Released>);
+
 words! {
     /// How a call is counted if its caller cancels it.
-    "a `released` mode": Released {
+    "a `released` mode": ReleasedMode {
         /// Not at all, and another trial call may take its place (Resilience4j).
-        "gives_back" => Self::GivesBack,
+        "gives_back" => Self(Some(Released::GivesBack)),
         /// As a success (Polly).
-        "succeeds" => Self::Succeeds,
+        "succeeds" => Self(Some(Released::Succeeds)),
         /// Not at all, but it opens a half-open breaker again (Hystrix).
-        "reopens" => Self::Reopens,
+        "reopens" => Self(Some(Released::Reopens)),
+        /// As a call that has timed out (gobreaker, Alibaba Sentinel).
+        "fails" => Self(None),
     }
 }
 
@@ -167,7 +205,7 @@ record! {
         /// The calls within this duration.
         #[role(Tuning)]
         optional time: PositiveDuration,
-        /// The number of buckets of a time window; 10 when absent.
+        /// The number of buckets of a time window; when absent 10, or as in Hystrix, Sentinel and gobreaker with their presets.
         optional buckets: Count<1, 1000>,
         /// Opens after this many failures in a row.
         #[role(Tuning)]
@@ -188,6 +226,19 @@ record! {
     }
 }
 
+/// The keys that are options, which an `implementation` does not get.
+const BUILT_IN_ONLY: [&str; 6] = [
+    "failure_count",
+    "open_factor",
+    "max_open_for",
+    "automatic_half_open",
+    "max_half_open",
+    "ignore_on",
+];
+
+/// Hystrix judges by buckets of its snapshot interval, whose default this is.
+const HYSTRIX_BUCKET: Duration = Duration::from_millis(500);
+
 /// The configuration of a policy's breaker.
 pub(super) fn resolve_breaker(
     breaker: WithKeySpans<BreakerShape>,
@@ -198,6 +249,14 @@ pub(super) fn resolve_breaker(
     let Some(name) = &shape.implementation else {
         return Some(breaker.map(LayerConfig::CircuitBreaker));
     };
+    if let Some((key, span)) = keys.iter().find(|(key, _)| BUILT_IN_ONLY.contains(&&**key)) {
+        cx.problem(
+            *span,
+            format!("`{key}` does not work with an `implementation`"),
+        )
+        .help("remove one of them");
+        return None;
+    }
     // The usual window counts calls. An implementation that has none, and is given no window, opens
     // after 5 failures in a row, as failsafe does by default.
     let mut roles = vec![Role::CircuitBreaker(breaker.config)];
@@ -216,7 +275,7 @@ fn configure(shape: &BreakerShape, cx: &mut Reader<'_>) -> Option<Extended<Break
         mut options,
     } = shape.preset.as_deref().copied().unwrap_or_default();
     if let Some(window) = &shape.window {
-        config.window = resolve_window(window, cx)?;
+        config.window = resolve_window(window, options.library, cx)?;
     }
     if let Some(slow) = &shape.slow_call {
         config.slow_call = slow.0.as_ref().map(|slow| SlowCall {
@@ -225,8 +284,14 @@ fn configure(shape: &BreakerShape, cx: &mut Reader<'_>) -> Option<Extended<Break
         });
     }
     apply_keys!(shape => config: failure_rate, minimum_calls, open_for, half_open_calls, failure_on);
-    apply_keys!(shape => config: end_of_open, alignment, late, released);
+    apply_keys!(shape => config: end_of_open, alignment, late);
     apply_keys!(shape => options: opens, counts);
+    if let Some(released) = &shape.released {
+        options.breaker.fails_when_released = released.0.is_none();
+        config.released = released.0.unwrap_or_default();
+    }
+    set_options(&mut options.breaker, shape);
+    check_thresholds(&config, shape, cx);
     configure_half_open(&mut config, shape, cx);
     if let Window::Count(count) = config.window {
         config.minimum_calls = config.minimum_calls.min(count);
@@ -240,6 +305,45 @@ fn configure(shape: &BreakerShape, cx: &mut Reader<'_>) -> Option<Extended<Break
     }
     config.scope = *shape.scope;
     Some(Extended { config, options })
+}
+
+fn set_options(options: &mut BreakerOptions, shape: &BreakerShape) {
+    apply_keys!(shape => options: ignore_on, automatic_half_open);
+    options.failure_count = shape.failure_count.plain();
+    options.open_factor = shape.open_factor.as_ref().map(|factor| factor.0);
+    options.max_open_for = shape.max_open_for.plain();
+    options.max_half_open = shape.max_half_open.plain();
+    options.closes_after_max_half_open = matches!(
+        shape.after_max_half_open.as_deref(),
+        Some(AfterHalfOpen::Closed)
+    );
+}
+
+/// Refuses thresholds that contradict each other, or of which none can be reached.
+fn check_thresholds(config: &BreakerConfig, shape: &BreakerShape, cx: &mut Reader<'_>) {
+    fn span<T>(key: &Option<Spanned<T>>) -> Option<Span> {
+        key.as_ref().map(|key| key.span)
+    }
+    if let Some(count) = span(&shape.failure_count) {
+        if matches!(config.window, Window::Consecutive(_)) {
+            cx.problem(count, "`failure_count` needs a window of `count` or `time`")
+                .help("remove it to count failures in a row, or set `window`");
+        } else if let Some(rate) = span(&shape.failure_rate) {
+            cx.problem(
+                count,
+                "`failure_count` and `failure_rate` cannot be combined",
+            )
+            .help("remove one of them")
+            .note(rate, "`failure_rate` is here");
+        }
+    }
+    if let Some(list) = span(&shape.failure_on)
+        && config.failure_on == OutcomeSet::NONE
+        && config.slow_call.is_none()
+    {
+        cx.problem(list, "this breaker can never open: `failure_on` is empty")
+            .help("list a kind of failure, or add `slow_call` to judge by slow calls alone");
+    }
 }
 
 fn configure_half_open(config: &mut BreakerConfig, shape: &BreakerShape, cx: &mut Reader<'_>) {
@@ -259,7 +363,11 @@ fn configure_half_open(config: &mut BreakerConfig, shape: &BreakerShape, cx: &mu
     }
 }
 
-fn resolve_window(window: &WindowShape, cx: &mut Reader<'_>) -> Option<Window> {
+fn resolve_window(
+    window: &WindowShape,
+    library: Option<Library>,
+    cx: &mut Reader<'_>,
+) -> Option<Window> {
     if let Some(count) = &window.count {
         return Some(Window::Count(count.0));
     }
@@ -267,7 +375,13 @@ fn resolve_window(window: &WindowShape, cx: &mut Reader<'_>) -> Option<Window> {
         return Some(Window::Consecutive(consecutive.0));
     }
     let time = window.time.as_ref()?;
-    let buckets = window.buckets.as_ref().map_or(10, |buckets| buckets.0);
+    let buckets = window.buckets.plain().unwrap_or(match library {
+        Some(Library::Hystrix) => {
+            (time.0.as_nanos() / HYSTRIX_BUCKET.as_nanos()).clamp(1, 1000) as u32
+        }
+        Some(Library::AlibabaSentinel | Library::Gobreaker) => 1,
+        _ => 10,
+    });
     if time.0.as_nanos() < u64::from(buckets) {
         let message = format!("this window is too short for {buckets} buckets");
         cx.problem(time.span, message);

@@ -3,8 +3,10 @@
 use crate::language::quantity::{
     Count, ExclusiveRatio, Number, PositiveDuration, PositiveRatio, Ratio,
 };
+use crate::language::reader::List;
 use crate::language::reader::{Reader, Spanned};
 use crate::language::shape::{choice, record};
+use policy::OutcomeSet;
 use policy::config::{ClientThrottleConfig, ConcurrencyAlgorithm, ConcurrencyConfig, Scope};
 
 /// A number of concurrent calls.
@@ -133,6 +135,8 @@ record! {
         default k: Number<1> = "2",
         /// The window over which requests are counted.
         default window: PositiveDuration = "2m",
+        /// The kinds of failure that do not count as accepted; `rejected` and `unavailable` when absent.
+        optional failure_on: List<OutcomeSet, 1>,
         /// What shares the counts.
         default scope: Scope = "service",
     }

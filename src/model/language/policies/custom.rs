@@ -14,7 +14,7 @@ use policy::custom::{Setting, Settings};
 use serde_json::Value as Json;
 
 record! {
-    /// Code from another crate, or from Python.
+    /// Code from another crate, from Python, or from a plugin.
     CustomShape {
         /// The name of the implementation.
         required implementation: String,
@@ -98,7 +98,8 @@ pub(super) fn resolve_custom(
     let Some(maker) = cx.registry.get(implementation) else {
         let names: Vec<&str> = cx.registry.names().collect();
         let none = "this program has none built in";
-        let help = did_you_mean(implementation, &names, "this program has", none);
+        let known = did_you_mean(implementation, &names, "this program has", none);
+        let help = format!("{known}\nif it is a plugin, start it with `--plugin NAME=COMMAND`");
         let message = format!("there is no implementation `{}`", truncated(implementation));
         cx.problem(implementation.span, message).help(help);
         return None;

@@ -47,7 +47,7 @@ fn filled(layer: Json, resolved: &Extended<LayerConfig>) -> Json {
     };
     let values = match &resolved.config {
         LayerConfig::Retry(retry) => retry_values(retry, &resolved.options),
-        LayerConfig::CircuitBreaker(breaker) => breaker_values(breaker),
+        LayerConfig::CircuitBreaker(breaker) => breaker_values(breaker, &resolved.options),
         LayerConfig::Hedge(hedge) => match hedge.delay {
             HedgeDelay::After(delay) => json!({"delay": delay.to_string()}),
             _ => json!({}),
@@ -117,7 +117,7 @@ fn retry_values(retry: &RetryConfig, options: &LayerOptions) -> Json {
     json!({"attempts": retry.attempts, "backoff": backoff, "budget": budget, "another": another})
 }
 
-fn breaker_values(breaker: &BreakerConfig) -> Json {
+fn breaker_values(breaker: &BreakerConfig, options: &LayerOptions) -> Json {
     let window = match breaker.window {
         Window::Count(count) => json!({"count": count}),
         Window::Time { length, buckets } => json!({"time": length.to_string(), "buckets": buckets}),
@@ -133,7 +133,7 @@ fn breaker_values(breaker: &BreakerConfig) -> Json {
     );
     json!({
         "window": window,
-        "failure_rate": percent(breaker.failure_rate),
+        "failure_rate": options.breaker.failure_count.is_none().then(|| percent(breaker.failure_rate)),
         "minimum_calls": minimum_calls,
         "slow_call": slow_call,
         "open_for": breaker.open_for.to_string(),

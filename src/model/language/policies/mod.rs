@@ -6,6 +6,7 @@ pub(crate) mod concurrency;
 mod cost;
 pub(super) mod custom;
 pub(crate) mod effective;
+pub(crate) mod element;
 mod hedge;
 pub(crate) mod rate_limit;
 mod retry;
@@ -17,6 +18,7 @@ use crate::language::policies::concurrency::{
     ClientThrottleShape, ConcurrencyShape, resolve_concurrency, resolve_throttle,
 };
 use crate::language::policies::custom::{CustomShape, resolve_custom};
+use crate::language::policies::element::PolicyElement;
 use crate::language::policies::hedge::{HedgeShape, resolve_hedge};
 use crate::language::policies::rate_limit::{RateLimitShape, resolve_rate_limit};
 use crate::language::policies::retry::{RetryShape, resolve_retry};
@@ -35,7 +37,7 @@ use policy::config::{
 use policy::{Attempt, Outcome, OutcomeSet};
 
 /// The layers of a policy, outermost first.
-pub(crate) type Layers = List<Spanned<Layer>>;
+pub(crate) type Layers = List<Spanned<PolicyElement>>;
 
 choice! {
     /// One layer of a policy. The layers after it are inside of it.
@@ -62,7 +64,7 @@ choice! {
         "timeout" => Timeout(NonZero),
         /// Gives up after this time, and is passed on: all work for the call stops when its caller gives up.
         "deadline" => Deadline(NonZero),
-        /// A layer from another crate.
+        /// A layer from another crate, or a plugin.
         "custom" => Custom(WithKeySpans<CustomShape>),
     }
 }
@@ -207,13 +209,15 @@ pub(crate) fn resolve(layers: NamedMap<Layers>, names: &Names, cx: &mut Reader<'
         let mut config = ExtendedPolicy::default();
         let mut hedge = None;
         for Spanned { value, span } in layers {
-            if let Layer::Preset(stack) = value {
+            let PolicyElement { layer, cancels } = value;
+            if let Layer::Preset(stack) = layer {
                 config.layers.extend(stack.value.0.layers);
                 continue;
             }
-            let Some(layer) = resolve_layer(value, names, cx) else {
+            let Some(mut layer) = resolve_layer(layer, names, cx) else {
                 continue;
             };
+            layer.options.detaches = !cancels;
             if layer.options.fallback_call.is_some() && !config.layers.is_empty() {
                 cx.problem(span, "a `fallback` with a `call` must be the first layer")
                     .help("move it to the top; its own `policy` has the layers around the second call");
@@ -300,10 +304,7 @@ fn resolve_layer(
         Layer::Retry(retry) => return resolve_retry(*retry.value, cx),
         Layer::Hedge(hedge) => return Some(resolve_hedge(&hedge, cx)?.map(LayerConfig::Hedge)),
         Layer::CircuitBreaker(breaker) => return resolve_breaker(*breaker.value, cx),
-        Layer::RateLimit(limit) => {
-            options.cost = limit.value.value.resolve_cost(cx);
-            resolve_rate_limit(limit.value, cx)?
-        }
+        Layer::RateLimit(limit) => return resolve_rate_limit(limit.value, cx),
         Layer::Bulkhead(bulkhead) => {
             options.is_connection_pool = bulkhead.preset.is_some();
             LayerConfig::Bulkhead(resolve_bulkhead(&bulkhead, cx))
@@ -311,7 +312,10 @@ fn resolve_layer(
         Layer::ConcurrencyLimit(limit) => {
             LayerConfig::ConcurrencyLimit(resolve_concurrency(&limit, cx)?)
         }
-        Layer::ClientThrottle(throttle) => LayerConfig::ClientThrottle(resolve_throttle(&throttle)),
+        Layer::ClientThrottle(throttle) => {
+            options.throttle_on = throttle.failure_on.plain();
+            LayerConfig::ClientThrottle(resolve_throttle(&throttle))
+        }
         Layer::Timeout(time) | Layer::Deadline(time) => LayerConfig::Timeout(match time.value.0 {
             Distribution::Constant(duration) => Span::Constant(duration),
             distribution => Span::Sampled(index_of(distribution, &mut cx.policy_spans)),

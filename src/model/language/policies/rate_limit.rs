@@ -4,9 +4,12 @@ use super::cost::{self, Cost};
 use super::custom::{SettingsShape, resolve_custom};
 use crate::language::quantity::{Count, Number, PositiveDuration, PositiveRate};
 use crate::language::reader::{OptionalKey, Reader, Spanned, WithKeySpans};
-use crate::language::shape::{choice, record};
+use crate::language::shape::{choice, record, words};
 use clock::Duration;
-use policy::config::{AdmissionLayer, LayerConfig, RateAlgorithm, RateLimitConfig, Role, Scope};
+use policy::config::{
+    AdmissionLayer, Extended, LayerConfig, LayerOptions, Library, RateAlgorithm, RateLimitConfig,
+    Role, Scope,
+};
 
 /// How many calls a sliding log may remember, over all keys.
 const MAX_LOGGED: u64 = 10_000_000;
@@ -16,7 +19,7 @@ macro_rules! rate_limit {
     (
         $(#[doc = $doc:literal])*
         $name:ident { $($keys:tt)* }
-        $(one_of { $algorithm:literal })?
+        $(one_of { $($algorithm:literal),* })?
         $(requires $requires:tt)?
     ) => {
         record! {
@@ -38,7 +41,7 @@ macro_rules! rate_limit {
                 /// The tokens that a request takes from a `token_bucket` or a `fixed_window`; 1 when absent.
                 optional cost: Cost,
             }
-            one_of { "token_bucket", "gcra", "fixed_window", "sliding_window", "cycles" $(, $algorithm)? }
+            one_of { "token_bucket", "gcra", "fixed_window", "sliding_window", "cycles" $($(, $algorithm)*)? }
             $(requires $requires)?
         }
 
@@ -77,6 +80,15 @@ rate_limit! {
     RateLimitShape {
         /// A queue that releases one call at a time, at even gaps.
         optional leaky_bucket: LeakyBucketShape,
+        /// Acts as the limiter of this library, at the `rate`.
+        optional preset: RateLimitPreset,
+        /// The rate that the `preset` allows.
+        #[role(Capacity)]
+        optional rate: PositiveRate,
+        /// After a pause, the limit rises from a third of the rate to the whole within this time. For the `preset`, or for a
+        /// `token_bucket`, which is then Guava's.
+        #[role(Tuning)]
+        optional warm_up: PositiveDuration,
         /// The longest time that a call may wait. With 0 it is rejected at once; in a `leaky_bucket` only
         /// the capacity limits the wait then.
         #[role(Tuning)]
@@ -88,8 +100,18 @@ rate_limit! {
         /// Settings of that implementation.
         optional with: WithKeySpans<SettingsShape>,
     }
-    one_of { "leaky_bucket" }
-    requires { "with" => "implementation" }
+    one_of { "leaky_bucket", "rate" }
+    requires { "with" => "implementation", "rate" => "preset", "preset" => "rate" }
+}
+
+pub(crate) struct RateLimitPreset(Library);
+
+words! {
+    /// The library whose rate limiter is imitated.
+    "a preset": RateLimitPreset {
+        /// Alibaba Sentinel's flow rule. It counts calls in two buckets of 500 ms, or paces them if they have a `max_wait`.
+        "alibaba_sentinel" => Self(Library::AlibabaSentinel),
+    }
 }
 
 rate_limit! {
@@ -187,28 +209,60 @@ record! {
 pub(super) fn resolve_rate_limit(
     limit: WithKeySpans<RateLimitShape>,
     cx: &mut Reader<'_>,
-) -> Option<LayerConfig> {
+) -> Option<Extended<LayerConfig>> {
     let WithKeySpans { value: shape, keys } = limit;
+    let mut options = LayerOptions::default();
+    options.cost = shape.resolve_cost(cx);
+    options.library = shape.preset.as_ref().map(|preset| preset.0);
+    options.warm_up = shape.warm_up.plain();
     let config = configure(&shape, cx)?;
-    match &shape.implementation {
-        None => Some(LayerConfig::RateLimit(config)),
-        Some(_) if let Some(cost) = &shape.cost => {
-            cx.problem(cost.span, "`cost` does not work with an `implementation`")
-                .help("remove one of them");
-            None
-        }
-        Some(name) => resolve_custom(name, shape.with, [Role::RateLimit(config)], &keys, cx),
+    let is_even = shape
+        .token_bucket
+        .as_ref()
+        .is_some_and(|it| it.burst.0 == 1.0);
+    if let Some(warm_up) = &shape.warm_up
+        && shape.preset.is_none()
+        && !is_even
+    {
+        let message = "`warm_up` needs a `preset`, or a `token_bucket` without `burst`";
+        cx.problem(warm_up.span, message)
+            .help("Guava's limiter is `{token_bucket: {rate: 100/s}, warm_up: 10s}`");
     }
+    let is_option = |(key, _): &&(String, _)| ["cost", "preset", "warm_up"].contains(&&**key);
+    let config = match (&shape.implementation, keys.iter().find(is_option)) {
+        (None, _) => LayerConfig::RateLimit(config),
+        (Some(_), Some((key, span))) => {
+            cx.problem(
+                *span,
+                format!("`{key}` does not work with an `implementation`"),
+            )
+            .help("remove one of them");
+            return None;
+        }
+        (Some(name), None) => {
+            resolve_custom(name, shape.with, [Role::RateLimit(config)], &keys, cx)?
+        }
+    };
+    Some(Extended { config, options })
 }
 
 fn configure(shape: &RateLimitShape, cx: &mut Reader<'_>) -> Option<RateLimitConfig> {
     let keys = shape.keys.as_ref().map(|keys| keys.0);
-    let algorithm = match &shape.leaky_bucket {
-        Some(bucket) => RateAlgorithm::LeakyBucket {
+    let algorithm = match (&shape.leaky_bucket, &shape.rate) {
+        // The bucket that is closest to the preset, for all that reads limits without running them.
+        (_, Some(rate)) => RateAlgorithm::TokenBucket {
+            rate: rate.0,
+            burst: if shape.max_wait.is_zero() {
+                rate.0.max(1.0)
+            } else {
+                1.0
+            },
+        },
+        (Some(bucket), _) => RateAlgorithm::LeakyBucket {
             rate: bucket.rate.0,
             capacity: bucket.capacity.0,
         },
-        None => shape.algorithm(cx)?,
+        (None, None) => shape.algorithm(cx)?,
     };
     Some(RateLimitConfig {
         algorithm,

@@ -13,7 +13,7 @@ use crate::syntax::tree::Node;
 use crate::syntax::tree::truncated;
 use clock::Duration;
 use policy::config::{
-    AdaptiveRate, Backoff, ClampRange, Extended, Heed, Jitter, LayerConfig, LayerOptions,
+    AdaptiveRate, Backoff, ClampRange, Extended, Heed, Jitter, LayerConfig, LayerOptions, Library,
     RetryConfig, Role,
 };
 use policy::{Outcome, OutcomeSet};
@@ -69,15 +69,15 @@ words! {
     /// The library whose retry is imitated.
     "a preset": RetryPreset {
         /// Resilience4j, with its defaults.
-        "resilience4j" => RetryConfig::resilience4j().into(),
+        "resilience4j" => Library::Resilience4j.with(RetryConfig::resilience4j()),
         /// Polly 8, with its defaults.
         "polly" => RetryConfig::polly().into(),
         /// .NET's standard resilience handler, with its defaults.
         "dotnet" => RetryConfig::dotnet(),
         /// Spring Retry, with its defaults.
-        "spring_retry" => RetryConfig::spring_retry().into(),
+        "spring_retry" => Library::SpringRetry.with(RetryConfig::spring_retry()),
         /// `@Retryable` of Spring Framework 7, with its defaults.
-        "spring_framework" => RetryConfig::spring_framework().into(),
+        "spring_framework" => Library::SpringFramework.with(RetryConfig::spring_framework()),
         /// gRPC, as in the example of its design document.
         "grpc" => RetryConfig::grpc().into(),
         /// Envoy's retry on any 5xx, with its defaults.
@@ -178,21 +178,26 @@ record! {
 }
 
 /// A jitter by name, or a ratio.
-pub(crate) struct JitterShape(Jitter);
+pub(crate) struct JitterShape(JitterMode);
+
+/// `None` is Spring Retry's, which is an option.
+pub(crate) struct JitterMode(Option<Jitter>);
 
 words! {
     /// How a back-off `b` is randomised.
-    "a jitter": Jitter {
+    "a jitter": JitterMode {
         /// Not at all: `b`.
-        "none" => Self::None,
+        "none" => Self(Some(Jitter::None)),
         /// Uniform from 0 to `b`.
-        "full" => Self::Full,
+        "full" => Self(Some(Jitter::Full)),
         /// Uniform from `b/2` to `b`.
-        "equal" => Self::Equal,
+        "equal" => Self(Some(Jitter::Equal)),
         /// Uniform from `initial` to three times the last back-off, at most `max`.
-        "decorrelated" => Self::Decorrelated,
+        "decorrelated" => Self(Some(Jitter::Decorrelated)),
         /// As Polly 8: its own formula for exponential back-offs, 25 % for others.
-        "polly" => Self::Polly,
+        "polly" => Self(Some(Jitter::Polly)),
+        /// As `random` in Spring Retry: uniform from `b` to `b` times the factor, at most `max`.
+        "spring_retry" => Self(None),
     }
 }
 
@@ -200,14 +205,14 @@ impl Value for JitterShape {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
         let begins_number = |c: char| c.is_ascii_digit() || matches!(c, '.' | '-' | '+');
         Some(Self(if node.text().starts_with(begins_number) {
-            Jitter::Ratio(Ratio::read(node, cx)?.0)
+            JitterMode(Some(Jitter::Ratio(Ratio::read(node, cx)?.0)))
         } else {
-            Jitter::read(node, cx)?
+            JitterMode::read(node, cx)?
         }))
     }
 
     fn schema(defs: &mut Defs) -> Json {
-        json!({"oneOf": [Jitter::schema(defs), Ratio::schema(defs)]})
+        json!({"oneOf": [JitterMode::schema(defs), Ratio::schema(defs)]})
     }
 }
 
@@ -236,6 +241,18 @@ pub(super) fn resolve_retry(
     }
     let preset = shape.preset.as_deref().cloned().unwrap_or_default();
     let (defaults, options) = (preset.config, set_options(preset.options, &shape));
+    if let Some(jitter) = shape.jitter.as_ref().filter(|_| options.jitters_up_to_next) {
+        let grows = matches!(
+            shape.backoff.as_deref(),
+            Some(BackoffShape::Map(GrowingBackoff::Exponential(_)))
+        );
+        if !grows || options.library != Some(Library::SpringRetry) || shape.implementation.is_some()
+        {
+            let message = "this jitter needs `preset: spring_retry` and an `exponential` backoff";
+            cx.problem(jitter.span, message)
+                .help("add those, or write a ratio such as `50%`");
+        }
+    }
     let Some(name) = &shape.implementation else {
         let config = LayerConfig::Retry(configure(defaults, &shape, cx));
         return Some(Extended { config, options });
@@ -306,7 +323,7 @@ fn configure(mut config: RetryConfig, shape: &RetryShape, cx: &mut Reader<'_>) -
         config.backoff = resolve_backoff(&backoff.value, cx);
     }
     if let Some(jitter) = &shape.jitter {
-        config.jitter = jitter.0;
+        config.jitter = jitter.value.0.0.unwrap_or(Jitter::None);
     }
     if let Some(budget) = &shape.budget {
         config.budget = budget.0.as_ref().and_then(|b| resolve_budget(b, cx));
@@ -328,6 +345,9 @@ fn set_options(mut options: LayerOptions, shape: &RetryShape) -> LayerOptions {
     apply_keys!(shape => options: repicks, once_per_instance, same_instance);
     if let Some(budget) = &shape.budget {
         options.deposit_on_success = is_earned_by_successes(budget.0.as_ref());
+    }
+    if let Some(jitter) = &shape.jitter {
+        options.jitters_up_to_next = jitter.value.0.0.is_none();
     }
     if let Some(heed) = &shape.heed {
         options.clamp = heed.1;

@@ -1,5 +1,6 @@
 //! Paths into a tree: the place of a value, and its replacement.
 
+use crate::internal::CANCELS;
 use crate::syntax::assumption::passed;
 use crate::syntax::problem::{Problem, Span};
 use crate::syntax::suggest::did_you_mean;
@@ -201,10 +202,13 @@ fn locate(node: &Node, segments: &[&str], index: usize, here: Span) -> Result<Pa
             None => Ok(PathTarget::New),
         },
         NodeKind::List(items) => match element(items, segment) {
-            Ok(position) => Ok(PathTarget::Element(
-                position,
-                entry_of(&items[position], segments, index),
-            )),
+            Ok(mut position) => {
+                if let (2, ["policies", _, _, key, ..]) = (index, segments) {
+                    position = super::presets::position(items, position, key);
+                }
+                let entry = entry_of(&items[position], segments, index);
+                Ok(PathTarget::Element(position, entry))
+            }
             Err(NoElement::Beyond) => {
                 let count = items.len();
                 Err(Problem::new(
@@ -237,7 +241,7 @@ fn locate(node: &Node, segments: &[&str], index: usize, here: Span) -> Result<Pa
 }
 
 /// The entry within an element of a list from which the path goes on: that of the key which named the
-/// element; for a layer of a policy that is named by its index, its only entry.
+/// element; for a layer of a policy that is named by its index, the one with its kind.
 fn entry_of(item: &Node, segments: &[&str], index: usize) -> Option<usize> {
     let entries = item.entries();
     if segments[index].parse::<usize>().is_err() {
@@ -246,8 +250,10 @@ fn entry_of(item: &Node, segments: &[&str], index: usize) -> Option<usize> {
             .position(|(key, _)| key.text == segments[index]);
     }
     let next = segments.get(index + 1)?;
-    let layer = index == 2 && segments[0] == "policies" && entries.len() == 1;
-    (layer && entries[0].0.text != *next).then_some(0)
+    let mut kinds = (0..entries.len()).filter(|at| entries[*at].0.text != CANCELS);
+    let kind = kinds.next().filter(|_| kinds.next().is_none())?;
+    let is_layer = index == 2 && segments[0] == "policies";
+    (is_layer && entries[kind].0.text != *next && *next != CANCELS).then_some(kind)
 }
 
 fn follow<'n>(node: &'n mut Node, found: PathTarget, segment: &str, here: Span) -> &'n mut Node {

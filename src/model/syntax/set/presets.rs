@@ -2,6 +2,7 @@
 
 use super::path::{put, value_at};
 use super::reshape::LAYERS;
+use crate::internal::CANCELS;
 use crate::syntax::assumption::passed;
 use crate::syntax::problem::Span;
 use crate::syntax::tree::{Node, NodeKind};
@@ -18,7 +19,7 @@ pub(crate) fn preset_layers(element: &Node) -> Option<&'static [&'static str]> {
             "retry: {preset: resilience4j}",
             "circuit_breaker: {preset: resilience4j}",
             "rate_limit: {cycles: {}, max_wait: 5s}",
-            "timeout: 1s",
+            "{timeout: 1s, cancels: false}",
             "bulkhead: {max_concurrent: 25}",
         ],
         ("preset", "dotnet") => &[
@@ -28,11 +29,10 @@ pub(crate) fn preset_layers(element: &Node) -> Option<&'static [&'static str]> {
             "circuit_breaker: {preset: dotnet}",
             "timeout: 10s",
         ],
-        // With the window written out, a set of its `time` keeps the buckets.
         ("preset", "hystrix") => &[
-            "circuit_breaker: {preset: hystrix, window: {time: 10s, buckets: 20}}",
+            "circuit_breaker: {preset: hystrix, window: {time: 10s}}",
+            "{timeout: 1s, cancels: false}",
             "bulkhead: {max_concurrent: 10}",
-            "timeout: 1s",
         ],
         ("preset", "envoy") => &[
             "timeout: 15s",
@@ -42,7 +42,10 @@ pub(crate) fn preset_layers(element: &Node) -> Option<&'static [&'static str]> {
         ("preset", "istio") => &["retry: {preset: istio}"],
         ("preset", "linkerd") => &["retry: {preset: linkerd}"],
         ("preset", "nginx") => &["retry: {preset: nginx}", "timeout: 60s"],
-        ("preset", "opossum") => &["circuit_breaker: {preset: opossum}", "timeout: 10s"],
+        ("preset", "opossum") => &[
+            "circuit_breaker: {preset: opossum}",
+            "{timeout: 10s, cancels: false}",
+        ],
         _ => return None,
     })
 }
@@ -74,6 +77,27 @@ fn move_to(node: &mut Node, span: Span) {
     }
 }
 
+/// The position that an index names in a policy, for a layer with this key. Version 0.2 had Hystrix's bulkhead before its
+/// timeout, and paths with those positions still name the two.
+pub(super) fn position(layers: &[Node], index: usize, key: &str) -> usize {
+    let has = |at: usize, key: &str| layers.get(at).is_some_and(|it| it.get(key).is_some());
+    let is_pair_at = |at: usize| {
+        let breaker = at
+            .checked_sub(1)
+            .and_then(|at| layers.get(at)?.get("circuit_breaker"));
+        breaker
+            .and_then(|it| it.get("preset"))
+            .is_some_and(|it| it.text() == "hystrix")
+            && has(at, "timeout")
+            && has(at + 1, "bulkhead")
+    };
+    match key {
+        "bulkhead" if is_pair_at(index) => index + 1,
+        "timeout" if index > 0 && is_pair_at(index - 1) => index - 1,
+        _ => index,
+    }
+}
+
 /// The path and the elements of the policy whose presets must be written out before `path` can be followed. A path
 /// that names something in the policy as it is written keeps that meaning.
 pub(crate) fn policy_to_expand<'n>(root: &'n Node, path: &str) -> Option<(String, &'n [Node])> {
@@ -85,8 +109,13 @@ pub(crate) fn policy_to_expand<'n>(root: &'n Node, path: &str) -> Option<(String
     let is = |layer: &Node, key: &str| layer.get(key).is_some() || layer.text() == key;
     let is_hidden = match segment.parse::<usize>() {
         Ok(index) => {
-            let key = segments.next().filter(|key| LAYERS.contains(key))?;
-            let has = |layers: &[Node]| layers.get(index).is_some_and(|layer| is(layer, key));
+            let key = segments
+                .next()
+                .filter(|key| LAYERS.contains(key) || *key == CANCELS)?;
+            let has = |layers: &[Node]| {
+                let layer = layers.get(position(layers, index, key));
+                layer.is_some_and(|layer| is(layer, key))
+            };
             !has(elements) && has(&expanded(elements))
         }
         Err(_) if segment == "new" || segment.starts_with("before_") => false,

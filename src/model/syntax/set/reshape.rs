@@ -1,6 +1,7 @@
 //! Sets that do more than replace a value: they remove one, or add a name, a layer or an element of a list.
 
 use super::path::{holds_names, keys, put, unknown, value_at};
+use crate::internal::CANCELS;
 use crate::syntax::problem::{Problem, Span};
 use crate::syntax::suggest::is_misspelled;
 use crate::syntax::tree::{Key, Node, NodeKind};
@@ -50,7 +51,7 @@ impl<'p> Reshape<'p> {
             let list = above.split_last().and_then(|(_, list)| at(list));
             let is_step = list.is_some_and(|it| !it.items().is_empty())
                 && at(&above).is_some_and(|it| it.entries().len() == 1 || path.ends_with(".call"));
-            if is_step || matches!(above[..], ["policies", _, _]) {
+            if is_step || matches!(above[..], ["policies", _, _]) && !path.ends_with(CANCELS) {
                 keys.pop();
             }
             return is_null.then_some(Self::Remove(keys));
@@ -101,6 +102,7 @@ impl<'p> Reshape<'p> {
         if layers.iter().any(|it| is(it, layer) || is(it, "preset")) {
             return None;
         }
+        let detaches = |layer: &Node| layer.get(CANCELS).is_some_and(|it| it.text() == "false");
         let at = match layer {
             "fallback" => 0,
             "deadline" | "retry" | "hedge" => layers
@@ -108,6 +110,8 @@ impl<'p> Reshape<'p> {
                 .take_while(|it| is(it, "fallback") || is(it, "deadline"))
                 .count(),
             "timeout" => layers.len(),
+            // Where Resilience4j and Hystrix have it.
+            "bulkhead" if let Some(at) = layers.iter().position(detaches) => at + 1,
             _ => (layers.iter().rposition(|it| !is(it, "timeout"))).map_or(0, |at| at + 1),
         };
         Some(Self::AddLayer { policy, at, layer })

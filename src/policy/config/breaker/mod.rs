@@ -63,6 +63,31 @@ impl Default for BreakerConfig {
     }
 }
 
+/// The further settings of a circuit breaker. By default none has an effect.
+#[derive(Clone, Copy, PartialEq, Debug, Default)]
+#[non_exhaustive]
+pub struct BreakerOptions {
+    /// Opens at this number of failures in the window, in place of `failure_rate`. One failed probe then opens it again.
+    pub failure_count: Option<u32>,
+    /// Outcomes that count neither as failures nor as successes, and free their place as a probe.
+    pub ignore_on: OutcomeSet,
+    /// Whether a cancelled call is a failure. Takes precedence over [`Released`].
+    pub fails_when_released: bool,
+    /// The factor for the open time whenever it opens again from half-open; finite, and at least 1.
+    pub open_factor: Option<f64>,
+    /// The longest open time.
+    pub max_open_for: Option<Duration>,
+    /// Whether it becomes half-open at the end of the open time, and not with the next call.
+    pub automatic_half_open: bool,
+    /// The longest time for which it is half-open. It then opens again.
+    pub max_half_open: Option<Duration>,
+    /// Whether it closes after `max_half_open` instead.
+    pub closes_after_max_half_open: bool,
+}
+
+/// The factor is never NaN.
+impl Eq for BreakerOptions {}
+
 /// Whether the instant at which `open_for` ends still counts as open, or already as half-open.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum EndOfOpen {
@@ -133,8 +158,7 @@ pub enum Late {
 /// How a call counts that was cancelled before it ended, by its caller or by a layer around the breaker.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Released {
-    /// It does not count, and frees its place as a probe (Resilience4j's `releasePermission`; there, a call
-    /// from before half-open also frees a place that it never had, but not here).
+    /// It does not count, and frees its place as a probe (Resilience4j's `releasePermission`).
     #[default]
     GivesBack,
     /// It counts as a success (Polly v8, to which a cancellation is an outcome that it does not handle as a

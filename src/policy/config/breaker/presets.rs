@@ -4,7 +4,7 @@
 use super::{
     Alignment, BreakerConfig, Counts, EndOfOpen, Judged, Late, Opens, Released, SlowCall, Window,
 };
-use crate::config::Extended;
+use crate::config::{Extended, Library};
 use crate::outcome::Outcome;
 use clock::Duration;
 
@@ -13,9 +13,8 @@ impl BreakerConfig {
     /// Defaults of `CircuitBreakerConfig.java`, edge cases of `internal/CircuitBreakerStateMachine.java` and
     /// `internal/CircuitBreakerMetrics.java`.
     ///
-    /// Its `TIME_BASED` window of N seconds is [`Window::Time`] in N buckets. Not implemented:
-    /// `maxWaitDurationInHalfOpenState` (by default 0: half-open waits for its probes without limit), the
-    /// automatic transition to half-open, and the states that are set by hand.
+    /// Its `TIME_BASED` window of N seconds is [`Window::Time`] in N buckets. [`Library::Resilience4j`] adds its
+    /// remaining edge cases. The states that are set by hand are not implemented.
     pub fn resilience4j() -> Self {
         Self {
             window: Window::Count(100),
@@ -115,14 +114,48 @@ impl BreakerConfig {
         }
     }
 
+    /// Alibaba Sentinel's rule for the share of errors: more than 50 % of at least five calls in the current second; 10 s
+    /// open, then one probe. The share and the open time have no default there. Defaults of `DegradeRule.java`, edge cases of
+    /// `AbstractCircuitBreaker.java` and its two subclasses.
+    pub fn alibaba_sentinel() -> Extended<Self> {
+        let mut breaker = Library::AlibabaSentinel.with(Self {
+            window: Window::Time {
+                length: Duration::from_secs(1),
+                buckets: 1,
+            },
+            minimum_calls: 5,
+            open_for: Duration::from_secs(10),
+            half_open_calls: 1,
+            end_of_open: EndOfOpen::At,
+            ..Self::default()
+        });
+        breaker.options.opens = Opens::Above;
+        breaker.options.breaker.fails_when_released = true;
+        breaker
+    }
+
+    /// gobreaker: six failures in a row, 60 s open, then one probe (`gobreaker.go`). A cancelled context is an error like
+    /// any other. With a window of time, it stands for the usual `ReadyToTrip` that divides `TotalFailures` by `Requests`.
+    pub fn gobreaker() -> Extended<Self> {
+        let mut breaker = Library::Gobreaker.with(Self {
+            window: Window::Consecutive(6),
+            minimum_calls: 1,
+            half_open_calls: 1,
+            judged: Judged::OnFailure,
+            late: Late::Ignored,
+            ..Self::default()
+        });
+        breaker.options.breaker.fails_when_released = true;
+        breaker
+    }
+
     /// Hystrix: 50 % of at least 20 calls in 10 s, evaluated every 500 ms; 5 s open, then one probe. Defaults
     /// of `HystrixCommandProperties.java`, edge cases of `HystrixCircuitBreaker.java`,
     /// `metric/consumer/HealthCountsStream.java` (whose buckets are as long as the time between two
     /// evaluations, and count only when full) and `AbstractCommand.java`.
     ///
-    /// Its evaluations are timed from the first command, and from each closing; here they are at multiples of
-    /// 500 ms. Refusals by a full thread pool are failures, as here. Refusals by a full semaphore leave it
-    /// half-open forever, which is not reproduced.
+    /// By itself it is close to version 1.5.12. With [`Library::Hystrix`] it is 1.5.18, the last release, which went back
+    /// to an earlier breaker. Refusals by a full thread pool are failures, as here.
     pub fn hystrix() -> Self {
         Self {
             window: Window::Time {

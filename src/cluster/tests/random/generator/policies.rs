@@ -28,17 +28,22 @@ impl Generator<'_> {
 
     pub(super) fn layer(&mut self) -> String {
         match self.choices.below(8) {
-            0 => format!("timeout: {}", self.moving()),
+            0 => {
+                let cancels = self.choices.of(&["", ", cancels: false"]);
+                format!("{{timeout: {}{cancels}}}", self.moving())
+            }
             1 => self.retry(),
             2 => self.breaker(),
             3 => self.bulkhead(),
             4 => {
                 let (rate, burst) = (self.rate(true), 1 + self.choices.below(3));
                 let (wait, scope) = (self.span(), self.scope());
-                format!(
-                    "rate_limit: {{token_bucket: {{rate: {rate}, burst: {burst}}}, \
-                     max_wait: {wait}, scope: {scope}}}"
-                )
+                let algorithm = match self.choices.below(5) {
+                    3 => format!("token_bucket: {{rate: {rate}}}, warm_up: 100ms"),
+                    4 => format!("preset: alibaba_sentinel, rate: {rate}, warm_up: 1s"),
+                    _ => format!("token_bucket: {{rate: {rate}, burst: {burst}}}"),
+                };
+                format!("rate_limit: {{{algorithm}, max_wait: {wait}, scope: {scope}}}")
             }
             5 => {
                 let (limit, scope) = (1 + self.choices.below(4), self.scope());
@@ -115,9 +120,18 @@ impl Generator<'_> {
         };
         let (open_for, probes) = (self.positive(), 1 + self.choices.below(3));
         let (minimum, scope) = (1 + self.choices.below(3), self.scope());
+        let library = self.choices.of(&[
+            "",
+            "",
+            ", preset: hystrix",
+            ", preset: gobreaker",
+            ", preset: alibaba_sentinel",
+            ", preset: resilience4j, ignore_on: [error], open_factor: 2",
+            ", automatic_half_open: true, max_half_open: 5ms",
+        ]);
         format!(
             "circuit_breaker: {{window: {{{window}}}, minimum_calls: {minimum}, \
-             open_for: {open_for}, half_open_calls: {probes}, scope: {scope}{slow}}}"
+             open_for: {open_for}, half_open_calls: {probes}, scope: {scope}{slow}{library}}}"
         )
     }
 

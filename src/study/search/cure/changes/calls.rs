@@ -37,6 +37,12 @@ fn insertion(site: &Site<'_>, key: &str, value: &str, has_retry: bool) -> Set {
         .flatten()
         .take_while(is_outer);
     let place = match key {
+        "timeout" if site.software().detaches => {
+            let mut layers = site.value.as_array().into_iter().flatten();
+            let bulkhead = layers.position(|layer| word(layer) == Some("bulkhead"));
+            let place = bulkhead.map_or("new".to_owned(), |at| format!("before_{at}"));
+            return site.set(&place, format!("{{timeout: {value}, cancels: false}}"));
+        }
         _ if !site.software().limits_all_attempts => return site.set(key, value),
         "timeout" if has_retry => "new".to_owned(),
         "timeout" | "retry" | "hedge" => format!("before_{}", outer.count()),

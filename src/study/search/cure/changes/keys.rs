@@ -157,7 +157,13 @@ fn below<'s>(schema: &'s Value, key: &str) -> &'s Value {
 
 /// The word of a choice, with or without settings.
 pub(super) fn word(value: &Value) -> Option<&str> {
-    let key = || value.as_object()?.keys().next().map(String::as_str);
+    let key = || {
+        value
+            .as_object()?
+            .keys()
+            .map(String::as_str)
+            .find(|key| *key != model::internal::CANCELS)
+    };
     value.as_str().or_else(key)
 }
 

@@ -23,6 +23,8 @@ pub(crate) struct Software {
     pub(super) preset: &'static str,
     /// The layer that limits the time of a call.
     pub(super) time_limit: &'static str,
+    /// Whether that only stops waiting. It then lies around the bulkhead.
+    pub(super) detaches: bool,
     /// Whether a call has a retry or a hedge, but not both, and these lie within its time limit.
     pub(super) limits_all_attempts: bool,
     pub(super) retry: &'static str,
@@ -60,6 +62,7 @@ pub(super) struct Balancing {
 pub(super) const ANY: Software = Software {
     preset: "",
     time_limit: "timeout",
+    detaches: false,
     limits_all_attempts: false,
     retry: ", another: true",
     failures: "[timeout, unavailable, error, aborted, conflict, rejected]",
@@ -170,6 +173,7 @@ const HAPROXY: Software = Software {
 };
 const RESILIENCE4J: Software = Software {
     preset: "resilience4j",
+    detaches: true,
     retry: "",
     jitter: Some("50%"),
     breaker: "preset: resilience4j, window: {count: 20}",

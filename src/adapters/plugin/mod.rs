@@ -1,0 +1,165 @@
+//! Programs that decide for a `custom` layer, over their standard input and output. docs/plugins.md has the protocol.
+//!
+//! Each thread has its own process, and each layer its own object in one of these. A layer has no way to return an error, and
+//! a made-up decision could end in a stored result. So a plugin that fails unwinds the stack, with a [`Failure`] as payload.
+
+mod layer;
+mod process;
+mod protocol;
+
+use layer::PluginLayer;
+use policy::config::{CustomConfig, Role};
+use policy::custom::{Custom, Registry};
+use process::Process;
+use protocol::Traits;
+use std::collections::BTreeMap;
+use std::fmt;
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::time::Duration;
+
+/// A program, and its running processes.
+#[derive(Debug)]
+pub struct Plugin {
+    name: String,
+    command: String,
+    /// The longest wait for a response.
+    timeout: Duration,
+    thread_number: fn() -> usize,
+    /// By the number of their thread.
+    processes: Mutex<BTreeMap<usize, Arc<Process>>>,
+    /// The response to each text of settings, so that reading many variants of a model asks once.
+    checked: Mutex<BTreeMap<String, Result<Traits, String>>>,
+    version: OnceLock<String>,
+    failure: OnceLock<Failure>,
+}
+
+/// Why a plugin cannot be used any more.
+#[derive(Clone, Debug)]
+pub struct Failure(String);
+
+impl fmt::Display for Failure {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0)
+    }
+}
+
+impl Plugin {
+    /// A plugin that the system's shell runs with this command, when it is first needed. `thread_number` tells the threads
+    /// that work at the same time apart.
+    pub fn new(
+        name: &str,
+        command: &str,
+        timeout: Duration,
+        thread_number: fn() -> usize,
+    ) -> Arc<Self> {
+        Arc::new(Self {
+            name: name.to_owned(),
+            command: command.to_owned(),
+            timeout,
+            thread_number,
+            processes: Mutex::default(),
+            checked: Mutex::default(),
+            version: OnceLock::new(),
+            failure: OnceLock::new(),
+        })
+    }
+
+    /// The name by which models know it.
+    pub fn name(&self) -> &str {
+        &self.name
+    }
+
+    /// The version that it gives of itself. It is started for that.
+    pub fn version(&self) -> &str {
+        self.process();
+        self.version.get().map_or("", String::as_str)
+    }
+
+    /// Whether a model has named it.
+    pub fn is_used(&self) -> bool {
+        !locked(&self.checked).is_empty()
+    }
+
+    /// Adds it to the implementations that models may name.
+    pub fn register(self: &Arc<Self>, registry: Registry) -> Registry {
+        let plugin = Arc::clone(self);
+        registry.with_closure(&self.name, move |config| plugin.make(config))
+    }
+
+    /// Ends its processes, and all that they have started.
+    pub fn stop(&self) {
+        let _ = self
+            .failure
+            .set(Failure(format!("the plugin `{}` was stopped", self.name)));
+        let processes = std::mem::take(&mut *locked(&self.processes));
+        processes.values().for_each(|process| process.close());
+        processes.values().for_each(|process| process.stop());
+    }
+
+    fn make(self: &Arc<Self>, config: &CustomConfig) -> Result<Box<dyn Custom>, String> {
+        if config.role != Role::Other {
+            return Err(
+                "a plugin is a `custom` layer, with all its settings under `with`".to_owned(),
+            );
+        }
+        let settings = protocol::settings(&config.settings);
+        let known = locked(&self.checked).get(&settings).cloned();
+        let traits = known.unwrap_or_else(|| {
+            let process = self.process();
+            let made = layer::create(self, &process, &settings);
+            let traits = made.map(|(object, traits)| {
+                process.forget(object);
+                traits
+            });
+            locked(&self.checked).insert(settings.clone(), traits.clone());
+            traits
+        })?;
+        Ok(Box::new(PluginLayer::new(self, settings.into(), traits)))
+    }
+
+    /// The process of this thread.
+    fn process(&self) -> Arc<Process> {
+        self.check();
+        let number = (self.thread_number)();
+        let mut processes = locked(&self.processes);
+        if let Some(process) = processes.get(&number) {
+            return Arc::clone(process);
+        }
+        let started = Process::start(&self.command, self.timeout);
+        let process = Arc::new(started.unwrap_or_else(|why| self.fail(why)));
+        processes.insert(number, Arc::clone(&process));
+        drop(processes);
+        let version = process
+            .greeting(protocol::version)
+            .unwrap_or_else(|why| self.fail(why));
+        let first = self.version.get_or_init(|| version.clone());
+        if *first != version {
+            self.fail(format!(
+                "has changed its version from `{first}` to `{version}`"
+            ));
+        }
+        process
+    }
+
+    /// Does not return if it has failed, on any thread.
+    fn check(&self) {
+        if let Some(failure) = self.failure.get() {
+            std::panic::resume_unwind(Box::new(failure.clone()));
+        }
+    }
+
+    #[cold]
+    fn fail(&self, why: String) -> ! {
+        let (name, command) = (&self.name, &self.command);
+        let failure = || {
+            Failure(format!(
+                "the plugin `{name}` {why}\n  its command is: {command}"
+            ))
+        };
+        std::panic::resume_unwind(Box::new(self.failure.get_or_init(failure).clone()))
+    }
+}
+
+fn locked<T>(shared: &Mutex<T>) -> MutexGuard<'_, T> {
+    shared.lock().unwrap_or_else(PoisonError::into_inner)
+}

@@ -1,0 +1,115 @@
+//! `--plugin`, the only way to have stormglass start a program that decides for a policy.
+
+use crate::exit::Exit;
+use crate::terminal;
+use adapters::plugin::{Failure, Plugin};
+use api::Project;
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
+
+/// Those of this command line, which all its projects share.
+static PLUGINS: OnceLock<Vec<Arc<Plugin>>> = OnceLock::new();
+
+const MAX_TIMEOUT: Duration = Duration::from_hours(24);
+
+/// The programs that decide for `custom` layers.
+#[derive(clap::Args, Clone, Debug)]
+pub(crate) struct Plugins {
+    /// Run COMMAND, and let it decide for each `custom` layer whose `implementation` is NAME.
+    #[arg(long = "plugin", value_name = "NAME=COMMAND", value_parser = name_and_command)]
+    commands: Vec<(String, String)>,
+
+    /// How long a plugin may take for a response; it has 30 times as long to start.
+    #[arg(long, value_name = "TIME", default_value = "10s", value_parser = timeout, hide_short_help = true)]
+    plugin_timeout: Duration,
+}
+
+fn name_and_command(text: &str) -> Result<(String, String), String> {
+    let is_name = |name: &str| !name.is_empty() && !name.contains([' ', '/']);
+    match text.split_once('=') {
+        Some((name, command)) if is_name(name) && !command.trim().is_empty() => {
+            Ok((name.to_owned(), command.to_owned()))
+        }
+        _ => {
+            Err("write a name and a command, such as `gobreaker=plugins/gobreaker/run`".to_owned())
+        }
+    }
+}
+
+fn timeout(text: &str) -> Result<Duration, String> {
+    let time = Duration::from_nanos(model::internal::parse_duration(text)?.as_nanos());
+    let is_in_range = !time.is_zero() && time <= MAX_TIMEOUT;
+    is_in_range
+        .then_some(time)
+        .ok_or("it must be above 0, and at most 24h".to_owned())
+}
+
+impl Plugins {
+    /// Lets the models of a project name the plugins. Of two with the same name, the last counts.
+    pub(crate) fn add_to(&self, project: Project) -> Project {
+        let new = |(name, command): &(String, String)| {
+            let thread_number = || rayon::current_thread_index().unwrap_or(0);
+            Plugin::new(name, command, self.plugin_timeout, thread_number)
+        };
+        let plugins = PLUGINS.get_or_init(|| self.commands.iter().map(new).collect());
+        project.with_registry(|known| {
+            plugins
+                .iter()
+                .fold(known, |known, plugin| plugin.register(known))
+        })
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.commands.is_empty()
+    }
+
+    /// The same flags for another command line.
+    pub(crate) fn words(&self) -> Vec<String> {
+        let flags = self
+            .commands
+            .iter()
+            .map(|(name, command)| format!("--plugin={name}={command}"));
+        let timeout = format!(
+            "--plugin-timeout={}ms",
+            self.plugin_timeout.as_millis().max(1)
+        );
+        flags.chain([timeout]).collect()
+    }
+}
+
+fn all() -> &'static [Arc<Plugin>] {
+    PLUGINS.get().map_or(&[], Vec::as_slice)
+}
+
+/// The names and versions, as an addition to the hash of the build: results depend on both.
+pub(crate) fn versions() -> String {
+    let version = |plugin: &Arc<Plugin>| format!(" + {} {}", plugin.name(), plugin.version());
+    let mut versions = Vec::from_iter(all().iter().map(version));
+    versions.sort();
+    versions.concat()
+}
+
+pub(crate) fn stop() {
+    all().iter().for_each(|plugin| plugin.stop());
+}
+
+/// Runs a command, which the failure of a plugin may end at any point, and then ends all plugins.
+pub(crate) fn around(command: impl FnOnce() -> Exit) -> Exit {
+    let ended = catch_unwind(AssertUnwindSafe(command));
+    stop();
+    let exit = ended.unwrap_or_else(|payload| match payload.downcast::<Failure>() {
+        Ok(failure) => Exit::Failed(failure.to_string()),
+        Err(panic) => resume_unwind(panic),
+    });
+    for plugin in all()
+        .iter()
+        .filter(|it| matches!(exit, Exit::Done) && !it.is_used())
+    {
+        let name = plugin.name();
+        terminal::eprint(&format!(
+            "warning: the plugin `{name}` had no effect: no layer is `custom: {{implementation: {name}}}`\n"
+        ));
+    }
+    exit
+}

@@ -1,0 +1,159 @@
+//! What the breakers of single libraries do beyond the common settings. A plain breaker comes here only for a cancelled call.
+
+use super::{CircuitBreaker, Permit, State};
+use crate::config::{BreakerConfig, Counts, Extended, Judged, Library, Opens, Window as Calls};
+use crate::outcome::OutcomeSet;
+use crate::rejected::Rejected;
+use crate::window::{Limits, Tally, Window};
+use clock::{Duration, Instant};
+
+/// When a call enters the window.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Counting {
+    /// At its end.
+    Ended,
+    /// At its start, even if it is refused: see [`Counts::Started`].
+    Started,
+    /// When it is admitted, and its failure counts as of that time (gobreaker). With a single bucket, all counts and all
+    /// calls in flight are forgotten after the `interval`.
+    Admitted { interval: Option<Duration> },
+}
+
+impl Counting {
+    pub(super) fn of(Extended { config, options }: &Extended<BreakerConfig>) -> Self {
+        match config.window {
+            Calls::Time { .. } if options.counts == Counts::Started => Self::Started,
+            Calls::Time { length, buckets } if options.library == Some(Library::Gobreaker) => {
+                let interval = (buckets <= 1).then_some(length);
+                Self::Admitted { interval }
+            }
+            _ => Self::Ended,
+        }
+    }
+
+    pub(super) fn window(self, config: &BreakerConfig) -> Window {
+        let calls = match self {
+            // Only the breaker itself empties it.
+            Self::Admitted { interval: Some(_) } => Calls::Time {
+                length: Duration::MAX,
+                buckets: 1,
+            },
+            _ => config.window,
+        };
+        Window::new(calls, config.alignment, config.minimum_calls)
+    }
+}
+
+pub(super) fn is_plain(breaker: &Extended<BreakerConfig>) -> bool {
+    let options = breaker.options;
+    matches!(options.library, None | Some(Library::Resilience4j))
+        && Counting::of(breaker) == Counting::Ended
+        && options.breaker.ignore_on == OutcomeSet::NONE
+        && options.breaker.failure_count.is_none()
+}
+
+pub(super) fn limits(Extended { config, options }: &Extended<BreakerConfig>) -> Limits {
+    let mut limits = Limits {
+        failure_rate: config.failure_rate,
+        most_failures: u32::MAX,
+        slow_rate: config.slow_call.map(|slow| slow.rate),
+        opens: options.opens,
+    };
+    if let Some(count) = options.breaker.failure_count {
+        limits.failure_rate = f64::INFINITY;
+        limits.most_failures = count.saturating_sub(u32::from(options.opens == Opens::At));
+    }
+    // Sentinel opens above its threshold, or if all calls are slow.
+    if options.library == Some(Library::AlibabaSentinel) {
+        limits.slow_rate = limits.slow_rate.map(|rate| rate.min(1f64.next_down()));
+    }
+    limits
+}
+
+impl CircuitBreaker {
+    /// Hystrix and Sentinel read a clock of whole milliseconds.
+    pub(super) fn own_time(&self, now: Instant) -> Instant {
+        match self.library {
+            Some(Library::Hystrix | Library::AlibabaSentinel) => {
+                Instant::from_nanos(now.as_nanos() / 1_000_000 * 1_000_000)
+            }
+            _ => now,
+        }
+    }
+
+    #[inline(never)]
+    pub(super) fn admit_by_library(&mut self, now: Instant) -> Result<Permit, Rejected> {
+        let now = self.own_time(now);
+        // Hystrix's first call.
+        if self.since == Instant::NEVER {
+            self.close(now);
+        }
+        self.advance(now);
+        if self.is_tripped {
+            self.open(now);
+        }
+        let permit = self.pass(now);
+        let is_counted = match self.counting {
+            Counting::Ended => false,
+            Counting::Started => true,
+            Counting::Admitted { .. } => permit.is_ok(),
+        };
+        if is_counted {
+            self.window.add(now, now, Tally::one(false, false));
+        }
+        permit
+    }
+
+    /// A call has ended. It has not `failed` either way if it is ignored.
+    #[inline(never)]
+    pub(super) fn end_by_library(&mut self, now: Instant, permit: Permit, failed: Option<bool>) {
+        let now = self.own_time(now);
+        self.advance(now);
+        let counts = self.counts(&permit);
+        let Some(failed) = failed else {
+            // In Resilience4j, a call from before half-open frees a place that it never had.
+            let is_any_call = counts && self.library == Some(Library::Resilience4j);
+            if let State::HalfOpen { admitted, .. } = &mut self.state
+                && (permit.epoch == self.epoch || is_any_call)
+            {
+                *admitted -= 1;
+            }
+            return;
+        };
+        if !counts {
+            return;
+        }
+        let slow = now.since(permit.admitted) > self.slow_from;
+        let is_bad = failed || slow;
+        if self.counting != Counting::Ended {
+            let then = match self.counting {
+                Counting::Started => now,
+                _ => permit.admitted,
+            };
+            let end = Tally {
+                total: 0,
+                ..Tally::one(failed, slow)
+            };
+            self.window.add(now, then, end);
+        }
+        let needs_all_probes =
+            self.library == Some(Library::Gobreaker) || self.options.failure_count.is_some();
+        match self.state {
+            State::Closed if self.counting != Counting::Ended => {
+                let is_judged = is_bad || self.judged == Judged::EveryCall;
+                if is_judged && self.window.is_bad(now, self.limits) {
+                    self.open(now);
+                }
+            }
+            State::HalfOpen { .. } if failed && needs_all_probes => self.reopen(now),
+            // Any success closes Hystrix, also that of a call from before it opened.
+            State::Open { .. } | State::HalfOpen { .. }
+                if !is_bad && self.library == Some(Library::Hystrix) =>
+            {
+                self.close(now);
+                self.count(now, failed, slow);
+            }
+            _ => self.count(now, failed, slow),
+        }
+    }
+}
