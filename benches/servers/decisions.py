@@ -118,7 +118,10 @@ def gobreaker(draw: Draws, rate: int) -> Tree:
     ) | {"Timeout": f"{draw.choice(WAITS)}ms"}
     if draw.random() < 0.3:
         return own | {"ConsecutiveFailures": draw.randint(1, 10)}
-    limits = [{"FailureRatio": draw.randint(5, 100) / 100}, {"TotalFailures": draw.randint(1, 30)}]
+    limits: list[Tree] = [
+        {"FailureRatio": draw.randint(5, 100) / 100},
+        {"TotalFailures": draw.randint(1, 30)},
+    ]
     own |= draw.choice(limits) | {"MinRequests": draw.randint(1, 20)}
     if draw.random() < 0.8:
         own["Interval"] = f"{draw.choice([2000, 5000, 10_000, 60_000])}ms"
@@ -169,7 +172,9 @@ FAMILIES = [
     Family(sentinel_breaker, library_settings.sentinel),
     Family(gobreaker, library_settings.gobreaker),
     Family(spring_retry, lambda own: library_settings.spring_retry(own["spring_retry"])),
-    Family(spring_framework, lambda own: library_settings.spring_framework(own["spring_framework"])),
+    Family(
+        spring_framework, lambda own: library_settings.spring_framework(own["spring_framework"])
+    ),
     Family(guava, lambda own: library_settings.guava(own["guava"])),
 ]
 
@@ -207,7 +212,9 @@ def exchanges(
 
 def record(family: Family, seeds: range, calls: int) -> Iterator[str]:
     command = GO if family.settings is gobreaker else JAVA
-    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, bufsize=0) as plugin:
+    with subprocess.Popen(
+        command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, bufsize=0
+    ) as plugin:
         assert plugin.stdin and plugin.stdout
         requests, responses = plugin.stdin, plugin.stdout
 

@@ -50,7 +50,7 @@ def service_times(scenario: Path) -> Figures:
 
 def steps(phase: Tree) -> list[Tree]:
     hangs = phase.get("hangs", 0)
-    times = [(1 - hangs, phase["latency_ms"]), (hangs, phase.get("hang_ms"))]
+    times = [(1 - hangs, phase["latency_ms"]), (hangs, phase.get("hang_ms", 0))]
     mixture = [{"weight": share, "value": ms(time)} for share, time in times if share]
     return [{"wait": {"mixture": mixture}}, {"fail": phase.get("errors", 0)}]
 
@@ -88,7 +88,9 @@ async def measure(scenario: Path, ports: range, seed: int) -> Figures:
     library, settings = world["library"], world["settings"]
     run = {"duration": world["duration"], "rate": world["rate"], "seed": seed}
     own = {"hystrix": settings} if library == "hystrix" else settings
-    words = library_settings.words({"library": library, "run": run, "phases": world["phases"]} | own)
+    words = library_settings.words(
+        {"library": library, "run": run, "phases": world["phases"]} | own
+    )
     command = [*JAVA, "-XX:TieredStopAtLevel=1", "RealTime", *words]
     process = await asyncio.create_subprocess_exec(*command, stdout=subprocess.PIPE)
     try:

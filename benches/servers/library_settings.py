@@ -112,8 +112,8 @@ def gobreaker(settings: Tree) -> list[Tree]:
     if "ConsecutiveFailures" in settings:
         breaker["window"] = {"consecutive": settings["ConsecutiveFailures"]}
     else:
-        interval = settings.get("Interval", "86400000ms")
-        period = settings.get("BucketPeriod", interval)
+        interval: str = settings.get("Interval", "86400000ms")
+        period: str = settings.get("BucketPeriod", interval)
         buckets = int(interval.removesuffix("ms")) // int(period.removesuffix("ms"))
         breaker["window"] = {"time": interval, "buckets": buckets}
     return [{"circuit_breaker": {"preset": "gobreaker"} | breaker}]

@@ -7,6 +7,7 @@ import io.github.resilience4j.common.ratelimiter.configuration.CommonRateLimiter
 import io.github.resilience4j.common.retry.configuration.CommonRetryConfigurationProperties;
 import io.github.resilience4j.ratelimiter.RateLimiter;
 import io.github.resilience4j.retry.Retry;
+import java.lang.invoke.MethodType;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.net.ConnectException;
@@ -119,7 +120,7 @@ final class Resilience4j {
           .orElseThrow(() -> new IllegalArgumentException("`" + module + "` has no setting `" + key + "`"));
       try {
         setter.invoke(properties, convert(setting.getValue(), setter.getParameterTypes()[0]));
-      } catch (InvocationTargetException | ClassNotFoundException | IllegalArgumentException refusal) {
+      } catch (InvocationTargetException | ClassNotFoundException | NoSuchMethodException | IllegalArgumentException refusal) {
         throw new IllegalArgumentException("`" + key + "` is invalid: " + (refusal.getCause() == null ? refusal : refusal.getCause()));
       }
     }
@@ -132,7 +133,8 @@ final class Resilience4j {
       boolean hasUnit = value.endsWith("ns");
       return hasUnit ? Duration.ofNanos(Long.parseLong(value.replace("ns", ""))) : Duration.ofMillis(Long.parseLong(value));
     }
-    if (type != Class[].class) return type.getMethod("valueOf", String.class).invoke(null, value);
+    Class<?> boxed = MethodType.methodType(type).wrap().returnType();
+    if (type != Class[].class) return boxed.getMethod("valueOf", String.class).invoke(null, value);
     var classes = new ArrayList<Class<?>>();
     for (String name : values) {
       if (!name.isEmpty()) classes.add(FAILURES.containsKey(name) ? FAILURES.get(name).getClass() : Class.forName(name));

@@ -74,7 +74,10 @@ impl Preset {
                 Some(Action::SetTimer(timer, at)) => (event, now) = (CallEvent::Timer(timer), at),
                 Some(Action::Send(sent)) => {
                     *attempt = sent;
-                    return (if is_new { "pass" } else { "retry" }, now.since(start).as_nanos());
+                    return (
+                        if is_new { "pass" } else { "retry" },
+                        now.since(start).as_nanos(),
+                    );
                 }
                 _ => return (if is_new { "reject" } else { "done" }, 0),
             }
@@ -84,7 +87,9 @@ impl Preset {
 
 /// The first response of one configuration that the preset does not give.
 fn first_difference(recording: &str) -> Option<String> {
-    let mut exchanges = recording.lines().map(|line| line.split_once(" -> ").unwrap());
+    let mut exchanges = recording
+        .lines()
+        .map(|line| line.split_once(" -> ").unwrap());
     let (settings, layers) = exchanges.next().unwrap();
     let mut preset = Preset::new(layers);
     exchanges.find_map(|(request, response)| {
@@ -92,14 +97,17 @@ fn first_difference(recording: &str) -> Option<String> {
         let decision = if decision == "wait" { "pass" } else { decision };
         let (ours, our_wait) = preset.respond(request);
         let is_same = ours == decision && our_wait.abs_diff(wait.parse().unwrap()) < SAME_WAIT_NS;
-        (!is_same).then(|| format!("new {settings}\n  {request} -> {response}, but {ours} {our_wait}"))
+        (!is_same)
+            .then(|| format!("new {settings}\n  {request} -> {response}, but {ours} {our_wait}"))
     })
 }
 
 fn read(file: &Path) -> String {
     let (bytes, mut text) = (fs::read(file).unwrap(), String::new());
     if file.extension().is_some_and(|it| it == "gz") {
-        flate2::read::GzDecoder::new(&*bytes).read_to_string(&mut text).unwrap();
+        flate2::read::GzDecoder::new(&*bytes)
+            .read_to_string(&mut text)
+            .unwrap();
         return text;
     }
     String::from_utf8(bytes).unwrap()
@@ -117,10 +125,16 @@ fn presets_decide_as_their_originals() {
     for file in files {
         let text = read(&file);
         let recordings = Vec::from_iter(text.split("new ").skip(1));
-        assert!(text.contains("-> reject") || text.contains("-> retry"), "{file:?}");
+        assert!(
+            text.contains("-> reject") || text.contains("-> retry"),
+            "{file:?}"
+        );
         let own = Vec::from_iter(recordings.iter().filter_map(|it| first_difference(it)));
         let (name, count) = (file.file_name().unwrap().display(), recordings.len());
-        println!("{name}: the same decisions in {} of {count}", count - own.len());
+        println!(
+            "{name}: the same decisions in {} of {count}",
+            count - own.len()
+        );
         differences.extend(own);
     }
     assert!(differences.is_empty(), "{}", differences.join("\n"));

@@ -276,8 +276,12 @@ impl CircuitBreaker {
     #[cfg(test)]
     fn is_idle(&self) -> bool {
         match (self.state, self.late) {
-            (State::HalfOpen { admitted, ended }, Late::Ignored) => admitted == ended.total.into(),
-            (State::HalfOpen { admitted, ended }, Late::Counts) => admitted <= ended.total.into(),
+            (State::HalfOpen { admitted, ended }, Late::Ignored) => {
+                admitted == i64::from(ended.total)
+            }
+            (State::HalfOpen { admitted, ended }, Late::Counts) => {
+                admitted <= i64::from(ended.total)
+            }
             _ => true,
         }
     }

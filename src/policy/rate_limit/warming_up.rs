@@ -4,14 +4,17 @@
 //! three intervals, so that using them up takes the time of the warm-up.
 
 use super::lane::Meter;
-use clock::{Duration, Instant, SECOND};
+use clock::{Duration, Instant};
 
 /// How many times slower a cold limit is, in Guava and in Alibaba Sentinel.
 pub(super) const COLD_FACTOR: f64 = 3.0;
 
+/// Guava counts whole microseconds.
+const MICROSECOND: u64 = 1000;
+
 #[derive(Clone, Debug)]
 pub(super) struct WarmingUp {
-    /// Nanoseconds between two calls when it is warm.
+    /// Microseconds between two calls when it is warm.
     interval: f64,
     /// The size of the store.
     capacity: f64,
@@ -20,23 +23,30 @@ pub(super) struct WarmingUp {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Store {
     permits: f64,
-    next: Instant,
+    /// The microsecond from which the next call may pass.
+    next: u64,
 }
 
 impl WarmingUp {
     pub(super) fn new(rate: f64, warm_up: Duration) -> Self {
-        let interval = SECOND as f64 / rate;
+        let interval = 1e6 / rate;
         Self {
             interval,
-            capacity: warm_up.as_nanos().max(1) as f64 / interval,
+            capacity: (warm_up.as_nanos() / MICROSECOND).max(1) as f64 / interval,
         }
     }
 
-    /// The extra intervals that it costs to bring the store from this level down to its middle.
-    fn surcharge(&self, permits: f64) -> f64 {
+    /// The microseconds that one permit costs at this level of the store. Each part of it is rounded down.
+    fn cost(&self, permits: f64) -> f64 {
         let half = self.capacity / 2.0;
         let above = (permits - half).max(0.0);
-        (COLD_FACTOR - 1.0) * above * above / (2.0 * half)
+        let (stored, cold) = (permits.min(1.0), above.min(1.0));
+        let slowdown = 1.0 + (COLD_FACTOR - 1.0) * (above - cold / 2.0) / half;
+        let parts = [cold * slowdown, stored - cold, 1.0 - stored];
+        parts
+            .map(|part| (part * self.interval).trunc())
+            .iter()
+            .sum()
     }
 }
 
@@ -48,20 +58,21 @@ impl Meter for WarmingUp {
     fn initial_state(&self) -> Store {
         Store {
             permits: self.capacity,
-            next: Instant::ZERO,
+            next: 0,
         }
     }
 
     fn next_slot(&self, store: &Store, now: Instant) -> Instant {
-        store.next.max(now)
+        let wait = store.next.saturating_sub(now.as_nanos() / MICROSECOND);
+        now + Duration::from_nanos(wait.saturating_mul(MICROSECOND))
     }
 
     fn take(&self, store: &mut Store, _now: Instant, turn: Instant) {
-        let idle = turn.since(store.next).as_nanos() as f64;
-        let before = (store.permits + idle / self.interval).min(self.capacity);
-        store.permits = (before - 1.0).max(0.0);
-        let intervals = 1.0 + self.surcharge(before) - self.surcharge(store.permits);
-        store.next = turn + Duration::from_nanos_f64(intervals * self.interval);
+        let turn = turn.as_nanos() / MICROSECOND;
+        let idle = turn.saturating_sub(store.next) as f64;
+        let permits = (store.permits + idle / self.interval).min(self.capacity);
+        store.permits = (permits - 1.0).max(0.0);
+        store.next = turn.saturating_add(self.cost(permits) as u64);
     }
 
     fn undo_take(&self, _store: &mut Store, _turn: Instant) -> bool {

@@ -33,6 +33,8 @@ mod nodes;
 #[cfg(unix)]
 mod packages;
 mod places;
+#[cfg(target_os = "linux")]
+mod plugins;
 mod policies;
 mod prediction;
 #[cfg(unix)]

@@ -2,8 +2,8 @@
 //! program has, its lines of YAML are read, and presets are what the page says that they are.
 
 use model::Policy;
-use policy::config::{BreakerConfig, LayerConfig};
-use serde_json::{Map, Value};
+use policy::config::{BreakerConfig, Extended, LayerConfig};
+use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
@@ -111,12 +111,7 @@ fn presets_are_what_they_stand_for() {
         let policies: BTreeMap<String, Vec<_>> = read(example, &[])
             .into_iter()
             .map(|policy| (policy.name, policy.config.layers))
-            .map(|(name, layers)| {
-                (
-                    name,
-                    layers.into_iter().map(|layer| layer.map(bounded)).collect(),
-                )
-            })
+            .map(|(name, layers)| (name, layers.into_iter().map(as_far_as_keys_say).collect()))
             .collect();
         for (name, layers) in &policies {
             match name.strip_suffix("_in_full") {
@@ -127,6 +122,12 @@ fn presets_are_what_they_stand_for() {
         }
     }
     assert!(count >= 30, "{count}");
+}
+
+/// Without the edge cases of a library, for which there are no keys.
+fn as_far_as_keys_say(mut layer: Extended<LayerConfig>) -> Extended<LayerConfig> {
+    layer.options.library = None;
+    layer.map(bounded)
 }
 
 /// A minimum of probes above their number is their number.
@@ -164,6 +165,8 @@ impl Schema {
         let service = &self.defs["ServiceShape"]["properties"][name];
         match name {
             "queue" | "balancer" | "outlier_ejection" | "admission" | "degrade" => service.clone(),
+            // Its only setting stands beside it.
+            "timeout" => json!({"$ref": "#/$defs/Layer"}),
             _ => self.property(&self.defs["Layer"], "Layer", name).1,
         }
     }

@@ -10,6 +10,8 @@ use std::{env, fs};
 
 /// Programs whose commands are not run here. The tests of the Python package run the scripts.
 const TOOLCHAINS: [&str; 3] = ["cargo ", "pip ", "python "];
+/// The variable by which commands find the example plugins. These need Java or Go, so they run only if it is set.
+const CLONE: &str = "STORMGLASS_CLONE";
 /// How the program is run before it is installed.
 const FROM_A_CLONE: &str = "cargo run --release -- ";
 
@@ -74,7 +76,8 @@ fn check_page(page: &str) -> usize {
             .text
             .replace("\\\n", " ")
             .replace(FROM_A_CLONE, "stormglass ");
-        for line in script.lines() {
+        let can_run = |line: &&str| !line.contains(CLONE) || env::var_os(CLONE).is_some();
+        for line in script.lines().filter(can_run) {
             let is_ours = line.starts_with("stormglass ");
             let is_toolchain = TOOLCHAINS.iter().any(|name| line.starts_with(name));
             if (is_walkthrough(page) && !is_toolchain) || (is_ours && shown.is_some()) {

@@ -164,3 +164,33 @@ faults: [{{at: 5020ms, pause: {{service: api}}}}]
         Some(4950.0)
     );
 }
+
+/// The request begins 10 ms before the end of the warm-up, and uses up every period from then on.
+#[test]
+fn a_period_from_the_warm_up_does_not_exceed_the_share_of_throttled_ones() {
+    let record = result(
+        "
+run: {duration: 1s, warmup: 50ms}
+services: {api: {cores: 0.2, quota: {}, endpoints: {get: [compute: 10s]}}}
+workloads: {once: {target: api.get, batch: {size: 1, at: 40ms}}}
+",
+    );
+    close(&record, "services.api.quota.throttled", 1.0, 0.0);
+}
+
+/// Ten messages are handled, come back because their consumer crashes before its commit, and then expire.
+#[test]
+fn messages_that_come_back_count_among_those_that_can_be_lost() {
+    let record = result(
+        "
+run: {duration: 60s, warmup: 0s}
+queues: {q: {consumer: worker.take, partitions: 1, sharing: {exclusive: {}}, polls: true, commit_interval: 30s, expire_after: 40s}}
+services:
+  api: {endpoints: {put: [publish: q]}}
+  worker: {endpoints: {take: [wait: 1ms]}}
+workloads: {once: {target: api.put, batch: {size: 10, at: 5s}}}
+faults: [{at: 7s, for: 50s, crash: {service: worker}}]
+",
+    );
+    close(&record, "queues.q.lost", 10.0 / 20.0, 0.0);
+}

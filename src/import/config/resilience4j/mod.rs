@@ -232,13 +232,19 @@ impl Instance<'_> {
         level?;
         let own = Instance(below.to_vec());
         let wait = own.get("waitDuration").duration(MILLIS)?;
-        let share = || notation::percent(own.get("randomizedWaitFactor").number().unwrap_or(0.5));
-        let jitter = own.get("enableRandomizedWait").is_true().then(share);
+        let is_random = own.get("enableRandomizedWait").is_true();
+        let share = || own.get("randomizedWaitFactor").number();
+        let jitter =
+            |share: Option<f64>| is_random.then(|| notation::percent(share.unwrap_or(0.5)));
         if !own.get("enableExponentialBackoff").is_true() {
-            return Some((wait, jitter));
+            return Some((wait, jitter(is_random.then(share).flatten())));
         }
+        // The multiplier, the share and the maximum each count only if those before it are set.
         let factor = own.get("exponentialBackoffMultiplier").number();
-        let max = factor.and_then(|_| own.get("exponentialMaxWaitDuration").positive(MILLIS));
+        let share = factor.filter(|_| is_random).and_then(|_| share());
+        let max = if is_random { share } else { factor };
+        let max = max.and_then(|_| own.get("exponentialMaxWaitDuration").positive(MILLIS));
+        let jitter = jitter(share);
         let factor = Some(factor.unwrap_or(1.5).clamp(1.0, 1000.0));
         Some((notation::exponential(&wait, factor, max.as_deref()), jitter))
     }

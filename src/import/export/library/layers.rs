@@ -34,7 +34,7 @@ pub(super) struct Layer {
 pub(super) const ATTEMPTS: &str = "retry.attempts";
 const INITIAL: &str = "retry.backoff.exponential.initial";
 const FACTOR: &str = "retry.backoff.exponential.factor";
-const MAX: &str = "retry.backoff.exponential.max";
+pub(super) const MAX: &str = "retry.backoff.exponential.max";
 
 /// Values that mean the same as leaving them out.
 const NEUTRAL: [(&str, &str); 5] = [

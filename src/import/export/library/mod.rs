@@ -95,6 +95,13 @@ impl Edits {
         if self.library == Library::Resilience4j && changed.contains(&"jitter") {
             changed.push("backoff");
         }
+        // It reads the maximum of a randomised pause only beside the share.
+        if self.library == Library::Resilience4j
+            && new.values.contains_key(layers::MAX)
+            && changed.contains(&"backoff")
+        {
+            changed.push("jitter");
+        }
         if changed.contains(&"open_factor") || changed.contains(&"max_open_for") {
             changed.extend(["open_for", "open_factor"]);
         }

@@ -84,6 +84,15 @@ fn resilience4j_reads_its_block() {
         (retry, "retry.jitter=30%"),
         (
             breaker,
+            "circuit_breaker.open_factor=2; circuit_breaker.max_open_for=5m",
+        ),
+        (
+            breaker,
+            "circuit_breaker.max_half_open=3s; circuit_breaker.after_max_half_open=closed; \
+             circuit_breaker.automatic_half_open=true",
+        ),
+        (
+            breaker,
             "circuit_breaker.window={time: 30s, buckets: 30}; circuit_breaker.slow_call.longer_than=2s",
         ),
     ] {

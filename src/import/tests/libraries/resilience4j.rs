@@ -52,6 +52,32 @@ fn settings_are_bound_as_spring_binds_them() {
             "slow_call: {longer_than: 60s, rate: 40%}}",
         ),
         (
+            "circuitbreaker",
+            "ignoreExceptions: [java.util.concurrent.TimeoutException]",
+            "ignore_on: [timeout]}",
+        ),
+        (
+            "circuitbreaker",
+            "waitDurationInOpenState: 2s, enableExponentialBackoff: true, exponentialMaxWaitDurationInOpenState: 9s",
+            "open_for: 2s, open_factor: 1.5}",
+        ),
+        (
+            "retry",
+            "waitDuration: 1s, enableExponentialBackoff: true, enableRandomizedWait: true, randomizedWaitFactor: 0.2",
+            "{initial: 1s, factor: 1.5}}, jitter: 50%}",
+        ),
+        (
+            "retry",
+            "waitDuration: 1s, enableExponentialBackoff: true, enableRandomizedWait: true, \
+             exponentialBackoffMultiplier: 2, exponentialMaxWaitDuration: 9s",
+            "{initial: 1s, factor: 2}}, jitter: 50%}",
+        ),
+        (
+            "timelimiter",
+            "timeoutDuration: 2s, cancelRunningFuture: true",
+            "{timeout: 2s, cancels: false}",
+        ),
+        (
             "retry",
             "maxAttempts: 5, enableExponentialBackoff: true",
             "attempts: 5}",
@@ -162,7 +188,7 @@ fn feign_has_a_default_timeout_and_may_have_a_breaker() {
         &model,
         &[
             "circuit_breaker: {preset: resilience4j}  # default",
-            "timeout: 1s  # default",
+            "{timeout: 1s, cancels: false}  # default",
             "timeout: 60s  # default",
         ],
     );

@@ -79,7 +79,7 @@ record! {
         /// Settings of that implementation.
         optional with: WithKeySpans<SettingsShape>,
     }
-    requires { "with" => "implementation", "after_max_half_open" => "max_half_open" }
+    requires { "with" => "implementation" }
 }
 
 type BreakerPreset = Extended<BreakerConfig>;

@@ -99,7 +99,7 @@ pub(super) fn resolve_custom(
         let names: Vec<&str> = cx.registry.names().collect();
         let none = "this program has none built in";
         let known = did_you_mean(implementation, &names, "this program has", none);
-        let help = format!("{known}\nif it is a plugin, start it with `--plugin NAME=COMMAND`");
+        let help = format!("{known}. A plugin needs `--plugin NAME=COMMAND`");
         let message = format!("there is no implementation `{}`", truncated(implementation));
         cx.problem(implementation.span, message).help(help);
         return None;

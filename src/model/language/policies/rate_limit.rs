@@ -101,7 +101,7 @@ rate_limit! {
         optional with: WithKeySpans<SettingsShape>,
     }
     one_of { "leaky_bucket", "rate" }
-    requires { "with" => "implementation", "rate" => "preset", "preset" => "rate" }
+    requires { "with" => "implementation", "preset" => "rate" }
 }
 
 pub(crate) struct RateLimitPreset(Library);
@@ -227,6 +227,13 @@ pub(super) fn resolve_rate_limit(
         let message = "`warm_up` needs a `preset`, or a `token_bucket` without `burst`";
         cx.problem(warm_up.span, message)
             .help("Guava's limiter is `{token_bucket: {rate: 100/s}, warm_up: 10s}`");
+    }
+    if let (Some(rate), None) = (&shape.rate, &shape.preset) {
+        cx.problem(
+            rate.span,
+            "`rate` needs an algorithm around it, or a `preset` beside it",
+        )
+        .help("write `token_bucket: {rate: 100/s, burst: 10}`, for example");
     }
     let is_option = |(key, _): &&(String, _)| ["cost", "preset", "warm_up"].contains(&&**key);
     let config = match (&shape.implementation, keys.iter().find(is_option)) {

@@ -51,7 +51,7 @@ fn keys_override_a_preset() {
         breaker("preset: hystrix, open_for: 1s, window: {time: 4s}"),
         BreakerConfig {
             open_for: ms(1000),
-            window: time(4, 10),
+            window: time(4, 8),
             ..BreakerConfig::hystrix()
         }
     );

@@ -38,6 +38,7 @@ fn effective_layers_are_the_same_policy() {
     policies.extend(
         [
             "[circuit_breaker, bulkhead, client_throttle, {timeout: {exponential: {mean: 1s}}}]",
+            "[{circuit_breaker: {failure_count: 3}}, {rate_limit: {preset: alibaba_sentinel, rate: 5/s}}]",
             "[{retry: {attempts: 2, repicks: 0}}, {bulkhead: {max_wait: 1s}}]",
             "[{retry: {preset: haproxy, same_instance: true}}, {concurrency_limit: {aimd: {}}}]",
             "[{circuit_breaker: {preset: resilience4j, window: {count: 20}, slow_call: none}}]",
@@ -50,7 +51,7 @@ fn effective_layers_are_the_same_policy() {
         let layers = effective_layers(&before, "p").unwrap();
         let mut sets = vec![Set::new("policies.p", yaml(&layers))];
         for (index, layer) in layers.as_array().unwrap().iter().enumerate() {
-            let (kind, settings) = layer.as_object().unwrap().iter().next().unwrap();
+            let (kind, settings) = layer.as_object().unwrap().iter().next_back().unwrap();
             assert_ne!(kind, "preset");
             let path = format!("policies.p.{index}.{kind}");
             sets.push(Set::new(&path, yaml(settings)));
@@ -77,7 +78,7 @@ fn effective_layers_have_the_values_of_presets_and_defaults() {
         {"retry": {"preset": "resilience4j", "attempts": 3, "backoff": "500ms", "another": false}},
         {"circuit_breaker": breaker},
         {"rate_limit": {"cycles": {"limit": 50}, "max_wait": "5s"}},
-        {"timeout": "1s"},
+        {"timeout": "1s", "cancels": false},
         {"bulkhead": {"max_concurrent": 25, "queue": 0}},
     ]);
     assert_eq!(effective_layers(&model, "p"), Some(expected));
@@ -88,6 +89,11 @@ fn effective_layers_have_the_values_of_presets_and_defaults() {
 fn a_set_changes_adds_or_removes_one_layer_of_a_preset() {
     let (retry, timeout) = ("{retry: {preset: nginx}}", "{timeout: 60s}");
     let nginx = "[{preset: nginx}]";
+    let hystrix = |timeout: &str, threads: u32| {
+        format!(
+            "[circuit_breaker: {{preset: hystrix}}, {{timeout: {timeout}}}, bulkhead: {{max_concurrent: {threads}}}]"
+        )
+    };
     let twice = "{retry: {preset: nginx, attempts: 2}}";
     for (before, set, after) in [
         (nginx, "retry.attempts=2", format!("[{twice}, {timeout}]")),
@@ -102,6 +108,29 @@ fn a_set_changes_adds_or_removes_one_layer_of_a_preset() {
             "\n    - fallback: {}\n    - preset: nginx # the proxy\n",
             "retry.attempts=2",
             format!("[fallback, {twice}, {timeout}]"),
+        ),
+        // A timeout keeps its way of giving up, and Hystrix's layers can be named by their former positions.
+        (
+            "[{preset: hystrix}]",
+            "2.timeout=2s",
+            hystrix("2s, cancels: false", 10),
+        ),
+        (
+            "[{preset: hystrix}]",
+            "1.bulkhead.max_concurrent=3",
+            hystrix("1s, cancels: false", 3),
+        ),
+        ("[{preset: hystrix}]", "cancels=true", hystrix("1s", 10)),
+        ("[{preset: hystrix}]", "1.cancels=null", hystrix("1s", 10)),
+        (
+            "[{timeout: 1s}]",
+            "0.cancels=false",
+            "[{timeout: 1s, cancels: false}]".to_owned(),
+        ),
+        (
+            "[{timeout: 1s, cancels: false}]",
+            "bulkhead={}",
+            "[{timeout: 1s, cancels: false}, bulkhead]".to_owned(),
         ),
         // What the policy itself writes is named first.
         (nginx, "preset=istio", "[{preset: istio}]".to_owned()),

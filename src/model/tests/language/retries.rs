@@ -2,8 +2,8 @@
 
 use crate::{extended_layer, layer, ms};
 use policy::config::{
-    AdaptiveRate, AllFailed, Backoff, Extended, HedgeConfig, HedgeDelay, Heed, Jitter, LayerConfig,
-    LayerOptions, RetryBudget, RetryConfig, default_retry_on,
+    AdaptiveRate, AllFailed, Backoff, HedgeConfig, HedgeDelay, Heed, Jitter, LayerConfig,
+    LayerOptions, Library, RetryBudget, RetryConfig, default_retry_on,
 };
 use policy::{Outcome, OutcomeSet};
 
@@ -28,11 +28,20 @@ fn hedge(text: &str) -> HedgeConfig {
 #[test]
 fn presets_equal_those_of_the_policy_crate() {
     for (name, config) in [
-        ("resilience4j", Extended::from(RetryConfig::resilience4j())),
+        (
+            "resilience4j",
+            Library::Resilience4j.with(RetryConfig::resilience4j()),
+        ),
         ("polly", RetryConfig::polly().into()),
         ("dotnet", RetryConfig::dotnet()),
-        ("spring_retry", RetryConfig::spring_retry().into()),
-        ("spring_framework", RetryConfig::spring_framework().into()),
+        (
+            "spring_retry",
+            Library::SpringRetry.with(RetryConfig::spring_retry()),
+        ),
+        (
+            "spring_framework",
+            Library::SpringFramework.with(RetryConfig::spring_framework()),
+        ),
         ("grpc", RetryConfig::grpc().into()),
         ("envoy", RetryConfig::envoy().into()),
         ("istio", RetryConfig::istio_extended()),

@@ -29,6 +29,8 @@ pub(crate) struct QueueRecorder {
     ages: Histogram,
     /// The messages that are lost, including those of the warm-up.
     lost: u64,
+    /// The messages that came back, and can be lost again, including those of the warm-up.
+    replayed: u64,
     /// See [`cluster::World::messages_never_stored`].
     pub(crate) never_stored: u64,
     /// The delay with which they count.
@@ -122,6 +124,7 @@ impl QueueRecorder {
             MessageFact::Published => totals.published += 1,
             MessageFact::Acknowledged => totals.acknowledged += 1,
             MessageFact::Refused => totals.refused += 1,
+            MessageFact::Replayed => self.replayed += 1,
             MessageFact::DeadLettered | MessageFact::Dropped | MessageFact::Expired => {
                 self.lost += 1
             }
@@ -214,7 +217,7 @@ impl QueueRecorder {
             in_queue: self.ages.count(),
             lost: (
                 self.lost + never_stored,
-                self.totals.published * self.groups + never_stored,
+                self.totals.published * self.groups + self.replayed + never_stored,
             ),
             growth: self.growth.share(),
             poll_load: (self.poll_limit)

@@ -387,7 +387,9 @@ fn quota(t: &mut Table<Service>) {
     t.sum("quota.periods", Neither, |s| s.totals.quota_periods)
         .help("Periods in which an instance computed");
     t.share("quota.throttled", Less, |s| {
-        (s.totals.quota_used_up, s.totals.quota_periods)
+        // A period that begins in the warm-up can be used up after it.
+        let used_up = s.totals.quota_used_up;
+        (used_up, s.totals.quota_periods.max(used_up))
     })
     .help("Periods in which an instance used up its quota");
     t.mean("quota.throttled_time", Ratio, Less, |s| {

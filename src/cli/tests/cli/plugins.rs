@@ -1,0 +1,252 @@
+//! `--plugin`: another program decides for a `custom` layer. These plugins are shell scripts.
+
+use crate::support::{command, files_below, finish, folder, stormglass};
+use serde_json::Value;
+use std::fs;
+use std::path::Path;
+use tempfile::TempDir;
+
+/// A bulkhead with the setting `limit`. It logs its start, and `FAULT` runs at its 20th request.
+const SCRIPT: &str = r#"
+echo $$ >>started
+echo "stormglass-plugin 1 ${VERSION:-one}"
+count=0
+while read -r verb object call now seed outcome; do
+    count=$((count + 1))
+    if [ $count = 20 ]; then eval "${FAULT:-:}"; fi
+    case $verb/$call in
+    new/limit=*) eval "free$object=${call#limit=}"; echo ok ;;
+    new/*) echo 'error there is no setting `other`' ;;
+    admit/*) if [ $((free$object)) -gt 0 ]; then : $((free$object -= 1)); echo pass; else echo reject; fi ;;
+    end/*) : $((free$object += 1)); echo done ;;
+    esac
+done
+"#;
+
+const MODEL: &str = "
+name: m
+run: {duration: 5s, warmup: 0s, replications: 4}
+slo: {availability: 50%}
+policies:
+  p: [custom: {implementation: gate, with: {limit: 2}}, timeout: 300ms]
+services:
+  web: {instances: 3, workers: 9, endpoints: {get: [{call: db.get, policy: p}]}}
+  db: {workers: 99, endpoints: {get: [wait: {exponential: {mean: 200ms}}]}}
+workloads: {users: {target: web.get, arrivals: {poisson: {rate: 20/s}}}}
+";
+const EXPERIMENT: &str = "
+name: e
+model: m.yaml
+replications: 2
+vary: {policies.p.custom.with.limit: [1, 2]}
+";
+const GATE: &str = "--plugin=gate=. ./gate.sh";
+
+fn project() -> TempDir {
+    folder(&[
+        ("gate.sh", SCRIPT),
+        ("m.yaml", MODEL),
+        ("e.yaml", EXPERIMENT),
+    ])
+}
+
+fn json(dir: &Path, args: &[&str]) -> Value {
+    let args = [args, &["--format", "json"]].concat();
+    serde_json::from_str(&stormglass(dir, &args, 0).0).unwrap()
+}
+
+/// Whether a process whose number is in a file still runs.
+fn any_runs(file: &Path) -> bool {
+    let runs = |pid: &str| {
+        let status = fs::read_to_string(format!("/proc/{pid}/status"));
+        status.is_ok_and(|status| !status.contains("(zombie)"))
+    };
+    fs::read_to_string(file).unwrap().lines().any(runs)
+}
+
+/// The built-in layer has one state for each of the three calling instances.
+#[test]
+fn a_plugin_decides_as_the_same_built_in_layer_on_any_number_of_threads() {
+    let dir = project();
+    let set = "--set=policies.p.0={bulkhead: {max_concurrent: 2}}";
+    let built_in = json(dir.path(), &["run", "m.yaml", set]);
+    assert!(built_in["calls"]["web->db.get"]["failed"]["rejected"].as_u64() > Some(20));
+    for threads in ["--threads=1", "--threads=3"] {
+        let plugin = json(dir.path(), &["run", "m.yaml", GATE, threads]);
+        assert_eq!(plugin["workloads"], built_in["workloads"]);
+    }
+    assert!(!any_runs(&dir.path().join("started")));
+}
+
+#[test]
+fn comparisons_and_searches_take_a_plugin() {
+    let dir = project();
+    let with = "--with=policies.p.custom.with.limit=9";
+    let compared = json(
+        dir.path(),
+        &["compare", "m.yaml", with, "--replications=2", GATE],
+    );
+    assert!(compared.to_string().contains("limit"));
+    json(
+        dir.path(),
+        &["tune", "e.yaml", "--maximize=users.availability", GATE],
+    );
+    stormglass(dir.path(), &["run", "m.yaml", "--out=run", GATE], 0);
+    json(dir.path(), &["explain", "run", "--no-fixes", GATE]);
+}
+
+#[test]
+fn a_plugin_that_fails_leaves_no_process_and_no_result() {
+    for (fault, says) in [
+        ("exit 3", "exit status: 3"),
+        ("while :; do :; done", "--plugin-timeout"),
+        ("echo maybe", "maybe"),
+        ("printf 'pass\\ndone\\n'", "expected"),
+        ("while :; do printf xxxxxxxx; done", "one line"),
+    ] {
+        for args in [
+            ["run", "m.yaml"],
+            ["sweep", "e.yaml"],
+            ["capacity", "m.yaml"],
+        ] {
+            let dir = project();
+            let mut run = command(dir.path(), &args);
+            run.args([GATE, "--plugin-timeout=2s", "--out=out"]);
+            // With a child that would outlive it.
+            run.env(
+                "FAULT",
+                format!("/bin/sleep 600 >&- 2>&- & echo $! >>started; {fault}"),
+            );
+            let (out, errors) = finish(run, 1);
+            assert!(
+                out.is_empty() && errors.contains("`gate`") && errors.contains(says),
+                "{errors}"
+            );
+            assert!(!errors.contains("panicked"), "{errors}");
+            assert!(!any_runs(&dir.path().join("started")), "{fault}");
+            let out = dir.path().join("out");
+            assert!(!out.exists() || files_below(&out).is_empty(), "{fault}");
+        }
+    }
+}
+
+#[test]
+fn a_program_that_is_no_plugin_is_refused() {
+    let dir = project();
+    for (program, says) in [
+        ("./missing", "127"),
+        ("echo hello", "stormglass-plugin 1 VERSION"),
+        ("echo stormglass-plugin 2 new", "version 1"),
+    ] {
+        let (_, errors) = stormglass(
+            dir.path(),
+            &["run", "m.yaml", &format!("--plugin=gate={program}")],
+            1,
+        );
+        assert!(errors.contains(says), "{errors}");
+    }
+    stormglass(dir.path(), "run m.yaml --plugin gate", 2);
+}
+
+#[test]
+fn a_setting_that_the_plugin_refuses_is_an_error_at_its_place() {
+    let dir = project();
+    fs::write(dir.path().join("m.yaml"), MODEL.replace("limit", "other")).unwrap();
+    let (out, _) = stormglass(dir.path(), &["check", "m.yaml", "--format=json", GATE], 2);
+    let error = &serde_json::from_str::<Value>(&out).unwrap()["files"][0]["errors"][0];
+    assert_eq!(
+        (&error["line"], &error["key"]),
+        (&6.into(), &"policies.p.0.custom.with.other".into()),
+        "{error}"
+    );
+}
+
+#[test]
+fn only_the_flag_starts_a_program() {
+    let dir = project();
+    stormglass(dir.path(), &["run", "m.yaml", "--out=run", GATE], 0);
+    stormglass(dir.path(), &["sweep", "e.yaml", "--out=sweep", GATE], 0);
+    fs::remove_file(dir.path().join("started")).unwrap();
+    for args in ["run m.yaml", "sweep e.yaml --out sweep"] {
+        assert!(stormglass(dir.path(), args, 2).1.contains("--plugin"));
+    }
+    for args in [
+        "report run",
+        "report sweep",
+        "explain run",
+        "ui m.yaml --plugin=gate=true",
+    ] {
+        command(dir.path(), args).output().unwrap();
+    }
+    assert!(!dir.path().join("started").exists());
+}
+
+#[test]
+fn a_sweep_resumes_only_with_the_same_version() {
+    let dir = project();
+    stormglass(dir.path(), &["sweep", "e.yaml", GATE], 0);
+    for (version, is_finished) in [("one", true), ("two", false)] {
+        let mut plan = command(
+            dir.path(),
+            &["sweep", "e.yaml", GATE, "--dry-run", "--format=json"],
+        );
+        plan.env("VERSION", version);
+        let plan: Value = serde_json::from_str(&finish(plan, 0).0).unwrap();
+        assert_eq!(plan["cells"][0]["finished"], is_finished);
+        assert!(
+            plan["tasks"][0]["command"]
+                .as_array()
+                .unwrap()
+                .contains(&GATE.into())
+        );
+    }
+}
+
+#[test]
+#[ignore = "needs Java, Maven and Go"]
+fn the_example_plugins_give_the_counts_of_their_presets() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
+    for (name, preset, settings) in [
+        (
+            "resilience4j",
+            "minimum_calls: 20, open_for: 5s, half_open_calls: 5",
+            "circuitbreaker: {minimumNumberOfCalls: 20, waitDurationInOpenState: 5s, permittedNumberOfCallsInHalfOpenState: 5}",
+        ),
+        (
+            "gobreaker",
+            "open_for: 5s, half_open_calls: 5",
+            "Timeout: 5s, MaxRequests: 5",
+        ),
+    ] {
+        let run = |layer: String| {
+            let (set, plugin) = (
+                format!("--set=policies.charge.1={layer}"),
+                format!("--plugin={name}=plugins/{name}/run"),
+            );
+            let mut run = command(
+                &root,
+                &[
+                    "run",
+                    "models/checkout.yaml",
+                    "--format=json",
+                    &set,
+                    &plugin,
+                ],
+            );
+            run.envs(std::env::vars_os());
+            serde_json::from_str::<Value>(&finish(run, 0).0).unwrap()
+        };
+        let built_in = run(format!("{{circuit_breaker: {{preset: {name}, {preset}}}}}"));
+        let real = run(format!(
+            "{{custom: {{implementation: {name}, with: {{{settings}}}}}}}"
+        ));
+        assert!(
+            built_in["calls"]["order->payment.charge"]["failed"]["rejected"].as_u64() > Some(1000)
+        );
+        assert_eq!(real["workloads"], built_in["workloads"], "{name}");
+        for key in ["attempts", "failed"] {
+            let count = |result: &Value| result["calls"]["order->payment.charge"][key].clone();
+            assert_eq!(count(&real), count(&built_in), "{name}");
+        }
+    }
+}
