@@ -61,7 +61,14 @@ fn any_runs(file: &Path) -> bool {
         let status = fs::read_to_string(format!("/proc/{pid}/status"));
         status.is_ok_and(|status| !status.contains("(zombie)"))
     };
-    fs::read_to_string(file).unwrap().lines().any(runs)
+    // A killed process needs a moment to go.
+    (0..100).all(|_| {
+        let runs = fs::read_to_string(file).unwrap().lines().any(runs);
+        if runs {
+            std::thread::sleep(std::time::Duration::from_millis(50));
+        }
+        runs
+    })
 }
 
 /// The built-in layer has one state for each of the three calling instances.

@@ -156,11 +156,13 @@ impl Core {
         self.reporter.counters.completed(self.now, service);
         let task = &mut self.tasks[id];
         let had_worker = std::mem::replace(&mut task.has_worker, false);
-        if task.call == CallId::NONE {
+        let is_orphan = task.call == CallId::NONE;
+        if had_worker && task.gave_up {
             std::hint::cold_path();
-            if had_worker && task.gave_up {
-                self.account_worker(id, id);
-            }
+            self.account_worker(id, id);
+        }
+        if is_orphan {
+            std::hint::cold_path();
             self.release_root(id);
             return Next::Wait;
         }

@@ -19,7 +19,8 @@ fn rejected(log: &Log) -> f64 {
     log.count(EDGE, Rejected) as f64 / log.calls(EDGE).len() as f64
 }
 
-/// The means of the real libraries, with threads and sockets, as in `benches/servers/libraries`.
+/// The calls that the real libraries sent and rejected, with threads and sockets. These are the means of
+/// `resilience4j-hangs`, `hystrix-hangs` and `hystrix-errors` in `benches/servers/libraries`.
 #[test]
 fn whole_stacks_reject_as_many_calls_as_the_real_ones() {
     let hangs = |share: f64| {
@@ -28,25 +29,19 @@ fn whole_stacks_reject_as_many_calls_as_the_real_ones() {
             "wait: {{mixture: [{{weight: {quick}, value: 50ms}}, {{weight: {share}, value: 10s}}]}}"
         )
     };
-    for (scenario, policy, steps) in [
+    for ((sent, refused), policy, steps) in [
         (
-            include_str!("../../../../benches/servers/libraries/resilience4j-hangs/measured.csv"),
+            (2266.3, 1763.0),
             "{timeout: 1s, cancels: false}, bulkhead",
             hangs(0.2),
         ),
+        ((1477.3, 2495.0), "preset: hystrix", hangs(0.1)),
         (
-            include_str!("../../../../benches/servers/libraries/hystrix-hangs/measured.csv"),
-            "preset: hystrix",
-            hangs(0.1),
-        ),
-        (
-            include_str!("../../../../benches/servers/libraries/hystrix-errors/measured.csv"),
+            (1214.7, 2827.3),
             "preset: hystrix",
             "wait: 200ms, fail: 60%".into(),
         ),
     ] {
-        let mean = |row: &str| row.split(',').nth(3).unwrap().parse::<f64>().unwrap();
-        let [sent, refused] = [1, 2].map(|row| mean(scenario.lines().nth(row).unwrap()));
         let real = refused / (sent + refused);
         let ours = rejected(&users(
             "50m",

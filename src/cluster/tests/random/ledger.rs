@@ -22,6 +22,8 @@ pub(crate) struct Ledger {
     transactions: BTreeMap<(usize, Instant), Transactions>,
     /// Whether instances may stop during a run.
     crashes: bool,
+    /// Whether a timeout lets a call go on after its caller has stopped waiting.
+    detaches: bool,
     /// The workload whose requests are orders.
     pub(crate) orders: Option<usize>,
     /// A request whose failure was explained, but that has not ended yet.
@@ -180,6 +182,10 @@ impl Ledger {
                         FaultKind::Crash { .. } | FaultKind::CrashLeader { .. }
                     )
                 }),
+            detaches: (model.revisions.iter().flat_map(|it| &it.policies))
+                .chain(&model.policies)
+                .flat_map(|policy| &policy.config.layers)
+                .any(|layer| layer.options.detaches),
             orders: model.orders.as_ref().map(|orders| orders.workload),
             blamed: None,
             chains: Vec::new(),
@@ -233,7 +239,7 @@ impl Observer for Ledger {
         self.at(now);
         self.edges[edge].attempts += 1;
         let open = self.edges[edge].open.contains_key(&started);
-        self.expect(open, || {
+        self.expect(open || self.detaches, || {
             format!("an attempt of a call of edge {edge} that is over")
         });
     }

@@ -292,6 +292,13 @@ fn configure(shape: &BreakerShape, cx: &mut Reader<'_>) -> Option<Extended<Break
     }
     set_options(&mut options.breaker, shape);
     check_thresholds(&config, shape, cx);
+    if let Some(after) = &shape.after_max_half_open
+        && options.breaker.closes_after_max_half_open
+        && options.breaker.max_half_open.is_none()
+    {
+        cx.problem(after.span, "`after_max_half_open` needs `max_half_open`")
+            .help("say how long the breaker may be half-open, or remove this key");
+    }
     configure_half_open(&mut config, shape, cx);
     if let Window::Count(count) = config.window {
         config.minimum_calls = config.minimum_calls.min(count);
@@ -310,7 +317,7 @@ fn configure(shape: &BreakerShape, cx: &mut Reader<'_>) -> Option<Extended<Break
 fn set_options(options: &mut BreakerOptions, shape: &BreakerShape) {
     apply_keys!(shape => options: ignore_on, automatic_half_open);
     options.failure_count = shape.failure_count.plain();
-    options.open_factor = shape.open_factor.as_ref().map(|factor| factor.0);
+    options.open_factor = (shape.open_factor.as_ref().map(|it| it.0)).filter(|it| *it > 1.0);
     options.max_open_for = shape.max_open_for.plain();
     options.max_half_open = shape.max_half_open.plain();
     options.closes_after_max_half_open = matches!(
