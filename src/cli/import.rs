@@ -7,7 +7,7 @@ use crate::{terminal, work};
 use api::{ImportRequest, Project, Rate, Render, Written, limits};
 use import::internal::NamedMetric;
 use std::fs;
-use std::io::{self, IsTerminal, Write};
+use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use study::shell_line;
 
@@ -50,12 +50,27 @@ pub(crate) struct ImportArgs {
     #[arg(long, value_name = "NAME", value_parser = metric)]
     metric: Vec<(String, NamedMetric)>,
 
-    /// List all that was left out or guessed [default: only if standard error is no terminal].
-    #[arg(long)]
-    notes: bool,
+    /// The service that a name in code stands for, such as `paymentCB=payment` for an instance of Resilience4j; may be
+    /// repeated. `order/paymentCB=payment` applies to one caller.
+    #[arg(long, value_name = "NAME=SERVICE")]
+    alias: Vec<String>,
+
+    /// List all questions, and all that was left out or guessed.
+    #[arg(long, alias = "notes")]
+    verbose: bool,
+
+    /// What to print; `json` has the model, its check, and all questions and notes.
+    #[arg(long, value_enum, default_value_t = Printed::Text)]
+    format: Printed,
 
     #[command(flatten)]
     prometheus: PrometheusArgs,
+}
+
+#[derive(clap::ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
+enum Printed {
+    Text,
+    Json,
 }
 
 fn metric(text: &str) -> Result<(String, NamedMetric), String> {
@@ -66,14 +81,16 @@ fn metric(text: &str) -> Result<(String, NamedMetric), String> {
 pub(crate) fn import(args: ImportArgs) -> Result<Exit, Exit> {
     let out = args.out.as_deref().filter(|out| out.as_os_str() != "-");
     let existing = out.filter(|out| out.symlink_metadata().is_ok());
-    // The same command with `--notes` added finds its own model there.
-    if let Some(out) = existing.filter(|out| !args.notes || !out.is_file()) {
+    // The same command with `--verbose` added finds its own model there.
+    if let Some(out) = existing.filter(|out| !args.verbose || !out.is_file()) {
         return Err(exists(out));
     }
     let (metrics, named): (_, Vec<_>) = args.metric.into_iter().unzip();
     let answers = args.prometheus.fetch(&args.files, &named)?;
     let mut request = ImportRequest::default();
     request.metrics = metrics;
+    request.aliases = args.alias;
+    request.verbose = args.verbose;
     request.name = out
         .map(Path::to_owned)
         .or(is_address(&args.files[0]).then(|| "imported".into()));
@@ -107,6 +124,7 @@ pub(crate) fn import(args: ImportArgs) -> Result<Exit, Exit> {
     let answer = work::answer(job, None)?;
     let checked = &answer.result.model;
     match out {
+        None if args.format == Printed::Json => {}
         None => terminal::print_data(checked),
         Some(out) if existing.is_none() => {
             replace(out, &model, checked).map_err(|error| unwritable(out, &error))?;
@@ -117,14 +135,11 @@ pub(crate) fn import(args: ImportArgs) -> Result<Exit, Exit> {
     if answer.stopped {
         return Ok(Exit::Interrupted(None));
     }
-    let (mut lines, notes) = (answer.result.page(&style), answer.result.notes);
-    let lists_notes = args.notes || !io::stderr().is_terminal();
-    if !lists_notes && !notes.is_empty() {
-        lines += &format!(
-            "\n{} notes say what was left out or guessed: `--notes` lists them\n",
-            notes.len()
-        );
+    if args.format == Printed::Json {
+        terminal::print_json(&study::to_json(&answer.result));
+        return Ok(Exit::Done);
     }
+    let (lines, notes) = (answer.result.page(&style), answer.result.notes);
     match out.map(|out| out.display().to_string()) {
         None => terminal::eprint(&lines),
         Some(out) => {
@@ -133,7 +148,7 @@ pub(crate) fn import(args: ImportArgs) -> Result<Exit, Exit> {
             terminal::print(&format!("{done} {out}\n{lines}\nnext: {next}\n"));
         }
     }
-    for note in notes.iter().filter(|_| lists_notes) {
+    for note in notes.iter().filter(|_| args.verbose) {
         terminal::eprint(&format!("note: {}: {}\n", note.about, note.text));
     }
     Ok(Exit::Done)

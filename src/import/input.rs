@@ -73,6 +73,26 @@ pub(crate) fn listed(files: &[(String, Content)]) -> Vec<String> {
     files.iter().filter_map(line).collect()
 }
 
+/// What kinds of file there are, each with its number of spans or of files.
+pub(crate) fn formats(files: &[(String, Content)]) -> Vec<String> {
+    let (mut spans, mut others) = (0, BTreeMap::<&str, usize>::new());
+    for (_, content) in files {
+        match content {
+            Content::Spans(count) => spans += count,
+            Content::Other(format) => *others.entry(format).or_default() += 1,
+        }
+    }
+    let others = others.into_iter().map(|(format, count)| match count {
+        1 => format.to_owned(),
+        count => format!("{format} ({count} files)"),
+    });
+    (spans > 0)
+        .then(|| format!("{spans} spans"))
+        .into_iter()
+        .chain(others)
+        .collect()
+}
+
 /// Reads a file.
 pub(crate) fn read(
     name: &str,

@@ -39,6 +39,7 @@ use traces::Traces;
 pub mod internal {
     pub use crate::export::library::{LibraryChange, library_changes};
     pub use crate::metrics::{Catalog, Description, NamedMetric, Redaction};
+    pub use crate::system::{Question, RecordedUse, UsedResource};
     use crate::{Imported, Importer, LoadSteps, MetricsAccount, Source, Unreadable, names};
 
     /// What an import finds beside the model.
@@ -48,16 +49,31 @@ pub mod internal {
         pub steps: LoadSteps,
         /// Empty without metrics.
         pub account: MetricsAccount,
+        /// The formats of the files, in a few words.
+        pub formats: Vec<String>,
+        /// What services had in use while they were recorded.
+        pub in_use: Vec<RecordedUse>,
+        /// What only the user can say, the most important first.
+        pub questions: Vec<Question>,
     }
 
-    /// An import that prefers the `named` metrics of requests.
+    /// What the user has said about the names in the files.
+    #[derive(Default, Debug)]
+    pub struct Hints {
+        /// The metrics of requests.
+        pub metrics: Vec<NamedMetric>,
+        /// By `NAME` or `CALLER/NAME` in code: the service that is called.
+        pub aliases: std::collections::BTreeMap<String, String>,
+    }
+
+    /// An import with hints.
     pub fn import(
         importer: &Importer<'_>,
-        named: &[NamedMetric],
+        hints: &Hints,
         sources: Vec<Source<'_>>,
     ) -> (Result<Imported, Unreadable>, Findings) {
         let mut findings = Findings::default();
-        let imported = crate::model_of(sources, importer, named, &mut findings);
+        let imported = crate::model_of(sources, importer, hints, &mut findings);
         let shown = |error: Unreadable| Unreadable {
             name: names::shown(&error.name),
             message: names::shown(&error.message),
@@ -171,7 +187,7 @@ impl<'a> Importer<'a> {
         &self,
         sources: Vec<Source<'_>>,
     ) -> (Result<Imported, Unreadable>, LoadSteps) {
-        let (imported, findings) = internal::import(self, &[], sources);
+        let (imported, findings) = internal::import(self, &Default::default(), sources);
         (imported, findings.steps)
     }
 
@@ -187,17 +203,18 @@ impl<'a> Importer<'a> {
 fn model_of(
     sources: Vec<Source<'_>>,
     importer: &Importer<'_>,
-    named: &[metrics::NamedMetric],
-    internal::Findings { steps, account }: &mut internal::Findings,
+    hints: &internal::Hints,
+    findings: &mut internal::Findings,
 ) -> Result<Imported, Unreadable> {
-    let options = importer.options;
+    let (options, steps) = (importer.options, &mut findings.steps);
     let mut inputs = input::Inputs {
         configuration: Configuration::new(&importer.namespaces),
-        metrics: metrics::MetricFiles::new(named),
+        metrics: metrics::MetricFiles::new(&hints.metrics),
         ..Default::default()
     };
     let mut made_of = Vec::new();
     let mut system = System::default();
+    system.code_names.aliases.clone_from(&hints.aliases);
     let mut unknown = None;
     for source in sources {
         let (name, found) = (source.name, source.found);
@@ -250,6 +267,7 @@ fn model_of(
             .into_iter()
             .map(|path| (path, Content::Other("a part of a Compose project"))),
     );
+    findings.formats = input::formats(&made_of);
     let made_of = input::listed(&made_of);
     let hosts = configuration.finish(&mut system);
     metrics.measure(&hosts, options.rate, &mut system);
@@ -268,6 +286,13 @@ fn model_of(
         return Err(unknown.unwrap_or_else(|| no_service(&made_of, &system)));
     }
     complete::complete(options.rate, options.workers, &mut system);
+    let mut aliases = hints.aliases.keys();
+    if let Some(name) = aliases.find(|name| !system.code_names.settled.contains_key(*name)) {
+        let message = format!(
+            "no instance of Resilience4j, client of Feign or route is called `{name}`; check its spelling"
+        );
+        return Err(Unreadable::of("--alias", message));
+    }
     load_tests::add_kinds(&mut system);
     load_tests::add_traced(&mut system);
     steps.steps = std::mem::take(&mut system.steps);
@@ -285,7 +310,9 @@ fn model_of(
         Err(report) => out_of_range(&model, &report).map_or(Ok(model), Err)?,
     };
     system.note_gaps();
-    *account = std::mem::take(&mut system.account);
+    findings.account = std::mem::take(&mut system.account);
+    findings.in_use = system.recorded_use();
+    findings.questions = std::mem::take(&mut system.questions);
     Ok(Imported {
         model,
         notes: system.joined_notes(),

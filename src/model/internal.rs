@@ -18,6 +18,7 @@ pub use crate::types::balancer_options::{
 pub use crate::types::calls::{
     CallKind, CallSite, Caller, call_sites, calls_behind, participant_calls, written_calls,
 };
+pub use crate::types::holding::with_wider_holds;
 pub use crate::types::mean_time::mean_time_ns;
 pub use crate::types::role::Role;
 pub use crate::types::state::{EndpointKind, endpoint_kind, is_stateful};

@@ -155,6 +155,11 @@ pub mod internal {
         })
     }
 
+    /// A bottleneck's owner and its resource, such as `catalog` and `workers`.
+    pub fn resource(used: &study::capacity::Bottleneck) -> (String, String) {
+        crate::review::words::resource(used)
+    }
+
     /// A rate as reports write it.
     pub fn rate(per_second: f64) -> String {
         crate::units::rate(per_second)

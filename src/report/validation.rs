@@ -55,7 +55,10 @@ pub fn summary(comparisons: &[CheckedFigure], undecided: usize, style: &Style) -
             return page.line(Tone::Warning, 0, text);
         }
         let (mark, tone) = mark(out.is_empty());
-        let mut text = format!("{mark} against the traces, {}", headline(comparisons));
+        let mut text = format!(
+            "{mark} latency against the traces: {}",
+            headline(comparisons)
+        );
         if undecided > 0 {
             text += &format!("; {undecided} more cannot be judged");
         }

@@ -62,6 +62,7 @@ pub mod internal {
     pub use crate::measure::objectives::{compliance::holds, doubt::limit_note};
     pub use crate::record::mechanism::Mechanism;
     pub use crate::record::profile::Population;
+    pub use crate::search::assumptions::limit::{FirstLimit, first_limit};
     pub use crate::search::bottleneck::is_short;
     pub use crate::search::capacity::question::CapacityQuestion;
     pub use crate::search::compare::{

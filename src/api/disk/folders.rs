@@ -60,7 +60,9 @@ fn find(folder: &Path, found: &mut Vec<PathBuf>) -> Result<(), Error> {
         let entry = entry.map_err(|error| unreadable(folder, &error))?;
         let (path, name) = (entry.path(), entry.file_name());
         let name = name.to_string_lossy();
-        if name.starts_with('.') && name != ".env" || SKIPPED.contains(&&*name) {
+        // Maven and Gradle keep the settings of tests in `src/test`.
+        let is_skipped = SKIPPED.contains(&&*name) || path.ends_with("src/test");
+        if name.starts_with('.') && name != ".env" || is_skipped {
             continue;
         }
         let ending = name.rsplit_once('.').map(|(_, ending)| ending);

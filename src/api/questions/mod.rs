@@ -41,7 +41,10 @@ pub use edit::{Change, EditRequest, EditedModel};
 pub use explain::{DiagnoseRequest, DiagnoseResult, ExplainRequest};
 pub use export::{ExportRequest, ExportResult};
 pub use fit::{FitRequest, FitResult};
-pub use import::{Calibration, CalibrationErrors, ImportRequest, ImportResult, Note, SelfCheck};
+pub use import::{
+    Calibration, CalibrationErrors, CapacityEstimate, ImportRequest, ImportResult, Note, Occupancy,
+    OpenQuestion, SelfCheck,
+};
 pub use outline::{ModelOutline, OutlineRequest};
 pub use proof::{Proof, ProofRequest};
 pub use rank::{RankRequest, RankedComparison};

@@ -3,16 +3,20 @@
 
 mod backlogs;
 mod brokers;
+mod clients;
 mod concurrency;
 mod contradictions;
 mod cycles;
+mod flow;
 mod hedges;
+mod holding;
 mod http_check;
 mod machines;
 mod pools;
 mod proxied;
 mod rates;
 mod splits;
+mod unmatched;
 
 pub(crate) use concurrency::SEE_CPU;
 pub(crate) use machines::work;
@@ -51,10 +55,8 @@ pub(crate) fn complete(rate: Option<f64>, workers: Option<u32>, system: &mut Sys
         let text = "no trace shows how long requests take: each service is assumed to work 10 ms, or less if its \
                     CPU limit is below a core; import traces for measured times";
         system.note("times", text);
-    }
-    if system.settings.is_empty() {
-        let text = "no file configures failure handling: the model has no timeouts or retries";
-        system.note("policies", text);
+        let how = "No file shows it, so each service is assumed to work for 10 ms. Import traces or metrics, too.";
+        system.ask("How long do requests take?", how);
     }
     let producers = brokers::add_queues(system);
     configured_services(system);
@@ -66,7 +68,14 @@ pub(crate) fn complete(rate: Option<f64>, workers: Option<u32>, system: &mut Sys
     workloads(rate, system);
     splits::apply(system);
     rates::apply(system);
-    pools::add(system);
+    let flow = flow::Flow::new(system);
+    unmatched::place(&flow, system);
+    clients::add(system);
+    if system.settings.is_empty() {
+        let text = "no setting for failure handling was read: the model has no timeouts or retries";
+        system.note("policies", text);
+    }
+    pools::add(&flow, system);
     machines::add(system);
     concurrency::add(workers, system);
     machines::add_requests(system);

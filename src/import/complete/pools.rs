@@ -1,6 +1,8 @@
 //! Pools of connections: which steps hold one, and how large each is.
 
 use super::concurrency::UNLIMITED;
+use super::flow::Flow;
+use super::holding::Holder;
 use crate::notation::{duration, guess};
 use crate::system::{Origin, Pool, Service, Step, System};
 
@@ -9,63 +11,100 @@ const SIZE: u32 = 10;
 const SEE: &str = "pool_size + max_overflow, max, maximumPoolSize";
 
 /// Gives each service the pools that its steps hold, or that its files state.
-pub(crate) fn add(system: &mut System) {
-    let stores = system.names_of(Service::is_database);
-    let mut notes = Vec::new();
+pub(super) fn add(flow: &Flow, system: &mut System) {
+    let databases = system.names_of(Service::is_database);
+    let (mut notes, mut gaps) = (Vec::new(), Vec::new());
     for service in &mut system.services {
-        hold_stated(service, &stores, &mut notes);
-        let mut held: Vec<String> = Vec::new();
-        for endpoint in &mut service.endpoints {
-            Step::walk(&mut endpoint.steps, &mut |step| match step {
-                Step::Hold(store, _) if !held.contains(store) => held.push(store.clone()),
-                _ => {}
-            });
+        let mut guessed = hold_stated(service, &databases, &mut notes);
+        let (name, held) = (service.name.clone(), held_stores(service));
+        let holder = |store| Holder {
+            flow,
+            name: &name,
+            store,
+        };
+        let is_database =
+            |store: &&String| databases.contains(store) || *store == Pool::UNSEEN_STORE;
+        if let (Some(measured), Some(store)) =
+            (service.load.in_use.held(), held.iter().find(is_database))
+        {
+            service.load.in_use.pool = Some(store.clone());
+            guessed.retain(|other| other != store);
+            let gap = holder(store).fit(service, measured, !system.is_timed);
+            gaps.extend(gap.map(|gap| (name.clone(), gap)));
         }
-        let pools: Vec<(String, Origin)> = held.iter().map(|store| pool(service, store)).collect();
+        let mut pools = Vec::new();
+        for store in &held {
+            let held_per = guessed
+                .contains(store)
+                .then(|| holder(store).assume(service));
+            pools.push(pool(service, store, held_per.flatten()));
+        }
         if let Some((_, origin)) = pools.first() {
             let texts: Vec<&str> = pools.iter().map(|(text, _)| &**text).collect();
             service.set("pools", format!("{{{}}}", texts.join(", ")), origin.clone());
+        }
+        for store in guessed {
+            notes.push((
+                name.clone(),
+                format!("no span or metric shows how long it keeps a connection to {store}"),
+            ));
         }
     }
     for (service, text) in notes {
         system.note(service, text);
     }
+    for (service, (kind, text)) in gaps {
+        system.gap(kind, &service, text);
+    }
+}
+
+fn held_stores(service: &mut Service) -> Vec<String> {
+    let mut held: Vec<String> = Vec::new();
+    for endpoint in &mut service.endpoints {
+        Step::walk(&mut endpoint.steps, &mut |step| match step {
+            Step::Hold(store, _) if !held.contains(store) => held.push(store.clone()),
+            _ => {}
+        });
+    }
+    held
 }
 
 /// Finds the store of each pool that a file states, and lets calls to it hold a connection where no span shows that.
-fn hold_stated(service: &mut Service, databases: &[String], notes: &mut Vec<(String, String)>) {
-    let database = service
+/// Returns the stores whose holds are guesses.
+fn hold_stated(
+    service: &mut Service,
+    databases: &[String],
+    notes: &mut Vec<(String, String)>,
+) -> Vec<String> {
+    let held = held_stores(service);
+    let callees = service
         .calls()
-        .map(|(callee, _)| callee)
-        .find(|callee| databases.iter().any(|known| known == callee))
-        .map(str::to_owned);
+        .map(|(callee, _)| callee.to_owned())
+        .collect::<Vec<_>>();
+    let database = callees
+        .iter()
+        .find(|callee| databases.contains(callee))
+        .or(held.first())
+        .cloned();
+    let mut guessed = Vec::new();
     for at in 0..service.runtime.pools.len() {
         let store = service.runtime.pools[at].to.clone().or(database.clone());
-        if store.as_deref() == Some(Pool::UNSEEN_STORE) {
-            continue;
-        }
-        let Some(store) = store.filter(|store| service.calls().any(|(callee, _)| callee == store))
-        else {
+        let is_used = |store: &String| held.contains(store) || callees.contains(store);
+        let Some(store) = store.filter(is_used) else {
             let text = "has the settings of a pool, but no call shows which store it is for: it is left out";
             notes.push((service.name.clone(), text.to_owned()));
             continue;
         };
         service.runtime.pools[at].to = Some(store.clone());
-        let mut steps = service
-            .endpoints
-            .iter()
-            .flat_map(|endpoint| &endpoint.steps);
-        if !steps.any(|step| step.holds(&store)) {
-            service
-                .endpoints
-                .iter_mut()
-                .for_each(|endpoint| hold_calls(&mut endpoint.steps, &store));
-            let text = format!(
-                "no span shows how long it keeps a connection to {store}: calls in a row are assumed to share one"
-            );
-            notes.push((service.name.clone(), text));
+        if guessed.contains(&store) || held.contains(&store) && store != Pool::UNSEEN_STORE {
+            continue;
         }
+        for endpoint in &mut service.endpoints {
+            hold_calls(&mut endpoint.steps, &store);
+        }
+        guessed.push(store);
     }
+    guessed
 }
 
 /// Holds a connection from a call to the store up to the last one that follows without a call elsewhere.
@@ -97,12 +136,13 @@ fn hold_calls(steps: &mut Vec<Step>, store: &str) {
 }
 
 /// The entry of `pools` for a store. An instance has the connections of all its processes.
-fn pool(service: &Service, store: &str) -> (String, Origin) {
+fn pool(service: &Service, store: &str, held_per: Option<String>) -> (String, Origin) {
     let pools = || service.runtime.pools_to(store);
     let processes = service.runtime.process_count();
     let mut stated = service.runtime.processes.iter();
     let has_unknown_processes =
         service.runtime.own_cores().is_some() && stated.any(|count| count.origin.is_assumed());
+    let is_unseen = store == Pool::UNSEEN_STORE && service.load.in_use.pool.is_none();
     let peak = service.load.connections.get(store).copied().unwrap_or(1);
     let (size, origin) = match pools().find_map(|pool| pool.size.clone()) {
         Some(size) if !size.origin.is_assumed() && has_unknown_processes => {
@@ -114,7 +154,7 @@ fn pool(service: &Service, store: &str) -> (String, Origin) {
                 Origin::assumed("each process has a pool of its own"),
             )
         }
-        Some(size) if !size.origin.is_assumed() && store == Pool::UNSEEN_STORE => (
+        Some(size) if !size.origin.is_assumed() && is_unseen => (
             guess::one_of(
                 size.value.saturating_mul(processes),
                 UNLIMITED,
@@ -143,5 +183,6 @@ fn pool(service: &Service, store: &str) -> (String, Origin) {
     let wait = wait.map_or(String::new(), |wait| {
         format!(", max_wait: {}", duration(wait.value))
     });
-    (format!("{store}: {{size: {size}{wait}}}"), origin)
+    let held_per = held_per.map_or(String::new(), |scope| format!(", held_per: {scope}"));
+    (format!("{store}: {{size: {size}{wait}{held_per}}}"), origin)
 }

@@ -54,8 +54,9 @@ pub(super) fn of_lines(text: &str) -> Option<(Node, &'static Format)> {
         return Some((nginx::parse(text), &NGINX));
     }
     let is_setting = |line: &str| {
-        const STARTS: Words =
-            Words("resilience4j. spring. feign. server.tomcat. server.jetty. server.undertow.");
+        const STARTS: Words = Words(
+            "resilience4j. spring. feign. server.tomcat. server.jetty. server.undertow. hystrix. ribbon. zuul. dubbo.",
+        );
         let key = line
             .split_once('=')
             .or(line.split_once(" : "))
@@ -88,6 +89,19 @@ pub(super) fn of_document(document: &Node) -> Option<(Node, &'static Format)> {
         if keys.any(|known| known == Some(key)) {
             return Some((spring::nested(document), format));
         }
+    }
+    // An old Compose file may have a container with such a name.
+    let is_section = |(key, value): &(String, Node)| {
+        let is_container = value
+            .entries()
+            .iter()
+            .any(|(key, _)| key == "image" || key == "build");
+        !is_container
+            && Words("feign hystrix ribbon zuul dubbo")
+                .has(key.split('.').next().unwrap_or_default())
+    };
+    if document.entries().iter().any(is_section) {
+        return Some((spring::nested(document), &SPRING));
     }
     let server = spring::nested(document.get("server"));
     if ["tomcat", "jetty", "undertow"]

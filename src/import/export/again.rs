@@ -4,7 +4,7 @@ use super::record::{Record, Role};
 use super::values::{self, Value, Values, entries, take_calls};
 use crate::config::Configuration;
 use crate::system::{
-    Endpoint, Note, Origin, Queue, Rate, Service, Sites, Sourced, Step, System, Workload,
+    Client, Endpoint, Note, Origin, Queue, Rate, Service, Sites, Sourced, Step, System, Workload,
 };
 use crate::{complete, write};
 use model::{Loaded, Set, Sources};
@@ -138,6 +138,23 @@ pub(super) fn shape(record: &Record, sources: &Sources) -> System {
             });
             (service.is_store, service.aliases) = (*is_store, aliases.clone());
             (service.load.working, service.load.serving) = (1e-3, 1e-3);
+        }
+    }
+    system.code_names.aliases.clone_from(&record.aliases);
+    for name in record.traced.keys() {
+        let service = system.service(name);
+        service.client.apache = record
+            .with_apache
+            .contains(name)
+            .then(Client::traced_apache);
+        // Metrics show a pool, and not its store.
+        let pools = entries(&services[name]["pools"]).into_iter();
+        for (pool, _) in pools.filter(|(pool, _)| !record.traced.contains_key(pool)) {
+            let hold = Step::Hold(pool, vec![Step::work(1e6, seen.clone())]);
+            service
+                .endpoints
+                .iter_mut()
+                .for_each(|own| own.steps.push(hold.clone()));
         }
     }
     for (name, queue) in entries(&section("queues")) {

@@ -4,7 +4,7 @@
 use super::values::{self, Values};
 use crate::config::Configuration;
 use crate::notation::checksum::letters;
-use crate::system::System;
+use crate::system::{Client, System};
 use model::Sources;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -40,6 +40,10 @@ pub(crate) struct Record {
     pub(super) traced: BTreeMap<String, (bool, Vec<String>)>,
     /// The traced method and path, by `SERVICE.ENDPOINT`.
     pub(super) routes: BTreeMap<String, String>,
+    /// The services that names in code stand for, where the configuration does not show it.
+    pub(super) aliases: BTreeMap<String, String>,
+    /// The services whose spans name Apache HttpClient.
+    pub(super) with_apache: Vec<String>,
     pub(super) sums: BTreeSet<String>,
 }
 
@@ -86,7 +90,12 @@ impl Record {
             }));
             lines.extend(names.chunks(6).map(|it| format!("{word} {}", it.join(" "))));
         }
+        let aliases = system.code_names.settled.iter();
+        lines.extend(aliases.map(|(name, service)| format!("alias {service} {name}")));
         for service in &system.services {
+            if service.client.apache == Some(Client::traced_apache()) {
+                lines.push(format!("apache {}", service.name));
+            }
             for endpoint in &service.endpoints {
                 let route = endpoint.route.iter();
                 lines.extend(
@@ -116,6 +125,8 @@ impl Record {
             }
             match word {
                 "namespace" => record.namespaces.push(rest.into()),
+                "alias" => drop(record.aliases.insert(others.into(), first.into())),
+                "apache" => record.with_apache.push(rest.into()),
                 "route" => drop(record.routes.insert(first.into(), others.into())),
                 "traced" | "stores" => record.traced.extend(rest.split(' ').map(|names| {
                     let mut names = names.split('=').map(str::to_owned);

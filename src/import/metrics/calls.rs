@@ -102,12 +102,21 @@ impl Calls {
                     .zip(counts)
                     .for_each(|(left, count)| *left -= count);
             }
+            // What a gateway has passed on comes from outside, whoever else names the service.
+            let passed = traffic.passed.iter().filter(|((_, to), _)| to == service);
+            let mut from_gateways = 0.0;
+            for (_, routes) in passed {
+                for (left, count) in left.iter_mut().zip(traffic::counts(routes, windows)) {
+                    let count = count.min(left.max(0.0));
+                    (*left, from_gateways) = (*left - count, from_gateways + count);
+                }
+            }
             let mut rest: f64 = left.iter().sum();
             // The files may name callers that do not count their calls.
             let silent = named.get(service).into_iter().flatten();
             let silent = silent.filter(|it| callers.is_none_or(|all| !all.contains_key(&***it)));
             let from = Vec::from_iter(silent.flat_map(|caller| operations.of(caller)).copied());
-            if rest <= SKEW * total {
+            if rest <= SKEW * total && (from_gateways == 0.0 || rest <= COUNT_NOISE * total) {
                 if rest > SKEW / 5.0 * total {
                     let text = format!(
                         "{} of its requests have no known caller: they are treated as a scraping error, and left out",
@@ -122,7 +131,7 @@ impl Calls {
                 found.extend(sources(&left, &from, all));
                 rest = 0.0;
             }
-            calls.spread(&found, rest, &served, all);
+            calls.spread(&found, rest + from_gateways, &served, all);
         }
         calls.prefer_whole_numbers(all);
         calls

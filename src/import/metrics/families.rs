@@ -72,6 +72,8 @@ pub(super) const OF_CONTAINER: Words = Words("pod pod_name container name");
 pub(super) const OF_NAMESPACE: Words = Words(
     "destination_workload_namespace destination_service_namespace k8s_namespace_name namespace",
 );
+/// Labels with the route that a client of Micrometer has asked for.
+pub(super) const OF_CALLED_ROUTE: Words = Words("http_url uri");
 pub(super) const OF_METHOD: Words = Words("http_request_method http_method method");
 /// Labels with the port of a server.
 pub(super) const OF_PORT: Words = Words("server_port net_peer_port net_host_port");
@@ -113,7 +115,9 @@ const SERVER: Family = Family {
 };
 const CLIENT: Family = Family {
     side: Side::Client,
-    peer: Words("server_address net_peer_name peer_service client_name clientName"),
+    peer: Words(
+        "server_address net_peer_name peer_service client_name clientName spring_cloud_gateway_route_uri",
+    ),
     route: Words("db_operation_name"),
     ..SERVER
 };
@@ -379,6 +383,9 @@ pub(super) enum Fact {
     NodeOfPod,
     Threads,
     Connections,
+    /// Counters: the seconds for which connections were held, and the calls of an instance of Resilience4j.
+    ConnectionUse,
+    GuardedCalls,
     Language,
     /// It is a data store.
     Store,
@@ -416,6 +423,26 @@ pub(super) static FACTS: &[(&str, Fact)] = &[
     ("tomcat_threads_config_max_threads", Fact::Threads),
     ("tomcat_threads_config_max", Fact::Threads),
     ("hikaricp_connections_max", Fact::Connections),
+    // OpenTelemetry's conventions, and their older names.
+    ("db_client_connection_max", Fact::Connections),
+    ("db_client_connections_max", Fact::Connections),
+    (
+        "hikaricp_connections_usage_seconds_sum",
+        Fact::ConnectionUse,
+    ),
+    (
+        "db_client_connection_use_time_seconds_sum",
+        Fact::ConnectionUse,
+    ),
+    (
+        "db_client_connections_use_time_milliseconds_sum",
+        Fact::ConnectionUse,
+    ),
+    (
+        "resilience4j_circuitbreaker_calls_seconds_count",
+        Fact::GuardedCalls,
+    ),
+    ("resilience4j_retry_calls_total", Fact::GuardedCalls),
     ("target_info", Fact::Language),
     // Prometheus' client libraries; the first word is the language.
     ("python_info", Fact::Language),
@@ -430,14 +457,20 @@ pub(super) static FACTS: &[(&str, Fact)] = &[
 ];
 
 /// The labels that facts need, beside those that name a service.
-pub(super) const OF_FACTS: Words =
-    Words("instance id image node resource statefulset pool telemetry_sdk_language");
+pub(super) const OF_FACTS: Words = Words(
+    "instance id image node resource statefulset pool pool_name db_client_connection_pool_name telemetry_sdk_language",
+);
 
 impl Fact {
     pub(super) fn is_counter(self) -> bool {
         matches!(
             self,
-            Self::Cpu | Self::Periods | Self::ThrottledPeriods | Self::Throttled
+            Self::Cpu
+                | Self::Periods
+                | Self::ThrottledPeriods
+                | Self::Throttled
+                | Self::ConnectionUse
+                | Self::GuardedCalls
         )
     }
 }

@@ -27,6 +27,8 @@ const MAX_WAITING: f64 = 0.25;
 const MOSTLY_WAITING: f64 = 0.5;
 /// Waiting that would keep a larger share of a pool busy is partly for other things, or for a free connection.
 const MAX_POOL_UTILIZATION: f64 = 0.8;
+/// Some of a handler's own time is always work.
+const MAX_IN_DATABASE: f64 = 0.9;
 /// Calls take at most this multiple of their request only because the means are of different requests.
 const MAX_CALLS: f64 = 1.25;
 /// The time of fewer requests is an example, and no measurement.
@@ -57,6 +59,8 @@ struct Handler {
     waiting: f64,
     /// The time of its one step for work and waiting, if its service has a `cpu_share`.
     joined: Option<f64>,
+    /// The part of its waiting in which, by the usage of its pool, it holds no connection.
+    unheld: f64,
     /// Whether its waiting is a step of its own instead, which holds a connection.
     holds_pool: bool,
     /// Whether its calls take longer than itself, in any order.
@@ -109,6 +113,7 @@ impl Evidence<'_> {
             handlers[at].waiting = self.waiting(at, &handlers, system);
         }
         for (service, own) in &self.operations.by_service {
+            self.bound_waiting(service, own, &mut handlers, system);
             if !silent.takes_waiting(service, system) {
                 self.join_waiting(service, own, &mut handlers, system);
             }
@@ -356,6 +361,51 @@ impl Evidence<'_> {
         })
     }
 
+    /// Whether metrics count the calls of these operations to a database.
+    fn calls_database(&self, own: &[usize], system: &System) -> bool {
+        let mut calls = own.iter().flat_map(|at| &self.calls.of[*at]);
+        calls.any(|call| {
+            system
+                .find(&self.operations.all[call.to].service)
+                .is_some_and(|callee| callee.is_database())
+        })
+    }
+
+    /// A service waits for its database at most as long as it holds connections. Without CPU metrics, it is taken to do so.
+    fn bound_waiting(
+        &self,
+        service: &str,
+        own: &[usize],
+        handlers: &mut [Handler],
+        system: &System,
+    ) {
+        let held = system
+            .find(service)
+            .and_then(|service| service.load.in_use.held());
+        let Some(held) = held.filter(|_| !self.calls_database(own, system)) else {
+            return;
+        };
+        let available = |handler: &Handler| match handler.work {
+            Some(_) => handler.waiting,
+            None => MAX_IN_DATABASE * handler.own.mean,
+        };
+        let counts = || {
+            own.iter()
+                .map(|at| (self.operations.all[*at].count, &handlers[*at]))
+        };
+        let all: f64 = counts()
+            .map(|(count, handler)| count * available(handler))
+            .sum();
+        let share = (held * counts().map(|(count, _)| count).sum::<f64>() / all).min(1.0);
+        for at in own {
+            let handler = &mut handlers[*at];
+            match handler.work {
+                Some(_) => handler.unheld = (1.0 - share) * handler.waiting,
+                None => handler.waiting = share * available(handler),
+            }
+        }
+    }
+
     /// Gives a service that waits much a `cpu_share`, with which its requests use as much CPU time together.
     fn join_waiting(
         &self,
@@ -374,7 +424,11 @@ impl Evidence<'_> {
         let has_cpu = own.iter().any(|at| handlers[*at].work.is_some());
         let is_timed_by_itself = self.operations.all[own[0]].seen_by.is_none();
         let mostly_waits = work > 0.0 && waiting > MOSTLY_WAITING * (work + waiting);
-        let holds_pool = mostly_waits && self.assume_pool(service, own, handlers, system);
+        let is_measured = system.service(service).load.in_use.connections.is_some();
+        let holds_pool =
+            (mostly_waits || is_measured) && self.assume_pool(service, own, handlers, system);
+        own.iter()
+            .for_each(|at| handlers[*at].holds_pool = holds_pool);
         system.service(service).load.may_hide_limit =
             mostly_waits && !holds_pool || is_timed_by_itself && !has_cpu;
         if work <= 0.0 || waiting <= MAX_WAITING * (work + waiting) {
@@ -391,7 +445,6 @@ impl Evidence<'_> {
                 ..
             } = &mut handlers[*at];
             *joined = work.map(|work| work + unsimulated * (*stretched - work) + *waiting);
-            handlers[*at].holds_pool = holds_pool;
         }
         let share = work / total(handlers, |handler| handler.joined.unwrap_or(0.0));
         let service = system.service(service);
@@ -409,12 +462,18 @@ impl Evidence<'_> {
         system: &mut System,
     ) -> bool {
         let (all, busy) = (&self.operations.all, merged(&self.timeline.busy));
-        let is_database = |name: &str| system.find(name).is_some_and(|callee| callee.is_database());
-        let mut calls = own.iter().flat_map(|at| &self.calls.of[*at]);
-        if calls.any(|call| is_database(&all[call.to].service)) {
+        if self.calls_database(own, system) {
             return false;
         }
         let service = system.service(name);
+        if let Some(count) = &service.load.in_use.connections {
+            let peak = count.value / f64::from(service.instance_count());
+            service
+                .load
+                .connections
+                .insert(Pool::UNSEEN_STORE.into(), peak.ceil() as u32);
+            return true;
+        }
         let processes =
             f64::from(service.instance_count()) * f64::from(service.runtime.process_count());
         let mut pools = service
@@ -466,7 +525,11 @@ impl Evidence<'_> {
         let (all, handler, calls) = (&self.operations.all, &handlers[at], &self.calls.of[at]);
         let (operation, own) = (&all[at], handler.own);
         let is_joined = handler.joined.is_some() && !handler.holds_pool;
-        let waiting = if is_joined { 0.0 } else { handler.waiting };
+        let waiting = if is_joined {
+            0.0
+        } else {
+            handler.waiting - handler.unheld
+        };
         // Work and waiting vary alike, and together as much as the own time.
         let size = if waiting > 0.0 {
             libm::hypot(handler.stretched, waiting)
@@ -495,18 +558,22 @@ impl Evidence<'_> {
         };
         let mut steps = vec![Step::Compute(match (handler.joined, handler.work) {
             (None, Some(work)) => time(work, "CPU time"),
-            (joined, _) => time(
-                joined.map_or(own.mean, |joined| joined - waiting),
-                "self time",
-            ),
+            (joined, _) => time(joined.unwrap_or(own.mean) - waiting, "self time"),
         })];
+        if handler.joined.is_none() && handler.unheld > 0.02 * operation.times.mean {
+            steps.push(Step::Wait(time(handler.unheld, "other self time")));
+        }
         steps.extend(handler.calls.iter().cloned());
         let mut wait =
             (waiting > 0.02 * operation.times.mean).then(|| time(waiting, "other self time"));
         let held = wait.take_if(|_| handler.holds_pool);
-        steps.extend(
-            held.map(|time| Step::Hold(Pool::UNSEEN_STORE.into(), vec![Step::Compute(time)])),
-        );
+        // Only with a `cpu_share` does `compute` leave the core free.
+        let step = if handler.joined.is_some() {
+            Step::Compute
+        } else {
+            Step::Wait
+        };
+        steps.extend(held.map(|time| Step::Hold(Pool::UNSEEN_STORE.into(), vec![step(time)])));
         steps.extend(silent.steps(operation, wait, waiting, system));
         for Call { to, each, .. } in calls.iter().filter(|call| all[call.to].is_job()) {
             let (service, endpoint) = (&all[*to].service, &all[*to].name);

@@ -19,6 +19,7 @@ mod members;
 mod moments;
 mod named;
 mod naming;
+mod occupancy;
 mod operations;
 mod order;
 mod page;
@@ -51,7 +52,7 @@ use operations::Operations;
 use series::{Series, seconds};
 use std::io::BufRead;
 use store::{Recording, Store};
-use timeline::Timeline;
+use timeline::{Timeline, merged};
 use traffic::Traffic;
 
 /// The name of the format of answers.
@@ -178,18 +179,34 @@ impl Metrics {
                 system.note("times", "durations and errors are those of the traces: those in the metrics are not used");
             }
             account::add(&traffic, system);
+            occupancy::add(&self.recording, (&traffic, &cpu), &naming, None, system);
             return workloads::add_rates(&traffic, system);
         }
         traffic.keep_timed(system);
         account::add(&traffic, system);
-        self.estimate(&traffic, &cpu, rate, system);
+        let tallies = traffic.served.values().flat_map(|routes| routes.values());
+        let timeline = Timeline::new(&Vec::from_iter(tallies));
+        let calm = merged(&timeline.calm);
+        occupancy::add(
+            &self.recording,
+            (&traffic, &cpu),
+            &naming,
+            Some(&calm),
+            system,
+        );
+        self.estimate(&traffic, &cpu, &timeline, rate, system);
         account::add_missing(&traffic, &cpu, system);
     }
 
     /// Without traces: the endpoints of the services, and their load.
-    fn estimate(&self, traffic: &Traffic, cpu: &cpu::Cpu, rate: Option<f64>, system: &mut System) {
-        let tallies = traffic.served.values().flat_map(|routes| routes.values());
-        let timeline = &Timeline::new(&Vec::from_iter(tallies));
+    fn estimate(
+        &self,
+        traffic: &Traffic,
+        cpu: &cpu::Cpu,
+        timeline: &Timeline,
+        rate: Option<f64>,
+        system: &mut System,
+    ) {
         let operations = &Operations::new(traffic, &timeline.calm, system);
         let calls = &Calls::new(operations, traffic, &timeline.calm, system);
         for Service { endpoints, .. } in &mut system.services {

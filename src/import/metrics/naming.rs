@@ -1,9 +1,11 @@
 //! The service that a series is about, and the one at the other end of a call.
 
-use super::families::{Family, OF_CONTAINER, OF_NAMESPACE, OF_PORT, OF_SERVICE, OF_STORE, Side};
+use super::families::{
+    Family, OF_CALLED_ROUTE, OF_CONTAINER, OF_NAMESPACE, OF_PORT, OF_SERVICE, OF_STORE, Side,
+};
 use super::series::Series;
 use crate::notation::{Words, names};
-use crate::system::{Origin, System, roles};
+use crate::system::{Origin, System, roles, telling_words};
 use std::collections::BTreeMap;
 
 /// The service at a host name that is used in a namespace, by the other files.
@@ -13,6 +15,8 @@ pub(super) struct Naming<'a> {
     hosts: Hosts<'a>,
     /// By port: the service that says it listens there; `None` if several do.
     ports: BTreeMap<String, Option<String>>,
+    /// The same by the path that it serves.
+    routes: BTreeMap<String, Option<String>>,
 }
 
 /// The namespace of the service that a series of this family is about.
@@ -78,6 +82,12 @@ pub(super) fn owners(series: &Series) -> impl Iterator<Item = &str> {
     )
 }
 
+/// The simple name of a class such as `shop.StockClient`, after which Feign calls its metrics.
+fn java_class(name: &str) -> Option<&str> {
+    let (_, class) = name.rsplit_once(['.', '$'])?;
+    (class.starts_with(char::is_uppercase) && class.contains(char::is_lowercase)).then_some(class)
+}
+
 /// Whether a host is in the internet: `api.example.com` is not the service `api`.
 pub(super) fn is_public(host: &str) -> bool {
     host.rsplit_once('.')
@@ -89,6 +99,7 @@ impl<'a> Naming<'a> {
         Self {
             hosts,
             ports: BTreeMap::new(),
+            routes: BTreeMap::new(),
         }
     }
 
@@ -130,14 +141,22 @@ impl<'a> Naming<'a> {
         all.find_map(|name| self.at(series.label("namespace"), name))
     }
 
-    /// Notes the port on which a service has served the requests of a series.
-    pub(super) fn add_port(&mut self, series: &Series, service: &str) {
-        for port in series.values(OF_PORT) {
-            let known = self
-                .ports
-                .entry(port.to_owned())
-                .or_insert(Some(service.to_owned()));
-            known.take_if(|known| known != service);
+    /// Notes the port and the path at which a service has served the requests of a series.
+    pub(super) fn add_server(&mut self, series: &Series, family: &Family, service: &str) {
+        let paths = series
+            .values(family.route)
+            .filter(|path| path.len() > 1 && path.starts_with('/'));
+        let ports = series.values(OF_PORT);
+        for (known, keys) in [
+            (&mut self.ports, Vec::from_iter(ports)),
+            (&mut self.routes, paths.collect()),
+        ] {
+            for key in keys {
+                let known = known
+                    .entry(key.to_owned())
+                    .or_insert(Some(service.to_owned()));
+                known.take_if(|known| known != service);
+            }
         }
     }
 
@@ -155,10 +174,28 @@ impl<'a> Naming<'a> {
     /// The service that a client calls, which is added if it has a name. `None` for an address that nothing explains.
     pub(super) fn callee(
         &self,
+        caller: &str,
         series: &Series,
         family: &Family,
         system: &mut System,
     ) -> Option<String> {
+        let by_route = || {
+            let mut services = series
+                .values(OF_CALLED_ROUTE)
+                .filter_map(|route| self.routes.get(route)?.clone());
+            services.find(|service| service != caller)
+        };
+        if let Some(class) = series.values(family.peer).find_map(java_class) {
+            let known = system
+                .alias(caller, class)
+                .or_else(by_route)
+                .or_else(|| system.named_like(caller, class));
+            let name = known.unwrap_or_else(|| match &*telling_words(class) {
+                [] => names::service(class),
+                words => names::service(&words.join("-")),
+            });
+            return Some(system.service(&name).name.clone());
+        }
         let kind = series.values(OF_STORE).next();
         let mut hosts = series
             .values(family.peer)
@@ -180,6 +217,7 @@ impl<'a> Naming<'a> {
             all.pop().filter(|_| all.is_empty())
         };
         let known = self.peer(series, family).or_else(by_port).or_else(by_kind);
+        let known = known.or_else(|| by_route().filter(|_| host.is_none()));
         let new = host
             .or(kind)
             .filter(|name| !roles::is_monitoring(name, None));

@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// From this share of its periods on, a CPU limit shows in the durations.
 const THROTTLED: f64 = 0.05;
 
-fn origin(series: &Series) -> Origin {
+pub(super) fn origin(series: &Series) -> Origin {
     let metric = series.label(NAME).unwrap_or(&series.file);
     Origin::Recorded(metric.trim_end_matches(":rate").to_owned())
 }
@@ -50,10 +50,13 @@ fn of_one_instance(all: &[&Series]) -> Option<Sourced<f64>> {
     };
     let last = all().max_by(|a, b| a.span().1.total_cmp(&b.span().1))?;
     let own = all().filter(|series| instance(series) == instance(last));
-    let sum = newest(own, Words("container pool"))
-        .into_iter()
-        .map(Series::usual)
-        .sum();
+    let sum = newest(
+        own,
+        Words("container pool pool_name db_client_connection_pool_name"),
+    )
+    .into_iter()
+    .map(Series::usual)
+    .sum();
     Some(Sourced::new(sum, origin(last))).filter(|sum| (0.001..1e6).contains(&sum.value))
 }
 

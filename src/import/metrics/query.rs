@@ -219,6 +219,11 @@ fn of_family(family: &Family) -> impl Iterator<Item = &'static str> {
         family.route,
         OF_NAMESPACE,
         OF_PORT,
+        if family.side == Side::Client {
+            OF_CALLED_ROUTE
+        } else {
+            Words("")
+        },
         OF_STORE,
         OF_METHOD,
         OF_HTTP_STATUS,

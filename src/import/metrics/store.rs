@@ -94,13 +94,19 @@ impl Store {
     ) -> Recording {
         system.notes.extend(self.notes);
         system.account.gaps.extend(self.gaps);
-        for (file, (count, names)) in self.left_out {
-            let names = Vec::from_iter(names.iter().take(3).map(String::as_str)).join(", ");
+        if let Some(first) = self.left_out.keys().next() {
+            let count: usize = self.left_out.values().map(|(count, _)| count).sum();
+            let names = BTreeSet::from_iter(self.left_out.values().flat_map(|(_, names)| names));
+            let names = Vec::from_iter(names.into_iter().take(3).map(String::as_str)).join(", ");
             let such_as = if names.is_empty() { "" } else { ", such as " };
             let text = format!(
                 "{count} series do not look like request rates, durations or CPU usage, and are left out{such_as}{names}"
             );
-            system.note(&*file, text);
+            let files = match self.left_out.len() - 1 {
+                0 => first.to_string(),
+                others => format!("{first} and {others} more"),
+            };
+            system.note(files, text);
         }
         let mut all: BTreeMap<Meaning, Vec<Series>> = BTreeMap::new();
         let mut start = None;

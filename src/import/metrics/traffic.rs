@@ -240,7 +240,7 @@ impl<'a> Traffic<'a> {
                 let caller = service.clone().filter(|_| !are_services_open);
                 let callee = caller
                     .as_ref()
-                    .and_then(|_| naming.callee(series, family, system));
+                    .and_then(|caller| naming.callee(caller, series, family, system));
                 if let (Some(caller), None, None) = (&caller, &callee, member.shape) {
                     let text = "calls an address that belongs to no service, such as that of a collector: these calls are left out";
                     notes.insert((caller.clone(), text.into()));
@@ -260,7 +260,7 @@ impl<'a> Traffic<'a> {
                 continue;
             } else {
                 if let Some(service) = &service {
-                    naming.add_port(series, service);
+                    naming.add_server(series, family, service);
                 }
                 if let Some(pair) = naming.peer(series, family).zip(service.clone()) {
                     add(traffic.received.entry(pair).or_default(), member);

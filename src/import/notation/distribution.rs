@@ -121,6 +121,15 @@ impl Distribution {
         }
     }
 
+    pub(crate) fn mean(&self) -> f64 {
+        let of = |Lognormal { mu, sigma }: &Lognormal| libm::exp(mu + sigma * sigma / 2.0);
+        match self {
+            Self::Constant(mean) | Self::Exponential { mean } => *mean,
+            Self::Lognormal(only) => of(only),
+            Self::Mixture(share, [first, second]) => share * of(first) + (1.0 - share) * of(second),
+        }
+    }
+
     pub(crate) fn is_zero(&self) -> bool {
         *self == Self::Constant(0.0)
     }

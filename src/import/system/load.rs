@@ -1,5 +1,6 @@
 //! What traces show of how busy a service is.
 
+use super::occupancy::InUse;
 use super::origin::{Origin, Sourced};
 use std::collections::BTreeMap;
 
@@ -27,6 +28,7 @@ pub(crate) struct Load {
     pub(crate) peak: u32,
     /// By store: the most connections that one process held.
     pub(crate) connections: BTreeMap<String, u32>,
+    pub(crate) in_use: InUse,
 }
 
 /// How much of a service's own time needs a core.

@@ -3,11 +3,14 @@
 
 mod account;
 mod autoscaler;
+mod client;
+mod code_names;
 pub(crate) mod data;
 mod load;
 mod load_step;
 pub(crate) mod machines;
 mod notes;
+mod occupancy;
 mod origin;
 pub(crate) mod roles;
 pub(crate) mod routes;
@@ -18,14 +21,18 @@ mod step;
 
 pub use account::{Gap, GapKind, MetricUse, MetricsAccount};
 pub(crate) use autoscaler::{Autoscaler, Backlog, Zero};
+pub(crate) use client::{Calls, Client};
+pub(crate) use code_names::{CodeNames, Unmatched, telling_words};
 pub(crate) use load::{CALLERS_LIMIT, CpuShare, Load};
 pub(crate) use load_step::TracedArrivals;
 pub use load_step::{LoadStep, LoadSteps, Pace, StepRequests};
 pub(crate) use notes::ParseError;
-pub use notes::{Note, Unreadable};
+pub use notes::{Note, Question, Unreadable};
+pub(crate) use occupancy::InUse;
+pub use occupancy::{RecordedUse, UsedResource};
 pub(crate) use origin::{Origin, Sourced};
 pub(crate) use routes::{Paths, Route, Split};
-pub(crate) use runtime::{Pool, Runtime};
+pub(crate) use runtime::{Holding, Pool, Runtime};
 pub(crate) use settings::{CallSettings, Slot};
 pub(crate) use sites::{Addition, Site, Sites};
 pub(crate) use step::{Endpoint, Step};
@@ -75,6 +82,9 @@ pub(crate) struct System {
     pub(crate) notes: Vec<Note>,
     /// Those of the notes that the model repeats as its `doubts`.
     pub(crate) doubts: Vec<Note>,
+    /// What only the user can say, the most important first.
+    pub(crate) questions: Vec<Question>,
+    pub(crate) code_names: CodeNames,
     /// Settings that no reader has asked for: the file and the key, with the lines.
     pub(crate) unread: BTreeMap<(String, String), Vec<usize>>,
     /// What services are called in the files, where a model cannot have that name.
@@ -117,6 +127,7 @@ pub(crate) struct Service {
     pub(crate) keeps_balancer: bool,
     pub(crate) http_check: Option<Sourced<HttpCheck>>,
     pub(crate) runtime: Runtime,
+    pub(crate) client: Client,
     pub(crate) load: Load,
     pub(crate) cpu: CpuShare,
     /// Whether the spans of its callers say that it is a data store.

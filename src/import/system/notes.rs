@@ -14,6 +14,16 @@ pub struct Note {
     pub text: String,
 }
 
+/// Something that the files leave open, and that changes the model.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct Question {
+    /// What is asked.
+    pub text: String,
+    /// How to find the answer, and how to give it.
+    pub how: String,
+}
+
 /// A file that cannot be read.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Unreadable {
@@ -121,6 +131,17 @@ impl System {
         if !names.is_empty() {
             self.note(names.join(", "), text);
         }
+    }
+
+    /// Adds a note about something that the model lacks although it can change the results. It becomes a doubt, too.
+    pub(crate) fn doubt(&mut self, about: impl Into<String>, text: impl Into<String>) {
+        self.note(about, text);
+        self.doubts.extend(self.notes.last().cloned());
+    }
+
+    pub(crate) fn ask(&mut self, text: &str, how: &str) {
+        let (text, how) = (shown(text), shown(how));
+        self.questions.push(Question { text, how });
     }
 
     pub(crate) fn note(&mut self, about: impl Into<String>, text: impl Into<String>) {

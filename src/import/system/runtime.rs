@@ -35,6 +35,18 @@ pub(crate) struct Runtime {
     /// Where an owner finds the number of workers, such as `gunicorn --workers and --threads`.
     pub(crate) see: Option<&'static str>,
     pub(crate) pools: Vec<Pool>,
+    pub(crate) holding: Holding,
+}
+
+/// For how long a framework usually keeps a connection to the database.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
+pub(crate) enum Holding {
+    #[default]
+    Query,
+    /// As in a method with Spring's `@Transactional`.
+    Transaction,
+    /// From the first statement until the response, as with Spring's `open-in-view`.
+    UntilResponse,
 }
 
 /// A pool of connections; each process has its own.

@@ -1,5 +1,6 @@
 //! The policy of a caller for calls to a service, as configured: its layers.
 
+use super::System;
 use super::origin::{Origin, Sourced};
 use crate::notation::FlowMap;
 
@@ -23,6 +24,10 @@ pub(crate) enum Slot {
     RateLimit,
     TimeLimit,
     Bulkhead,
+    /// What the client does below the application's own layers.
+    BalancerRetry,
+    ClientRetry,
+    ClientPool,
     /// For each attempt.
     AttemptTimeout,
     /// What Envoy does with each attempt of the application beside which it runs, or on its own.
@@ -63,6 +68,31 @@ pub(crate) struct CallSettings {
     pub(crate) is_exclusive: bool,
     /// A hedge that only the clients in some languages carry out: its copies, and its other keys.
     pub(crate) grpc_hedge: Option<Sourced<(u32, FlowMap)>>,
+}
+
+impl System {
+    /// Adds the settings of an application. A call has one layer of each kind, so a second one becomes a doubt.
+    pub(crate) fn add_settings(&mut self, settings: CallSettings) {
+        let same = self
+            .settings
+            .iter()
+            .filter(|known| (&known.from, &known.to) == (&settings.from, &settings.to));
+        let known = Vec::from_iter(same.flat_map(|known| known.layers.clone()));
+        for (slot, layer) in &settings.layers {
+            let is_rival = |(other, own): &(Slot, Sourced<String>)| {
+                other == slot && own.value != layer.value && !own.origin.is_assumed()
+            };
+            if let (Origin::Declared(location), true) = (&layer.origin, known.iter().any(is_rival))
+            {
+                let text = format!(
+                    "is left out, as other settings give the calls to {} a layer of this kind",
+                    settings.to
+                );
+                self.doubt(location, text);
+            }
+        }
+        self.settings.push(settings);
+    }
 }
 
 impl CallSettings {

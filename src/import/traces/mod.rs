@@ -43,7 +43,7 @@ mod workloads;
 pub(crate) use read::read;
 pub(crate) use span::Spans;
 
-use crate::system::System;
+use crate::system::{Client, System};
 use handler::Retries;
 use naming::Naming;
 use parts::Part;
@@ -88,6 +88,13 @@ impl Traces {
             seen: 1.0,
         };
         let outside = traces.outline(system);
+        for (name, service) in &traces.naming.services {
+            if software::uses_apache(*name, &traces.requests, &traces.spans)
+                && system.find(service).is_some()
+            {
+                system.service(service).client.apache = Some(Client::traced_apache());
+            }
+        }
         traces.weight = outside
             .iter()
             .map(|arrivals| arrivals.weight)

@@ -3,7 +3,7 @@
 
 use super::requests::Requests;
 use super::span::{Name, SpanKind, Spans};
-use crate::system::{Origin, Pool, Runtime, Sourced};
+use crate::system::{Holding, Origin, Pool, Runtime, Sourced};
 
 /// Words in the names of libraries that record requests: servers in which a handler keeps its thread while it waits,
 /// and event loops.
@@ -77,6 +77,9 @@ pub(super) fn add_software(
         }
     }
     runtime.workers_as_threads();
+    if library(SpanKind::Client, "jdbc").is_some() {
+        runtime.holding = runtime.holding.max(Holding::Transaction);
+    }
     let mut pools = POOLS.iter();
     if runtime.pools.iter().all(|pool| pool.size.is_none())
         && let Some((name, size)) =
@@ -85,4 +88,13 @@ pub(super) fn add_software(
         let size = Sourced::assumed(size, &format!("usual with {name}"));
         runtime.pools.push(Pool::new(None, Some(size)));
     }
+}
+
+/// Whether Apache HttpClient 5 has recorded calls of a service.
+pub(super) fn uses_apache(service: Name, requests: &Requests, spans: &Spans) -> bool {
+    let mut own = requests
+        .scopes
+        .iter()
+        .filter(|(own, kind, _)| (*own, *kind) == (service, SpanKind::Client));
+    own.any(|(.., scope)| spans.names.text(*scope).contains("apache-httpclient-5"))
 }

@@ -131,6 +131,8 @@ pub(crate) enum Role {
     Probe,
     /// Getting a connection to a store, from a pool if there is one.
     Connect,
+    /// A `COMMIT` or a `ROLLBACK`.
+    EndOfTransaction,
     /// Creating a message, which another span may send.
     Create,
     /// Asking a broker for messages, or acknowledging them.

@@ -296,7 +296,12 @@ impl Writer<'_> {
                 Step::Unseen(time) => self.unseen(depth, caller, *time),
                 Step::Traced(_) => unreachable!("traced times have been measured"),
                 Step::Hold(pool, steps) => {
-                    self.line(depth, format!("- hold: {pool}"));
+                    let used = self.system.find(caller).map(|service| &service.load.in_use);
+                    let used = used.filter(|used| used.pool.as_ref() == Some(pool));
+                    match used.and_then(|used| used.connections.as_ref()) {
+                        Some(count) => self.known(depth, format!("- hold: {pool}"), &count.origin),
+                        None => self.line(depth, format!("- hold: {pool}")),
+                    }
                     self.branch(caller, "steps:", steps, depth + 1);
                 }
                 Step::Call { .. } => {

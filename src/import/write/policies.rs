@@ -3,6 +3,9 @@
 use crate::system::{CallSettings, Origin, Slot, Sourced, System};
 use std::collections::{BTreeMap, BTreeSet};
 
+/// Whether a layer is more than an assumption, and how specific its settings are.
+type Rank = (bool, u8);
+
 /// A named policy.
 pub(super) struct Policy<'a> {
     pub(super) name: String,
@@ -71,9 +74,10 @@ impl<'a> Policies<'a> {
         });
     }
 
-    /// The most specific settings of each layer.
+    /// The most specific settings of each layer. One that is assumed gives way to any other.
     fn layers(&self, caller: &str, service: &str, endpoint: &str) -> Vec<&'a Sourced<String>> {
-        let mut closest: [Option<(u8, &Sourced<String>)>; Slot::COUNT] = [None; Slot::COUNT];
+        let mut closest: [Option<(Rank, &Sourced<String>)>; Slot::COUNT] =
+            [None; Slot::COUNT];
         let fitting = (self.settings.get(service).into_iter().flatten())
             .filter_map(|one| Some((one.fits(caller, service, endpoint)?, one)));
         let exclusive = fitting.clone().filter(|(_, one)| one.is_exclusive);
@@ -84,8 +88,9 @@ impl<'a> Policies<'a> {
         {
             for (slot, layer) in &settings.layers {
                 let known = &mut closest[*slot as usize];
-                if known.is_none_or(|(known, _)| close > known) {
-                    *known = Some((close, layer));
+                let rank = (!layer.origin.is_assumed(), close);
+                if known.is_none_or(|(known, _)| rank > known) {
+                    *known = Some((rank, layer));
                 }
             }
         }

@@ -12,6 +12,7 @@ mod discovery;
 mod distribution;
 mod extensions;
 mod faults;
+pub(crate) mod holding;
 mod ids;
 mod machines;
 pub(crate) mod mean_time;

@@ -135,6 +135,7 @@ pub struct PoolOptions {
     pub min_size: u32,
     /// The time after which it closes any further connection that is idle.
     pub idle_timeout: Option<Duration>,
+    pub(crate) held_per: super::holding::HeldPer,
 }
 
 /// How a service treats the connections that pools open to it.

@@ -94,6 +94,7 @@ class Model(Searches):
         workers: int | None = None,
         namespaces: Texts = (),
         metrics: Texts = (),
+        aliases: Texts = (),
         threads: int | None = None,
         progress: Progress = None,
     ) -> Model:
@@ -106,6 +107,7 @@ class Model(Searches):
             workers: Concurrent requests per instance, for services whose files do not say.
             namespaces: The namespaces of Kubernetes that are read; by default all.
             metrics: Histograms of requests, such as `"shop_latency,route=action,unit=ms"`.
+            aliases: The services that names in code stand for, such as `"paymentCB=payment"`.
         """
         files = texts(files)
         if not files:
@@ -118,6 +120,7 @@ class Model(Searches):
             workers=workers,
             namespaces=texts(namespaces),
             metrics=texts(metrics),
+            aliases=texts(aliases),
         )
         origin = Import(Project((File("", b""),)).ask(asked, threads, progress))
         model = cls.from_yaml(origin.data["model"], path=f"{Path(name or 'imported').stem}.yaml")

@@ -1,15 +1,18 @@
 //! The check of an imported model: how well it agrees with the traces, and which of its assumptions matter.
 
+use super::occupancy::{self, CapacityEstimate, Occupancy};
 use super::rivals::Rival;
 use super::{Calibration, account};
 use crate::measured::{self, ENOUGH, Steps, Traced};
 use crate::{Agreement, Style};
 use clock::Duration;
+use import::internal::RecordedUse;
 use import::{GapKind, Measured, MetricsAccount};
 use model::{Loaded, Model, Template, Warmup};
 use schemars::JsonSchema;
 use serde::Serialize;
 use study::assumptions::{Assumed, Ranges, ranked};
+use study::internal::{FirstLimit, first_limit};
 use study::{Options, Progress, StudyError};
 
 /// Assumptions are ranked at this multiple of the load: at the traced one, few of them show.
@@ -46,6 +49,12 @@ pub struct SelfCheck {
     /// What was read from metrics, and what they leave open, if the files have any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub metrics: Option<MetricsAccount>,
+    /// The connections, threads and CPU in use, beside those in the metrics.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub occupancy: Vec<Occupancy>,
+    /// What limits the model; `None` if nothing has timed it, or if its runs are too long.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub capacity: Option<CapacityEstimate>,
     #[serde(skip)]
     has_steps: bool,
 }
@@ -103,6 +112,34 @@ impl SelfCheck {
         check
     }
 
+    /// Checks what the model has in use, once its `template` has the final values. Returns the run that shows it.
+    pub(super) fn add_occupancy(
+        &mut self,
+        template: &Template,
+        in_use: &[RecordedUse],
+        progress: &Progress,
+    ) -> Option<FirstLimit> {
+        let is_timed = self.has_traces || self.has_steps || !in_use.is_empty();
+        let loaded = template
+            .loaded(&[])
+            .ok()
+            .filter(|_| is_timed && self.failure.is_none())?;
+        let limit = first_limit(&Assumed::new(template, &[], &loaded), progress)?;
+        self.occupancy = in_use
+            .iter()
+            .filter_map(|used| Occupancy::of(used, &loaded.model, &limit))
+            .collect();
+        self.capacity = Some(CapacityEstimate {
+            load: limit.load,
+            bottleneck: limit.bottleneck.clone(),
+            is_checked: self
+                .occupancy
+                .iter()
+                .any(|one| one.confirms(&limit.bottleneck)),
+        });
+        Some(limit)
+    }
+
     /// Adds the account of the metrics. An overload that the model repeats has shown its capacity.
     pub(super) fn add_account(&mut self, mut account: MetricsAccount, steps: &Steps) {
         let agrees = self
@@ -111,6 +148,9 @@ impl SelfCheck {
             .is_some_and(|found| found.doubt().is_none());
         if agrees && steps.has_bracketed_capacity() {
             account.gaps.retain(|gap| gap.kind != GapKind::Capacity);
+            self.capacity
+                .iter_mut()
+                .for_each(|capacity| capacity.is_checked = true);
         }
         self.metrics = Some(account).filter(|account| *account != MetricsAccount::default());
     }
@@ -118,7 +158,17 @@ impl SelfCheck {
     /// Why the model is not to be trusted, and what to do.
     pub(super) fn doubts(&self, is_stopped: bool) -> Vec<String> {
         let of_metrics = self.metrics.iter().flat_map(account::doubts);
-        of_metrics.chain(self.doubt_of_runs(is_stopped)).collect()
+        let off = self.occupancy.iter().find(|one| !one.agrees);
+        let of_occupancy = off.map(|one| {
+            format!(
+                "its capacity may be wrong ({}). Correct the model",
+                one.described().replace(':', ",")
+            )
+        });
+        of_metrics
+            .chain(of_occupancy)
+            .chain(self.doubt_of_runs(is_stopped))
+            .collect()
     }
 
     fn doubt_of_runs(&self, is_stopped: bool) -> Option<String> {
@@ -144,15 +194,25 @@ impl SelfCheck {
             .then(|| format!("it disagrees with its traces in {off} of {all} metrics. {advice}"))
     }
 
+    /// How well the model fits, and what that says about its capacity.
     pub(super) fn page(&self, style: &Style) -> String {
-        match &self.metrics {
-            Some(metrics) => {
-                account::page(metrics, style)
-                    + &self.page_of_runs(style)
-                    + &account::gaps(metrics, style)
-            }
-            None => self.page_of_runs(style),
-        }
+        self.page_of_runs(style) + &occupancy::page(&self.occupancy, self.capacity.as_ref(), style)
+    }
+
+    /// What the metrics gave and left open, and the assumptions that change the latency under load.
+    pub(super) fn details(&self, style: &Style) -> String {
+        let of_metrics = self
+            .metrics
+            .iter()
+            .map(|metrics| account::page(metrics, style) + &account::gaps(metrics, style));
+        let ranking = self.ranking.iter().map(|ranges| {
+            let ranking = report::assumptions::ranking(ranges, SHOWN, style);
+            format!("Assumptions at {LOAD} times the load\n{ranking}")
+        });
+        of_metrics
+            .chain(ranking)
+            .map(|section| format!("\n{section}"))
+            .collect()
     }
 
     fn page_of_runs(&self, style: &Style) -> String {
@@ -169,7 +229,7 @@ impl SelfCheck {
         let mut lines = match (&self.agreement, &self.failure) {
             _ if let Some(calibration) = &self.calibration => calibration.page(has_gaps, style),
             (Some(it), _) if has_gaps && !it.figures.is_empty() && it.disagreeing() == 0 => {
-                let title = format!("all {} metrics agree with the traces", it.figures.len());
+                let title = format!("latency against the traces: all {} metrics agree", it.figures.len());
                 report::internal::unjudged_summary(&title, &[], &[], style)
             }
             (Some(it), _) => report::validation::summary(&it.figures, it.undecided.len(), style),
@@ -179,19 +239,7 @@ impl SelfCheck {
         if let Some(changed) = &self.changed {
             lines += &format!("  but only after changing a guess:\n  {changed}\n");
         }
-        match &self.ranking {
-            Some(ranges) => {
-                let ranking = report::assumptions::ranking(ranges, SHOWN, style);
-                format!("{lines}\nAssumptions at {LOAD} times the load\n{ranking}")
-            }
-            None if count == 1 => {
-                format!("{lines}1 value is assumed; `run` says whether it matters\n")
-            }
-            None if count > 0 => {
-                format!("{lines}{count} values are assumed; `run` says which of them matter\n")
-            }
-            None => lines,
-        }
+        lines
     }
 }
 

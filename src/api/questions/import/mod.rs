@@ -3,17 +3,21 @@
 mod account;
 mod calibration;
 mod check;
+mod occupancy;
+mod questions;
 mod rivals;
 
 pub use calibration::{Calibration, CalibrationErrors};
 pub use check::SelfCheck;
+pub use occupancy::{CapacityEstimate, Occupancy};
+pub use questions::OpenQuestion;
 
 use crate::measured::Steps;
 use crate::project::unreadable;
 use crate::request::request;
 use crate::{Answer, Destination, Error, ErrorKind, Job, Project, Question};
 use crate::{Rate, Render, Style, Written, limits};
-use import::internal::{Findings, NamedMetric};
+use import::internal::{Findings, Hints};
 use import::{Imported, Importer, Options, Source, Unreadable};
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -35,6 +39,10 @@ request! {
         namespaces: Vec<String>,
         /// Histograms that time the requests, with what their labels mean, such as `shop_latency,route=action,unit=ms`; by default they are found.
         metrics: Vec<String>,
+        /// The services that names in code stand for, such as `paymentCB=payment`, or `order/paymentCB=payment` for one caller.
+        aliases: Vec<String>,
+        /// Its page has all details, and not only one screen.
+        verbose: bool,
     }
 }
 
@@ -48,6 +56,15 @@ pub struct ImportResult {
     pub notes: Vec<Note>,
     /// How well it agrees with the traces and load tests.
     pub check: SelfCheck,
+    /// What the files leave open, ordered by the effect on the results.
+    pub questions: Vec<OpenQuestion>,
+    /// What was read, in one sentence.
+    #[serde(skip)]
+    read: String,
+    #[serde(skip)]
+    doubts: usize,
+    #[serde(skip)]
+    verbose: bool,
 }
 
 /// Something that is missing in an imported model, or differs from the files.
@@ -62,8 +79,56 @@ pub struct Note {
 
 impl Render for ImportResult {
     fn page(&self, style: &Style) -> String {
-        self.check.page(style)
+        let read = report::internal::unjudged_summary(&self.read, &[], &[], style);
+        let page = read + &self.check.page(style);
+        if self.verbose {
+            return page + &questions::page(&self.questions, style) + &self.check.details(style);
+        }
+        let (shown, others) = self
+            .questions
+            .split_at(self.questions.len().min(questions::SHOWN));
+        let hidden = [
+            (others.len(), "more question"),
+            (self.doubts, "doubt"),
+            (self.notes.len(), "note"),
+        ];
+        let hidden = Vec::from_iter(
+            hidden
+                .iter()
+                .filter(|(count, _)| *count > 0)
+                .map(|(count, what)| counted(*count, what)),
+        );
+        let rest = (!hidden.is_empty()).then(|| {
+            format!(
+                "\n`--verbose` lists what was left out or guessed: {}\n",
+                hidden.join(", ")
+            )
+        });
+        page + &questions::page(shown, style) + &rest.unwrap_or_default()
     }
+}
+
+fn counted(count: usize, what: &str) -> String {
+    format!("{count} {what}{}", if count == 1 { "" } else { "s" })
+}
+
+/// `NAME=SERVICE`.
+fn alias(text: &str) -> Result<(String, String), Error> {
+    let is_name = |name: &str| {
+        !name.is_empty()
+            && name
+                .chars()
+                .all(|c| c.is_ascii_alphanumeric() || "-_".contains(c))
+    };
+    let parts = text
+        .split_once('=')
+        .filter(|(name, service)| !name.is_empty() && is_name(service));
+    let (name, service) = parts.ok_or_else(|| {
+        Error::input(format!(
+            "`aliases`: `{text}` is not `NAME=SERVICE`, such as `paymentCB=payment`"
+        ))
+    })?;
+    Ok((name.to_owned(), service.to_owned()))
 }
 
 impl Question for ImportRequest {
@@ -82,9 +147,22 @@ impl Question for ImportRequest {
             text.parse()
                 .map_err(|why| Error::input(format!("`metrics`: {why}")))
         });
-        let named = named.collect::<Result<Vec<_>, _>>()?;
-        let (imported, Findings { steps, account }) =
-            read(project, &self.files, &options, &self.namespaces, &named)?;
+        let hints = Hints {
+            metrics: named.collect::<Result<_, _>>()?,
+            aliases: self
+                .aliases
+                .iter()
+                .map(|text| alias(text))
+                .collect::<Result<_, _>>()?,
+        };
+        let (imported, findings) = read(project, &self.files, &options, &self.namespaces, &hints)?;
+        let Findings {
+            steps,
+            account,
+            formats,
+            in_use,
+            questions: asked,
+        } = findings;
         let Imported {
             mut model,
             notes,
@@ -94,8 +172,10 @@ impl Question for ImportRequest {
             let why = "the generated model cannot be read; please report this, with the files if you may share them";
             Error::new(ErrorKind::Bug, why).followed_by(&report)
         };
-        let template = project.template_of(model.clone(), Path::new("the imported model"));
-        let template = template.map_err(invalid)?;
+        let project = project.clone();
+        let template_of =
+            move |text: &str| project.template_of(text.to_owned(), Path::new("the imported model"));
+        let template = template_of(&model).map_err(invalid)?;
         let loaded = template.loaded(&[]).map_err(invalid)?;
         let destination = Destination {
             name: options.name,
@@ -121,7 +201,15 @@ impl Question for ImportRequest {
                 (&measured, &mut steps),
                 progress,
             );
+            let checked = template_of(&model).ok();
+            let limit =
+                checked.and_then(|checked| check.add_occupancy(&checked, &in_use, progress));
             check.add_account(account, &steps);
+            let gaps = check
+                .metrics
+                .as_ref()
+                .map_or(&[][..], |metrics| &metrics.gaps);
+            let questions = questions::all(asked, gaps, limit.as_ref());
             let doubts = check.doubts(progress.is_stopped());
             if !doubts.is_empty() && loaded.sources.value("doubts").is_none() {
                 model += "\ndoubts:\n";
@@ -129,7 +217,18 @@ impl Question for ImportRequest {
             for doubt in doubts {
                 model += &format!("  - {doubt}, then remove this line of `doubts`\n");
             }
+            let [services, workloads] = [
+                (loaded.model.services.len(), "service"),
+                (loaded.model.workloads.len(), "workload"),
+            ]
+            .map(|(count, what)| counted(count, what));
             Ok(Answer::plain(ImportResult {
+                read: format!("{services} and {workloads}, from {}", formats.join(", ")),
+                doubts: model
+                    .split_once("\ndoubts:\n")
+                    .map_or(0, |(_, list)| list.lines().count()),
+                verbose: self.verbose,
+                questions,
                 model,
                 notes,
                 check,
@@ -144,7 +243,7 @@ pub(crate) fn read(
     named: &[PathBuf],
     options: &Options,
     namespaces: &[String],
-    metrics: &[NamedMetric],
+    hints: &Hints,
 ) -> Result<(Result<Imported, Error>, Findings), Error> {
     let files = files(project, named)?;
     let reader = |file: &Path| {
@@ -170,7 +269,7 @@ pub(crate) fn read(
             .in_file(Path::new(&it.name))
             .at_line(it.line)
     };
-    let (imported, findings) = import::internal::import(&importer, metrics, sources.collect());
+    let (imported, findings) = import::internal::import(&importer, hints, sources.collect());
     Ok((imported.map_err(broken), findings))
 }
 

@@ -55,6 +55,7 @@ mod size;
 mod stability;
 #[cfg(unix)]
 mod stdin;
+mod spring;
 mod support;
 mod sweep;
 mod time_limit;

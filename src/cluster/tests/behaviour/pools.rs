@@ -142,3 +142,30 @@ workloads: {w: {target: app.get, AT(0 0 0)}}
     ];
     assert_eq!(log.calls("w->app.get"), expected);
 }
+
+/// Two requests arrive together. Each waits 1 ms, queries for 10 ms, waits 100 ms, queries for 10 ms and waits 1,000 ms.
+#[test]
+fn a_connection_is_held_per_query_per_transaction_or_per_request() {
+    let ends = |scope: &str| {
+        let log = run(&format!(
+            "
+services:
+  app:
+    workers: 9
+    pools: {{db: {{size: 1, held_per: {scope}}}}}
+    endpoints:
+      get:
+        - wait: 1ms
+        - choose: [{{weight: 1, steps: [{{hold: db, steps: [{WAIT}]}}]}}]
+        - wait: 100ms
+        - {{hold: db, steps: [{WAIT}]}}
+        - wait: 1s
+workloads: {{w: {{target: app.get, AT(0 0)}}}}
+"
+        ));
+        Vec::from_iter(log.calls("w->app.get").iter().map(|(_, end, _)| *end))
+    };
+    assert_eq!(ends("query"), [1_121.0, 1_121.0 + 10.0]);
+    assert_eq!(ends("transaction"), [1_121.0, 1_121.0 + 120.0]);
+    assert_eq!(ends("request"), [1_121.0, 2.0 * 1_121.0]);
+}

@@ -373,10 +373,9 @@ impl System {
         }
     }
 
-    /// Adds a note about something that the model lacks although it can change the results. It becomes a doubt, too.
+    /// Adds a doubt about a value in a file.
     pub(crate) fn doubt_at(&mut self, node: &Node, text: impl Into<String>) {
-        self.note_at(node, text);
-        self.doubts.extend(self.notes.last().cloned());
+        self.doubt(node.location(), text);
     }
 
     /// As [`Self::note_if_set`], with a doubt.

@@ -100,6 +100,19 @@ impl Files {
         }
     }
 
+    /// Whether some file has the settings of a service under that service's name, as a config server keeps them.
+    pub(super) fn has_shared_settings(&self) -> bool {
+        let stem = |file: &usize| {
+            file_name(&self.names[*file])
+                .rsplit_once('.')
+                .map(|(stem, _)| stem)
+        };
+        self.settings
+            .iter()
+            .filter_map(stem)
+            .any(|stem| self.hosts.contains_key(stem))
+    }
+
     /// What a file is called that is a value in another one.
     pub(super) fn name_inside(&self, file: usize) -> Option<&str> {
         self.inside.get(&file).map(|name| &**name)

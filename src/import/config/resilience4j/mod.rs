@@ -3,7 +3,7 @@
 mod outcomes;
 pub(crate) mod sites;
 
-pub(super) use outcomes::Outcomes;
+pub(super) use outcomes::{Outcomes, Thrown};
 
 use super::document::Node;
 use crate::notation::guess::one_of;
@@ -85,12 +85,21 @@ impl<'a> Modules<'a> {
 
     /// Adds the layers that annotations with this name would give. Which of them the code has is not known: a module
     /// counts if it has an instance of the name, or only a default configuration.
-    pub(super) fn annotated(self, name: &str, settings: &mut CallSettings, system: &mut System) {
+    pub(super) fn annotated(
+        self,
+        name: &str,
+        by_feign: bool,
+        settings: &mut CallSettings,
+        system: &mut System,
+    ) {
         let only_default = |module: &str| {
             !self.instances(module).exists() && self.0.named(module).at("configs.default").exists()
         };
         let applies = |module: &str| self.has_instance(module, name) || only_default(module);
-        let is_limited = applies("timelimiter");
+        let thrown = Thrown {
+            has_time_limiter: applies("timelimiter"),
+            by_feign,
+        };
         let mut layers: Vec<(f64, Slot, String, Origin)> = Vec::new();
         for (at, (module, slot)) in (0..).zip(MODULES) {
             // The plain bulkhead counts if there is one with a thread pool, too.
@@ -100,8 +109,8 @@ impl<'a> Modules<'a> {
             let instance = self.instance(module, name);
             self.add_sites(module, name, &settings.to, system);
             let text = match module {
-                "retry" => instance.retry(is_limited, system),
-                "circuitbreaker" => instance.breaker(Outcomes::ALL, is_limited, system),
+                "retry" => instance.retry(thrown, system),
+                "circuitbreaker" => instance.breaker(Outcomes::ALL, thrown, system),
                 "ratelimiter" => Some(instance.rate_limiter()),
                 "timelimiter" => Some(instance.time_limiter(false)),
                 "bulkhead" => Some(instance.bulkhead()),
@@ -180,11 +189,11 @@ impl Instance<'_> {
         &self,
         key: &str,
         sees: Outcomes,
-        is_limited: bool,
+        thrown: Thrown,
         system: &mut System,
     ) -> Option<Option<String>> {
         let (listed, ignored) = (self.get(key), self.get("ignoreExceptions"));
-        let (left_out, are_known) = Outcomes::of_classes(ignored, is_limited);
+        let (left_out, are_known) = Outcomes::of_classes(ignored, thrown);
         if !are_known {
             let text = "`ignoreExceptions` has classes of the application: they are assumed to be none of the failures in the model";
             system.note_at(ignored, text);
@@ -193,7 +202,7 @@ impl Instance<'_> {
         let (named, are_known) = if listed.items().is_empty() {
             (Outcomes::ALL, true)
         } else {
-            Outcomes::of_classes(listed, is_limited)
+            Outcomes::of_classes(listed, thrown)
         };
         let named = named.within(possible);
         if !are_known && named != possible {
@@ -203,10 +212,17 @@ impl Instance<'_> {
             return Some(Some(one_of(likely, possible, &see)));
         }
         if named == Outcomes::NONE {
-            system.note_at(
-                listed.or(ignored),
-                "leaves none of the failures in a model: its layer is left out",
-            );
+            if thrown.by_feign && listed.exists() {
+                let text = format!(
+                    "Feign throws only `FeignException`, which `{key}` does not name. So this layer never acts, unless an `ErrorDecoder` throws those classes"
+                );
+                system.doubt_at(listed, text);
+            } else {
+                system.note_at(
+                    listed.or(ignored),
+                    "leaves none of the failures in a model: its layer is left out",
+                );
+            }
             return None;
         }
         Some((named != Outcomes::ALL).then(|| named.to_string()))
@@ -226,6 +242,7 @@ impl Instance<'_> {
             {
                 if on.is_true() {
                     system.note_at(on, "has no effect without a `waitDuration` beside it");
+                    level.dismiss("exponential* randomized*");
                 }
             }
         }
@@ -249,7 +266,7 @@ impl Instance<'_> {
         Some((notation::exponential(&wait, factor, max.as_deref()), jitter))
     }
 
-    fn retry(&self, is_limited: bool, system: &mut System) -> Option<String> {
+    fn retry(&self, thrown: Thrown, system: &mut System) -> Option<String> {
         let (backoff, jitter) = self.pauses(system).unzip();
         let keys = FlowMap::new("preset", "resilience4j")
             .with_some(
@@ -260,7 +277,7 @@ impl Instance<'_> {
             .with_some("jitter", jitter.flatten())
             .with_some(
                 "retry_on",
-                self.outcomes("retryExceptions", Outcomes::ALL, is_limited, system)?,
+                self.outcomes("retryExceptions", Outcomes::ALL, thrown, system)?,
             );
         Some(format!("retry: {keys}"))
     }
@@ -268,7 +285,7 @@ impl Instance<'_> {
     pub(super) fn breaker(
         &self,
         sees: Outcomes,
-        is_limited: bool,
+        thrown: Thrown,
         system: &mut System,
     ) -> Option<String> {
         let size = self.get("slidingWindowSize").count();
@@ -301,9 +318,9 @@ impl Instance<'_> {
             .with_some("slow_call", slow_call)
             .with_some(
                 "failure_on",
-                self.outcomes("recordExceptions", sees, is_limited, system)?,
+                self.outcomes("recordExceptions", sees, thrown, system)?,
             );
-        let (ignored, _) = Outcomes::of_classes(self.get("ignoreExceptions"), is_limited);
+        let (ignored, _) = Outcomes::of_classes(self.get("ignoreExceptions"), thrown);
         let ignored = Some(ignored.within(sees)).filter(|ignored| *ignored != Outcomes::NONE);
         let keys = self.with_transitions(keys.with_some("ignore_on", ignored));
         Some(format!("circuit_breaker: {keys}"))

@@ -57,6 +57,20 @@ const CLASSES: [(&str, Outcomes, bool); 10] = [
     ),
 ];
 
+/// Those that reach the layers around a client of Feign 13, which wraps all others.
+const AROUND_FEIGN: Words = Words(
+    "Throwable Exception RuntimeException TimeoutException RetryableException FeignException FeignServerException \
+     CallNotPermittedException BulkheadFullException RequestNotPermitted",
+);
+
+/// What decides which exceptions a call throws.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Thrown {
+    /// Where a time limiter ends calls, no socket times out.
+    pub(crate) has_time_limiter: bool,
+    pub(crate) by_feign: bool,
+}
+
 impl Outcomes {
     pub(crate) const NONE: Self = Self(0);
     const TIMEOUT: Self = Self(1);
@@ -99,14 +113,15 @@ impl Outcomes {
         }
     }
 
-    /// Those of a list of classes, and whether all are known. Where a time limiter ends calls, no socket times out.
-    pub(crate) fn of_classes(list: &Node, has_time_limiter: bool) -> (Self, bool) {
+    /// Those of a list of classes, and whether all are known.
+    pub(crate) fn of_classes(list: &Node, thrown: Thrown) -> (Self, bool) {
         let (mut all, mut are_known) = (Self::NONE, true);
         for class in words(list) {
             let name = class.rsplit(['.', '$']).next().unwrap_or(class);
             let mut classes = CLASSES.iter();
             match classes.find(|(names, ..)| Words(names).has(name)) {
-                Some((_, outcomes, true)) if !has_time_limiter => {
+                Some(_) if thrown.by_feign && !AROUND_FEIGN.has(name) => {}
+                Some((_, outcomes, true)) if !thrown.has_time_limiter => {
                     all = all.with(*outcomes).with(Self::TIMEOUT)
                 }
                 Some((_, outcomes, _)) => all = all.with(*outcomes),

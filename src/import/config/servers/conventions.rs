@@ -2,7 +2,7 @@
 //! `CATALOG_TIMEOUT_MS`, `WORKERS`.
 
 use super::Images;
-use super::names::{BEHAVIOUR, DATABASES, Kind, Naming, STORES, Target, Variable, words};
+use super::names::{DATABASES, Kind, Naming, STORES, Target, Variable, is_about_load};
 use super::settings::Settings;
 use crate::notation::guess::one_of;
 use crate::notation::units::nanos;
@@ -65,9 +65,8 @@ fn add_jobs(settings: &Settings, system: &mut System) {
 /// Notes the variables that look like settings about load, and that nothing has read.
 pub(super) fn note_unknown(settings: &Settings, system: &mut System) {
     for (name, value) in &settings.program.variables {
-        let words = words(name);
-        let is_about_load = words.iter().any(|word| BEHAVIOUR.has(word)) && words[0] != "OTEL";
-        if is_about_load
+        if is_about_load(name)
+            && !name.starts_with("OTEL_")
             && (!value.is_used() || value.is_malformed())
             && !value.peek().contains("://")
         {
@@ -75,7 +74,7 @@ pub(super) fn note_unknown(settings: &Settings, system: &mut System) {
                 "`{name}` may change how {} behaves under load, but was not understood: it is left out",
                 settings.program.service
             );
-            system.note_at(value, text);
+            system.doubt_at(value, text);
         }
     }
 }

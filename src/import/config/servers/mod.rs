@@ -16,11 +16,13 @@ mod tests;
 mod texts;
 
 pub(super) use connections::add as add_connection;
+pub(super) use names::is_about_load;
 pub(super) use overrides::Overrides;
 pub(super) use texts::parse;
 
 use super::document::Node;
 use super::files::{Caller, Files, Program, application};
+use crate::notation::Words;
 use crate::system::System;
 use settings::Settings;
 use std::collections::{BTreeMap, BTreeSet};
@@ -81,6 +83,7 @@ fn add_program(
         None => add_cores_of_go(&settings, system),
     }
     pools::add(&settings, system);
+    add_backlog_of_tomcat(&settings, system);
     let passes_options = server
         .as_ref()
         .is_none_or(|(server, _)| server.passes_options);
@@ -94,6 +97,38 @@ fn add_program(
         .service(&program.service)
         .runtime
         .workers_as_threads();
+}
+
+/// Tomcat 10.1 accepts `max-connections`, and the kernel keeps `accept-count` more. Those without a thread wait.
+fn add_backlog_of_tomcat(settings: &Settings, system: &mut System) {
+    let limits = [
+        ("server.tomcat.max-connections", 8_192),
+        ("server.tomcat.accept-count", 100),
+    ];
+    let [open, backlog] = limits.map(|(key, default)| {
+        let found = settings.find("", Words(key));
+        (
+            found.and_then(|(name, value)| settings.count(name, value, system)),
+            default,
+        )
+    });
+    let Some(origin) = open
+        .0
+        .as_ref()
+        .or(backlog.0.as_ref())
+        .map(|limit| limit.origin.clone())
+    else {
+        return;
+    };
+    let all: u32 = [open, backlog]
+        .into_iter()
+        .map(|(limit, default)| limit.map_or(default, |limit| limit.value))
+        .sum();
+    let service = system.service(&settings.program.service);
+    if let Some(threads) = &service.runtime.threads {
+        let capacity = all.saturating_sub(threads.value);
+        service.set("queue", format!("{{capacity: {capacity}}}"), origin);
+    }
 }
 
 /// Go computes on no more than `GOMAXPROCS` cores at a time.

@@ -99,9 +99,14 @@ pub(super) const DATABASES: Words =
     Words("db database postgres postgresql pg pgbouncer mysql mariadb mssql mongo mongodb");
 pub(super) const STORES: Words = Words("redis valkey memcached cache kafka rabbitmq nats");
 /// Words of names that may be about behaviour under load.
-pub(super) const BEHAVIOUR: Words = Words(
+const BEHAVIOUR: Words = Words(
     "TIMEOUT DEADLINE RETRY RETRIES ATTEMPTS BACKOFF POOL WORKERS THREADS THREAD CONCURRENCY CONNECTIONS CONNS BREAKER BULKHEAD LIMIT GOMAXPROCS CONN BACKLOG CHILDREN",
 );
+
+/// Whether the name of a setting suggests that it changes the behaviour under load.
+pub(crate) fn is_about_load(name: &str) -> bool {
+    words(name).iter().any(|word| BEHAVIOUR.has(word))
+}
 
 /// Whom a variable is about.
 #[derive(Clone, PartialEq)]

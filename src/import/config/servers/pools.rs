@@ -3,7 +3,7 @@
 use super::settings::Settings;
 use super::texts;
 use crate::notation::Words;
-use crate::system::{Origin, Pool, Sourced, System};
+use crate::system::{Holding, Origin, Pool, Sourced, System};
 
 struct Library {
     name: &'static str,
@@ -72,6 +72,16 @@ pub(super) fn add(settings: &Settings, system: &mut System) {
         None => usual.map(|wait| Sourced::new(wait, default)),
     };
     let runtime = &mut system.service(&settings.program.service).runtime;
+    if library.name.starts_with("Hikari") {
+        // With JPA, Spring Boot keeps the session open until the response, unless this is turned off.
+        let in_view = settings.find("", Words("spring.jpa.open-in-view"));
+        let is_off = in_view.is_some_and(|(_, value)| settings.text(value) == "false");
+        runtime.holding = if settings.has_any("spring.jpa") && !is_off {
+            Holding::UntilResponse
+        } else {
+            Holding::Transaction
+        };
+    }
     runtime.pools.push(Pool {
         to: None,
         size,

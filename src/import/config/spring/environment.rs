@@ -31,6 +31,12 @@ impl Files {
                 documents.push(Caller { document, ..caller });
             }
         }
+        for name in documents.iter().filter_map(|one| name(&one.document)) {
+            if self.service(name).is_none() {
+                let service = self.service_or_new(name);
+                self.hosts.insert(name.to_ascii_lowercase(), service);
+            }
+        }
         let (shared, own): (Vec<&Caller>, Vec<&Caller>) =
             documents.iter().partition(|one| self.is_for_all(one.file));
         let mut groups: Vec<(Option<String>, Vec<&Caller>)> = Vec::new();
@@ -53,6 +59,8 @@ impl Files {
             let text = "applies to the applications whose settings are in the same folder: only those are imported";
             system.note_at(&one.document, text);
         }
+        // By port: the application that listens there, unless several do.
+        let mut ports: BTreeMap<String, Option<String>> = BTreeMap::new();
         for (service, group) in groups {
             let Caller { file, format, .. } = *group[0];
             let beside = shared
@@ -62,11 +70,23 @@ impl Files {
             let overrides = Overrides::of(service.as_deref().unwrap_or_default(), self);
             if let Some(mut document) = self.joined(documents, &overrides, system) {
                 resolve(&mut document, &overrides, self);
+                let port = format!(":{}", document.at("server.port").peek());
+                ports
+                    .entry(port)
+                    .and_modify(|known| *known = None)
+                    .or_insert(service);
                 all.push(Caller {
                     file,
                     document,
                     format,
                 });
+            }
+        }
+        for (port, service) in ports {
+            if let Some(service) =
+                service.filter(|_| port.len() > 1 && !self.hosts.contains_key(&port))
+            {
+                self.hosts.insert(port, service);
             }
         }
         all

@@ -3,7 +3,7 @@
 use super::{Application, nested};
 use crate::config::document::{Node, Value};
 use crate::config::files::authority;
-use crate::config::resilience4j::{MILLIS, Outcomes};
+use crate::config::resilience4j::{MILLIS, Outcomes, Thrown};
 use crate::notation::{self, FlowMap, Words};
 use crate::system::routes::prefix_of;
 use crate::system::{CallSettings, Origin, Paths, Route, Slot, Sourced, System};
@@ -56,7 +56,9 @@ impl Application<'_> {
             if host.is_empty() || uri.starts_with("forward:") || uri.starts_with("no:") {
                 continue;
             }
-            let to = self.files.service_or_new(host);
+            let known = self.files.service(authority(uri)).map(str::to_owned);
+            let to = known.or_else(|| self.callee(host, route, system));
+            let to = to.unwrap_or_else(|| self.files.service_or_new(host));
             let mut filters = Filters {
                 settings: CallSettings::between(self.name, &to),
                 paths: paths(route),
@@ -139,16 +141,15 @@ impl Application<'_> {
                     "limits each user to {most} requests a second by a bucket in Redis: see `rate_limit` with `keys` in \
                      docs/model/policies.md; the number of users is unknown, so it is left out"
                 );
-                system.note_if_set(filter, text);
+                system.doubt_if_set(filter, text);
             }
             "LocalResponseCache" => {
                 let text = "caches responses: the hit ratio is unknown, so it is left out";
-                system.note_if_set(filter, text);
+                system.doubt_if_set(filter, text);
             }
             _ if HARMLESS.begin(name) => filter.dismiss_all(),
             _ => {
-                system.note_at(filter, format!("the filter `{name}` is left out"));
-                filter.dismiss_all();
+                system.doubt_if_set(filter, format!("the filter `{name}` is left out"));
             }
         }
         None
@@ -220,7 +221,7 @@ impl Filters {
             on = on.with(Outcomes::ANSWERS);
         }
         on = on.with(if exceptions.exists() {
-            Outcomes::of_classes(exceptions, false).0
+            Outcomes::of_classes(exceptions, Thrown::default()).0
         } else {
             Outcomes::NO_ANSWER
         });

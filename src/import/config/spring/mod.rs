@@ -1,17 +1,19 @@
 //! The settings of a Spring application: whom it calls, and with which policies.
 
+mod clients;
 mod environment;
 mod gateway;
+mod left_out;
 mod properties;
 
 pub(crate) use properties::{nested, properties};
 
 use super::document::Node;
 use super::files::{Files, application};
-use super::resilience4j::{MILLIS, Modules, Outcomes};
+use super::resilience4j::{MILLIS, Modules, Outcomes, Thrown};
 use crate::notation::names;
 use crate::notation::units::letters;
-use crate::system::{CallSettings, Slot, System};
+use crate::system::{CallSettings, Calls, Slot, System, Unmatched};
 
 pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut System) {
     let Some(from) = application::service(file, document, files, system) else {
@@ -22,15 +24,19 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
     // An application without calls still serves requests.
     system.service(&from);
     let modules = Modules(document.get("resilience4j"));
+    let mut others = system.services.iter().filter(|other| other.name != from);
     let application = Application {
+        is_alone: !others.any(|other| other.takes_requests()),
         name: &from,
         document,
         modules,
         files,
     };
+    application.clients(system);
     let mut used = application.gateway(system);
     used.extend(application.feign(system));
     application.annotations(&used, system);
+    application.note_left_out(system);
     let mut times = Vec::new();
     modules.0.bare_times(&mut times);
     document.at("spring.cloud").bare_times(&mut times);
@@ -45,41 +51,86 @@ struct Application<'a> {
     document: &'a Node,
     modules: Modules<'a>,
     files: &'a Files,
+    /// Whether no file describes another service that it could call.
+    is_alone: bool,
 }
 
 impl Application<'_> {
+    /// The service that a name in its code stands for, if the user or the name itself says so.
+    fn callee(&self, name: &str, node: &Node, system: &mut System) -> Option<String> {
+        let spelled = || self.files.similar(name).filter(|to| to != self.name);
+        system.alias(self.name, name).or_else(spelled).or_else(|| {
+            let to = system.named_like(self.name, name)?;
+            let text = format!("by its name, `{name}` is assumed to apply to the calls to {to}; `--alias {name}=SERVICE` changes that");
+            system.note_at(node, text);
+            Some(to)
+        })
+    }
+
+    /// Adds settings under a name in its code. Without a callee, they wait for the calls that traces or metrics show.
+    fn add_settings(&self, name: &str, node: &Node, settings: CallSettings, system: &mut System) {
+        if settings.to.is_empty() {
+            let (name, location) = (name.to_owned(), node.location());
+            system.code_names.unmatched.push(Unmatched {
+                name,
+                location,
+                settings,
+            });
+        } else {
+            system.add_call(self.name, &settings.to, node.origin());
+            system.add_settings(settings);
+        }
+    }
+
     /// Adds the instances of Resilience4j that no route or client has `used`: annotations in the code name them.
     fn annotations(&self, used: &[String], system: &mut System) {
-        let section = self.modules.0;
-        for name in self.modules.names() {
-            if used.iter().any(|used| used == name) {
-                continue;
-            }
-            if self.document.at("spring.cloud.gateway").exists() {
+        let (section, names) = (self.modules.0, self.modules.names());
+        let is_gateway = self.document.at("spring.cloud.gateway").exists();
+        let has_callees = system
+            .services
+            .iter()
+            .any(|other| other.name != self.name && other.takes_requests());
+        for name in names
+            .iter()
+            .filter(|name| !used.iter().any(|used| used == *name))
+        {
+            if is_gateway {
                 let text = format!("no route uses the settings of `{name}`: they are left out");
                 system.note_at(section, text);
                 continue;
             }
-            let to = self.files.similar(name).unwrap_or_else(|| {
-                let text = format!(
-                    "the target of `{name}` is unknown: a service of this name is a placeholder"
-                );
-                system.note_at(section, text);
-                names::service(name)
+            let to = self.callee(name, section, system).or_else(|| {
+                // With one application and nothing else, its policies are all that there is to simulate.
+                let text = format!("no file describes what `{name}` guards: a service of this name is a placeholder");
+                (!has_callees).then(|| system.note_at(section, text))?;
+                Some(names::service(name))
             });
-            let mut settings = CallSettings::between(self.name, &to);
-            self.modules.annotated(name, &mut settings, system);
-            system.add_call(self.name, &to, section.origin());
-            system.settings.push(settings);
+            let mut settings = CallSettings::between(self.name, &to.unwrap_or_default());
+            let by_feign = system.service(self.name).client.is_feign(&settings.to) == Some(true);
+            self.modules
+                .annotated(name, by_feign, &mut settings, system);
+            self.add_settings(name, section, settings, system);
+        }
+        if names.is_empty() && used.is_empty() && !is_gateway {
+            // Every annotation takes the default configuration, whatever its name.
+            let mut settings = CallSettings::between(self.name, "");
+            let by_feign = system.service(self.name).client.has_feign == Some(true);
+            self.modules
+                .annotated("default", by_feign, &mut settings, system);
+            if !settings.layers.is_empty() {
+                system.note_at(section, "the default configurations are assumed to apply to all its calls, as they do with an annotation");
+            }
+            let layers = settings
+                .layers
+                .into_iter()
+                .map(|(slot, layer)| (Calls::Requests, slot, layer));
+            system.service(self.name).client.layers.extend(layers);
         }
     }
 
     /// Adds the calls of OpenFeign's clients; returns the names of their breakers.
     fn feign(&self, system: &mut System) -> Vec<String> {
-        let feign = self
-            .document
-            .at("spring.cloud.openfeign")
-            .or(self.document.get("feign"));
+        let feign = self.feign_settings();
         let clients = feign.at("client.config");
         let mut used = Vec::new();
         for (name, client) in clients
@@ -92,9 +143,14 @@ impl Application<'_> {
             let known = url
                 .and_then(|url| self.files.service(url))
                 .map(str::to_owned);
-            let to = known.or_else(|| self.files.similar(name));
-            let to = to.unwrap_or_else(|| names::service(name));
-            system.add_call(self.name, &to, client.origin());
+            let to = known.or_else(|| self.callee(name, client, system));
+            let declared = (self.is_alone || url.is_some()).then(|| names::service(name));
+            let to = to.or(declared).unwrap_or_default();
+            system
+                .service(self.name)
+                .client
+                .feign_clients
+                .insert(to.clone());
             let mut settings = CallSettings::between(self.name, &to);
             let time = client
                 .named("readTimeout")
@@ -111,7 +167,7 @@ impl Application<'_> {
                     used.push(breaker.to_owned());
                 }
             }
-            system.settings.push(settings);
+            self.add_settings(name, client, settings, system);
         }
         used
     }
@@ -156,7 +212,11 @@ impl Application<'_> {
             self.modules.add_sites(module, name, &settings.to, system);
         }
         let breaker = self.modules.instance("circuitbreaker", name);
-        if let Some(text) = breaker.breaker(sees, true, system) {
+        let thrown = Thrown {
+            has_time_limiter: true,
+            by_feign: !is_reactive,
+        };
+        if let Some(text) = breaker.breaker(sees, thrown, system) {
             settings.add(Slot::Breaker, text, breaker.origin(SOFTWARE));
         }
         let options = self

@@ -3,6 +3,7 @@
 mod account;
 mod families;
 mod limits;
+mod occupancy;
 mod pages;
 mod platform;
 mod rates;
@@ -83,8 +84,14 @@ fn with_account(files: &[(&str, &[u8])], named: &[&str]) -> (String, MetricsAcco
         name: "test".into(),
         ..Options::default()
     };
-    let (imported, findings) =
-        internal::import(&Importer::new(&options), &named, sources.collect());
+    let (imported, findings) = internal::import(
+        &Importer::new(&options),
+        &internal::Hints {
+            metrics: named,
+            ..Default::default()
+        },
+        sources.collect(),
+    );
     (
         imported.unwrap_or_else(|error| panic!("{error}")).model,
         findings.account,

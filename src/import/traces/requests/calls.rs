@@ -30,6 +30,8 @@ impl Requests {
                     let above = tree.parent(child).map(|parent| tree.span(parent).role);
                     connects.extend((above != Some(Role::Connect)).then_some(span));
                     inside.push(tree.children(child));
+                } else if is_pool_check(tree, child) {
+                    continue;
                 } else if !self.find_call(tree, from, child, names, &mut found) {
                     inside.push(tree.children(child));
                 }
@@ -188,6 +190,16 @@ impl Requests {
     }
 }
 
+/// Whether a span is a statement with which a pool tests or sets up a connection. Its time is part of the wait for that.
+fn is_pool_check(tree: &Tree<'_>, at: u32) -> bool {
+    let (span, parent) = (
+        tree.span(at),
+        tree.parent(at).map(|parent| tree.span(parent)),
+    );
+    span.store
+        && parent.is_some_and(|parent| parent.role == Role::Connect && span.end() <= parent.end())
+}
+
 /// Gives a connection to the next call to its store, or to one beside that if that has its own. Otherwise the span is
 /// a second record of the same wait: a pool and its driver each have one for a new connection.
 fn assign(connect: &Span, found: &mut [Found<'_>]) {
@@ -255,6 +267,11 @@ fn once_each(found: Vec<Found<'_>>) -> Vec<Found<'_>> {
         } else {
             is_created(&one)
         };
+        // A pool and its driver each report the end of a transaction.
+        let ends_again = |(_, last): &Found<'_>| {
+            [span.role, last.role] == [Role::EndOfTransaction; 2] && span.peer == last.peer
+        };
+        let is_second = is_second || kept.last().is_some_and(ends_again);
         if !is_second && !kept.iter().rev().take(NEAR).any(is_same) {
             kept.push(one);
         }

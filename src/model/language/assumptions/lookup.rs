@@ -21,6 +21,9 @@ pub(super) fn usual(path: &[String]) -> Option<&'static str> {
         ["services", _, "pools", _, "size"] => {
             "the pool's settings: maximumPoolSize, pool_size + max_overflow"
         }
+        ["services", _, "pools", _, "held_per"] => {
+            "the transactions in the code, or the pool's usage metric"
+        }
         ["services", _, "pools", _, "max_wait"] => {
             "the pool's settings: connectionTimeout, pool_timeout"
         }

@@ -4,6 +4,7 @@ use crate::language::names::Names;
 use crate::language::quantity::{Count, PositiveDuration};
 use crate::language::reader::{NamedMap, Reader, Spanned};
 use crate::language::shape::{record, words};
+use crate::types::holding::HeldPer;
 use crate::types::{ConnectionRules, Pool, PoolOptions, PoolOrder};
 use clock::Duration;
 
@@ -19,6 +20,8 @@ record! {
         /// Which waiting request gets a free connection.
         #[role(Tuning)]
         default order: PoolOrder = "fifo",
+        /// For how long a request keeps its connection.
+        default held_per: HeldPer = "query",
         /// Whether all instances use one pool of this size, like a pooler or a distributed lock.
         default shared: bool = "false",
         /// The service at the other end, whose `connections` apply; none when absent.
@@ -72,6 +75,18 @@ words! {
     }
 }
 
+words! {
+    /// For how long a request keeps a connection.
+    "a scope": HeldPer {
+        /// For each `hold` step.
+        "query" => Self::Query,
+        /// From its first `hold` step to the end of its last.
+        "transaction" => Self::Transaction,
+        /// For its whole handler, if that has a `hold` step.
+        "request" => Self::Request,
+    }
+}
+
 /// The pools that could be read.
 pub(super) fn resolve_pools(
     pools: Option<Spanned<NamedMap<PoolShape>>>,
@@ -94,6 +109,7 @@ pub(super) fn resolve_pools(
             to,
             min_size: shape.min_size.map_or(0, |it| it.0.min(shape.size.0)),
             idle_timeout: shape.idle_timeout.map(|it| it.value),
+            held_per: *shape.held_per,
         });
         Some(Pool {
             name: name.value,

@@ -5,6 +5,7 @@ mod steps;
 
 use crate::types::actions::{actions, version, versions};
 use crate::types::calls::{self, CallKind, sites_of};
+use crate::types::holding::with_wider_holds;
 use crate::types::{Distribution, Model, Service, Source, Target, Threading};
 use policy::config::{Extended, LayerConfig, Span};
 use std::ops::Range;
@@ -168,7 +169,8 @@ impl<'m> Graph<'m> {
                 let caller = Caller::Endpoint(graph.endpoints.len());
                 let sites = graph.add_sites(calls::Caller::Endpoint(target), caller);
                 graph.next_site = sites.start;
-                let ops = graph.ops(&actions(model, target));
+                let steps = with_wider_holds(actions(model, target), model.service_options(number));
+                let ops = graph.ops(&steps);
                 debug_assert_eq!(graph.next_site, sites.end);
                 graph.endpoints.push(Handler {
                     target,

@@ -8,6 +8,7 @@
 
 mod ends;
 mod figure;
+pub(crate) mod limit;
 mod screen;
 mod settings;
 mod tried;

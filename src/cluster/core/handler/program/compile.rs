@@ -2,7 +2,7 @@
 
 use super::{Hold, Op, Pc, Program, REFRESH, ServedBy, StepSite};
 use crate::core::{NONE, sampler};
-use model::internal::{Action, handler_actions};
+use model::internal::{Action, handler_actions, with_wider_holds};
 use model::{
     Cache, Condition, HoldOptions, Model, Policy, PolicyId, Reads, Revision, Service, ServiceId,
     ServiceOptions, StepOptions, Target, VariableId,
@@ -131,7 +131,7 @@ impl Program {
         known: &mut Known,
     ) -> Vec<Pc> {
         let entries = (0..settings.endpoints.len()).map(|endpoint| {
-            let steps = handler_actions(settings, options, endpoint);
+            let steps = with_wider_holds(handler_actions(settings, options, endpoint), options);
             let entry = self.here();
             self.served_by = self.served_by(service, &steps);
             if let Some(served_by) = self.served_by {

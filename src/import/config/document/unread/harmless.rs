@@ -42,13 +42,20 @@ pub(crate) const ENVOY: &str = "admin node access_log tracing stats_sinks stats_
     traffic_direction start_child_span use_remote_address transport_api_version track_remaining http_health_check tcp_health_check grpc_health_check \
     version_info endpoints.locality health_check_config concurrency_limit_exceeded_status";
 
-pub(crate) const SPRING: &str = "logging management info springdoc eureka.client eureka.instance server.port server.servlet \
-    server.error server.ssl spring.application.name spring.profiles spring.config spring.main.banner-mode \
-    spring.main.allow* spring.output spring.jackson spring.messages spring.thymeleaf spring.security spring.flyway \
-    spring.liquibase spring.sql spring.devtools spring.zipkin spring.sleuth spring.jpa.hibernate spring.jpa.show-sql \
-    spring.jpa.database* spring.cloud.config username password driver-class-name pool-name routes.id globalcors \
+pub(crate) const SPRING: &str = "logging management info springdoc swagger knife4j debug server.port server.address \
+    server.servlet server.error server.ssl server.forward-headers-strategy tomcat.accesslog tomcat.mbeanregistry \
+    tomcat.uri-encoding tomcat.basedir threads.min-spare eureka.client.service-url register-with-eureka fetch-registry \
+    eureka.instance.hostname instance-id prefer-ip-address ip-address metadata-map status-page-url* spring.application.name \
+    spring.profiles spring.config.activate spring.main spring.banner spring.output spring.jackson spring.messages \
+    spring.thymeleaf spring.freemarker spring.security spring.flyway spring.liquibase spring.sql spring.devtools \
+    spring.zipkin spring.sleuth spring.h2 spring.boot.admin spring.autoconfigure spring.aop spring.jmx spring.docker \
+    spring.servlet spring.web spring.mvc.pathmatch spring.mvc.servlet spring.mvc.view spring.mvc.static* spring.mvc.format \
+    spring.jpa.hibernate spring.jpa.show-sql spring.jpa.database* spring.jpa.generate-ddl spring.jpa.defer* \
+    hibernate.dialect hibernate.format_sql hibernate.show_sql hibernate.hbm2ddl hibernate.default_schema \
+    spring.cloud.config compatibility-verifier server-addr namespace file-extension host port database username password \
+    virtual-host driver-class-name pool-name minimum-idle connection-test-query routes.id globalcors default-request-headers \
     register-health-indicator allow-health-indicator-to-fail event-consumer-buffer-size writable-stack-trace-enabled \
-    subscribe-for-events logger-level";
+    subscribe-for-events logger-level lower-case-service-id";
 
 pub(crate) const DOTNET: &str = "Logging Serilog NLog AllowedHosts ApplicationInsights OpenTelemetry Authentication Jwt* Cors \
     Swagger* OpenApi AzureAd ConnectionStrings Transforms UpstreamPathTemplate DownstreamScheme BaseUrl $schema";

@@ -5,8 +5,8 @@ pub(crate) mod harmless;
 
 use super::tree::{Node, Value};
 use crate::notation::Words;
-use crate::system::System;
-use std::collections::BTreeMap;
+use crate::system::{Note, System};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Notes the keys in a document that no reader has asked for or dismissed. Of a section of which nothing was read,
 /// only the section is named.
@@ -82,9 +82,12 @@ pub(crate) fn malformed(key: &str, value: &str) -> String {
     )
 }
 
-/// Notes all of them, by file.
+/// Notes all of them by file, and adds one doubt for them together.
 pub(crate) fn note_all(system: &mut System) {
+    /// The doubt is repeated by every command, so it names only so many keys.
+    const SHOWN: usize = 8;
     let mut files: BTreeMap<String, Vec<String>> = BTreeMap::default();
+    let mut all = BTreeSet::new();
     for ((file, key), mut lines) in std::mem::take(&mut system.unread).into_iter() {
         lines.sort_unstable();
         lines.dedup();
@@ -94,12 +97,23 @@ pub(crate) fn note_all(system: &mut System) {
             .entry(file)
             .or_default()
             .push(format!("`{key}` ({}{more})", shown.join(", ")));
+        all.insert(format!("`{key}`"));
+    }
+    if !all.is_empty() {
+        let mut about = Vec::from_iter(all.iter().take(SHOWN).map(String::as_str)).join(", ");
+        if all.len() > SHOWN {
+            about += &format!(" and {} other settings", all.len() - SHOWN);
+        }
+        let text = "not in the model, and may change its results. `import --verbose` gives the files and lines".into();
+        system.doubts.push(Note { about, text });
     }
     for (file, keys) in files {
-        let text = format!(
-            "left out as unsupported or without effect (line): {}",
-            keys.join(", ")
+        system.note(
+            file,
+            format!(
+                "not read, and may change the results (line): {}",
+                keys.join(", ")
+            ),
         );
-        system.note(file, text);
     }
 }

@@ -84,11 +84,14 @@ impl Files {
         if !is_other_machine(host) || roles::is_monitoring(host, None) {
             return None;
         }
+        // Unlike traces, metrics seldom show a database.
+        let is_unseen_database =
+            Words("jdbc: r2dbc:").begin(node.peek()) && system.workloads.is_empty();
         let why_not = if is_link(key) || self.public_hosts.contains(host) {
             Some(format!(
                 "`{host}` looks like a link or the system's own address"
             ))
-        } else if system.service(from).is_traced() {
+        } else if system.service(from).is_traced() && !is_unseen_database {
             Some(format!("names `{host}`, which no trace shows"))
         } else if !address.is_marked && !host.contains('.') {
             Some(format!("names `{host}`, which no file describes"))
@@ -108,6 +111,7 @@ impl Files {
             _ => (host.to_owned(), false),
         };
         let name = names::service(&name);
+        system.service(&name).is_store |= is_unseen_database;
         let role = if is_inside {
             "a service of the system"
         } else {

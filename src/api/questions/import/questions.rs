@@ -1,0 +1,139 @@
+//! What the user can say to make an imported model right, ordered by the effect on its results.
+
+use crate::Style;
+use import::{Gap, GapKind};
+use model::Assumption;
+use report::internal::{rate, short_list};
+use schemars::JsonSchema;
+use serde::Serialize;
+use study::internal::FirstLimit;
+
+/// More do not fit the screen.
+pub(super) const SHOWN: usize = 3;
+/// An assumption is worth a question if its highest capacity is at least this multiple of its lowest.
+const MIN_RANGE: f64 = 1.15;
+
+/// Something that the files leave open.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct OpenQuestion {
+    /// What is asked.
+    pub text: String,
+    /// How to find the answer, and how to give it.
+    pub how: String,
+    /// The assumed value that it is about.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub path: Option<String>,
+    /// The lowest and the highest capacity that its answers give, in requests per second.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub capacity: Option<[f64; 2]>,
+}
+
+/// What the model lacks comes first, as no range covers its effect. Then follow the assumptions that move the capacity
+/// most, and then what is merely uncertain.
+pub(super) fn all(
+    asked: Vec<import::internal::Question>,
+    gaps: &[Gap],
+    limit: Option<&FirstLimit>,
+) -> Vec<OpenQuestion> {
+    let plain = |text, how| OpenQuestion {
+        text,
+        how,
+        path: None,
+        capacity: None,
+    };
+    let of_gap = |Gap {
+                      kind, about, text, ..
+                  }: &Gap| {
+        let question = match kind {
+            GapKind::NoCalls => format!("Who calls {about}?"),
+            GapKind::NoData => format!("What does {about} do?"),
+            GapKind::Capacity => format!("What limits {about}?"),
+            _ => format!("Was {about} read correctly?"),
+        };
+        let mut letters = text.chars();
+        let first = letters.next().unwrap_or_default().to_ascii_uppercase();
+        plain(question, format!("{first}{}.", letters.as_str()))
+    };
+    let (serious, uncertain) =
+        gaps.split_at(gaps.partition_point(|gap| gap.kind < GapKind::Uncertain));
+    // The ranges say which of the guessed limits matter.
+    let uncertain = uncertain
+        .iter()
+        .filter(|gap| gap.kind != GapKind::Capacity || limit.is_none());
+    let ranges = limit.iter().flat_map(|limit| &limit.ranges);
+    let assumed = ranges
+        .filter(|(_, [low, high])| *high >= MIN_RANGE * low)
+        .filter_map(of_assumption);
+    (serious.iter().map(of_gap))
+        .chain(
+            asked
+                .into_iter()
+                .map(|question| plain(question.text, question.how)),
+        )
+        .chain(assumed)
+        .chain(uncertain.map(of_gap))
+        .collect()
+}
+
+/// `None` for the drift of a processor's speed, which nobody can look up.
+fn of_assumption((assumption, range): &(Assumption, [f64; 2])) -> Option<OpenQuestion> {
+    let path = assumption.path();
+    let text = match *Vec::from_iter(path.split('.')) {
+        ["run", "work"] => return None,
+        ["services", service, "pools", pool, "held_per"] => {
+            format!(
+                "Does {service} hold its connection to {pool} per query, per transaction or per request?"
+            )
+        }
+        ["services", service, "pools", pool, "size"] => {
+            format!("How many connections to {pool} does {service} have?")
+        }
+        ["services", service, "cpu_share"] => {
+            format!("How much of the self time of {service} is CPU time?")
+        }
+        ["services", service, "threading"] => {
+            format!("Does {service} block a thread while it waits?")
+        }
+        [
+            "services" | "zones",
+            owner,
+            key @ ("cores" | "workers" | "instances" | "nodes"),
+        ] => {
+            format!("How many {key} does {owner} have?")
+        }
+        _ => format!("What is {path}?"),
+    };
+    let how = match &assumption.see {
+        Some(see) => format!("See {see}; the model has it in {path}."),
+        None => format!("The model has it in {path}."),
+    };
+    Some(OpenQuestion {
+        text,
+        how,
+        path: Some(path.to_owned()),
+        capacity: Some(*range),
+    })
+}
+
+pub(super) fn page(all: &[OpenQuestion], style: &Style) -> String {
+    let line = |(
+        number,
+        OpenQuestion {
+            text,
+            how,
+            capacity,
+            ..
+        },
+    ): (u32, &OpenQuestion)| {
+        let effect = capacity.map_or(String::new(), |[low, high]| {
+            format!(" The capacity is {} to {}.", rate(low), rate(high))
+        });
+        format!("{number}. {text}{effect} {how}")
+    };
+    let lines = Vec::from_iter((1..).zip(all).map(line));
+    match short_list("Questions", &lines, lines.len(), style) {
+        list if list.is_empty() => list,
+        list => format!("\n{list}"),
+    }
+}

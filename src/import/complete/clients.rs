@@ -1,0 +1,90 @@
+//! Gives calls the settings that their caller has for all of them, and those that its HTTP client has by itself.
+
+use crate::notation::guess::one_of;
+use crate::system::data::EndpointKind;
+use crate::system::{CallSettings, Calls, Client, Origin, Slot, System};
+use std::collections::BTreeSet;
+
+/// `DefaultHttpRequestRetryStrategy` of HttpClient 5.5 repeats a request once after a 429 or a 503, even a POST.
+const APACHE_RETRY: &str = "retry: {attempts: 2, backoff: 1s, retry_on: [rejected_by_callee]}";
+/// The connections for each callee by the defaults of HttpClient 5.5 and of Spring Cloud OpenFeign 4.3, and the wait for one.
+const APACHE_CONNECTIONS: u32 = 5;
+const FEIGN_CONNECTIONS: u32 = 50;
+const POOL_WAIT: &str = "3m";
+
+pub(super) fn add(system: &mut System) {
+    let mut all = Vec::new();
+    for service in system
+        .services
+        .iter()
+        .filter(|service| service.client != Client::default())
+    {
+        let client = &service.client;
+        for (to, endpoint) in BTreeSet::from_iter(service.calls()) {
+            let Some(callee) = system.find(to) else {
+                continue;
+            };
+            let kind = callee
+                .endpoints
+                .iter()
+                .find(|own| own.name == endpoint)
+                .and_then(|own| own.kind.as_ref());
+            let applies = |calls: Calls| match calls {
+                Calls::Requests => callee.takes_requests(),
+                Calls::Reads => {
+                    callee.takes_requests()
+                        && kind.is_none_or(|kind| kind.value == EndpointKind::Read)
+                }
+                Calls::Statements => callee.is_database(),
+            };
+            let own = system.settings.iter().filter(|known| {
+                known.from.is_some() && known.fits(&service.name, to, endpoint).is_some()
+            });
+            let taken =
+                BTreeSet::from_iter(own.flat_map(|known| &known.layers).map(|(slot, _)| *slot));
+            let mut settings = CallSettings::between(&service.name, to);
+            settings.endpoint = Some(endpoint.to_owned());
+            let layers = client
+                .layers
+                .iter()
+                .filter(|(calls, slot, _)| applies(*calls) && !taken.contains(slot));
+            settings
+                .layers
+                .extend(layers.map(|(_, slot, layer)| (*slot, layer.clone())));
+            if let Some(origin) = client.apache.as_ref().filter(|_| callee.takes_requests()) {
+                add_apache(client, origin, &mut settings);
+            }
+            all.extend((!settings.layers.is_empty()).then_some(settings));
+        }
+    }
+    system.settings.extend(all);
+}
+
+fn add_apache(client: &Client, default: &Origin, settings: &mut CallSettings) {
+    settings.add(Slot::ClientRetry, APACHE_RETRY, default.clone());
+    let (size, wait) = &client.feign_pool;
+    let (size, origin, wait) = match (client.is_feign(&settings.to), size) {
+        (Some(true), Some(size)) => (size.value.to_string(), size.origin.clone(), wait.as_deref()),
+        (Some(true), None) => (
+            FEIGN_CONNECTIONS.to_string(),
+            default.clone(),
+            wait.as_deref(),
+        ),
+        (Some(false), _) => (APACHE_CONNECTIONS.to_string(), default.clone(), None),
+        (None, _) => {
+            let see = "its client: 50 under Feign, and 5 under RestClient or RestTemplate, unless the code sets it";
+            let origin = Origin::assumed("no file says how Apache HttpClient 5 is set up");
+            (
+                one_of(FEIGN_CONNECTIONS, APACHE_CONNECTIONS, see),
+                origin,
+                None,
+            )
+        }
+    };
+    let wait = wait.unwrap_or(POOL_WAIT);
+    settings.add(
+        Slot::ClientPool,
+        format!("bulkhead: {{max_concurrent: {size}, max_wait: {wait}}}"),
+        origin,
+    );
+}
