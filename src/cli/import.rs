@@ -51,7 +51,7 @@ pub(crate) struct ImportArgs {
     metric: Vec<(String, NamedMetric)>,
 
     /// The service that a name in code stands for, such as `paymentCB=payment` for an instance of Resilience4j; may be
-    /// repeated. `order/paymentCB=payment` applies to one caller.
+    /// repeated. `order/paymentCB=payment` applies to one caller, and `paymentCB=all` to all calls.
     #[arg(long, value_name = "NAME=SERVICE")]
     alias: Vec<String>,
 

@@ -3,11 +3,13 @@
 use super::flow::Flow;
 use crate::notation::names;
 use crate::system::{Service, System, Unmatched};
+use std::collections::BTreeMap;
 
 /// Counters of the same calls differ by less than this share.
 const SAME_RATE: f64 = 0.05;
 
 pub(super) fn place(flow: &Flow, system: &mut System) {
+    let mut open: BTreeMap<String, Vec<String>> = BTreeMap::new();
     for Unmatched {
         name,
         location,
@@ -32,25 +34,12 @@ pub(super) fn place(flow: &Flow, system: &mut System) {
             ([only], _) => Some((only.clone(), "it calls no other service")),
             _ => None,
         };
-        let alias = format!("`--alias {from}/{name}=SERVICE`");
         let Some((to, why)) = found else {
-            let text = format!(
-                "the settings of `{name}` are left out, because no call is known to have this name. Import again with {alias}"
-            );
-            system.doubt(location, text);
-            let calls = if callees.is_empty() {
-                String::new()
-            } else {
-                format!(" It calls {}.", names::listed(&callees))
-            };
-            let how =
-                format!("Search its code for the name, and import again with {alias}.{calls}");
-            system.ask(
-                &format!("Which calls of {from} have the settings `{name}`?"),
-                &how,
-            );
+            system.doubt(location, format!("the settings of `{name}` are left out, because no call is known to have this name"));
+            open.entry(name).or_default().push(from);
             continue;
         };
+        let alias = format!("`--alias {from}/{name}=SERVICE`");
         system.note(location, format!("`{name}` is assumed to apply to the calls of {from} to {to}, as {why}. {alias} changes that"));
         system
             .code_names
@@ -58,5 +47,17 @@ pub(super) fn place(flow: &Flow, system: &mut System) {
             .insert(format!("{from}/{name}"), to.clone());
         settings.to = to;
         system.add_settings(settings);
+    }
+    for (name, callers) in open {
+        let how = format!(
+            "Search the code for this name. Then import again with `--alias {name}=SERVICE`, or with `--alias {name}=all`."
+        );
+        system.ask(
+            &format!(
+                "Which calls of {} have the settings `{name}`?",
+                names::listed(&callers)
+            ),
+            &how,
+        );
     }
 }

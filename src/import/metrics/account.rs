@@ -128,7 +128,11 @@ pub(super) fn add_missing(traffic: &Traffic<'_>, cpu: &Cpu<'_>, system: &mut Sys
     counted.extend(traffic.passed.keys().map(|(gateway, _)| gateway));
     let silent = system.names_of(|service| {
         let name = &service.name;
-        !is_served(name) && !counted.contains(name) && !cpu.contains_key(name)
+        // The usage of its callers' pools shows how long a database takes.
+        let mut callers = system.services.iter().filter(|caller| caller.names(name));
+        let is_timed =
+            service.is_database() && callers.any(|caller| caller.load.in_use.connections.is_some());
+        !is_served(name) && !counted.contains(name) && !cpu.contains_key(name) && !is_timed
     });
     let without_cpu =
         system.names_of(|service| is_served(&service.name) && !cpu.contains_key(&service.name));

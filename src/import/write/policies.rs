@@ -76,8 +76,7 @@ impl<'a> Policies<'a> {
 
     /// The most specific settings of each layer. One that is assumed gives way to any other.
     fn layers(&self, caller: &str, service: &str, endpoint: &str) -> Vec<&'a Sourced<String>> {
-        let mut closest: [Option<(Rank, &Sourced<String>)>; Slot::COUNT] =
-            [None; Slot::COUNT];
+        let mut closest: [Option<(Rank, &Sourced<String>)>; Slot::COUNT] = [None; Slot::COUNT];
         let fitting = (self.settings.get(service).into_iter().flatten())
             .filter_map(|one| Some((one.fits(caller, service, endpoint)?, one)));
         let exclusive = fitting.clone().filter(|(_, one)| one.is_exclusive);

@@ -163,7 +163,7 @@ pub(super) fn page(
                 format!("capacity: {limit}")
             } else {
                 format!(
-                    "capacity is unchecked: in the model, {limit}, but no recording confirms their use"
+                    "capacity is unchecked: in the model, {limit}, but no recording confirms that"
                 )
             }
         }

@@ -52,10 +52,10 @@ mod shards;
 #[cfg(unix)]
 mod shop;
 mod size;
+mod spring;
 mod stability;
 #[cfg(unix)]
 mod stdin;
-mod spring;
 mod support;
 mod sweep;
 mod time_limit;

@@ -12,20 +12,29 @@ const DATASOURCE: &str = "traces-datasource.pb.gz";
 const METRICS: &str = ".prom";
 
 fn shop() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../benches/servers/spring/systems/shop")
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../benches/servers/spring/shop")
 }
 
 /// The import of the recordings whose names end like this, with these settings of `order-service`, or else the shop's own.
 fn import(recordings: &[&str], settings: Option<&str>, flags: &[&str]) -> Value {
     let own = settings.map(|text| format!("spring.application.name: order-service\n{text}"));
-    let dir = folder(&Vec::from_iter(own.iter().map(|text| ("application.yml", &**text))));
+    let dir = folder(&Vec::from_iter(
+        own.iter().map(|text| ("application.yml", &**text)),
+    ));
     let files = fs::read_dir(shop().join("recorded")).unwrap();
-    let mut arguments = Vec::from_iter(files.map(|file| file.unwrap().path().display().to_string()));
+    let mut arguments =
+        Vec::from_iter(files.map(|file| file.unwrap().path().display().to_string()));
     arguments.retain(|file| recordings.iter().any(|end| file.ends_with(end)));
     arguments.sort();
-    arguments.push(own.map_or(shop().join("config").display().to_string(), |_| "application.yml".into()));
+    arguments.push(
+        own.map_or(shop().join("config").display().to_string(), |_| {
+            "application.yml".into()
+        }),
+    );
     let rate = (!recordings.contains(&METRICS)).then_some("--rate=12/s");
-    let arguments = ["import", "--format=json"].into_iter().chain(arguments.iter().map(String::as_str));
+    let arguments = ["import", "--format=json"]
+        .into_iter()
+        .chain(arguments.iter().map(String::as_str));
     let arguments = Vec::from_iter(arguments.chain(rate).chain(flags.iter().copied()));
     serde_json::from_str(&stormglass(dir.path(), &arguments[..], 0).0).unwrap()
 }
@@ -36,13 +45,20 @@ fn text(imported: &Value) -> &str {
 
 /// The layers of a policy, without their comments.
 fn layers<'a>(imported: &'a Value, policy: &str) -> Vec<&'a str> {
-    let lines = text(imported).lines().skip_while(|line| !line.starts_with(&format!("  {policy}:")));
-    let layers = lines.skip(1).map_while(|line| line.strip_prefix("    - ")?.split("  #").next());
+    let lines = text(imported)
+        .lines()
+        .skip_while(|line| !line.starts_with(&format!("  {policy}:")));
+    let layers = lines
+        .skip(1)
+        .map_while(|line| line.strip_prefix("    - ")?.split("  #").next());
     layers.collect()
 }
 
 fn doubts(imported: &Value) -> &str {
-    text(imported).split_once("\ndoubts:\n").unwrap_or_default().1
+    text(imported)
+        .split_once("\ndoubts:\n")
+        .unwrap_or_default()
+        .1
 }
 
 /// The share of the lookups that fail if payments take eight times as long for 20 s, and users wait for 5 s.
@@ -52,7 +68,9 @@ fn failed_lookups(imported: &Value) -> f64 {
         --set faults=[{"at":10s,"for":20s,"slow":{"service":payment-service,"factor":8}}] --set policies.user=[{"timeout":5s}]
         --set workloads.GET_orders_id.policy=user --set workloads.POST_orders.policy=user"#;
     let run: Value = serde_json::from_str(&stormglass(dir.path(), line, 0).0).unwrap();
-    1.0 - run["workloads"]["GET_orders_id"]["availability"]["mean"].as_f64().unwrap()
+    1.0 - run["workloads"]["GET_orders_id"]["availability"]["mean"]
+        .as_f64()
+        .unwrap()
 }
 
 #[test]
@@ -60,14 +78,23 @@ fn metrics_or_datasource_spans_give_the_capacity_the_bottleneck_and_the_cascade(
     for recordings in [&[METRICS][..], &[DATASOURCE], &[TRACES, METRICS]] {
         let imported = import(recordings, None, &[]);
         let (model, capacity) = (text(&imported), &imported["check"]["capacity"]);
-        assert!(!model.contains("held_per") && !model.contains("  shop:"), "{model}");
+        assert!(
+            !model.contains("held_per") && !model.contains("  shop:"),
+            "{model}"
+        );
         let load = capacity["load"].as_f64().unwrap();
-        assert!((load / CAPACITY - 1.0).abs() < 0.15, "{recordings:?}: {load}");
+        assert!(
+            (load / CAPACITY - 1.0).abs() < 0.15,
+            "{recordings:?}: {load}"
+        );
         let bottleneck = ["service", "pool"].map(|key| &capacity["bottleneck"][key]);
         assert_eq!(bottleneck, ["order-service", "postgres"], "{recordings:?}");
         assert_eq!(capacity["is_checked"], recordings.contains(&METRICS));
         let failed = failed_lookups(&imported);
-        assert!((0.36 / 1.5..0.36 * 1.5).contains(&failed), "{recordings:?}: {failed}");
+        assert!(
+            (0.36 / 1.5..0.36 * 1.5).contains(&failed),
+            "{recordings:?}: {failed}"
+        );
     }
 }
 
@@ -75,7 +102,10 @@ fn metrics_or_datasource_spans_give_the_capacity_the_bottleneck_and_the_cascade(
 fn with_plain_traces_the_connection_is_the_first_question() {
     let imported = import(&[TRACES], None, &[]);
     let first = &imported["questions"][0];
-    assert_eq!(first["path"], "services.order-service.pools.postgres.held_per");
+    assert_eq!(
+        first["path"],
+        "services.order-service.pools.postgres.held_per"
+    );
     let [low, high] = [0, 1].map(|end| first["capacity"][end].as_f64().unwrap());
     assert!(low < CAPACITY && 1.5 * CAPACITY < high, "{first}");
     assert_eq!(imported["check"]["capacity"]["is_checked"], false);
@@ -87,12 +117,24 @@ fn occupancy_is_checked_and_the_output_fits_one_screen() {
     let all = imported["check"]["occupancy"].as_array().unwrap();
     for resource in ["connections", "workers", "cores"] {
         let is_it = |one: &&Value| one["service"] == "order-service" && one["resource"] == resource;
-        assert_eq!(all.iter().find(is_it).unwrap()["agrees"], json!(true), "{resource}");
+        assert_eq!(
+            all.iter().find(is_it).unwrap()["agrees"],
+            json!(true),
+            "{resource}"
+        );
     }
     let (recorded, config) = (shop().join("recorded").join(TRACES), shop().join("config"));
-    let arguments = ["import", recorded.to_str().unwrap(), config.to_str().unwrap(), "--out=shop.yaml"];
+    let arguments = [
+        "import",
+        recorded.to_str().unwrap(),
+        config.to_str().unwrap(),
+        "--out=shop.yaml",
+    ];
     let (page, errors) = stormglass(folder(&[]).path(), &arguments[..], 0);
-    assert!(page.lines().count() <= 24 && errors.is_empty(), "{page}{errors}");
+    assert!(
+        page.lines().count() <= 24 && errors.is_empty(),
+        "{page}{errors}"
+    );
 }
 
 #[test]
@@ -111,11 +153,24 @@ fn the_http_client_has_its_own_pool_and_retry() {
     let retry = "retry: {attempts: 2, backoff: 1s, retry_on: [rejected_by_callee]}";
     let pool = |size: u32| format!("bulkhead: {{max_concurrent: {size}, max_wait: 3m}}");
     // A timeout for all clients is a guess, and gives way to the one that is declared.
-    let both = import(&[TRACES], Some(&format!("{feign}spring.http.client.read-timeout: 1500ms")), &[]);
-    assert_eq!(layers(&both, "to-inventory-service"), [retry, &pool(50), "timeout: 500ms"]);
-    assert_eq!(layers(&both, "to-payment-service"), [retry, &pool(5), "timeout: 1.5s"]);
+    let both = import(
+        &[TRACES],
+        Some(&format!("{feign}spring.http.client.read-timeout: 1500ms")),
+        &[],
+    );
+    assert_eq!(
+        layers(&both, "to-inventory-service"),
+        [retry, &pool(50), "timeout: 500ms"]
+    );
+    assert_eq!(
+        layers(&both, "to-payment-service"),
+        [retry, &pool(5), "timeout: 1.5s"]
+    );
     let sized = format!("{feign}spring.cloud.openfeign.httpclient.max-connections-per-route: 3");
-    assert_eq!(layers(&import(&[TRACES], Some(&sized), &[]), "to-payment-service"), [retry, &pool(3)]);
+    assert_eq!(
+        layers(&import(&[TRACES], Some(&sized), &[]), "to-payment-service"),
+        [retry, &pool(3)]
+    );
 }
 
 #[test]
@@ -133,8 +188,17 @@ fn names_in_code_are_matched_or_asked_for_and_never_become_services() {
         resilience4j.retry.instances.backendA.max-attempts: 7";
     let open = import(&[TRACES], Some(settings), &[]);
     assert!(!text(&open).contains("attempts: 7") && !text(&open).contains("  backendA:"));
-    assert!(open["questions"][0]["how"].as_str().unwrap().contains("--alias order-service/backendA="));
-    let answered = import(&[TRACES], Some(settings), &["--alias=order-service/backendA=payment-service"]);
+    assert!(
+        open["questions"][0]["how"]
+            .as_str()
+            .unwrap()
+            .contains("--alias backendA=")
+    );
+    let answered = import(
+        &[TRACES],
+        Some(settings),
+        &["--alias=order-service/backendA=payment-service"],
+    );
     let expected = [
         "retry: {preset: resilience4j, attempts: 7}",
         "circuit_breaker: {preset: resilience4j, window: {count: 20}}",
@@ -150,7 +214,10 @@ fn settings_for_all_calls_apply_and_what_is_not_read_is_a_doubt() {
         spring.jdbc.template.query-timeout: 2\nspring.config.import: optional:file:more.yml\n\
         spring.task.execution.pool.max-size: 3\nshop.title: Shop\nstock.ribbon.MaxAutoRetries: 1";
     let imported = import(&[TRACES], Some(settings), &[]);
-    let retries = ["retry: {preset: resilience4j, attempts: 4}", "retry: {attempts: 3, backoff: 0s, retry_on: [timeout, unavailable]}"];
+    let retries = [
+        "retry: {preset: resilience4j, attempts: 4}",
+        "retry: {attempts: 3, backoff: 0s, retry_on: [timeout, unavailable]}",
+    ];
     assert_eq!(layers(&imported, "to-inventory-service")[..2], retries);
     // The load balancer repeats no POST.
     assert!(!layers(&imported, "to-payment-service").contains(&retries[1]));

@@ -203,7 +203,8 @@ impl<'a> Settings<'a> {
         let long = self
             .options
             .iter()
-            .filter(|(name, _)| name.starts_with("--") || !name.starts_with('-'));
+            .filter(|(name, _)| name.starts_with("--") || !name.starts_with('-'))
+            .filter(|(name, _)| !name.trim_start_matches('-').is_empty());
         let options =
             long.map(|(name, value)| (name.trim_start_matches('-').to_owned(), value.clone()));
         let options = Node::new(0, Value::Map(options.collect()));

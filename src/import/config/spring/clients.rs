@@ -61,7 +61,9 @@ impl Application<'_> {
             .at("spring.cloud")
             .named("loadbalancer")
             .get("retry");
-        if retry.entries().is_empty() || retry.get("enabled").str() == "false" {
+        if retry.entries().is_empty() {
+            return;
+        } else if retry.get("enabled").str() == "false" {
             return retry.dismiss_all();
         }
         let tries = |key, default| retry.named(key).integer().unwrap_or(default).min(100) + 1;

@@ -21,7 +21,8 @@ const SHORT: [(&str, &str); 5] = [
 ];
 
 /// Filters that change only the content of requests and answers.
-const HARMLESS: Words = Words("Add Remove Set Rewrite Dedupe Map Preserve TokenRelay");
+const HARMLESS: Words =
+    Words("Add Remove Set Rewrite Dedupe Map Preserve TokenRelay SaveSession SecureHeaders");
 
 /// What the filters of a route have set so far.
 struct Filters {
@@ -57,8 +58,22 @@ impl Application<'_> {
                 continue;
             }
             let known = self.files.service(authority(uri)).map(str::to_owned);
-            let to = known.or_else(|| self.callee(host, route, system));
-            let to = to.unwrap_or_else(|| self.files.service_or_new(host));
+            // An address says less than a name: it may be the system's own, or that of a tool.
+            let is_address = host == "localhost" || host.contains('.');
+            let to = match known.or_else(|| system.alias(self.name, authority(uri))) {
+                Some(to) => to,
+                None if is_address && !self.is_alone => {
+                    let address = authority(uri);
+                    let text = format!(
+                        "no file says which service is at `{address}`, so this route is left out. Import again with `--alias {address}=SERVICE`"
+                    );
+                    system.doubt_if_set(route, text);
+                    continue;
+                }
+                None => self
+                    .callee(host, route, system)
+                    .unwrap_or_else(|| self.files.service_or_new(host)),
+            };
             let mut filters = Filters {
                 settings: CallSettings::between(self.name, &to),
                 paths: paths(route),

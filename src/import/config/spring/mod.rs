@@ -45,6 +45,9 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
     }
 }
 
+/// What an alias says in place of a service.
+const ALL_CALLS: &str = "all";
+
 struct Application<'a> {
     /// Its service.
     name: &'a str,
@@ -76,10 +79,20 @@ impl Application<'_> {
                 location,
                 settings,
             });
+        } else if settings.to == ALL_CALLS {
+            self.add_for_all_calls(settings, system);
         } else {
             system.add_call(self.name, &settings.to, node.origin());
             system.add_settings(settings);
         }
+    }
+
+    fn add_for_all_calls(&self, settings: CallSettings, system: &mut System) {
+        let layers = settings
+            .layers
+            .into_iter()
+            .map(|(slot, layer)| (Calls::Requests, slot, layer));
+        system.service(self.name).client.layers.extend(layers);
     }
 
     /// Adds the instances of Resilience4j that no route or client has `used`: annotations in the code name them.
@@ -113,18 +126,14 @@ impl Application<'_> {
         }
         if names.is_empty() && used.is_empty() && !is_gateway {
             // Every annotation takes the default configuration, whatever its name.
-            let mut settings = CallSettings::between(self.name, "");
+            let mut settings = CallSettings::between(self.name, ALL_CALLS);
             let by_feign = system.service(self.name).client.has_feign == Some(true);
             self.modules
                 .annotated("default", by_feign, &mut settings, system);
             if !settings.layers.is_empty() {
                 system.note_at(section, "the default configurations are assumed to apply to all its calls, as they do with an annotation");
             }
-            let layers = settings
-                .layers
-                .into_iter()
-                .map(|(slot, layer)| (Calls::Requests, slot, layer));
-            system.service(self.name).client.layers.extend(layers);
+            self.add_for_all_calls(settings, system);
         }
     }
 

@@ -5,7 +5,7 @@
 pub(crate) const COMPOSE: &str = "image build platform pull_policy container_name hostname domainname labels annotations \
     environment env_file command entrypoint working_dir user group_add volumes volumes_from tmpfs configs secrets ports \
     expose networks network_mode links extra_hosts dns depends_on logging tty stdin_open init cap_add cap_drop privileged \
-    read_only security_opt profiles extends develop healthcheck.test x-*";
+    read_only security_opt profiles extends develop restart healthcheck.test x-*";
 
 /// Of any object of Kubernetes.
 pub(crate) const METADATA: &str = "apiVersion kind status metadata.name metadata.namespace metadata.labels metadata.uid \
@@ -45,7 +45,7 @@ pub(crate) const ENVOY: &str = "admin node access_log tracing stats_sinks stats_
 pub(crate) const SPRING: &str = "logging management info springdoc swagger knife4j debug server.port server.address \
     server.servlet server.error server.ssl server.forward-headers-strategy tomcat.accesslog tomcat.mbeanregistry \
     tomcat.uri-encoding tomcat.basedir threads.min-spare eureka.client.service-url register-with-eureka fetch-registry \
-    eureka.instance.hostname instance-id prefer-ip-address ip-address metadata-map status-page-url* spring.application.name \
+    eureka.instance.hostname instance-id prefer-ip-address ip-address metadata-map status-page-url* health-check-url* server.context-path spring.application.name \
     spring.profiles spring.config.activate spring.main spring.banner spring.output spring.jackson spring.messages \
     spring.thymeleaf spring.freemarker spring.security spring.flyway spring.liquibase spring.sql spring.devtools \
     spring.zipkin spring.sleuth spring.h2 spring.boot.admin spring.autoconfigure spring.aop spring.jmx spring.docker \
@@ -63,7 +63,7 @@ pub(crate) const DOTNET: &str = "Logging Serilog NLog AllowedHosts ApplicationIn
 pub(crate) const SERVERS: &str = "bind listen* port socket http http-socket module callable chdir uid gid user group pidfile \
     host require import reload* preload* proxy-headers forwarded-allow-ips root-path app-dir factory name \
     app hostname without-* capture-output error-log* no-access-log worker-tmp-dir wsgi* master vacuum die-on-term enable-threads config* ini \
-    character-set* collation* default-authentication-plugin requirepass accesslog errorlog log* access* auth* admin_users";
+    character-set* collation* default-authentication-plugin requirepass accesslog errorlog log* access* auth* admin_users java.security* file.encoding user.*";
 
 /// The names of directives of HAProxy and nginx, with `-` between their words.
 pub(crate) const DIRECTIVES: &str = "log option-httplog option-tcplog option-dontlognull option-forwardfor stats daemon user \

@@ -111,7 +111,10 @@ impl Files {
             _ => (host.to_owned(), false),
         };
         let name = names::service(&name);
-        system.service(&name).is_store |= is_unseen_database;
+        if is_unseen_database {
+            system.service(&name).is_store = true;
+            system.service(&name).set_stateful(node.origin());
+        }
         let role = if is_inside {
             "a service of the system"
         } else {
