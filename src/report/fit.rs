@@ -63,7 +63,7 @@ pub(crate) fn judged_summary(
         None => Tone::Warning,
     };
     Page::write(style, |page| {
-        page.line(tone, 0, &format!("{} {title}", tone.sign()));
+        page.item(tone, 0, &format!("{} {title}", tone.sign()));
         for value in values {
             page.line(
                 Tone::Plain,
@@ -72,7 +72,7 @@ pub(crate) fn judged_summary(
             );
         }
         for line in lines {
-            page.line(Tone::Plain, 2, line);
+            page.item(Tone::Plain, 2, line);
         }
     })
 }

@@ -5,8 +5,6 @@ use crate::system::data::EndpointKind;
 use crate::system::{CallSettings, Calls, Client, Origin, Slot, System};
 use std::collections::BTreeSet;
 
-/// `DefaultHttpRequestRetryStrategy` of HttpClient 5.5 repeats a request once after a 429 or a 503, even a POST.
-const APACHE_RETRY: &str = "retry: {attempts: 2, backoff: 1s, retry_on: [rejected_by_callee]}";
 /// The connections for each callee by the defaults of HttpClient 5.5 and of Spring Cloud OpenFeign 4.3, and the wait for one.
 const APACHE_CONNECTIONS: u32 = 5;
 const FEIGN_CONNECTIONS: u32 = 50;
@@ -61,7 +59,11 @@ pub(super) fn add(system: &mut System) {
 }
 
 fn add_apache(client: &Client, default: &Origin, settings: &mut CallSettings) {
-    settings.add(Slot::ClientRetry, APACHE_RETRY, default.clone());
+    settings.add(
+        Slot::ClientRetry,
+        "preset: apache_httpclient",
+        default.clone(),
+    );
     let (size, wait) = &client.feign_pool;
     let (size, origin, wait) = match (client.is_feign(&settings.to), size) {
         (Some(true), Some(size)) => (size.value.to_string(), size.origin.clone(), wait.as_deref()),

@@ -179,7 +179,8 @@ pub(super) fn of(sources: &Sources) -> Values {
     all
 }
 
-/// A layer is known by its kind, and by its side of the retry. A retry with one attempt is none.
+/// A layer is known by its kind, and by its side of the retry. A retry with one attempt is none, unless another one
+/// follows, which would then be taken for it.
 fn add_layers(item: &str, policy: &Json, place: Value, all: &mut Values) {
     let list = policy
         .as_array()
@@ -191,7 +192,12 @@ fn add_layers(item: &str, policy: &Json, place: Value, all: &mut Values) {
     let layers = Vec::from_iter(layers);
     let mut kinds = Vec::new();
     let is_void = |(_, kind, keys): &&(_, String, &Json)| kind == "retry" && keys["attempts"] == 1;
-    let active = layers.iter().filter(|layer| !is_void(layer));
+    let last = layers
+        .iter()
+        .rposition(|layer| layer.1 == "retry" && !is_void(&layer));
+    let active = layers
+        .iter()
+        .filter(|layer| !is_void(layer) || Some(layer.0) < last);
     let retry = active.clone().rfind(|(_, kind, _)| kind == "retry");
     for (at, kind, keys) in active {
         let is_outer = kind != "retry" && retry.is_some_and(|(retry, ..)| at < retry);

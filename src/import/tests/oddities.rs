@@ -156,7 +156,7 @@ fn settings_of_an_application_are_about_its_folder() {
         &model,
         &[
             "- hold: db\n          steps: [{call: db.request}]",
-            "pools: {db: {size: 10, max_wait: 30s}}",
+            "pools: {db: {size: 10, max_wait: 30s, held_per: {assumed: transaction,",
         ],
     );
     assert!(!model.contains("  application:"), "{model}");

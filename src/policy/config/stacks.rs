@@ -110,6 +110,19 @@ impl ExtendedPolicy {
         }
     }
 
+    /// Apache HttpClient 5.5, which repeats even a POST after a 429 or a 503 (`DefaultHttpRequestRetryStrategy`).
+    pub fn apache_httpclient() -> Self {
+        let retry = RetryConfig {
+            attempts: 2,
+            backoff: super::Backoff::Constant(Duration::from_secs(1)),
+            retry_on: crate::OutcomeSet::REJECTED_BY_CALLEE,
+            ..RetryConfig::default()
+        };
+        Self {
+            layers: vec![LayerConfig::Retry(retry).into()],
+        }
+    }
+
     /// opossum, whose `timeout` is inside of its breaker. It aborts the call only if it was given an `AbortController`.
     pub fn opossum() -> Self {
         Self {

@@ -223,7 +223,7 @@ impl SelfCheck {
         let count = self.assumed;
         if !self.has_traces && !self.has_steps {
             return format!(
-                "not checked: there are no traces of requests, and {count} values are assumed\n"
+                "latency is not checked: there are no traces, and {count} values are assumed\n"
             );
         }
         let mut lines = match (&self.agreement, &self.failure) {

@@ -79,11 +79,11 @@ fn the_same_command_with_notes_lists_them_and_replaces_nothing() {
     let dir = folder(&[("compose.yaml", compose)]);
     let command = "import compose.yaml --out shop.yaml";
     let (_, notes) = stormglass(dir.path(), command, 0);
-    assert!(notes.contains("note: "), "{notes}");
+    assert_eq!(notes, "");
     stormglass(dir.path(), command, 2);
     let (out, again) = stormglass(dir.path(), &format!("{command} --notes"), 0);
     assert!(out.starts_with("kept shop.yaml\n"), "{out}");
-    assert_eq!(again, notes);
+    assert!(again.contains("`colour`"), "{again}");
     let file = dir.path().join("shop.yaml");
     fs::write(&file, "# edited").unwrap();
     let (_, error) = stormglass(dir.path(), &format!("{command} --notes"), 2);
@@ -117,7 +117,7 @@ fn a_guess_that_fails_the_traces_gives_way_to_one_that_agrees() {
     ]);
     let line = "import spans.json compose.yaml --rate 28.6/s --out shop.yaml";
     let (page, _) = stormglass(dir.path(), line, 0);
-    assert!(page.contains("✓ against the traces"), "{page}");
+    assert!(page.contains("✓ latency against the traces"), "{page}");
     assert!(
         page.contains("services.stock.threading=async instead of blocking"),
         "{page}"

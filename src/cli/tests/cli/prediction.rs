@@ -59,7 +59,7 @@ fn mean(run: &Value, metric: &str) -> f64 {
 #[test]
 fn the_shop_collapses_where_it_did() {
     let (dir, page) = imported_shop();
-    assert!(page.contains("✓ against the traces"), "{page}");
+    assert!(page.contains("✓ latency against the traces"), "{page}");
     assert!(
         page.ends_with("next: stormglass run model.yaml --load 3x\n"),
         "{page}"

@@ -150,7 +150,7 @@ fn a_pools_own_statements_are_not_the_handlers() {
 #[test]
 fn the_http_client_has_its_own_pool_and_retry() {
     let feign = "spring.cloud.openfeign.client.config.inventory-service.read-timeout: 500\n";
-    let retry = "retry: {attempts: 2, backoff: 1s, retry_on: [rejected_by_callee]}";
+    let retry = "preset: apache_httpclient";
     let pool = |size: u32| format!("bulkhead: {{max_concurrent: {size}, max_wait: 3m}}");
     // A timeout for all clients is a guess, and gives way to the one that is declared.
     let both = import(
@@ -223,8 +223,33 @@ fn settings_for_all_calls_apply_and_what_is_not_read_is_a_doubt() {
     assert!(!layers(&imported, "to-payment-service").contains(&retries[1]));
     assert_eq!(layers(&imported, "to-postgres"), ["timeout: 2s"]);
     let doubts = doubts(&imported);
-    for key in ["`more.yml`", "`task`", "`ribbon`"] {
+    for key in ["`more.yml`", "`task.execution", "`ribbon`"] {
         assert!(doubts.contains(key), "{doubts}");
     }
     assert!(!doubts.contains("shop"), "{doubts}");
+}
+
+#[test]
+fn the_applications_retry_is_exported_beside_that_of_its_client() {
+    let settings = "spring.application.name: order-service\nresilience4j.retry.instances.paymentCB.max-attempts: 3\n";
+    let dir = folder(&[("application.yml", settings)]);
+    fs::copy(
+        shop().join("recorded").join(TRACES),
+        dir.path().join(TRACES),
+    )
+    .unwrap();
+    stormglass(
+        dir.path(),
+        &format!("import {TRACES} application.yml --out shop.yaml"),
+        0,
+    );
+    let (diff, _) = stormglass(
+        dir.path(),
+        "export shop.yaml --set policies.to-payment-service.retry.attempts=1",
+        0,
+    );
+    assert!(
+        diff.contains("\n+resilience4j.retry.instances.paymentCB.max-attempts: 1\n"),
+        "{diff}"
+    );
 }

@@ -24,9 +24,10 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
     // An application without calls still serves requests.
     system.service(&from);
     let modules = Modules(document.get("resilience4j"));
+    let is_recorded = system.service(&from).is_traced();
     let mut others = system.services.iter().filter(|other| other.name != from);
     let application = Application {
-        is_alone: !others.any(|other| other.takes_requests()),
+        is_alone: !others.any(|other| other.takes_requests()) && !is_recorded,
         name: &from,
         document,
         modules,
@@ -54,7 +55,7 @@ struct Application<'a> {
     document: &'a Node,
     modules: Modules<'a>,
     files: &'a Files,
-    /// Whether no file describes another service that it could call.
+    /// Whether nothing shows its calls, and no file describes another service.
     is_alone: bool,
 }
 
@@ -99,10 +100,6 @@ impl Application<'_> {
     fn annotations(&self, used: &[String], system: &mut System) {
         let (section, names) = (self.modules.0, self.modules.names());
         let is_gateway = self.document.at("spring.cloud.gateway").exists();
-        let has_callees = system
-            .services
-            .iter()
-            .any(|other| other.name != self.name && other.takes_requests());
         for name in names
             .iter()
             .filter(|name| !used.iter().any(|used| used == *name))
@@ -115,7 +112,7 @@ impl Application<'_> {
             let to = self.callee(name, section, system).or_else(|| {
                 // With one application and nothing else, its policies are all that there is to simulate.
                 let text = format!("no file describes what `{name}` guards: a service of this name is a placeholder");
-                (!has_callees).then(|| system.note_at(section, text))?;
+                self.is_alone.then(|| system.note_at(section, text))?;
                 Some(names::service(name))
             });
             let mut settings = CallSettings::between(self.name, &to.unwrap_or_default());

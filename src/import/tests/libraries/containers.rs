@@ -77,7 +77,7 @@ fn connection_strings_have_pools_and_timeouts() {
     ] {
         let (model, _) = of_container(&format!("image: a, environment: {{A: '{text}'}}"), &[]);
         assert_eq!(
-            model.contains(&format!("pools: {{db: {pool}")),
+            model.contains(&format!("pools: {{db: {}", pool.replace('}', ", held_per"))),
             !pool.is_empty(),
             "{text}\n{model}"
         );
@@ -94,12 +94,12 @@ fn names_are_read_in_the_spelling_of_each_stack() {
     all_have(&[
         (
             "command: [/api, -db-max-conns, '7', -stock-timeout=400ms]",
-            &["size: 7}", "timeout: 400ms"],
+            &["size: 7,", "timeout: 400ms"],
         ),
-        ("command: java -Ddb.pool.size=3 -jar a.jar", &["size: 3}"]),
+        ("command: java -Ddb.pool.size=3 -jar a.jar", &["size: 3,"]),
         (
             "image: a, environment: {SHOP_DB_MAXOPENCONNS: 9, SHOP_DB_QUERY_TIMEOUT: 1s}",
-            &["size: 9}", "timeout: 1s"],
+            &["size: 9,", "timeout: 1s"],
         ),
         (
             "image: a, environment: {APP_STOCK_READTIMEOUT: 2s, APP_STOCK_MAXATTEMPTS: 3}",
@@ -119,7 +119,7 @@ fn names_are_read_in_the_spelling_of_each_stack() {
         ),
         (
             "image: a, environment: {SPRING_DATASOURCE_URL: a, SPRING_R2DBC_POOL_MAX_SIZE: 9}",
-            &["size: 9}"],
+            &["size: 9,"],
         ),
         (
             "command: uvicorn a --workers 2 --limit-concurrency 20",
@@ -184,7 +184,7 @@ fn keys_that_the_model_uses_are_not_listed_as_left_out() {
         ("web/Dockerfile", "FROM python\nENV A=1\nCMD uwsgi -p 2\n"),
     ];
     let (model, notes) = of_container("build: web", &files);
-    has(&model, &["size: 6}"]);
+    has(&model, &["size: 6,"]);
     let listed = notes.lines().filter_map(|note| note.split_once("(line): "));
     assert_eq!(
         Vec::from_iter(listed.map(|(_, keys)| keys)),

@@ -192,7 +192,7 @@ fn feign_has_a_default_timeout_and_may_have_a_breaker() {
             "timeout: 60s  # default",
         ],
     );
-    has(&notes, &["`connectTimeout` (2)"]);
+    has(&notes, &["application.yml:2: `connectTimeout` is left out"]);
 }
 
 #[test]

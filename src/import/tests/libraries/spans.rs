@@ -58,7 +58,7 @@ fn java_has_a_pool_with_and_without_a_span_for_it() {
         r#""db.system":"postgresql""#,
     );
     let seen = model("java", tomcat, &[get, select], "");
-    let unseen = "no span shows how long it keeps a connection";
+    let unseen = "no span or metric shows how long it keeps a connection";
     assert!(
         plain.contains(unseen) && !seen.contains(unseen),
         "{plain}{seen}"
@@ -129,5 +129,5 @@ fn workers_of_go_are_no_processes_with_a_pool_each() {
         &[("a", "query", CLIENT, SELECT)],
         "WORKERS: 8, DB_POOL_SIZE: 3",
     );
-    has(&model, &["workers: {assumed: 8,", "size: 3}"]);
+    has(&model, &["workers: {assumed: 8,", "size: 3,"]);
 }

@@ -44,7 +44,7 @@ fn an_unknown_key_is_listed_wherever_it_stands() {
 
 #[test]
 fn what_may_be_a_secret_is_not_shown() {
-    let text = "spring.application.name=web\nMIIEvQIBADANBgkqhkiG9w0BAQEFAASC1234=x\n\
+    let text = "spring.application.name=web\nspring.MIIEvQIBADANBgkqhkiG9w0BAQEFAASC1234=x\n\
                 resilience4j.retry.instances.api.max-attempts=correct-horse-battery-staple\n";
     let (_, notes) = imported(&[("application.properties", text)]);
     assert!(

@@ -202,7 +202,7 @@ fn directives_may_have_tabs_between_their_words() {
 fn unsupported_settings_are_noted() {
     let nginx = "http {\n keepalive_timeout 65;\n server {\n  location / {\n   proxy_connect_timeout 3s;\n   proxy_pass http://a;\n  }\n }\n}";
     let (_, notes) = imported(&[("nginx.conf", nginx)]);
-    let told = "nginx.conf: left out as unsupported or without effect (line): `keepalive_timeout` (2), \
+    let told = "nginx.conf: not read, and may change the results (line): `keepalive_timeout` (2), \
                 `proxy_connect_timeout` (5)";
     assert!(notes.contains(told), "{notes}");
     let compose = "

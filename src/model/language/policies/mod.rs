@@ -101,6 +101,8 @@ words! {
         "nginx" => Self(ExtendedPolicy::nginx()),
         /// opossum, with its defaults.
         "opossum" => Self(ExtendedPolicy::opossum()),
+        /// The retry that Apache HttpClient 5 makes by itself.
+        "apache_httpclient" => Self(ExtendedPolicy::apache_httpclient()),
     }
 }
 

@@ -46,6 +46,9 @@ pub(crate) fn preset_layers(element: &Node) -> Option<&'static [&'static str]> {
             "circuit_breaker: {preset: opossum}",
             "{timeout: 10s, cancels: false}",
         ],
+        ("preset", "apache_httpclient") => {
+            &["retry: {attempts: 2, backoff: 1s, retry_on: [rejected_by_callee]}"]
+        }
         _ => return None,
     })
 }

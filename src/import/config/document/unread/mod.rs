@@ -8,6 +8,9 @@ use crate::notation::Words;
 use crate::system::{Note, System};
 use std::collections::{BTreeMap, BTreeSet};
 
+/// The most keys by which a section with a single setting is named.
+const MAX_PATH: usize = 4;
+
 /// Notes the keys in a document that no reader has asked for or dismissed. Of a section of which nothing was read,
 /// only the section is named.
 pub(crate) fn note_unread(node: &Node, system: &mut System) {
@@ -47,7 +50,12 @@ fn is_set(node: &Node) -> bool {
 }
 
 pub(crate) fn add_unread(key: &str, node: &Node, system: &mut System) {
-    let setting = (node.file().to_owned(), shown(key).to_owned());
+    let (mut path, mut inner) = (shown(key).to_owned(), node);
+    // `cloud` alone says little. Below a few keys follow the user's own names.
+    while let ([(key, value)], 0..MAX_PATH) = (inner.entries(), path.matches('.').count() + 1) {
+        (path, inner) = (format!("{path}.{}", shown(key)), value);
+    }
+    let setting = (node.file().to_owned(), path);
     system.unread.entry(setting).or_default().push(node.line);
 }
 
