@@ -14,7 +14,7 @@ from . import agreement, runner
 from .driver import HERE, Driver, ScenarioError, program
 from .summary import Figures
 
-DRIVERS = ["envoy", "grpc", "libraries"]
+DRIVERS = ["envoy", "grpc", "libraries", "spring"]
 SCRIPTS = sorted(file.stem for file in HERE.glob("*.csv") if file.with_suffix(".py").exists())
 
 

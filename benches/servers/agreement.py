@@ -37,7 +37,7 @@ class Comparison:
         return self.simulated is not None and abs(self.simulated - self.measured.mean) <= allowed
 
     def agrees_within_resolution(self) -> bool:
-        return self.agrees(RESOLUTION.get(self.measured.figure, 0))
+        return self.agrees(RESOLUTION.get(self.measured.figure.rpartition(".")[2], 0))
 
 
 def summarize(runs: list[Figures]) -> Iterator[Measurement]:
@@ -80,17 +80,18 @@ def compare(
 
 def report(scenarios: dict[str, list[Comparison]]) -> Iterator[str]:
     width = max(map(len, ["scenario", *scenarios]))
-    yield f"{'scenario':{width}}  {'figure':12} {'measured':>9} {'spread':>8} {'simulated':>9}"
+    everything = [comparison for own in scenarios.values() for comparison in own]
+    column = max([12, *(len(comparison.measured.figure) for comparison in everything)])
+    yield f"{'scenario':{width}}  {'figure':{column}} {'measured':>9} {'spread':>8} {'simulated':>9}"
     for name, comparisons in scenarios.items():
         for comparison in comparisons:
             measured = comparison.measured
             simulated = "none" if comparison.simulated is None else f"{comparison.simulated:.5g}"
             verdict = "below resolution" if comparison.agrees_within_resolution() else "MISS"
             yield (
-                f"{name:{width}}  {measured.figure:12} {measured.mean:9.5g} {measured.spread:8.3g}"
-                f" {simulated:>9}  {'ok' if comparison.agrees() else verdict}"
+                f"{name:{width}}  {measured.figure:{column}} {measured.mean:9.5g}"
+                f" {measured.spread:8.3g} {simulated:>9}  {'ok' if comparison.agrees() else verdict}"
             )
-    everything = [comparison for own in scenarios.values() for comparison in own]
 
     def share(count: int) -> str:
         return f"{count} of {len(everything)} ({100 * count / max(1, len(everything)):.0f} %)"

@@ -4,7 +4,7 @@ import json
 import os
 import subprocess
 from pathlib import Path
-from typing import Any, Protocol
+from typing import Any, Protocol, runtime_checkable
 
 import yaml
 
@@ -49,6 +49,14 @@ class Driver(Protocol):
         """Runs the real software once, and stops it even when cancelled."""
 
 
+@runtime_checkable
+class KeepsServers(Protocol):
+    """A driver whose servers take long to start. Its runs take turns, and may leave them running."""
+
+    async def stop(self) -> None:
+        """Stops what `measure` has left running."""
+
+
 class ScenarioError(Exception):
     """A scenario cannot be simulated or measured."""
 
@@ -70,7 +78,7 @@ def stormglass(*arguments: object, stdin: str = "") -> str:
     return ended.stdout
 
 
-def imported(*files: Path, rate: float, duration: float) -> Tree:
+def imported(*files: Path, rate: float | None, duration: float) -> Tree:
     """What `import` makes of the files, with its best guess wherever it has a doubt."""
 
     def guessed(node: Any) -> Any:
@@ -82,7 +90,8 @@ def imported(*files: Path, rate: float, duration: float) -> Tree:
             return guessed(node["assumed"])
         return {key: guessed(value) for key, value in node.items()}
 
-    model: Tree = guessed(yaml.safe_load(stormglass("import", *files, "--rate", f"{rate}/s")))
+    options = ["--rate", f"{rate}/s"] if rate else []
+    model: Tree = guessed(yaml.safe_load(stormglass("import", *files, *options)))
     model["run"] = {"duration": f"{duration}s", "warmup": "0s", "replications": REPLICATIONS}
     return model
 

@@ -1,4 +1,4 @@
-"""Measures scenarios side by side, each run in a process of its own."""
+"""Measures scenarios side by side, each run in a process of its own, or else in turns."""
 
 import asyncio
 import importlib
@@ -12,7 +12,7 @@ import zlib
 from collections.abc import Iterator
 from pathlib import Path
 
-from .driver import Driver, ScenarioError
+from .driver import Driver, KeepsServers, ScenarioError
 from .process import free_ports
 from .summary import Figures
 
@@ -32,6 +32,16 @@ def measure(
     software: str, scenarios: list[Path], repeats: int, together: int
 ) -> Iterator[tuple[Path, list[Figures]]]:
     """Yields each scenario with its valid runs, as soon as they have ended."""
+    driver = driver_of(software)
+    if isinstance(driver, KeepsServers):
+        with asyncio.Runner() as loop:
+            try:
+                for scenario in scenarios:
+                    turns = (run_in(loop, driver, scenario, n + 1) for n in range(repeats))
+                    yield scenario, [figures for figures in turns if figures]
+            finally:
+                loop.run(driver.stop())
+        return
     with multiprocessing.Pool(together, maxtasksperchild=1) as pool:
         pending = {
             scenario: [pool.apply_async(run, (software, scenario, n + 1)) for n in range(repeats)]
@@ -44,9 +54,14 @@ def measure(
 def run(software: str, scenario: Path, repeat: int) -> Figures | None:
     # Linux shares the CPU by session. And only the pool hears Ctrl-C, and stops each run once.
     os.setsid()
+    with asyncio.Runner() as loop:
+        return run_in(loop, driver_of(software), scenario, repeat)
+
+
+def run_in(loop: asyncio.Runner, driver: Driver, scenario: Path, repeat: int) -> Figures | None:
     name = f"{scenario.name}, repeat {repeat}"
     try:
-        return asyncio.run(supervise(driver_of(software), scenario, zlib.crc32(name.encode())))
+        return loop.run(supervise(driver, scenario, zlib.crc32(name.encode())))
     except asyncio.CancelledError:
         sys.exit(1)
     except (ScenarioError, RuntimeError, OSError) as error:
@@ -68,8 +83,10 @@ async def supervise(driver: Driver, scenario: Path, seed: int) -> Figures:
         measurement = asyncio.create_task(driver.measure(scenario, ports, seed))
         asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, measurement.cancel)
         limit = 2 * driver.duration(scenario) + START_AND_STOP
-        figures = await asyncio.wait_for(measurement, limit)
-    watcher.cancel()
+        try:
+            figures = await asyncio.wait_for(measurement, limit)
+        finally:
+            watcher.cancel()
     lag = statistics.quantiles(lags, n=100, method="inclusive")[-1]
     if lag > MAX_TIMER_LAG:
         raise ScenarioError(f"timers were {lag * 1000:.0f} ms late; use a lower --together")
