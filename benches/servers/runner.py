@@ -21,6 +21,9 @@ MAX_TIMER_LAG = 0.02
 it would widen the spread, and with it what counts as agreement."""
 START_AND_STOP = 60
 """Seconds that a run may take beyond twice its load. Requests can take as long as the load did."""
+SLOW_START = 180
+"""Further seconds for a driver that keeps its servers, in case a run has to start them."""
+TIMER_INTERVAL = 0.05
 
 
 def driver_of(software: str) -> Driver:
@@ -71,23 +74,28 @@ def run_in(loop: asyncio.Runner, driver: Driver, scenario: Path, repeat: int) ->
 
 async def supervise(driver: Driver, scenario: Path, seed: int) -> Figures:
     lags: list[float] = []
+    duration, starts_slowly = driver.duration(scenario), isinstance(driver, KeepsServers)
 
     async def watch_timers() -> None:
         while True:
-            due = time.monotonic() + 0.05
-            await asyncio.sleep(0.05)
+            due = time.monotonic() + TIMER_INTERVAL
+            await asyncio.sleep(TIMER_INTERVAL)
             lags.append(time.monotonic() - due)
 
     watcher = asyncio.create_task(watch_timers())
     with free_ports() as ports:
         measurement = asyncio.create_task(driver.measure(scenario, ports, seed))
         asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, measurement.cancel)
-        limit = 2 * driver.duration(scenario) + START_AND_STOP
+        limit = 2 * duration + START_AND_STOP + (SLOW_START if starts_slowly else 0)
         try:
             figures = await asyncio.wait_for(measurement, limit)
         finally:
             watcher.cancel()
+    if starts_slowly:
+        # Starting takes all cores, but only the time of the load matters.
+        del lags[: -round(duration / TIMER_INTERVAL)]
     lag = statistics.quantiles(lags, n=100, method="inclusive")[-1]
     if lag > MAX_TIMER_LAG:
-        raise ScenarioError(f"timers were {lag * 1000:.0f} ms late; use a lower --together")
+        advice = "the machine is too busy" if starts_slowly else "use a lower --together"
+        raise ScenarioError(f"timers were {lag * 1000:.0f} ms late; {advice}")
     return figures
