@@ -1,4 +1,4 @@
-"""Measures scenarios side by side, each run in a process of its own."""
+"""Measures scenarios side by side, each run in a process of its own, or else in turns."""
 
 import asyncio
 import importlib
@@ -12,7 +12,7 @@ import zlib
 from collections.abc import Iterator
 from pathlib import Path
 
-from .driver import Driver, ScenarioError
+from .driver import Driver, KeepsServers, ScenarioError
 from .process import free_ports
 from .summary import Figures
 
@@ -21,6 +21,9 @@ MAX_TIMER_LAG = 0.02
 it would widen the spread, and with it what counts as agreement."""
 START_AND_STOP = 60
 """Seconds that a run may take beyond twice its load. Requests can take as long as the load did."""
+SLOW_START = 180
+"""Further seconds for a driver that keeps its servers, in case a run has to start them."""
+TIMER_INTERVAL = 0.05
 
 
 def driver_of(software: str) -> Driver:
@@ -32,6 +35,16 @@ def measure(
     software: str, scenarios: list[Path], repeats: int, together: int
 ) -> Iterator[tuple[Path, list[Figures]]]:
     """Yields each scenario with its valid runs, as soon as they have ended."""
+    driver = driver_of(software)
+    if isinstance(driver, KeepsServers):
+        with asyncio.Runner() as loop:
+            try:
+                for scenario in scenarios:
+                    turns = (run_in(loop, driver, scenario, n + 1) for n in range(repeats))
+                    yield scenario, [figures for figures in turns if figures]
+            finally:
+                loop.run(driver.stop())
+        return
     with multiprocessing.Pool(together, maxtasksperchild=1) as pool:
         pending = {
             scenario: [pool.apply_async(run, (software, scenario, n + 1)) for n in range(repeats)]
@@ -44,9 +57,14 @@ def measure(
 def run(software: str, scenario: Path, repeat: int) -> Figures | None:
     # Linux shares the CPU by session. And only the pool hears Ctrl-C, and stops each run once.
     os.setsid()
+    with asyncio.Runner() as loop:
+        return run_in(loop, driver_of(software), scenario, repeat)
+
+
+def run_in(loop: asyncio.Runner, driver: Driver, scenario: Path, repeat: int) -> Figures | None:
     name = f"{scenario.name}, repeat {repeat}"
     try:
-        return asyncio.run(supervise(driver_of(software), scenario, zlib.crc32(name.encode())))
+        return loop.run(supervise(driver, scenario, zlib.crc32(name.encode())))
     except asyncio.CancelledError:
         sys.exit(1)
     except (ScenarioError, RuntimeError, OSError) as error:
@@ -56,21 +74,28 @@ def run(software: str, scenario: Path, repeat: int) -> Figures | None:
 
 async def supervise(driver: Driver, scenario: Path, seed: int) -> Figures:
     lags: list[float] = []
+    duration, starts_slowly = driver.duration(scenario), isinstance(driver, KeepsServers)
 
     async def watch_timers() -> None:
         while True:
-            due = time.monotonic() + 0.05
-            await asyncio.sleep(0.05)
+            due = time.monotonic() + TIMER_INTERVAL
+            await asyncio.sleep(TIMER_INTERVAL)
             lags.append(time.monotonic() - due)
 
     watcher = asyncio.create_task(watch_timers())
     with free_ports() as ports:
         measurement = asyncio.create_task(driver.measure(scenario, ports, seed))
         asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, measurement.cancel)
-        limit = 2 * driver.duration(scenario) + START_AND_STOP
-        figures = await asyncio.wait_for(measurement, limit)
-    watcher.cancel()
+        limit = 2 * duration + START_AND_STOP + (SLOW_START if starts_slowly else 0)
+        try:
+            figures = await asyncio.wait_for(measurement, limit)
+        finally:
+            watcher.cancel()
+    if starts_slowly:
+        # Starting takes all cores, but only the time of the load matters.
+        del lags[: -round(duration / TIMER_INTERVAL)]
     lag = statistics.quantiles(lags, n=100, method="inclusive")[-1]
     if lag > MAX_TIMER_LAG:
-        raise ScenarioError(f"timers were {lag * 1000:.0f} ms late; use a lower --together")
+        advice = "the machine is too busy" if starts_slowly else "use a lower --together"
+        raise ScenarioError(f"timers were {lag * 1000:.0f} ms late; {advice}")
     return figures
