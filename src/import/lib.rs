@@ -51,6 +51,8 @@ pub mod internal {
         pub account: MetricsAccount,
         /// The formats of the files, in a few words.
         pub formats: Vec<String>,
+        /// The number of files that could not be read.
+        pub left_out: usize,
         /// What services had in use while they were recorded.
         pub in_use: Vec<RecordedUse>,
         /// What only the user can say, the most important first.
@@ -247,6 +249,7 @@ fn model_of(
         } else {
             format!("{name}:{line}")
         };
+        findings.left_out += 1;
         system.note(place, format!("left out: {message}"));
     }
     let (spans, mut configuration, tests) = (inputs.spans, inputs.configuration, inputs.tests);

@@ -2,7 +2,7 @@
 
 use super::occupancy::{self, CapacityEstimate, Occupancy};
 use super::rivals::Rival;
-use super::{Calibration, account};
+use super::{Calibration, account, questions};
 use crate::measured::{self, ENOUGH, Steps, Traced};
 use crate::{Agreement, Style};
 use clock::Duration;
@@ -132,8 +132,7 @@ impl SelfCheck {
         self.capacity = Some(CapacityEstimate {
             load: limit.load,
             bottleneck: limit.bottleneck.clone(),
-            is_checked: self
-                .occupancy
+            is_checked: questions::leave_capacity(&limit) && self.occupancy
                 .iter()
                 .any(|one| one.confirms(&limit.bottleneck)),
         });

@@ -43,7 +43,7 @@ pub struct CapacityEstimate {
     pub load: f64,
     /// The resource, with its utilization at the model's own load.
     pub bottleneck: Bottleneck,
-    /// Whether its recorded use agrees with the model, or a load test has shown the capacity.
+    /// Whether its recorded use agrees with the model and no assumed value moves it, or a load test has shown the capacity.
     pub is_checked: bool,
 }
 

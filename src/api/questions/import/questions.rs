@@ -76,6 +76,14 @@ pub(super) fn all(
         .collect()
 }
 
+/// Whether the assumed values leave the capacity of the recorded instances as it is.
+pub(super) fn leave_capacity(limit: &FirstLimit) -> bool {
+    limit.ranges.iter().all(|(assumption, [low, high])| {
+        let may_be_more = assumption.path().ends_with(".instances");
+        MIN_RANGE * low > limit.load && (may_be_more || *high < MIN_RANGE * limit.load)
+    })
+}
+
 /// `None` for the drift of a processor's speed, which nobody can look up.
 fn of_assumption((assumption, range): &(Assumption, [f64; 2])) -> Option<OpenQuestion> {
     let path = assumption.path();

@@ -27,7 +27,7 @@ fn folders_are_read_recursively_and_unknown_files_reported() {
         fs::create_dir_all(file.parent().unwrap()).unwrap();
         fs::write(file, text).unwrap();
     }
-    let (model, notes) = stormglass(dir.path(), "import .", 0);
+    let (model, notes) = stormglass(dir.path(), "import . --verbose", 0);
     assert!(
         model.contains("  web:\n") && model.contains("  stock:\n"),
         "{model}"
