@@ -23,8 +23,6 @@ AGENT_SETTINGS = {
 }
 EXPORT_SECONDS = 6
 """The agent exports its spans every 5 s."""
-SETTLE_SECONDS = 10
-"""Of usual load after the warm-up, while the JVMs finish compiling."""
 
 
 async def record(name: str, traces: str | None, metrics: bool) -> None:
@@ -58,8 +56,7 @@ async def record(name: str, traces: str | None, metrics: bool) -> None:
         options += [f"-javaagent:{AGENT}", *(f"-Dotel.{k}={v}" for k, v in settings.items())]
     async with running(name, SYSTEMS / name / "config", None, options) as system:
         rate, duration = (system.facts["recording"][key] for key in ("rate", "duration"))
-        await scrape(system, 1)
-        await system.load(rate, SETTLE_SECONDS, seed=0)
+        await scrape(system, 1)  # The first scrape loads classes, and is slow.
         await asyncio.sleep(EXPORT_SECONDS)
         batches.clear()
         await scrape(system, 1)

@@ -10,8 +10,8 @@ import socket
 import subprocess
 import tempfile
 import time
-from collections.abc import AsyncIterator, Sequence
-from contextlib import AsyncExitStack, asynccontextmanager, suppress
+from collections.abc import AsyncIterator, Iterator, Sequence
+from contextlib import AsyncExitStack, asynccontextmanager, contextmanager, suppress
 from functools import partial
 from pathlib import Path
 
@@ -29,6 +29,8 @@ RESTART_SECONDS = 10
 """A killed JVM starts this long before its fault ends, and waits for the end before it listens."""
 WARM_UP_REQUESTS = 300
 """Of each kind. The JVM compiles a method after about 200 calls."""
+SETTLE_SECONDS = 10
+"""Of light load after the warm-up, while the JVMs finish compiling."""
 
 
 def described(name: str) -> Tree:
@@ -191,6 +193,17 @@ def rates(facts: Tree, total: float) -> dict[str, float]:
     return {kind: total * weight / sum(weights.values()) for kind, weight in weights.items()}
 
 
+@contextmanager
+def kept_awake(core: int) -> Iterator[None]:
+    """Spins at idle priority. A virtual machine can take milliseconds to wake an idle core."""
+    lowest = ["setpriv", "--pdeathsig=KILL", "taskset", "-c", str(core), "chrt", "--idle", "0"]
+    with subprocess.Popen([*lowest, "sh", "-c", "while :; do :; done"]) as process:
+        try:
+            yield
+        finally:
+            process.kill()
+
+
 @asynccontextmanager
 async def running(
     name: str, config: Path, ports: range | None, java_options: Sequence[str]
@@ -247,6 +260,9 @@ async def running(
         for error in await asyncio.gather(*starts, return_exceptions=True):
             if error:
                 raise ScenarioError(f"a service did not start; see {BUILT / name}/*.log") from error
+        for core in os.sched_getaffinity(0):
+            stack.enter_context(kept_awake(core))
         system = System(facts, postgres, instances)
         await system.warm_up(WARM_UP_REQUESTS)
+        await system.load(facts["recording"]["rate"], SETTLE_SECONDS, seed=0)
         yield system

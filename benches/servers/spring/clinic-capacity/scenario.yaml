@@ -1,4 +1,4 @@
 system: clinic
 duration: 25
-rate: 48
+rate: 43
 figures: [goodput, book.goodput]
