@@ -1,11 +1,12 @@
 //! Which operation calls which, and how often. Metrics count the calls between services; the changing mix of routes shows
 //! which route makes them.
 
+use super::families::OF_CALLED_ROUTE;
 use super::operations::{Operation, Operations};
 use super::regression::{self, divide};
-use super::series::Period;
+use super::series::{Period, Series};
 use super::traffic::{self, SKEW, Traffic};
-use crate::notation::percent;
+use crate::notation::{percent, requests};
 use crate::system::System;
 use std::collections::BTreeMap;
 
@@ -40,6 +41,8 @@ struct Source {
     each: f64,
     is_shown: bool,
     error: f64,
+    /// The operations whose paths the caller's metrics name; empty if they name none.
+    targets: Vec<usize>,
 }
 
 impl Calls {
@@ -97,7 +100,12 @@ impl Calls {
             let (mut found, callers) =
                 (Vec::new(), counted.get(&**service).filter(|_| total > 0.0));
             for (caller, counts) in callers.into_iter().flatten() {
-                found.extend(sources(counts, operations.of(caller), all));
+                let targets = asked_for(traffic, caller, &served, all);
+                let own = sources(counts, operations.of(caller), all).into_iter();
+                found.extend(own.map(|source| Source {
+                    targets: targets.clone(),
+                    ..source
+                }));
                 left.iter_mut()
                     .zip(counts)
                     .for_each(|(left, count)| *left -= count);
@@ -191,7 +199,11 @@ impl Calls {
             let guess = Vec::from_iter((0..sources.len()).map(|at| likely(at) * sources[at].each));
             let each = divide(&all[*to].counts, &kinds, &guess, 1.0).each;
             let counts = (0..sources.len()).map(|at| {
-                (likely(at) * each[at] + 0.001 * guess[at]) * all[sources[at].from].count
+                let Source { from, targets, .. } = &sources[at];
+                let is_possible = targets.is_empty() || targets.contains(to);
+                f64::from(is_possible)
+                    * (likely(at) * each[at] + 0.001 * guess[at])
+                    * all[*from].count
             });
             Vec::from_iter(counts.chain([outside * all[*to].count / made.iter().sum::<f64>()]))
         };
@@ -261,11 +273,40 @@ fn sources(counts: &[f64], from: &[usize], all: &[Operation<'_>]) -> Vec<Source>
         each: found.each[at],
         is_shown: found.errors[at] < 0.3 * found.each[at],
         error: found.errors[at],
+        targets: Vec::new(),
     };
     (0..from.len())
         .map(source)
         .filter(|source| source.each > 0.0)
         .collect()
+}
+
+/// Those of a service's operations that a caller asks for by their paths; none unless each of its calls has such a path.
+fn asked_for(
+    traffic: &Traffic<'_>,
+    caller: &str,
+    served: &[usize],
+    all: &[Operation<'_>],
+) -> Vec<usize> {
+    let pair = (caller.to_owned(), all[served[0]].service.clone());
+    let counters = traffic
+        .sent
+        .get(&pair)
+        .map(traffic::counters)
+        .unwrap_or_default();
+    let of = |series: &Series| {
+        let path = requests::route(series.values(OF_CALLED_ROUTE).next()?);
+        let has_path = |to: &usize| {
+            all[*to]
+                .route
+                .as_ref()
+                .is_some_and(|route| route.split(' ').next_back() == Some(&path))
+        };
+        Some(Vec::from_iter(served.iter().copied().filter(has_path)))
+            .filter(|found| !found.is_empty())
+    };
+    let found: Option<Vec<_>> = counters.into_iter().map(of).collect();
+    found.unwrap_or_default().concat()
 }
 
 /// By callee and caller, the calls in each window that metrics count.

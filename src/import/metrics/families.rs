@@ -115,9 +115,7 @@ const SERVER: Family = Family {
 };
 const CLIENT: Family = Family {
     side: Side::Client,
-    peer: Words(
-        "server_address net_peer_name peer_service client_name clientName spring_cloud_gateway_route_uri",
-    ),
+    peer: Words("server_address net_peer_name peer_service client_name clientName"),
     route: Words("db_operation_name"),
     ..SERVER
 };
@@ -249,6 +247,9 @@ const ENVOY: Family = Family {
     ..BEHIND
 };
 
+/// What Spring Cloud Gateway has passed on. Its own `http_server_requests` count the same, without any route.
+pub(super) const SPRING_GATEWAY: &str = "spring_cloud_gateway_requests";
+
 /// The same series as the calls of that gateway.
 const fn of_gateway(behind: Family) -> Family {
     Family {
@@ -359,6 +360,12 @@ pub(super) static FAMILIES: &[Family] = &[
     of_gateway(INGRESS_NGINX),
     ENVOY,
     of_gateway(ENVOY),
+    Family {
+        histogram: SPRING_GATEWAY,
+        service: OF_SERVICE,
+        peer: Words("routeUri"),
+        ..of_gateway(BEHIND)
+    },
 ];
 
 /// What a metric says about the platform or a server.

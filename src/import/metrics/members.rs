@@ -1,6 +1,6 @@
 //! The series of requests, each with its family, in the order in which they are preferred.
 
-use super::families::{FAMILIES, Family, OF_SERVICE, Part, Side};
+use super::families::{FAMILIES, Family, OF_SERVICE, Part, SPRING_GATEWAY, Side};
 use super::labels::{self, Shape};
 use super::meaning::Metric;
 use super::naming;
@@ -122,7 +122,7 @@ pub(super) fn is_tool(name: &str) -> bool {
 
 /// Adds the services whose requests were timed, so that files of configuration find them.
 pub(super) fn outline(recording: &Recording, system: &mut System) {
-    let mut all = all(recording);
+    let mut all = without_gateways(all(recording), &|_| false);
     all.retain(|member| {
         let (Member { metric, series, .. }, family) = (member, member.family());
         let has_times = metric.part == Part::Sum
@@ -189,4 +189,21 @@ pub(super) fn outline(recording: &Recording, system: &mut System) {
             }
         }
     }
+}
+
+/// Leaves out the requests that a Spring Cloud Gateway counts a second time, unless traces show that gateway.
+pub(super) fn without_gateways<'a>(
+    mut all: Vec<Member<'a>>,
+    is_traced: &dyn Fn(&str) -> bool,
+) -> Vec<Member<'a>> {
+    let name = |member: &Member<'a>| naming::candidates(member.series, OF_SERVICE).next();
+    let passed = all
+        .iter()
+        .filter(|member| member.family().histogram == SPRING_GATEWAY);
+    let gateways = BTreeSet::from_iter(passed.filter_map(name).filter(|name| !is_traced(name)));
+    all.retain(|member| {
+        member.family().histogram == SPRING_GATEWAY
+            || name(member).is_none_or(|name| !gateways.contains(name))
+    });
+    all
 }

@@ -229,7 +229,8 @@ pub(super) fn add(mut pages: Vec<Page>, one_is_enough: bool, store: &mut Store) 
     for page in pages {
         let start = page.value("process_start_time_seconds").unwrap_or_default();
         processes
-            .entry((page.service(), format!("{start:.0}")))
+            // Instances that start together differ only by milliseconds.
+            .entry((page.service(), format!("{start:.3}")))
             .or_default()
             .push(page);
     }

@@ -153,7 +153,12 @@ impl<'a> Traffic<'a> {
         naming: &mut Naming<'_>,
         system: &mut System,
     ) -> Self {
-        let mut all = members::all(recording);
+        let is_traced = |name: &str| {
+            naming
+                .at(None, name)
+                .is_some_and(|name| system.find(&name).is_some_and(|known| known.is_traced()))
+        };
+        let mut all = members::without_gateways(members::all(recording), &is_traced);
         // Callers may know only the port of a server.
         all.sort_by_key(|member| member.family().side == Side::Client);
         let mut others = all.iter().filter(|member| member.shape.is_some());

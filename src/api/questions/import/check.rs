@@ -132,9 +132,11 @@ impl SelfCheck {
         self.capacity = Some(CapacityEstimate {
             load: limit.load,
             bottleneck: limit.bottleneck.clone(),
-            is_checked: questions::leave_capacity(&limit) && self.occupancy
-                .iter()
-                .any(|one| one.confirms(&limit.bottleneck)),
+            is_checked: questions::leave_capacity(&limit)
+                && self
+                    .occupancy
+                    .iter()
+                    .any(|one| one.confirms(&limit.bottleneck)),
         });
         Some(limit)
     }

@@ -223,10 +223,14 @@ impl Question for ImportRequest {
                 (loaded.model.workloads.len(), "workload"),
             ]
             .map(|(count, what)| counted(count, what));
-            let left_out = (left_out > 0).then(|| format!("; {} left out", counted(left_out, "file")));
+            let left_out =
+                (left_out > 0).then(|| format!("; {} left out", counted(left_out, "file")));
             let left_out = left_out.unwrap_or_default();
             Ok(Answer::plain(ImportResult {
-                read: format!("{services} and {workloads}, from {}{left_out}", formats.join(", ")),
+                read: format!(
+                    "{services} and {workloads}, from {}{left_out}",
+                    formats.join(", ")
+                ),
                 doubts: model
                     .split_once("\ndoubts:\n")
                     .map_or(0, |(_, list)| list.lines().count()),

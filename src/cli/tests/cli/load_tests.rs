@@ -222,7 +222,8 @@ fn traces_of_two_loads_are_steps() {
     )]);
     let (model, page) = stormglass(dir.path(), "import traces.json", 0);
     assert!(
-        page.replace("\n    ", " ").contains("at 5.0/s, traced; at 20.0/s, traced"),
+        page.replace("\n    ", " ")
+            .contains("at 5.0/s, traced; at 20.0/s, traced"),
         "{page}"
     );
     // 600 requests in 60 s and 15 s: the hour between them does not count.

@@ -154,7 +154,8 @@ fn metrics_get_a_tick_only_with_the_limits_that_the_capacity_rests_on() {
         let (_, page) = stormglass(dir.path(), &format!("import {files}"), 0);
         // The tick for occupancy names what it covers.
         let is_tick = |line: &str| line.starts_with('✓') && !line.contains("against the metrics");
-        page.lines().any(|line| is_tick(line) || line.starts_with("· capacity:"))
+        page.lines()
+            .any(|line| is_tick(line) || line.starts_with("· capacity:"))
     };
     assert!(has_tick("calm.json.gz compose.yml") && !has_tick("calm.json.gz"));
 }

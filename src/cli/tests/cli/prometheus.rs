@@ -92,7 +92,9 @@ fn a_server_is_only_read_and_its_answers_give_the_same_model_again() {
     let dir = folder(&[("token", &format!("{TOKEN}\r\n"))]);
     let mut import = command(
         dir.path(),
-        &format!("import {address}/ {RANGE} --selector job=\"web\" --keep kept --out a.yaml --verbose"),
+        &format!(
+            "import {address}/ {RANGE} --selector job=\"web\" --keep kept --out a.yaml --verbose"
+        ),
     );
     import
         .env("STORMGLASS_PROMETHEUS_TOKEN_FILE", "token")

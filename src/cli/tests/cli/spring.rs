@@ -67,7 +67,10 @@ fn failed_lookups(imported: &Value) -> f64 {
     let line = r#"run shop.yaml --as-assumed --format json --load 24/s --duration 65s --warmup 0s --replications 8
         --set faults=[{"at":10s,"for":20s,"slow":{"service":payment-service,"factor":8}}] --set policies.user=[{"timeout":5s}]
         --set workloads.GET_orders_id.policy=user --set workloads.POST_orders.policy=user"#;
-    let run: Value = serde_json::from_str(&stormglass(dir.path(), &Vec::from_iter(line.split_whitespace())[..], 0).0).unwrap();
+    let run: Value = serde_json::from_str(
+        &stormglass(dir.path(), &Vec::from_iter(line.split_whitespace())[..], 0).0,
+    )
+    .unwrap();
     1.0 - run["workloads"]["GET_orders_id"]["availability"]["mean"]
         .as_f64()
         .unwrap()

@@ -188,3 +188,99 @@ fn a_service_behind_a_gateway_keeps_its_users_if_another_one_calls_it_too() {
     );
     is_near(means(&model, "loans").calls["books.GET_books"], 1.0, &model);
 }
+
+#[test]
+fn instances_that_start_in_the_same_second_stay_apart() {
+    let page = |start: f64, uptime: u32, count: u32| {
+        let labels = r#"{application="web",method="GET",uri="/a",status="200"}"#;
+        format!(
+            "http_server_requests_seconds_count{labels} {count}\nhttp_server_requests_seconds_sum{labels} {}\n\
+             process_start_time_seconds {start}\nprocess_uptime_seconds {uptime}\n",
+            count / 100
+        )
+    };
+    let [early, late] = [1_790_000_000.1, 1_790_000_000.2];
+    let pages = [
+        page(early, 100, 200),
+        page(early, 200, 700),
+        page(late, 100, 300),
+        page(late, 200, 800),
+    ];
+    let names = [
+        "web-1-1.prom",
+        "web-1-2.prom",
+        "web-2-1.prom",
+        "web-2-2.prom",
+    ];
+    let (model, _) = imported(&Vec::from_iter(
+        names.into_iter().zip(pages.iter().map(String::as_str)),
+    ));
+    is_near(workloads(&model)[0].1, 10.0, &model);
+    has(&model, &["instances: {assumed: 2,"]);
+}
+
+#[test]
+fn spring_cloud_gateway_passes_on_the_routes_of_its_services() {
+    let served = |job: &str, uri: &str, count| {
+        timer(
+            "http_server_requests",
+            &format!(r#"job="{job}",method="GET",uri="{uri}",status="200""#),
+            count,
+            20.0,
+        )
+    };
+    let passed = |uri: &str, count| {
+        timer(
+            "spring_cloud_gateway_requests",
+            &format!(r#"job="edge",routeUri="{uri}",httpMethod="GET""#),
+            count,
+            21.0,
+        )
+    };
+    let rows = [
+        served("edge", "UNKNOWN", 900.0),
+        passed("lb://stock", 600.0),
+        passed("http://prices:8080", 300.0),
+        served("stock", "/items", 600.0),
+        served("prices", "/prices", 300.0),
+    ];
+    let (model, _) = imported(&[("a.prom", &scrapes(&rows.concat()))]);
+    assert_eq!(
+        workloads(&model),
+        [
+            ("edge.GET_prices".to_owned(), 3.0),
+            ("edge.GET_items".to_owned(), 6.0)
+        ],
+        "{model}"
+    );
+}
+
+/// Users ask for both routes of `stock`, so that the counts do not show which of them `web` calls.
+#[test]
+fn a_call_goes_to_the_route_that_its_label_names() {
+    let served = |job: &str, uri: &str, count| {
+        timer(
+            "http_server_requests",
+            &format!(r#"job="{job}",method="GET",uri="{uri}",status="200""#),
+            count,
+            if job == "web" { 50.0 } else { 20.0 },
+        )
+    };
+    let call = timer(
+        "http_client_requests",
+        r#"job="web",client_name="stock",method="GET",uri="/b""#,
+        300.0,
+        20.0,
+    );
+    let rows = [
+        served("web", "/page", 300.0),
+        served("stock", "/a", 500.0),
+        served("stock", "/b", 700.0),
+        call,
+    ];
+    let (model, _) = imported(&[("a.prom", &scrapes(&rows.concat()))]);
+    assert_eq!(
+        Vec::from_iter(means(&model, "web").calls),
+        [("stock.GET_b".to_owned(), 1.0)]
+    );
+}
