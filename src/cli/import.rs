@@ -1,6 +1,6 @@
 //! `stormglass import`: a model of files that people have.
 
-use crate::args::{number, with_stdin};
+use crate::args::{Format, number, with_stdin};
 use crate::exit::Exit;
 use crate::prometheus::{PrometheusArgs, is_address};
 use crate::{terminal, work};
@@ -50,8 +50,8 @@ pub(crate) struct ImportArgs {
     #[arg(long, value_name = "NAME", value_parser = metric)]
     metric: Vec<(String, NamedMetric)>,
 
-    /// The service that a name in code stands for, such as `paymentCB=payment` for an instance of Resilience4j; may be
-    /// repeated. `order/paymentCB=payment` applies to one caller, and `paymentCB=all` to all calls.
+    /// The service that a name in code stands for, such as `paymentCB=payment` for an instance of Resilience4j.
+    /// `order/paymentCB=payment` applies to one caller, and `paymentCB=all` to all calls.
     #[arg(long, value_name = "NAME=SERVICE")]
     alias: Vec<String>,
 
@@ -59,18 +59,12 @@ pub(crate) struct ImportArgs {
     #[arg(long, alias = "notes")]
     verbose: bool,
 
-    /// What to print; `json` has the model, its check, and all questions and notes.
-    #[arg(long, value_enum, default_value_t = Printed::Text)]
-    format: Printed,
+    /// What to print; `json` and `markdown` have all questions and notes, and only `json` has the model, too.
+    #[arg(long, value_enum, default_value_t = Format::Text)]
+    format: Format,
 
     #[command(flatten)]
     prometheus: PrometheusArgs,
-}
-
-#[derive(clap::ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
-enum Printed {
-    Text,
-    Json,
 }
 
 fn metric(text: &str) -> Result<(String, NamedMetric), String> {
@@ -124,7 +118,7 @@ pub(crate) fn import(args: ImportArgs) -> Result<Exit, Exit> {
     let answer = work::answer(job, None)?;
     let checked = &answer.result.model;
     match out {
-        None if args.format == Printed::Json => {}
+        None if args.format != Format::Text => {}
         None => terminal::print_data(checked),
         Some(out) if existing.is_none() => {
             replace(out, &model, checked).map_err(|error| unwritable(out, &error))?;
@@ -135,8 +129,8 @@ pub(crate) fn import(args: ImportArgs) -> Result<Exit, Exit> {
     if answer.stopped {
         return Ok(Exit::Interrupted(None));
     }
-    if args.format == Printed::Json {
-        terminal::print_json(&study::to_json(&answer.result));
+    if args.format != Format::Text {
+        args.format.print(&answer.result);
         return Ok(Exit::Done);
     }
     let (lines, notes) = (answer.result.page(&style), answer.result.notes);

@@ -229,7 +229,8 @@ fn add(item: &str, prefix: &str, name: &str, json: &Json, place: &Value, all: &m
         all.insert((item.to_owned(), format!("{prefix}{name}")), value);
         return;
     }
-    for (key, value) in within {
+    // How long a connection is held is in the code, and no file sets it.
+    for (key, value) in within.into_iter().filter(|(key, _)| key != "held_per") {
         add(item, prefix, &joined(name, &key), value, place, all);
     }
 }

@@ -3,10 +3,12 @@
 use super::calls::producers;
 use super::cpu::IDLE;
 use super::handlers::{Evidence, publish};
+use super::labels;
 use super::operations::Operation;
 use super::series::seconds;
 use super::timeline::merged;
 use crate::notation::{Distribution, names};
+use crate::system::data::EndpointKind;
 use crate::system::{CpuShare, Endpoint, Origin, Service, Sourced, Step, System};
 use std::collections::BTreeMap;
 
@@ -147,9 +149,16 @@ impl Callees {
             service
                 .endpoints
                 .retain(|endpoint| !endpoint.steps.is_empty() && endpoint.name != name);
-            service
-                .endpoints
-                .push(Endpoint::new(name, vec![Step::Compute(time)]));
+            // The statements of a request that writes must not be cached or repeated.
+            let effect = labels::effect(&operation.tally.counters(), operation.tally.family);
+            let write = effect.filter(|kind| {
+                kind.value != EndpointKind::Read && service.is_database() && name != "request"
+            });
+            service.endpoints.push(Endpoint {
+                kind: write
+                    .map(|kind| Sourced::assumed(kind.value, "the HTTP method of its caller")),
+                ..Endpoint::new(name, vec![Step::Compute(time)])
+            });
         }
         steps.extend(wait.map(Step::Wait));
         steps

@@ -81,7 +81,7 @@ async function importFiles(added, earlier = [], namespaces = []) {
     closeNotice();
   }));
   const files = await encoded(dropped);
-  const { answer, page, error } = await ask({ request: { import: { name, namespaces } }, files, render: ["page"] }, { signal: stop.signal });
+  const { answer, page, error } = await ask({ request: { import: { name, namespaces, verbose: true } }, files, render: ["page"] }, { signal: stop.signal });
   const imported = answer?.result.import;
   if (!imported) return error && notifyOf("Nothing was imported.", error, ...alone);
   const changes = objectivesOf(imported), edited = await askAbout("edit", { changes }, { name, text: imported.model, files: {} });

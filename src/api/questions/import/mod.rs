@@ -78,6 +78,37 @@ pub struct Note {
 }
 
 impl Render for ImportResult {
+    fn markdown(&self) -> Option<String> {
+        let unwrapped = Style {
+            width: usize::MAX,
+            ..Style::default()
+        };
+        let fit = self.check.page(&unwrapped);
+        let fit = [&*self.read]
+            .into_iter()
+            .chain(fit.lines())
+            .map(|line| line.trim().to_owned());
+        let sections = [
+            ("Import", Vec::from_iter(fit)),
+            (
+                "Questions",
+                self.questions.iter().map(OpenQuestion::described).collect(),
+            ),
+            (
+                "Notes",
+                self.notes
+                    .iter()
+                    .map(|Note { about, text }| format!("{about}: {text}"))
+                    .collect(),
+            ),
+        ];
+        let sections = sections.iter().filter(|(_, lines)| !lines.is_empty());
+        let sections = sections.map(|(title, lines)| {
+            format!("## {title}\n{}", report::internal::markdown_notes(lines))
+        });
+        Some(Vec::from_iter(sections).join("\n"))
+    }
+
     fn page(&self, style: &Style) -> String {
         let read = report::internal::unjudged_summary(&self.read, &[], &[], style);
         let page = read + &self.check.page(style);

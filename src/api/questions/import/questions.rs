@@ -124,22 +124,24 @@ fn of_assumption((assumption, range): &(Assumption, [f64; 2])) -> Option<OpenQue
     })
 }
 
+impl OpenQuestion {
+    pub(super) fn described(&self) -> String {
+        let effect =
+            |[low, high]: [f64; 2]| format!(" The capacity is {} to {}.", rate(low), rate(high));
+        format!(
+            "{}{} {}",
+            self.text,
+            self.capacity.map(effect).unwrap_or_default(),
+            self.how
+        )
+    }
+}
+
 pub(super) fn page(all: &[OpenQuestion], style: &Style) -> String {
-    let line = |(
-        number,
-        OpenQuestion {
-            text,
-            how,
-            capacity,
-            ..
-        },
-    ): (u32, &OpenQuestion)| {
-        let effect = capacity.map_or(String::new(), |[low, high]| {
-            format!(" The capacity is {} to {}.", rate(low), rate(high))
-        });
-        format!("{number}. {text}{effect} {how}")
-    };
-    let lines = Vec::from_iter((1..).zip(all).map(line));
+    let numbered = (1..)
+        .zip(all)
+        .map(|(number, one)| format!("{number}. {}", one.described()));
+    let lines = Vec::from_iter(numbered);
     match short_list("Questions", &lines, lines.len(), style) {
         list if list.is_empty() => list,
         list => format!("\n{list}"),

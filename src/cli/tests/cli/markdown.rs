@@ -18,7 +18,8 @@ faults:
   - {at: 5s, for: 2s, pause: {service: db}}
 ";
 
-const QUESTIONS: [&str; 16] = [
+const QUESTIONS: [&str; 17] = [
+    "import traces.json",
     "export m.yaml --k6",
     "check m.yaml",
     "run m.yaml",

@@ -256,3 +256,17 @@ fn the_applications_retry_is_exported_beside_that_of_its_client() {
         "{diff}"
     );
 }
+
+#[test]
+fn from_metrics_the_database_keeps_its_writes_and_the_pool_is_exported() {
+    let imported = import(&[METRICS], None, &[]);
+    assert!(text(&imported).contains("order-service_POST_orders: write"));
+    let dir = folder(&[("shop.yaml", text(&imported))]);
+    let files = format!("--folder={}", shop().display());
+    let size = "--set=services.order-service.pools.postgres.size=12";
+    let (diff, edits) = stormglass(dir.path(), &["export", "shop.yaml", &files, size][..], 0);
+    assert!(
+        diff.contains("${DB_POOL_SIZE:12}") && !edits.contains("held_per"),
+        "{diff}{edits}"
+    );
+}

@@ -111,7 +111,7 @@ fn names_are_read_in_the_spelling_of_each_stack() {
         ),
         (
             "image: a, environment: {QUARKUS_DATASOURCE_JDBC_MAX_SIZE: 8, QUARKUS_DATASOURCE_JDBC_ACQUISITION_TIMEOUT: 5S}",
-            &["{size: 8, max_wait: 5s}"],
+            &["{size: 8, max_wait: 5s,"],
         ),
         (
             r#"image: a, environment: {SPRING_APPLICATION_JSON: '{"server": {"tomcat.threads.max": 24}}'}"#,

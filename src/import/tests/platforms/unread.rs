@@ -33,7 +33,7 @@ fn keys_of_services_and_of_compose_files_are_listed() {
         "compose.yaml",
         "services: {web: {image: a}}\nmodels: {a: {model: b}}\nx-own: 1",
     )]);
-    has(&notes, &["`models`"]);
+    has(&notes, &["`models.a.model`"]);
     lacks(&notes, &["x-own"]);
 }
 
