@@ -5,11 +5,11 @@
 
 use super::ends::narrow;
 use super::{Assumed, Point};
-use crate::Options;
 use crate::measure::wanted::Wanted;
 use crate::record::bottleneck::Bottleneck;
 use crate::search::bottleneck::resources;
 use crate::trials::progress::Progress;
+use crate::trials::run::Options;
 use crate::trials::variant::Variant;
 use clock::Duration;
 use model::{Assumption, Model, Warmup};
