@@ -440,3 +440,27 @@ fn a_setting_that_meets_the_slos_is_found_with_any_goal() {
         assert!(changed(&found).contains(&"policies.to-payment-service.timeout"));
     }
 }
+
+/// A tenth of the requests take 1 s, and a longer timeout lets them succeed. It misses the SLO if another tenth always fails.
+#[test]
+fn a_higher_p99_is_named_for_the_winner_and_for_the_nearest_setting() {
+    let model = "\
+run: {duration: 30s, warmup: 0s}
+slo: {availability: 99%}
+policies: {client: [timeout: 100ms]}
+services:
+  api:
+    workers: 100
+    endpoints: {get: [choose: [{weight: 9, steps: [wait: 10ms]}, {weight: 1, steps: [wait: 1s]}]]}
+workloads:
+  users: {target: api.get, policy: client, arrivals: {deterministic: {rate: 50/s}}}
+";
+    let failing = format!("{model}faults: [{{at: 0s, errors: {{service: api, ratio: 10%}}}}]");
+    for (model, outcome) in [(model, "found"), (&*failing, "nothing_meets")] {
+        let space = "vary: {policies.client.timeout: [100ms, 2s]}";
+        let found = tune(model, space, "--maximize users.availability");
+        assert_eq!(found["outcome"], outcome);
+        let warnings = found["warnings"].to_string();
+        assert!(warnings.contains("from 10ms to 1s"), "{warnings}");
+    }
+}

@@ -23,7 +23,7 @@ mod screen;
 mod search;
 #[cfg(test)]
 mod tests;
-mod trade_offs;
+pub(crate) mod trade_offs;
 mod trial;
 
 pub(crate) use amount::Amount;

@@ -26,10 +26,10 @@ const MORE_ATTEMPTS: f64 = 1.25;
 /// An autoscaler that runs so many more instances on average makes a change cost them.
 const MORE_INSTANCES: f64 = 0.25;
 
-pub(super) struct TradeOff {
+pub(crate) struct TradeOff {
     /// On the scale of `price`.
-    pub(super) burden: f64,
-    pub(super) words: String,
+    pub(crate) burden: f64,
+    pub(crate) words: String,
 }
 
 /// The metrics that the checks read.
@@ -58,7 +58,7 @@ fn is_rollout(metric: &str) -> bool {
 }
 
 /// What the runs with a change show against those of today.
-pub(super) fn measured(today: &Variant<'_>, changed: &Variant<'_>) -> Vec<TradeOff> {
+pub(crate) fn measured(today: &Variant<'_>, changed: &Variant<'_>) -> Vec<TradeOff> {
     let (model, old, new, mut all) = (&today.model, today.means(), changed.means(), Vec::new());
     let both = |metric: String| old(&metric).zip(new(&metric));
     let mut add = |burden, words| all.push(TradeOff { burden, words });
@@ -94,8 +94,9 @@ pub(super) fn measured(today: &Variant<'_>, changed: &Variant<'_>) -> Vec<TradeO
             );
         }
         // Latencies count from when a request is sent, and users wait from when they want it.
-        if let (Source::Batch { jitter: old, .. }, Source::Batch { jitter: new, .. }) =
-            (&workload.source, &changed.model.workloads[id].source)
+        if let Some(changed) = changed.model.workloads.get(id)
+            && let (Source::Batch { jitter: old, .. }, Source::Batch { jitter: new, .. }) =
+                (&workload.source, &changed.source)
             && new > old
         {
             add(

@@ -9,6 +9,7 @@ use crate::measure::objectives::{Judged, Judgement, Objective};
 use crate::measure::wanted::Wanted;
 use crate::record::Estimate;
 use crate::search::advice::settings;
+use crate::search::cure::trade_offs::{self, TradeOff};
 use crate::trials::baseline::Baseline;
 use crate::trials::bench::{Bench, SEARCHING};
 use crate::trials::variant::Variant;
@@ -327,6 +328,15 @@ impl<'a> Field<'a> {
     pub(super) fn gains(&self, goal: usize, own: &Point, other: &Point) -> bool {
         let [own, other] = [own, other].map(|point| &self.found[point].values[goal]);
         self.problem.goals[goal].gains(own, other)
+    }
+
+    /// What a setting makes worse than today's, in the case in which that weighs most.
+    pub(super) fn trade_offs(&self, point: &Point) -> Vec<TradeOff> {
+        let cases = zip(&self.variants[&self.problem.today], &self.variants[point]);
+        let all = cases.map(|((today, _), (own, _))| trade_offs::measured(today, own));
+        let burden = |all: &[TradeOff]| all.iter().map(|it| it.burden).sum::<f64>();
+        all.max_by(|a, b| burden(a).total_cmp(&burden(b)))
+            .unwrap_or_default()
     }
 
     /// By goal: `own` minus `other`.

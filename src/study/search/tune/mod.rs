@@ -159,6 +159,12 @@ fn solve(search: &mut Field<'_>, record: &mut Tune) -> Result<(), StudyError> {
     record
         .warnings
         .extend(policies::repeated_writes(&confirmed));
+    if confirmed.answer != problem.today {
+        let worse = confirmed.field.trade_offs(&confirmed.answer).into_iter();
+        record
+            .warnings
+            .extend(worse.map(|it| format!("with this setting, {}", it.words)));
+    }
     if confirmed.outcome == TuneOutcome::Found {
         record
             .warnings
