@@ -4,6 +4,7 @@
 
 #[path = "../../src/cluster/tests/random/check.rs"]
 mod check;
+#[expect(dead_code, reason = "only the tests use bounded models")]
 #[path = "../../src/cluster/tests/random/generator/mod.rs"]
 mod generator;
 #[path = "../../src/cluster/tests/random/ledger.rs"]

@@ -95,6 +95,7 @@ class Model(Searches):
         namespaces: Texts = (),
         metrics: Texts = (),
         aliases: Texts = (),
+        verbose: bool = False,
         threads: int | None = None,
         progress: Progress = None,
     ) -> Model:
@@ -108,6 +109,7 @@ class Model(Searches):
             namespaces: The namespaces of Kubernetes that are read; by default all.
             metrics: Histograms of requests, such as `"shop_latency,route=action,unit=ms"`.
             aliases: The services that names in code stand for, such as `"paymentCB=payment"`.
+            verbose: Whether its `origin` prints all details, and not only one screen.
         """
         files = texts(files)
         if not files:
@@ -121,6 +123,7 @@ class Model(Searches):
             namespaces=texts(namespaces),
             metrics=texts(metrics),
             aliases=texts(aliases),
+            verbose=verbose,
         )
         origin = Import(Project((File("", b""),)).ask(asked, threads, progress))
         model = cls.from_yaml(origin.data["model"], path=f"{Path(name or 'imported').stem}.yaml")
