@@ -178,7 +178,7 @@ impl Finder<'_> {
             resource: Resource::Quota,
             call: None,
             pool: None,
-            time: sum(|row| row.throttled) / running,
+            time: (sum(|row| row.throttled) / running).min(1.0),
             // The last period has its whole quota, although the run ends within it.
             used: (busy / (running * service.cores())).min(1.0),
             since_s: (self.first + since) as f64 * self.window_s,

@@ -194,3 +194,18 @@ faults: [{at: 7s, for: 50s, crash: {service: worker}}]
     );
     close(&record, "queues.q.lost", 10.0 / 20.0, 0.0);
 }
+
+/// Each instance is throttled for nine tenths of the time. The old one does not count as up, so the share is only bounded.
+#[test]
+fn both_sides_of_a_blue_green_switch_are_not_throttled_for_more_than_all_the_time() {
+    let record = result(
+        "
+run: {duration: 1s, warmup: 0s}
+services: {s: {cores: 0.2, quota: {period: 10ms}, workers: 2, endpoints: {e: [compute: 500ms]}}}
+workloads: {w: {target: s.e, arrivals: {deterministic: {rate: 100/s}}}}
+deployments: [{service: s, at: 20ms, strategy: blue_green}]
+",
+    );
+    let share = record.metrics["services.s.quota.throttled_time"].mean;
+    assert!((Some(0.9)..=Some(1.0)).contains(&share), "{share:?}");
+}

@@ -393,10 +393,9 @@ fn quota(t: &mut Table<Service>) {
     })
     .help("Periods in which an instance used up its quota");
     t.mean("quota.throttled_time", Ratio, Less, |s| {
-        per(
-            s.totals.throttled as f64,
-            (s.totals.up + s.totals.starting) as f64,
-        )
+        // The instances that a blue-green switch leaves are not up, and still work.
+        let (throttled, running) = (s.totals.throttled, s.totals.up + s.totals.starting);
+        per(throttled as f64, running.max(throttled) as f64)
     })
     .help("Share of the time in which an instance was throttled");
     let has_quota = |parts: &ModelParts<'_>, s: usize| parts.model.services[s].quota.is_some();
