@@ -59,6 +59,8 @@ pub mod internal {
     pub use crate::measure::exhausted::{QUEUEING, SATURATED};
     pub use crate::measure::explain::diagnosis::*;
     pub use crate::measure::explain::incidents::diagnose;
+    pub use crate::measure::figures::times::Statistic;
+    pub use crate::measure::key::{Figure, Kind, MetricKey};
     pub use crate::measure::objectives::{compliance::holds, doubt::limit_note};
     pub use crate::record::limits::Origin;
     pub use crate::record::mechanism::Mechanism;

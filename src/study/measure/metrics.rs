@@ -1,16 +1,17 @@
 //! The figures of a model by name, such as `shoppers.latency.p99`, for sweeps and comparisons.
 
-use super::figures::{kind, kinds_of_metrics};
+use super::key::{Figure, Kind, MetricKey};
 use crate::StudyError;
 use crate::measure::figures::times::Statistic;
-use crate::measure::figures::{ModelParts, Row, kinds};
+use crate::measure::figures::{ModelParts, Row};
 use crate::measure::observed::Observed;
 use crate::measure::wanted::{Scope, Wanted};
 use crate::record::Harm;
 use cluster::World;
 use itertools::Itertools;
 use model::Model;
-use std::sync::LazyLock;
+use std::ops::{Deref, Range};
+use std::sync::OnceLock;
 
 pub(crate) use crate::record::unit::{Better, Unit};
 
@@ -23,11 +24,20 @@ pub struct Metric {
     pub unit: Unit,
     /// Whether more of it is better, worse, or neither.
     pub better: Better,
-    /// The key of the kind of the measured component.
-    kind: &'static str,
+    kind: Kind,
+    /// Where the name of the component is in `name`.
+    component: Range<u32>,
     row: &'static Row,
     /// The position of the measured component among its kind.
     number: usize,
+}
+
+/// The metrics that were wanted of a model. Each replication has their values in this order.
+pub(crate) struct Metrics {
+    pub(crate) list: Vec<Metric>,
+    wanted: Wanted,
+    /// The positions of each component's metrics, sorted by its kind and name.
+    components: OnceLock<Vec<Range<usize>>>,
 }
 
 /// What a metric is computed from, which decides how it gets its interval.
@@ -53,9 +63,9 @@ pub(crate) enum Timed {
     Completion,
 }
 
-impl Metric {
-    /// Metrics of a model, without simulating it.
-    pub(crate) fn of(model: &Model, wanted: &Wanted) -> Vec<Self> {
+impl Metrics {
+    /// The metrics of a model, without simulating it.
+    pub(crate) fn of(model: &Model, wanted: &Wanted) -> Self {
         let world = World::new(model, model.run.seed, 0);
         let parts = ModelParts::of(model, &world);
         world.discard();
@@ -63,29 +73,20 @@ impl Metric {
     }
 
     /// Kind by kind, in the same order whichever are wanted.
-    pub(crate) fn of_parts(parts: &ModelParts<'_>, wanted: &Wanted) -> Vec<Self> {
-        let is_named = |start: &str| wanted.names.iter().any(|name| name.starts_with(start));
-        let mut all = Vec::new();
-        for (at, kind) in kinds_of_metrics().iter().enumerate() {
-            let (usual, every) = (&wanted.scope.rows()[at], &Scope::All.rows()[at]);
-            let has_names = is_named(kind.key);
-            if usual.is_empty() && !has_names {
-                continue;
-            }
-            for (number, subject) in kind.subjects(parts) {
-                let start = kind.prefix(&subject);
-                let has_names = has_names && is_named(&start);
-                for &row in if has_names { every } else { usual } {
-                    if row.is_of_cascade && !wanted.has_cascade || !row.applies_to(parts, number) {
-                        continue;
-                    }
-                    let name = [&*start, &row.name].concat();
-                    if !has_names || usual.contains(&row) || wanted.names.contains(&name) {
-                        all.push(Self {
-                            name,
+    pub(crate) fn of_parts(parts: &ModelParts<'_>, wanted: &Wanted) -> Self {
+        let mut list = Vec::new();
+        for kind in Kind::ALL {
+            for (number, component) in kind.table().subjects(parts) {
+                let subject = kind.table().subject(&component);
+                for &row in wanted.rows(kind, &component).iter() {
+                    if wanted.allows(row) && row.applies_to(parts, number) {
+                        list.push(Metric {
+                            name: [&subject, ".", &row.name].concat(),
                             unit: row.unit,
                             better: row.better,
-                            kind: kind.key,
+                            kind,
+                            component: (subject.len() - component.len()) as u32
+                                ..subject.len() as u32,
                             row,
                             number,
                         });
@@ -93,18 +94,93 @@ impl Metric {
                 }
             }
         }
-        all
+        Self {
+            list,
+            wanted: wanted.clone(),
+            components: OnceLock::new(),
+        }
+    }
+
+    /// `None` if the metric does not apply: the model has no such component, or this one has no such figure.
+    ///
+    /// # Panics
+    /// If the search has not asked for the metric, since it would then seem not to apply to any model.
+    pub(crate) fn position(&self, key: MetricKey<'_>) -> Option<usize> {
+        let owner = |range: &Range<usize>| self.list[range.start].owner();
+        let components = self.components.get_or_init(|| {
+            let mut end = 0;
+            let chunks = self
+                .list
+                .chunk_by(|a, b| a.number == b.number && a.kind == b.kind);
+            let ranges = chunks.map(|chunk| {
+                end += chunk.len();
+                end - chunk.len()..end
+            });
+            ranges.sorted_by_key(owner).collect()
+        });
+        let found = components.binary_search_by_key(&(key.kind, key.component), owner);
+        let mut own = found.map_or(0..0, |at| components[at].clone());
+        let position = own.find(|at| Figure::of_row(self.list[*at].row) == key.figure);
+        assert!(
+            position.is_some() || !self.wanted.leaves_out(key),
+            "`{key}` is read, but is not among the wanted metrics"
+        );
+        position
+    }
+
+    /// The position of a metric without which there is no answer.
+    pub(crate) fn require(&self, key: MetricKey<'_>) -> Result<usize, StudyError> {
+        self.position(key)
+            .ok_or_else(|| StudyError::no_metric(&key.to_string(), self))
+    }
+
+    /// The keys of a figure of all components of a kind that have it.
+    pub(crate) fn keys(&self, kind: Kind, figure: Figure) -> impl Iterator<Item = MetricKey<'_>> {
+        assert!(
+            !self.wanted.leaves_out(kind.key("", figure)),
+            "`{figure}` is read, but is not among the wanted metrics"
+        );
+        let own = self
+            .list
+            .iter()
+            .filter(move |metric| metric.kind == kind && Figure::of_row(metric.row) == figure);
+        own.map(Metric::key)
+    }
+}
+
+impl Deref for Metrics {
+    type Target = [Metric];
+
+    fn deref(&self) -> &[Metric] {
+        &self.list
+    }
+}
+
+impl Metric {
+    /// Metrics of a model, without simulating it.
+    pub(crate) fn of(model: &Model, wanted: &Wanted) -> Vec<Self> {
+        Metrics::of(model, wanted).list
+    }
+
+    pub(crate) fn key(&self) -> MetricKey<'_> {
+        let (kind, component) = self.owner();
+        kind.key(component, Figure::of_row(self.row))
+    }
+
+    fn owner(&self) -> (Kind, &str) {
+        let Range { start, end } = self.component;
+        (self.kind, &self.name[start as usize..end as usize])
     }
 
     /// Whether it may be computed from the windows of resources.
     pub(crate) fn may_need_windows(&self) -> bool {
-        !Scope::Resources.has(self.kind, self.row)
+        !Scope::Resources.has(self.kind, Figure::of_row(self.row))
     }
 
     /// If it measures a harm: what suffers it, such as `queues.mail`, and its kind.
     pub(crate) fn harm(&self) -> Option<(&str, Harm)> {
-        let harm = Harm::of_figure(self.kind, &self.row.key)?;
-        Some((self.name.rsplit_once('.')?.0, harm))
+        let harm = self.kind.key("", self.row.figure?).harm()?;
+        Some((&self.name[..self.component.end as usize], harm))
     }
 
     /// Whether it measures a cascade or a recovery.
@@ -114,12 +190,12 @@ impl Metric {
 
     /// Whether it is the share of replications that recover.
     pub(crate) fn is_recovered(&self) -> bool {
-        self.row.is_of_cascade && self.row.key == "recovered"
+        matches!(self.row.figure, Some(Figure::Recovered))
     }
 
     /// The key of its kind, and its name within its component: `("workloads", "latency.p99")`.
     pub(crate) fn figure(&self) -> (&'static str, &'static str) {
-        (self.kind, &self.row.name)
+        (self.kind.table().key, &self.row.name)
     }
 
     /// The distribution of which it is the mean.
@@ -137,17 +213,20 @@ impl Metric {
     }
 
     pub(crate) fn basis(&self) -> Basis {
-        let (key, latency) = (self.row.key.as_str(), Timed::Latency(self.number));
-        match (self.kind, self.row.statistic) {
-            _ if self.is_recovered() => Basis::Share(None),
-            ("workloads", Some(statistic)) => Basis::Time(latency, statistic),
-            ("workloads", _) if key == "throughput" => Basis::Throughput,
-            ("workloads", _) if key.starts_with("keys.") || self.harm().is_some() => Basis::Other,
-            ("workloads", _) if self.unit == Unit::Ratio => Basis::Share(Some(latency)),
-            ("queues", Some(statistic)) if key.starts_with("delay") => {
+        let latency = Timed::Latency(self.number);
+        match (self.kind, Figure::of_row(self.row)) {
+            (_, Figure::Recovered) => Basis::Share(None),
+            (Kind::Workload, Figure::Latency(statistic)) => Basis::Time(latency, statistic),
+            (Kind::Workload, Figure::Throughput) => Basis::Throughput,
+            (
+                Kind::Workload,
+                Figure::KeysHurt | Figure::KeysDown | Figure::Growth | Figure::Hanging,
+            ) => Basis::Other,
+            (Kind::Workload, _) if self.unit == Unit::Ratio => Basis::Share(Some(latency)),
+            (Kind::Queue, Figure::Delay(statistic)) => {
                 Basis::Time(Timed::Delay(self.number), statistic)
             }
-            ("orders", Some(statistic)) => Basis::Time(Timed::Completion, statistic),
+            (_, Figure::Completion(statistic)) => Basis::Time(Timed::Completion, statistic),
             _ if self.row.is_share() => Basis::Share(None),
             _ => Basis::Other,
         }
@@ -155,13 +234,11 @@ impl Metric {
 
     /// For a share: the cases of which it was counted in one replication. Otherwise 0.
     pub(crate) fn trials(&self, observed: &Observed) -> u64 {
-        if self.is_recovered() {
-            return self.value(observed).is_some().into();
+        match self.row.figure {
+            Some(Figure::Recovered) => self.value(observed).is_some().into(),
+            Some(Figure::Availability) => observed.workloads[self.number].judged(),
+            _ => self.row.cases(observed, self.number).unwrap_or_default() as u64,
         }
-        if self.kind == "workloads" && self.row.key == "availability" {
-            return observed.workloads[self.number].judged();
-        }
-        self.row.cases(observed, self.number).unwrap_or_default() as u64
     }
 
     /// Whether it also has a value in a part of a replication, as a maximum has not.
@@ -214,38 +291,11 @@ impl StudyError {
 
 /// Whether the metric with this name belongs to a workload; all others begin with the kind of component.
 pub fn is_of_workload(name: &str) -> bool {
-    let first = name.split('.').next();
-    // A workload may be called `cascade`.
-    let is_cascade = |rest| kind("cascade").rows.iter().any(|row| row.name == rest);
-    kinds().iter().all(|kind| first != Some(kind.key))
-        && !name.strip_prefix("cascade.").is_some_and(is_cascade)
+    MetricKey::parse(name).map_or(Kind::of_subject(name).0, |key| key.kind) == Kind::Workload
 }
 
 /// The name of a metric, given that name or its path in the JSON of results, which may begin with `workloads.`
 /// and has units in its keys.
 pub(crate) fn plain_name(word: &str) -> String {
-    static RENAMED: LazyLock<Vec<&Row>> = LazyLock::new(|| {
-        let rows = Scope::All.rows().iter().flatten().copied();
-        rows.filter(|row| row.key != row.name).collect()
-    });
-    let word = word.strip_prefix("workloads.").unwrap_or(word);
-    let mut of = RENAMED.iter().filter_map(|row| {
-        let start = word.strip_suffix(&row.key)?;
-        start.ends_with('.').then(|| format!("{start}{}", row.name))
-    });
-    of.next().unwrap_or_else(|| word.to_owned())
-}
-
-/// Whether the metric with this name measures a cascade or a recovery.
-pub(crate) fn is_of_cascade(name: &str) -> bool {
-    let Some((subject, last)) = name.rsplit_once('.') else {
-        return false;
-    };
-    let is_among = |key| {
-        kind(key)
-            .rows
-            .iter()
-            .any(|row| row.is_of_cascade && row.name == last)
-    };
-    is_among("workloads") || subject == "cascade" && is_among("cascade")
+    MetricKey::parse(word).map_or_else(|| word.to_owned(), |key| key.to_string())
 }

@@ -15,6 +15,7 @@ pub(crate) mod fault_log;
 pub mod figures;
 pub(crate) mod growth;
 pub(crate) mod json;
+pub(crate) mod key;
 pub(crate) mod metrics;
 pub mod objectives;
 pub(crate) mod observed;

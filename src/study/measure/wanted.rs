@@ -1,18 +1,17 @@
 //! Which metrics a study asks for. Only those are named and computed, and windows are recorded only if one needs them.
 
-use super::figures::kinds_of_metrics;
-use super::metrics::is_of_cascade;
-use crate::measure::figures::{ComponentKind, Row};
-use crate::measure::metrics::{Metric, is_of_workload, plain_name};
-use crate::record::Harm;
+use super::figures::Row;
+use super::key::{Figure, Kind, MetricKey};
+use super::metrics::Metric;
+use std::borrow::Cow;
 use std::sync::LazyLock;
 
 /// A set of metrics: those of a scope, and some by name.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct Wanted {
-    pub(super) scope: Scope,
-    /// As metrics have them; sorted, each once.
-    pub(super) names: Vec<String>,
+    scope: Scope,
+    /// The parts of the keys of further metrics.
+    names: Vec<(Kind, String, Figure)>,
     /// Whether it has the metrics of cascades and of recovery.
     pub(crate) has_cascade: bool,
 }
@@ -24,44 +23,6 @@ pub(super) enum Scope {
     Resources,
     All,
 }
-
-/// The kinds that say what users get.
-const OF_USERS: [&str; 3] = ["workloads", "queues", "cascade"];
-
-/// By kind: the keys that searches read to find a bottleneck. None of them may need windows.
-const OF_RESOURCES: [(&str, &[&str]); 5] = [
-    (
-        "services",
-        &[
-            "utilization",
-            "workers_held",
-            "arrivals",
-            "completed",
-            "refused",
-            "quota.throttled_time",
-            "instances_up",
-            "instances.mean",
-            "queue_length.mean",
-            "busiest_instance.utilization",
-            "cpu.used",
-            "cpu.wait",
-            "nodes_added",
-        ],
-    ),
-    ("nodes", &["utilization"]),
-    ("pools", &["utilization", "waited", "refused"]),
-    (
-        "calls",
-        &[
-            "sent_to_dead",
-            "amplification",
-            "bulkhead.utilization",
-            "bulkhead.waited",
-            "bulkhead.refused",
-        ],
-    ),
-    ("transactions", &["conflicts"]),
-];
 
 impl Wanted {
     /// The metrics of workloads and message queues, the times of orders, and all harms: what the judge reads.
@@ -88,13 +49,40 @@ impl Wanted {
 
     /// Also these, by their names or their paths in the JSON. Those that a model does not have are ignored.
     pub(crate) fn and<'w>(mut self, words: impl IntoIterator<Item = &'w str>) -> Self {
-        let names = words.into_iter().map(plain_name);
-        let names = names.inspect(|name| self.has_cascade |= is_of_cascade(name));
-        let is_included = |name: &String| is_of_workload(name) || name.starts_with("queues.");
-        self.names.extend(names.filter(|name| !is_included(name)));
-        self.names.sort_unstable();
-        self.names.dedup();
+        for key in words.into_iter().filter_map(MetricKey::parse) {
+            self.has_cascade |= key.row().is_some_and(|row| row.is_of_cascade);
+            if !self.has(key) {
+                self.names
+                    .push((key.kind, key.component.to_owned(), key.figure));
+            }
+        }
         self
+    }
+
+    /// The rows to measure of a component, as far as it [`allows`](Self::allows) them.
+    pub(super) fn rows(&self, kind: Kind, component: &str) -> Cow<'static, [&'static Row]> {
+        if self.names.iter().all(|(_, name, _)| name != component) {
+            return self.scope.rows(kind).into();
+        }
+        let all = Scope::All.rows(kind).iter().copied();
+        all.filter(|row| self.has(kind.key(component, Figure::of_row(row))))
+            .collect()
+    }
+
+    pub(super) fn allows(&self, row: &Row) -> bool {
+        self.has_cascade || !row.is_of_cascade
+    }
+
+    /// Whether a metric is not measured even where it applies.
+    pub(super) fn leaves_out(&self, key: MetricKey<'_>) -> bool {
+        key.row()
+            .is_some_and(|row| !self.allows(row) || !self.has(key))
+    }
+
+    fn has(&self, key: MetricKey<'_>) -> bool {
+        let mut names = self.names.iter();
+        self.scope.has(key.kind, key.figure)
+            || names.any(|(kind, component, figure)| kind.key(component, *figure) == key)
     }
 
     /// Whether one of them needs the windows of resources. Only names make it look at the `metrics` of the model.
@@ -105,42 +93,35 @@ impl Wanted {
 }
 
 impl Scope {
-    /// By kind: the rows of its metrics.
-    pub(super) fn rows(self) -> &'static [Vec<&'static Row>] {
-        static ROWS: LazyLock<[Vec<Vec<&Row>>; 3]> = LazyLock::new(|| {
+    /// The rows of its metrics of a kind.
+    fn rows(self, kind: Kind) -> &'static [&'static Row] {
+        static ROWS: LazyLock<[[Vec<&Row>; Kind::ALL.len()]; 3]> = LazyLock::new(|| {
             [Scope::Users, Scope::Resources, Scope::All].map(|scope| {
-                let rows = |kind: &'static ComponentKind| {
-                    let metrics = kind.rows.iter().filter(|row| row.is_metric());
-                    metrics.filter(|row| scope.has(kind.key, row)).collect()
-                };
-                kinds_of_metrics().iter().map(rows).collect()
+                Kind::ALL.map(|kind| {
+                    let metrics = kind.table().rows.iter().filter(|row| row.is_metric());
+                    metrics
+                        .filter(|row| scope.has(kind, Figure::of_row(row)))
+                        .collect()
+                })
             })
         });
-        &ROWS[self as usize]
+        &ROWS[self as usize][kind as usize]
     }
 
-    pub(super) fn has(self, kind: &str, row: &Row) -> bool {
-        let is_listed = |(of, keys): &(&str, &[&str])| *of == kind && keys.contains(&&*row.key);
-        let is_of_users = OF_USERS.contains(&kind)
-            || row.key.starts_with("completion")
-            || Harm::of_figure(kind, &row.key).is_some();
-        match self {
-            Self::Users => is_of_users,
-            Self::Resources => is_of_users || OF_RESOURCES.iter().any(is_listed),
-            Self::All => true,
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::measure::figures::kind;
-
-    #[test]
-    fn the_listed_keys_are_metrics() {
-        for (of, keys) in OF_RESOURCES {
-            assert!(keys.iter().all(|key| kind(of).row(key).is_metric()));
+    pub(super) fn has(self, kind: Kind, figure: Figure) -> bool {
+        use Figure as F;
+        match (kind, figure) {
+            (Kind::Workload | Kind::Queue | Kind::Cascade, _) | (_, F::Completion(_)) => true,
+            _ if kind.key("", figure).harm().is_some() => true,
+            // What searches read to find a bottleneck or a trade-off. None of these may need windows.
+            (Kind::Service, F::Arrivals | F::Refused | F::MeanQueueLength | F::WorkersHeld)
+            | (Kind::Service, F::CpuUsed | F::CpuWait | F::ThrottledTime | F::MemoryKills)
+            | (Kind::Service, F::InstancesUp | F::MeanInstances | F::NodesAdded)
+            | (Kind::Call, F::SentToDead | F::Amplification | F::BulkheadUtilization)
+            | (_, F::Utilization | F::BusiestInstanceUtilization | F::Conflicts | F::Everywhere) => {
+                self != Self::Users
+            }
+            _ => self == Self::All,
         }
     }
 }

@@ -1,6 +1,8 @@
 //! Intervals within the only replication of a run, by the means of its sections.
 
-use crate::measure::metrics::{Basis, Metric};
+use crate::measure::figures::times::Statistic;
+use crate::measure::key::Figure;
+use crate::measure::metrics::{Basis, Metric, Metrics};
 use crate::measure::observed::Observed;
 use crate::measure::sample::{ERROR, Sample, Spread, Tally};
 use crate::measure::schedule::Schedule;
@@ -17,7 +19,7 @@ const MIN_INDEPENDENT: f64 = 120.0;
 
 /// For all metrics that sections have; `None` without sections. Their spreads are added to the replication's tally.
 pub(crate) fn within_run(
-    metrics: &[Metric],
+    metrics: &Metrics,
     observed: &Observed,
     tally: &mut Tally,
 ) -> Option<WithinRunRecord> {
@@ -114,7 +116,7 @@ pub(crate) fn warnings(
     metrics: &BTreeMap<String, MetricRecord>,
 ) -> Vec<String> {
     let reliable = |workload: &Workload| {
-        let name = format!("{}.latency.mean", workload.name);
+        let name = Figure::Latency(Statistic::Mean).of(workload).to_string();
         let estimate = within.and_then(|w| w.metrics.get(&name));
         estimate.is_some_and(|estimate| estimate.reliable)
     };
@@ -126,7 +128,7 @@ pub(crate) fn warnings(
     }
     // A single latency does not vary.
     let varies = |workload: &Workload| {
-        let answered = metrics.get(&format!("{}.succeeded", workload.name));
+        let answered = metrics.get(&Figure::Succeeded.of(workload).to_string());
         answered.is_some_and(|it| it.mean.is_some_and(|count| count > 1.0))
     };
     let short = model.workloads.iter();

@@ -65,17 +65,6 @@ impl Harm {
         ];
         all.into_iter().find(|harm| harm.name() == name)
     }
-
-    /// The harm that a metric of a kind of component measures.
-    pub(crate) fn of_figure(kind: &str, key: &str) -> Option<Self> {
-        Self::named(key).filter(|harm| match harm {
-            Self::Wrong => kind == "orders",
-            Self::Lost => kind == "queues",
-            Self::Stuck => kind == "transactions",
-            Self::Hanging => kind == "workloads",
-            Self::Growth => ["workloads", "queues", "transactions"].contains(&kind),
-        })
-    }
 }
 
 /// An objective and whether it was met. A [`Harm`] that no objective allows has an entry, too, if it was seen.

@@ -1,6 +1,7 @@
 //! What `capacity`, `size` and `review` keep the same for all that they try: the baseline, and a load profile at its peak.
 
 use crate::StudyError;
+use crate::measure::key::{Figure, Kind};
 use crate::measure::objectives::objectives_of;
 use crate::measure::topology::has_cache;
 use crate::measure::wanted::Wanted;
@@ -51,10 +52,10 @@ impl Conditions {
             && only_load_varies(model)
             && let (Ok(load), Ok(own)) = (Load::of(model, None), Load::of(today, None))
         {
-            let requests: f64 = own
+            let requests = own
                 .names()
-                .filter_map(|name| variant.mean(&format!("{name}.issued")))
-                .sum();
+                .map(|name| variant.count(Kind::Workload.key(name, Figure::Issued)))
+                .sum::<Result<f64, _>>()?;
             let affordable = MAX_EVENTS_AT_PEAK * requests / variant.events() as f64 / load.own();
             let seconds = affordable
                 .min(requests / own.own())

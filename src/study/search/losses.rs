@@ -2,6 +2,7 @@
 //! instances.
 
 use crate::StudyError;
+use crate::measure::key::{Figure, Kind};
 use crate::record::edge;
 use crate::trials::loss::Loss;
 use crate::trials::variant::Variant;
@@ -96,11 +97,15 @@ pub(crate) fn moves_at_once(Loaded { model, sources }: &Loaded) -> Option<String
 
 /// Services whose callers sent a considerable share of their attempts to instances that were down.
 pub(crate) fn unaware(variant: &Variant<'_>) -> Vec<String> {
-    let (metrics, runs) = (variant.metrics(), &variant.runs);
-    let unaware = metrics.iter().enumerate().filter_map(|(at, metric)| {
-        let call = metric.name.strip_suffix(".sent_to_dead")?;
-        let is_much = runs.iter().any(|run| run.values[at] > Some(FOUND_OUT));
-        is_much.then(|| edge::callee(call).to_owned())
+    let calls = variant.keyed().keys(Kind::Call, Figure::SentToDead);
+    let unaware = calls.filter(|key| {
+        variant
+            .values(*key)
+            .iter()
+            .any(|share| *share > Some(FOUND_OUT))
     });
-    unaware.unique().collect()
+    unaware
+        .map(|key| edge::callee(key.component).to_owned())
+        .unique()
+        .collect()
 }

@@ -4,6 +4,8 @@
 //! at a utilization of 95 %, and more servers come closer still. A system with timeouts fails instead of getting so slow.
 
 use crate::StudyError;
+use crate::measure::figures::times::Statistic;
+use crate::measure::key::Figure;
 use crate::measure::objectives::objectives_of;
 use crate::trials::bench::Bench;
 use crate::trials::progress::Progress;
@@ -50,8 +52,9 @@ pub(crate) fn derived(
     }
     let variant = Variant::run_once(&calm, options, progress)?;
     let figures = (model.workloads.iter().enumerate()).filter_map(|(at, workload)| {
-        let of = |what| variant.mean(&format!("{}.{what}", workload.name));
-        Some((at, of("issued")?, of("availability")?, of("latency.p95")?))
+        let of = |figure: Figure| variant.mean(figure.of(workload));
+        let p95 = of(Figure::Latency(Statistic::P95))?;
+        Some((at, of(Figure::Issued)?, of(Figure::Availability)?, p95))
     });
     let mut figures: Vec<(usize, f64, f64, f64)> = figures.collect();
     let most = figures.iter().map(|one| one.1).fold(0.0, f64::max);

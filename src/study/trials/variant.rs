@@ -3,7 +3,8 @@
 //! The same model, seed and replication always give the same result, so none is run twice.
 
 use crate::StudyError;
-use crate::measure::metrics::{Metric, find_metric};
+use crate::measure::key::{Figure, MetricKey};
+use crate::measure::metrics::{Metric, Metrics, find_metric};
 use crate::measure::objectives::{Compliance, Judgement, Objective, Objectives};
 use crate::measure::observed::Pooled;
 use crate::measure::sample::{Sample, Tally};
@@ -38,7 +39,7 @@ pub struct Variant<'a> {
 
     wanted: Wanted,
     /// Their names need a world: that of the first replication, unless they are asked for earlier.
-    metrics: OnceLock<Vec<Metric>>,
+    metrics: OnceLock<Metrics>,
     /// About the warm-up.
     pub(crate) warnings: Vec<String>,
     /// The number of its first replication. Variants with the same one have the same random numbers.
@@ -47,6 +48,23 @@ pub struct Variant<'a> {
     pub(crate) runs: Vec<ReplicationResult>,
     /// The tally of all replications that were run to their end, or into a limit.
     pub(super) tally: Tally,
+}
+
+/// A key, or the name of a metric.
+pub(crate) trait Lookup {
+    fn position(self, metrics: &Metrics) -> Option<usize>;
+}
+
+impl Lookup for MetricKey<'_> {
+    fn position(self, metrics: &Metrics) -> Option<usize> {
+        metrics.position(self)
+    }
+}
+
+impl<T: AsRef<str> + ?Sized> Lookup for &T {
+    fn position(self, metrics: &Metrics) -> Option<usize> {
+        find_metric(metrics, self.as_ref())
+    }
 }
 
 /// Changes the result of a replication by what the windows of its requests show.
@@ -132,7 +150,12 @@ impl<'a> Variant<'a> {
 
     /// The figures that every replication has.
     pub fn metrics(&self) -> &[Metric] {
-        (self.metrics).get_or_init(|| Metric::of(&self.model, &self.wanted))
+        self.keyed()
+    }
+
+    /// The same, to be looked up by their keys.
+    pub(crate) fn keyed(&self) -> &Metrics {
+        (self.metrics).get_or_init(|| Metrics::of(&self.model, &self.wanted))
     }
 
     /// Warnings about the warm-up, and about those of these replications that a limit ended early.
@@ -163,34 +186,38 @@ impl<'a> Variant<'a> {
 
     /// The estimates of its metrics, by the replications so far.
     pub(crate) fn sample(&self) -> Sample<'_> {
-        Sample::of(self.metrics(), &self.tally, &self.runs)
+        Sample::of(self.keyed(), &self.tally, &self.runs)
     }
 
-    /// The mean of a metric over the replications so far.
-    pub(crate) fn mean(&self, metric: &str) -> Option<f64> {
-        summary(&self.runs, find_metric(self.metrics(), metric)?).mean()
+    /// The mean of a metric over the replications so far; `None` if it does not apply, or nothing was measured.
+    pub(crate) fn mean(&self, key: impl Lookup) -> Option<f64> {
+        summary(&self.runs, key.position(self.keyed())?).mean()
+    }
+
+    /// The mean of a count that the component must have, such as the requests of a workload.
+    pub(crate) fn count(&self, key: MetricKey<'_>) -> Result<f64, StudyError> {
+        // Every replication has every count, and only a stop leaves a variant without replications.
+        summary(&self.runs, self.keyed().require(key)?)
+            .mean()
+            .ok_or(StudyError::Stopped)
     }
 
     /// The value of a metric in each replication.
-    pub(crate) fn values(&self, metric: &str) -> Vec<Option<f64>> {
-        let at = find_metric(self.metrics(), metric);
+    pub(crate) fn values(&self, key: impl Lookup) -> Vec<Option<f64>> {
+        let at = key.position(self.keyed());
         self.runs.iter().map(|run| run.values[at?]).collect()
     }
 
-    /// A figure such as the availability, over all requests of some workloads; `None` if they have none.
-    pub(crate) fn share(
-        &self,
-        figure: &str,
-        counts: impl Fn(&model::Workload) -> bool,
-    ) -> Option<f64> {
+    /// The share of the requests of all workloads that are available, or degraded; `None` without requests.
+    pub(crate) fn share(&self, figure: Figure) -> Option<f64> {
         let (mut issued, mut sum) = (0.0, 0.0);
-        for workload in self.model.workloads.iter().filter(|it| counts(it)) {
-            let mean = |figure| {
-                self.mean(&format!("{}.{figure}", workload.name))
-                    .unwrap_or(0.0)
-            };
-            issued += mean("issued");
-            sum += mean("issued") * mean(figure);
+        for workload in &self.model.workloads {
+            let own = self.mean(Figure::Issued.of(workload))?;
+            issued += own;
+            // A workload has no share if none of its requests has ended.
+            sum += self
+                .mean(figure.of(workload))
+                .map_or(0.0, |share| own * share);
         }
         (issued > 0.0).then(|| sum / issued)
     }
@@ -223,12 +250,12 @@ impl<'a> Variant<'a> {
 
     /// Judges the objectives for a search, with further implied objectives. A wrong verdict has at most this probability.
     pub(crate) fn judge(&self, limits: &[Objective], error: f64) -> Judgement {
-        let objectives = self.objectives().and(limits, self.metrics());
+        let objectives = self.objectives().and(limits, self.keyed());
         objectives.judge(&self.sample(), self.is_finished(), error)
     }
 
     fn objectives(&self) -> Objectives {
-        Objectives::of(&self.model, self.metrics())
+        Objectives::of(&self.model, self.keyed())
     }
 
     /// Another model with the same options and random numbers, after one replication.
@@ -287,7 +314,7 @@ impl<'a> Variant<'a> {
             EndReason::Finished => None,
         };
         let parts = simulator.parts().expect("a replication has run");
-        let metrics = (self.metrics).get_or_init(|| Metric::of_parts(parts, &self.wanted));
+        let metrics = (self.metrics).get_or_init(|| Metrics::of_parts(parts, &self.wanted));
         let observed = std::slice::from_ref(&simulated.observed);
         let mut tally = Tally::of(&self.model, metrics, observed, own);
         if self.has_timeline {
@@ -357,7 +384,8 @@ pub(crate) fn run_variants(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::measure::metrics::is_of_cascade;
+    use crate::measure::figures::times::Statistic;
+    use crate::measure::key::Kind;
     use crate::testing;
 
     const MODEL: &str = "
@@ -432,6 +460,7 @@ faults: [{at: 1s, for: 2s, slow: {service: db, factor: 20}}, {at: 3s, for: 500ms
         let [users, resources] = [Wanted::USERS, Wanted::RESOURCES].map(|it| values(it, None));
         assert!(users.len() < resources.len() && resources.len() < all.len() / 2 + users.len());
         assert!(resources.iter().all(|it| all.contains(it)), "{resources:?}");
+        let is_of_cascade = |name| MetricKey::parse(name).unwrap().row().unwrap().is_of_cascade;
         for one in &all {
             let expected = all.iter().filter(|it| {
                 *it == one || users.contains(it) || is_of_cascade(&one.0) && is_of_cascade(&it.0)
@@ -439,6 +468,38 @@ faults: [{at: 1s, for: 2s, slow: {service: db, factor: 20}}, {at: 3s, for: 500ms
             let found = values(Wanted::USERS.and([&*one.0]), None);
             assert_eq!(found, Vec::from_iter(expected.cloned()), "{}", one.0);
         }
+    }
+
+    #[test]
+    fn each_metric_is_found_by_the_key_that_its_name_gives() {
+        let metrics = Metrics::of(&testing::model(SHOP), &Wanted::ALL);
+        for (at, metric) in metrics.iter().enumerate() {
+            assert_eq!(MetricKey::parse(&metric.name), Some(metric.key()));
+            assert_eq!(metrics.position(metric.key()), Some(at));
+        }
+    }
+
+    #[test]
+    fn a_missing_count_is_an_error_and_an_unmeasured_time_has_no_value() {
+        let mut model = testing::model(MODEL);
+        model.workloads[0].source.scale(1e-9);
+        let progress = Progress::new();
+        let variant = Variant::run_once(&model, &Options::default(), &progress).unwrap();
+        let issued = Figure::Issued.of(&model.workloads[0]);
+        assert_eq!(variant.count(issued).unwrap(), 0.0);
+        let latency = issued.with(Figure::Latency(Statistic::P99));
+        assert!(variant.keyed().position(latency).is_some() && variant.mean(latency).is_none());
+        // Only closed workloads can hang.
+        assert_eq!(variant.keyed().position(issued.with(Figure::Hanging)), None);
+        let missing = variant.count(Kind::Workload.key("nobody", Figure::Issued));
+        assert!(matches!(missing, Err(StudyError::NoMetric { .. })));
+    }
+
+    #[test]
+    #[should_panic = "services.s.utilization"]
+    fn a_search_cannot_read_a_metric_that_it_has_not_asked_for() {
+        let model = testing::model(MODEL);
+        Metrics::of(&model, &Wanted::USERS).position(Figure::Utilization.of(&model.services[0]));
     }
 
     #[test]

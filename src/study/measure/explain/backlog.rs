@@ -2,6 +2,7 @@
 
 use super::wording::count;
 use crate::measure::figures::busiest::is_hot_partition;
+use crate::measure::key::{Figure, MetricKey};
 use crate::record::{ObjectiveRecord, RunRecord};
 
 /// A smaller backlog is part of normal operation.
@@ -33,7 +34,8 @@ pub(super) fn state(record: &RunRecord, name: &str) -> Option<String> {
     let grew = end >= 0.8 * queue.mean("unhandled.max").unwrap_or(max)
         && queue.count("drain.unfinished") > 0
         && end >= GROWS * queue.mean("depth.mean")?;
-    if grew && end >= MIN_BACKLOG || missed.any(|it| it.objective == "growth") {
+    if grew && end >= MIN_BACKLOG || missed.any(|slo| MetricKey::from(slo).figure == Figure::Growth)
+    {
         Some(if end < STILL * max {
             let [max, end] = [max, end].map(count);
             format!("the backlog of {name} reaches {max}, and {end} are left")
@@ -61,7 +63,7 @@ pub(super) fn state(record: &RunRecord, name: &str) -> Option<String> {
         Some(format!("messages of {name} keep coming back"))
     } else {
         let is_late_order = |it: &ObjectiveRecord| {
-            it.objective.starts_with("completion")
+            matches!(MetricKey::from(it).figure, Figure::Completion(_))
                 && it.value > Some(it.target)
                 && queue.mean("delay_ms.p99") > Some(OF_AN_ORDER * it.target)
         };

@@ -5,6 +5,7 @@ use super::table::{Aggregation, Condition, Getter, LabelGetter, Row};
 use super::times::{Statistic, Times};
 use crate::measure::counters::Ended;
 use crate::measure::exhausted::Owner;
+use crate::measure::key::Figure;
 use crate::measure::metrics::Better::Less;
 use crate::measure::metrics::{Better, Unit};
 use crate::measure::observed::Observed;
@@ -196,6 +197,7 @@ impl<S: 'static> Table<S> {
         let row = Row {
             key: key.to_owned(),
             name: without_units(key),
+            figure: Figure::named(&without_units(key)),
             unit,
             better,
             help: "",
@@ -224,7 +226,7 @@ impl Declared<'_> {
 
     /// Sets its name as a metric, if that is not its key without units.
     pub(super) fn named(self, name: &'static str) -> Self {
-        self.each(|row| row.name = name.to_owned())
+        self.each(|row| (row.name, row.figure) = (name.to_owned(), Figure::named(name)))
     }
 
     /// It grows with the measured time, so that a part of a replication does not estimate it.

@@ -2,6 +2,7 @@
 
 use super::ModelParts;
 use super::times::Statistic;
+use crate::measure::key::Figure;
 use crate::measure::metrics::{Better, Unit};
 use crate::measure::observed::{Observed, per};
 use crate::record;
@@ -35,6 +36,8 @@ pub struct Row {
     pub better: Better,
     /// A sentence about its meaning.
     pub help: &'static str,
+    /// `None` if only users ask for it.
+    pub(crate) figure: Option<Figure>,
     pub(crate) aggregation: Aggregation,
     /// If not every component has it: those that do.
     pub(super) only: Option<Condition>,
@@ -97,14 +100,14 @@ impl ComponentKind {
 
     /// The name of a metric: `queues.jobs.depth.max`. Those of workloads begin with the name of the workload.
     pub fn metric(&self, subject: &str, row: &Row) -> String {
-        self.prefix(subject) + &row.name
+        self.subject(subject) + "." + &row.name
     }
 
-    /// How the names of the metrics of a component begin: `queues.jobs.`.
-    pub(crate) fn prefix(&self, subject: &str) -> String {
+    /// How the names of the metrics of a component begin: `queues.jobs`.
+    pub(crate) fn subject(&self, subject: &str) -> String {
         match (self.key, subject) {
-            (only, "") | ("workloads", only) => format!("{only}."),
-            (kind, _) => format!("{kind}.{subject}."),
+            (only, "") | ("workloads", only) => only.to_owned(),
+            (kind, _) => format!("{kind}.{subject}"),
         }
     }
 

@@ -17,8 +17,9 @@ pub(crate) struct Times {
 }
 
 /// A figure of a distribution.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Statistic {
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[allow(missing_docs, reason = "the names are the usual ones")]
+pub enum Statistic {
     Mean,
     StandardDeviation,
     Min,
@@ -28,13 +29,13 @@ pub(crate) enum Statistic {
 
 impl Statistic {
     /// The parts that results have for most distributions.
-    pub(super) const ALL: [Self; 9] = [
+    pub(crate) const ALL: [Self; 9] = [
         Self::Mean,
         Self::StandardDeviation,
         Self::Min,
-        Self::Quantile(LatencyQuantile::P50),
+        Self::P50,
         Self::Quantile(LatencyQuantile::P90),
-        Self::Quantile(LatencyQuantile::P95),
+        Self::P95,
         Self::P99,
         Self::Quantile(LatencyQuantile::P99_9),
         Self::Max,
@@ -42,9 +43,14 @@ impl Statistic {
     /// The parts for distributions of less interest.
     pub(super) const FEW: [Self; 3] = [Self::Mean, Self::P99, Self::Max];
 
-    pub(super) const P99: Self = Self::Quantile(LatencyQuantile::P99);
+    /// The median.
+    pub const P50: Self = Self::Quantile(LatencyQuantile::P50);
+    pub(crate) const P95: Self = Self::Quantile(LatencyQuantile::P95);
+    /// The 99th percentile.
+    pub const P99: Self = Self::Quantile(LatencyQuantile::P99);
 
-    pub(super) const fn name(self) -> &'static str {
+    /// How the name of a metric ends: `p99`.
+    pub const fn name(self) -> &'static str {
         match self {
             Self::Mean => "mean",
             Self::StandardDeviation => "sd",

@@ -1,6 +1,7 @@
 //! Why a verdict is unclear, and what would settle it.
 
 use super::{Criterion, Objective};
+use crate::measure::key::Figure;
 use crate::measure::metrics::{Basis, Unit};
 use crate::measure::observed::per;
 use crate::measure::sample::{Bounds, ENOUGH_STRIKES, ERROR, Recurring, Sample, Tally};
@@ -62,11 +63,11 @@ pub(super) fn doubt(criterion: &Criterion, sample: &Sample<'_>, bounds: &Bounds)
     };
     let ratio = ((end - bounds.value) / (objective.target - bounds.value)).abs();
     if objective.unit == Unit::Ratio && objective.bad_share(bounds.value) == 0.0 {
-        let what = match objective.metric().rsplit('.').next() {
-            Some("lost") => "messages was lost",
-            Some("wrong") => "orders went wrong",
-            Some("degraded") => "requests was degraded",
-            _ if objective.is_least() => "requests failed",
+        let what = match objective.key().figure {
+            Figure::Lost => "messages was lost",
+            Figure::Wrong => "orders went wrong",
+            Figure::Degraded => "requests was degraded",
+            Figure::Availability => "requests failed",
             _ => "cases went wrong",
         };
         let none = format!("none of {} {what}", tally.trials(criterion.at));

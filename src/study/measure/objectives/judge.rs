@@ -13,7 +13,8 @@ use super::doubt::{
     AFTERMATH, NO_MESSAGES, NO_REQUESTS, NOT_STEADY, UNFINISHED, doubt, limit_note, overspent,
 };
 use super::judgement::{Judged, Judgement, WORST};
-use crate::measure::metrics::{Metric, find_metric};
+use crate::measure::key::{Figure, Kind, MetricKey};
+use crate::measure::metrics::Metrics;
 use crate::measure::objectives::{Objective, objectives_of};
 use crate::measure::sample::{Bounds, ERROR, Sample};
 use crate::record::{Estimate, Harm, Verdict};
@@ -41,10 +42,10 @@ pub(crate) struct Criterion {
 }
 
 impl Objectives {
-    pub(crate) fn of(model: &Model, metrics: &[Metric]) -> Self {
+    pub(crate) fn of(model: &Model, metrics: &Metrics) -> Self {
         let stated = objectives_of(model).into_iter().filter_map(|objective| {
             Some(Criterion {
-                at: find_metric(metrics, &objective.metric())?,
+                at: metrics.position(objective.key())?,
 
                 is_implied: false,
                 objective,
@@ -65,9 +66,9 @@ impl Objectives {
     }
 
     /// Adds further implied objectives, which replace those of the same metrics.
-    pub(crate) fn and(mut self, more: &[Objective], metrics: &[Metric]) -> Self {
+    pub(crate) fn and(mut self, more: &[Objective], metrics: &Metrics) -> Self {
         for objective in more {
-            if let Some(at) = find_metric(metrics, &objective.metric()) {
+            if let Some(at) = metrics.position(objective.key()) {
                 self.0.retain(|it| !it.is_implied || it.at != at);
                 self.0.push(Criterion::implied(objective.clone(), at));
             }
@@ -126,11 +127,11 @@ impl Objectives {
         let behind = each.iter().filter(is_behind);
         let behind = Vec::from_iter(behind.map(|it| it.one.objective.workload.clone()));
         for Judged { one, .. } in each.iter_mut().filter(|it| !it.is_implied) {
-            let is_of_orders = one.objective.objective.starts_with("completion.");
+            let is_of_orders = || matches!(one.objective.key().figure, Figure::Completion(_));
             if one.verdict == Verdict::Met
                 && behind
                     .iter()
-                    .any(|it| is_of_orders || *it == one.objective.workload)
+                    .any(|it| is_of_orders() || *it == one.objective.workload)
             {
                 (one.verdict, one.doubt) = (Verdict::Unclear, Some(NOT_STEADY.to_owned()));
             }
@@ -234,24 +235,17 @@ impl Criterion {
 
     /// Without traffic nothing is met. It is missed if the system is the reason.
     fn unmeasured(&self, sample: &Sample<'_>) -> (Verdict, Option<String>) {
-        let of = &self.objective.workload;
-        let (is_starved, why) = match of.split('.').next() {
+        let key = self.objective.key();
+        let mut shares = sample.metrics.keys(Kind::Workload, Figure::Availability);
+        let is_down = |key| match sample.mean(key) {
+            Some(share) => share < MOST,
+            None => is_kept_waiting(sample, key),
+        };
+        let (is_starved, why) = match key.kind {
             _ if self.is_implied => return (Verdict::Met, None),
-            Some(kind @ ("queues" | "orders")) => {
-                let names = sample.metrics.iter().map(|it| &it.name);
-                let mut shares = names.filter_map(|it| it.strip_suffix(".availability"));
-                let is_down = |of: &str| match sample.mean(of, "availability") {
-                    Some(share) => share < MOST,
-                    None => is_kept_waiting(sample, of),
-                };
-                let why = if kind == "queues" {
-                    NO_MESSAGES
-                } else {
-                    NO_REQUESTS
-                };
-                (shares.any(is_down), why)
-            }
-            _ => (is_kept_waiting(sample, of), NO_REQUESTS),
+            Kind::Queue => (shares.any(is_down), NO_MESSAGES),
+            Kind::Orders => (shares.any(is_down), NO_REQUESTS),
+            _ => (is_kept_waiting(sample, key), NO_REQUESTS),
         };
         if is_starved {
             (Verdict::Missed, None)
@@ -280,9 +274,9 @@ impl Objective {
 }
 
 /// Whether a workload that got no answer has asked for one, after the warm-up or in it.
-fn is_kept_waiting(sample: &Sample<'_>, workload: &str) -> bool {
-    let is_there = |figure| sample.mean(workload, figure) > Some(0.0);
-    is_there("issued") || is_there("hanging")
+fn is_kept_waiting(sample: &Sample<'_>, workload: MetricKey<'_>) -> bool {
+    let is_there = |figure| sample.mean(workload.with(figure)) > Some(0.0);
+    is_there(Figure::Issued) || is_there(Figure::Hanging)
 }
 
 #[cfg(test)]

@@ -14,7 +14,9 @@ pub(crate) use doubt::{NOT_STEADY, seldom};
 pub(crate) use judge::{Criterion, Objectives};
 pub(crate) use judgement::{Judged, Judgement, WORST};
 
-use crate::measure::metrics::{Unit, find_metric};
+use crate::measure::figures::times::Statistic;
+use crate::measure::key::{Figure, Kind, MetricKey};
+use crate::measure::metrics::Unit;
 use crate::measure::sample::Sample;
 use crate::record::{Budget, ObjectiveRecord};
 use model::{Model, QuantileLimits};
@@ -41,6 +43,10 @@ impl Objective {
     /// Its metric, such as `shoppers.latency.p99`.
     pub fn metric(&self) -> String {
         format!("{}.{}", self.workload, self.objective)
+    }
+
+    pub(crate) fn key(&self) -> MetricKey<'_> {
+        MetricKey::of_slo(&self.workload, &self.objective)
     }
 
     /// Whether the target is a minimum; otherwise it is a maximum.
@@ -85,14 +91,21 @@ impl Objective {
         }
     }
 
+    /// A limit of a metric that is a share, without a period.
+    pub(crate) fn of(key: MetricKey<'_>, target: f64) -> Self {
+        Self::share(&key.subject(), &key.figure.to_string(), target)
+    }
+
     pub(crate) fn can_be_stated(&self) -> bool {
         matches!(self.harm(), None | Some(Harm::Wrong | Harm::Lost))
     }
 
     /// Where a model states it.
     pub(crate) fn path(&self) -> String {
-        let is_named = self.workload == "orders" || self.workload.starts_with("queues.");
-        let section = if is_named { "slo" } else { "slo.workloads" };
+        let section = match self.key().kind {
+            Kind::Workload => "slo.workloads",
+            _ => "slo",
+        };
         format!("{section}.{}", self.metric())
     }
 
@@ -107,41 +120,52 @@ pub(crate) fn objectives_of(model: &Model) -> Vec<Objective> {
     let mut objectives = Vec::new();
     let period_s = model.slo.period.map(|period| period.as_secs_f64());
     for (number, workload) in model.workloads.iter().enumerate() {
-        let name = &workload.name;
         let slo = model.slo.of_workload(number);
-        let share = |objective, target| Objective {
-            period_s,
-            ..Objective::share(name, objective, target)
-        };
-        objectives.extend(slo.availability.map(|t| share("availability", t)));
-        objectives.extend(slo.degraded.map(|t| share("degraded", t)));
-        objectives.extend(quantiles(name, "latency", &slo.latency));
+        for (figure, target) in [
+            (Figure::Availability, slo.availability),
+            (Figure::Degraded, slo.degraded),
+        ] {
+            objectives.extend(target.map(|target| Objective {
+                period_s,
+                ..Objective::of(figure.of(workload), target)
+            }));
+        }
+        objectives.extend(quantiles(&slo.latency, |at| {
+            Figure::Latency(at).of(workload)
+        }));
     }
     for (queue, limits) in &model.slo.queues {
-        let name = format!("queues.{}", model.queues[*queue].name);
-        objectives.extend(quantiles(&name, "delay", limits));
+        objectives.extend(quantiles(limits, |at| {
+            Figure::Delay(at).of(&model.queues[*queue])
+        }));
     }
     for (queue, limit) in &model.slo.losses.messages {
-        let name = format!("queues.{}", model.queues[*queue].name);
-        objectives.push(Objective::share(&name, Harm::Lost.name(), *limit));
+        objectives.push(Objective::of(
+            Figure::Lost.of(&model.queues[*queue]),
+            *limit,
+        ));
     }
-    objectives.extend(quantiles("orders", "completion", &model.slo.completion));
-    let wrong = model.slo.losses.orders;
-    objectives.extend(wrong.map(|limit| Objective::share("orders", Harm::Wrong.name(), limit)));
+    let wrong = Kind::Orders.key("", Figure::Wrong);
+    objectives.extend(quantiles(&model.slo.completion, |at| {
+        wrong.with(Figure::Completion(at))
+    }));
+    objectives.extend(
+        model
+            .slo
+            .losses
+            .orders
+            .map(|limit| Objective::of(wrong, limit)),
+    );
     objectives
 }
 
 fn quantiles<'a>(
-    of: &'a str,
-    what: &'a str,
-    limits: &'a QuantileLimits,
+    limits: &QuantileLimits,
+    key: impl Fn(Statistic) -> MetricKey<'a>,
 ) -> impl Iterator<Item = Objective> {
     limits.iter().map(move |(quantile, limit)| Objective {
-        objective: format!("{what}.{}", quantile.name()),
-        workload: of.to_owned(),
-        target: limit.as_millis_f64(),
         unit: Unit::Milliseconds,
-        period_s: None,
+        ..Objective::of(key(Statistic::Quantile(*quantile)), limit.as_millis_f64())
     })
 }
 
@@ -160,7 +184,9 @@ pub(crate) fn records(
             ..
         } = judged;
         let (objective, value) = (judged.objective, judged.value.mean);
-        let degraded = find_metric(sample.metrics, &format!("{}.degraded", objective.workload));
+        let degraded = sample
+            .metrics
+            .position(objective.key().with(Figure::Degraded));
         let degraded = degraded.filter(|_| objective.is_least());
         let degraded = degraded.and_then(|at| sample.record(at).mean);
         let requests = sample.tally.trials(criterion.at) as f64;

@@ -16,7 +16,8 @@ pub(crate) use period::Phases;
 pub(crate) use tally::Tally;
 
 use crate::measure::figures::times::Statistic;
-use crate::measure::metrics::{Basis, Metric, Timed, find_metric};
+use crate::measure::key::MetricKey;
+use crate::measure::metrics::{Basis, Metric, Metrics, Timed};
 use crate::record::replication::{ReplicationResult, summary};
 use crate::record::{Estimate, MetricRecord, Withheld};
 use stats::{Interval, Summary, student_t_quantile};
@@ -30,7 +31,7 @@ const LEEWAY: f64 = 2.0;
 
 /// The replications of a model.
 pub(crate) struct Sample<'a> {
-    pub(crate) metrics: &'a [Metric],
+    pub(crate) metrics: &'a Metrics,
     pub(crate) tally: &'a Tally,
     /// The values of the metric at a position.
     values: Box<dyn Fn(usize) -> Summary + 'a>,
@@ -63,7 +64,7 @@ pub(crate) struct Bounds {
 
 impl<'a> Sample<'a> {
     pub(crate) fn new(
-        metrics: &'a [Metric],
+        metrics: &'a Metrics,
         tally: &'a Tally,
         values: impl Fn(usize) -> Summary + 'a,
     ) -> Self {
@@ -77,7 +78,7 @@ impl<'a> Sample<'a> {
     }
 
     pub(crate) fn of(
-        metrics: &'a [Metric],
+        metrics: &'a Metrics,
         tally: &'a Tally,
         runs: &'a [ReplicationResult],
     ) -> Self {
@@ -99,9 +100,9 @@ impl<'a> Sample<'a> {
         }
     }
 
-    /// The mean of a figure of a workload over the replications.
-    pub(crate) fn mean(&self, of: &str, figure: &str) -> Option<f64> {
-        (self.values)(find_metric(self.metrics, &format!("{of}.{figure}"))?).mean()
+    /// The mean of a metric over the replications.
+    pub(crate) fn mean(&self, key: MetricKey<'_>) -> Option<f64> {
+        (self.values)(self.metrics.position(key)?).mean()
     }
 
     /// About which share of the replications has a metric that is otherwise 0: mean² ÷ mean square.

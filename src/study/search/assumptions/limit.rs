@@ -5,6 +5,7 @@
 
 use super::ends::narrow;
 use super::{Assumed, Point};
+use crate::measure::key;
 use crate::measure::wanted::Wanted;
 use crate::record::bottleneck::Bottleneck;
 use crate::search::bottleneck::resources;
@@ -105,15 +106,12 @@ fn measure(mut model: Model, share: f64, progress: &Progress) -> (Option<FirstLi
     if variant.run_up_to(1).is_err() {
         return (None, 0);
     }
-    let mean = variant.means();
-    let means = variant
-        .metrics()
-        .iter()
-        .filter_map(|metric| Some((metric.name.clone(), mean(&metric.name)?)));
+    let values = variant.metrics().iter().zip(&variant.runs[0].values);
+    let means = values.filter_map(|(metric, value)| Some((metric.name.clone(), (*value)?)));
     let rates = model
         .workloads
         .iter()
-        .filter_map(|workload| mean(&format!("{}.throughput", workload.name)));
+        .filter_map(|workload| variant.mean(key::Figure::Throughput.of(workload)));
     let rate: f64 = rates.sum();
     let fullest = resources(&variant)
         .into_iter()

@@ -1,7 +1,12 @@
 //! The questions about a run and about a comparison: figures of one or several settings, with the same random numbers.
 
 use super::{Assumed, Claim, Figure, Measured, Point, Question, Ranges, Reading, WORK, distinct};
-use crate::measure::metrics::{Unit, find_metric};
+use crate::measure::figures::times::Statistic;
+use crate::measure::key::{
+    self,
+    Figure::{Availability, Latency},
+};
+use crate::measure::metrics::Unit;
 use crate::measure::objectives::{Objective, objectives_of};
 use crate::measure::sample::ERROR;
 use crate::measure::wanted::Wanted;
@@ -16,11 +21,11 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The figures of each workload that get a range.
-const MAIN: [(&str, Unit); 4] = [
-    ("availability", Unit::Ratio),
-    ("latency.p50", Unit::Milliseconds),
-    ("latency.p95", Unit::Milliseconds),
-    ("latency.p99", Unit::Milliseconds),
+const MAIN: [(key::Figure, Unit); 4] = [
+    (Availability, Unit::Ratio),
+    (Latency(Statistic::P50), Unit::Milliseconds),
+    (Latency(Statistic::P95), Unit::Milliseconds),
+    (Latency(Statistic::P99), Unit::Milliseconds),
 ];
 /// The search may take this many times the work of the result itself, if that is more than [`WORK`].
 const TIMES: u64 = 10;
@@ -104,8 +109,8 @@ impl<'a> Asked<'a> {
 
     fn workloads(&mut self, model: &Model, value: impl Fn(&str) -> Option<f64>) {
         for workload in &model.workloads {
-            for (name, unit) in MAIN {
-                let metric = format!("{}.{name}", workload.name);
+            for (figure, unit) in MAIN {
+                let metric = figure.of(workload).to_string();
                 let figure = Figure::new(&metric, None, unit, value(&metric));
                 self.add(Probe::Metric, figure);
             }
@@ -264,14 +269,14 @@ impl Runs {
     /// `None` after a stop.
     fn of(variant: &mut Variant<'_>, wanted: &BTreeSet<&str>, count: u32) -> Option<Self> {
         variant.run_up_to(count).ok()?;
-        let (metrics, sample) = (variant.metrics(), variant.sample());
+        let (metrics, sample) = (variant.keyed(), variant.sample());
         let wanted = (0..metrics.len()).filter(|at| wanted.contains(&*metrics[*at].name));
         let reading = |at: usize| Reading {
             value: sample.record(at).mean,
             each: variant.runs.iter().map(|run| run.values[at]).collect(),
         };
         let objectives = objectives_of(&variant.model).into_iter().map(|slo| {
-            let period = find_metric(metrics, &slo.metric()).zip(slo.period_s);
+            let period = metrics.position(slo.key()).zip(slo.period_s);
             let bounds = period.and_then(|(at, period_s)| sample.over_period(at, period_s, ERROR));
             (slo.metric(), (slo, bounds.map(|bounds| bounds.value)))
         });

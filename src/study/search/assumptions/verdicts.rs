@@ -1,6 +1,7 @@
 //! Puts what was found about assumptions into results: an objective that depends on them is neither met nor missed.
 
 use super::{Dependence, Ranges};
+use crate::measure::key::MetricKey;
 use crate::measure::objectives::Verdict;
 use crate::record::{ObjectiveRecord, RunRecord};
 use itertools::Itertools;
@@ -28,7 +29,7 @@ impl RunRecord {
     /// Adds the ranges; objectives that depend on assumptions become unclear.
     pub fn set_assumptions(&mut self, ranges: Option<Ranges>) {
         for one in &mut self.slo {
-            let metric = format!("{}.{}", one.workload, one.objective);
+            let metric = MetricKey::from(&*one).to_string();
             let found = ranges
                 .iter()
                 .find_map(|all| all.of_objective(None, &metric));

@@ -3,7 +3,7 @@
 use crate::measure::drain::Consumers;
 use crate::measure::exhausted::{QUEUEING, SATURATED};
 use crate::measure::figures::busiest::{is_hot_partition, stands_out};
-use crate::measure::metrics::Metric;
+use crate::measure::key::{Figure, Kind, MetricKey};
 use crate::measure::observed::per;
 use crate::record::bottleneck::{Bottleneck, Limit, Resource};
 use crate::record::edge;
@@ -38,11 +38,13 @@ impl Usage {
 }
 
 /// The busiest node of each zone that has cores.
-fn busiest_nodes(model: &Model, mean: &impl Fn(&str) -> Option<f64>) -> Vec<Bottleneck> {
+fn busiest_nodes(model: &Model, variant: &Variant<'_>) -> Vec<Bottleneck> {
     let mut busiest = BTreeMap::new();
     for node in model.limited_nodes() {
-        let busy = mean(&format!("nodes.{}.utilization", model.node_name(node))).unwrap_or(0.0);
-        if busy > busiest.get(&node.0).map_or(0.0, |(_, most)| *most) {
+        if let Some(busy) =
+            variant.mean(Kind::Node.key(&model.node_name(node), Figure::Utilization))
+            && busy > busiest.get(&node.0).map_or(0.0, |(_, most)| *most)
+        {
             busiest.insert(node.0, (node, busy));
         }
     }
@@ -51,11 +53,15 @@ fn busiest_nodes(model: &Model, mean: &impl Fn(&str) -> Option<f64>) -> Vec<Bott
     }
     let places = model.places();
     let found = busiest.into_values().filter_map(|(node, busy)| {
-        let used = model.services.iter().zip(&places).map(|(service, places)| {
-            let here = places.iter().filter(|it| **it == Some(node)).count() as f64;
-            let cores = mean(&format!("services.{}.cpu.used", service.name)).unwrap_or(0.0);
-            (service, (cores * here / places.len() as f64, cores))
-        });
+        let used = model
+            .services
+            .iter()
+            .zip(&places)
+            .filter_map(|(service, places)| {
+                let here = places.iter().filter(|it| **it == Some(node)).count() as f64;
+                let cores = variant.mean(Figure::CpuUsed.of(service))?;
+                Some((service, (cores * here / places.len() as f64, cores)))
+            });
         let (largest, _) = used.reduce(|most, it| if it.1 > most.1 { it } else { most })?;
         Some(Bottleneck {
             node: Some(model.node_name(node)),
@@ -67,30 +73,37 @@ fn busiest_nodes(model: &Model, mean: &impl Fn(&str) -> Option<f64>) -> Vec<Bott
 
 /// All resources; the workers or cores of the services come first.
 pub(super) fn usage(variant: &Variant<'_>) -> Vec<Usage> {
-    let (model, mean) = (&*variant.model, &variant.means());
-    let mut services = Vec::from_iter(model.services.iter().map(|it| of_service(it, mean)));
+    let model = &*variant.model;
+    let mut services = Vec::from_iter(model.services.iter().map(|it| of_service(it, variant)));
     let mut others = Vec::new();
     for metric in variant.metrics() {
-        others.extend(of_pool(metric, mean).or_else(|| of_locks(metric, mean)));
+        others.extend(of_metric(metric.key(), variant));
     }
     for queue in &model.queues {
         let at_once = Consumers::of(model, queue).with_a_worker(model);
-        others.extend(of_queue(model, queue, at_once, &mut services, mean));
+        others.extend(of_queue(model, queue, at_once, &mut services, variant));
     }
     let measured = model.run.duration.saturating_sub(fixed_warmup(model));
     for (number, service) in model.services.iter().enumerate() {
-        others.extend(of_rate_limit(model, number, measured.as_secs_f64(), mean));
-        others.extend(of_contention(service, mean));
+        others.extend(of_rate_limit(
+            model,
+            number,
+            measured.as_secs_f64(),
+            variant,
+        ));
+        others.extend(of_contention(service, variant));
     }
-    let nodes = busiest_nodes(model, mean).into_iter().map(Usage::of_slots);
+    let nodes = busiest_nodes(model, variant)
+        .into_iter()
+        .map(Usage::of_slots);
     services.into_iter().chain(others).chain(nodes).collect()
 }
 
-fn of_service(service: &Service, mean: impl Fn(&str) -> Option<f64>) -> Usage {
-    let mean = |what: &str| mean(&format!("services.{}.{what}", service.name));
+fn of_service(service: &Service, variant: &Variant<'_>) -> Usage {
+    let mean = |figure: Figure| variant.mean(figure.of(service));
     // Utilization counts the workers of instances that are down, which cannot take any load.
-    let instances = mean("instances.mean").unwrap_or(service.instances.into());
-    let up = mean("instances_up").unwrap_or(instances);
+    let instances = mean(Figure::MeanInstances).unwrap_or(service.instances.into());
+    let up = mean(Figure::InstancesUp).unwrap_or(instances);
     // Nor does a standby.
     let up = if service.standby.is_some() {
         up.min(1.0)
@@ -98,14 +111,14 @@ fn of_service(service: &Service, mean: impl Fn(&str) -> Option<f64>) -> Usage {
         up
     };
     let share = |what| per(mean(what)? * instances, up).map(|share| share.min(1.0));
-    let of_all = share("utilization").unwrap_or(0.0);
-    let hottest = mean("busiest_instance.utilization").filter(|it| stands_out(*it, of_all));
+    let of_all = share(Figure::Utilization).unwrap_or(0.0);
+    let hottest = mean(Figure::BusiestInstanceUtilization).filter(|it| stands_out(*it, of_all));
     let busy = hottest.unwrap_or(of_all);
-    let held = share("workers_held").unwrap_or(busy);
-    let waiting = mean("queue_length.mean").unwrap_or(0.0);
+    let held = share(Figure::WorkersHeld).unwrap_or(busy);
+    let waiting = mean(Figure::MeanQueueLength).unwrap_or(0.0);
     let room = service.queue_capacity.map_or(f64::INFINITY, f64::from);
     let is_shared = matches!(service.scheduling, Scheduling::ProcessorSharing { .. });
-    let is_throttled = mean("quota.throttled_time") >= Some(1.0 - SATURATED);
+    let is_throttled = mean(Figure::ThrottledTime) >= Some(1.0 - SATURATED);
     let of_cores = is_shared
         && (busy >= QUEUEING && service.cores() < service.workers.into()
             || busy >= SATURATED
@@ -136,7 +149,7 @@ fn of_rate_limit(
     model: &Model,
     number: usize,
     seconds: f64,
-    mean: impl Fn(&str) -> Option<f64>,
+    variant: &Variant<'_>,
 ) -> Option<Usage> {
     let service = &model.services[number];
     let layers = service.admission.layers.iter().enumerate();
@@ -147,9 +160,10 @@ fn of_rate_limit(
         } => Some(per_second(algorithm) / model.mean_admission_cost(number, at)),
         _ => None,
     });
-    let mean = |what: &str| mean(&format!("services.{}.{what}", service.name));
-    let most = rates.reduce(f64::min)? * mean("instances_up").unwrap_or(service.instances.into());
-    let used = per(mean("arrivals")?, most * seconds)?;
+    let mean = |figure: Figure| variant.mean(figure.of(service));
+    let most =
+        rates.reduce(f64::min)? * mean(Figure::InstancesUp).unwrap_or(service.instances.into());
+    let used = per(mean(Figure::Arrivals)?, most * seconds)?;
     Some(Usage::of_limit(service, Limit::RateLimit, used))
 }
 
@@ -168,50 +182,39 @@ fn per_second(algorithm: &RateAlgorithm) -> f64 {
 }
 
 /// The throughput of a service that has more workers than its `contention` lets work well.
-fn of_contention(service: &Service, mean: impl Fn(&str) -> Option<f64>) -> Option<Usage> {
+fn of_contention(service: &Service, variant: &Variant<'_>) -> Option<Usage> {
     let contention = service
         .contention
         .filter(|it| it.peak() < service.cores())?;
-    let at_once = mean(&format!("services.{}.utilization", service.name))? * service.cores();
+    let at_once = variant.mean(Figure::Utilization.of(service))? * service.cores();
     let speed = |requests: f64| requests / contention.slowdown(requests.max(1.0));
     let peak = contention.peak().max(1.0);
     let used = speed(at_once.min(peak)) / speed(peak);
     Some(Usage::of_limit(service, Limit::Contention, used))
 }
 
-/// The `bulkhead` or the pool whose utilization a metric is.
-fn of_pool(metric: &Metric, mean: impl Fn(&str) -> Option<f64>) -> Option<Usage> {
-    let of = metric.name.strip_suffix(".utilization")?;
-    let (service, call, pool) = match of.split_once('.')? {
-        ("calls", bulkhead) => {
-            let call = bulkhead.strip_suffix(".bulkhead")?;
-            (edge::caller(call), Some(call), None)
-        }
-        ("pools", name) => {
+/// The `bulkhead`, the pool or the locks whose use a metric is.
+fn of_metric(key: MetricKey<'_>, variant: &Variant<'_>) -> Option<Usage> {
+    let name = key.component;
+    let used = |service, resource| Some(Bottleneck::new(service, resource, variant.mean(key)?));
+    Some(Usage::of_slots(match (key.kind, key.figure) {
+        (_, Figure::BulkheadUtilization) => Bottleneck {
+            call: Some(name.to_owned()),
+            ..used(edge::caller(name), Resource::Connections)?
+        },
+        (Kind::Pool, Figure::Utilization) => {
             let (service, pool) = name.split_once('.')?;
-            (service, None, Some(pool))
+            Bottleneck {
+                pool: Some(pool.to_owned()),
+                ..used(service, Resource::Connections)?
+            }
         }
+        // A key is locked for about the share of the time in which transactions find it so.
+        (_, Figure::Conflicts) => Bottleneck {
+            transaction: Some(name.to_owned()),
+            ..used(edge::service(name), Resource::Locks)?
+        },
         _ => return None,
-    };
-
-    let busy = mean(&metric.name).unwrap_or(0.0);
-    Some(Usage::of_slots(Bottleneck {
-        call: call.map(str::to_owned),
-        pool: pool.map(str::to_owned),
-        ..Bottleneck::new(service, Resource::Connections, busy)
-    }))
-}
-
-/// The locks of the transactions whose conflicts a metric is. A key is locked for about the share of the time in which
-/// transactions find it so.
-fn of_locks(metric: &Metric, mean: impl Fn(&str) -> Option<f64>) -> Option<Usage> {
-    let name = metric
-        .name
-        .strip_prefix("transactions.")?
-        .strip_suffix(".conflicts")?;
-    Some(Usage::of_slots(Bottleneck {
-        transaction: Some(name.to_owned()),
-        ..Bottleneck::new(edge::service(name), Resource::Locks, mean(&metric.name)?)
     }))
 }
 
@@ -222,24 +225,25 @@ fn of_queue(
     queue: &MessageQueue,
     at_once: u64,
     services: &mut [Usage],
-    mean: impl Fn(&str) -> Option<f64>,
+    variant: &Variant<'_>,
 ) -> Option<Usage> {
     // The share of deliveries that a consumer with a concurrency limit has refused, if any.
     let refused = |consumer: &Service| {
-        let mean = |what| mean(&format!("services.{}.{what}", consumer.name));
+        let mean = |figure: Figure| variant.mean(figure.of(consumer));
         let is_limit = |it: &AdmissionLayer| matches!(it, AdmissionLayer::ConcurrencyLimit(_));
         let has_limit = consumer.admission.layers.iter().any(is_limit);
-        per(mean("refused")?, mean("arrivals")?).filter(|share| has_limit && *share > 0.0)
+        per(mean(Figure::Refused)?, mean(Figure::Arrivals)?)
+            .filter(|share| has_limit && *share > 0.0)
     };
-    let mean = |what: &str| mean(&format!("queues.{}.{what}", queue.name));
-    let waiting = mean("depth.mean")?;
+    let mean = |figure: Figure| variant.mean(figure.of(queue));
+    let waiting = mean(Figure::MeanDepth)?;
     let found = |consumer: &Service, resource, busy| Bottleneck {
         waiting,
         queue: Some(queue.name.clone()),
         ..Bottleneck::new(&consumer.name, resource, busy)
     };
     // Messages that wait for a poll keep neither a slot nor their partition busy.
-    if let Some(load) = mean("poll_load") {
+    if let Some(load) = mean(Figure::PollLoad) {
         let consumers = queue.consumers.iter().map(|it| &model.services[it.service]);
         let consumer = consumers.min_by_key(|it| it.max_instances())?;
         let mut polls = found(consumer, Resource::Prefetch, load.min(1.0));
@@ -248,7 +252,7 @@ fn of_queue(
         }
         return Some(Usage::of_slots(polls));
     }
-    let partition = mean("busiest_partition.utilization");
+    let partition = mean(Figure::BusiestPartitionUtilization);
     let mut consumers = queue.consumers.iter().map(|it| &model.services[it.service]);
     let is_narrow = at_once < queue.partitions.into() || consumers.any(|it| refused(it).is_some());
     // With `concurrency`, messages wait in their partitions while workers are idle.
@@ -259,7 +263,7 @@ fn of_queue(
     let has_idle_partitions = is_narrow && !has_threads && partition < Some(QUEUEING);
     if queue.sharing != Sharing::Competing && !has_idle_partitions {
         let consumer = &model.services[queue.consumers.first()?.service];
-        let share = mean("busiest_partition.share");
+        let share = mean(Figure::BusiestPartitionShare);
         return Some(Usage::of_slots(Bottleneck {
             share: share.filter(|share| is_hot_partition(*share, queue.partitions)),
             ..found(consumer, Resource::Partition, partition?)

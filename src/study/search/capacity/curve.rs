@@ -5,7 +5,8 @@ use super::crossing::balance;
 use super::record::{Bounded, Latencies, LoadRecord, ObjectiveAtLoad};
 use super::runner::{LoadRunner, MeasuredLoad};
 use crate::StudyError;
-use crate::measure::metrics::find_metric;
+use crate::measure::figures::times::Statistic;
+use crate::measure::key::{Figure, Kind};
 use crate::measure::objectives::{Judgement, Objective, Verdict, WORST};
 use crate::record::Estimate;
 use crate::record::replication::summary;
@@ -44,8 +45,8 @@ pub(super) fn draw<'a>(
 
 /// Whether it is clear if a load meets the objectives, and its latency is precise enough.
 fn is_known(point: &MeasuredLoad, runner: &LoadRunner<'_>) -> bool {
-    let name = format!("{}.latency.mean", runner.load.name());
-    let latency = find_metric(point.variant.metrics(), &name).is_none_or(|at| {
+    let key = Kind::Workload.key(runner.load.name(), Figure::Latency(Statistic::Mean));
+    let latency = point.variant.keyed().position(key).is_none_or(|at| {
         let values = summary(&point.variant.runs, at);
         let both = values.half_width(0.95).zip(values.mean());
         both.is_some_and(|(half, mean)| 2.0 * half <= NARROW * mean)
@@ -128,9 +129,9 @@ pub(super) fn missed_objectives(judgement: &Judgement) -> Vec<Objective> {
 
 /// The record of one load.
 pub(super) fn recorded(tested: &MeasuredLoad, runner: &LoadRunner<'_>) -> LoadRecord {
-    let (workload, metrics) = (runner.load.name(), tested.variant.metrics());
+    let (workload, metrics) = (runner.load.name(), tested.variant.keyed());
     let sample = tested.variant.sample();
-    let of = |what: &str| match find_metric(metrics, &format!("{workload}.{what}")) {
+    let of = |figure| match metrics.position(Kind::Workload.key(workload, figure)) {
         Some(at) => sample.record(at).estimate(),
         None => Estimate::default(),
     };
@@ -145,12 +146,12 @@ pub(super) fn recorded(tested: &MeasuredLoad, runner: &LoadRunner<'_>) -> LoadRe
         verdict: tested.judgement.verdict,
         cut: tested.variant.cut(),
         throughput: Estimate::of(&runner.throughput(&tested.variant), Unit::PerSecond),
-        availability: of("availability"),
-        degraded: of("degraded"),
+        availability: of(Figure::Availability),
+        degraded: of(Figure::Degraded),
         latency_ms: Latencies {
-            mean: of("latency.mean"),
-            p50: of("latency.p50"),
-            p99: of("latency.p99"),
+            mean: of(Figure::Latency(Statistic::Mean)),
+            p50: of(Figure::Latency(Statistic::P50)),
+            p99: of(Figure::Latency(Statistic::P99)),
         },
         objectives: measured.collect(),
     }

@@ -8,6 +8,7 @@ use super::crossing::{Reading, balance};
 use super::estimate::{Effort, RoughResult};
 use super::question::CapacityQuestion;
 use crate::StudyError;
+use crate::measure::key::{Figure, Kind};
 use crate::measure::objectives::{Judged, Judgement, Objective, Verdict};
 use crate::measure::wanted::Wanted;
 use crate::measure::within_run::is_steady;
@@ -68,7 +69,7 @@ impl<'a> LoadRunner<'a> {
         let each = Vec::from_iter(
             self.load
                 .names()
-                .map(|name| variant.values(&format!("{name}.throughput"))),
+                .map(|name| variant.values(Kind::Workload.key(name, Figure::Throughput))),
         );
         let sum = |run: usize| each.iter().map(|values| values[run]).sum::<Option<f64>>();
         (0..variant.runs.len()).filter_map(sum).collect()
@@ -80,7 +81,7 @@ impl<'a> LoadRunner<'a> {
         let variant = &point.variant;
         let mut judgement = variant.judge(&self.limits, error);
         let counts = |it: &Judged| {
-            let issued = variant.mean(&format!("{}.issued", it.one.objective.workload));
+            let issued = variant.mean(it.one.objective.key().with(Figure::Issued));
             let is_open = it.one.verdict == Verdict::Unclear && it.margin >= 0.0 && !it.is_idle();
             !(is_open && issued.is_some_and(|issued| issued < SPARSE))
         };
@@ -101,7 +102,7 @@ impl<'a> LoadRunner<'a> {
         let balances = tightest.into_iter().flat_map(|Judged { one, .. }| {
             let values = point
                 .variant
-                .values(&one.objective.metric())
+                .values(one.objective.key())
                 .into_iter()
                 .flatten();
             values.map(|value| balance(one.objective.margin(value)))
@@ -115,9 +116,7 @@ impl<'a> LoadRunner<'a> {
         };
         // The interval of a share of failures shrinks at best in proportion to the number of requests.
         for Judged { one, .. } in &point.judgement.each {
-            let issued = point
-                .variant
-                .mean(&format!("{}.issued", one.objective.workload));
+            let issued = point.variant.mean(one.objective.key().with(Figure::Issued));
             if let Some((mean, low)) = one.value.mean.zip(one.value.low)
                 && one.objective.is_least()
                 && mean > one.objective.target

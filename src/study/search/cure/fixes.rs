@@ -166,7 +166,7 @@ impl Question<'_> {
         };
         let (capped, metric, harm) = (
             bench.capped(EXPLODES * events),
-            worst.objective.metric(),
+            worst.objective.key(),
             judgement.harm(),
         );
         let trial = Trial {
@@ -182,7 +182,7 @@ impl Question<'_> {
             Leads::of_diagnosis(diagnosis, run),
             CommonCases::new(&bench, loaded),
         );
-        let mut screen = Screen::of(&capped, model, (run, diagnosis), (&metric, harm))?;
+        let mut screen = Screen::of(&capped, model, (run, diagnosis), (metric, harm))?;
         let mut found = self.search(
             (&trial, &screen, &mut cases),
             &leads,
@@ -198,7 +198,7 @@ impl Question<'_> {
         {
             screen = Screen::whole(
                 &capped,
-                (&metric, harm),
+                (metric, harm),
                 (4 * screen.seeds()).min(seeds(events).0),
             )?;
             found = self.search(

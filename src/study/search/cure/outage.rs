@@ -5,6 +5,7 @@ use super::leads::Leads;
 use super::trial::Trial;
 use crate::StudyError;
 use crate::measure::explain::{Recovery, explain};
+use crate::measure::key::Figure;
 use crate::measure::objectives::Judgement;
 use crate::record::RunRecord;
 use crate::search::advice::settings;
@@ -53,7 +54,7 @@ fn rerun(
     }
     Ok(Some(Rerun {
         holds: holds(&judgement),
-        failed: 1.0 - variant.share("availability", |_| true).unwrap_or(1.0),
+        failed: 1.0 - variant.share(Figure::Availability).unwrap_or(1.0),
     }))
 }
 

@@ -9,6 +9,7 @@ use crate::measure::explain::diagnosis::{Diagnosis, Incident, Trigger};
 use crate::measure::explain::incidents::diagnose;
 use crate::measure::explain::reruns::{are_too_few, compare_metric, is_cause};
 use crate::measure::explain::{Burst, CureSearch, LeftOut, explain_with};
+use crate::measure::key::{Figure, Kind, MetricKey};
 use crate::record::limits::short_location;
 use crate::record::mechanism::Mechanism;
 use crate::record::{RunRecord, edge};
@@ -227,8 +228,7 @@ fn missed(run: &RunRecord) -> Vec<String> {
         .slo
         .iter()
         .filter(|objective| !objective.met && objective.value.is_some());
-    let stated =
-        stated.map(|objective| format!("`{}.{}`", objective.workload, objective.objective));
+    let stated = stated.map(MetricKey::from);
     let has_none = run
         .slo
         .iter()
@@ -240,7 +240,8 @@ fn missed(run: &RunRecord) -> Vec<String> {
                 .is_some_and(|share| share < DEFAULT_AVAILABILITY)
     });
     stated
-        .chain(failing.map(|(name, _)| format!("`{name}.availability`")))
+        .chain(failing.map(|(name, _)| Kind::Workload.key(name, Figure::Availability)))
+        .map(|key| format!("`{key}`"))
         .collect()
 }
 

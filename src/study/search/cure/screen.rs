@@ -6,6 +6,7 @@ use super::trade_offs::{measured, wanted};
 use crate::StudyError;
 use crate::measure::explain::diagnosis::{Diagnosis, Reason, Symptom};
 use crate::measure::explain::incidents::diagnose;
+use crate::measure::key::MetricKey;
 use crate::record::RunRecord;
 use crate::trials::bench::{Bench, SEARCHING};
 use crate::trials::variant::Variant;
@@ -40,7 +41,7 @@ pub(super) struct Screen<'a> {
     seeds: Range<u32>,
     today: Option<Variant<'a>>,
     /// The metric of the SLO that is missed by most.
-    metric: &'a str,
+    metric: MetricKey<'a>,
     /// Whether today's run misses an SLO for a time.
     is_slow: bool,
 }
@@ -49,7 +50,7 @@ impl<'a> Screen<'a> {
     /// The whole run, on at least so many seeds that show at least half of the `harm`.
     pub(super) fn whole(
         bench: &Bench<'a>,
-        (metric, harm): (&'a str, f64),
+        (metric, harm): (MetricKey<'a>, f64),
         seeds: u32,
     ) -> Result<Self, StudyError> {
         let mut screen = Self::new(bench, Cut::default(), metric);
@@ -62,7 +63,7 @@ impl<'a> Screen<'a> {
         bench: &Bench<'a>,
         model: &Model,
         (run, diagnosis): (&RunRecord, &Diagnosis),
-        (metric, harm): (&'a str, f64),
+        (metric, harm): (MetricKey<'a>, f64),
     ) -> Result<Self, StudyError> {
         let events = run.events as f64 / f64::from(run.replications.max(1));
         let seeds = ((EVENTS_PER_TRIAL / 2.0 / events) as u32).clamp(1, MAX_SEEDS.0);
@@ -83,7 +84,7 @@ impl<'a> Screen<'a> {
         Self::whole(bench, (metric, harm), seeds)
     }
 
-    fn new(bench: &Bench<'a>, cut: Cut, metric: &'a str) -> Self {
+    fn new(bench: &Bench<'a>, cut: Cut, metric: MetricKey<'a>) -> Self {
         let mut bench = bench.clone();
         bench.baseline.left_out = cut.kept.map_or(0.0, |kept| 1.0 - kept);
         Self {

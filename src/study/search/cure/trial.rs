@@ -10,6 +10,7 @@ use super::search::Found;
 use super::trade_offs::{self, SERIOUS, Scaling, TradeOff, stops_a_release, wanted};
 use crate::StudyError;
 use crate::measure::explain::{Cure, CuredFigure, Price};
+use crate::measure::key::Figure;
 use crate::measure::metrics::Unit;
 use crate::measure::objectives::{Judged, Judgement, Objective, Verdict};
 use crate::search::advice::{Advice, ModelFile};
@@ -211,8 +212,7 @@ impl<'a> Trial<'a> {
                     ),
                 });
         // If no user is told of a call that is left out, it is work that silently stays undone.
-        let [old, new] =
-            [&self.today, variant].map(|runs| runs.share("degraded", |_| true).unwrap_or(0.0));
+        let [old, new] = [&self.today, variant].map(|runs| runs.share(Figure::Degraded));
         let drops_work = drops_work || change.hides() && new <= old;
         if !judgement.holds()
             && (judgement.harm() > HELPS * self.judgement.harm() || is_broken || !is_closer)
@@ -387,12 +387,8 @@ impl<'a> Trial<'a> {
     /// Whether an SLO that a changed model still misses differs from today's by no more than chance. A change of steps gives
     /// later ones other draws.
     fn is_unchanged(&self, changed: &Variant<'_>, after: &Judged) -> bool {
-        let metric = after.one.objective.metric();
-        let pairs = self
-            .today
-            .values(&metric)
-            .into_iter()
-            .zip(changed.values(&metric));
+        let key = after.one.objective.key();
+        let pairs = self.today.values(key).into_iter().zip(changed.values(key));
         let differences: Option<Summary> = pairs.map(|(old, new)| Some(new? - old?)).collect();
         after.margin < 0.0
             && differences.is_some_and(|all| all.mean().map(f64::abs) <= all.half_width(CONFIDENCE))

@@ -13,7 +13,8 @@ pub use crate::trials::knob::Knob as Unknown;
 pub use load::{MeasuredLoad, compare};
 
 use crate::StudyError;
-use crate::measure::metrics::{Metric, Unit, plain_name, require_metric};
+use crate::measure::key::{Kind, MetricKey};
+use crate::measure::metrics::{Metric, Unit, require_metric};
 use crate::measure::wanted::Wanted;
 use crate::record::replication::summary;
 use crate::search::validation::{CheckedFigure, KnownAnswer};
@@ -274,8 +275,13 @@ fn measure(
 fn together(targets: &[Target]) -> usize {
     let mut counts = BTreeMap::new();
     for target in targets {
-        let metric = plain_name(&target.known.metric);
-        let of = metric.split('.').next().map(str::to_owned);
+        // The figures of all services, or of all queues, follow from the same requests.
+        let of = MetricKey::parse(&target.known.metric).map(|key| {
+            (
+                key.kind,
+                (key.kind == Kind::Workload).then_some(key.component),
+            )
+        });
         *counts.entry((of, &target.during)).or_insert(0) += 1;
     }
     counts.into_values().max().unwrap_or(1)

@@ -1,6 +1,7 @@
 //! The instances that autoscalers run at a steady load. Runs start with these, and so need not wait for them.
 
 use crate::measure::exhausted::QUEUEING;
+use crate::measure::key::Figure;
 use crate::trials::variant::Variant;
 use model::{ScaleMetric, Service, ServiceId};
 
@@ -11,10 +12,10 @@ pub(super) struct Work(Vec<[f64; 2]>);
 impl Work {
     /// Of runs in which autoscalers were at their maximum.
     pub(super) fn of(runs: &Variant<'_>) -> Self {
-        let mean = runs.means();
         let each = runs.model.services.iter().map(|service| {
-            ["utilization", "workers_held"].map(|figure| {
-                let share = mean(&format!("services.{}.{figure}", service.name));
+            // Only a service that shares its cores tells held workers from busy ones.
+            [Figure::Utilization, Figure::WorkersHeld].map(|figure| {
+                let share = runs.mean(figure.of(service));
                 share.unwrap_or(0.0) * f64::from(service.instances)
             })
         });

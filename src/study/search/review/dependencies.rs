@@ -3,6 +3,8 @@
 use super::setup::Setup;
 use super::{Dependency, Effect, Trouble};
 use crate::StudyError;
+use crate::measure::figures::times::Statistic;
+use crate::measure::key::{Figure, Kind};
 use crate::search::catalogue::{self, Entry, Stage, Way};
 use crate::search::conditions::scaled_out;
 use crate::trials::variant::Variant;
@@ -33,10 +35,11 @@ pub(super) fn dependencies(setup: &Setup<'_>) -> Result<(Vec<Dependency>, usize)
     let calm = run_calm(&short)?;
     let mut long_calms = BTreeMap::new();
     let name = |at: usize| &setup.model.services[at].name;
-    let mean = calm.means();
-    let requests = |at: &usize| mean(&format!("services.{}.arrivals", name(*at)));
+    let services = setup.model.services.iter();
+    let requests = services.map(|service| calm.count(Figure::Arrivals.of(service)));
+    let requests = requests.collect::<Result<Vec<_>, _>>()?;
     let mut used = catalogue::dependencies(&setup.model);
-    used.sort_by(|a, b| f64::total_cmp(&requests(b).unwrap_or(0.0), &requests(a).unwrap_or(0.0)));
+    used.sort_by(|a, b| requests[*b].total_cmp(&requests[*a]));
     let untried = used.split_off(used.len().min(MAX_DEPENDENCIES)).len();
     let mut all = Vec::new();
     for at in used {
@@ -87,12 +90,12 @@ fn effect(
     calm: &Variant<'_>,
     hit: &Variant<'_>,
 ) -> Option<Effect> {
-    let both = |figure: &str| {
-        let metric = format!("{workload}.{figure}");
-        Some((calm.mean(&metric)?, hit.mean(&metric)))
+    let both = |figure| {
+        let key = Kind::Workload.key(workload, figure);
+        Some((calm.mean(key)?, hit.mean(key)))
     };
-    let (before, after) = both("availability")?;
-    let degraded = both("degraded").and_then(|(before, after)| Some(after? - before));
+    let (before, after) = both(Figure::Availability)?;
+    let degraded = both(Figure::Degraded).and_then(|(before, after)| Some(after? - before));
     let left = (before > 0.0).then(|| after.unwrap_or(0.0) / before);
     let slower = |(before, after): (f64, Option<f64>)| (before > 0.0).then_some(after? / before);
     Some(Effect {
@@ -100,6 +103,6 @@ fn effect(
         workload: workload.to_owned(),
         failed: left.map_or(0.0, |left| (1.0 - left).max(0.0)),
         degraded: degraded.unwrap_or(0.0).max(0.0),
-        slower: both("latency.p50").and_then(slower),
+        slower: both(Figure::Latency(Statistic::P50)).and_then(slower),
     })
 }

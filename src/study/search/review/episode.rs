@@ -4,6 +4,7 @@ use super::Retries;
 use crate::StudyError;
 use crate::measure::cascade::before_faults;
 use crate::measure::causes::calls;
+use crate::measure::key::{Figure, Kind};
 use crate::measure::objectives::{Judged, Judgement, ObjectiveVerdict};
 use crate::measure::recovery::Health;
 use crate::measure::schedule::Schedule;
@@ -121,7 +122,7 @@ pub(super) fn retries(variant: &Variant<'_>) -> Vec<Retries> {
     for (call, settings) in calls(&variant.model) {
         if settings.layers.iter().any(|layer| layer == "retry")
             && let Some(policy) = settings.policy
-            && let Some(attempts) = variant.mean(&format!("calls.{call}.amplification"))
+            && let Some(attempts) = variant.mean(Kind::Call.key(&call, Figure::Amplification))
             && attempts >= MIN_ATTEMPTS
         {
             retried.push(Retries {

@@ -45,6 +45,8 @@ pub use record::*;
 
 use crate::StudyError;
 use crate::measure::explain::explain;
+use crate::measure::figures::times::Statistic;
+use crate::measure::key::{Figure, Kind, MetricKey};
 use crate::measure::objectives::{Verdict, objectives_of};
 use crate::search::advice::ModelFile;
 use crate::search::assumptions::{Assumed, Ranges, of_run};
@@ -111,7 +113,7 @@ pub fn review(
         survive: plan.survive,
         objectives: objectives_of(&setup.model),
         has_objectives: !setup.is_derived,
-        workloads: workloads(&calm),
+        workloads: workloads(&calm)?,
         nodes: nodes(&calm),
         system: run.topology.clone(),
         warnings: Vec::from_iter(moves_at_once(loaded)),
@@ -216,17 +218,16 @@ fn fill(
     Ok(())
 }
 
-fn workloads(variant: &Variant<'_>) -> Vec<WorkloadAtPeak> {
+fn workloads(variant: &Variant<'_>) -> Result<Vec<WorkloadAtPeak>, StudyError> {
     let each = variant.model.workloads.iter().map(|workload| {
-        let figure = |name: &str| variant.mean(&format!("{}.{name}", workload.name));
-        let issued = figure("issued").unwrap_or(0.0) / variant.measured_seconds();
-        WorkloadAtPeak {
+        let issued = variant.count(Figure::Issued.of(workload))? / variant.measured_seconds();
+        Ok(WorkloadAtPeak {
             name: workload.name.clone(),
             load: workload.source.rate().unwrap_or(issued),
-            availability: figure("availability"),
-            p50: figure("latency.p50"),
-            p99: figure("latency.p99"),
-        }
+            availability: variant.mean(Figure::Availability.of(workload)),
+            p50: variant.mean(Figure::Latency(Statistic::P50).of(workload)),
+            p99: variant.mean(Figure::Latency(Statistic::P99).of(workload)),
+        })
     });
     each.collect()
 }
@@ -236,9 +237,9 @@ fn nodes(variant: &Variant<'_>) -> Vec<NodesAtPeak> {
     let nodes = model.limited_nodes().collect_vec();
     let zones = nodes.chunk_by(|a, b| a.0 == b.0).map(|own| {
         let (size, count) = (model.node_size(own[0].0), own.len() as u32);
-        let busy = own
-            .iter()
-            .filter_map(|it| variant.mean(&format!("nodes.{}.utilization", model.node_name(*it))));
+        let busy = own.iter().filter_map(|node| {
+            variant.mean(Kind::Node.key(&model.node_name(*node), Figure::Utilization))
+        });
         NodesAtPeak {
             zone: model.zones[own[0].0].name.clone(),
             count,
@@ -268,7 +269,7 @@ fn own_faults(setup: &Setup<'_>) -> Result<(Option<OwnFaults>, u64), StudyError>
         .slo
         .iter()
         .filter(|it| it.verdict() == Verdict::Missed);
-    let missed = Vec::from_iter(missed.map(|it| format!("{}.{}", it.workload, it.objective)));
+    let missed = Vec::from_iter(missed.map(|slo| MetricKey::from(slo).to_string()));
     let events = record.events / u64::from(record.replications);
     Ok((Some(OwnFaults { missed, causes }), events))
 }

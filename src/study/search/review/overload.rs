@@ -4,6 +4,7 @@ use super::episode::{Course, Episode, episode, retries};
 use super::setup::{Setup, time};
 use super::{Headroom, Overload};
 use crate::StudyError;
+use crate::measure::key::Figure;
 use crate::search::bottleneck::bottleneck;
 use crate::trials::quantity::significant;
 use clock::{Duration, Instant};
@@ -43,7 +44,7 @@ impl Surge {
         let found = headroom.limit().filter(|_| !headroom.is_open());
         let busy = found.map(|it| significant(BUSY * it, 2) / headroom.capacity.own_load);
         let factors = [1.0].into_iter().chain(busy.filter(|it| *it > CLEARLY));
-        let shortest = setup.shortest(|it| it.objective.starts_with("latency"));
+        let shortest = setup.shortest(|slo| matches!(slo.key().figure, Figure::Latency(_)));
         let surge = |factor| {
             let lasts_s = setup.by_size(
                 shortest.max(setup.seconds(factor).min(MAX_SECONDS)),

@@ -4,6 +4,7 @@
 use super::ReviewPlan;
 use super::autoscaling::Work;
 use crate::StudyError;
+use crate::measure::key::Kind;
 use crate::measure::objectives::{Judgement, Objective, objectives_of};
 use crate::record::RunRecord;
 use crate::record::unit::Unit;
@@ -150,7 +151,7 @@ impl<'a> Setup<'a> {
             .into_iter()
             .filter(|slo| slo.unit == Unit::Milliseconds);
         let (latencies, delays): (Vec<_>, Vec<_>) =
-            times.partition(|slo| slo.objective.starts_with("latency"));
+            times.partition(|slo| slo.key().kind == Kind::Workload);
         let latency = latencies
             .iter()
             .map(|slo| slo.target / 1e3)
@@ -162,7 +163,7 @@ impl<'a> Setup<'a> {
         self.is_large = size > self.effort.max(1.0);
         let taken = delays
             .iter()
-            .map(|slo| pilot.mean(&slo.metric()).unwrap_or(slo.target) / 1e3);
+            .map(|slo| pilot.mean(slo.key()).unwrap_or(slo.target) / 1e3);
         let taken = taken.fold(0.0, f64::max);
         if self.is_large && taken < SHORT_DELAY {
             self.max_limit = latency.max(taken);

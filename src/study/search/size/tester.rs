@@ -3,6 +3,7 @@
 use super::containers::node_cores;
 use super::{Survive, Trial};
 use crate::StudyError;
+use crate::measure::key::{Figure, Kind};
 use crate::measure::objectives::{Judged, Judgement, Verdict};
 use crate::search::bottleneck::{bottleneck, fullest};
 use crate::search::catalogue::Losses;
@@ -95,13 +96,13 @@ pub(crate) struct Demand {
 impl Demand {
     pub(crate) fn of(variant: &Variant<'_>) -> Self {
         let (model, mut it) = (&*variant.model, Self::default());
-        let means = variant.means();
         for (at, service) in model.services.iter().enumerate() {
-            let mean = |figure: &str| means(&format!("services.{}.{figure}", service.name));
-            let [busy, waits, cores] =
-                ["utilization", "cpu.wait", "cpu.used"].map(|it| mean(it).unwrap_or(0.0));
-            let throttled = mean("quota.throttled_time").unwrap_or(0.0);
-            let instances = mean("instances.mean").unwrap_or(service.instances.into());
+            let mean = |figure: Figure| variant.mean(figure.of(service));
+            // Without a quota nothing is throttled, and without limited nodes none of their cores is used.
+            let [busy, waits, cores] = [Figure::Utilization, Figure::CpuWait, Figure::CpuUsed]
+                .map(|figure| mean(figure).unwrap_or(0.0));
+            let throttled = mean(Figure::ThrottledTime).unwrap_or(0.0);
+            let instances = mean(Figure::MeanInstances).unwrap_or(service.instances.into());
             // An instance uses no more than one node.
             let nodes = node_cores(model, at).map_or(0.0, |node| cores / node);
             // With a quota, the utilization has only a part of the wait for cores.
@@ -115,7 +116,7 @@ impl Demand {
         }
         it.nodes = vec![0.0; model.zones.len()];
         for node in model.limited_nodes() {
-            let busy = variant.mean(&format!("nodes.{}.utilization", model.node_name(node)));
+            let busy = variant.mean(Kind::Node.key(&model.node_name(node), Figure::Utilization));
             it.nodes[node.0] += busy.unwrap_or(0.0);
         }
         it
@@ -241,7 +242,7 @@ impl Tester<'_> {
         let mut decided = Vec::<Judgement>::new();
         // An outage is worse than degraded answers, so a review looks further for one.
         let answers = |it: &Judgement| {
-            it.only(|it| it.one.objective.objective != "degraded")
+            it.only(|judged| judged.one.objective.key().figure != Figure::Degraded)
                 .holds()
         };
         let goes_on = |it: &Judgement| it.holds() || effort == Effort::Thorough && answers(it);
@@ -324,9 +325,10 @@ impl Tester<'_> {
 
 /// The requests of each workload in a replication.
 fn requests(variant: &Variant<'_>) -> BTreeMap<String, f64> {
-    let issued = |name: &String| Some((name.clone(), variant.mean(&format!("{name}.issued"))?));
-    let workloads = variant.model.workloads.iter();
-    workloads.filter_map(|it| issued(&it.name)).collect()
+    let issued = variant.keyed().keys(Kind::Workload, Figure::Issued);
+    issued
+        .filter_map(|key| Some((key.subject(), variant.mean(key)?)))
+        .collect()
 }
 
 /// Whether an availability cannot be shown even without a failure: that takes a number of failures which it allows. The

@@ -4,6 +4,7 @@ use super::course::Scale;
 use super::glance::Usual;
 use super::staged::Staged;
 use crate::StudyError;
+use crate::measure::key::Figure;
 use crate::measure::objectives::{Judged, Objective, Verdict};
 use crate::trials::baseline::Baseline;
 use crate::trials::quantity::significant;
@@ -53,9 +54,7 @@ pub(super) fn settle(
         };
         warnings.push(text.to_owned());
     }
-    let issued = |name: &str| calm.mean(&format!("{name}.issued")).unwrap_or(0.0);
-    let mut workloads = loaded.model.workloads.iter();
-    if judgement.holds() && workloads.all(|it| issued(&it.name) == 0.0) {
+    if judgement.holds() && calm.share(Figure::Availability).is_none() {
         let why = "the workloads send no requests".to_owned();
         return Err(StudyError::NoFaults { why });
     }

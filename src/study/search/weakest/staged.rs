@@ -80,9 +80,8 @@ impl<'a> Staged<'a> {
         (variant, judgement): (Variant<'_>, Judgement),
     ) -> Result<Tested, StudyError> {
         let limits = self.without_faults.limits(&variant);
-        let is_exceeded = |limit: &Objective| {
-            !limit.is_least() && variant.mean(&limit.metric()) > Some(limit.target)
-        };
+        let is_exceeded =
+            |limit: &Objective| !limit.is_least() && variant.mean(limit.key()) > Some(limit.target);
         let is_missed = judgement.verdict == Verdict::Missed;
         let mut found = is_missed.then(|| fullest(&variant, &judgement)).flatten();
         // A diagnosis takes a run, which only a confirmed overload is worth.

@@ -9,7 +9,7 @@ use crate::measure::combine::Combined;
 use crate::measure::exhausted::Exhaustion;
 use crate::measure::explain::limits::written_limits;
 use crate::measure::figures::kind;
-use crate::measure::metrics::Metric;
+use crate::measure::metrics::{Metric, Metrics};
 use crate::measure::objectives;
 use crate::measure::observed::{Observed, Pooled};
 use crate::measure::sample::{Sample, Tally};
@@ -202,7 +202,7 @@ fn record(
     let profiles = std::mem::take(&mut combined.pooled.profiles);
     let tails = PooledProfiles::tails(&times);
     combined.pooled = Pooled::default();
-    let metrics = Metric::of_parts(parts, &Wanted::ALL);
+    let metrics = Metrics::of_parts(parts, &Wanted::ALL);
     let mut tally = Tally::of(simulator.model, &metrics, &replications, &mut times);
     let within_run = match &*replications {
         [simulated] if simulator.single => within_run(&metrics, simulated, &mut tally),
@@ -215,7 +215,7 @@ fn record(
     let slo = objectives::records(simulator.model, &sample, stopped.is_none());
     let records = (0..metrics.len()).map(|at| sample.record(at)).collect();
     drop(sample);
-    let metrics = by_name(metrics, records);
+    let metrics = by_name(metrics.list, records);
     if stopped.is_none() {
         if let Some(fault) = tally.seldom().next() {
             // An unclear objective says the same.
