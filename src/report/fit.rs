@@ -1,7 +1,7 @@
 //! The page of `fit`: the values that were found, how sure they are, and the figures with them.
 
-use crate::document::{Document, Role, Table};
-use crate::page::Page;
+use crate::media::document::{Document, Role, Table};
+use crate::media::page::Page;
 use crate::style::{Style, Tone};
 use crate::validation;
 use study::fit::{Fit, FittedValue};

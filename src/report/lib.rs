@@ -3,46 +3,45 @@
 //!
 //! Everything here turns a record of `study` into text or bytes. It neither reads nor writes files and does not
 //! print, and the same record gives the same bytes.
+//!
+//! The modules are floors, and each uses only those below it: `units`, `style` and `words`; `media`; the `sections` that
+//! commands share; then a module for each command. This file gives their items the public paths.
 
-pub mod assumptions;
-mod availability;
 mod capacity;
 mod change;
-pub mod chart;
-mod columns;
 mod compare;
-pub mod csv_files;
-mod csv_writer;
-mod document;
-mod export;
+mod explain;
 pub mod fit;
 #[cfg(test)]
 mod fixture;
-mod html;
-mod interval;
-mod page;
-mod parquet_table;
+#[cfg(test)]
+mod floors;
+mod media;
 mod review;
-mod shorten;
+mod run;
+mod sections;
 mod size;
-mod sparkline;
 mod stability;
 mod style;
 mod sweep;
-pub mod text;
 mod trace;
 mod tune;
 mod units;
 pub mod validation;
+pub mod view;
 mod weakest;
+mod words;
 
 pub use capacity::{capacity_document, capacity_files, capacity_html, capacity_page};
 pub use change::{change_document, change_files, change_html, change_markdown, change_page};
 pub use compare::{compare_document, compare_files, compare_html, compare_markdown, compare_page};
-pub use document::{Document, code_block};
-pub use export::{export_document, export_page};
-pub use html::{About, html, view};
+pub use media::document::{Document, code_block};
+pub use media::html::About;
+pub use media::{Error, File};
 pub use review::{review_document, review_files, review_html, review_page};
+pub use run::{csv_files, files, tables};
+pub use sections::advice::{export_document, export_page};
+pub use sections::assumptions;
 pub use size::{size_document, size_files, size_html, size_page};
 pub use stability::{stability_document, stability_files, stability_html, stability_page};
 pub use style::Style;
@@ -51,71 +50,41 @@ pub use trace::{trace_document, trace_files, trace_page};
 pub use tune::{tune_document, tune_files, tune_html, tune_page};
 pub use weakest::{weakest_document, weakest_files, weakest_html, weakest_page};
 
-use crate::chart::Chart;
-use study::record::RunRecord;
+use study::folder::SavedResult;
 
-/// A file of a run: its name, without a folder, and its content.
-#[derive(Clone, PartialEq, Debug)]
-pub struct File {
-    /// `summary.csv`, `latency.png`, ….
-    pub name: String,
-    /// Its contents.
-    pub bytes: Vec<u8>,
+/// The charts of each command, as SVG and PNG.
+pub mod chart {
+    pub use crate::capacity::chart::draw as capacity;
+    pub use crate::change::chart::draw as change;
+    pub use crate::compare::chart::draw as differences;
+    pub use crate::media::chart::Chart;
+    pub use crate::review::deck::draw as review;
+    pub use crate::run::chart::draw as all;
+    pub use crate::size::chart::draw as size;
+    pub use crate::stability::chart::draw as stability;
+    pub use crate::sweep::chart::draw as sweep;
+    pub use crate::tune::chart::draw as tune;
+    pub use crate::weakest::chart::draw as weakest;
 }
 
-impl File {
-    pub(crate) fn new(name: &str, bytes: Vec<u8>) -> Self {
-        let name = name.to_owned();
-        Self { name, bytes }
+/// The pages of a run, of its explanation and of its replay.
+pub mod text {
+    pub use crate::explain::cures::cure_files;
+    pub use crate::explain::details::{explanation, explanation_document};
+    pub use crate::run::text::{
+        document, document_in, files, page, page_in, replay, replay_document,
+    };
+}
+
+/// The report about the content of a folder.
+pub fn html(found: &SavedResult, about: &About) -> String {
+    match found {
+        SavedResult::Run(run) => run::html::report(run, about),
+        SavedResult::Sweep(sweep) => sweep::sweep_report(&sweep.outline, &sweep.record).html(about),
+        SavedResult::Comparison(record) => compare_html(record, about),
+        SavedResult::Capacity(record) => capacity_html(record, about),
+        SavedResult::Stability(record) => stability_html(record, about),
     }
-}
-
-/// The items with the same key, in the order in which the keys first occur.
-fn by_key<K: PartialEq, T>(items: impl IntoIterator<Item = (K, T)>) -> Vec<(K, Vec<T>)> {
-    let mut groups: Vec<(K, Vec<T>)> = Vec::new();
-    for (key, item) in items {
-        match groups.iter_mut().find(|(known, _)| *known == key) {
-            Some((_, all)) => all.push(item),
-            None => groups.push((key, vec![item])),
-        }
-    }
-    groups
-}
-
-/// Why a file could not be created; always a defect of this crate.
-#[derive(Debug, thiserror::Error)]
-pub enum Error {
-    /// A table could not be formed.
-    #[error("cannot create a CSV table: {0}")]
-    Csv(#[from] csv::Error),
-    /// A typed table could not be formed.
-    #[error("cannot create a Parquet table: {0}")]
-    Parquet(#[from] snap::Error),
-    /// A chart could not be drawn.
-    #[error("cannot draw a chart: {0}")]
-    Chart(String),
-}
-
-/// Every table and chart of a run, in the order in which people look for them.
-///
-/// # Errors
-/// When a table or a chart cannot be formed, which is a defect of this crate.
-pub fn files(record: &RunRecord) -> Result<Vec<File>, Error> {
-    let mut files = tables(record)?;
-    files.extend(chart::all(record)?.into_iter().flat_map(Chart::files));
-    Ok(files)
-}
-
-/// The tables among the [`files`] of a run, which take much less time than its charts.
-///
-/// # Errors
-/// Only by a bug.
-pub fn tables(record: &RunRecord) -> Result<Vec<File>, Error> {
-    let mut files = csv_files::figures(record)?;
-    let timeseries = File::new("timeseries.csv", csv_files::timeseries(record)?);
-    // After `summary.csv`.
-    files.insert(1, timeseries);
-    Ok(files)
 }
 
 /// What only the other crates of stormglass need. It may change in any release.
@@ -123,12 +92,13 @@ pub fn tables(record: &RunRecord) -> Result<Vec<File>, Error> {
 pub mod internal {
     pub use crate::capacity::designs::{designs_document, designs_file};
     pub use crate::compare::ranking::{ranking_document, ranking_files};
-    pub use crate::text::diagnosis::diagnosis_document;
+    pub use crate::explain::diagnosis::diagnosis_document;
     pub use crate::weakest::verbose_weakest_document;
 
-    use crate::page::Page;
+    use crate::media::document::Document;
+    use crate::media::page::Page;
+    use crate::media::{Error, File};
     use crate::style::{Style, Tone};
-    use crate::{Document, Error, File, chart};
     use study::fit::FittedValue;
 
     /// [`crate::fit::summary`] without a verdict.
@@ -167,7 +137,7 @@ pub mod internal {
 
     /// A document as a report.
     pub fn html(document: &Document, title: Option<&str>) -> String {
-        document.html(&crate::About {
+        document.html(&crate::media::html::About {
             title: title.map(str::to_owned),
             manifest: None,
         })
@@ -196,17 +166,20 @@ pub mod internal {
         }) else {
             return Ok(Vec::new());
         };
-        let mut picture = chart::slow_requests::picture(tail);
+        let mut picture = crate::explain::chart::picture(tail);
         picture.source = model.to_owned();
-        Ok(chart::slide::draw(&picture, "")?.files().into())
+        Ok(crate::media::chart::slide::draw(&picture, "")?
+            .files()
+            .into())
     }
 
     /// The group of the known answers that only repeat an input of their model.
-    pub const REPEATED_INPUT: &str = "input";
+    pub const REPEATED_INPUT: &str = crate::validation::REPEATED_INPUT;
 
     /// Notes as paragraphs of Markdown, each after an empty line, in which users' names stay text.
     pub fn markdown_notes(notes: &[String]) -> String {
-        let paragraph = |note: &String| crate::Document::write(|doc| doc.say(note)).markdown();
+        let paragraph =
+            |note: &String| crate::media::document::Document::write(|doc| doc.say(note)).markdown();
         notes
             .iter()
             .map(|note| format!("\n{}", paragraph(note)))

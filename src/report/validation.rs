@@ -1,11 +1,13 @@
 //! Simulated figures beside known ones.
 
-use crate::document::{Cell, Document, Media, Table};
-use crate::internal::REPEATED_INPUT;
-use crate::page::Page;
+use crate::media::document::{Cell, Document, Media, Table};
+use crate::media::page::Page;
 use crate::style::{Style, Tone};
 use crate::units::{NOTHING, figure};
 use study::validation::{CheckedFigure, median_error};
+
+/// The group of the known answers that only repeat an input of their model.
+pub(crate) const REPEATED_INPUT: &str = "input";
 
 /// [`document`] for the terminal.
 pub fn page(comparisons: &[CheckedFigure], style: &Style) -> String {

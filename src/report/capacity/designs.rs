@@ -1,12 +1,13 @@
 //! The capacities of several designs, side by side.
 
+use super::chart;
 use super::page::answer;
-use crate::columns::DataTable;
-use crate::document::{Cell, Document, Media, Table};
-use crate::html::capital;
+use crate::media::data::DataTable;
+use crate::media::document::{Cell, Document, Media, Table};
+use crate::media::{Error, File};
 use crate::style::Tone;
 use crate::units::{load, three_digits};
-use crate::{Error, File, chart};
+use crate::words::capital;
 use study::capacity::{Capacity, Case};
 
 /// A design by its name. The first is the baseline.
@@ -60,7 +61,7 @@ pub fn designs_document(designs: &[Design<'_>]) -> Document {
         doc.only(Media::HTML, |doc| {
             doc.section("curve", &format!("Latency against load of {baseline}"))
         });
-        doc.pictures(chart::of_capacity(first));
+        doc.pictures(chart::pictures(first));
     })
 }
 

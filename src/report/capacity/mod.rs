@@ -1,15 +1,15 @@
 //! A capacity as files and charts: the answer in words, and the curve as a table, CSV and charts.
 
-pub(crate) mod bottleneck;
+pub(crate) mod chart;
 pub(crate) mod designs;
 mod page;
 
 pub(crate) use page::{FARTHEST, is_overloaded, misses_at_any_load, name};
 pub use page::{capacity_document, capacity_html, capacity_page};
 
-use crate::chart::Chart;
-use crate::columns::{Cells, DataTable};
-use crate::{Error, File, chart};
+use crate::media::chart::Chart;
+use crate::media::data::{Cells, DataTable};
+use crate::media::{Error, File};
 use study::Unit;
 use study::capacity::{Capacity, LoadRecord};
 use study::record::Estimate;
@@ -20,7 +20,7 @@ use study::record::Estimate;
 /// When one cannot be formed, which is a defect of this crate.
 pub fn capacity_files(record: &Capacity) -> Result<Vec<File>, Error> {
     let mut files = tables(record)?;
-    files.extend(chart::capacity(record)?.into_iter().flat_map(Chart::files));
+    files.extend(chart::draw(record)?.into_iter().flat_map(Chart::files));
     Ok(files)
 }
 

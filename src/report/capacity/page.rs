@@ -1,16 +1,17 @@
 //! The document of a capacity: the answer for the system as it is and for each loss, then the curves.
 
-use crate::chart::plot::ValueFormat;
+use super::chart;
 use crate::compare::sentences::Amount;
-use crate::document::{Cell, Document, Media, Role, Table};
-use crate::html::capital;
-use crate::interval::half_width;
-use crate::style::{Tone, verdict_mark};
+use crate::media::chart::plot::ValueFormat;
+use crate::media::document::{Cell, Document, Media, Role, Table};
+use crate::media::html::About;
+use crate::style::{Style, Tone, verdict_mark};
+use crate::units::interval::half_width;
 use crate::units::{
     self, availability, figure, joined, load, load_between, load_so_far, milliseconds,
     objective_name, only_if, percent, quoted, rate, required, seconds, three_digits,
 };
-use crate::{About, Style, chart};
+use crate::words::capital;
 use study::Unit;
 use study::capacity::{Capacity, Case, LoadRecord, Outcome};
 use study::objectives::{Objective, Verdict};
@@ -53,7 +54,7 @@ pub fn capacity_document(record: &Capacity) -> Document {
             doc.text(Role::Verdict(sign), tone, 2, &headline);
             doc.items(4, &details);
         }
-        crate::assumptions::write(record.assumptions.as_ref(), doc);
+        crate::sections::assumptions::write(record.assumptions.as_ref(), doc);
         doc.violations(record.violations);
         doc.warnings(record.stopped.as_slice());
         let (shown, others) = record
@@ -63,7 +64,7 @@ pub fn capacity_document(record: &Capacity) -> Document {
         doc.only(Media::HTML, |doc| doc.warnings(others));
         doc.more(others.len(), 0, "warnings in capacity.json");
         doc.html_section("curve", "Latency against load");
-        doc.pictures(chart::of_capacity(record));
+        doc.pictures(chart::pictures(record));
         doc.html_section("loads", "All loads");
         for (at, case) in record.cases.iter().enumerate() {
             doc.only(Media::in_summary_if(!misses_at_any_load(case)), |doc| {
@@ -120,7 +121,7 @@ pub(super) fn answer(record: &Capacity, case: &Case) -> ((Tone, String), Vec<Str
         limits,
         shortfall(record, case),
         degraded,
-        busiest.map(super::bottleneck::words),
+        busiest.map(crate::words::bottleneck::words),
         relief,
         lost,
         unaware,
@@ -200,7 +201,7 @@ fn headline(record: &Capacity, case: &Case) -> (Tone, String) {
         (Outcome::Found, Some(capacity), Some(low), Some(high)) => {
             let found = load_between(capacity, low, high);
             let own = load(record.own_load);
-            match crate::assumptions::of_capacity(record, case) {
+            match crate::sections::assumptions::of_capacity(record, case) {
                 Some(range) => (Tone::Warning, format!("{found} as assumed; {range}")),
                 None if is_overloaded(record, case) => (
                     Tone::Bad,

@@ -1,8 +1,8 @@
 use super::{capacity_files, capacity_page};
-use crate::Style;
-use crate::chart::picture::Body;
-use crate::chart::plot::Plot;
-use crate::chart::slide::tests::says;
+use crate::media::chart::picture::Body;
+use crate::media::chart::plot::Plot;
+use crate::media::chart::slide::tests::says;
+use crate::style::Style;
 use study::Unit;
 use study::capacity::{
     Bottleneck, Bounded, Capacity, Case, Latencies, LoadRecord, ObjectiveAtLoad, Outcome, Resource,
@@ -281,7 +281,7 @@ fn charts_are_drawn_whatever_was_found() {
         };
     }
     for record in [record(), empty] {
-        for chart in crate::chart::capacity(&record).unwrap() {
+        for chart in super::chart::draw(&record).unwrap() {
             assert!(chart.svg.starts_with("<svg"), "{}", chart.name);
             assert!(chart.svg.contains("<title>"), "{}", chart.name);
         }
@@ -290,7 +290,7 @@ fn charts_are_drawn_whatever_was_found() {
 
 #[test]
 fn charts_mark_the_load_of_today() {
-    let about = crate::About {
+    let about = crate::media::html::About {
         title: None,
         manifest: None,
     };
@@ -334,7 +334,7 @@ fn without_a_zone() -> Capacity {
 }
 
 fn plots(record: &Capacity, chart: usize) -> Vec<Plot> {
-    match crate::chart::of_capacity(record).remove(chart).body {
+    match super::chart::pictures(record).remove(chart).body {
         Body::Column(plots) => plots,
         other => panic!("{other:?}"),
     }
@@ -362,7 +362,7 @@ fn loads_that_miss_any_objective_look_missed() {
         assert_eq!(curves[0].missed, [[false; 9].as_slice(), &[true]].concat());
         assert_eq!(curves[1].missed, [true; 12]);
     }
-    let latency = &crate::chart::of_capacity(&record)[0];
+    let latency = &super::chart::pictures(&record)[0];
     for text in [
         "misses an SLO",
         "without zone:a: up to 99 % fail",
@@ -372,7 +372,7 @@ fn loads_that_miss_any_objective_look_missed() {
     }
     let page = crate::html(
         &study::folder::SavedResult::Capacity(Box::new(record)),
-        &crate::About::default(),
+        &crate::media::html::About::default(),
     );
     assert_eq!(page.matches("<path class=\"missed\"").count(), 4);
 }

@@ -1,5 +1,7 @@
 //! A comparison as files: verdicts in words, their figures, tables and a chart.
 
+pub(crate) mod chart;
+mod over_time;
 pub(crate) mod overall;
 mod page;
 pub(crate) mod ranking;
@@ -8,8 +10,8 @@ pub(crate) mod sentences;
 pub(crate) use page::{changes, verdicts, with_opening};
 pub use page::{compare_document, compare_html, compare_markdown, compare_page};
 
-use crate::columns::DataTable;
-use crate::{Error, File, chart};
+use crate::media::data::DataTable;
+use crate::media::{Error, File};
 use study::compare::{Comparison, SettingRecord};
 
 /// The tables and the chart of a comparison.
@@ -18,7 +20,7 @@ use study::compare::{Comparison, SettingRecord};
 /// When one cannot be formed, which is a defect of this crate.
 pub fn compare_files(record: &Comparison) -> Result<Vec<File>, Error> {
     let mut files = vec![difference_table(record)?, replications(record)?];
-    files.extend(chart::differences(record)?.files());
+    files.extend(chart::draw(record)?.files());
     Ok(files)
 }
 

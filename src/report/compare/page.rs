@@ -1,15 +1,16 @@
 //! The document of a comparison: the changes of each setting, the verdicts, then the figures.
 
+use super::chart;
 use super::overall::{Overall, overall};
 use super::sentences::cascade;
 use super::sentences::{
     consistency, effect_size, is_doubtful, is_load, is_significant, metric, p_value, repeated_call,
     several, signed, verdict,
 };
-use crate::document::{Cell, Document, Media, Table};
-use crate::style::{Tone, verdict_mark};
+use crate::media::document::{Cell, Document, Media, Table};
+use crate::media::html::About;
+use crate::style::{Style, Tone, verdict_mark};
 use crate::units::{NOTHING, bound, figure, plural, seconds, three_digits};
-use crate::{About, Style, chart};
 use study::compare::{Comparison, Difference, SettingRecord, Verdict};
 use study::objectives::{self, ObjectiveVerdict};
 
@@ -75,13 +76,13 @@ pub(crate) fn with_opening(
         let names = Vec::from_iter(rest.iter().map(|setting| &*setting.name));
         doc.only(Media::HTML, |doc| doc.title(&against(&names.join(", "))));
         opening(doc);
-        crate::assumptions::write(record.assumptions.as_ref(), doc);
+        crate::sections::assumptions::write(record.assumptions.as_ref(), doc);
         doc.violations(record.violations);
         doc.warnings(record.stopped.as_slice());
         doc.warnings(&warnings(record));
         sections(doc);
         doc.html_section("differences", "Differences");
-        doc.pictures(vec![chart::of_comparison(record)]);
+        doc.pictures(vec![chart::picture(record)]);
         settings(record, doc);
         doc.html_section("figures", "Metrics");
         for (at, setting) in rest.iter().enumerate() {
@@ -100,7 +101,7 @@ pub(crate) fn with_opening(
         if record.differences.iter().any(|it| {
             it.metric.ends_with(".lost") && it.metric.starts_with("queues.") && is_significant(it)
         }) {
-            doc.note(&format!("delay: {}", crate::text::LOST_MESSAGES));
+            doc.note(&format!("delay: {}", crate::words::slo::LOST_MESSAGES));
         }
         let runs = plural(record.replications.into(), "replication");
         let seed = record.seed;
@@ -186,7 +187,7 @@ pub(super) fn by_importance<'r>(record: &'r Comparison, of: &SettingRecord) -> V
 /// The sign of a difference, its word, and their colour.
 pub(super) fn mark(record: &Comparison, d: &Difference) -> (&'static str, &'static str, Tone) {
     match d.verdict {
-        _ if crate::assumptions::depends(record, d) => ("?", "depends", Tone::Warning),
+        _ if crate::sections::assumptions::depends(record, d) => ("?", "depends", Tone::Warning),
         Verdict::Better if is_load(record, d) => ("→", "more", Tone::Plain),
         Verdict::Worse if is_load(record, d) => ("→", "less", Tone::Plain),
         Verdict::Better if is_doubtful(record, d) => ("!", "in part", Tone::Warning),

@@ -4,13 +4,15 @@ use super::page::{by_importance, changes, compare_document, mark, pairs, warning
 use super::sentences::{
     cascade, harm, is_load, is_significant, metric, repeated_call, several, verdict,
 };
-use crate::columns::DataTable;
-use crate::document::{Cell, Document, Media, Table};
-use crate::shorten::broken;
+use super::{chart, over_time};
+use crate::media::chart::slide;
+use crate::media::data::DataTable;
+use crate::media::document::{Cell, Document, Media, Table};
+use crate::media::{Error, File};
 use crate::style::{Tone, verdict_mark};
 use crate::units::only_if;
 use crate::units::{figure, listed, plural, quoted, recovered_of, recovery_time};
-use crate::{Error, File, chart};
+use crate::words::shorten::broken;
 use itertools::Itertools;
 use std::collections::BTreeMap;
 use study::Better;
@@ -40,7 +42,7 @@ pub fn ranking_document(record: &Comparison, ranking: &Ranking, verbose: bool) -
             |doc| ranked.write(MAX_METRICS, doc),
             |doc| {
                 doc.html_section("time", "Over time");
-                doc.pictures(chart::settings::picture(record, ranking));
+                doc.pictures(over_time::picture(record, ranking));
                 doc.html_section("pairs", "Pairs");
                 pairs(record, doc);
             },
@@ -51,7 +53,7 @@ pub fn ranking_document(record: &Comparison, ranking: &Ranking, verbose: bool) -
         Document::write(|doc| {
             doc.is_comment = true;
             ranked.write(metrics, doc);
-            crate::assumptions::write(record.assumptions.as_ref(), doc);
+            crate::sections::assumptions::write(record.assumptions.as_ref(), doc);
             doc.warnings(record.stopped.as_slice());
             doc.warnings(&warnings[..warnings.len().min(shown)]);
             let runs = plural(record.replications.into(), "replication");
@@ -94,8 +96,8 @@ pub fn ranking_files(record: &Comparison, ranking: &Ranking) -> Result<Vec<File>
         .text("metric", |(_, name, _)| name)
         .estimate("mean", |(.., value)| value);
     let mut files = vec![table.csv("ranking")?];
-    if let Some(picture) = chart::settings::picture(record, ranking) {
-        files.extend(chart::slide::draw(&picture, &chart::alarm::of_comparison(record))?.files());
+    if let Some(picture) = over_time::picture(record, ranking) {
+        files.extend(slide::draw(&picture, &chart::alarm(record))?.files());
     }
     Ok(files)
 }

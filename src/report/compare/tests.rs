@@ -1,7 +1,7 @@
 use super::sentences::{Amount, metric, sentence};
 use super::{compare_files, compare_page};
-use crate::Style;
-use crate::chart::slide::tests::labels;
+use crate::media::chart::slide::tests::labels;
+use crate::style::Style;
 use study::compare::{Comparison, Correction, Difference, FullAnswers, SettingRecord, Verdict};
 use study::objectives::{self, Compliance};
 use study::{Better, Unit};
@@ -247,7 +247,7 @@ fn charts_of_any_size_are_drawn() {
         many(9),
         many(60),
     ] {
-        let texts = labels(&crate::chart::of_comparison(&record), "");
+        let texts = labels(&super::chart::picture(&record), "");
         let has_zero = texts.iter().any(|label| label.text == "0");
         assert_eq!(has_zero, !record.differences.is_empty());
     }
@@ -264,7 +264,7 @@ fn a_report_is_not_green_for_a_setting_that_is_better_but_misses_its_objectives(
         });
         crate::html(
             &study::folder::SavedResult::Comparison(Box::new(record)),
-            &crate::About::default(),
+            &crate::media::html::About::default(),
         )
     };
     assert!(

@@ -58,7 +58,7 @@ impl Action {
     /// `Now: scale …`.
     pub(super) fn line(&self) -> String {
         let when = only_if(self.when != ANY_TIME, self.when.as_str());
-        crate::html::capital(&joined(&[when, &self.change], ": "))
+        crate::words::capital(&joined(&[when, &self.change], ": "))
     }
 
     pub(super) fn is_abridged(&self) -> bool {

@@ -4,12 +4,12 @@ use super::dates;
 use super::slides::{self, demand};
 use super::words::{self, load, whole_percent};
 
-use crate::document::{Cell, Document, Table};
-use crate::html::capital;
+use crate::media::document::{Cell, Document, Table};
 use crate::size::what;
 use crate::style::verdict_mark;
 use crate::units::{figure, listed, seconds, three_digits};
 use crate::weakest::rates;
+use crate::words::capital;
 use itertools::Itertools;
 use study::Unit;
 use study::review::{Measurements, Overload, Review, ReviewOutcome, SLOWER, SURGE, Trouble};
@@ -79,7 +79,9 @@ fn assumed(record: &Review, doc: &mut Document) {
         doc.say("The model marks none of its values as assumed.");
     }
     list(&record.warnings, doc);
-    doc.embed(crate::assumptions::draw(record.assumptions.as_ref()));
+    doc.embed(crate::sections::assumptions::draw(
+        record.assumptions.as_ref(),
+    ));
     Table::of(record.assumptions.iter().flat_map(|it| &it.values))
         .id("values")
         .column("assumed value", |it| &*it.path)

@@ -2,7 +2,8 @@
 
 use super::actions::{self, MAX_ACTIONS};
 use super::{summary, words};
-use crate::html::{capital, notes, prose};
+use crate::media::html::{notes, prose};
+use crate::words::capital;
 use maud::{Markup, html};
 use study::review::Review;
 

@@ -3,6 +3,7 @@
 mod actions;
 pub(crate) mod costs;
 mod dates;
+pub(crate) mod deck;
 mod findings;
 mod first_screen;
 mod recommendations;
@@ -12,12 +13,13 @@ pub(crate) mod summary;
 mod tests;
 pub(crate) mod words;
 
-use crate::chart::{self, Chart};
-use crate::columns::DataTable;
-use crate::document::{Document, Media, Role, Table};
-use crate::html::capital;
+use crate::media::chart::Chart;
+use crate::media::data::DataTable;
+use crate::media::document::{Document, Media, Role, Table};
+use crate::media::html::About;
+use crate::media::{Error, File};
 use crate::style::{Style, Tone, verdict_mark};
-use crate::{About, Error, File};
+use crate::words::capital;
 use study::review::{Concern, Review};
 
 /// With the list of its files, a review then takes at most 40 lines.
@@ -88,7 +90,7 @@ fn document(record: &Review, findings: usize, actions: usize) -> Document {
         }
         doc.say(&actions::totals(record, actions).join(" "));
         doc.only(Media::MARKDOWN, |doc| {
-            crate::export::section(&record.advice, doc)
+            crate::sections::advice::section(&record.advice, doc)
         });
         doc.gap();
         if let Some(downtime) = slides::downtime::slide(record) {
@@ -113,9 +115,9 @@ fn document(record: &Review, findings: usize, actions: usize) -> Document {
 pub fn review_files(record: &Review) -> Result<Vec<File>, Error> {
     let report = review_html(record, &About::default());
     let mut files = vec![File::new("review.html", report.into_bytes())];
-    let deck = chart::slide::review::deck(record, &slides::all(record))?;
+    let deck = deck::deck(record, &slides::all(record))?;
     files.push(File::new("review.pptx", deck));
-    files.extend(crate::export::patches(&record.advice, 1));
+    files.extend(crate::sections::advice::patches(&record.advice, 1));
     let table = DataTable::of(&record.recommendations)
         .text("against", |it| it.against.name())
         .text("change", |it| &it.change)
@@ -134,6 +136,6 @@ pub fn review_files(record: &Review) -> Result<Vec<File>, Error> {
         .number("added_cost", |fix| fix.added_cost)
         .number("lowers_capacity_to", |fix| fix.lowers_capacity_to);
     files.push(table.csv("recommendations")?);
-    files.extend(chart::review(record)?.into_iter().flat_map(Chart::files));
+    files.extend(deck::draw(record)?.into_iter().flat_map(Chart::files));
     Ok(files)
 }

@@ -4,13 +4,13 @@ use super::actions::{self, Action};
 use super::costs::{self, HORIZON, TODAY};
 use super::findings::list;
 use super::slides::needs;
-use crate::document::{Cell, Document, Table};
-use crate::export::DIFF;
-use crate::html::{capital, command, prose, source};
+use crate::media::document::{Cell, Document, Table};
+use crate::media::html::{command, prose, source};
 use crate::review::words::{self, load, minutes};
-use crate::size::PATCH;
+use crate::sections::advice::{DIFF, PATCH};
 use crate::style::{Tone, verdict_mark};
 use crate::units::listed;
+use crate::words::capital;
 use maud::{Markup, html};
 use study::advice::Advice;
 use study::objectives::Verdict;
@@ -64,7 +64,7 @@ fn recommendation(record: &Review, it: &Recommendation) -> Markup {
 
 fn advice(advice: &Advice) -> Markup {
     let export = advice.export.as_ref();
-    let lines = export.into_iter().flat_map(crate::export::lines);
+    let lines = export.into_iter().flat_map(crate::sections::advice::lines);
     let lines = Vec::from_iter(lines.map(|(name, _, text)| format!("{name}: {text}")));
     html! { (Document::write(|doc| list(&lines, doc)).markup()) details {
         summary { "To try it" }

@@ -64,7 +64,7 @@ pub(crate) fn headline(record: &Review) -> (Tone, String) {
     let but =
         missed_goal(record).map(|case| format!(", but not with {}", words::any_lost(case.name())));
     let text = chain([verdict + &but.unwrap_or_default()], first).join("; ");
-    (tone, crate::html::capital(&text))
+    (tone, crate::words::capital(&text))
 }
 
 /// The loss that was asked for, or else the smallest one, if the peak meets the SLOs only without it.
@@ -83,7 +83,7 @@ pub(crate) fn concerns(record: &Review) -> Vec<String> {
     let in_headline = usize::from(record.outcome != ReviewOutcome::Unfinished);
     let others = findings(record).into_iter().skip(in_headline);
     others
-        .map(|text| format!("{}.", crate::html::capital(&text)))
+        .map(|text| format!("{}.", crate::words::capital(&text)))
         .collect()
 }
 
@@ -131,7 +131,10 @@ fn shortage(record: &Review) -> Option<String> {
         }
         Some(_) if baseline.holds => lasts(record),
         Some(limit) => Some(format!("its capacity is only {}", load(limit))),
-        None => baseline.objectives.first().map(crate::size::measured),
+        None => baseline
+            .objectives
+            .first()
+            .map(crate::words::search::measured),
     }
 }
 
@@ -251,7 +254,7 @@ fn baseline(record: &Review) -> Option<Tile> {
         let missed = cases(row, false).map(|cases| format!("missed {cases}"));
         missed.or(cases(row, true).map(|cases| format!("also {cases}")))
     } else {
-        trial.objectives.first().map(crate::size::measured)
+        trial.objectives.first().map(crate::words::search::measured)
     };
     let name = match row.level {
         _ if !record.has_objectives => "Default SLOs",

@@ -316,7 +316,7 @@ pub(crate) fn recovery(surge: &Overload) -> String {
         ),
         None => format!("has not recovered after {watched}"),
     };
-    let harm = surge.harm.iter().map(crate::size::measured);
+    let harm = surge.harm.iter().map(crate::words::search::measured);
     [recovery].into_iter().chain(harm).join(", with ")
 }
 

@@ -1,12 +1,13 @@
 //! A stability as files: the boundaries in words, and the map as a table, CSV and a heat map.
 
+pub(crate) mod chart;
 mod page;
 
 pub(crate) use page::{named, outcome, own_state};
 pub use page::{stability_document, stability_html, stability_page};
 
-use crate::columns::{Cells, DataTable};
-use crate::{Error, File, chart};
+use crate::media::data::{Cells, DataTable};
+use crate::media::{Error, File};
 use study::stability::{Cell, SettingRecord, Stability, TriggerRecord};
 
 /// The table and the map of a stability.
@@ -15,7 +16,7 @@ use study::stability::{Cell, SettingRecord, Stability, TriggerRecord};
 /// When one cannot be formed, which is a defect of this crate.
 pub fn stability_files(record: &Stability) -> Result<Vec<File>, Error> {
     let mut files = tables(record)?;
-    files.extend(chart::stability(record)?.files());
+    files.extend(chart::draw(record)?.files());
     Ok(files)
 }
 

@@ -1,13 +1,14 @@
 //! The document of a stability: the boundaries first, then the map, a row for each load.
 
 use super::cells;
-use crate::chart::plot::ValueFormat;
-use crate::document::{Cell, Document, Media, Role, Table};
-use crate::style::Tone;
+use super::chart;
+use crate::media::chart::plot::ValueFormat;
+use crate::media::document::{Cell, Document, Media, Role, Table};
+use crate::media::html::About;
+use crate::style::{Style, Tone};
 use crate::units::{
     NOTHING, load, load_between, load_so_far, milliseconds, percent, plural, seconds,
 };
-use crate::{About, Style, chart};
 use study::stability::{self, Boundary, Outcome, SettingRecord, Stability, State, TriggerRecord};
 
 /// A smaller share of degraded answers is only in the files.
@@ -45,7 +46,7 @@ pub fn stability_document(record: &Stability) -> Document {
         doc.warnings(record.stopped.as_slice());
         doc.warnings(&record.warnings);
         doc.html_section("map", "Map");
-        doc.pictures(vec![chart::of_stability(record)]);
+        doc.pictures(vec![chart::picture(record)]);
         for setting in record.settings.iter().filter(|s| !s.triggers.is_empty()) {
             doc.only(Media::SUMMARY, |doc| map(record, setting, doc));
         }

@@ -1,6 +1,6 @@
 use super::{stability_files, stability_page};
-use crate::Style;
-use crate::chart::slide::tests::labels;
+use crate::media::chart::slide::tests::labels;
+use crate::style::Style;
 use study::record::Estimate;
 use study::stability::{Boundary, Cell, Outcome, SettingRecord, Stability, State, TriggerRecord};
 use unicode_width::UnicodeWidthStr;
@@ -194,7 +194,7 @@ fn the_table_has_a_row_for_each_load_and_trigger() {
 #[test]
 fn a_map_is_drawn_however_many_rows_it_has() {
     for triggers in [1, 36] {
-        let labels = labels(&crate::chart::of_stability(&record(triggers)), "");
+        let labels = labels(&super::chart::picture(&record(triggers)), "");
         let count = |text| labels.iter().filter(|label| label.text == text).count();
         assert_eq!([count("never"), count("3 of 8")], [triggers; 2]);
     }
@@ -203,7 +203,7 @@ fn a_map_is_drawn_however_many_rows_it_has() {
 #[test]
 fn the_slide_says_if_the_load_of_today_is_not_stable() {
     let alarm = |own_load| {
-        crate::chart::alarm::of_stability(&Stability {
+        super::chart::alarm(&Stability {
             own_load,
             ..record(1)
         })

@@ -2,10 +2,10 @@
 
 use super::names::Names;
 use super::ranking::{Criterion, Ranking, Setting, objectives};
-use crate::document::Document;
-use crate::size::metric;
+use crate::media::document::Document;
 use crate::style::Tone;
 use crate::units::{self, figure, only_if, percent, required};
+use crate::words::search::metric;
 use itertools::Itertools;
 use study::objectives::Verdict;
 use study::record::Estimate;

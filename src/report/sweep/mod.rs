@@ -1,6 +1,7 @@
 //! A sweep as tables, as a page for the terminal, and as a report.
 
 mod advice;
+pub(crate) mod chart;
 mod choice;
 #[cfg(test)]
 pub(crate) mod fixture;

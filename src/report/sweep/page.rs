@@ -4,13 +4,11 @@
 
 use super::choice::in_order;
 use super::{Names, Ranking, objectives};
-use crate::Style;
-use crate::document::{Document, Role, Table, WIDE};
-use crate::shorten::broken;
-use crate::shorten::distinct;
-use crate::style::{Tone, verdict_mark};
+use crate::media::document::{Document, Role, Table, WIDE};
+use crate::style::{Style, Tone, verdict_mark};
 use crate::units::{figure, figure_within, only_if, plural};
 use crate::units::{milliseconds, recovery_time};
+use crate::words::shorten::{broken, distinct};
 use itertools::Itertools;
 use std::collections::BTreeSet;
 use study::objectives::Verdict;
@@ -262,7 +260,7 @@ fn shown(record: &SweepRecord, cell: usize, at: usize, has_interval: bool) -> St
     let metric = &record.figures[at];
     let compliance = result.compliance.as_ref();
     let target = compliance.and_then(|compliance| compliance.target(&metric.name));
-    match crate::interval::half_width(estimate).filter(|_| has_interval) {
+    match crate::units::interval::half_width(estimate).filter(|_| has_interval) {
         Some(half) => figure_within(mean, half, metric.unit, target),
         None => figure(mean, metric.unit, target),
     }

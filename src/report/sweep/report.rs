@@ -1,10 +1,10 @@
 //! The report of a sweep: which setting to take, how figures depend on what was varied, and for each cell the command
 //! that reproduces it.
 
+use super::chart;
 use super::page::warnings;
 use super::{Names, Ranking, advice, by_interest};
-use crate::chart::{self};
-use crate::document::{Cell, Document, Table};
+use crate::media::document::{Cell, Document, Table};
 use crate::style::verdict_mark;
 use crate::units::{count, plural};
 use itertools::Itertools;
@@ -25,7 +25,7 @@ pub(crate) fn sweep_report(outline: &Outline, record: &SweepRecord) -> Document 
         doc.violations(record.results.iter().map(|result| result.violations).sum());
         doc.warnings(&warnings(outline, record, 20));
         doc.section("figures", "Charts");
-        let pictures = chart::of_sweep(outline, record, MAX_CHARTS);
+        let pictures = chart::pictures(outline, record, MAX_CHARTS);
         if pictures.is_empty() {
             doc.note("There is one cell, so there is nothing to compare.");
         }

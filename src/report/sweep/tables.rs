@@ -1,8 +1,9 @@
 //! A sweep as tidy tables: one with a row for each cell and metric, one with a row for each replication.
 
-use crate::chart::Chart;
-use crate::columns::{Cells, DataTable, Values};
-use crate::{Error, File, chart};
+use super::chart;
+use crate::media::chart::Chart;
+use crate::media::data::{Cells, DataTable, Values};
+use crate::media::{Error, File};
 use study::sweep::{Method, Outline, SweepRecord, ValueType};
 
 /// The tables of a sweep whose cells are complete, as CSV and Parquet; and
@@ -12,7 +13,7 @@ use study::sweep::{Method, Outline, SweepRecord, ValueType};
 /// When a table or a chart cannot be formed, which is a defect of this crate.
 pub fn sweep_files(outline: &Outline, record: &SweepRecord) -> Result<Vec<File>, Error> {
     let tables = || rayon::join(|| cells(outline, record), || replications(outline, record));
-    let ((cells, replications), charts) = rayon::join(tables, || chart::sweep(outline, record));
+    let ((cells, replications), charts) = rayon::join(tables, || chart::draw(outline, record));
     let mut files = cells?;
     files.extend(replications?);
     files.extend(charts?.into_iter().flat_map(Chart::files));

@@ -3,7 +3,8 @@
 
 use super::fixture::{Axis, breakers, grid, judged, swept};
 use super::{Ranking, sweep_document, sweep_page};
-use crate::{Document, Style};
+use crate::media::document::Document;
+use crate::style::Style;
 use study::sweep::{Outline, SweepRecord, ValueType};
 
 const ATTEMPTS: Axis<'_> = (

@@ -9,7 +9,7 @@ mod page;
 mod rows;
 mod summary;
 
-use crate::File;
+use crate::media::File;
 pub use page::{trace_document, trace_page};
 use study::trace::record::Traces;
 

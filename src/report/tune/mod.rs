@@ -1,13 +1,15 @@
 //! The best setting as a document, and as files.
 
+pub(crate) mod chart;
 pub(crate) mod words;
 
-use crate::chart::{self, Chart};
-use crate::columns::{Cells, DataTable};
-use crate::document::{Cell, Document, Media, Table};
-use crate::size::to_try;
+use crate::media::chart::Chart;
+use crate::media::data::{Cells, DataTable};
+use crate::media::document::{Cell, Document, Media, Table};
+use crate::media::html::About;
+use crate::media::{Error, File};
+use crate::sections::advice::to_try;
 use crate::style::{Style, verdict_mark};
-use crate::{About, Error, File};
 use study::tune::{Tested, Tune};
 use words::{advice, best_heading, details, facts, headline, names, title, value, warnings};
 
@@ -30,7 +32,7 @@ pub fn tune_document(record: &Tune) -> Document {
         doc.title(&title(record));
         doc.verdict(headline(record), &details(record));
         doc.html_section("goals", "Goals");
-        doc.pictures(chart::of_tune(record));
+        doc.pictures(chart::pictures(record));
         doc.html_section("setting", "Setting");
         doc.gap();
         let best = |at: usize| record.best.as_ref()?.labels[at].clone();
@@ -102,12 +104,12 @@ fn table<'a>(record: &Tune, settings: &'a [Tested], best: &str) -> Table<(usize,
 /// # Errors
 /// When one cannot be formed, which is a defect of this crate.
 pub fn tune_files(record: &Tune) -> Result<Vec<File>, Error> {
-    let mut files = crate::export::patches(advice(record), 1);
+    let mut files = crate::sections::advice::patches(advice(record), 1);
     files.push(data(record, &record.tried).csv("tune")?);
     if !record.front.is_empty() {
         files.push(data(record, &record.front).csv("front")?);
     }
-    files.extend(chart::tune(record)?.into_iter().flat_map(Chart::files));
+    files.extend(chart::draw(record)?.into_iter().flat_map(Chart::files));
     Ok(files)
 }
 

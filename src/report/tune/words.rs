@@ -1,12 +1,13 @@
 //! The best setting in words, for the terminal, the report and the charts.
 
-use crate::assumptions::side;
 use crate::compare::sentences::Amount;
-use crate::interval::half_width;
-use crate::size::{assumed_stateless, measured, metric, missing_patch, other_answer, setting};
+use crate::sections::advice::missing_patch;
+use crate::sections::assumptions::side;
 use crate::style::Tone;
 use crate::sweep::ending;
+use crate::units::interval::half_width;
 use crate::units::{NOTHING, bound, count, figure, figure_within, listed, only_if, plural};
+use crate::words::search::{assumed_stateless, measured, metric, other_answer, setting};
 use itertools::Itertools;
 use study::advice::Advice;
 use study::objectives::Verdict;

@@ -1,17 +1,19 @@
 //! The smallest sets of faults that hurt, as a document and as files.
 
+pub(crate) mod chart;
 mod tipping;
 mod words;
 
 pub(crate) use words::*;
 
-use crate::chart::{self, Chart};
-use crate::columns::{Cells, DataTable};
-use crate::document::{Cell, Document, Media, Table};
+use crate::media::chart::Chart;
+use crate::media::data::{Cells, DataTable};
+use crate::media::document::{Cell, Document, Media, Table};
+use crate::media::html::About;
+use crate::media::{Error, File};
 use crate::style::Style;
 use crate::units::percent;
 use crate::units::{listed, plural, rate};
-use crate::{About, Error, File};
 use itertools::Itertools;
 use std::cmp::Ordering;
 use study::weakest::Tipping;
@@ -156,7 +158,7 @@ pub fn verbose_weakest_document(record: &Weakest) -> Document {
 
 fn ranking(record: &Weakest, groups: &[Group<'_>], rows: usize, doc: &mut Document) {
     doc.html_section("ranking", "Ranking");
-    doc.pictures(vec![chart::of_weakest(record)]);
+    doc.pictures(vec![chart::picture(record)]);
     doc.gap();
     Table::of(groups.iter().copied())
         .id("weaknesses")
@@ -244,7 +246,7 @@ pub fn weakest_files(record: &Weakest) -> Result<Vec<File>, Error> {
         files.extend(tipping::files(tipping)?);
     }
     if !record.weaknesses.is_empty() {
-        files.extend(Chart::files(chart::weakest(record)?));
+        files.extend(Chart::files(chart::draw(record)?));
     }
     Ok(files)
 }

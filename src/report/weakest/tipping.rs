@@ -1,10 +1,10 @@
 //! Tipping points in words, and as a table.
 
-use crate::columns::DataTable;
-use crate::document::{Document, Role};
+use crate::media::data::DataTable;
+use crate::media::document::{Document, Role};
+use crate::media::{Error, File};
 use crate::style::Tone;
 use crate::units::{listed, only_if, percent, plural, seconds, significant};
-use crate::{Error, File};
 use study::weakest::{Tipping, TippingEffect, TippingPoint};
 
 /// The first so many different tipping points are `detailed`, and so many are `named`.

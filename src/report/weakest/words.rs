@@ -1,13 +1,13 @@
 //! The weakest points in words.
 
-use crate::assumptions::side;
-use crate::capacity::bottleneck;
-use crate::document::Table;
-use crate::size::measured;
+use crate::media::document::Table;
+use crate::sections::assumptions::side;
 use crate::style::Tone;
 use crate::units::{
     NOTHING, count, listed, only_if, period, plural, seconds, significant, three_digits,
 };
+use crate::words::bottleneck;
+use crate::words::search::measured;
 use itertools::Itertools;
 use study::weakest::{Dependence, Kind, Part, Rate, Weakest, WeakestOutcome, Weakness};
 

@@ -1,5 +1,5 @@
 // Offers keys and values at the cursor: while a word is typed, and on Ctrl+Space.
-import { make, one } from "../../report/html/assets/dom.js";
+import { make, one } from "../../report/media/html/assets/dom.js";
 import { cursorLine, LINE_HEIGHT, textArea, typeText } from "./editor.js";
 import { prose } from "./elements.js";
 import { askAbout, model } from "./session.js";

@@ -1,5 +1,5 @@
 // The panel in which the selected part of the model is changed.
-import { all, make, one } from "../../report/html/assets/dom.js";
+import { all, make, one } from "../../report/media/html/assets/dom.js";
 import { connect, removePart } from "./drawing.js";
 import { button, explained, prose, rebuild } from "./elements.js";
 import { changeInWords, fieldsIn } from "./field.js";

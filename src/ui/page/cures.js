@@ -1,5 +1,5 @@
 // Searches for fixes while the user looks at a result, and offers those that it has tried.
-import { make, one } from "../../report/html/assets/dom.js";
+import { make, one } from "../../report/media/html/assets/dom.js";
 import { button, explained, fold, listOf, plural, prose } from "./elements.js";
 import { pause, unlessCancelled } from "./events.js";
 import { giveWayTo, viewed } from "./runs.js";

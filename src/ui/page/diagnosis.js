@@ -1,5 +1,5 @@
 // The cause of the worst trouble, at the box that has it; while the capacity is shown, its bottleneck.
-import { all, make, one } from "../../report/html/assets/dom.js";
+import { all, make, one } from "../../report/media/html/assets/dom.js";
 import { prose, rebuild } from "./elements.js";
 import { keyOfNode } from "./parts.js";
 import { viewed } from "./runs.js";

@@ -1,5 +1,5 @@
 // Errors, warnings and assumed values: as a list below the text, and as marks on its lines.
-import { make, one } from "../../report/html/assets/dom.js";
+import { make, one } from "../../report/media/html/assets/dom.js";
 import { goToPlace, markLines } from "./editor.js";
 import { button, explained, plural } from "./elements.js";
 import { model, outlined, refused } from "./session.js";

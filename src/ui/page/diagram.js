@@ -1,5 +1,5 @@
 // The engine's drawing of the system, made clickable. Of a large system it has only the path of its trouble.
-import { all, one } from "../../report/html/assets/dom.js";
+import { all, one } from "../../report/media/html/assets/dom.js";
 import { drawn, parsed } from "./elements.js";
 import { oneAtATime } from "./events.js";
 import { linkPainter, nodePainter, partLabels } from "./painters.js";

@@ -1,5 +1,5 @@
 // What has changed since the setting before, and whether that makes a difference.
-import { all, make, one } from "../../report/html/assets/dom.js";
+import { all, make, one } from "../../report/media/html/assets/dom.js";
 import { explained, fold, listOf, parsed, plural, prose } from "./elements.js";
 import { compared, comparedSteps, compareWithOpened, viewed } from "./runs.js";
 import { model, opened } from "./session.js";

@@ -1,5 +1,5 @@
 // Keeps the models of this tab over a reload, with their changes.
-import { one } from "../../report/html/assets/dom.js";
+import { one } from "../../report/media/html/assets/dom.js";
 import { notify } from "./elements.js";
 import { oneAtATime, pause } from "./events.js";
 import { stored } from "./file.js";

@@ -1,5 +1,5 @@
 // Adds, connects and removes boxes.
-import { all, one } from "../../report/html/assets/dom.js";
+import { all, one } from "../../report/media/html/assets/dom.js";
 import { button, closeNotice, drawn, notify, notifyOf, prose } from "./elements.js";
 import { parts, selected, selectedPart, selectNext } from "./parts.js";
 import { changed, editModel, outlined, pruned, undo } from "./session.js";

@@ -1,5 +1,5 @@
 // The text of the model: a text area over a copy of its visible lines, which has the colours and the marks.
-import { make, one } from "../../report/html/assets/dom.js";
+import { make, one } from "../../report/media/html/assets/dom.js";
 import { selected } from "./parts.js";
 import { changed, endGesture, model, opened, outlined, setText } from "./session.js";
 

@@ -1,5 +1,5 @@
 // Elements that several parts of the page make.
-import { all, make, one } from "../../report/html/assets/dom.js";
+import { all, make, one } from "../../report/media/html/assets/dom.js";
 import { codeOrControl } from "./hints.js";
 
 /**

@@ -1,5 +1,5 @@
 // The controls of a service, a call, a fault or the objectives.
-import { make } from "../../report/html/assets/dom.js";
+import { make } from "../../report/media/html/assets/dom.js";
 import { button } from "./elements.js";
 import { normalized, stepped } from "./quantity.js";
 import { isEditing } from "./session.js";

@@ -1,5 +1,5 @@
 // Saves the model, and follows what an editor does to its file.
-import { make, one } from "../../report/html/assets/dom.js";
+import { make, one } from "../../report/media/html/assets/dom.js";
 import { button, closeNotice, download, explained, notify, notifyOf } from "./elements.js";
 import { pause, Topic } from "./events.js";
 import { changed, model } from "./session.js";

@@ -1,5 +1,5 @@
 // The first page: patterns to draw from, the shipped questions, and the models that were opened here.
-import { all, make, one } from "../../report/html/assets/dom.js";
+import { all, make, one } from "../../report/media/html/assets/dom.js";
 import { button, closeNotice, drawn, parsed, prose } from "./elements.js";
 import { oneAtATime, unlessCancelled } from "./events.js";
 import { askAbout, modelOf, openModel, opened } from "./session.js";

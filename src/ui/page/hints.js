@@ -1,6 +1,6 @@
 // A hint of the engine names a flag or a command as code. The page shows the control that does the same: each control
 // lists in `data-stands-for` what it stands for.
-import { all, make } from "../../report/html/assets/dom.js";
+import { all, make } from "../../report/media/html/assets/dom.js";
 
 /** @param {HTMLElement} control */
 const hintsOf = control => control.dataset.standsFor?.split(", ") ?? [];

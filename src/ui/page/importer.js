@@ -1,5 +1,5 @@
 // Files that are dropped on the page or chosen: a model is opened, and all others are imported.
-import { make, one } from "../../report/html/assets/dom.js";
+import { make, one } from "../../report/media/html/assets/dom.js";
 import { button, closeNotice, fold, notify, notifyOf, plural, prose } from "./elements.js";
 import { unlessCancelled } from "./events.js";
 import { openOwn } from "./gallery.js";

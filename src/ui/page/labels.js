@@ -1,5 +1,5 @@
 // Finds places for the labels of an arrow, where they cannot be taken for those of another arrow.
-import { all } from "../../report/html/assets/dom.js";
+import { all } from "../../report/media/html/assets/dom.js";
 
 /** @typedef {{x: number, y: number}} Spot */
 

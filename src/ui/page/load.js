@@ -1,6 +1,6 @@
 // The load: a slider, and a field for the rate.
-import { one } from "../../report/html/assets/dom.js";
-import { formatted } from "../../report/html/assets/figures.js";
+import { one } from "../../report/media/html/assets/dom.js";
+import { formatted } from "../../report/media/html/assets/figures.js";
 import { notifyOf } from "./elements.js";
 import { oneAtATime } from "./events.js";
 import { normalized } from "./quantity.js";

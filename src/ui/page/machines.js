@@ -1,6 +1,6 @@
 // The nodes, and the services that share each of them; shown on demand.
-import { all, make, one } from "../../report/html/assets/dom.js";
-import { formatted } from "../../report/html/assets/figures.js";
+import { all, make, one } from "../../report/media/html/assets/dom.js";
+import { formatted } from "../../report/media/html/assets/figures.js";
 import { rebuild } from "./elements.js";
 import { select, selected } from "./parts.js";
 import { outlined } from "./session.js";

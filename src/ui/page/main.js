@@ -1,5 +1,5 @@
 // Starts the parts of the page, and opens the draft, the model of the link or of the file, or else the gallery.
-import { enableTheme } from "../../report/html/assets/theme.js";
+import { enableTheme } from "../../report/media/html/assets/theme.js";
 import { enableCompletion } from "./completion.js";
 import { enableControls } from "./controls.js";
 import { enableCures } from "./cures.js";

@@ -1,5 +1,5 @@
 // The objectives of all workloads, and a proposal for a model that has none.
-import { all, one } from "../../report/html/assets/dom.js";
+import { all, one } from "../../report/media/html/assets/dom.js";
 import { button, notifyOf } from "./elements.js";
 import { changeInWords, fieldsIn } from "./field.js";
 import { keyOfNode, select } from "./parts.js";

@@ -1,6 +1,6 @@
 // Paints the state of one window onto the boxes and arrows of the diagram.
-import { all, one } from "../../report/html/assets/dom.js";
-import { formatted } from "../../report/html/assets/figures.js";
+import { all, one } from "../../report/media/html/assets/dom.js";
+import { formatted } from "../../report/media/html/assets/figures.js";
 import { drawn } from "./elements.js";
 import { labelSpots } from "./labels.js";
 import { LONG_QUEUE, NOTABLE_SHARE } from "./timeline.js";

@@ -1,5 +1,5 @@
 // The boxes, arrows, nodes and faults of the model, and which of them is selected.
-import { all } from "../../report/html/assets/dom.js";
+import { all } from "../../report/media/html/assets/dom.js";
 import { parsed } from "./elements.js";
 import { Topic } from "./events.js";
 import { viewed } from "./runs.js";

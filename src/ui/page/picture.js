@@ -1,5 +1,5 @@
 // The diagram as a file for slides and documents: all that is drawn, at the moment that the timeline shows.
-import { one } from "../../report/html/assets/dom.js";
+import { one } from "../../report/media/html/assets/dom.js";
 import { drawn } from "./elements.js";
 
 /** What the style sheets say about the drawing. A file has these as attributes, which every SVG reader knows. */

@@ -1,7 +1,7 @@
 // The parts of the protocol of `api` that the page uses; `stormglass schema reply` has all of it.
 
 type Files = Record<string, string>;
-type PlotData = import("../../report/html/assets/charts.js").PlotData;
+type PlotData = import("../../report/media/html/assets/charts.js").PlotData;
 
 interface Message {
   request: object;

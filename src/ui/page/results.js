@@ -1,7 +1,7 @@
 // The verdict, the charts, and why requests failed.
-import { enableCharts, readAt, zoom } from "../../report/html/assets/charts.js";
-import { all, make, one } from "../../report/html/assets/dom.js";
-import { enableTables } from "../../report/html/assets/tables.js";
+import { enableCharts, readAt, zoom } from "../../report/media/html/assets/charts.js";
+import { all, make, one } from "../../report/media/html/assets/dom.js";
+import { enableTables } from "../../report/media/html/assets/tables.js";
 import { explained, parsed, plural } from "./elements.js";
 import { runFailed, runMore, stopRuns, viewed, working } from "./runs.js";
 import { changed, model, opened, refused } from "./session.js";
@@ -10,7 +10,7 @@ import { scrubbed } from "./timeline.js";
 /** The weakest come first. The others are folded, so that the charts are on the first screen. */
 const SHOWN_OBJECTIVES = 3;
 
-/** @type {import("../../report/html/assets/charts.js").Plot[]} */
+/** @type {import("../../report/media/html/assets/charts.js").Plot[]} */
 let shownPlots = [];
 /** @type {import("./runs.js").Setting | undefined} */
 let shownSetting;

@@ -1,8 +1,8 @@
 // The questions that take many runs: each has a tab, which starts it and shows its report.
-import { enableCharts } from "../../report/html/assets/charts.js";
-import { all, make, one } from "../../report/html/assets/dom.js";
-import { formatted } from "../../report/html/assets/figures.js";
-import { enableTables } from "../../report/html/assets/tables.js";
+import { enableCharts } from "../../report/media/html/assets/charts.js";
+import { all, make, one } from "../../report/media/html/assets/dom.js";
+import { formatted } from "../../report/media/html/assets/figures.js";
+import { enableTables } from "../../report/media/html/assets/tables.js";
 import { remarkOnSearch } from "./diagnosis.js";
 import { button, download, explained, notifyOf, parsed, prose } from "./elements.js";
 import { unlessCancelled } from "./events.js";

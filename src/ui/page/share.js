@@ -1,5 +1,5 @@
 // Sends a model on, as a link or a file, and opens what was sent.
-import { make, one } from "../../report/html/assets/dom.js";
+import { make, one } from "../../report/media/html/assets/dom.js";
 import { button, download, listOf, notify, notifyOf, prose } from "./elements.js";
 import { pngFile, svgFile } from "./picture.js";
 import { comparedSteps } from "./runs.js";

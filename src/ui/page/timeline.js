@@ -1,7 +1,7 @@
 // The time of the run: a strip of failed requests and faults, to scrub and to play.
-import { tickLabels, placeBandNames } from "../../report/html/assets/curves.js";
-import { make, one } from "../../report/html/assets/dom.js";
-import { formatted } from "../../report/html/assets/figures.js";
+import { tickLabels, placeBandNames } from "../../report/media/html/assets/curves.js";
+import { make, one } from "../../report/media/html/assets/dom.js";
+import { formatted } from "../../report/media/html/assets/figures.js";
 import { drawn } from "./elements.js";
 import { Topic } from "./events.js";
 import { viewed } from "./runs.js";

@@ -1,5 +1,5 @@
 // The name of the model, and the buttons and keys that undo, redo and save its changes.
-import { make, one } from "../../report/html/assets/dom.js";
+import { make, one } from "../../report/media/html/assets/dom.js";
 import { closeNotice, prose } from "./elements.js";
 import { askForName, saveModel, stored } from "./file.js";
 import { changed, model, redo, undo } from "./session.js";

@@ -1,5 +1,5 @@
 // The story of an example, and its variants and the model's scenarios as buttons.
-import { all, one } from "../../report/html/assets/dom.js";
+import { all, one } from "../../report/media/html/assets/dom.js";
 import { button, notifyOf, rebuild } from "./elements.js";
 import { askAbout, model, outlined, setText, undo } from "./session.js";
 

@@ -1,5 +1,5 @@
 // Zooms and pans the diagram, and expands it to the whole window. Panning scrolls its frame, as the arrow keys do.
-import { all, one } from "../../report/html/assets/dom.js";
+import { all, one } from "../../report/media/html/assets/dom.js";
 import { Topic } from "./events.js";
 import { opened } from "./session.js";
 

@@ -1,13 +1,13 @@
 //! What limits the capacity: the utilization of each service, the SLO that is missed first, and the call graph.
 
 use super::{Cell, Column, Content, Row, Slide};
-use crate::chart::picture::Body;
-use crate::chart::plot::{Band, Color, Shade, ValueFormat};
-use crate::html::capital;
+use crate::media::chart::picture::Body;
+use crate::media::chart::plot::{Band, Color, Shade, ValueFormat};
 use crate::review::words::{self, load, resource, whole_percent};
 use crate::review::{dates, summary};
 use crate::style::Tone;
 use crate::units::{objective_name, only_if, target};
+use crate::words::capital;
 use itertools::{Itertools, chain};
 use study::Unit;
 use study::objectives::{Objective, Verdict};
@@ -157,7 +157,7 @@ pub(crate) fn curve(record: &Review, unit: Unit) -> Option<Slide> {
         })
         .cloned();
     case.limits = Vec::from_iter(first.clone());
-    let picture = crate::chart::of_capacity(&capacity)
+    let picture = crate::capacity::chart::pictures(&capacity)
         .into_iter()
         .nth(usize::from(unit == Unit::Ratio))?;
     let Body::Column(mut plots) = picture.body else {

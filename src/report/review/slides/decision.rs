@@ -1,11 +1,11 @@
 //! The slide for those who decide, and the list of all changes.
 
 use super::{Cell, Column, Content, Row, Slide};
-use crate::html::capital;
 use crate::review::actions::{self, Action, MAX_ACTIONS};
 use crate::review::{costs, summary};
 use crate::style::Tone;
 use crate::units::{only_if, plural};
+use crate::words::capital;
 use itertools::Itertools;
 use study::review::Review;
 
@@ -69,15 +69,16 @@ pub(super) fn changes(record: &Review) -> Option<Slide> {
             Row::of([capital(&action.when), changes, capital(&steps[0].1)].map(Cell::plain))
         })
     });
-    let mut counts = crate::by_key(all.iter().map(|action| (&action.when, action.steps.len())))
-        .into_iter()
-        .map(|(when, steps)| {
-            let count = plural(steps.iter().sum::<usize>() as u64, "change");
-            format!(
-                "{count} {}{when}",
-                only_if(when == actions::ANY_TIME, "at ")
-            )
-        });
+    let mut counts =
+        crate::words::by_key(all.iter().map(|action| (&action.when, action.steps.len())))
+            .into_iter()
+            .map(|(when, steps)| {
+                let count = plural(steps.iter().sum::<usize>() as u64, "change");
+                format!(
+                    "{count} {}{when}",
+                    only_if(when == actions::ANY_TIME, "at ")
+                )
+            });
     let title = format!("The plan has {}", counts.join(", "));
     let table = Content::table(["when", "change", "why"].map(Column::text), rows);
     let about = "each change is stated against today's system";

@@ -1,13 +1,15 @@
 //! The demand against the capacity: with everything up, after a loss, and with the plan.
 
 use super::{Cell, Column, Content, Row, Slide};
-use crate::chart::plot::{Axis, Band, Color, Curve, CurveKind, Plot, Shade, ValueFormat, values};
-use crate::chart::round::round_log_range;
-use crate::html::capital;
+use crate::media::chart::plot::{
+    Axis, Band, Color, Curve, CurveKind, Plot, Shade, ValueFormat, values,
+};
+use crate::media::chart::round::round_log_range;
 use crate::review::dates::{self, HORIZON};
 use crate::review::words::{self, load, times};
 use crate::style::Tone;
 use crate::units::{joined, only_if};
+use crate::words::capital;
 use itertools::{Itertools, chain};
 use study::review::{Headroom, Review};
 

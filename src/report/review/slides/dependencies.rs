@@ -73,7 +73,7 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
     let all = Vec::from_iter(all.sorted_by(|a, b| b.failed.total_cmp(&a.failed)));
     let worst = all.first()?;
     let (harmful, harmless): (Vec<_>, Vec<_>) = all.iter().partition(|outage| outage.is_harmful());
-    let groups = crate::by_key(harmful.iter().map(|outage| (outage.cells(), *outage)));
+    let groups = crate::words::by_key(harmful.iter().map(|outage| (outage.cells(), *outage)));
     let rows = groups.iter().take(MAX_ROWS).map(|(cells, group)| {
         let services = group.iter().map(|outage| outage.service).join(", ");
         Row::of(chain([services], cells.clone()).map(Cell::plain)).with_bar([group[0].failed; 2])

@@ -34,7 +34,7 @@ fn events(risks: &Weakest) -> Vec<(&'static str, f64, String)> {
             .minutes_in_total
             .unwrap_or(weakness.bad_minutes_per_year)
     };
-    let events = crate::by_key(
+    let events = crate::words::by_key(
         risks
             .weaknesses
             .iter()
@@ -44,7 +44,7 @@ fn events(risks: &Weakest) -> Vec<(&'static str, f64, String)> {
         let each = all.iter().filter_map(|weakness| {
             Some((weakness.parts.first()?.service.as_ref()?, cost(weakness)))
         });
-        let sums = crate::by_key(each)
+        let sums = crate::words::by_key(each)
             .into_iter()
             .map(|(service, costs)| (service, costs.iter().sum::<f64>()));
         let named = sums
@@ -77,7 +77,7 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
     let total = risks.bad_minutes_per_year;
     let rows = events(risks).into_iter().map(|(event, cost, services)| {
         let cells = [
-            crate::html::capital(event),
+            crate::words::capital(event),
             minutes(cost),
             rough_percent(cost / total),
             services,

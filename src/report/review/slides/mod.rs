@@ -12,9 +12,9 @@ pub(super) mod overload;
 
 use super::summary::Tile;
 use super::words::plain;
-use crate::chart::picture::{Body, Picture};
-use crate::chart::plot::Plot;
-use crate::document::{Document, Table};
+use crate::media::chart::picture::{Body, Picture};
+use crate::media::chart::plot::Plot;
+use crate::media::document::{Document, Table};
 use crate::style::Tone;
 use crate::units::joined;
 use study::Unit;

@@ -1,15 +1,15 @@
 //! The SLOs: what they are, and whether they are met at each load, after each loss, and with the plan.
 
 use super::{Cell, Column, Content, Row, Slide};
-use crate::chart::plot::ValueFormat::Share;
-use crate::html::capital;
+use crate::media::chart::plot::ValueFormat::Share;
 use crate::review::words::{self, load};
 use crate::review::{dates, summary};
-use crate::size::metric;
 use crate::style::Tone;
 use crate::units::{
     NOTHING, figure, listed, milliseconds, objective_name, only_if, plural, required,
 };
+use crate::words::capital;
+use crate::words::search::metric;
 use itertools::{Itertools, chain};
 use study::review::{Case, Concern, Level, LoadRow, Review, ReviewOutcome};
 use study::size::Trial;
@@ -75,7 +75,7 @@ pub(crate) fn verdicts(record: &Review) -> Option<Slide> {
         .iter()
         .filter(|cell| !cell.trial.holds)
         .partition(|cell| cell.case == Case::Deployment);
-    let causes = crate::by_key(losses.iter().filter_map(|cell| {
+    let causes = crate::words::by_key(losses.iter().filter_map(|cell| {
         let case = cell
             .trial
             .without
@@ -108,14 +108,14 @@ fn verdict(trial: &Trial) -> Cell {
                         .replace(' ', "\u{a0}")
                 )
             }
-            _ => crate::size::measured(slo),
+            _ => crate::words::search::measured(slo),
         });
     Cell::new(text, tone).with_detail(missed.unwrap_or_default())
 }
 
 /// Whose deployment misses the SLOs, why, and what helps.
 fn deployments(record: &Review) -> String {
-    let causes = crate::by_key(
+    let causes = crate::words::by_key(
         record
             .deployment_causes
             .iter()

@@ -1,7 +1,7 @@
 //! The goodput during and after the hardest surge, also with the plan.
 
 use super::{Content, Slide};
-use crate::chart::plot::{
+use crate::media::chart::plot::{
     Axis, Band, Color, Curve, CurveKind, Plot, Shade, ValueFormat, mean, values,
 };
 use crate::review::words::{self, MIN_SHARE, load, lost_in_surge, whole_percent};

@@ -1,6 +1,6 @@
 //! The PowerPoint file, read back as a zip archive of XML.
 
-use crate::chart::slide::review::deck;
+use crate::review::deck::deck;
 use crate::review::{costs, slides};
 use flate2::bufread::DeflateDecoder;
 use itertools::Itertools;

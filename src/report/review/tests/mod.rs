@@ -3,11 +3,13 @@
 mod deck;
 
 use super::costs::{self, HORIZON, TODAY};
+use super::deck::canvases;
 use super::slides::{self, Content};
 use super::words::{self, load};
 use super::{actions, dates, review_html, review_page};
-use crate::chart::slide::{review::canvases, tests::apart};
-use crate::{About, Style};
+use crate::media::chart::slide::tests::apart;
+use crate::media::html::About;
+use crate::style::Style;
 use itertools::Itertools;
 use model::Template;
 use proptest::prelude::*;

@@ -1,0 +1,359 @@
+//! The details of an explanation: each burst of failures with its roots and the path to the user.
+//! [`study::explain`] finds the explanation.
+
+use crate::media::document::{Document, Role};
+use crate::style::{Style, Tone};
+use crate::units::{clock, count, percent, seconds};
+
+use super::diagnosis;
+use itertools::Itertools;
+use std::cmp::Reverse;
+use study::explain::{Burst, DegradedAnswers, Explanation, FindingKind};
+use study::explain::{ChainCount, LeftOut, Peak, Root, RootKind};
+use study::record::RunRecord;
+
+/// If there are more incidents or other problems than this, the page of a run counts the others.
+const MAX_IN_A_RUN: usize = 3;
+/// If there are more chains than this, the others are only counted.
+const MAX_CHAINS: usize = 6;
+/// The share of a burst from which on a root is named beside the first one.
+const MIN_SHARE: f64 = 0.05;
+/// If there are more roots than this, the others are only in the JSON.
+const MAX_ROOTS: usize = 4;
+
+/// [`explanation_document`] for the terminal.
+pub fn explanation(it: &Explanation, style: &Style) -> String {
+    explanation_document(it).page(style)
+}
+
+/// The complete explanation.
+pub fn explanation_document(it: &Explanation) -> Document {
+    Document::write(|doc| {
+        let doubts = it
+            .findings
+            .iter()
+            .filter(|one| one.kind == FindingKind::Doubt);
+        doubts.for_each(|one| doc.warning(&one.words));
+        details(it, doc);
+    })
+}
+
+pub(super) fn details(it: &Explanation, doc: &mut Document) {
+    let bursts = match it.bursts.len() {
+        0 => "no incident".to_owned(),
+        1 => "one incident".to_owned(),
+        n => format!("{n} incidents"),
+    };
+    doc.title(&format!("{}: {bursts}", it.model));
+    for (at, one) in it.bursts.iter().enumerate() {
+        burst(one, &origins(it, at), doc);
+    }
+    for one in it
+        .findings
+        .iter()
+        .filter(|one| one.kind != FindingKind::Doubt)
+    {
+        doc.heading(&one.at);
+        doc.entry("problem", Tone::Bad, &one.words);
+    }
+    doc.gap();
+    for (tone, text) in remarks(it) {
+        doc.paragraph(tone, 2, &text);
+    }
+    if let Some(search) = &it.search {
+        super::cures::write(&it.cures, search, doc);
+    }
+}
+
+/// What follows the bursts: other failures, degraded answers, and how counts were combined.
+pub(crate) fn remarks(it: &Explanation) -> Vec<(Tone, String)> {
+    let when = it.bursts.first().map_or("", |_| " at other times");
+    let (failed, all) = (it.background.failed, it.background.requests);
+    let mut remarks = Vec::new();
+    if all > 0 && failed == 0 {
+        let text = format!("None of {} requests failed{when}.", count(all));
+        remarks.push((Tone::Faint, text));
+    } else if all > 0 {
+        remarks.push((Tone::Plain, background(it)));
+    }
+    if it.warmup_s > 0.0 && all > 0 {
+        let text = "The counts of failures include the warm-up, which the run's tables leave out.";
+        remarks.push((Tone::Faint, text.to_owned()));
+    }
+    remarks.extend(it.degraded.iter().map(|it| (Tone::Plain, degraded(it))));
+    if let n @ 2.. = it.replications {
+        let text = format!("Counts are sums over {n} replications; onsets are the earliest.");
+        remarks.push((Tone::Faint, text));
+    }
+    remarks
+}
+
+/// `612 of 29,977 requests failed (2.04 %): 612 × s fails by itself`.
+fn background(it: &Explanation) -> String {
+    let when = it.bursts.first().map_or("", |_| " at other times");
+    let (failed, all) = (it.background.failed, it.background.requests);
+    let (share, causes) = (percent(ratio(failed, all)), causes(&it.background.roots));
+    format!("{}{when} ({share}): {causes}", failures(failed, all))
+}
+
+fn failures(failed: u64, all: u64) -> String {
+    format!("{} of {} requests failed", count(failed), count(all))
+}
+
+/// `2:00 – 2:30: 3,387 of 5,990 requests failed (56.5 %)`.
+pub(crate) fn title(burst: &Burst) -> String {
+    let (failed, all) = (burst.failed, burst.requests);
+    let (time, share) = (span(burst.from_s, burst.to_s), percent(ratio(failed, all)));
+    format!("{time}: {} ({share})", failures(failed, all))
+}
+
+/// The incidents and other problems, in the page of a run.
+pub(crate) fn write(record: &RunRecord, folder: Option<&str>, doc: &mut Document) {
+    let (explanation, diagnosis) = study::internal::explain_and_diagnose(record);
+    let incidents = diagnosis::summaries(&diagnosis).into_iter();
+    let incidents = Vec::from_iter(incidents.filter(|_| !diagnosis.incidents.is_empty()));
+    let problems = Vec::from_iter(diagnosis::other_problems(&explanation, &diagnosis));
+    if incidents.is_empty() && problems.is_empty() {
+        return;
+    }
+    doc.heading("What went wrong");
+    for incident in incidents.iter().take(MAX_IN_A_RUN) {
+        doc.paragraph(Tone::Plain, 2, &incident.heading.replacen("  ", ": ", 1));
+        for (name, text) in &incident.entries {
+            doc.text(Role::Entry(name), Tone::Plain, 4, text);
+        }
+    }
+    for words in problems.iter().take(MAX_IN_A_RUN) {
+        doc.item(Tone::Warning, 2, &format!("! {words}"));
+    }
+    let more = match incidents.len().saturating_sub(MAX_IN_A_RUN)
+        + problems.len().saturating_sub(MAX_IN_A_RUN)
+    {
+        0 => String::new(),
+        more => format!("… and {more} more; "),
+    };
+    let command = format!("stormglass explain {}", folder.unwrap_or("DIR"));
+    if command.matches(' ').count() == 2 {
+        let text = format!("{more}{command} confirms the triggers, and finds fixes");
+        return doc.paragraph(Tone::Faint, 2, &text);
+    }
+    // The command must not be wrapped within a name that contains spaces, as users copy it.
+    let text = format!("{more}to confirm the triggers and find fixes, run");
+    doc.paragraph(Tone::Faint, 2, &text);
+    doc.text(Role::Command, Tone::Faint, 2, &command);
+}
+
+/// The causes of a burst and what its requests ran into, as pairs of a label and a text. Only the first line
+/// of each kind has a label.
+pub(crate) fn origins(it: &Explanation, at: usize) -> Vec<(&'static str, String)> {
+    let burst = &it.bursts[at];
+    let fail = |failed| match failed {
+        0 => "none fail".to_owned(),
+        1 => "one fails".to_owned(),
+        _ => format!("{} fail", count(failed)),
+    };
+    let line = |(it, failed): (&LeftOut, u64)| {
+        let (name, fail) = (format!("{} ({})", it.cause, it.path), fail(failed));
+        format!("{name}: without it, {fail} during this incident")
+    };
+    let mut causes = Vec::from_iter(it.causes(at).into_iter().map(line));
+    if causes.is_empty() {
+        let others = it.unconfirmed(at).into_iter().take(MAX_ROOTS);
+        let others = others
+            .map(|(it, failed)| format!("{} without {} ({})", fail(failed), it.cause, it.path))
+            .join("; ");
+        if !others.is_empty() {
+            causes.push(format!(
+                "no single trigger was confirmed; during this incident, {others}"
+            ));
+        }
+    }
+    // A few chains end anywhere by chance.
+    let matters = |(at, root): &(usize, &Root)| {
+        *at == 0 || root.from_s.is_some() || ratio(root.failed, burst.failed) >= MIN_SHARE
+    };
+    let roots = burst
+        .roots
+        .iter()
+        .enumerate()
+        .filter(matters)
+        .take(MAX_ROOTS);
+    let roots = Vec::from_iter(roots.map(|(_, root)| origin(root, burst.failed)));
+    let named = |(name, texts): (_, Vec<String>)| {
+        std::iter::once(name)
+            .chain(std::iter::repeat(""))
+            .zip(texts)
+    };
+    [("trigger", causes), ("root cause", roots)]
+        .into_iter()
+        .flat_map(named)
+        .collect()
+}
+
+fn burst(burst: &Burst, origins: &[(&'static str, String)], doc: &mut Document) {
+    doc.heading(&title(burst));
+    for (at, (name, text)) in origins.iter().enumerate() {
+        doc.entry(name, [Tone::Bad, Tone::Plain][at.min(1)], text);
+    }
+    if let Some(after) = burst.root_to_user_s {
+        doc.entry("onset", Tone::Plain, &onset(after));
+    }
+    if let Some(root) = burst.roots.first() {
+        doc.entry("path", Tone::Plain, &name(root));
+        for step in &burst.path {
+            let role = Role::Step(count(step.failed), step.note.clone().unwrap_or_default());
+            doc.text(role, Tone::Plain, 2, &step.words);
+        }
+    }
+    let affected = burst.impact.iter().map(|hit| {
+        let (worst, since) = (percent(hit.worst), clock(hit.from_s));
+        let calls = if hit.workload { "" } else { "calls to " };
+        format!("{calls}{} from {since} (worst stretch {worst})", hit.name)
+    });
+    let affected = Vec::from_iter(affected).join(", ");
+    doc.entry("affected", Tone::Plain, &affected);
+    doc.entry("peak", Tone::Plain, &worst(&burst.peak));
+    doc.entry("end", Tone::Plain, &ended(burst));
+    let several = burst.workloads.len() > 1;
+    // The same chain can have different roots.
+    let mut chains = Vec::<ChainCount>::new();
+    for chain in &burst.chains {
+        match chains
+            .iter_mut()
+            .find(|it| (&it.workload, &it.words) == (&chain.workload, &chain.words))
+        {
+            Some(same) => same.failed += chain.failed,
+            None => chains.push(chain.clone()),
+        }
+    }
+    chains.sort_by_key(|it| Reverse(it.failed));
+    let (chains, rest) = chains.split_at(MAX_CHAINS.min(chains.len()));
+    for (at, chain) in chains.iter().enumerate() {
+        let workload = if several {
+            &format!(" {}:", chain.workload)
+        } else {
+            ""
+        };
+        let text = format!("{} ×{workload} {}", count(chain.failed), chain.words);
+        doc.entry(if at == 0 { "chains" } else { "" }, Tone::Plain, &text);
+    }
+    if let rest @ 1.. = rest.iter().map(|chain| chain.failed).sum::<u64>() {
+        let text = format!("{} for other reasons: --format json lists all", count(rest));
+        doc.entry("", Tone::Faint, &text);
+    }
+}
+
+pub(crate) fn onset(after_s: f64) -> String {
+    format!(
+        "its first failure in this incident came {} after it began",
+        seconds(after_s)
+    )
+}
+
+/// The label of a root. Requests do not run into a surge itself, but into an overload or a limit while it lasts.
+pub(crate) fn name(root: &Root) -> String {
+    if root.kind == RootKind::Surge && root.from_s.is_some() {
+        format!("an overload or a limit during {}", root.label)
+    } else {
+        root.label.clone()
+    }
+}
+
+/// `1,109 of 6,133 responses were degraded (18.1 %): 1,029 × bank crash, 80 × bank responds too slowly`.
+fn degraded(it: &DegradedAnswers) -> String {
+    format!(
+        "{} of {} requests got a degraded response ({}): {}",
+        count(it.degraded),
+        count(it.requests),
+        percent(ratio(it.degraded, it.requests)),
+        causes(&it.roots)
+    )
+}
+
+/// The most frequent roots with their counts.
+fn causes(roots: &[Root]) -> String {
+    let roots = roots.iter().take(MAX_ROOTS);
+    let roots = roots.map(|root| format!("{} × {}", count(root.failed), name(root)));
+    roots.collect::<Vec<_>>().join(", ")
+}
+
+fn origin(root: &Root, all: u64) -> String {
+    let mut text = name(root);
+    if let Some(key) = &root.key {
+        text += &format!(" ({key})");
+    }
+    if let (Some(from), Some(to)) = (root.from_s, root.to_s) {
+        text.push_str(&format!(", {}", span(from, to)));
+    }
+    text += &format!(": {} of the failures", percent(ratio(root.failed, all)));
+    if let Some(note) = &root.note {
+        text.push_str(&format!(" ({note})"));
+    }
+    text
+}
+
+pub(crate) fn worst(peak: &Peak) -> String {
+    let mut text = format!(
+        "most failures at {} ({})",
+        clock(peak.at_s),
+        percent(peak.failed)
+    );
+    if let Some(retries) = peak.retries.filter(|it| *it > 0.0) {
+        let when = peak.until_s.map_or("", |_| " from then on");
+        text += &format!(
+            ";{when} {} of all attempts were retries or hedges",
+            percent(retries)
+        );
+    }
+    text
+}
+
+pub(crate) fn ended(burst: &Burst) -> String {
+    let end = &burst.end;
+    if end.idle {
+        return "not known: the workloads that failed made no further request".to_owned();
+    }
+    if let Some(remains) = &end.remains {
+        return format!("the incident ends, but {remains}");
+    }
+    let events = burst.roots.iter().filter(|it| it.from_s.is_some()).count();
+    let cause = if events > 1 {
+        "the last trigger"
+    } else {
+        "the trigger"
+    };
+    match (end.recovered, end.after_root_s) {
+        (true, Some(after)) if after > 0.0 => {
+            format!("failures stopped {} after {cause} ended", seconds(after))
+        }
+        (true, Some(after)) if after < 0.0 => format!("failures stopped before {cause} ended"),
+        (true, Some(_)) => format!("failures stopped when {cause} ended"),
+        (true, None) => "failures stopped".to_owned(),
+        (false, Some(after)) if after > 0.0 => format!(
+            "still failing at the end of the run, {} after {cause} ended",
+            seconds(after)
+        ),
+        (false, _) => "still failing at the end of the run".to_owned(),
+    }
+}
+
+fn ratio(part: u64, of: u64) -> f64 {
+    part as f64 / of.max(1) as f64
+}
+
+fn span(from: f64, to: f64) -> String {
+    format!("{} – {}", clock(from), clock(to))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn moments_are_read_as_on_a_clock() {
+        assert_eq!(clock(0.0), "0:00");
+        assert_eq!(clock(125.0), "2:05");
+        assert_eq!(clock(3725.0), "1:02:05");
+        assert_eq!(clock(1.25), "0:01.25");
+    }
+}

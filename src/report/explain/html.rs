@@ -1,0 +1,108 @@
+//! What went wrong: each incident with its trigger and its root cause, and then the details of each incident.
+
+use super::details::{ended, name, onset, origins, remarks, title, worst};
+use super::diagnosis::{other_problems, summaries, tail_table};
+use crate::media::chart::plot::value_format::ValueFormat;
+use crate::media::document::{Cell, Table};
+use crate::media::html::prose;
+use crate::style::Tone;
+use crate::units::{clock, count};
+use maud::{Markup, html};
+use study::explain::{Burst, Explanation};
+use study::internal::{Diagnosis, explain_and_diagnose};
+use study::record::RunRecord;
+
+/// If there are more chains than this, the others are folded.
+const MAX_CHAINS: usize = 5;
+
+/// The explanation of a run, and where to get its cures.
+pub(crate) fn draw(record: &RunRecord) -> Option<Markup> {
+    let hint = "`stormglass explain` tests fixes, and shows those that help.";
+    let (explanation, diagnosis) = explain_and_diagnose(record);
+    Some(html! { (of(&explanation, &diagnosis)?) p.about { (prose(hint)) } })
+}
+
+/// `None` if every request got a full answer, and nothing else is wrong.
+pub(crate) fn of(it: &Explanation, diagnosis: &Diagnosis) -> Option<Markup> {
+    if diagnosis.incidents.is_empty()
+        && it.background.failed == 0
+        && it.degraded.is_none()
+        && it.findings.is_empty()
+    {
+        return None;
+    }
+    Some(html! {
+        @for (number, incident) in summaries(diagnosis).iter().enumerate() {
+            h3 { (incident.heading.replacen("  ", ": ", 1)) }
+            dl.why { @for (name, text) in &incident.entries { dt { (name) } dd { (prose(text)) } } }
+            @if let Some(tail) = incident.tail { (tail_table(tail).id(&format!("tail-{number}")).markup()) }
+        }
+        @for words in other_problems(it, diagnosis) { p { b { (prose(words)) } } }
+        @if !it.bursts.is_empty() {
+            details {
+                summary { "The chains of causes of each incident" }
+                @for (at, burst) in it.bursts.iter().enumerate() { (self::burst(burst, at, &origins(it, at))) }
+            }
+        }
+        @for (tone, text) in remarks(it) { p.about[tone == Tone::Faint] { (text) } }
+    })
+}
+
+fn burst(burst: &Burst, at: usize, origins: &[(&str, String)]) -> Markup {
+    html! {
+        h3 { (title(burst)) }
+        dl.why {
+            @for (at, (key, text)) in origins.iter().enumerate() {
+                dt { (key) } dd { @if at == 0 { b { (text) } } @else { (text) } }
+            }
+            @if let Some(after) = burst.root_to_user_s {
+                dt { "onset" } dd { (onset(after)) }
+            }
+            @if !burst.path.is_empty() {
+                dt { "path" }
+                dd { ol.way {
+                    @if let Some(root) = burst.roots.first() { li { b { (name(root)) } } }
+                    @for step in &burst.path {
+                        li { (step.words) " " span.soft { "· " (count(step.failed)) " failed requests" }
+                            @if let Some(note) = &step.note { div.soft { (note) } } }
+                    }
+                } }
+            }
+            dt { "peak" } dd { (worst(&burst.peak)) }
+            dt { "end" } dd { (ended(burst)) }
+
+        }
+        (impact(burst, at))
+        (chains(burst, at))
+    }
+}
+
+/// The affected services and workloads, in order of time.
+fn impact(burst: &Burst, at: usize) -> Markup {
+    let kind = |is_workload| if is_workload { "workload" } else { "service" };
+    Table::of(&burst.impact)
+        .id(&format!("blast-{at}"))
+        .column("affected", |hit| &*hit.name)
+        .column("kind", |hit| kind(hit.workload))
+        .column("since", |hit| Cell::number(clock, hit.from_s))
+        .about("first window in which over 5 % failed")
+        .column("worst window", |hit| {
+            Cell::of(ValueFormat::Share, hit.worst)
+        })
+        .about("share of its requests that failed")
+        .markup()
+}
+
+fn chains(burst: &Burst, at: usize) -> Markup {
+    let table = Table::of(&burst.chains)
+        .id(&format!("chains-{at}"))
+        .column("failed", |chain| Cell::count(chain.failed))
+        .about("requests")
+        .column("workload", |chain| &*chain.workload)
+        .column("chain of causes, from the user down", |chain| &*chain.words)
+        .markup();
+    match burst.chains.len() {
+        ..=MAX_CHAINS => table,
+        all => html! { details { summary { "all " (all) " chains of causes" } (table) } },
+    }
+}

@@ -1,0 +1,7 @@
+//! Why a run has missed its SLOs, and the fixes. The page and the report of a run show parts of this, too.
+
+pub(crate) mod chart;
+pub(crate) mod cures;
+pub(crate) mod details;
+pub(crate) mod diagnosis;
+pub(crate) mod html;

@@ -1,0 +1,58 @@
+//! A chart as plain data, a [`Picture`], and what draws it: `slide` with plotters as SVG and PNG, and `paper` as a figure for
+//! print. `html` draws the same pictures in a page. What a command's charts show is in the folder of that command.
+
+pub(crate) mod paper;
+pub(crate) mod picture;
+pub(crate) mod plot;
+pub(crate) mod round;
+pub(crate) mod slide;
+
+use crate::media::File;
+pub(crate) use picture::Picture;
+
+/// A drawn chart in its two forms.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Chart {
+    /// `latency`, `availability`, `ccdf`, `differences`, `latency_load`, `heatmap`, …
+    pub name: &'static str,
+    /// The metric, if there are charts of this name for several metrics.
+    pub of: Option<String>,
+    /// 1600 x 900; scales to the available space. Only the charts of a sweep need a font, as their text can be edited.
+    pub svg: String,
+    /// 1600 x 900 pixels.
+    pub png: Vec<u8>,
+}
+
+impl Chart {
+    /// The name of its files without the ending: `latency`, `heatmap-shoppers.availability`.
+    pub fn stem(&self) -> String {
+        match &self.of {
+            Some(metric) => stem(self.name, metric),
+            None => self.name.to_owned(),
+        }
+    }
+
+    /// Both files.
+    pub(crate) fn files(self) -> [File; 2] {
+        let (stem, svg) = (self.stem(), self.svg.into_bytes());
+        [
+            File::new(&format!("{stem}.svg"), svg),
+            File::new(&format!("{stem}.png"), self.png),
+        ]
+    }
+}
+
+/// The name of a chart and of its metric, in letters that a file name may have.
+pub(crate) fn stem(name: &str, metric: &str) -> String {
+    let mut stem = format!("{name}-");
+    for letter in metric.chars() {
+        let safe = letter.is_alphanumeric() || matches!(letter, '-' | '_' | '.');
+        // `->` becomes one dash.
+        if safe {
+            stem.push(letter);
+        } else if !stem.ends_with('-') {
+            stem.push('-');
+        }
+    }
+    stem
+}

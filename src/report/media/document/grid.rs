@@ -1,0 +1,266 @@
+//! A table on the terminal. If it is too wide, names are shortened and optional columns left out; if that is not
+//! enough, each row becomes a paragraph.
+
+use super::Media;
+use super::table::{Cell, Grid};
+use crate::media::page::Page;
+use crate::style::{Style, Tone};
+use crate::words::shorten::{broken, clean, distinct, shorten};
+use unicode_width::UnicodeWidthStr;
+
+/// Between two columns.
+const GAP: &str = "  ";
+/// Names are not shortened below this length.
+const MIN_NAME: usize = 8;
+/// The number of spaces before every line.
+const INDENT: usize = 2;
+
+impl Grid {
+    /// Adds the lines of the table, none wider than the page.
+    pub(super) fn write(&self, page: &mut Page) {
+        let (mut grid, style) = (self.part(Media::TERMINAL), page.style);
+        if let Some(narrow) = self.narrow.as_ref().filter(|_| !grid.fits(&style)) {
+            return narrow.write(page);
+        }
+        let all = grid.columns.len();
+        for heading in &self.optional {
+            let last = grid.columns.iter().rposition(|it| it.heading == *heading);
+            if let Some(at) = last.filter(|_| !grid.fits(&style)) {
+                grid.columns.remove(at);
+            }
+        }
+        if grid.fits(&style) {
+            grid.lines(page);
+        } else {
+            grid.paragraphs(page);
+        }
+        if let Some(what) = self.left_out {
+            page.more(all, grid.columns.len(), what);
+        }
+    }
+
+    /// Whether the table fits if names are shortened as far as they may be.
+    pub(super) fn fits(&self, style: &Style) -> bool {
+        let widths = self.widths(style);
+        let name = if self.has_whole_names {
+            widths[0]
+        } else if self.has_wrapped_names {
+            let words = self.columns[0]
+                .cells
+                .iter()
+                .map(|cell| broken(&style.printable(&cell.text), 0));
+            words
+                .filter_map(|name| name.lines().map(|line| line.width() + 1).max())
+                .max()
+                .unwrap_or(0)
+        } else {
+            widths[0].min(MIN_NAME)
+        };
+        INDENT + name + figures(&widths) <= style.columns()
+    }
+
+    fn lines(&self, page: &mut Page) {
+        let mut widths = self.widths(&page.style);
+        widths[0] = widths[0].min(page.style.columns() - INDENT - figures(&widths));
+        let headings = self.columns.iter().map(|column| column.heading.lines());
+        for below in (0..headings.clone().map(Iterator::count).max().unwrap_or(0)).rev() {
+            let parts = headings.clone().map(|lines| lines.rev().nth(below));
+            let cells = parts.map(|part| (part.unwrap_or_default(), Tone::Faint).into());
+            line(&widths, cells, page);
+        }
+        let names = if self.has_wrapped_names {
+            let wrapped = |cell: &Cell| {
+                (
+                    broken(&clean(&page.style.printable(&cell.text)), widths[0]),
+                    cell.tone,
+                )
+                    .into()
+            };
+            self.columns[0].cells.iter().map(wrapped).collect()
+        } else {
+            self.names(widths[0], &page.style)
+        };
+        for (row, name) in names.into_iter().enumerate() {
+            let figures = self.columns[1..].iter().map(|it| it.cells[row].clone());
+            let mut parts = name
+                .text
+                .split('\n')
+                .map(|part| Cell::from((part, name.tone)));
+            line(&widths, parts.next().into_iter().chain(figures), page);
+            parts.for_each(|part| page.line(part.tone, INDENT + 1, &part.text));
+            self.note(row, page);
+        }
+    }
+
+    /// Writes each row as its name, and below it every figure with its heading.
+    fn paragraphs(&self, page: &mut Page) {
+        let style = page.style;
+        let room = style.columns() - INDENT - 2;
+        for (row, name) in self.names(room + 2, &style).iter().enumerate() {
+            page.line(name.tone, INDENT, &name.text);
+            let (mut parts, mut used) = (Vec::new(), 0);
+            for column in &self.columns[1..] {
+                let cell = &column.cells[row];
+                // The figure gets up to half of the line, or more if the heading is short.
+                let heading = style.printable(&column.in_one_line());
+                let most = room.saturating_sub(heading.width() + 1).max(room / 2);
+                let figure = shorten(&style.printable(&cell.text), most, &style);
+                let heading = shorten(&heading, room - 1 - figure.width(), &style);
+                let width = heading.width() + 1 + figure.width();
+                if used > 0 && used + width > room {
+                    page.line(Tone::Plain, INDENT + 2, &parts.join(GAP));
+                    (parts, used) = (Vec::new(), 0);
+                }
+                let heading = style.paint(Tone::Faint, &heading);
+                parts.push(format!("{heading} {}", style.paint(cell.tone, &figure)));
+                used += width + GAP.len();
+            }
+            page.line(Tone::Plain, INDENT + 2, &parts.join(GAP));
+            self.note(row, page);
+        }
+    }
+
+    fn note(&self, row: usize, page: &mut Page) {
+        for text in self.rows[row].note.lines() {
+            page.paragraph(Tone::Faint, INDENT + 2, text);
+        }
+    }
+
+    /// The names of all rows, with at most this width.
+    fn names(&self, width: usize, style: &Style) -> Vec<Cell> {
+        let cells = &self.columns[0].cells;
+        let names: Vec<_> = cells
+            .iter()
+            .map(|cell| style.printable(&cell.text))
+            .collect();
+        let names = distinct(&names, width, style).into_iter().zip(cells);
+        names.map(|(name, cell)| (name, cell.tone).into()).collect()
+    }
+
+    fn widths(&self, style: &Style) -> Vec<usize> {
+        let widths = self.columns.iter().map(|column| {
+            let texts = column
+                .cells
+                .iter()
+                .map(|cell| &*cell.text)
+                .chain(column.heading.lines());
+            let widths = texts.map(|text| clean(&style.printable(text)).width());
+            widths.max().unwrap_or(0)
+        });
+        widths.collect()
+    }
+}
+
+/// The width of all columns but the first, gaps included.
+fn figures(widths: &[usize]) -> usize {
+    widths[1..].iter().map(|w| w + GAP.len()).sum()
+}
+
+fn line(widths: &[usize], cells: impl Iterator<Item = Cell>, page: &mut Page) {
+    let (mut text, style) = (String::new(), page.style);
+    for (column, cell) in cells.enumerate() {
+        let tone = cell.tone;
+        let cell = shorten(&style.printable(&cell.text), widths[column], &style);
+        let padding = " ".repeat(widths[column].saturating_sub(cell.width()));
+        text += &match column {
+            0 => format!("{}{padding}", style.paint(tone, &cell)),
+            _ => format!("{GAP}{padding}{}", style.paint(tone, &cell)),
+        };
+    }
+    page.line(Tone::Plain, INDENT, text.trim_end());
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::media::document::{Document, Table};
+    use crate::media::page::wrap;
+    use proptest::prelude::*;
+
+    fn table(headings: &[&str], rows: &[&[&str]], note: &str, style: &Style) -> String {
+        let mut table = Table::of(rows).notes(|_| [note.to_owned()]);
+        for (at, heading) in headings.iter().enumerate() {
+            table = table.column(heading, |row| row[at].to_owned());
+        }
+        Document::write(|doc| table.write(doc)).page(style)
+    }
+
+    #[test]
+    fn figures_are_aligned_right_and_names_left() {
+        let out = table(
+            &["service", "n"],
+            &[&["a", "1"], &["bb", "1,000"]],
+            "",
+            &Style::default(),
+        );
+        assert_eq!(
+            out,
+            "  service      n\n  a            1\n  bb       1,000\n"
+        );
+    }
+
+    #[test]
+    fn a_number_is_not_separated_from_its_unit() {
+        assert_eq!(wrap("(target ≥ 99 %)", 13), ["(target", "≥ 99 %)"]);
+        assert_eq!(
+            wrap("well after 2.17 min, at last", 16),
+            ["well after", "2.17 min, at", "last"]
+        );
+        assert_eq!(wrap("level 5 service", 8), ["level 5", "service"]);
+    }
+
+    #[test]
+    fn headings_of_several_lines_end_above_the_figures() {
+        let headings = ["cell", "users.\nlatency.p99", "runs"];
+        let out = table(&headings, &[&["0", "12 ms", "4"]], "", &Style::default());
+        assert_eq!(
+            out,
+            "             users.\n  cell  latency.p99  runs\n  0           12 ms     4\n"
+        );
+    }
+
+    #[test]
+    fn a_row_without_room_becomes_a_paragraph() {
+        let headings = ["service", "utilization", "queue mean", "refused"];
+        let cells = ["gateway", "9.79 %", "2.35", "1,000"];
+        let style = Style {
+            width: 40,
+            ..Style::default()
+        };
+        let out = table(&headings, &[&cells], "a word", &style);
+        assert_eq!(
+            out,
+            "  gateway\n    utilization 9.79 %  queue mean 2.35\n    refused 1,000\n    a word\n"
+        );
+    }
+
+    proptest! {
+        #[test]
+        fn no_line_of_a_table_is_wider_than_the_terminal(
+            cells in proptest::collection::vec("\\PC{0,60}", 1..9),
+            width in 0usize..130,
+            unicode: bool,
+        ) {
+            let style = Style { width, unicode, color: false };
+            let headings: Vec<&str> = ["name", "calls", "per call", "availability", "±", "max", "p99", "runs"]
+                .into_iter()
+                .take(cells.len())
+                .collect();
+            prop_assume!(headings.len() == cells.len());
+            let row: Vec<&str> = cells.iter().map(String::as_str).collect();
+            let out = table(&headings, &[&row], row[0], &style);
+            for line in out.lines() {
+                prop_assert!(line.width() <= style.columns(), "{line:?}");
+            }
+        }
+
+        #[test]
+        fn nothing_is_wider_than_asked(name in "\\PC{0,120}", width in 2usize..60) {
+            let style = Style::default();
+            prop_assert!(shorten(&name, width, &style).width() <= width);
+            for line in wrap(&name, width) {
+                prop_assert!(line.width() <= width);
+            }
+        }
+    }
+}

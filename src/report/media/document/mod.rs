@@ -1,0 +1,296 @@
+//! A result as a list of blocks: texts, tables and pictures. It is laid out once, and has a writer for the terminal,
+//! one for Markdown and one for HTML.
+
+mod grid;
+mod html;
+mod markdown;
+mod table;
+mod terminal;
+#[cfg(test)]
+mod tests;
+
+pub use markdown::code_block;
+pub(crate) use table::{Cell, Table};
+
+use crate::media::chart::Picture;
+use crate::media::page::{Page, more};
+use crate::style::{Style, Tone};
+use maud::Markup;
+use table::Grid;
+
+/// A result, laid out for people.
+#[derive(Clone)]
+pub struct Document {
+    blocks: Vec<(Media, Block)>,
+    /// Where the next block is shown.
+    media: Media,
+    /// Whether its Markdown is a short comment on a pull request, with bold lines in place of headings.
+    pub(crate) is_comment: bool,
+}
+
+/// The writers that show a block, a column or a row.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Media(u8);
+
+impl Media {
+    pub(crate) const TERMINAL: Self = Self(1);
+    pub(crate) const MARKDOWN: Self = Self(2);
+    pub(crate) const HTML: Self = Self(4);
+    /// What a command prints.
+    pub(crate) const SUMMARY: Self = Self(1 | 2);
+    /// Where lines have no limit of width.
+    pub(crate) const WIDE: Self = Self(2 | 4);
+    pub(crate) const ALL: Self = Self(1 | 2 | 4);
+
+    /// All, or only HTML for what a summary has no room for.
+    pub(crate) fn in_summary_if(has_room: bool) -> Self {
+        if has_room { Self::ALL } else { Self::HTML }
+    }
+
+    fn has(self, medium: Self) -> bool {
+        self.0 & medium.0 != 0
+    }
+}
+
+#[derive(Clone)]
+enum Block {
+    Text(Text),
+    Table(Grid),
+    /// Lines that need letters of a fixed width.
+    Drawing(String),
+    /// An empty line on the terminal, and the end of a list.
+    Gap,
+    Pictures(Vec<Picture>),
+    /// The name and the content of a file.
+    File(&'static str, String),
+    /// The label under which HTML folds the rest of a verdict or a section.
+    Fold(String),
+    /// A part of the HTML with a layout of its own.
+    Html(Markup),
+}
+
+#[derive(Clone)]
+struct Text {
+    role: Role,
+    tone: Tone,
+    /// Its column on the terminal. An item belongs to the last one that begins further left.
+    indent: usize,
+    /// What stands in backquotes is code.
+    words: String,
+}
+
+/// What a text is in its document.
+#[derive(Clone, PartialEq)]
+pub(crate) enum Role {
+    Title,
+    /// The heading of a section of HTML, with its id.
+    Section(&'static str),
+    Heading,
+    /// An answer, with its sign. The items after it explain it.
+    Verdict(&'static str),
+    Paragraph,
+    /// A remark on what stands above it.
+    Note,
+    /// What was run, in parts between ` · `.
+    Facts,
+    Warning,
+    /// It stays one line, so that it can be copied.
+    Command,
+    Item,
+    Numbered(usize),
+    /// An item after a coloured mark, such as `✓ met`.
+    Marked(String),
+    /// An item with a name at its left; without a name, it continues the entry before it.
+    Entry(&'static str),
+    /// A step of a path below an entry, with its count and a remark.
+    Step(String, String),
+}
+
+/// The style in which a document for Markdown is drawn, where a layout needs a width.
+pub(crate) const WIDE: Style = Style {
+    color: false,
+    width: 100,
+    unicode: true,
+};
+
+impl Document {
+    /// The blocks that `write` adds to an empty document.
+    pub(crate) fn write(write: impl FnOnce(&mut Self)) -> Self {
+        let mut document = Self {
+            blocks: Vec::new(),
+            media: Media::ALL,
+            is_comment: false,
+        };
+        write(&mut document);
+        document
+    }
+
+    /// The first of ever shorter layouts that has at most so many lines on a usual terminal, or else the last.
+    pub(crate) fn first_within(lines: usize, layouts: impl Iterator<Item = Self>) -> Self {
+        let fits = |layout: &Self| layout.page(&Style::default()).lines().count() <= lines;
+        itertools::Itertools::find_or_last(layouts, fits).expect("there is a layout")
+    }
+
+    fn shown(&self, medium: Media) -> Vec<&Block> {
+        let shown = self.blocks.iter().filter(|(media, _)| media.has(medium));
+        shown.map(|(_, block)| block).collect()
+    }
+
+    fn add(&mut self, block: Block) {
+        self.blocks.push((self.media, block));
+    }
+
+    /// Adds blocks that only some writers show.
+    pub(crate) fn only(&mut self, media: Media, write: impl FnOnce(&mut Self)) {
+        let outer = self.media;
+        self.media.0 &= media.0;
+        write(self);
+        self.media = outer;
+    }
+
+    /// Adds a text, unless it is empty.
+    pub(crate) fn text(&mut self, role: Role, tone: Tone, indent: usize, words: &str) {
+        if !words.is_empty() {
+            self.add(Block::Text(Text {
+                role,
+                tone,
+                indent,
+                words: words.to_owned(),
+            }));
+        }
+    }
+
+    pub(crate) fn title(&mut self, text: &str) {
+        self.text(Role::Title, Tone::Heading, 0, text);
+    }
+
+    pub(crate) fn section(&mut self, id: &'static str, text: &str) {
+        self.text(Role::Section(id), Tone::Heading, 0, text);
+    }
+
+    /// Begins a section whose heading a summary does without.
+    pub(crate) fn html_section(&mut self, id: &'static str, text: &str) {
+        self.only(Media::HTML, |doc| doc.section(id, text));
+    }
+
+    pub(crate) fn heading(&mut self, text: &str) {
+        self.text(Role::Heading, Tone::Heading, 0, text);
+    }
+
+    /// Adds an answer, and the lines that explain it.
+    pub(crate) fn verdict(&mut self, (tone, headline): (Tone, String), details: &[String]) {
+        self.text(Role::Verdict(tone.sign()), tone, 2, &headline);
+        self.items(4, details);
+    }
+
+    pub(crate) fn paragraph(&mut self, tone: Tone, indent: usize, text: &str) {
+        self.text(Role::Paragraph, tone, indent, text);
+    }
+
+    /// Adds a plain paragraph.
+    pub(crate) fn say(&mut self, text: &str) {
+        self.paragraph(Tone::Plain, 2, text);
+    }
+
+    pub(crate) fn item(&mut self, tone: Tone, indent: usize, text: &str) {
+        self.text(Role::Item, tone, indent, text);
+    }
+
+    pub(crate) fn items(&mut self, indent: usize, texts: &[String]) {
+        for text in texts {
+            self.item(Tone::Plain, indent, text);
+        }
+    }
+
+    pub(crate) fn entry(&mut self, name: &'static str, tone: Tone, text: &str) {
+        self.text(Role::Entry(name), tone, 2, text);
+    }
+
+    pub(crate) fn note(&mut self, text: &str) {
+        self.text(Role::Note, Tone::Faint, 2, text);
+    }
+
+    /// Says how many of all things a summary does not show, if any.
+    pub(crate) fn more(&mut self, all: usize, shown: usize, what: &str) {
+        if all > shown {
+            self.only(Media::SUMMARY, |doc| doc.note(&more(all - shown, what)));
+        }
+    }
+
+    pub(crate) fn facts(&mut self, text: &str) {
+        self.gap();
+        self.text(Role::Facts, Tone::Faint, 0, text);
+    }
+
+    /// Adds facts, and notes on how certain the figures are.
+    pub(crate) fn method(&mut self, facts: &str, notes: &[String]) {
+        self.gap();
+        self.text(Role::Facts, Tone::Plain, 2, facts);
+        notes.iter().for_each(|text| self.note(text));
+    }
+
+    pub(crate) fn warning(&mut self, text: &str) {
+        self.text(Role::Warning, Tone::Warning, 0, text);
+    }
+
+    /// Adds warnings as a block of their own.
+    pub(crate) fn warnings(&mut self, texts: &[String]) {
+        if !texts.is_empty() {
+            self.gap();
+        }
+        texts.iter().for_each(|text| self.warning(text));
+    }
+
+    /// Adds the number of broken invariants to the HTML, if there are any. A command reports them itself.
+    pub(crate) fn violations(&mut self, count: u64) {
+        if let Some(text) = crate::media::html::broken_invariants(count) {
+            self.only(Media::HTML, |doc| {
+                doc.text(Role::Warning, Tone::Bad, 0, &text)
+            });
+        }
+    }
+
+    pub(crate) fn command(&mut self, line: &str) {
+        self.text(Role::Command, Tone::Plain, 2, line);
+    }
+
+    pub(crate) fn gap(&mut self) {
+        self.add(Block::Gap);
+    }
+
+    /// Adds the lines that `draw` writes in this style.
+    pub(crate) fn drawing(&mut self, style: &Style, draw: impl FnOnce(&mut Page)) {
+        self.add(Block::Drawing(Page::write(style, draw)));
+    }
+
+    /// Adds charts to the HTML.
+    pub(crate) fn pictures(&mut self, pictures: impl IntoIterator<Item = Picture>) {
+        self.add(Block::Pictures(Vec::from_iter(pictures)));
+    }
+
+    /// Adds the content of a file to the HTML.
+    pub(crate) fn file(&mut self, name: &'static str, text: &str) {
+        self.add(Block::File(name, text.to_owned()));
+    }
+
+    /// Folds what follows in the verdict or the section of the HTML.
+    pub(crate) fn fold_under(&mut self, label: &str) {
+        self.add(Block::Fold(label.to_owned()));
+    }
+
+    /// Folds so many things that follow.
+    pub(crate) fn fold(&mut self, count: usize) {
+        self.fold_under(&format!("{count} more"));
+    }
+
+    pub(crate) fn embed(&mut self, markup: Markup) {
+        self.add(Block::Html(markup));
+    }
+}
+
+impl Text {
+    /// Its words, without the dot that stands for a bullet on the terminal.
+    fn without_bullet(&self) -> &str {
+        self.words.strip_prefix("· ").unwrap_or(&self.words)
+    }
+}

@@ -1,0 +1,87 @@
+//! Writes a document as a page for the terminal.
+
+use super::{Block, Document, Media, Role, Text};
+use crate::media::page::Page;
+use crate::style::{Style, Tone};
+use unicode_width::UnicodeWidthStr;
+
+/// The width of the names of entries.
+const NAMES: usize = 12;
+
+impl Document {
+    pub(crate) fn page(&self, style: &Style) -> String {
+        Page::write(style, |page| {
+            for block in self.shown(Media::TERMINAL) {
+                match block {
+                    Block::Text(text) => write(text, page),
+                    Block::Table(grid) => grid.write(page),
+                    Block::Drawing(lines) => page.text += lines,
+                    Block::Gap => page.blank(),
+                    Block::Pictures(_) | Block::File(..) | Block::Fold(_) | Block::Html(_) => {}
+                }
+            }
+        })
+    }
+}
+
+fn write(text: &Text, page: &mut Page) {
+    let (tone, indent, words) = (text.tone, text.indent, &*text.words);
+    match &text.role {
+        Role::Section(_) | Role::Heading => {
+            if !page.text.is_empty() {
+                page.blank();
+            }
+            page.paragraph(tone, indent, words);
+        }
+        Role::Title | Role::Paragraph => page.paragraph(tone, indent, words),
+        Role::Facts if indent == 0 => page.paragraph(tone, indent, words),
+        Role::Facts | Role::Note | Role::Item => page.item(tone, indent, words),
+        Role::Verdict(sign) => page.item(tone, indent, &format!("{sign} {words}")),
+        Role::Warning => page.item(tone, indent, &format!("! {words}")),
+        Role::Numbered(number) => page.item(tone, indent, &format!("{number}. {words}")),
+        Role::Command => page.line(tone, indent, &page.style.printable(words)),
+        Role::Marked(mark) => marked(mark, text, page),
+        Role::Entry(name) => entry(name, text, page),
+        Role::Step(count, note) => step(count, note, text, page),
+    }
+}
+
+fn marked(mark: &str, text: &Text, page: &mut Page) {
+    let mark = page.style.printable(mark);
+    let lines = page.wrapped(text.indent + mark.width(), &text.words);
+    let mark = page.style.paint(text.tone, &mark);
+    for (at, line) in lines.iter().enumerate() {
+        match at {
+            0 => page.line(Tone::Plain, text.indent, &format!("{mark}{line}")),
+            _ => page.line(Tone::Plain, text.indent + 2, line),
+        }
+    }
+}
+
+/// A name at the left, and the text beside it.
+fn entry(name: &str, text: &Text, page: &mut Page) {
+    let lines = page.wrapped(text.indent + NAMES, &text.words);
+    for (at, line) in lines.iter().enumerate() {
+        let name = if at == 0 { name } else { "" };
+        let name = page.style.paint(Tone::Faint, &format!("{name:NAMES$}"));
+        let line = page.style.paint(text.tone, line);
+        page.line(Tone::Plain, text.indent, &(name + &line));
+    }
+}
+
+/// An arrow below the texts of entries, the text, and its count at the right.
+fn step(count: &str, note: &str, text: &Text, page: &mut Page) {
+    let (arrow, left) = (page.style.printable("→ "), text.indent + NAMES);
+    let indent = left + arrow.width();
+    let taken = indent + 2 + count.width();
+    for (at, line) in page.wrapped(taken, &text.words).iter().enumerate() {
+        let gap = " ".repeat((page.style.columns() + 2).saturating_sub(taken + line.width()));
+        match at {
+            0 => page.line(text.tone, left, &format!("{arrow}{line}{gap}{count}")),
+            _ => page.line(text.tone, indent, line),
+        }
+    }
+    for line in page.wrapped(taken, note) {
+        page.line(Tone::Faint, indent, &line);
+    }
+}

@@ -1,0 +1,133 @@
+//! The frame of every report: one file that loads nothing, and whose policy forbids it to.
+
+use super::plot::Plots;
+use crate::media::chart::plot::Color;
+use maud::{DOCTYPE, Markup, PreEscaped, html};
+
+const STYLE: &str = include_str!("assets/style.css");
+
+/// The modules for charts and tables, each after those that it imports. No two modules declare the same name.
+const SHARED: [&str; 7] = [
+    include_str!("assets/dom.js"),
+    include_str!("assets/theme.js"),
+    include_str!("assets/figures.js"),
+    include_str!("assets/axes.js"),
+    include_str!("assets/tables.js"),
+    include_str!("assets/curves.js"),
+    include_str!("assets/charts.js"),
+];
+const MAIN: &str = include_str!("assets/report.js");
+
+/// Forbids to load anything, whatever the page contains.
+const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; \
+                      img-src data:; base-uri 'none'; form-action 'none'";
+
+/// A section of a page, with a link at the top of the page.
+pub(crate) struct Section {
+    /// Unique on the page: letters, digits and `-`.
+    pub(crate) id: &'static str,
+    pub(crate) title: String,
+    pub(crate) body: Markup,
+}
+
+impl Section {
+    pub(crate) fn new(id: &'static str, title: impl Into<String>, body: Markup) -> Self {
+        Self {
+            id,
+            title: title.into(),
+            body,
+        }
+    }
+}
+
+/// The modules that other pages can build on, as one.
+pub fn shared_script() -> String {
+    SHARED.map(code).concat()
+}
+
+/// The style of reports, with the colours of their charts.
+pub fn shared_style() -> String {
+    STYLE.to_owned() + &Color::style_sheet()
+}
+
+fn script() -> String {
+    shared_script() + &code(MAIN)
+}
+
+/// A module without its imports, its lines of comment and its indentation.
+fn code(module: &str) -> String {
+    const LEFT_OUT: [&str; 4] = ["import ", "//", "/**", "*"];
+    let is_code =
+        |line: &&str| !line.is_empty() && !LEFT_OUT.iter().any(|start| line.starts_with(start));
+    let lines = module.lines().map(str::trim).filter(is_code);
+    lines.flat_map(|line| [line, "\n"]).collect()
+}
+
+/// The whole file.
+pub(crate) fn page(title: &str, head: &Markup, sections: &[Section], plots: &Plots) -> String {
+    let page = html! {
+        (DOCTYPE)
+        html lang="en" {
+            head {
+                meta charset="utf-8";
+                meta http-equiv="Content-Security-Policy" content=(POLICY);
+                meta name="viewport" content="width=device-width, initial-scale=1";
+                meta name="generator" content=(concat!("stormglass ", env!("CARGO_PKG_VERSION")));
+                title { (title) }
+                link rel="icon" href="data:,";
+                style { (PreEscaped(shared_style())) }
+            }
+            body {
+                header.top { h1 { (title) } (head) }
+                nav aria-label="sections" { div {
+                    @for section in sections { a href=(format!("#{}", section.id)) { (section.title) } }
+                    button #theme type="button" title="light or dark" { "light/dark" }
+                } }
+                main { @for section in sections {
+                    section id=(section.id) {
+                        h2 { (section.title) }
+                        (section.body)
+                    }
+                } }
+                footer { "Made by stormglass " (env!("CARGO_PKG_VERSION"))
+                    ". This file is self-contained and works offline." }
+                script #data type="application/json" { (PreEscaped(plots.data())) }
+                script type="module" { (PreEscaped(script())) }
+            }
+        }
+    };
+    page.into_string()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_script_and_the_style_stay_inside_their_elements() {
+        let script = script();
+        assert!(!script.contains("</") && !script.contains("<!--"));
+        assert!(!STYLE.contains("</"));
+        // Names can appear on the page only as text.
+        for way in [
+            "innerHTML",
+            "outerHTML",
+            "insertAdjacentHTML",
+            "document.write",
+            "eval(",
+        ] {
+            assert!(!script.contains(way), "{way}");
+        }
+    }
+
+    #[test]
+    fn a_page_names_no_place_outside_of_itself() {
+        let page = page("a < b", &html! {}, &[], &Plots::default());
+        assert!(page.contains("<title>a &lt; b</title>"), "{page}");
+        assert!(
+            !page.contains("http://") && !page.contains("https://"),
+            "{page}"
+        );
+        assert!(!page.contains("url(") && !page.contains("src="), "{page}");
+    }
+}

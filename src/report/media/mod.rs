@@ -1,0 +1,39 @@
+//! The forms that a result can take: text for the terminal, data files, charts, HTML, and the document that joins them.
+//! Nothing here knows a command.
+
+pub(crate) mod chart;
+pub(crate) mod data;
+pub(crate) mod document;
+pub(crate) mod html;
+pub(crate) mod page;
+pub(crate) mod sparkline;
+
+/// A file of a run: its name, without a folder, and its content.
+#[derive(Clone, PartialEq, Debug)]
+pub struct File {
+    /// `summary.csv`, `latency.png`, ….
+    pub name: String,
+    /// Its contents.
+    pub bytes: Vec<u8>,
+}
+
+impl File {
+    pub(crate) fn new(name: &str, bytes: Vec<u8>) -> Self {
+        let name = name.to_owned();
+        Self { name, bytes }
+    }
+}
+
+/// Why a file could not be created; always a defect of this crate.
+#[derive(Debug, thiserror::Error)]
+pub enum Error {
+    /// A table could not be formed.
+    #[error("cannot create a CSV table: {0}")]
+    Csv(#[from] csv::Error),
+    /// A typed table could not be formed.
+    #[error("cannot create a Parquet table: {0}")]
+    Parquet(#[from] snap::Error),
+    /// A chart could not be drawn.
+    #[error("cannot draw a chart: {0}")]
+    Chart(String),
+}

@@ -1,0 +1,213 @@
+//! The shapes of a page in PresentationML.
+
+use super::master::{FOOTER_PLACE, NUMBER_PLACE, Placeholder, SUBTITLE_PLACE, TITLE_PLACE};
+use super::{DRAWING, PRESENTATION, RELATIONS, emu};
+use crate::media::chart::plot::Color;
+use crate::media::chart::plot::axis::extent;
+use crate::media::chart::slide::labels::Area;
+use crate::media::chart::slide::sheet::Pixel;
+use crate::media::chart::slide::theme::{GRID, HEIGHT, SOFT, STRIPE, TEXT};
+use crate::review::deck::shapes::{Align, Role, Shape, Text};
+use maud::{Markup, html};
+use paint::color::Rgb;
+
+const EMU_PER_POINT: f64 = 12_700.0;
+
+pub(super) fn slide(shapes: &[Shape<'_>], number: usize) -> Markup {
+    // The tree itself has the id 1.
+    let all = html! {
+        @for (id, one) in (2..).zip(shapes) { (shape(id, one)) }
+        (inherited(&NUMBER_PLACE, shapes.len() + 2, slide_number(number)))
+    };
+    html! { p:sld xmlns:a=(DRAWING) xmlns:p=(PRESENTATION) xmlns:r=(RELATIONS) {
+        p:cSld { (tree(all)) }
+        p:clrMapOvr { a:masterClrMapping {} }
+    } }
+}
+
+pub(super) fn tree(shapes: Markup) -> Markup {
+    html! { p:spTree {
+        p:nvGrpSpPr { p:cNvPr id="1" name="" {} p:cNvGrpSpPr {} p:nvPr {} }
+        p:grpSpPr {}
+        (shapes)
+    } }
+}
+
+fn shape(id: usize, shape: &Shape<'_>) -> Markup {
+    let filled = |place: Placeholder, text: &Text| {
+        let runs = html! { @for paragraph in &text.paragraphs { a:r {
+            a:rPr lang="en-GB" sz=[(paragraph.size < place.size).then(|| points(paragraph.size))] {}
+            a:t { (paragraph.text) }
+        } } };
+        inherited(&place, id, runs)
+    };
+    match shape {
+        Shape::Text(Role::Title, _, text) => filled(TITLE_PLACE, text),
+        Shape::Text(Role::Subtitle, _, text) => filled(SUBTITLE_PLACE, text),
+        Shape::Text(Role::Footer, _, text) => filled(FOOTER_PLACE, text),
+        Shape::Text(Role::Other, area, text) => text_box(id, *area, text),
+        Shape::Table(rows) => table(id, rows),
+        Shape::Arrow(points) => arrow(id, points),
+        Shape::Chart {
+            area, description, ..
+        } => picture(id, *area, description),
+    }
+}
+
+pub(super) fn placeholder(place: &Placeholder, id: usize) -> Markup {
+    html! { p:nvSpPr {
+        p:cNvPr id=(id) name=(place.name) {}
+        p:cNvSpPr { a:spLocks noGrp="1" {} }
+        p:nvPr { p:ph type=(place.kind) idx=[(place.index > 0).then_some(place.index)] {} }
+    } }
+}
+
+fn inherited(place: &Placeholder, id: usize, runs: Markup) -> Markup {
+    html! { p:sp { (placeholder(place, id)) p:spPr {} p:txBody { a:bodyPr {} a:p { (runs) } } } }
+}
+
+/// A field needs a GUID, which may be any.
+pub(super) fn slide_number(number: usize) -> Markup {
+    html! { a:fld id="{00000000-0000-4000-8000-000000000001}" type="slidenum" { a:t { (number) } } }
+}
+
+fn text_box(id: usize, area: Area, text: &Text) -> Markup {
+    let (across, down) = (emu(text.inset.0), emu(text.inset.1));
+    html! { p:sp {
+        p:nvSpPr { p:cNvPr id=(id) name={ "Box " (id) } {} p:cNvSpPr txBox=(u8::from(text.fill.is_none())) {} p:nvPr {} }
+        p:spPr {
+            (rectangle(area))
+            (background(text))
+            @if let Some((color, width)) = text.border { a:ln w=(emu(width)) { (solid(color)) } }
+        }
+        p:txBody {
+            a:bodyPr wrap="square" lIns=(across) tIns=(down) rIns=(across) bIns=(down)
+                anchor=(if text.is_at_top { "t" } else { "ctr" }) { a:noAutofit {} }
+            (paragraphs(text))
+        }
+    } }
+}
+
+fn paragraphs(text: &Text) -> Markup {
+    let align = match text.align {
+        Align::Left => "l",
+        Align::Center => "ctr",
+        Align::Right => "r",
+    };
+    html! {
+        @for paragraph in &text.paragraphs { a:p {
+            a:pPr algn=(align) {}
+            a:r {
+                a:rPr lang="en-GB" sz=(points(paragraph.size)) b=(u8::from(paragraph.is_bold)) { (solid(paragraph.color)) }
+                a:t { (paragraph.text.replace(" %", "\u{A0}%")) }
+            }
+        } }
+        // An empty cell would have 18 pt, and make its row higher.
+        @if text.paragraphs.is_empty() { a:p { a:endParaRPr sz="1200" {} } }
+    }
+}
+
+fn table(id: usize, rows: &[Vec<(Area, Text)>]) -> Markup {
+    let cells = rows.iter().flatten();
+    let corners = cells.flat_map(|(area, _)| [(area.left, area.top), (area.right, area.bottom)]);
+    let rule = solid(GRID);
+    html! { p:graphicFrame {
+        p:nvGraphicFramePr { p:cNvPr id=(id) name="Table" {} p:cNvGraphicFramePr {} p:nvPr {} }
+        p:xfrm { (position(around(&Vec::from_iter(corners)))) }
+        a:graphic { a:graphicData uri="http://schemas.openxmlformats.org/drawingml/2006/table" { a:tbl {
+            a:tblPr firstRow="1" {}
+            a:tblGrid { @for (area, _) in &rows[0] { a:gridCol w=(emu(area.right - area.left)) {} } }
+            @for (at, row) in rows.iter().enumerate() { a:tr h=(emu(row[0].0.bottom - row[0].0.top)) {
+                @for (_, text) in row { a:tc {
+                    @let (across, down) = (emu(text.inset.0), emu(text.inset.1));
+                    a:txBody { a:bodyPr {} (paragraphs(text)) }
+                    a:tcPr marL=(across) marR=(across) marT=(down) marB=(down) anchor=(if at == 0 { "b" } else { "ctr" }) {
+                        a:lnL w="0" { a:noFill {} }
+                        a:lnR w="0" { a:noFill {} }
+                        a:lnT w=(emu(1.5)) { @if at == 0 { a:noFill {} } @else { (rule) } }
+                        a:lnB w=(emu(1.5)) { (rule) }
+                        (background(text))
+                    }
+                } }
+            } }
+        } } }
+    } }
+}
+
+fn arrow(id: usize, points: &[Pixel]) -> Markup {
+    let mut area = around(points);
+    // A path is scaled by its height, which must not be 0.
+    area.bottom += 1.0;
+    html! { p:sp {
+        p:nvSpPr { p:cNvPr id=(id) name={ "Arrow " (id) } {} p:cNvSpPr {} p:nvPr {} }
+        p:spPr {
+            a:xfrm { (position(area)) }
+            a:custGeom { a:pathLst { a:path w=(emu(area.right - area.left)) h=(emu(area.bottom - area.top)) fill="none" {
+                @for (at, (x, y)) in points.iter().enumerate() {
+                    @let point = html! { a:pt x=(emu(x - area.left)) y=(emu(y - area.top)) {} };
+                    @if at == 0 { a:moveTo { (point) } } @else { a:lnTo { (point) } }
+                }
+            } } }
+            a:noFill {}
+            a:ln w=(emu(1.5)) { (solid(Color::Grey.rgb())) a:tailEnd type="triangle" {} }
+        }
+    } }
+}
+
+/// The image has the size of the slide. What is above and below the chart is cropped, in thousandths of a percent.
+fn picture(id: usize, area: Area, description: &str) -> Markup {
+    let cropped = |pixels: f64| (100_000.0 * pixels / HEIGHT).round() as i64;
+    html! { p:pic {
+        p:nvPicPr {
+            p:cNvPr id=(id) name="Chart" descr=(description) {}
+            p:cNvPicPr { a:picLocks noChangeAspect="1" {} }
+            p:nvPr {}
+        }
+        p:blipFill {
+            a:blip r:embed="rId2" {}
+            a:srcRect t=(cropped(area.top)) b=(cropped(HEIGHT - area.bottom)) {}
+            a:stretch { a:fillRect {} }
+        }
+        p:spPr { (rectangle(area)) }
+    } }
+}
+
+fn around(points: &[Pixel]) -> Area {
+    Area::new(
+        extent(points.iter().map(|point| point.0)),
+        extent(points.iter().map(|point| point.1)),
+    )
+}
+
+fn position(area: Area) -> Markup {
+    html! {
+        a:off x=(emu(area.left)) y=(emu(area.top)) {}
+        a:ext cx=(emu(area.right - area.left)) cy=(emu(area.bottom - area.top)) {}
+    }
+}
+
+pub(super) fn rectangle(area: Area) -> Markup {
+    html! { a:xfrm { (position(area)) } a:prstGeom prst="rect" { a:avLst {} } }
+}
+
+fn background(text: &Text) -> Markup {
+    text.fill.map_or(html! { a:noFill {} }, solid)
+}
+
+/// The colours of the theme are named, so that they follow another theme.
+pub(super) fn solid(color: Rgb) -> Markup {
+    let themed = [(TEXT, "tx1"), (SOFT, "tx2"), (STRIPE, "bg2")];
+    let name = themed.into_iter().find(|(own, _)| *own == color);
+    html! { a:solidFill {
+        @if let Some((_, name)) = name { a:schemeClr val=(name) {} } @else { a:srgbClr val=(hex(color)) {} }
+    } }
+}
+
+pub(super) fn hex(Rgb(red, green, blue): Rgb) -> String {
+    format!("{red:02X}{green:02X}{blue:02X}")
+}
+
+/// A size of text in hundredths of a point, rounded to half a point.
+pub(super) fn points(pixels: f64) -> i64 {
+    (2.0 * emu(pixels) as f64 / EMU_PER_POINT).round() as i64 * 50
+}

@@ -1,0 +1,133 @@
+//! How a failure spread: the spans in which more than a twentieth of the calls to each service failed. Users
+//! are at the top, the services that they call below; an arrow shows that a callee failed before its caller.
+
+use super::graph::{Graph, crossings};
+use super::over_time::{self, per_window, total};
+use crate::media::chart::picture::{Body, Group, Picture, Strips};
+use crate::media::chart::plot::{Axis, Band, FAILING, Plot, Shade, highest, measure};
+use crate::units::seconds;
+use itertools::Itertools;
+use study::record::{RunRecord, Series};
+
+/// A service or workload that failed.
+struct Row<'a> {
+    /// Its index in the graph.
+    part: usize,
+    name: &'a str,
+    failing: &'a [f64],
+    /// The spans in which it failed, as window numbers.
+    spans: Vec<(usize, usize)>,
+}
+
+/// `None` if no service or workload exceeded the threshold.
+pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
+    let graph = Graph::of(record);
+    let rows = rows(&graph);
+    // If several failed first in the same window, the deepest callee is taken.
+    let order = |row: &&Row<'_>| (row.spans[0].0, usize::MAX - graph.parts[row.part].depth);
+    let first = rows.iter().min_by_key(order)?;
+    let title = match rows.len() {
+        1 => format!("Failure of {} over time", first.name),
+        _ => format!("How failures spread: {} first", first.name),
+    };
+    let series = &record.series;
+    let began = |row: usize| (row, rows[row].spans[0].0 as f64 * series.window_s);
+    let arrows = arrows(&graph, &rows).into_iter();
+    let arrows = Vec::from_iter(arrows.map(|(callee, caller)| [callee, caller].map(began)));
+    let x = around(&rows, series);
+    let groups = rows.iter().map(|row| Group {
+        name: row.name.to_owned(),
+        is_quiet: false,
+        strips: vec![row.strip(series, &x)],
+    });
+    let (groups, window) = (groups.collect(), per_window("", record));
+    let about = format!("shaded: more than 5 % of its calls failed · {window}");
+    let body = Body::Strips(Strips { groups, arrows });
+    Some(Picture::new("cascade", &title, &about, body).with_source(&record.model))
+}
+
+impl Row<'_> {
+    /// The share that failed, with the spans above the threshold shaded: `29 s · up to 87 %`.
+    fn strip(&self, series: &Series, x: &Axis) -> Plot {
+        let windows: usize = self.spans.iter().map(|(from, to)| to - from).sum();
+        let time = |windows: usize| windows as f64 * series.window_s;
+        let band = |&(from, to)| Band::new("", [from, to].map(time), Shade::Failing);
+        let mut plot = over_time::strip(series, measure::CALLS_FAILING, self.failing, 1.0);
+        plot.bands.extend(self.spans.iter().map(band));
+        // Its time axis differs from that of the other charts.
+        (plot.group, plot.x) = ("cascade", x.clone());
+        let (length, peak) = (seconds(time(windows)), highest(self.failing) * 100.0);
+        plot.about(format!("{length} · up to {peak:.0} %"))
+    }
+}
+
+/// The time from shortly before the first failure until shortly after the last recovery. The order of the
+/// failures is visible only at this scale.
+fn around(rows: &[Row<'_>], series: &Series) -> Axis {
+    let spans = || rows.iter().flat_map(|row| &row.spans);
+    let from = spans().map(|span| span.0).min().unwrap_or(0) as f64 * series.window_s;
+    let to = spans().map(|span| span.1).max().unwrap_or(1) as f64 * series.window_s;
+    let padding = ((to - from) * 0.25).max(2.0 * series.window_s);
+    Axis {
+        low: (from - padding).max(0.0),
+        high: (to + padding).min(total(series)).max(from + padding),
+        ..over_time::axis(series)
+    }
+}
+
+/// Workloads first, then by depth in the call graph, then by the time of their failure.
+fn rows<'a>(graph: &'a Graph<'_>) -> Vec<Row<'a>> {
+    let parts = graph.parts.iter().enumerate().map(|(number, part)| Row {
+        part: number,
+        name: part.name,
+        failing: &part.failing,
+        spans: crossings(&part.failing, FAILING, (part.failing.len() / 100).max(2)),
+    });
+    let mut rows: Vec<Row<'a>> = parts.filter(|row| !row.spans.is_empty()).collect();
+    rows.sort_by_key(|row| (graph.parts[row.part].depth, row.spans[0].0));
+    rows
+}
+
+/// Pairs of rows, callee and caller, in which the callee was failing when its caller began to fail.
+fn arrows(graph: &Graph<'_>, rows: &[Row<'_>]) -> Vec<(usize, usize)> {
+    let row = |part: usize| rows.iter().position(|row| row.part == part);
+    let arrows = graph.calls.iter().filter_map(|(from, to)| {
+        let (caller, callee) = (row(*from)?, row(*to)?);
+        let (began, _) = rows[caller].spans[0];
+        let (first, last) = rows[callee].spans[0];
+        (first <= began && began <= last && caller != callee).then_some((callee, caller))
+    });
+    arrows.sorted().dedup().collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::fixture::checkout;
+
+    #[test]
+    fn users_are_above_whom_they_call_and_arrows_lead_from_cause_to_effect() {
+        let record = checkout();
+        let graph = Graph::of(&record);
+        let rows = rows(&graph);
+        let names: Vec<&str> = rows.iter().map(|row| row.name).collect();
+        // Of the calls of admins one in a hundred failed, of those to inventory none.
+        assert_eq!(names, ["shoppers", "gateway", "order", "payment"]);
+        assert_eq!(rows[3].spans, [(120, 150)]);
+        assert_eq!(arrows(&graph, &rows), [(1, 0), (2, 1), (3, 2)]);
+    }
+
+    #[test]
+    fn a_callee_that_failed_after_its_caller_has_no_arrow() {
+        let mut record = checkout();
+        let late = record
+            .series
+            .edges
+            .get_mut("order->payment.charge")
+            .unwrap();
+        late.failed.get_mut("timeout").unwrap()[..140].fill(0.0);
+        let graph = Graph::of(&record);
+        let rows = rows(&graph);
+        assert_eq!(arrows(&graph, &rows), [(1, 0), (2, 1)]);
+    }
+}

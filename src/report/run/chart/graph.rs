@@ -1,0 +1,148 @@
+//! The call graph: which part calls which, the depth of each, and the share of calls to it that failed over
+//! time. Drawing is done elsewhere.
+
+use crate::media::chart::plot::add;
+use itertools::{Itertools, chain};
+use std::collections::{BTreeMap, VecDeque};
+use study::record::{LinkKind, NodeKind, RunRecord, Topology};
+
+/// Workloads and services, and the calls between them.
+pub(super) struct Graph<'a> {
+    pub(super) parts: Vec<Part<'a>>,
+    /// Pairs of caller and callee, as indices of `parts`.
+    pub(super) calls: Vec<(usize, usize)>,
+}
+
+/// A workload or a service.
+pub(super) struct Part<'a> {
+    pub(super) name: &'a str,
+    pub(super) is_workload: bool,
+    /// The number of calls from the nearest workload; 0 for workloads.
+    pub(super) depth: usize,
+    /// Failed ÷ ended by window: the calls to a service, or the requests of a workload. NaN if none ended.
+    pub(super) failing: Vec<f64>,
+    /// The number of open breakers in its callers, mean over each window; empty if they have no breakers.
+    pub(super) open: Vec<f64>,
+}
+
+impl<'a> Graph<'a> {
+    pub(super) fn of(record: &'a RunRecord) -> Self {
+        let (topology, depths) = (&record.topology, depths(&record.topology));
+        // From the index of a node to the index of its part.
+        let mut numbers: BTreeMap<usize, usize> = BTreeMap::new();
+        let mut parts: Vec<Part<'a>> = Vec::new();
+        for (at, node) in topology.nodes.iter().enumerate() {
+            if matches!(node.kind, NodeKind::Workload | NodeKind::Service) {
+                numbers.insert(at, parts.len());
+                parts.push(Part {
+                    name: &node.name,
+                    is_workload: node.kind == NodeKind::Workload,
+                    depth: depths[at],
+                    failing: Vec::new(),
+                    open: Vec::new(),
+                });
+            }
+        }
+        // By part and window: the calls a second that succeeded there, and those that failed.
+        let mut ended = vec![[Vec::new(), Vec::new()]; parts.len()];
+        let mut calls = Vec::new();
+        for link in &topology.links {
+            let ends = (numbers.get(&link.from), numbers.get(&link.to));
+            let (Some(&from), Some(&to), LinkKind::Call) = (ends.0, ends.1, link.kind) else {
+                continue;
+            };
+            calls.push((from, to));
+            for edge in &link.edges {
+                if let Some(series) = record.series.edges.get(edge) {
+                    for part in chain([to], parts[from].is_workload.then_some(from)) {
+                        let [succeeded, failed] = &mut ended[part];
+                        add(succeeded, &series.succeeded);
+                        series.failed.values().for_each(|kind| add(failed, kind));
+                    }
+                }
+                if let Some(open) = record.series.breakers.get(edge) {
+                    add(&mut parts[to].open, open);
+                }
+            }
+        }
+        for (part, [succeeded, mut failed]) in parts.iter_mut().zip(ended) {
+            failed.resize(succeeded.len(), 0.0);
+            let windows = succeeded.iter().zip(failed);
+            part.failing = windows.map(|(good, bad)| bad / (good + bad)).collect();
+        }
+        Self { parts, calls }
+    }
+}
+
+/// By node: its depth, breadth first from the workloads. A consumer is one deeper than the publisher to its queue.
+/// Nodes that no workload reaches are deepest.
+fn depths(Topology { nodes, links }: &Topology) -> Vec<usize> {
+    let mut depths = vec![usize::MAX; nodes.len()];
+    let mut next = VecDeque::from_iter(nodes.iter().positions(|it| it.kind == NodeKind::Workload));
+    for at in &next {
+        depths[*at] = 0;
+    }
+    let mut targets = vec![Vec::new(); nodes.len()];
+    for link in links {
+        let carries = !matches!(link.kind, LinkKind::Read | LinkKind::Write);
+        if carries && let Some(targets) = targets.get_mut(link.from) {
+            targets.push(link.to);
+        }
+    }
+    while let Some(at) = next.pop_front() {
+        for &to in &targets[at] {
+            if depths.get(to) == Some(&usize::MAX) {
+                depths[to] = depths[at] + 1;
+                next.push_back(to);
+            }
+        }
+    }
+    depths
+}
+
+/// The spans of windows in which a share is above a threshold, as the first window and the one after the last.
+/// Gaps of up to `patience` windows below the threshold or without a value do not end a span.
+pub(super) fn crossings(share: &[f64], threshold: f64, patience: usize) -> Vec<(usize, usize)> {
+    let mut spans: Vec<(usize, usize)> = Vec::new();
+    for (window, value) in share.iter().enumerate() {
+        // NaN counts as not above.
+        if value.is_nan() || *value <= threshold {
+            continue;
+        }
+        match spans.last_mut() {
+            Some((_, end)) if window - *end <= patience => *end = window + 1,
+            _ => spans.push((window, window + 1)),
+        }
+    }
+    spans
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::fixture::checkout;
+
+    #[test]
+    fn crossings_bridge_short_gaps_only() {
+        let share = [0.0, 0.2, f64::NAN, 0.3, 0.0, 0.0, 0.0, 0.06, 0.05];
+        assert_eq!(crossings(&share, 0.05, 1), [(1, 4), (7, 8)]);
+        assert_eq!(crossings(&share, 0.05, 3), [(1, 8)]);
+        assert_eq!(crossings(&share, 0.05, 0), [(1, 2), (3, 4), (7, 8)]);
+        assert_eq!(crossings(&[], 0.05, 1), []);
+    }
+
+    #[test]
+    fn a_part_fails_as_the_calls_to_it_do() {
+        let record = checkout();
+        let graph = Graph::of(&record);
+        let part = |name: &str| graph.parts.iter().find(|part| part.name == name).unwrap();
+        assert_eq!(
+            ["shoppers", "gateway", "order", "payment"].map(|name| part(name).depth),
+            [0, 1, 2, 3]
+        );
+        assert_eq!(part("payment").failing[0], 0.0);
+        assert_eq!(part("payment").failing[130], 0.4);
+        assert_eq!(part("order").open[130], 0.25);
+        assert!(part("payment").open.is_empty());
+    }
+}

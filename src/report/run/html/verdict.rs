@@ -1,0 +1,117 @@
+//! The first part of the report: whether the objectives were met, and by how much.
+
+use super::snapshot::Snapshot;
+use crate::media::chart::plot::value_format::ValueFormat;
+use crate::media::html::{lines, prose};
+use crate::run::chart::workloads::worst_first;
+use crate::run::text::verdict::{
+    allowed_wrong_orders, caveat, harms, headline, is_without_data, mark, spent, stated,
+};
+use crate::run::text::violation;
+use crate::style::Tone;
+use crate::units::{availability, count, milliseconds, rate};
+use crate::words::capital;
+use crate::words::slo::{measured, name, target};
+
+use maud::{Markup, html};
+use study::record::{Entry, ObjectiveRecord, RunRecord};
+
+/// The number of objectives that are not folded; the weakest are first.
+const SHOWN: usize = 6;
+
+/// The verdict, the most important figures, also as they were `before`, and the warnings.
+pub(crate) fn draw(record: &RunRecord, before: &Snapshot) -> Markup {
+    let (words, tone) = headline(record);
+    let mut objectives: Vec<&ObjectiveRecord> = stated(record).collect();
+    objectives.sort_by_key(|o| o.verdict().strength());
+    let harms = harms(record).map(|(one, text)| {
+        let tone = mark(one).1;
+        html! { span.mark.(tone.class()) { (tone.sign()) } " " b { (text) } span.soft { " · " (prose(one.doubt.as_deref().unwrap_or_default())) } }
+    });
+    let objectives = objectives
+        .into_iter()
+        .map(|o| line(o, is_without_data(record, o)));
+    let objectives = Vec::from_iter(harms.chain(objectives));
+    html! {
+        div.verdict.(tone.class()) role="status" {
+            strong { (capital(&words)) } (caveat(record))
+            (lines(&objectives, SHOWN))
+        }
+        (crate::sections::assumptions::draw(record.assumptions.as_ref()))
+        (tiles(record, before))
+        (notes(record))
+    }
+}
+
+fn line(objective: &ObjectiveRecord, is_without_data: bool) -> Markup {
+    let (mark, tone) = if is_without_data {
+        ("· no data", Tone::Plain)
+    } else {
+        mark(objective)
+    };
+    html! {
+        span.mark.(tone.class()) { (mark) }
+        " " b { (objective.workload) } " " (name(objective)) " " b { (measured(objective)) }
+        span.soft { " (SLO " (target(objective)) ")" }
+        @if let Some(doubt) = &objective.doubt { span.soft { " · " (prose(doubt)) } }
+        @if let Some(budget) = &objective.budget { span.soft { " · " (spent(budget)) } }
+    }
+}
+
+/// Figures of the worst workload.
+fn tiles(record: &RunRecord, before: &Snapshot) -> Markup {
+    let Some(&name) = worst_first(record, record.workloads.keys()).first() else {
+        return html! {};
+    };
+    html! {
+        @if record.workloads.len() > 1 { p.about { "Metrics of " b { (name) } ", the worst workload." } }
+        div.tiles { @for (at, [what, value, more]) in figures(&record.workloads[name], record.replications).iter().enumerate() {
+            div.tile {
+                span { (what) } b { (value) } small { (more) }
+                @if let Some(old) = before.figure(name, at) { small.before { "before: " (old) } }
+            }
+        } }
+    }
+}
+
+/// The name, the value and a remark of each tile of a workload.
+pub(crate) fn figures(w: &Entry, replications: u32) -> [[String; 3]; 6] {
+    let per_run = |all: u64| count(all.div_ceil(replications.max(1).into()));
+    let figure = |what: &str, key: &str, format: ValueFormat, text: fn(f64) -> String| {
+        let figure = w.estimate(key);
+        let half = crate::units::interval::half_width(figure);
+        let half = half.map(|half| format!("± {}", format.width(half)));
+        let value = figure.mean.map_or("–".to_owned(), text);
+        [what.to_owned(), value, half.unwrap_or_default()]
+    };
+    let latency = |what, key| figure(what, key, ValueFormat::Milliseconds, milliseconds);
+    [
+        figure(
+            "availability",
+            "availability",
+            ValueFormat::Share,
+            availability,
+        ),
+        latency("p50", "latency_ms.p50"),
+        latency("p99", "latency_ms.p99"),
+        latency("p99.9", "latency_ms.p99_9"),
+        figure("throughput", "throughput", ValueFormat::Rate, rate),
+        [
+            "requests per run".to_owned(),
+            per_run(w.count("issued")),
+            format!("{} failed", per_run(w.failed())),
+        ],
+    ]
+}
+
+fn notes(record: &RunRecord) -> Markup {
+    html! {
+        @if let Some(reason) = &record.stopped {
+            p.note { "Cut short: " (prose(reason)) "; the results below are partial." }
+        }
+        @for one in record.violations.iter().take(20) { p.note.bad { (violation(one)) } }
+        @if record.violations.len() > 20 { p.note.bad { "… and " (record.violations.len() - 20) " more broken invariants." } }
+        @if let Some(text) = allowed_wrong_orders(record) { p.note { (text) } }
+        @for warning in &record.warnings { p.note { (prose(&capital(warning))) } }
+    }
+}

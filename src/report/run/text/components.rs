@@ -1,0 +1,493 @@
+//! The page's table for each kind of component. A table without rows is left out.
+
+use super::columns::{Named, counts, failures, table};
+use crate::media::document::Document;
+use crate::units::{count, milliseconds, only_if, percent, three_digits};
+use itertools::chain;
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use study::record::{Entry, Value};
+
+type Entries = BTreeMap<String, Entry>;
+
+/// If there are more calls than this, the others are only in the files.
+const MAX_CALLS: usize = 12;
+
+/// The same for services; those with the highest peak of utilization are shown.
+const MAX_SERVICES: usize = 50;
+
+/// A smaller share of waiting for a core is not mentioned.
+pub(super) const MIN_WAIT: f64 = 0.05;
+
+pub(super) fn services(all: &Entries, doc: &mut Document) {
+    let columns = [
+        ("utilization", "utilization"),
+        ("peak", "utilization_peak"),
+        ("queue mean", "queue_length.mean"),
+        ("max", "queue_length.max"),
+        ("wait p99", "wait_ms.p99"),
+        ("refused", "refused"),
+        ("wasted", "wasted"),
+    ];
+    let mut rows = Vec::from_iter(all);
+    if rows.len() > MAX_SERVICES {
+        // The bits of positive numbers are in their order.
+        rows.sort_by_cached_key(|(_, s)| Reverse(s.mean("utilization_peak").map(f64::to_bits)));
+        rows.truncate(MAX_SERVICES);
+    }
+    let table = table(("services", "service"), rows, &columns);
+    let starts = [
+        ("killed for lack of memory", "memory.kills"),
+        ("waited for an instance", "instances.awaited"),
+        ("failed starts", "failed_starts"),
+        ("nodes added", "nodes_added"),
+    ];
+    let notes = |(_, service): Named<'_>| {
+        let own = [
+            scaling,
+            starting,
+            busiest_instance,
+            memory,
+            batches,
+            core_wait,
+        ];
+        let own = own.into_iter().filter_map(|note| note(service));
+        Vec::from_iter(own.chain(counts(service, &starts)))
+    };
+    table.notes(notes).section("Services", doc);
+    doc.more(all.len(), MAX_SERVICES, "in summary.csv");
+}
+
+fn scaling(service: &Entry) -> Option<String> {
+    Some(format!(
+        "set to {} instances on average, {} at most; scaled up {}, down {} times",
+        three_digits(service.mean("instances.mean")?),
+        three_digits(service.mean("instances.max")?),
+        count(service.count("instances.scaled_up")),
+        count(service.count("instances.scaled_down")),
+    ))
+}
+
+fn memory(service: &Entry) -> Option<String> {
+    let peak = percent(service.mean("memory.peak")?);
+    Some(format!("memory: {peak} of the limit at most"))
+}
+
+/// Why the utilization is above its peak, which is that of the instances that are up.
+fn starting(service: &Entry) -> Option<String> {
+    let is_above = service.mean("utilization")? > 1.01 * service.mean("utilization_peak")?;
+    (is_above && service.get("failed_starts").is_some())
+        .then(|| "only the utilization includes start-up steps".to_owned())
+}
+
+/// `busiest: web-3 at 98 %`.
+fn busiest_instance(service: &Entry) -> Option<String> {
+    let busy = service
+        .mean("busiest_instance.utilization")
+        .filter(|busy| *busy > 0.0 && Some(*busy) >= service.mean("utilization"))?;
+    let name = service.word("busiest_instance.name");
+    Some(format!("busiest: {name} at {}", percent(busy)))
+}
+
+/// `waits for a core for 40 % of its compute time, mostly due to batch; utilization includes this`.
+fn core_wait(service: &Entry) -> Option<String> {
+    let wait = percent(service.mean("cpu.wait").filter(|wait| *wait >= MIN_WAIT)?);
+    Some(match service.word("cpu.neighbour") {
+        "" => format!("waits for a core for {wait} of its compute time; utilization includes this"),
+        other => {
+            format!(
+                "waits for a core for {wait} of its compute time, mostly due to {other}; utilization includes this"
+            )
+        }
+    })
+}
+
+pub(super) fn nodes(all: &Entries, doc: &mut Document) {
+    let columns = [
+        ("cores", "cores"),
+        ("utilization", "utilization"),
+        ("contended", "full"),
+        ("CPU requested", "requested.cpu"),
+        ("memory", "requested.memory"),
+    ];
+    let (rows, all) = worst(all, |node| {
+        [node.mean("utilization").map_or(0, f64::to_bits), 0]
+    });
+    let largest = |(_, node): Named<'_>| {
+        let share = percent(node.mean("largest.share")?);
+        Some(format!(
+            "{} does {share} of the work",
+            node.word("largest.name")
+        ))
+    };
+    table(("nodes", "node"), rows, &columns)
+        .notes(largest)
+        .section("Nodes", doc);
+    doc.more(all, MAX_CALLS, "in summary.csv");
+}
+
+/// `batches of 5.2 on average, 40 % of them full`.
+fn batches(service: &Entry) -> Option<String> {
+    let (size, full) = (service.mean("batches.size")?, service.mean("batches.full")?);
+    Some(format!(
+        "batches of {} on average, {} of them full",
+        three_digits(size),
+        percent(full)
+    ))
+}
+
+/// `busiest partition: 64 % of the messages, busy 100 % of the time`.
+fn busiest_partition(queue: &Entry) -> Option<String> {
+    Some(format!(
+        "busiest partition: {} of the messages, utilization {}",
+        percent(queue.mean("busiest_partition.share")?),
+        percent(queue.mean("busiest_partition.utilization")?)
+    ))
+}
+
+pub(super) fn calls(all: &Entries, doc: &mut Document) {
+    let columns = [
+        ("calls", "calls"),
+        ("attempts", "attempts"),
+        ("per call", "amplification"),
+        ("degraded", "degraded"),
+        ("failed", "failed"),
+    ];
+    let troubled = all.iter().filter(|(_, call)| {
+        call.failed() > 0 || call.count("degraded") > 0 || call.mean("amplification") > Some(1.0)
+    });
+    let (rows, all) = worst(troubled, |call| [call.failed(), call.count("attempts")]);
+    let dead = [("sent to dead instances", "sent_to_dead")];
+    table(("calls", "call"), rows, &columns)
+        .notes(|(_, call)| {
+            let is_many = 10 * call.count("in_flight") > call.count("calls");
+            let open = counts(
+                call,
+                only_if(is_many, &[("cancelled or unfinished", "in_flight")][..]),
+            );
+            chain!(failures(call), counts(call, &dead), open)
+        })
+        .section("Calls that failed, were retried or degraded", doc);
+    doc.more(all, MAX_CALLS, "in summary.csv");
+}
+
+pub(super) fn bulkheads(calls: &Entries, doc: &mut Document) {
+    let columns = [
+        ("slots", "bulkhead.places"),
+        ("in use", "bulkhead.utilization"),
+        ("max", "bulkhead.max"),
+        ("waited", "bulkhead.waited"),
+        ("mean wait", "bulkhead.wait_ms"),
+        ("refused", "bulkhead.refused"),
+    ];
+    let has_one = |(_, call): &Named<'_>| call.get("bulkhead.places").is_some();
+    let trouble = |call: &Entry| ["bulkhead.refused", "bulkhead.waited"].map(|key| call.count(key));
+    let (rows, all) = worst(calls.iter().filter(has_one), trouble);
+    table(("calls", "call"), rows, &columns).section("Bulkheads and connection pools", doc);
+    doc.more(all, MAX_CALLS, "in summary.csv");
+}
+
+pub(super) fn pools(all: &Entries, doc: &mut Document) {
+    let columns = [
+        ("size", "size"),
+        ("in use", "utilization"),
+        ("max", "max"),
+        ("waited", "waited"),
+        ("mean wait", "wait_ms"),
+        ("refused", "refused"),
+    ];
+    let (rows, all) = worst(all, |pool| ["refused", "waited"].map(|key| pool.count(key)));
+    table(("pools", "pool"), rows, &columns).section("Connection pools", doc);
+    doc.more(all, MAX_CALLS, "in summary.csv");
+}
+
+/// The rows with most trouble, and the number of all rows.
+fn worst<'a>(
+    all: impl IntoIterator<Item = Named<'a>>,
+    trouble: fn(&Entry) -> [u64; 2],
+) -> (Vec<Named<'a>>, usize) {
+    let mut rows = Vec::from_iter(all);
+    rows.sort_by_cached_key(|(_, entry)| Reverse(trouble(entry)));
+    (rows.iter().take(MAX_CALLS).copied().collect(), rows.len())
+}
+
+pub(super) fn stores(all: &Entries, doc: &mut Document) {
+    let columns = [
+        ("replica reads", "reads"),
+        ("stale", "stale_reads"),
+        ("", "stale_ratio"),
+        ("mean lag", "staleness_ms.mean"),
+        ("max", "staleness_ms.max"),
+    ];
+    table(("stores", "store"), all, &columns).section("Stores", doc);
+}
+
+pub(super) fn discovery(all: &Entries, doc: &mut Document) {
+    let columns = [
+        ("by", "kind"),
+        ("known", "known"),
+        ("noticed", "down_detected_ms.count"),
+        ("after", "down_detected_ms.mean"),
+        ("max", "down_detected_ms.max"),
+        ("wrongly", "false_positives"),
+        ("messages", "messages"),
+    ];
+    table(("discovery", "service"), all, &columns).section("Discovery", doc);
+}
+
+pub(super) fn queues(all: &Entries, doc: &mut Document) {
+    let columns = [
+        ("published", "published"),
+        ("acknowledged", "acknowledged"),
+        ("p50", "delay_ms.p50"),
+        ("p99", "delay_ms.p99"),
+        ("depth max", "depth.max"),
+        ("end", "depth.end"),
+    ];
+    let problems = [
+        ("redelivered", "redelivered"),
+        ("duplicates", "duplicates"),
+        ("recognized", "recognized"),
+        ("dead letters", "dead_lettered"),
+        ("lost after publish", "lost_after_publish"),
+        ("dropped", "dropped"),
+        ("expired", "expired"),
+        ("refused", "refused"),
+        ("replayed", "replayed"),
+    ];
+    let drain = |q: &Entry| {
+        let time = milliseconds(q.mean("drain.time_ms")?);
+        Some(match q.count("drain.unfinished") {
+            0 if q.mean("depth.end") > q.mean("depth.max").map(|it| it / 2.0) => return None,
+            0 => format!("drained {time} after its peak"),
+            _ if q.mean("depth.end")? >= 0.95 * q.mean("depth.max")? => {
+                "not drained: about at its peak when the run ended".to_owned()
+            }
+            _ => format!("not drained {time} after its peak, when the run ended"),
+        })
+    };
+    let lost = |q: &Entry| {
+        super::is_delay_of_lost(q, q.mean("delay_ms.p99"))
+            .then(|| crate::words::slo::LOST_MESSAGES.to_owned())
+    };
+    table(("queues", "queue"), all, &columns)
+        .notes(|(_, q)| {
+            chain!(
+                drain(q),
+                lost(q),
+                busiest_partition(q),
+                counts(q, &problems)
+            )
+        })
+        .section("Queues", doc);
+}
+
+pub(super) fn queue_workloads(all: &Entries, doc: &mut Document) {
+    let columns = [
+        ("acknowledged", "acknowledged"),
+        ("lost", "lost"),
+        ("left", "in_queue"),
+        ("p50", "delay_ms.p50"),
+        ("p99", "delay_ms.p99"),
+    ];
+    let (rows, all) = worst(all, |it| ["lost", "in_queue"].map(|key| it.count(key)));
+    table(("queue_workloads", "queue.workload"), rows, &columns)
+        .section("Messages by workload", doc);
+    doc.more(all, MAX_CALLS, "in queues.csv");
+}
+
+pub(super) fn transactions(all: &Entries, doc: &mut Document) {
+    let columns = [
+        ("committed", "committed"),
+        ("aborted", "aborted"),
+        ("p99", "latency_ms.p99"),
+        ("in doubt p99", "in_doubt_ms.p99"),
+        ("longest", "in_doubt_ms.max"),
+        ("locked p99", "lock_ms.p99"),
+    ];
+    let problems = [
+        ("found a key locked", "conflicts"),
+        ("lock timeouts", "lock_timeouts"),
+        ("participants in doubt at the end", "in_doubt"),
+        ("lost with their handlers", "lost"),
+        ("in flight at the end", "in_flight"),
+        ("compensations", "compensations"),
+        ("anomalies", "anomalies"),
+    ];
+    let table = table(("transactions", "transaction"), all, &columns).notes(|(_, t)| {
+        let each = |key| three_digits(t.mean(key).unwrap_or(0.0));
+        let costs = [
+            t.word("protocol").replace('_', "-"),
+            format!("{} messages each", each("messages_each")),
+            format!("{} forced writes each", each("forced_writes_each")),
+        ];
+        costs.into_iter().chain(counts(t, &problems))
+    });
+    table.section("Transactions", doc);
+}
+
+pub(super) fn groups(all: &Entries, doc: &mut Document) {
+    let columns = [
+        ("elections", "elections"),
+        ("split", "split_votes"),
+        ("no leader", "leaderless_ms.count"),
+        ("longest", "leaderless_ms.max"),
+        ("total", "leaderless_ms.total"),
+        ("waited", "buffered"),
+        ("refused", "refused"),
+    ];
+    let table = table(("groups", "group"), all, &columns).notes(|(_, group)| {
+        let (protocol, number) = (group.word("protocol"), |key| count(group.count(key)));
+        if let Some(last) = group.mean("read_only.last_ms") {
+            let mut note = format!(
+                "standby: {} writes failed at an old primary",
+                number("read_only.writes")
+            );
+            if last > 0.0 {
+                note += &format!(
+                    ", up to {} after a failure of the primary",
+                    milliseconds(last)
+                );
+            }
+            return [note].into_iter().chain(failover_losses(group)).collect();
+        }
+        let mut notes = vec![
+            format!("{protocol}: {} acknowledged", number("acknowledged")),
+            format!("{} messages", number("messages")),
+            format!("{} forced writes", number("forced_writes")),
+        ];
+        if let Some(most) = group.mean("staleness_ms.max") {
+            let (reads, most) = (number("stale_reads"), milliseconds(most));
+            notes.push(format!("{reads} stale reads, by {most} at most"));
+        }
+        let votes_at_once = group.get("pre_vote") == Some(&Value::Flag(false));
+        if votes_at_once && group.count("leaderless_ms.count") > 0 {
+            notes.push("`pre_vote: true` may shorten elections".to_owned());
+        }
+        notes
+    });
+    table.section("Replicated services", doc);
+}
+
+/// What the failovers of a standby have done to its data; nothing if there was none.
+fn failover_losses(group: &Entry) -> Vec<String> {
+    let mut notes = Vec::new();
+    let (failovers, split_writes) = (group.count("failovers"), group.count("split_brain.writes"));
+    if split_writes > 0 {
+        let time = milliseconds(group.mean("split_brain.time_ms").unwrap_or(0.0));
+        notes.push(format!("split brain: two primaries took writes for {time}"));
+    }
+    if failovers + split_writes > 0 {
+        let lost = match (
+            group.get("lost_writes.count"),
+            group.count("lost_writes.at_least"),
+        ) {
+            (Some(_), _) => count(group.count("lost_writes.count")),
+            (None, 0) => "not known without `replication.lag`".to_owned(),
+            (None, least) => format!("at least {}", count(least)),
+        };
+        let failovers = match failovers {
+            0 | 1 => "a failover".to_owned(),
+            several => format!("{} failovers", count(several)),
+        };
+        notes.push(format!("acknowledged writes lost in {failovers}: {lost}"));
+    }
+    notes
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::fixture;
+    use crate::style::Style;
+    use study::record::Estimate;
+
+    #[test]
+    fn it_fits_a_terminal_with_names_and_figures_of_a_usual_length() {
+        let record = |kind: &'static str, count: u64, mean: Estimate, max: Estimate| {
+            Entry::from_iter([
+                ("kind", Value::Word(kind.into())),
+                ("known", fixture::within(11.4, 0.01).into()),
+                ("down_detected_ms.count", count.into()),
+                ("down_detected_ms.mean", mean.into()),
+                ("down_detected_ms.max", max.into()),
+                ("false_positives", 12.into()),
+                ("messages", 1_234_567.into()),
+            ])
+        };
+        let nothing = Estimate::default();
+        let services = BTreeMap::from([
+            (
+                "recommendation".to_owned(),
+                record("health_check", 0, nothing, nothing),
+            ),
+            (
+                "catalogue".to_owned(),
+                record(
+                    "lease",
+                    1_204,
+                    fixture::within(213_000.0, 1.0),
+                    fixture::within(269_000.0, 1.0),
+                ),
+            ),
+        ]);
+        let page = Document::write(|doc| super::discovery(&services, doc)).page(&Style::default());
+        let wide = page.lines().filter(|line| line.chars().count() > 80);
+        assert_eq!(wide.collect::<Vec<_>>(), Vec::<&str>::new());
+        for word in ["health check", "1,204", "3.55 min", "4.48 min", "11.4"] {
+            assert!(page.contains(word), "{word} in\n{page}");
+        }
+    }
+
+    #[test]
+    fn pre_vote_is_proposed_where_a_leader_was_missing_without_it() {
+        let page = |pre_vote: bool| {
+            let group = Entry::from_iter([
+                ("protocol", Value::Word("raft".into())),
+                ("pre_vote", Value::Flag(pre_vote)),
+                ("leaderless_ms.count", Value::Count(3)),
+            ]);
+            let groups = BTreeMap::from([("db".to_owned(), group)]);
+            let out = Document::write(|doc| super::groups(&groups, doc)).page(&Style::default());
+            out.split_whitespace().collect::<Vec<_>>().join(" ")
+        };
+        let says = "`pre_vote: true` may shorten elections";
+        assert!(page(false).contains(says), "{}", page(false));
+        assert!(!page(true).contains("pre_vote"), "{}", page(true));
+    }
+
+    #[test]
+    fn it_fits_a_terminal_and_says_what_went_wrong() {
+        let mean = |mean| {
+            Value::Estimate(Estimate {
+                mean: Some(mean),
+                ..Estimate::default()
+            })
+        };
+        let record = Entry::from_iter([
+            ("published", Value::Count(1_203_411)),
+            ("acknowledged", Value::Count(1_203_000)),
+            ("redelivered", Value::Count(96_589)),
+            ("duplicates", Value::Count(12)),
+            ("dead_lettered", Value::Count(400)),
+            ("dropped", Value::Count(0)),
+            ("depth.max", mean(48_211.0)),
+            ("depth.end", mean(11.0)),
+            ("time_ms.p50", mean(12.0)),
+            ("time_ms.p99", mean(30_120.0)),
+            ("delay_ms.p50", mean(12.0)),
+            ("delay_ms.p99", mean(612_000.0)),
+            ("drain.time_ms", mean(90_000.0)),
+            ("drain.unfinished", Value::Count(0)),
+        ]);
+        let queues = BTreeMap::from([("shipments".to_owned(), record)]);
+        let style = Style::default();
+        let out = Document::write(|doc| super::queues(&queues, doc)).page(&style);
+        assert!(out.lines().all(|line| line.chars().count() <= 80), "{out}");
+        let notes = "redelivered: 96,589 · duplicates: 12";
+        assert!(out.contains(notes), "{out}");
+        assert!(out.contains("drained 90 s after its peak"), "{out}");
+        assert!(out.contains("10.2 min"), "messages that wait count: {out}");
+        assert!(!out.contains("dropped"), "{out}");
+    }
+}

@@ -1,0 +1,6 @@
+//! The parts of documents and charts that several commands show.
+
+pub(crate) mod advice;
+pub mod assumptions;
+pub(crate) mod objectives;
+pub(crate) mod recovery;

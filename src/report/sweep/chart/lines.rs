@@ -1,0 +1,181 @@
+//! Figures against the numeric axis with the most values: a panel for each figure, and a line for each value of
+//! the next axis, with its 95 % interval as a ribbon.
+
+use super::design::Design;
+use super::words::heading;
+use crate::media::chart::paper::Figure;
+use crate::media::chart::picture::{Body, Picture};
+use crate::media::chart::plot::{Axis, Color, Curve, CurveKind, Pattern, Plot, Rule};
+use crate::units::joined;
+use itertools::Itertools;
+use study::Unit;
+
+/// The largest number of lines in a panel.
+const MAX_LINES: usize = 8;
+
+/// With more than two axes, the panels are the values of the others, and each metric has a chart of its own.
+pub(super) fn pictures(design: &Design<'_>) -> Vec<Picture> {
+    if design.axes.len() <= 2 {
+        return vec![picture(design, &design.figures)];
+    }
+    let own = |(number, metric): (usize, &usize)| Picture {
+        of: (number > 0).then(|| design.figure(*metric).0.to_owned()),
+        ..picture(design, &[*metric])
+    };
+    design.figures.iter().enumerate().map(own).collect()
+}
+
+fn picture(design: &Design<'_>, figures: &[usize]) -> Picture {
+    let about = [
+        "means with 95 % confidence intervals".to_owned(),
+        about_lines(design),
+        design.left_out_panels(),
+        design.left_out(),
+    ];
+    let metrics = match figures {
+        few @ ([_] | [_, _]) => few.iter().map(|metric| design.words(*metric)).join(" and "),
+        [first, others @ ..] => format!(
+            "{} and {} other metrics",
+            design.words(*first),
+            others.len()
+        ),
+        [] => String::new(),
+    };
+    let title = format!("{metrics} against {}", design.axes[0].name);
+    let plots = figures.iter().flat_map(|metric| plots(design, *metric));
+    super::picture(
+        design,
+        "lines",
+        title,
+        &about,
+        Body::Panels(plots.collect()),
+    )
+}
+
+/// One metric, for a paper. If the values of the first axis are names, each has a row.
+pub(super) fn figure(design: &Design<'_>, metric: usize) -> Figure {
+    let (axis, mut panels) = (&design.axes[0], plots(design, metric));
+    let about = [
+        "means; error bars are 95 % confidence intervals".to_owned(),
+        about_lines(design),
+        design.left_out_panels(),
+    ];
+    panels[0].about = joined(&about, "; ");
+    let has_rows = !axis.is_numeric();
+    for plot in panels.iter_mut().filter(|_| has_rows) {
+        let rows = Vec::from_iter((0..axis.levels.len()).map(|row| row as f64));
+        plot.x.marks = rows.iter().copied().zip(axis.labels()).collect();
+        for curve in &mut plot.curves {
+            (curve.kind, curve.x) = (CurveKind::Dots, Some(rows.clone()));
+        }
+    }
+    let mut legend = design
+        .axes
+        .get(1)
+        .map_or_else(String::new, |next| heading(&next.name));
+    // A figure has no subtitle, but must not hide that it is a slice of the sweep.
+    if let Some(all) = design.axes.get(1).map(|next| next.levels.len())
+        && all > MAX_LINES
+    {
+        legend += &format!(" ({MAX_LINES} of {all})");
+    }
+    if !design.left_out_panels().is_empty() {
+        legend += &format!(" ({})", design.left_out_panels());
+    }
+    Figure {
+        panels,
+        legend,
+        has_rows,
+    }
+}
+
+fn about_lines(design: &Design<'_>) -> String {
+    match design
+        .axes
+        .get(1)
+        .map(|next| (next.levels.len(), &next.name))
+    {
+        None => String::new(),
+        Some((all, name)) if all > MAX_LINES => {
+            format!("a line for {MAX_LINES} of {all} values of {name}")
+        }
+        Some((_, name)) => format!("a line for each value of {name}"),
+    }
+}
+
+/// Evenly chosen values, as many as fit, including the first and the last.
+fn shown(count: usize) -> Vec<usize> {
+    if count <= MAX_LINES {
+        return (0..count).collect();
+    }
+    let step = (count - 1) as f64 / (MAX_LINES - 1) as f64;
+    let at = |line: usize| (line as f64 * step).round() as usize;
+    (0..MAX_LINES).map(at).collect()
+}
+
+/// The panels of a metric, which share their axes.
+fn plots(design: &Design<'_>, figure: usize) -> Vec<Plot> {
+    let (name, unit) = (heading(&design.words(figure)), design.figure(figure).1);
+    let lines = design
+        .axes
+        .get(1)
+        .map_or_else(Vec::new, |next| shown(next.levels.len()));
+    let curves_of = |panel: &[usize]| match design.axes.get(1) {
+        None => vec![curve(design, figure, &[], "mean", Color::Blue)],
+        Some(next) => (lines.iter().enumerate())
+            .map(|(at, line)| {
+                let color = Color::level(next.is_numeric(), at, lines.len());
+                let name = &next.levels[*line].label;
+                Curve {
+                    pattern: Some(Pattern(at)),
+                    ..curve(design, figure, &[&[*line], panel].concat(), name, color)
+                }
+            })
+            .collect(),
+    };
+    let panels = Vec::from_iter(
+        design
+            .panels()
+            .into_iter()
+            .map(|(title, levels)| (title, curves_of(&levels))),
+    );
+    let curves = panels.iter().flat_map(|(_, curves)| curves);
+    let ribbons = curves.clone().filter_map(|curve| curve.interval.as_ref());
+    let ends = ribbons.flat_map(|ribbon| ribbon.low.iter().chain(&ribbon.high));
+    // An interval that reaches down to 0 must not rule out a log scale.
+    let ends = ends.filter(|end| unit != Unit::Milliseconds || **end > 0.0);
+    let values = curves.flat_map(|curve| &curve.y).chain(ends);
+    let rules = Vec::from_iter(
+        design
+            .objective(figure)
+            .map(|of| Rule::of(&of.objective, of.target)),
+    );
+    let y = Axis::of(unit, values.copied().chain(rules.iter().map(|rule| rule.y)));
+    Vec::from_iter(panels.into_iter().map(|(title, curves)| {
+        let title = if title.is_empty() {
+            name.clone()
+        } else {
+            title
+        };
+        Plot {
+            rules: rules.clone(),
+            ..Plot::new(title, design.axes[0].axis(), y.clone(), curves)
+        }
+    }))
+}
+
+fn curve(
+    design: &Design<'_>,
+    figure: usize,
+    other_levels: &[usize],
+    name: &str,
+    color: Color,
+) -> Curve {
+    let levels = 0..design.axes[0].levels.len();
+    let cells = levels.map(|level| design.cell(&[&[level], other_levels].concat()));
+    let estimates = cells.clone().map(|cell| design.estimate(cell?, figure));
+    let estimates = Vec::from_iter(estimates.map(Option::unwrap_or_default));
+    Curve::of_estimates(name, color, CurveKind::Line, &estimates)
+        .at(design.axes[0].numbers())
+        .judged(cells.map(|cell| design.verdict(cell?)))
+}

@@ -1,0 +1,154 @@
+//! The charts of a sweep. If its settings form a grid: lines against one axis, a heat map against two, and
+//! panels of both against more. If they are samples: a scatter plot for each axis. If the only axis has values that
+//! are not numbers: a row for each.
+
+mod design;
+mod heatmap;
+mod lines;
+mod recovery;
+mod rows;
+mod scatter;
+mod words;
+
+use crate::media::chart::paper::Figure;
+use crate::media::chart::picture::{Body, Picture};
+use crate::media::chart::{Chart, slide, stem};
+use crate::media::{Error, File};
+use crate::units::{availability, joined, milliseconds, percent, rate, three_digits};
+use crate::words::slo::missing;
+use design::Design;
+use rayon::prelude::*;
+use study::Unit;
+use study::objectives::Verdict;
+use study::record::Estimate;
+use study::sweep::{Outline, SweepRecord};
+
+/// The charts of at most `most` metrics; empty if nothing was varied or measured.
+pub(crate) fn pictures(outline: &Outline, record: &SweepRecord, most: usize) -> Vec<Picture> {
+    let design = Design::of(outline, record, most);
+    if design.axes.is_empty() || design.figures.is_empty() {
+        return Vec::new();
+    }
+    let each = |of: fn(&Design<'_>, usize) -> Picture| {
+        let figures = design.figures.iter();
+        figures
+            .map(|figure| of(&design, *figure))
+            .collect::<Vec<_>>()
+    };
+    if !design.is_grid() {
+        return each(scatter::picture);
+    }
+    let mut pictures = Vec::new();
+    // Axes with numbers come first.
+    if design.axes[0].is_numeric() {
+        pictures.extend(lines::pictures(&design));
+    } else if design.axes.len() == 1 {
+        pictures.push(rows::picture(&design));
+    }
+    if design.axes.len() > 1 {
+        pictures.extend(each(heatmap::picture));
+        pictures.extend(recovery::picture(&design));
+    }
+    pictures
+}
+
+/// A figure for each of at most `most` metrics, with the name of the metric.
+pub(super) fn figures<'a>(
+    outline: &'a Outline,
+    record: &'a SweepRecord,
+    most: usize,
+) -> Vec<(&'a str, Figure)> {
+    let design = Design::of(outline, record, most);
+    let figure = |metric: &usize| {
+        let mut figure = if design.is_grid() {
+            lines::figure(&design, *metric)
+        } else {
+            scatter::figure(&design, *metric)
+        };
+        for plot in &mut figure.panels {
+            plot.y.name = words::heading(&design.words(*metric));
+        }
+        (design.figure(*metric).0, figure)
+    };
+    let metrics = design.figures.iter().filter(|_| !design.axes.is_empty());
+    metrics.map(figure).collect()
+}
+
+/// Creates a chart; `about` is a list of remarks, some of which may be empty.
+fn picture(
+    design: &Design<'_>,
+    name: &'static str,
+    title: String,
+    about: &[String],
+    body: Body,
+) -> Picture {
+    Picture::new(name, &words::heading(&title), &joined(about, " · "), body)
+        .with_source(design.name)
+}
+
+/// A figure with few digits: `99.93 %`, `212 ms`.
+fn shown(name: &str, unit: Unit, value: f64) -> String {
+    match unit {
+        Unit::Ratio if name.ends_with("availability") => availability(value),
+        Unit::Ratio => percent(value),
+        Unit::Milliseconds => milliseconds(value),
+        Unit::PerSecond => rate(value),
+        Unit::Count => three_digits(value),
+    }
+}
+
+/// Half of the interval, if there is one: `± 3`, in the unit of the figure.
+fn half_width(unit: Unit, estimate: Estimate) -> Option<String> {
+    let half = crate::units::interval::half_width(estimate)?;
+    let text = match unit {
+        Unit::Ratio => three_digits(half * 100.0),
+        Unit::Milliseconds => milliseconds(half),
+        Unit::PerSecond | Unit::Count => three_digits(half),
+    };
+    Some(format!("± {text}"))
+}
+
+/// The charts of a sweep: `lines` or `rows` against one axis, and for each of its first metrics
+/// `heatmap` against two or three, or `scatter` if settings were sampled. Empty if nothing was varied.
+///
+/// # Errors
+/// When one cannot be drawn, which is a defect of this crate.
+pub fn draw(outline: &Outline, record: &SweepRecord) -> Result<Vec<Chart>, Error> {
+    let pictures = pictures(outline, record, SLIDES);
+    let alarm = alarm(record);
+    pictures
+        .par_iter()
+        .map(|one| slide::draw_editable(one, &alarm))
+        .collect()
+}
+
+/// For each of the first metrics of a sweep, `figure-METRIC.svg` for one column of a paper.
+pub(crate) fn paper_figures(outline: &Outline, record: &SweepRecord) -> Vec<File> {
+    let file = |(metric, figure): (&str, Figure)| {
+        File::new(
+            &format!("{}.svg", stem("figure", metric)),
+            figure.svg().into_bytes(),
+        )
+    };
+    figures(outline, record, SLIDES)
+        .into_iter()
+        .map(file)
+        .collect()
+}
+
+/// The metrics of a sweep that have slides; pages have room for more.
+const SLIDES: usize = 6;
+
+pub(super) fn alarm(record: &SweepRecord) -> String {
+    let cells = record.results.len();
+    match (0..cells)
+        .filter(|cell| record.verdict(*cell) == Some(Verdict::Missed))
+        .count()
+    {
+        0 => String::new(),
+        missed => missing(missed, cells, "cells"),
+    }
+}
+
+#[cfg(test)]
+mod tests;

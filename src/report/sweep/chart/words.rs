@@ -1,0 +1,169 @@
+//! The paths of a model and the names of metrics in words, for the axes of charts.
+
+use crate::compare::sentences;
+use itertools::Itertools;
+use study::is_of_workload;
+
+/// The sections of a model in which the next key is a name that the user chose.
+const NAMED_SECTIONS: [&str; 7] = [
+    "services",
+    "workloads",
+    "policies",
+    "queues",
+    "stores",
+    "zones",
+    "variables",
+];
+/// Keys that only choose the form of a value, and say nothing about what it is.
+const FORMS: [&str; 6] = [
+    "poisson",
+    "deterministic",
+    "exponential",
+    "lognormal",
+    "uniform",
+    "steps",
+];
+
+/// Words for each of the paths that a sweep varies: `offered load`, `retry attempts`, `workers of db`. Paths whose words
+/// would be the same stay as they are.
+pub(super) fn factors(paths: &[&str]) -> Vec<String> {
+    let words = |path: &&str| {
+        [false, true]
+            .into_iter()
+            .find(|with_owner| {
+                let all = paths.iter().map(|other| factor(other, *with_owner));
+                all.filter(|other| *other == factor(path, *with_owner))
+                    .count()
+                    == 1
+            })
+            .map_or_else(|| (*path).to_owned(), |with_owner| factor(path, with_owner))
+    };
+    paths.iter().map(words).collect()
+}
+
+/// Services, queues and the like are always named; workloads and policies only `with_owner`.
+fn factor(path: &str, with_owner: bool) -> String {
+    let segments = Vec::from_iter(path.split('.'));
+    let (owner, keys) = match &segments[..] {
+        ["run", "load"] => return "offered load".to_owned(),
+        ["services", service, "endpoints" | "pools", part, keys @ ..] if !keys.is_empty() => {
+            (Some(format!("{service}.{part}")), keys)
+        }
+        ["policies", name] => return format!("policy {name}"),
+        ["workloads" | "policies", name, keys @ ..] => {
+            (with_owner.then(|| (*name).to_owned()), keys)
+        }
+        [section, name, keys @ ..] if NAMED_SECTIONS.contains(section) && !keys.is_empty() => {
+            (Some((*name).to_owned()), keys)
+        }
+        keys => (None, keys),
+    };
+    let is_telling = |key: &&str| !FORMS.contains(key) && key.parse::<usize>().is_err();
+    let keys = Vec::from_iter(keys.iter().copied().filter(is_telling));
+    let words = match &keys[..] {
+        [] => return path.to_owned(),
+        ["arrivals", "rate"] => "offered load".to_owned(),
+        ["faults", "for"] => "fault duration".to_owned(),
+        ["faults", "at"] => "fault start".to_owned(),
+        keys => phrase(&keys[keys.len().saturating_sub(2)..]),
+    };
+    of(words, owner.as_deref())
+}
+
+/// `p99 latency`, `utilization of db`. A workload is named only if there are `several_workloads`.
+pub(super) fn metric(name: &str, several_workloads: bool) -> String {
+    let segments = Vec::from_iter(name.split('.'));
+    match &segments[..] {
+        [_, "failed" | "degraded", ..] if is_of_workload(name) => {
+            sentences::metric(name, several_workloads)
+        }
+        [workload, keys @ ..] if is_of_workload(name) && !keys.is_empty() => {
+            of(phrase(keys), several_workloads.then_some(workload))
+        }
+        [
+            "calls" | "pools" | "transactions" | "deployments",
+            first,
+            second,
+            keys @ ..,
+        ] if !keys.is_empty() => of(
+            phrase(keys),
+            Some(&format!("{first}.{second}").replace("->", " → ")),
+        ),
+        ["cascade", _] => sentences::metric(name, several_workloads),
+        ["orders", keys @ ..] => of(phrase(keys), Some("orders")),
+        [_, owner, keys @ ..] if !keys.is_empty() => of(phrase(keys), Some(owner)),
+        _ => name.to_owned(),
+    }
+}
+
+/// Keys as words. A statistic comes first: `latency.p99` is `p99 latency`.
+fn phrase(keys: &[&str]) -> String {
+    let words = |keys: &[&str]| keys.iter().map(|key| key.replace('_', " ")).join(" ");
+    match keys {
+        [quantity @ .., last] if !quantity.is_empty() && is_statistic(last) => {
+            format!("{} {}", last.replace('_', "."), words(quantity))
+        }
+        keys => words(keys),
+    }
+}
+
+fn is_statistic(key: &str) -> bool {
+    let percentile = key.strip_prefix('p');
+    matches!(key, "mean" | "max")
+        || percentile
+            .is_some_and(|digits| digits.starts_with(|letter: char| letter.is_ascii_digit()))
+}
+
+fn of(words: String, owner: Option<&str>) -> String {
+    match owner {
+        Some(owner) => format!("{words} of {owner}"),
+        None => words,
+    }
+}
+
+/// Words as the name of an axis: with a capital, unless they begin with a percentile.
+pub(super) fn heading(words: &str) -> String {
+    match words.split(' ').next() {
+        Some(first) if first.starts_with('p') && is_statistic(first) => words.to_owned(),
+        _ => crate::words::capital(words),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn paths_become_words_that_stay_distinct() {
+        let paths = [
+            ("workloads.users.arrivals.poisson.rate", "offered load"),
+            ("policies.p.retry.attempts", "retry attempts"),
+            ("services.db.workers", "workers of db"),
+            (
+                "services.db.endpoints.get.0.compute.exponential.mean",
+                "mean compute of db.get",
+            ),
+            ("policies.a.timeout", "timeout of a"),
+            ("policies.b.timeout", "timeout of b"),
+            ("faults.0.for", "faults.0.for"),
+            ("faults.1.for", "faults.1.for"),
+        ];
+        assert_eq!(factors(&paths.map(|pair| pair.0)), paths.map(|pair| pair.1));
+    }
+
+    #[test]
+    fn metrics_become_words() {
+        for (name, several_workloads, expected) in [
+            ("users.latency.p99_9", false, "p99.9 latency"),
+            ("users.availability", true, "Availability of users"),
+            ("queues.mail.delay.p99", false, "p99 delay of mail"),
+            (
+                "calls.web->db.get.amplification",
+                false,
+                "Amplification of web → db.get",
+            ),
+        ] {
+            assert_eq!(heading(&metric(name, several_workloads)), expected);
+        }
+    }
+}
