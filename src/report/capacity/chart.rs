@@ -309,7 +309,7 @@ pub fn draw(record: &Capacity) -> Result<Vec<Chart>, Error> {
 }
 
 /// The systems that miss an objective even at today's load.
-pub(super) fn alarm(record: &Capacity) -> String {
+fn alarm(record: &Capacity) -> String {
     let cases = record.cases.iter();
     let missed = cases.filter(|case| super::is_overloaded(record, case));
     let names = Vec::from_iter(missed.map(super::name));

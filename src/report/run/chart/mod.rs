@@ -55,7 +55,7 @@ pub(crate) fn pictures(record: &RunRecord) -> Vec<Picture> {
 }
 
 /// `objective missed: p99 of admins · 56 % of the requests of shoppers failed`.
-pub(super) fn alarm(record: &RunRecord) -> String {
+fn alarm(record: &RunRecord) -> String {
     let is_several = record.workloads.len() > 1;
     let of = |workload: &str| {
         let is_only = !is_several && record.workloads.contains_key(workload);

@@ -173,7 +173,10 @@ fn a_latency_does_not_look_healthy_while_most_requests_fail() {
     }
     // Without objectives, the failures are still said; without either, nothing is.
     record.slo.clear();
-    assert_eq!(alarm(&record), "33 % of the requests of shoppers failed");
+    assert_eq!(
+        super::alarm(&record),
+        "33 % of the requests of shoppers failed"
+    );
     record.workloads.remove("shoppers");
-    assert_eq!(alarm(&record), "");
+    assert_eq!(super::alarm(&record), "");
 }

@@ -139,7 +139,7 @@ pub(crate) fn paper_figures(outline: &Outline, record: &SweepRecord) -> Vec<File
 /// The metrics of a sweep that have slides; pages have room for more.
 const SLIDES: usize = 6;
 
-pub(super) fn alarm(record: &SweepRecord) -> String {
+fn alarm(record: &SweepRecord) -> String {
     let cells = record.results.len();
     match (0..cells)
         .filter(|cell| record.verdict(*cell) == Some(Verdict::Missed))
