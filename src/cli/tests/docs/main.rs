@@ -3,6 +3,7 @@
 
 #![cfg(unix)] // commands are written for a shell
 
+mod architecture;
 mod commands;
 mod shown;
 
