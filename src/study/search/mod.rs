@@ -11,7 +11,6 @@ pub mod capacity;
 pub(crate) mod catalogue;
 pub mod change;
 pub mod compare;
-pub(crate) mod conditions;
 pub mod cure;
 pub mod fit;
 pub(crate) mod hash;

@@ -7,17 +7,18 @@ use crate::StudyError;
 use crate::measure::figures::times::Statistic;
 use crate::measure::key::Figure;
 use crate::measure::objectives::objectives_of;
+use crate::measure::wanted::Wanted;
 use crate::trials::bench::Bench;
-use crate::trials::progress::Progress;
+use crate::trials::conditions::{Conditions, LoadLevel};
+use crate::trials::effort::Effort;
 use crate::trials::quantity::significant;
-use crate::trials::run::Options;
-use crate::trials::variant::Variant;
+use crate::trials::times::Times;
 use clock::Duration;
 use itertools::Itertools;
 use model::{LatencyQuantile, Model, Set, Slo, WorkloadSlo};
 
 /// The low load is the model's own, divided by this; the run is as many times longer.
-const CALM: u64 = 8;
+const CALM: f64 = 8.0;
 /// How much availability may be lost, and how many times slower than the slowest workload any may become.
 const LOST: f64 = 0.05;
 const SLOWER: f64 = 20.0;
@@ -38,19 +39,17 @@ pub(crate) const JUDGED: &str = "the model has no SLOs, so it only has to keep u
 /// The objectives of the workloads that get answers at a low load; `None` if the model has its own.
 pub(crate) fn derived(
     model: &Model,
-    options: &Options,
-    progress: &Progress,
+    bench: &Bench<'_, impl Clone>,
 ) -> Result<Option<Slo>, StudyError> {
     if !objectives_of(model).is_empty() {
         return Ok(None);
     }
     let mut calm = model.clone();
     calm.faults.clear();
-    calm.run.duration = model.run.duration.saturating_mul(CALM);
-    for workload in &mut calm.workloads {
-        workload.source.scale(1.0 / CALM as f64);
-    }
-    let variant = Variant::run_once(&calm, options, progress)?;
+    let low = Conditions::default().at(LoadLevel::Factor(1.0 / CALM));
+    let low = low.lasting(Times::of(model).longer(CALM));
+    let bench = bench.apart().measuring(Wanted::USERS);
+    let variant = bench.test_model(calm, &low, Effort::ONCE)?.variant;
     let figures = (model.workloads.iter().enumerate()).filter_map(|(at, workload)| {
         let of = |figure: Figure| variant.mean(figure.of(workload));
         let p95 = of(Figure::Latency(Statistic::P95))?;
@@ -87,7 +86,7 @@ pub(crate) fn derived(
 
 /// The derived objectives as a change of the model.
 pub(crate) fn derived_set(model: &Model, bench: &Bench<'_>) -> Result<Option<Set>, StudyError> {
-    let slo = derived(model, &bench.options, bench.progress)?;
+    let slo = derived(model, bench)?;
     Ok(slo.map(|slo| objectives(model, &slo)))
 }
 

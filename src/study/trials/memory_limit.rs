@@ -36,30 +36,33 @@ impl MemoryBudget {
 #[derive(Debug)]
 pub(crate) struct MemoryShare {
     budget: Arc<MemoryBudget>,
-    is_large: Arc<AtomicBool>,
+    needs_much_memory: Arc<AtomicBool>,
 }
 
 impl MemoryShare {
     /// Waits if a world of this model is large from its start.
     pub(crate) fn of(model: &Model, budget: &Arc<MemoryBudget>) -> Self {
-        let is_large = records(model).is_some();
-        if is_large {
+        let needs_much_memory = records(model).is_some();
+        if needs_much_memory {
             budget.take();
         }
         Self {
             budget: Arc::clone(budget),
-            is_large: Arc::new(is_large.into()),
+            needs_much_memory: Arc::new(needs_much_memory.into()),
         }
     }
 
     /// Makes a world wait before it exceeds its share.
     pub(crate) fn bound(&self, world: &mut World, limits: &Limits) {
         let threads = rayon::current_num_threads();
-        if threads > 1 && !self.is_large.load(Relaxed) {
-            let (budget, is_large) = (Arc::clone(&self.budget), Arc::clone(&self.is_large));
+        if threads > 1 && !self.needs_much_memory.load(Relaxed) {
+            let (budget, needs_much_memory) = (
+                Arc::clone(&self.budget),
+                Arc::clone(&self.needs_much_memory),
+            );
             world.alarm_at_in_flight(limits.in_flight / threads, move || {
                 budget.take();
-                is_large.store(true, Relaxed);
+                needs_much_memory.store(true, Relaxed);
             });
         }
     }
@@ -67,7 +70,7 @@ impl MemoryShare {
 
 impl Drop for MemoryShare {
     fn drop(&mut self) {
-        if self.is_large.load(Relaxed) {
+        if self.needs_much_memory.load(Relaxed) {
             let is_taken = self.budget.is_taken.lock();
             *is_taken.unwrap_or_else(PoisonError::into_inner) = false;
             self.budget.given_back.notify_one();

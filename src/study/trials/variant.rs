@@ -109,16 +109,6 @@ impl<'a> Variant<'a> {
         })
     }
 
-    /// A model after one replication, with the metrics of its users.
-    pub(crate) fn run_once(
-        model: &'a Model,
-        options: &Options,
-        progress: &'a Progress,
-    ) -> Result<Self, StudyError> {
-        let mut variant = Self::of(Cow::Borrowed(model), Wanted::USERS, options, progress)?;
-        variant.run_up_to(1).map(|()| variant)
-    }
-
     /// There will be only one replication, which gets intervals within it.
     pub fn single(mut self) -> Self {
         self.is_single = true;
@@ -484,7 +474,8 @@ faults: [{at: 1s, for: 2s, slow: {service: db, factor: 20}}, {at: 3s, for: 500ms
         let mut model = testing::model(MODEL);
         model.workloads[0].source.scale(1e-9);
         let progress = Progress::new();
-        let variant = Variant::run_once(&model, &Options::default(), &progress).unwrap();
+        let mut variant = Variant::new(&model, &Options::default(), &progress).unwrap();
+        variant.run_up_to(1).unwrap();
         let issued = Figure::Issued.of(&model.workloads[0]);
         assert_eq!(variant.count(issued).unwrap(), 0.0);
         let latency = issued.with(Figure::Latency(Statistic::P99));

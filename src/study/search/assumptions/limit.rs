@@ -9,12 +9,13 @@ use crate::measure::key;
 use crate::measure::wanted::Wanted;
 use crate::record::bottleneck::Bottleneck;
 use crate::search::bottleneck::resources;
+use crate::trials::bench::ModelBench;
+use crate::trials::conditions::Conditions;
+use crate::trials::effort::Effort;
+use crate::trials::outcome::Outcome;
 use crate::trials::progress::Progress;
-use crate::trials::run::Options;
-use crate::trials::variant::Variant;
-use clock::Duration;
-use model::{Assumption, Model, Warmup};
-use std::borrow::Cow;
+use crate::trials::times::Times;
+use model::{Assumption, Model};
 use std::collections::BTreeMap;
 
 /// The events of all runs together, which take a few seconds.
@@ -90,22 +91,13 @@ pub fn first_limit(assumed: &Assumed<'_>, progress: &Progress) -> Option<FirstLi
 }
 
 /// Runs this share of a model's duration. Returns the number of events, too.
-fn measure(mut model: Model, share: f64, progress: &Progress) -> (Option<FirstLimit>, u64) {
-    let duration = share * model.run.duration.as_secs_f64();
-    let seconds = 0.9 * duration;
-    model.run.duration = Duration::from_secs_f64(duration);
-    model.run.warmup = Warmup::Fixed(Duration::from_secs_f64(duration - seconds));
-    let Ok(mut variant) = Variant::of(
-        Cow::Borrowed(&model),
-        Wanted::ALL,
-        &Options::default(),
-        progress,
-    ) else {
+fn measure(model: Model, share: f64, progress: &Progress) -> (Option<FirstLimit>, u64) {
+    let bench = ModelBench::for_models(None, progress).measuring(Wanted::ALL);
+    let conditions = Conditions::default().lasting(Times::share(&model, share));
+    let Ok(Outcome { variant, .. }) = bench.test_model(model, &conditions, Effort::ONCE) else {
         return (None, 0);
     };
-    if variant.run_up_to(1).is_err() {
-        return (None, 0);
-    }
+    let (model, seconds) = (&variant.model, variant.measured_seconds());
     let values = variant.metrics().iter().zip(&variant.runs[0].values);
     let means = values.filter_map(|(metric, value)| Some((metric.name.clone(), (*value)?)));
     let rates = model

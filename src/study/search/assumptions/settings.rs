@@ -11,13 +11,15 @@ use crate::measure::objectives::{Objective, objectives_of};
 use crate::measure::sample::ERROR;
 use crate::measure::wanted::Wanted;
 use crate::record::RunRecord;
+use crate::trials::bench::ModelBench;
+use crate::trials::conditions::Conditions;
+use crate::trials::effort::Effort;
 use crate::trials::progress::Progress;
-use crate::trials::run::Options;
+use crate::trials::times::Times;
 use crate::trials::variant::Variant;
 use clock::Duration;
 use itertools::izip;
-use model::{Assumption, Model, Occurrence, Set, Warmup};
-use std::borrow::Cow;
+use model::{Assumption, Model, Occurrence, Set};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The figures of each workload that get a range.
@@ -83,9 +85,13 @@ pub fn ranked(assumed: &Assumed<'_>, load: f64, progress: &Progress) -> Option<R
         assumed[0].sets.push(scaled);
     }
     let model = assumed[0].at(&[], &Point::new())?;
-    let variant = Variant::run_once(&model, &Options::default(), progress).ok()?;
+    let bench = ModelBench::for_models(None, progress).measuring(Wanted::USERS);
+    let variant = bench
+        .test_model(model, &Conditions::default(), Effort::ONCE)
+        .ok()?
+        .variant;
     let mut asked = Asked::new(&assumed, None, vec![variant.warmup().as_secs_f64()]);
-    asked.workloads(&model, |_| None);
+    asked.workloads(&variant.model, |_| None);
     asked.answer(variant.events(), 1, progress)
 }
 
@@ -183,26 +189,27 @@ impl<'a> Asked<'a> {
         replications: u32,
         progress: &Progress,
     ) -> Option<Measured> {
-        let options = Options::seeded(self.seed);
         let wanted = BTreeSet::from_iter(self.figures.iter().map(|figure| &*figure.subject.metric));
-        let mut variants = Vec::new();
+        let metrics = Wanted::USERS.and(wanted.iter().copied());
+        let bench = ModelBench::for_models(self.seed, progress).measuring(metrics);
+        let mut outcomes = Vec::new();
         for (assumed, warmup_s) in self.models.iter().zip(&self.warmups) {
-            let mut model = assumed.at(all, point)?;
-            if model.run.warmup == Warmup::Auto {
-                let half = model.run.duration.as_secs_f64() / 2.0;
-                model.run.warmup = Warmup::Fixed(Duration::from_secs_f64(warmup_s.min(half)));
-            }
-            let metrics = Wanted::USERS.and(wanted.iter().copied());
-            variants.push(Variant::of(Cow::Owned(model), metrics, &options, progress).ok()?);
+            let model = assumed.at(all, point)?;
+            let times = Times::with_found_warmup(&model, Duration::from_secs_f64(*warmup_s));
+            let conditions = Conditions::default().lasting(times);
+            outcomes.push(bench.prepare(model, &conditions, Effort::ONCE).ok()?);
         }
         // A random fault may spare the first replications.
-        let has_random_faults = variants
+        let has_random_faults = outcomes
             .iter()
-            .flat_map(|it| &it.model.faults)
+            .flat_map(|outcome| &outcome.variant.model.faults)
             .any(|it| matches!(it.when, Occurrence::Renewal { .. }));
         let mut up_to = |count| {
-            let settings = variants.iter_mut().map(|it| Runs::of(it, &wanted, count));
-            Some(self.read(&settings.collect::<Option<Vec<_>>>()?, count))
+            bench.extend(&mut outcomes, count).ok()?;
+            let settings = outcomes
+                .iter()
+                .map(|outcome| Runs::of(&outcome.variant, &wanted));
+            Some(self.read(&Vec::from_iter(settings), count))
         };
         match as_assumed.filter(|_| replications > FIRST_LOOK.0 && !has_random_faults) {
             Some(known) if self.is_alike(known, &up_to(FIRST_LOOK.0)?) => Some(known.clone()),
@@ -266,9 +273,7 @@ struct Runs {
 }
 
 impl Runs {
-    /// `None` after a stop.
-    fn of(variant: &mut Variant<'_>, wanted: &BTreeSet<&str>, count: u32) -> Option<Self> {
-        variant.run_up_to(count).ok()?;
+    fn of(variant: &Variant<'_>, wanted: &BTreeSet<&str>) -> Self {
         let (metrics, sample) = (variant.keyed(), variant.sample());
         let wanted = (0..metrics.len()).filter(|at| wanted.contains(&*metrics[*at].name));
         let reading = |at: usize| Reading {
@@ -280,12 +285,12 @@ impl Runs {
             let bounds = period.and_then(|(at, period_s)| sample.over_period(at, period_s, ERROR));
             (slo.metric(), (slo, bounds.map(|bounds| bounds.value)))
         });
-        Some(Self {
+        Self {
             readings: wanted
                 .map(|at| (metrics[at].name.clone(), reading(at)))
                 .collect(),
             objectives: objectives.collect(),
             events: variant.events(),
-        })
+        }
     }
 }

@@ -9,11 +9,9 @@ use super::{Bounded, CONFIDENCE, CapacityPlan, Case, LoadRecord, Outcome, curve}
 use crate::StudyError;
 use crate::measure::exhausted::NEARLY_ALL;
 use crate::measure::objectives::{Judged, Verdict};
-use crate::measure::within_run::is_steady;
 use crate::record::replication::violations;
 use crate::search::bottleneck::{bottleneck, fullest};
 use crate::search::{FURTHEST_DOWN, FURTHEST_UP, losses, rounded};
-use crate::trials::pilot::fixed_warmup;
 use crate::trials::threshold::bracket;
 use clock::Duration;
 use model::Model;
@@ -23,8 +21,6 @@ pub(super) const BEYOND: f64 = 1.2;
 
 /// With fewer requests in a run, a load cannot be judged.
 const MIN_REQUESTS: f64 = 100.0;
-/// Where the SLOs hold although a resource is exhausted, a run needs so many requests to show an overload of a few percent.
-const MIN_REQUESTS_WHEN_EXHAUSTED: f64 = 10_000.0;
 
 /// The search for one case.
 pub(super) struct Search<'a> {
@@ -51,7 +47,8 @@ impl Search<'_> {
     pub(super) fn case(mut self, first: f64) -> Result<SearchResult, StudyError> {
         let result = self.search(first).and_then(|()| self.curve(first));
         self.expect_runs(0);
-        self.tested.retain(|point| !point.variant.runs.is_empty());
+        self.tested
+            .retain(|point| !point.outcome.variant.runs.is_empty());
         self.tested.sort_by(|a, b| a.load.total_cmp(&b.load));
         match result {
             Err(StudyError::Stopped) if !self.tested.is_empty() => Ok(self.found(false)),
@@ -61,8 +58,8 @@ impl Search<'_> {
 
     /// Tells the progress that at most so many runs are left of this search.
     fn expect_runs(&self, runs: u64) {
-        let time = self.runner.model.run.duration.saturating_mul(runs);
-        (self.runner.progress).reserve_at_most(time.saturating_add(self.later));
+        let time = self.runner.duration().saturating_mul(runs);
+        (self.runner.bench.progress).reserve_at_most(time.saturating_add(self.later));
     }
 
     /// Tests loads until the capacity certainly lies between two of them.
@@ -82,7 +79,7 @@ impl Search<'_> {
         };
         let (mut seen, exhausted_at) = estimate(&self.runner, first)?;
         if let Some(load) = exhausted_at
-            && lengthen(&mut self.runner.model, load)
+            && self.runner.lengthen(load)?
         {
             (seen, _) = estimate(&self.runner, load)?;
         }
@@ -114,7 +111,7 @@ impl Search<'_> {
             // A load that was stopped half-way was not tested as planned.
             point.searched = result.is_ok();
             if let Some(test) = test_of(point.load).filter(|_| point.searched) {
-                point.judgement = self.runner.judge(point, test.error);
+                point.outcome.judgement = self.runner.judge(point, test.error);
             }
         }
         result?;
@@ -123,12 +120,12 @@ impl Search<'_> {
             let reading = self.runner.reading(point);
             // Lower loads have even fewer requests, so the search does not look there for a certain verdict.
             let has_too_few = -libm::log(test.error) * reading.least_runs > self.plan.most.into();
-            let is_enough = has_too_few && point.judgement.holds();
+            let is_enough = has_too_few && point.outcome.judgement.holds();
             Some((
                 if is_enough {
                     Verdict::Met
                 } else {
-                    point.judgement.verdict
+                    point.outcome.judgement.verdict
                 },
                 reading,
             ))
@@ -158,7 +155,7 @@ impl Search<'_> {
                 // The runs are too short for certainty, but their means may still show where the limit is.
                 let holds = tested
                     .iter()
-                    .find(|point| point.judgement.holds() && Some(point.load) < high);
+                    .find(|point| point.outcome.judgement.holds() && Some(point.load) < high);
                 (
                     Outcome::Below,
                     holds
@@ -175,15 +172,17 @@ impl Search<'_> {
             capacity.and_then(|capacity| tested.iter().find(|point| point.load > capacity));
         let diagnosed = beyond
             .or(limit)
-            .and_then(|point| bottleneck(&point.variant, &point.judgement).ok());
+            .and_then(|point| bottleneck(&point.outcome.variant, &point.outcome.judgement).ok());
         let closest = limit.or(tested.last().filter(|_| outcome == Outcome::Above));
-        let closest = || closest.and_then(|point| fullest(&point.variant, &point.judgement));
+        let closest =
+            || closest.and_then(|point| fullest(&point.outcome.variant, &point.outcome.judgement));
         // If no load is low enough, the lowest one shows why.
         let shows = limit.or_else(|| tested.first().filter(|_| outcome == Outcome::Below));
         let mut warnings = Vec::new();
-        for MeasuredLoad { load, variant, .. } in tested {
+        for MeasuredLoad { load, outcome, .. } in tested {
             warnings.extend(
-                variant
+                outcome
+                    .variant
                     .warnings
                     .iter()
                     .map(|it| format!("at {load}/s: {it}")),
@@ -208,23 +207,27 @@ impl Search<'_> {
             capacity,
             low,
             high,
-            limits: limit.map_or_else(Vec::new, |point| missed_objectives(&point.judgement)),
+            limits: limit.map_or_else(Vec::new, |point| {
+                missed_objectives(&point.outcome.judgement)
+            }),
             headroom: headroom(),
             left: None,
             bottleneck: diagnosed.unwrap_or_else(closest),
             lost: Vec::new(),
-            unaware: shows.map_or_else(Vec::new, |point| losses::unaware(&point.variant)),
+            unaware: shows.map_or_else(Vec::new, |point| losses::unaware(&point.outcome.variant)),
             // If hardly anything is served, the curve has no meaningful knee.
             knee: knee(&loads).filter(|_| outcome != Outcome::Below),
             loads,
         };
-        let violations = tested.iter().map(|point| violations(&point.variant.runs));
+        let violations = tested
+            .iter()
+            .map(|point| violations(&point.outcome.variant.runs));
         SearchResult {
             case,
             warnings,
             violations: violations.sum(),
-            objectives: tested[0].judgement.each.clone(),
-            duration: runner.model.run.duration,
+            objectives: tested[0].outcome.judgement.each.clone(),
+            duration: runner.duration(),
             is_complete,
         }
     }
@@ -238,7 +241,7 @@ fn is_close(low: Option<f64>, high: Option<f64>) -> bool {
 
 /// The loads between which the capacity certainly lies.
 fn between(tested: &[MeasuredLoad]) -> (Option<f64>, Option<f64>) {
-    let verdict = |point: &MeasuredLoad| (point.load, point.judgement.verdict);
+    let verdict = |point: &MeasuredLoad| (point.load, point.outcome.judgement.verdict);
     match bracket(tested.iter().filter(|point| point.searched).map(verdict)) {
         // What the curve has shown is not denied because the search did not see it.
         (None, Some(high)) => (bracket(tested.iter().map(verdict)).0, Some(high)),
@@ -256,14 +259,4 @@ fn range(model: &Model, first: f64) -> (f64, f64) {
     let least = MIN_REQUESTS / model.run.duration.as_secs_f64();
     let bottom = (first / FURTHEST_DOWN).max(least).min(first);
     (rounded(bottom), rounded(first * FURTHEST_UP))
-}
-
-/// Gives a steady model enough requests at a load that exhausts a resource. False if it has over half of them already.
-fn lengthen(model: &mut Model, load: f64) -> bool {
-    let needed = Duration::from_secs_f64((MIN_REQUESTS_WHEN_EXHAUSTED / load).ceil());
-    let is_short = is_steady(model) && model.run.duration < needed.mul_f64(0.5);
-    if is_short {
-        model.run.duration = needed.saturating_add(fixed_warmup(model));
-    }
-    is_short
 }

@@ -46,12 +46,17 @@ pub(super) fn draw<'a>(
 /// Whether it is clear if a load meets the objectives, and its latency is precise enough.
 fn is_known(point: &MeasuredLoad, runner: &LoadRunner<'_>) -> bool {
     let key = Kind::Workload.key(runner.load.name(), Figure::Latency(Statistic::Mean));
-    let latency = point.variant.keyed().position(key).is_none_or(|at| {
-        let values = summary(&point.variant.runs, at);
-        let both = values.half_width(0.95).zip(values.mean());
-        both.is_some_and(|(half, mean)| 2.0 * half <= NARROW * mean)
-    });
-    latency && point.judgement.verdict != Verdict::Unclear
+    let latency = point
+        .outcome
+        .variant
+        .keyed()
+        .position(key)
+        .is_none_or(|at| {
+            let values = summary(&point.outcome.variant.runs, at);
+            let both = values.half_width(0.95).zip(values.mean());
+            both.is_some_and(|(half, mean)| 2.0 * half <= NARROW * mean)
+        });
+    latency && point.outcome.judgement.verdict != Verdict::Unclear
 }
 
 /// A warning if a higher load meets what a lower one misses.
@@ -59,7 +64,7 @@ pub(super) fn non_monotonic(tested: &[MeasuredLoad], runner: &LoadRunner<'_>) ->
     let of = |wanted: Verdict| {
         let sure = move |point: &&MeasuredLoad| {
             if point.searched {
-                point.judgement.verdict == wanted
+                point.outcome.judgement.verdict == wanted
             } else {
                 runner.judge(point, CONTRADICTS).verdict == wanted
             }
@@ -84,11 +89,14 @@ pub(super) fn doubt(
     let between = low.unwrap_or(0.0)..high.unwrap_or(f64::INFINITY);
     let open = tested.iter().filter(|point| {
         point.searched
-            && point.judgement.verdict == Verdict::Unclear
+            && point.outcome.judgement.verdict == Verdict::Unclear
             && between.contains(&point.load)
     });
-    let point = open.min_by_key(|point| std::cmp::Reverse(point.variant.runs.len()))?;
-    let (load, mut each) = (point.load, point.judgement.each.iter().map(|it| &it.one));
+    let point = open.min_by_key(|point| std::cmp::Reverse(point.outcome.variant.runs.len()))?;
+    let (load, mut each) = (
+        point.load,
+        point.outcome.judgement.each.iter().map(|it| &it.one),
+    );
     let (metric, doubt) =
         each.find_map(|one| Some((one.objective.metric(), one.doubt.as_ref()?)))?;
     Some(format!("at {load}/s, `{metric}` is unclear: {doubt}"))
@@ -97,7 +105,7 @@ pub(super) fn doubt(
 /// The objectives that the load which meets all others has too few requests to judge.
 pub(super) fn left_out(tested: &[MeasuredLoad], low: Option<f64>) -> Vec<String> {
     let met = tested.iter().filter(|point| Some(point.load) == low);
-    let each = met.flat_map(|point| &point.judgement.each);
+    let each = met.flat_map(|point| &point.outcome.judgement.each);
     let unclear = each.filter(|it| it.one.verdict == Verdict::Unclear);
     let warning = |metric| format!("`{metric}` has too few requests to be judged, and is left out");
     unclear
@@ -108,7 +116,9 @@ pub(super) fn left_out(tested: &[MeasuredLoad], low: Option<f64>) -> Vec<String>
 /// Where the margin of the worst objective crosses zero between two tested loads: on the straight line between
 /// the last load above zero and the next one below.
 pub(super) fn crossing(tested: &[MeasuredLoad], low: f64, high: f64) -> f64 {
-    let margins = tested.iter().map(|it| (it.load, it.judgement.margin()));
+    let margins = tested
+        .iter()
+        .map(|it| (it.load, it.outcome.judgement.margin()));
     let inside = margins.filter(|(load, _)| (low..=high).contains(load));
     let pairs = inside.tuple_windows();
     match pairs.filter(|(a, b)| a.1 >= 0.0 && b.1 < 0.0).last() {
@@ -129,23 +139,28 @@ pub(super) fn missed_objectives(judgement: &Judgement) -> Vec<Objective> {
 
 /// The record of one load.
 pub(super) fn recorded(tested: &MeasuredLoad, runner: &LoadRunner<'_>) -> LoadRecord {
-    let (workload, metrics) = (runner.load.name(), tested.variant.keyed());
-    let sample = tested.variant.sample();
+    let (workload, metrics) = (runner.load.name(), tested.outcome.variant.keyed());
+    let sample = tested.outcome.variant.sample();
     let of = |figure| match metrics.position(Kind::Workload.key(workload, figure)) {
         Some(at) => sample.record(at).estimate(),
         None => Estimate::default(),
     };
-    let measured = tested.judgement.each.iter().map(|judged| ObjectiveAtLoad {
-        value: judged.one.value,
-        verdict: judged.one.verdict,
-    });
+    let measured = tested
+        .outcome
+        .judgement
+        .each
+        .iter()
+        .map(|judged| ObjectiveAtLoad {
+            value: judged.one.value,
+            verdict: judged.one.verdict,
+        });
     LoadRecord {
         load: tested.load,
-        replications: tested.variant.runs.len() as u32,
+        replications: tested.outcome.variant.runs.len() as u32,
         searched: tested.searched,
-        verdict: tested.judgement.verdict,
-        cut: tested.variant.cut(),
-        throughput: Estimate::of(&runner.throughput(&tested.variant), Unit::PerSecond),
+        verdict: tested.outcome.judgement.verdict,
+        cut: tested.outcome.variant.cut(),
+        throughput: Estimate::of(&runner.throughput(&tested.outcome.variant), Unit::PerSecond),
         availability: of(Figure::Availability),
         degraded: of(Figure::Degraded),
         latency_ms: Latencies {

@@ -29,7 +29,7 @@ const LOW_LOAD_SHARE: f64 = 0.05;
 
 /// How a load is measured.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Effort {
+pub(super) enum Look {
     /// By one short run, if short runs of the model are meaningful.
     Short,
     /// By a few whole ones.
@@ -52,7 +52,7 @@ pub(super) fn rough_search<E>(
     first: f64,
     (lowest, highest): (f64, f64),
     within: f64,
-    mut look: impl FnMut(f64, Effort) -> Result<RoughResult, E>,
+    mut look: impl FnMut(f64, Look) -> Result<RoughResult, E>,
 ) -> Result<Vec<Reading>, E> {
     let steps = |start, factor| Steps {
         start,
@@ -61,7 +61,7 @@ pub(super) fn rough_search<E>(
         factor,
         max_factor: LONGEST_STEP,
     };
-    let own = look(rounded(first), Effort::Short)?;
+    let own = look(rounded(first), Look::Short)?;
     let expected = if own.reading.balance >= 0.0 {
         FULL / own.busiest
     } else {
@@ -71,7 +71,7 @@ pub(super) fn rough_search<E>(
     let mut search = Threshold::new(Scale::Load(ROUGH_WIDTH), steps(first, SHORTEST_STEP.sqrt()));
     let mut seen = vec![own.reading];
     let mut measure = |load| {
-        seen.push(look(load, Effort::Short)?.reading);
+        seen.push(look(load, Look::Short)?.reading);
         Ok(seen[seen.len() - 1].balance)
     };
     let second = if own.reading.balance >= 0.0 {
@@ -91,7 +91,7 @@ pub(super) fn rough_search<E>(
         .next()
         .filter(|_| seen.len() < MAX_FULL_LOADS || search.crossing().is_none())
     {
-        let reading = look(load, Effort::Full)?.reading;
+        let reading = look(load, Look::Full)?.reading;
         search.tell(load, Some(reading.balance));
         seen.push(reading);
     }

@@ -6,12 +6,12 @@ use super::{Bounded, CONFIDENCE, Capacity, CapacityPlan, Case};
 use crate::StudyError;
 use crate::measure::objectives::doubt::limit_note;
 use crate::measure::objectives::{Judged, Verdict};
-use crate::search::conditions::{Conditions, scaled_out, scaling};
 use crate::search::{losses, rounded, saturation};
-use crate::trials::baseline::Baseline;
+use crate::trials::bench::ModelBench;
+use crate::trials::conditions::Conditions;
 use crate::trials::load::Load;
+use crate::trials::peak::{scaled_out, scaling};
 use crate::trials::progress::Progress;
-use crate::trials::run::Options;
 use clock::Duration;
 use itertools::{Itertools, chain};
 use model::{Model, Slo};
@@ -24,10 +24,11 @@ const HELD: &str = "each rate is held at its peak; `--whole-run` simulates the w
 pub struct CapacityQuestion<'a> {
     pub(crate) model: &'a Model,
     pub(crate) plan: &'a CapacityPlan,
-    pub(crate) progress: &'a Progress,
-    pub(crate) baseline: Baseline,
-    /// `None` if the load profile and the autoscalers stay as they are written.
-    pub(crate) steady: Option<Conditions>,
+    pub(crate) bench: ModelBench<'a>,
+    /// False if the load profile and the autoscalers stay as they are written.
+    pub(crate) is_steady: bool,
+    /// For how long a load profile is held at its peak, if it is.
+    pub(crate) held: Option<Duration>,
     /// The SLOs of a model without any.
     pub(crate) derived: Option<Slo>,
 }
@@ -47,35 +48,37 @@ impl<'a> CapacityQuestion<'a> {
         plan.without
             .iter()
             .try_for_each(|loss| loss.places(model).map(drop))?;
-        let options = Options::seeded(plan.seed);
-        let derived = saturation::derived(model, &options, progress)?;
-        let (conditions, baseline) = Conditions::of(model, model, is_steady, (&options, progress))?;
-        let steady = is_steady.then_some(conditions);
+        let mut bench = ModelBench::for_models(plan.seed, progress);
+        let derived = saturation::derived(model, &bench)?;
+        let held = bench.measure_baseline(model, model, is_steady)?;
         Ok(Self {
             model,
             plan,
-            progress,
-            baseline,
-            steady,
+            bench,
+            is_steady,
+            held,
             derived,
         })
     }
 
     /// A variant of the model as its loads are tested.
-    pub(super) fn prepared(&self, mut model: Model) -> Model {
+    pub(super) fn prepared(&self, mut model: Model) -> Result<Model, StudyError> {
         model.slo = self.derived.clone().unwrap_or(model.slo);
-        match self.steady {
-            Some(conditions) => conditions.hold(scaled_out(model)),
-            None => model,
+        if self.is_steady {
+            model = scaled_out(model);
         }
+        Conditions::peak(&model, self.held)
+            .unwrap_or_default()
+            .apply(model)
     }
 
     /// The runners of a variant of the model: the complete system, then each loss.
     pub(super) fn cases(&self, model: Model) -> Result<Vec<LoadRunner<'a>>, StudyError> {
-        let model = self.prepared(model);
-        let losses = self.plan.without.iter().map(|loss| loss.from(&model));
-        let all = chain([Ok(model.clone())], losses);
-        all.map(|model| LoadRunner::new(model?, self)).collect()
+        let model = self.prepared(model)?;
+        let losses = chain([None], self.plan.without.iter().map(Some));
+        losses
+            .map(|loss| LoadRunner::new(model.clone(), loss, self))
+            .collect()
     }
 
     /// Searches for the capacity of each case.
@@ -83,7 +86,7 @@ impl<'a> CapacityQuestion<'a> {
     /// # Errors
     /// Those of [`capacity`](super::capacity).
     pub fn search(&self) -> Result<Capacity, StudyError> {
-        let (plan, progress) = (self.plan, self.progress);
+        let (plan, progress) = (self.plan, self.bench.progress);
         let runners = self.cases(self.model.clone())?;
         let (model, load, wanted) = (
             runners[0].model.clone(),
@@ -120,14 +123,12 @@ impl<'a> CapacityQuestion<'a> {
         let limits = objectives.iter().filter(|judged| judged.is_limit());
         let mut notes = Vec::from_iter(limits.map(|limit| limit_note(&limit.one.objective)));
         if notes.is_empty() {
-            notes = self.baseline.notes(&model);
+            notes = self.bench.baseline.notes(&model);
         }
         let warnings = chain!(
             self.derived.as_ref().map(|_| saturation::NOTE.to_owned()),
             self.slow_autoscalers(&found[0].case),
-            self.steady
-                .and_then(|steady| steady.peak)
-                .map(|_| HELD.to_owned()),
+            self.held.map(|_| HELD.to_owned()),
             notes,
             found
                 .iter()
@@ -163,16 +164,16 @@ impl<'a> CapacityQuestion<'a> {
 
     /// The finding that the model as it is written misses its SLOs below the capacity of its autoscalers' maximum.
     fn slow_autoscalers(&self, case: &Case) -> Option<String> {
-        self.steady.and(scaling(self.model).next())?;
+        scaling(self.model).next().filter(|_| self.is_steady)?;
         let mut model = self.model.clone();
         model.slo = self.derived.clone().unwrap_or(model.slo);
-        let runner = LoadRunner::new(model, self).ok()?;
+        let runner = LoadRunner::new(model, None, self).ok()?;
         let capacity = case.capacity.or(case.low)?;
         let own = Some(runner.load.own()).filter(|own| *own < capacity);
         let misses = |load: &f64| {
             runner
                 .glance(*load)
-                .is_ok_and(|point| !point.judgement.holds())
+                .is_ok_and(|point| !point.outcome.judgement.holds())
         };
         let load = rounded(chain(own, [AUTOSCALED_SHARE * capacity]).find(misses)?);
         let names = scaling(self.model).join("`, `");

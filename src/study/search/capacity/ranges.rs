@@ -41,8 +41,8 @@ impl CapacityQuestion<'_> {
             let each = runners.iter().zip(starts).map(|(runner, start)| {
                 estimate(*start, 0.0..f64::INFINITY, |load| {
                     let point = runner.glance(load)?;
-                    events += point.variant.events();
-                    Ok(point.judgement)
+                    events += point.outcome.variant.events();
+                    Ok(point.outcome.judgement)
                 })
             });
             Some((each.collect::<Result<Vec<_>, _>>().ok()?, events))
@@ -91,7 +91,7 @@ impl CapacityQuestion<'_> {
             work: (2 * WORK).max(MIN_MODELS * own_events),
             measure: &measure,
         };
-        Some(question.answer(self.progress))
+        Some(question.answer(self.bench.progress))
     }
 }
 

@@ -8,9 +8,11 @@ use crate::record::bottleneck::Relief;
 use crate::search::advice::settings;
 use crate::search::cure::{Budget, Leads, Lever, Outcome, Search};
 use crate::search::rounded;
-use crate::trials::bench::{Bench, SEARCHING};
-use crate::trials::load::Load;
+use crate::trials::bench::Bench;
+use crate::trials::conditions::{Conditions, LoadLevel};
+use crate::trials::effort::Effort;
 use crate::trials::progress::Progress;
+use crate::trials::times::Times;
 use clock::Duration;
 use model::{Set, Template};
 
@@ -59,11 +61,11 @@ impl CapacityQuestion<'_> {
         template: &Template,
         sets: &[Set],
     ) -> Result<(), StudyError> {
-        let mut bench = Bench::new(template, sets, Some(record.seed), self.progress);
-        bench.baseline = self.baseline.clone();
+        let mut bench = Bench::new(template, sets, Some(record.seed), self.bench.progress);
+        bench.baseline = self.bench.baseline.clone();
         let result = fill(record, &bench, self);
         record.violations += bench.violations();
-        note_stop(result, record, self.progress)
+        note_stop(result, record, self.bench.progress)
     }
 }
 
@@ -90,16 +92,26 @@ fn fill(
     else {
         return Ok(());
     };
-    let load = Load::of(&today.model, question.plan.workload.as_deref())?;
     let rate = rounded(case.capacity.map_or(high, |it| high.max(BEYOND * it)));
-    let harm = |sets: &[Set], numbers| {
-        let Some(mut model) = bench.model(sets).map(|model| question.prepared(model)) else {
+    let harm = |sets: &[Set], effort| {
+        let Some(model) = bench.model(sets) else {
             return Ok(None);
         };
-        model.run.duration = Duration::from_secs_f64(record.simulated_s);
-        Ok(Some(bench.test(load.at(&model, rate), numbers)?.harm()))
+        let model = question.prepared(model)?;
+        let load = LoadLevel::Rate(question.plan.workload.clone(), rate);
+        let times = Times::given(
+            Times::of(&model).warmup,
+            Duration::from_secs_f64(record.simulated_s),
+        );
+        let conditions = Conditions::default().at(load).lasting(times);
+        Ok(Some(
+            bench
+                .test_model(model, &conditions, effort)?
+                .judgement
+                .harm(),
+        ))
     };
-    let measure = |sets: &[Set]| Ok(harm(sets, SEARCHING..SEARCHING + 1)?.map(Outcome::of));
+    let measure = |sets: &[Set]| Ok(harm(sets, Effort::SCREEN)?.map(Outcome::of));
     let mut leads = Leads::default();
     leads.name_bottleneck(proposed);
     let is_resource = |lever: &Lever| lever.is_resource;
@@ -110,7 +122,7 @@ fn fill(
     let is_at = |lever: &Lever, service: &String| lever.places.contains(service);
     changes.sort_by_key(|it| !it.levers().any(|it| is_at(it, &proposed.service)));
     for change in changes {
-        let harm: Result<_, StudyError> = harm(&change.sets(), 0..4);
+        let harm: Result<_, StudyError> = harm(&change.sets(), Effort::exactly(4));
         if harm? != Some(0.0) {
             continue;
         }

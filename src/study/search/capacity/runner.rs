@@ -5,23 +5,23 @@
 //! which loads are judged.
 
 use super::crossing::{Reading, balance};
-use super::estimate::{Effort, RoughResult};
+use super::estimate::{Look, RoughResult};
 use super::question::CapacityQuestion;
 use crate::StudyError;
 use crate::measure::key::{Figure, Kind};
 use crate::measure::objectives::{Judged, Judgement, Objective, Verdict};
-use crate::measure::wanted::Wanted;
-use crate::measure::within_run::is_steady;
 use crate::search::bottleneck::resources;
-use crate::trials::bench::SEARCHING;
+use crate::trials::bench::ModelBench;
+use crate::trials::conditions::{Conditions, LoadLevel, Lost};
+use crate::trials::effort::Effort;
 use crate::trials::load::Load;
-use crate::trials::progress::Progress;
-use crate::trials::run::Options;
-use crate::trials::variant::{Variant, run_variants};
+use crate::trials::loss::Loss;
+use crate::trials::outcome::Outcome;
+use crate::trials::times::Times;
+use crate::trials::variant::Variant;
 use clock::Duration;
-use model::{Model, Warmup};
+use model::Model;
 use stats::Summary;
-use std::borrow::Cow;
 
 /// The error of an interval of the curve, on each side. It holds for that interval alone.
 const POINTWISE: f64 = 0.025;
@@ -29,10 +29,6 @@ const POINTWISE: f64 = 0.025;
 const SPARSE: f64 = 30.0;
 /// The number of whole replications in a look at a load.
 pub(super) const FULL_RUNS: u32 = 2;
-/// The number of requests that a short run should have, of the workload whose load is varied.
-const REQUESTS: f64 = 4000.0;
-/// A short run takes at least this share of a whole one.
-const SHORTEST: f64 = 0.05;
 
 /// What the loads of a model have in common.
 pub(super) struct LoadRunner<'a> {
@@ -40,28 +36,49 @@ pub(super) struct LoadRunner<'a> {
     pub(super) load: Load,
     /// Those of the baseline.
     limits: Vec<Objective>,
-    options: Options,
-    pub(super) progress: &'a Progress,
+    workload: Option<String>,
+    /// Those of all loads.
+    pub(super) conditions: Conditions,
+    pub(super) bench: ModelBench<'a>,
 }
 
 /// A load, and its measurements.
 pub(super) struct MeasuredLoad<'a> {
     pub(super) load: f64,
-    pub(super) variant: Variant<'a>,
-    pub(super) judgement: Judgement,
+    pub(super) outcome: Outcome<'a>,
     /// Whether it was tested in the search, with a certain verdict.
     pub(super) searched: bool,
 }
 
 impl<'a> LoadRunner<'a> {
-    pub(super) fn new(model: Model, question: &CapacityQuestion<'a>) -> Result<Self, StudyError> {
+    pub(super) fn new(
+        model: Model,
+        loss: Option<&Loss>,
+        question: &CapacityQuestion<'a>,
+    ) -> Result<Self, StudyError> {
+        let loss = loss.cloned().map(|places| Lost {
+            places,
+            reaction: None,
+        });
         Ok(Self {
             load: Load::of(&model, question.plan.workload.as_deref())?,
-            limits: question.baseline.limits_of(&model, |_| None),
-            options: Options::seeded(question.plan.seed),
-            progress: question.progress,
+            limits: question.bench.baseline.limits_of(&model, |_| None),
+            workload: question.plan.workload.clone(),
+            conditions: Conditions {
+                loss,
+                ..Conditions::default()
+            },
+            bench: question.bench.clone(),
             model,
         })
+    }
+
+    /// The length of a whole run.
+    pub(super) fn duration(&self) -> Duration {
+        self.conditions
+            .times
+            .unwrap_or(Times::of(&self.model))
+            .duration
     }
 
     /// The throughput of the workloads that grow, over the replications.
@@ -78,7 +95,7 @@ impl<'a> LoadRunner<'a> {
     /// Judges a load, so that a wrong verdict has at most this probability. An objective of a sparse workload does not count
     /// while it is unclear and its value is good.
     pub(super) fn judge(&self, point: &MeasuredLoad<'_>, error: f64) -> Judgement {
-        let variant = &point.variant;
+        let variant = &point.outcome.variant;
         let mut judgement = variant.judge(&self.limits, error);
         let counts = |it: &Judged| {
             let issued = variant.mean(it.one.objective.key().with(Figure::Issued));
@@ -95,12 +112,14 @@ impl<'a> LoadRunner<'a> {
     /// The reading of a load with the margin by which it was judged, that of all replications together.
     pub(super) fn reading(&self, point: &MeasuredLoad<'_>) -> Reading {
         let tightest = point
+            .outcome
             .judgement
             .each
             .iter()
             .min_by(|a, b| a.margin.total_cmp(&b.margin));
         let balances = tightest.into_iter().flat_map(|Judged { one, .. }| {
             let values = point
+                .outcome
                 .variant
                 .values(one.objective.key())
                 .into_iter()
@@ -109,14 +128,17 @@ impl<'a> LoadRunner<'a> {
         });
         let mut reading = Reading {
             load: point.load,
-            balance: balance(point.judgement.margin()),
+            balance: balance(point.outcome.judgement.margin()),
             variance: Summary::from_iter(balances).variance().unwrap_or(0.0),
-            runs: point.variant.runs.len() as u32,
+            runs: point.outcome.variant.runs.len() as u32,
             least_runs: 0.0,
         };
         // The interval of a share of failures shrinks at best in proportion to the number of requests.
-        for Judged { one, .. } in &point.judgement.each {
-            let issued = point.variant.mean(one.objective.key().with(Figure::Issued));
+        for Judged { one, .. } in &point.outcome.judgement.each {
+            let issued = point
+                .outcome
+                .variant
+                .mean(one.objective.key().with(Figure::Issued));
             if let Some((mean, low)) = one.value.mean.zip(one.value.low)
                 && one.objective.is_least()
                 && mean > one.objective.target
@@ -130,17 +152,31 @@ impl<'a> LoadRunner<'a> {
     }
 
     pub(super) fn prepare(&self, load: f64) -> Result<MeasuredLoad<'a>, StudyError> {
-        self.point(load, self.load.at(&self.model, load))
+        self.point(load, self.conditions.clone(), Effort::ONCE)
     }
 
-    fn point(&self, load: f64, model: Model) -> Result<MeasuredLoad<'a>, StudyError> {
-        let model = Cow::Owned(model);
+    fn point(
+        &self,
+        load: f64,
+        conditions: Conditions,
+        effort: Effort,
+    ) -> Result<MeasuredLoad<'a>, StudyError> {
+        let conditions = conditions.at(LoadLevel::Rate(self.workload.clone(), load));
+        let outcome = self
+            .bench
+            .prepare(self.model.clone(), &conditions, effort)?;
         Ok(MeasuredLoad {
             load,
-            variant: Variant::of(model, Wanted::RESOURCES, &self.options, self.progress)?,
-            judgement: Judgement::NONE,
+            outcome,
             searched: false,
         })
+    }
+
+    /// Gives all further runs enough requests to show an overload at this load. False if they have those already.
+    pub(super) fn lengthen(&mut self, load: f64) -> Result<bool, StudyError> {
+        self.conditions.times =
+            Times::for_overload(&self.conditions.apply(self.model.clone())?, load);
+        Ok(self.conditions.times.is_some())
     }
 
     /// A load after a few replications.
@@ -154,43 +190,34 @@ impl<'a> LoadRunner<'a> {
     pub(super) fn run(&self, loads: &mut [(&mut MeasuredLoad<'_>, u32)]) -> Result<(), StudyError> {
         let wanted = loads
             .iter_mut()
-            .map(|(it, count)| (&mut it.variant, *count));
-        let result = run_variants(wanted.collect(), None);
+            .map(|(point, count)| (&mut point.outcome, *count));
+        let result = self.bench.extend_each(wanted.collect());
         for (point, _) in loads {
-            point.judgement = self.judge(point, POINTWISE);
+            point.outcome.judgement = self.judge(point, POINTWISE);
         }
         result
     }
 
     /// A quick look at a load, with its own draws.
-    pub(super) fn look(&self, load: f64, how: Effort, nth: u32) -> Result<RoughResult, StudyError> {
-        let mut model = self.load.at(&self.model, load);
-        let is_short = how == Effort::Short && is_steady(&model);
-        if is_short {
-            shorten(&mut model, load);
+    pub(super) fn look(&self, load: f64, how: Look, nth: u32) -> Result<RoughResult, StudyError> {
+        let (mut conditions, mut runs) = (self.conditions.clone(), FULL_RUNS);
+        if how == Look::Short {
+            let short = Times::short(&conditions.apply(self.model.clone())?, load);
+            (conditions.times, runs) = (short.or(conditions.times), 1);
         }
-        let runs = if how == Effort::Short { 1 } else { FULL_RUNS };
-        let mut point = self.point(load, model)?;
-        point.variant.first = SEARCHING + nth * FULL_RUNS;
+        let mut point = self.point(load, conditions, Effort::SCREEN.searching(nth * FULL_RUNS))?;
         self.run(&mut [(&mut point, runs)])?;
-        let used = resources(&point.variant).into_iter().map(|used| used.busy);
+        let used = resources(&point.outcome.variant)
+            .into_iter()
+            .map(|used| used.busy);
         Ok(RoughResult {
             reading: self.reading(&point),
             busiest: used.fold(0.0, f64::max),
-            served: self.throughput(&point.variant).mean().unwrap_or(0.0) / load,
+            served: self
+                .throughput(&point.outcome.variant)
+                .mean()
+                .unwrap_or(0.0)
+                / load,
         })
     }
-}
-
-/// Shortens a run to the time that it takes to see some requests, with a warm-up in proportion.
-fn shorten(model: &mut Model, load: f64) {
-    let all = model.run.duration.as_secs_f64();
-    let warmup = match model.run.warmup {
-        Warmup::Fixed(length) => length.as_secs_f64(),
-        Warmup::Auto => 0.0,
-    };
-    let measured = (REQUESTS / load).clamp(SHORTEST * all, all);
-    let warmup = warmup.min(measured / 2.0);
-    model.run.duration = Duration::from_secs_f64((warmup + measured).min(all));
-    model.run.warmup = Warmup::Fixed(Duration::from_secs_f64(warmup));
 }

@@ -10,21 +10,19 @@ mod own;
 mod places;
 mod rates;
 mod stage;
-mod times;
 mod yaml;
 
 pub(crate) use entry::{DEPLOYMENTS, Entry, FAULTS, Hit, PUSHES, Size, Way};
 pub use entry::{Kind, Scope};
-pub(crate) use lost::Losses;
 pub use lost::Survive;
 pub(crate) use mirrors::{Mirrors, Shape};
 pub(crate) use places::dependencies;
 pub use rates::Rate;
 pub(crate) use rates::{SECTION, YEAR, manual_recovery, paths_of};
 pub(crate) use stage::{Level, Stage};
-pub(crate) use times::scaling as scaling_time;
 pub(crate) use yaml::yaml;
 
+use crate::trials::scales;
 use clock::Duration;
 use entry::Element;
 use itertools::{Itertools, chain};
@@ -147,7 +145,7 @@ fn failovers(Loaded { model, sources }: &Loaded) -> Vec<Entry> {
         let element = Element::of(FAULTS, json!({"crash": {"leader": service.name}}));
         let name = format!("{} failover", service.name);
         let down_s = match model::internal::failover_agent(model, at) {
-            Some(_) => times::promotion(service).ceil(),
+            Some(_) => scales::promotion(service).ceil(),
             None => (promotion.mean_ns() / 3e9).ceil().clamp(1.0, 10.0),
         };
         Some(Entry {

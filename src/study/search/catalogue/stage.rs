@@ -4,21 +4,20 @@
 //! also when entries begin that pass by themselves. All of it is said as sets, so that users can run the same.
 
 use super::entry::{DEPLOYMENTS, Entry, FAULTS, Hit, Kind, PUSHES, Scope};
-use super::times::{Awaited, Times, glance};
 use super::yaml;
+use crate::trials::conditions::Conditions;
 use crate::trials::load::Load;
+use crate::trials::phases::Phases;
 use crate::trials::quantity::significant;
+use crate::trials::scales::Scales;
+use crate::trials::times::Times;
 use clock::{Duration, Instant};
 use itertools::Itertools;
 use model::internal::without_faults;
 use model::{Dimension, Loaded, Model, RateProfile, RateSegment, Set, Source, parse_quantity};
 use serde_json::Value;
+use std::ops::Deref;
 use std::sync::Arc;
-
-/// A brief fault lasts for about so many requests, and at least for so many seconds.
-const BRIEF: (f64, f64) = (4_000.0, 6.0);
-/// A glance takes at most this share of a whole run.
-const WORTH: f64 = 0.7;
 
 /// The rate at which a load that varies is held.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -27,29 +26,27 @@ pub(crate) enum Level {
     Mean,
 }
 
-/// The times of a run, from its start.
+/// A calm model, and the phases of its runs.
 #[derive(Clone, Debug)]
 pub(crate) struct Stage {
-    /// Faults begin.
-    pub(crate) onset: Duration,
-    /// The measured part begins.
-    pub(crate) settled: Duration,
-    /// It ends.
-    pub(crate) end: Duration,
-    /// How long after that instances may still be starting.
-    pub(crate) starting: Duration,
-    /// How long after that recovery is awaited.
-    pub(crate) awaited: Duration,
+    phases: Phases,
+    pub(crate) scales: Arc<Scales>,
     /// Whether a load that varies is held at one rate.
     pub(crate) is_held: bool,
     /// What makes the model calm and steady.
     pub(crate) calm: Vec<Set>,
-    /// `settled` and `end` if no instance is silent.
-    shorter: Option<(Duration, Duration)>,
-    /// The lead-in and the measured time of a glance.
-    glance: Option<(Duration, Duration)>,
-    /// If its times are fitted to the services that are hit: the model, its rate, and the `max_limit`.
-    brisk: Option<(Arc<Model>, f64, f64)>,
+    /// Whether all faults get these phases, as at a glance, or if a batch is timed by them.
+    is_fixed: bool,
+    /// The `max_limit` of a [brisk](Self::brisk) stage.
+    brisk: Option<f64>,
+}
+
+impl Deref for Stage {
+    type Target = Phases;
+
+    fn deref(&self) -> &Phases {
+        &self.phases
+    }
 }
 
 impl Stage {
@@ -65,11 +62,7 @@ impl Stage {
 
     /// The same kind of stage at the mean load.
     pub(crate) fn at_mean(&self, loaded: &Loaded) -> Self {
-        Self::new(
-            loaded,
-            Level::Mean,
-            self.brisk.as_ref().map(|(.., max_limit)| *max_limit),
-        )
+        Self::new(loaded, Level::Mean, self.brisk)
     }
 
     fn new(loaded: &Loaded, level: Level, brisk: Option<f64>) -> Self {
@@ -77,18 +70,14 @@ impl Stage {
         let rates = model.workloads.iter();
         let rates = Vec::from_iter(rates.map(|it| rate(&it.source, model.run.duration, level)));
         let rate = rates.iter().sum::<f64>().max(1e-9);
-        let mut times = Times::of(model, rate);
+        let mut scales = Scales::of(model, &rates);
+        let timers = scales.timers(|_| [true; 3]);
+        let mut phases = scales.phases(timers, true);
         if let Some(max_limit) = brisk {
-            let none: Awaited<'_> = &|_| false;
-            times.lead_in = Times::brisk(model, (rate, max_limit), [none; 3]).lead_in;
+            scales = scales.brisk(model, max_limit);
+            phases = phases.with_onset(scales.phases(timers, true).onset);
         }
-        let onset = times.lead_in;
-        let glance = glance(model, &times, rates.iter().copied().fold(rate, f64::min));
-        let part = |(reaction, measured): (Duration, Duration)| {
-            let settled = onset.saturating_add(reaction);
-            (settled, settled.saturating_add(measured))
-        };
-        let ((settled, end), mut shorter) = (part(times.silent), Some(part(times.usual)));
+        let (Phases { onset, settled, .. }, mut is_fixed) = (phases, false);
         // A ramp that lets caches fill stays.
         let varies = |RateProfile(parts): &RateProfile| {
             (parts.last()).is_some_and(|last| last.at + last.ramp > Instant::ZERO + onset)
@@ -118,7 +107,7 @@ impl Stage {
                 }
                 Source::Batch { .. } => {
                     calm.push(Set::new(path + ".batch.at", settled.to_string()));
-                    shorter = None;
+                    is_fixed = true;
                     is_held |= is_steady;
                     continue;
                 }
@@ -134,98 +123,74 @@ impl Stage {
             calm.push(Set::new("run.load", format!("{}/s", significant(rate, 4))));
         }
         Self {
-            onset,
-            settled,
-            end,
-            starting: times.starting,
-            awaited: times.awaited,
-            shorter,
-            glance,
-            brisk: brisk.map(|max_limit| (Arc::new(model.clone()), rate, max_limit)),
+            phases,
+            scales: Arc::new(scales),
             is_held,
             calm,
+            is_fixed,
+            brisk,
         }
     }
 
     /// A shorter stage, if these entries are noticed sooner than a silent instance.
     pub(crate) fn fitted(&self, entries: &[&Entry]) -> Self {
-        let may_be_silent = |entry: &&Entry| matches!(entry.kind, Kind::Silent | Kind::Own);
-        if let Some((model, rate, max_limit)) = self.shorter.and(self.brisk.as_ref()) {
-            let awaits =
-                |part: usize, service| entries.iter().any(|entry| awaited(entry, service)[part]);
-            let times = Times::brisk(
-                model,
-                (*rate, *max_limit),
-                [&|id| awaits(0, id), &|id| awaits(1, id), &|id| {
-                    awaits(2, id)
-                }],
-            );
-            let (reaction, measured) = if entries.iter().any(may_be_silent) {
-                times.silent
-            } else {
-                times.usual
+        let mut stage = self.clone();
+        if !self.is_fixed {
+            let is_silent = entries
+                .iter()
+                .any(|entry| matches!(entry.kind, Kind::Silent | Kind::Own));
+            let awaits = |id, part: usize| {
+                self.brisk.is_none() || entries.iter().any(|entry| awaited(entry, id)[part])
             };
-            let settled = self.onset.saturating_add(reaction);
-            return Self {
-                settled,
-                end: settled.saturating_add(measured),
-                starting: times.starting,
-                ..self.clone()
-            };
+            let timers = self
+                .scales
+                .timers(|id| [0, 1, 2].map(|part| awaits(id, part)));
+            stage.phases = self.scales.phases(timers, is_silent);
+            stage.phases.awaited = self.awaited;
         }
-        let shorter = self.shorter.filter(|_| !entries.iter().any(may_be_silent));
-        let (settled, end) = shorter.unwrap_or((self.settled, self.end));
-        Self {
-            settled,
-            end,
-            ..self.clone()
-        }
+        stage
     }
 
-    /// A stage for these entries with as much time to react, and far less before and after that. `None` if that would
-    /// save little, or if they take their own time.
+    /// The stage of a [glance](Scales::glance) at these entries; `None` if they take their own time.
     pub(crate) fn glance(&self, entries: &[&Entry]) -> Option<Self> {
-        let ((onset, measured), whole) = (self.glance?, self.fitted(entries));
-        let settled = onset.saturating_add(whole.settled.saturating_sub(whole.onset));
-        let end = settled.saturating_add(measured);
+        let whole = self.fitted(entries);
+        let phases = self.scales.glance(whole.phases)?;
         let last = entries
             .iter()
-            .all(|it| it.passes.is_none() && it.has_length());
-        (last && end <= whole.end.mul_f64(WORTH)).then_some(Self {
-            onset,
-            settled,
-            end,
-            shorter: None,
-            glance: None,
+            .all(|entry| entry.passes.is_none() && entry.has_length());
+        last.then_some(Self {
+            phases,
+            is_fixed: true,
             ..whole
         })
     }
 
-    /// The changes of a model with which these entries happen, and last to the end of the run unless they pass.
-    pub(crate) fn sets(&self, entries: &[&Entry]) -> Vec<Set> {
-        self.sets_for(entries, None, self.end)
+    /// These entries happen, and last to the end of the run unless they pass.
+    pub(crate) fn lasting(&self, entries: &[&Entry]) -> Conditions {
+        self.with(self.times(Duration::ZERO), |list| {
+            self.elements(entries, list, None)
+        })
     }
 
-    /// The changes for a run of any `duration`, in which all faults end after a `length`, if they do not pass before.
-    pub(crate) fn sets_for(
+    /// These entries end with the measured part after a `length`, unless they pass. The run goes on for a `wait`.
+    pub(crate) fn ending(
         &self,
         entries: &[&Entry],
-        length: Option<Duration>,
-        duration: Duration,
-    ) -> Vec<Set> {
-        let added = |list| self.elements(entries, list, length);
-        self.sets_with([self.settled, duration], added)
+        length: Duration,
+        wait: Duration,
+    ) -> Conditions {
+        self.with(self.times(wait), |list| {
+            self.elements(entries, list, Some(length))
+        })
     }
 
-    /// The changes for a calm run that is measured between two times, with the elements that are `added` to each list.
-    pub(crate) fn sets_with(
+    /// A calm run with the elements that are `added` to each list.
+    pub(crate) fn with(
         &self,
-        [from, to]: [Duration; 2],
+        times: Times,
         added: impl Fn(&'static str) -> Vec<Value>,
-    ) -> Vec<Set> {
+    ) -> Conditions {
         let mut sets = self.calm.clone();
-        sets.push(Set::new("run.duration", to.to_string()));
-        sets.push(Set::new("run.warmup", from.to_string()));
         for list in [FAULTS, DEPLOYMENTS, PUSHES] {
             let elements = added(list);
             if !elements.is_empty() {
@@ -233,7 +198,7 @@ impl Stage {
                 sets.push(Set::new(list, yaml(&Value::Array(elements))));
             }
         }
-        sets
+        Conditions::of(sets).lasting(times)
     }
 
     /// A short run, of which a fault of this length takes the first two thirds: the rest shows whether the system recovers.
@@ -242,11 +207,12 @@ impl Stage {
         entry: Option<&Entry>,
         onset: Duration,
         length: Duration,
-    ) -> Vec<Set> {
+    ) -> Conditions {
         let passes = entry.and_then(|it| it.passes);
-        let end = onset.saturating_add(length.max(passes.unwrap_or_default()).mul_f64(1.5));
+        let longest = length.max(passes.unwrap_or_default());
+        let times = Times::around_fault(onset, longest, longest.mul_f64(0.5));
         let added = |list| entry.map(|it| it.elements(list, onset, Some(passes.unwrap_or(length))));
-        self.sets_with([onset, end], |list| added(list).unwrap_or_default())
+        self.with(times, |list| added(list).unwrap_or_default())
     }
 
     /// How long such a fault lasts: briefly, if nothing has to react to it.
@@ -255,9 +221,7 @@ impl Stage {
             entry.is_none_or(|it| it.kind == Kind::Surge || it.scope == Some(Scope::Dependency));
         let is_fixed = model.services.iter().all(|it| it.autoscale.is_none());
         let load = Load::of(model, None).ok().filter(|_| is_whole && is_fixed);
-        let seconds = load.map(|load| (BRIEF.0 / load.own()).max(BRIEF.1).ceil());
-        seconds
-            .map_or(Duration::MAX, Duration::from_secs_f64)
+        load.map_or(Duration::MAX, |load| self.scales.brief_fault(load.own()))
             .min(self.length())
     }
 
@@ -279,16 +243,6 @@ impl Stage {
             }
         };
         entries.iter().flat_map(elements).collect()
-    }
-
-    /// From the onset to the end of the measured part.
-    pub(crate) fn length(&self) -> Duration {
-        self.end.saturating_sub(self.onset)
-    }
-
-    /// The length of the measured part.
-    pub(crate) fn measured(&self) -> Duration {
-        self.end.saturating_sub(self.settled)
     }
 }
 

@@ -193,7 +193,7 @@ fn staged(name: &str, models: [&Model; 2], stages: &[Stage; 2], entries: &Fault)
     let sets = [0, 1].map(|side| {
         let mut entry = entries[side].clone();
         entry.iter_mut().for_each(|it| it.passes = passes);
-        stages[side].passing(entry.as_ref(), onset, length)
+        stages[side].passing(entry.as_ref(), onset, length).sets()
     });
     Case {
         name: name.to_owned(),

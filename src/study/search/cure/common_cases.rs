@@ -140,11 +140,14 @@ impl<'a> CommonCases<'a> {
             entries.extend(lost.map(Some));
         }
         let keys = |entry: &Option<Entry>| {
-            let staged = self.stage.passing(
-                entry.as_ref(),
-                self.stage.onset,
-                self.stage.brief(model, entry.as_ref()),
-            );
+            let staged = self
+                .stage
+                .passing(
+                    entry.as_ref(),
+                    self.stage.onset,
+                    self.stage.brief(model, entry.as_ref()),
+                )
+                .sets();
             [&[][..], sets].map(|own| {
                 Vec::from_iter(
                     own.iter()

@@ -6,20 +6,20 @@ use crate::measure::metrics::{Unit, require_metric};
 use crate::measure::wanted::Wanted;
 use crate::record::replication::summary;
 use crate::search::validation::{CheckedFigure, KnownAnswer};
+use crate::trials::bench::ModelBench;
+use crate::trials::conditions::{Conditions, LoadLevel};
+use crate::trials::effort::Effort;
 use crate::trials::evaluate::each;
 use crate::trials::progress::Progress;
-use crate::trials::run::Options;
-use crate::trials::variant::Variant;
+use crate::trials::times::Times;
 use clock::Duration;
-use model::{Model, Source, Warmup};
-use std::borrow::Cow;
+use model::{Model, Source};
 
 /// A load, and the figures that were measured under it.
 #[derive(Clone, Debug)]
 pub struct MeasuredLoad {
     sources: Vec<Source>,
-    warmup: Duration,
-    duration: Duration,
+    times: Times,
     replications: u32,
     pub(super) targets: Vec<Target>,
     /// For each target: the metrics of which it is the sum, with their factors.
@@ -38,8 +38,7 @@ impl MeasuredLoad {
     ) -> Self {
         Self {
             sources,
-            warmup,
-            duration,
+            times: Times::given(warmup, duration),
             replications,
             targets: Vec::new(),
             terms: Vec::new(),
@@ -68,14 +67,14 @@ impl MeasuredLoad {
         model: &Model,
         progress: &Progress,
     ) -> Result<(Vec<CheckedFigure>, u64), StudyError> {
-        let mut model = model.clone();
-        for (workload, source) in model.workloads.iter_mut().zip(&self.sources) {
-            workload.source = source.clone();
-        }
-        (model.run.warmup, model.run.duration) = (Warmup::Fixed(self.warmup), self.duration);
+        let load = LoadLevel::Sources(self.sources.clone());
+        let conditions = Conditions::default().at(load).lasting(self.times);
         let wanted = Wanted::USERS.and(self.terms.iter().flatten().map(|(metric, _)| &**metric));
-        let mut variant = Variant::of(Cow::Owned(model), wanted, &Options::default(), progress)?;
-        variant.run_up_to(self.replications)?;
+        let bench = ModelBench::for_models(None, progress).measuring(wanted);
+        let effort = Effort::exactly(self.replications);
+        let variant = bench
+            .test_model(model.clone(), &conditions, effort)?
+            .variant;
         let metrics = variant.metrics();
         let mut figures = Vec::new();
         for (target, terms) in self.targets.iter().zip(&self.terms) {
@@ -99,7 +98,7 @@ impl MeasuredLoad {
     }
 
     pub(super) fn time(&self) -> Duration {
-        self.duration.saturating_mul(self.replications.into())
+        self.times.duration.saturating_mul(self.replications.into())
     }
 }
 

@@ -18,10 +18,12 @@ use crate::measure::metrics::{Metric, Unit, require_metric};
 use crate::measure::wanted::Wanted;
 use crate::record::replication::summary;
 use crate::search::validation::{CheckedFigure, KnownAnswer};
+use crate::trials::bench::ModelBench;
+use crate::trials::conditions::Conditions;
+use crate::trials::effort::Effort;
 use crate::trials::knob::Knob;
 use crate::trials::progress::Progress;
-use crate::trials::run::Options;
-use crate::trials::variant::Variant;
+use crate::trials::times::Times;
 use clock::Duration;
 use model::{Model, Set};
 use schemars::JsonSchema;
@@ -247,14 +249,17 @@ fn measure(
     for part in targets.chunk_by(|a, b| a.during == b.during) {
         let mut sets = sets.to_vec();
         if let Some((from, to)) = &part[0].during {
-            sets.push(Set::new("run.warmup", from.clone()));
-            sets.push(Set::new("run.duration", to.clone()));
+            sets.extend(Times::written(from, to));
         }
         let Some(model) = model_with(&sets) else {
             return Ok(None);
         };
-        let mut variant = Variant::new(&model, &Options::default(), progress)?;
-        variant.run_up_to(replications)?;
+        let wanted = Wanted::USERS.and(part.iter().map(|target| &*target.known.metric));
+        let bench = ModelBench::for_models(None, progress).measuring(wanted);
+        let effort = Effort::exactly(replications);
+        let variant = bench
+            .test_model(model, &Conditions::default(), effort)?
+            .variant;
         let metrics = variant.metrics();
         for target in part {
             let at = require_metric(metrics, &target.known.metric)?;

@@ -6,10 +6,11 @@ use super::{Case, Dependency, Growth, Headroom, LoadRow, Trouble};
 use crate::StudyError;
 use crate::record::Verdict;
 use crate::search::capacity::estimate;
-use crate::search::catalogue::{Losses, Survive};
-use crate::search::conditions::scaled_out;
+use crate::search::catalogue::Survive;
 use crate::search::losses::unaware;
+use crate::trials::conditions::Lost;
 use crate::trials::loss::Loss;
+use crate::trials::peak::scaled_out;
 use model::{Model, Set};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -133,9 +134,9 @@ pub(super) fn capacity_without(
     let judge_at = |load: f64| {
         let model = setup.valid(&setup.at(load / peak, changes))?;
         // An autoscaler may not run that instance at this load.
-        let left = Losses::brisk(&model, loss)
-            .or_else(|_| Losses::brisk(&model, &loss.of_first_instances()))?;
-        let (runs, judgement) = setup.on_average(left)?;
+        let lost = |places| Lost::under_load(&model, places, false);
+        let lost = lost(loss.clone()).or_else(|_| lost(loss.of_first_instances()))?;
+        let (runs, judgement) = setup.on_average(lost.apply(model)?)?;
         still_called = unaware(&runs);
         Ok(judgement)
     };

@@ -6,7 +6,10 @@ use crate::StudyError;
 use crate::measure::figures::times::Statistic;
 use crate::measure::key::{Figure, Kind};
 use crate::search::catalogue::{self, Entry, Stage, Way};
-use crate::search::conditions::scaled_out;
+use crate::trials::conditions::Conditions;
+use crate::trials::effort::Effort;
+use crate::trials::outcome::Outcome;
+use crate::trials::peak::scaled_out;
 use crate::trials::variant::Variant;
 use model::Place;
 use std::collections::BTreeMap;
@@ -22,14 +25,15 @@ pub(super) fn dependencies(setup: &Setup<'_>) -> Result<(Vec<Dependency>, usize)
     let loaded = setup.loaded(1.0, &[]);
     // Autoscalers are at their maximum, which a slow service would take them to.
     let variant = |stage: &Stage, entries: &[&Entry]| {
-        setup.bench.variant(
-            scaled_out(setup.valid(&[&stage.sets(entries)[..], &loaded].concat())?),
-            0,
+        setup.bench.prepare(
+            scaled_out(setup.valid(&[&stage.lasting(entries).sets()[..], &loaded].concat())?),
+            &Conditions::default(),
+            Effort::ONCE,
         )
     };
     let run_calm = |stage: &Stage| {
         let mut calm = variant(stage, &[])?;
-        setup.bench.run([&mut calm], 1, None).map(|()| calm)
+        setup.bench.extend([&mut calm], 1).map(|()| calm.variant)
     };
     let short = setup.stage.fitted(&[]);
     let calm = run_calm(&short)?;
@@ -64,9 +68,9 @@ pub(super) fn dependencies(setup: &Setup<'_>) -> Result<(Vec<Dependency>, usize)
             let entry = Entry::at(&setup.model, Place::Service(at), way);
             variants.push(variant(of(trouble).0, &[&entry])?);
         }
-        setup.bench.run(&mut variants, 1, None)?;
+        setup.bench.extend(&mut variants, 1)?;
         let mut effects = Vec::new();
-        for (trouble, variant) in Trouble::ALL.into_iter().zip(&variants) {
+        for (trouble, Outcome { variant, .. }) in Trouble::ALL.into_iter().zip(&variants) {
             let workloads = setup.model.workloads.iter();
             effects.extend(
                 workloads.filter_map(|it| effect(trouble, &it.name, of(trouble).1, variant)),

@@ -4,10 +4,10 @@ use super::loads::is_deployed;
 use super::setup::Setup;
 use super::{Command, Level, Review, ReviewPlan};
 use crate::search::advice::ModelFile;
-use crate::search::conditions::{at_peak, scaling};
 use crate::search::price;
 use crate::search::shell::shell_line;
 use crate::trials::load::Load;
+use crate::trials::peak::{at_peak, scaling};
 use model::{Loaded, Set};
 
 /// What the model or the question lacks, and how to add it.

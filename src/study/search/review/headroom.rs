@@ -10,7 +10,8 @@ use crate::search::capacity::question::CapacityQuestion;
 use crate::search::capacity::{
     Bottleneck, Bounded, Capacity, CapacityPlan, Limit, LoadRecord, Outcome, Resource,
 };
-use crate::search::conditions::{Conditions, scaled_out, scaling, with_room};
+use crate::trials::effort::Effort;
+use crate::trials::peak::{scaled_out, scaling, with_room};
 use crate::trials::quantity::significant;
 use itertools::Itertools;
 use model::Model;
@@ -62,9 +63,9 @@ pub(super) fn headroom(
             within: WITHIN,
             points: POINTS,
         },
-        progress: bench.progress,
-        baseline: bench.baseline.clone(),
-        steady: Some(Conditions::default()),
+        bench: bench.without_file(),
+        is_steady: true,
+        held: None,
         derived: None,
     };
     let mut capacity = question.search()?;
@@ -214,7 +215,7 @@ fn agree_with_rows(capacity: &mut Capacity, rows: &[LoadRow]) {
 /// Measures all resources at a multiple of the peak. Each fills in proportion to the load (the utilization law).
 fn fills(setup: &Setup<'_>, peak: f64, factor: f64) -> Result<Vec<Fill>, StudyError> {
     let model = setup.scaled_out(factor, &[])?;
-    let variant = setup.bench.screen(model, 0..4)?;
+    let variant = setup.runs(model, Effort::exactly(4))?;
     let all = resources(&variant).into_iter();
     let fills = all.filter(|it| it.busy * AMPLE > factor).map(|used| Fill {
         full_at: factor * peak / used.busy,

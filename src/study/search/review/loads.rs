@@ -7,7 +7,7 @@ use crate::measure::explain::explain_and_diagnose;
 use crate::record::{Verdict, edge};
 use crate::search::catalogue::{self, DEPLOYMENTS, Kind, Stage, catalogue, yaml};
 use crate::search::rounded;
-use crate::search::size::{Effort, Survive, Tested};
+use crate::search::size::{Rigor, Survive, Tested};
 use crate::trials::load::Load;
 use crate::trials::quantity::significant;
 use clock::Duration;
@@ -104,20 +104,20 @@ pub(super) fn row(
         };
         let tested = match case {
             _ if !changes.is_empty() || setup.is_large && level == Level::More => {
-                test(Effort::Thorough, REPLICATIONS_WITH_CHANGES)?
+                test(Rigor::Thorough, REPLICATIONS_WITH_CHANGES)?
             }
             // Long runs would only add calm time to a loss or a deployment.
             Case::AllUp if factor == 1.0 || level != Level::Mean && !setup.is_large => {
-                test(Effort::Long, MAX_REPLICATIONS)?
+                test(Rigor::Long, MAX_REPLICATIONS)?
             }
-            _ => match test(Effort::Thorough, USUAL_REPLICATIONS)? {
+            _ => match test(Rigor::Thorough, USUAL_REPLICATIONS)? {
                 Tested { trial, margin, .. }
                     if survive.is_none()
                         && !setup.is_large
                         && trial.verdict == Verdict::Unclear
                         && margin.abs() > DECIDABLE_MARGIN =>
                 {
-                    test(Effort::Thorough, MAX_REPLICATIONS)?
+                    test(Rigor::Thorough, MAX_REPLICATIONS)?
                 }
                 tested => tested,
             },

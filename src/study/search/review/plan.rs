@@ -12,9 +12,9 @@ use super::{Case, Cell, Headroom, LoadRow, Ramp, Review, needs};
 use crate::StudyError;
 use crate::measure::exhausted::SATURATED;
 use crate::search::advice::{Settings, settings};
-use crate::search::conditions::scaled_out;
-use crate::search::size::{Effort, Survive, Trial};
+use crate::search::size::{Rigor, Survive, Trial};
 use crate::trials::loss::Loss;
+use crate::trials::peak::scaled_out;
 use crate::trials::quantity::significant;
 use model::Set;
 use schemars::JsonSchema;
@@ -247,7 +247,7 @@ impl<'a> Planner<'a> {
         let reserve = self.horizon.trial.as_ref().map_or(1.0, |_| RESERVE);
         let tested = self
             .sizer
-            .test((self.factor, reserve), changes, Effort::Quick)?;
+            .test((self.factor, reserve), changes, Rigor::Quick)?;
         Ok(tested.is_some_and(|tested| !tested.trial.holds))
     }
 
@@ -331,7 +331,7 @@ impl<'a> Planner<'a> {
             return Ok(gauge.near(expected, load, sets)?.map(|found| found.value));
         }
         // The worst loss is the one that fails first, which need not show at a lower load.
-        let beyond = sizer.test((expected / SATURATED / self.peak, 1.0), sets, Effort::Quick)?;
+        let beyond = sizer.test((expected / SATURATED / self.peak, 1.0), sets, Rigor::Quick)?;
         let worst = beyond.and_then(|tested| tested.trial.without?.parse::<Loss>().ok());
         let found = worst
             .map(|loss| capacity_without(sizer.setup, sets, &loss, load..f64::INFINITY, expected));
@@ -346,10 +346,10 @@ impl<'a> Planner<'a> {
                 None,
                 setup.survive.map_or(REPLICATIONS.1, |_| REPLICATIONS.0),
             )
-            .test(&[], Effort::Thorough, &[])?;
+            .test(&[], Rigor::Thorough, &[])?;
         let mut cells = Vec::from_iter(all_up.map(|tested| Cell::of(Case::AllUp, tested)));
         if let Some(loss) = self.sizer.loss {
-            let tested = self.sizer.test((self.factor, 1.0), all, Effort::Thorough)?;
+            let tested = self.sizer.test((self.factor, 1.0), all, Rigor::Thorough)?;
             cells.extend(tested.map(|tested| Cell::of(Case::of(loss), tested)));
         }
         Ok(LoadRow { cells, ..*last })

@@ -5,6 +5,7 @@ use super::setup::Setup;
 use crate::StudyError;
 use crate::search::bottleneck::resources;
 use crate::search::capacity::Bottleneck;
+use crate::trials::effort::Effort;
 use clock::{Duration, Instant};
 use itertools::Itertools;
 use model::{Model, RateProfile, RateSegment, Source};
@@ -87,7 +88,7 @@ impl Rates {
     ) -> Result<(Work, Option<Bottleneck>), StudyError> {
         let mut model = setup.scaled_out(1.0, &[])?;
         follow(&mut model, 1.0, &[(Instant::ZERO, Duration::ZERO, self)]);
-        let run = setup.bench.screen(model, 0..1)?;
+        let run = setup.runs(model, Effort::ONCE)?;
         let busiest = resources(&run)
             .into_iter()
             .filter(|used| used.queue.is_none())

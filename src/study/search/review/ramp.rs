@@ -6,10 +6,11 @@ use super::setup::Setup;
 use crate::StudyError;
 use crate::measure::objectives::ObjectiveVerdict;
 use crate::search::bottleneck::bottleneck;
-use crate::search::catalogue::scaling_time;
-use crate::search::conditions::scaling;
 use crate::search::rounded;
+use crate::trials::effort::Effort;
+use crate::trials::peak::scaling;
 use crate::trials::pilot::fixed_warmup;
+use crate::trials::scales::scaling as scaling_time;
 use clock::{Duration, Instant};
 use itertools::Itertools;
 use model::{Model, Set};
@@ -114,9 +115,7 @@ impl Rise {
             .min((setup.effort * MAX_EVENTS / (factor * setup.events)).round());
         if !judgement.holds() && !is_too_high && slowest > simulated_s {
             simulated_s = slowest;
-            runs = setup
-                .bench
-                .screen(self.model(steady.clone(), factor, 0, slowest), 0..1)?;
+            runs = setup.runs(self.model(steady.clone(), factor, 0, slowest), Effort::ONCE)?;
             judgement = setup.bench.judge(&runs);
         }
         let lags = !judgement.holds() && !is_too_high && simulated_s == self.lasts_s;

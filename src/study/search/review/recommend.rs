@@ -18,7 +18,8 @@ use crate::measure::explain::Price;
 use crate::search::catalogue::Kind;
 use crate::search::cure::Hardware;
 use crate::trials::baseline::{TOLERANCE, Worse, regressions};
-use crate::trials::bench::{Bench, SEARCHING};
+use crate::trials::bench::Bench;
+use crate::trials::effort::{Effort, SEARCHING};
 use crate::trials::variant::Variant;
 use itertools::Itertools;
 
@@ -237,7 +238,7 @@ impl<'a> Adviser<'a> {
     ) -> Result<Vec<Proposal>, StudyError> {
         let seeds = || SEARCHING..SEARCHING + 1;
         let today = model(&[])
-            .map(|model| self.setup.bench.screen(model, seeds()))
+            .map(|model| self.setup.runs(model, Effort::SCREEN))
             .transpose()?;
         let harm = |bench: &Bench<'_>, model| {
             let found = episode(bench, model, Instant::ZERO, seeds())?;

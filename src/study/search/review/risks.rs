@@ -32,7 +32,7 @@ pub(super) fn risks(
         // With less, not even the single faults of a small model are all tried.
         effort: setup.by_size(EFFORT, EFFORT_IF_LARGE) * setup.effort.max(0.2),
         stage: Some(setup.stage_of(&loaded, &[])),
-        is_frugal: setup.is_large,
+        depth: setup.depth(),
         max_faults: 1,
         as_assumed: true,
         ..WeakestPlan::default()

@@ -5,7 +5,7 @@ use super::sizing::Sizer;
 use super::supply::{Supply, Unit, scales_out};
 use crate::StudyError;
 use crate::measure::exhausted::QUEUEING;
-use crate::search::size::{Effort, Survive};
+use crate::search::size::{Rigor, Survive};
 use crate::search::{is_within, price};
 use model::{Model, Set};
 
@@ -31,7 +31,7 @@ pub(super) fn savings(
         if found.is_empty() {
             break;
         }
-        let effort = sizer.setup.by_size(Effort::Thorough, Effort::Quick);
+        let effort = sizer.setup.by_size(Rigor::Thorough, Rigor::Quick);
         let Some(tested) = sizer.test((factor, 1.0), &[changes, &sets].concat(), effort)? else {
             break;
         };

@@ -10,13 +10,15 @@ use crate::record::RunRecord;
 use crate::record::unit::Unit;
 use crate::search::advice::ModelFile;
 use crate::search::catalogue::{DEPLOYMENTS, Stage};
-use crate::search::conditions::{Conditions, at_peak, scaled_out, with_room};
 use crate::search::saturation::derived_set;
 use crate::search::shell::run_command;
 use crate::search::size::{Demand, Survive, Tester};
 use crate::trials::baseline::KnownWarnings;
 use crate::trials::bench::Bench;
+use crate::trials::conditions::Conditions;
+use crate::trials::effort::{Depth, Effort};
 use crate::trials::load::Load;
+use crate::trials::peak::{at_peak, scaled_out, with_room};
 use crate::trials::progress::Progress;
 use crate::trials::quantity::{significant, written};
 use crate::trials::variant::Variant;
@@ -130,8 +132,7 @@ impl<'a> Setup<'a> {
         setup.peak = Load::of(&setup.model, None).ok().map(|load| load.own());
         setup.measure()?;
         let today = setup.valid(&setup.at(1.0, &[]))?;
-        (_, setup.bench.baseline) =
-            Conditions::of(&today, &today, false, (&setup.bench.options, progress))?;
+        setup.bench.measure_baseline(&today, &today, false)?;
         if let Some(objectives) = derived_set(&own.model, &setup.bench)? {
             setup.bench.sets.push(objectives);
             (setup.model, setup.is_derived) = (setup.valid(&[])?, true);
@@ -142,11 +143,8 @@ impl<'a> Setup<'a> {
 
     /// Finds what the peak needs, and how long runs have to be.
     fn measure(&mut self) -> Result<(), StudyError> {
-        let run = |setup: &Self| {
-            setup
-                .bench
-                .screen(scaled_out(setup.valid(&setup.timed(1.0))?), 0..1)
-        };
+        let run =
+            |setup: &Self| setup.runs(scaled_out(setup.valid(&setup.timed(1.0))?), Effort::ONCE);
         let times = objectives_of(&self.model)
             .into_iter()
             .filter(|slo| slo.unit == Unit::Milliseconds);
@@ -186,7 +184,22 @@ impl<'a> Setup<'a> {
 
     /// Judges a model by the means of a few runs.
     pub(super) fn on_average(&self, model: Model) -> Result<(Variant<'a>, Judgement), StudyError> {
-        self.bench.on_average(model, self.by_size(2, 1))
+        let outcome = self
+            .bench
+            .test_model(model, &Conditions::default(), self.depth().average)?;
+        Ok((outcome.variant, outcome.judgement))
+    }
+
+    /// The replications of a model that has its load and its times.
+    pub(super) fn runs(&self, model: Model, effort: Effort) -> Result<Variant<'a>, StudyError> {
+        Ok(self
+            .bench
+            .test_model(model, &Conditions::default(), effort)?
+            .variant)
+    }
+
+    pub(super) fn depth(&self) -> Depth {
+        Depth::of(self.is_large)
     }
 
     /// A warning of `check` that the model has only with these changes.
@@ -204,7 +217,7 @@ impl<'a> Setup<'a> {
     /// So many replications at the peak with these changes, and with everything up.
     pub(super) fn calm(&self, changes: &[Set], count: u32) -> Result<Variant<'a>, StudyError> {
         let model = self.valid(&self.at(1.0, changes))?;
-        self.bench.screen(model, 0..count)
+        self.runs(model, Effort::exactly(count))
     }
 
     /// A bench for changes of the model of this run. It ends those that explode, as retries at every tier may.
@@ -338,13 +351,13 @@ impl<'a> Setup<'a> {
     ) -> Tester<'a> {
         Tester {
             bench: self.bench.with(&self.steady).with(changes),
-            conditions: Conditions::default(),
+            held: None,
             survive,
             max_replications,
             only_losses: true,
             spared: Vec::new(),
             effort: self.effort.min(self.by_size(1.0, SHARE_IF_LARGE)),
-            is_frugal: self.is_large,
+            depth: self.depth(),
             max_losses: usize::MAX,
         }
     }

@@ -12,7 +12,7 @@ use crate::measure::exhausted::{NEARLY_ALL, QUEUEING};
 use crate::search::advice::latest;
 use crate::search::bottleneck::is_short;
 use crate::search::cure::{Change, Id, Lever, Recipe, listed, moved};
-use crate::search::size::{Effort, Survive, Tested, Tester, Trial, other_change};
+use crate::search::size::{Rigor, Survive, Tested, Tester, Trial, other_change};
 use crate::search::{overlap, rounded};
 use crate::trials::quantity::number;
 use itertools::Itertools;
@@ -200,7 +200,7 @@ impl<'a> Sizer<'a> {
         &self,
         load: (f64, f64),
         changes: &[Set],
-        effort: Effort,
+        effort: Rigor,
     ) -> Result<Option<Tested>, StudyError> {
         self.tester(load, changes)
             .test(&[], effort, &self.setup.demand.instances)
@@ -216,7 +216,7 @@ impl<'a> Sizer<'a> {
             let Some(mut tested) = self.test(
                 load,
                 &size.sets(),
-                setup.by_size(Effort::Long, Effort::Thorough),
+                setup.by_size(Rigor::Long, Rigor::Thorough),
             )?
             else {
                 break;

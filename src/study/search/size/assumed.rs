@@ -2,7 +2,7 @@
 
 use super::knobs::{Point, SizedKnob, sets};
 use super::search::Search;
-use super::tester::{Effort, Tester};
+use super::tester::{Rigor, Tester};
 use super::{Dependence, SizeOutcome};
 use crate::StudyError;
 use crate::search::assumptions::try_ends;
@@ -22,13 +22,13 @@ pub(super) fn depends(
     found: &mut Vec<Dependence>,
 ) -> Result<Option<String>, StudyError> {
     let numbers = sets(knobs, best);
-    let differs = |assumed: Vec<Set>, effort| {
-        let tested = tester.test(&[assumed, numbers.clone()].concat(), effort, &[])?;
+    let differs = |assumed: Vec<Set>, rigor| {
+        let tested = tester.test(&[assumed, numbers.clone()].concat(), rigor, &[])?;
         Ok(tested.is_some_and(|tested| tested.trial.holds != held))
     };
     let budget = (!as_assumed).then_some(BUDGET);
     try_ends(&tester.bench, assumptions, budget, |end| {
-        if !(differs(end.sets(), Effort::Quick)? && differs(end.sets(), Effort::Long)?) {
+        if !(differs(end.sets(), Rigor::Quick)? && differs(end.sets(), Rigor::Long)?) {
             return Ok(());
         }
         let (mut outcome, mut other) = (SizeOutcome::Unfinished, Vec::new());
@@ -41,7 +41,7 @@ pub(super) fn depends(
                 other.retain(|set| !held || !numbers.contains(set));
             }
         }
-        found.push(end.other_answer(|sets| differs(sets, Effort::Quick), (outcome, other))?);
+        found.push(end.other_answer(|sets| differs(sets, Rigor::Quick), (outcome, other))?);
         Ok(())
     })
 }

@@ -20,15 +20,16 @@ pub use record::{
     Container, Cores, Dependence, Fewer, Remedy, Size, SizeOutcome, SizedValue, Totals, Trial, Turn,
 };
 pub(crate) use remedy::other_change;
-pub(crate) use tester::{Demand, Effort, Tested, Tester};
+pub(crate) use tester::{Demand, Rigor, Tested, Tester};
 
 use crate::StudyError;
 use crate::measure::objectives::{Objective, Verdict};
 use crate::record::Harm;
 use crate::search::advice::{Advice, ModelFile};
-use crate::search::conditions::Conditions;
 use crate::search::{assumed_stateless, losses, saturation};
 use crate::trials::bench::Bench;
+use crate::trials::conditions::Conditions;
+use crate::trials::effort::Depth;
 use crate::trials::load::Load;
 use crate::trials::progress::Progress;
 use clock::Duration;
@@ -95,28 +96,29 @@ pub fn size(
         bench.sets.push(objectives);
         warnings.push(saturation::JUDGED.to_owned());
     }
-    let (conditions, baseline) =
-        Conditions::of(model, own, !plan.whole_run, (&bench.options, progress))?;
-    warnings.extend(baseline.notes(model));
-    bench.baseline = baseline;
+    let held = bench.measure_baseline(model, own, !plan.whole_run)?;
+    warnings.extend(bench.baseline.notes(model));
     if matches!(plan.survive, Some(Survive::Node | Survive::Zone)) {
         warnings.extend(losses::moves_at_once(loaded));
     }
-    let duration = conditions.apply(model.clone()).run.duration;
+    let duration = Conditions::peak_or_whole(model, held)
+        .apply(model.clone())?
+        .run
+        .duration;
     progress.reserve(duration.saturating_mul(USUAL_RUNS * (knobs.len() as u64).min(USUAL_RUNS)));
-    let held_at = conditions.peak.and_then(|_| Load::of(model, None).ok());
+    let held_at = held.and_then(|_| Load::of(model, None).ok());
     let tester = Tester {
         bench,
-        conditions,
+        held,
         survive: plan.survive,
         max_replications: plan.max_replications.max(2),
         only_losses: false,
         spared: Vec::new(),
         effort: 1.0,
-        is_frugal: false,
+        depth: Depth::FULL,
         max_losses: usize::MAX,
     };
-    let today = tester.test(&[], Effort::Long, &[])?;
+    let today = tester.test(&[], Rigor::Long, &[])?;
     let mut record = Size {
         outcome: SizeOutcome::Unfinished,
         advice: Advice::default(),

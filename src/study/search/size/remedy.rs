@@ -2,7 +2,7 @@
 
 use super::knobs::{self, SizedKnob};
 use super::search;
-use super::tester::{Effort, Tested, Tester};
+use super::tester::{Rigor, Tested, Tester};
 use crate::StudyError;
 use crate::record::mechanism::Mechanism;
 use crate::search::bottleneck::is_short;
@@ -129,10 +129,9 @@ pub(crate) fn other_change(
             .iter()
             .for_each(|service| leads.name(mechanism, service));
     }
-    let test = |sets: &[Set], effort| {
-        tester.test(&[numbers, sets].concat(), effort, &now.demand.instances)
-    };
-    let measure = |sets: &[Set]| Ok(test(sets, Effort::Quick)?.map(|it| Outcome::of(it.harm)));
+    let test =
+        |sets: &[Set], rigor| tester.test(&[numbers, sets].concat(), rigor, &now.demand.instances);
+    let measure = |sets: &[Set]| Ok(test(sets, Rigor::Quick)?.map(|it| Outcome::of(it.harm)));
     let is_sized = |path: &str| numbers.iter().any(|number| number.path == path);
     let any = |lever: &Lever| lever.is_plain() && !lever.paths().any(is_sized);
     // A retry would hide a lost instance, too, but only with more instances than a health check needs.
@@ -155,7 +154,7 @@ pub(crate) fn other_change(
     }
     let mut closer = None;
     for change in found.into_iter().take(FINALISTS).map(|it| it.change) {
-        match test(&change.sets(), Effort::Long)?.map(|it| it.harm) {
+        match test(&change.sets(), Rigor::Long)?.map(|it| it.harm) {
             Some(0.0) => return Ok(Some(change)),
             Some(harm) if harm < CLOSER * now.harm => closer = closer.or(Some(change)),
             _ => {}

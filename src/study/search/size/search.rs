@@ -7,7 +7,7 @@
 //! 4. The result, and one fewer of each number, are tested on fresh replications. A surprise sends the search back.
 
 use super::knobs::{Kind, Point, SizedKnob, sets, valid};
-use super::tester::{Demand, Effort, Tested, Tester};
+use super::tester::{Demand, Rigor, Tested, Tester};
 use crate::StudyError;
 use crate::measure::objectives::Verdict;
 use crate::search::with;
@@ -341,7 +341,7 @@ impl<'a> Search<'a> {
     pub(super) fn holds(&mut self, point: &Point) -> Found<bool> {
         let point = &valid(self.knobs, point);
         if !self.tried.contains_key(point) {
-            self.test(point, Effort::Quick)?;
+            self.test(point, Rigor::Quick)?;
         }
         let holds = !self.misleads(point) && self.result(point).is_some_and(|it| it.trial.holds);
         if holds
@@ -371,7 +371,7 @@ impl<'a> Search<'a> {
     pub(super) fn confirm(&mut self, point: &Point) -> Found<bool> {
         if self.confirmed.insert(valid(self.knobs, point)) {
             let missed = self.result(point).filter(|it| !it.trial.holds).cloned();
-            self.test(point, Effort::Long)?;
+            self.test(point, Rigor::Long)?;
             if let (Some(quick), Some(thorough)) = (missed, self.result(point))
                 && thorough.trial.holds
                 && thorough.trial.verdict == Verdict::Unclear
@@ -393,10 +393,10 @@ impl<'a> Search<'a> {
     }
 
     /// Numbers with which an instance has no room do not hold.
-    fn test(&mut self, point: &Point, effort: Effort) -> Found<()> {
+    fn test(&mut self, point: &Point, rigor: Rigor) -> Found<()> {
         let mut tested = self
             .tester
-            .test(&self.sets(point), effort, &self.demand.instances)?;
+            .test(&self.sets(point), rigor, &self.demand.instances)?;
         if let Some(it) = tested.as_mut().filter(|it| !it.trial.no_room.is_empty()) {
             (it.trial.holds, it.trial.verdict) = (false, Verdict::Missed);
         }

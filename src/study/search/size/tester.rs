@@ -6,12 +6,14 @@ use crate::StudyError;
 use crate::measure::key::{Figure, Kind};
 use crate::measure::objectives::{Judged, Judgement, Verdict};
 use crate::search::bottleneck::{bottleneck, fullest};
-use crate::search::catalogue::Losses;
-use crate::search::conditions::Conditions;
 use crate::search::losses::{gone, no_room, unaware};
-use crate::trials::bench::{Bench, SEARCHING};
+use crate::trials::bench::Bench;
+use crate::trials::conditions::{Conditions, Lost};
+use crate::trials::effort::{Depth, Effort};
 use crate::trials::loss::Loss;
+use crate::trials::outcome::Outcome;
 use crate::trials::variant::Variant;
+use clock::Duration;
 use itertools::Itertools;
 use model::{Model, Place, ServiceId, Set};
 use std::cmp::Ordering::Equal;
@@ -23,23 +25,16 @@ const WELL_MET: f64 = 0.5;
 const FAR_MISSED: f64 = -1.0;
 /// Fewer failures than these may be bad luck, however few requests there were.
 const MANY_FAILURES: f64 = 5.0;
-/// Of more than so many instances that may be lost, the hardest are lost alone, and all others together. They are split
-/// only if that comes close to an objective. Not so on shared cores, where one loss may make up for another.
-const MANY_LOSSES: usize = 12;
+/// Of many instances, so many are lost alone, and all others together. Those are split only if they come close to an SLO.
 const HARDEST: usize = 3;
 /// So many cases get their first look at the same time, whatever the number of threads.
 const WAVE: usize = 4;
-/// A frugal test repeats no case with this margin but the worst. It has its replications for runs of so many events, and
-/// fewer for longer ones, down to a number.
-const CLEAR_MARGIN: f64 = 0.2;
-const EVENTS_PER_RUN: u64 = 300_000;
-const MIN_REPLICATIONS: u32 = 4;
 /// The runs that the progress expects after the current ones.
 const RUNS_AHEAD: u64 = 30;
 
 /// How hard a test looks.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) enum Effort {
+pub(crate) enum Rigor {
     /// With the replications of a search.
     Quick,
     /// With fresh ones.
@@ -51,7 +46,8 @@ pub(crate) enum Effort {
 /// Runs the tests of a search.
 pub(crate) struct Tester<'a> {
     pub(crate) bench: Bench<'a>,
-    pub(crate) conditions: Conditions,
+    /// For how long a load profile is held at its peak, if it is.
+    pub(crate) held: Option<Duration>,
     pub(crate) survive: Option<Survive>,
     pub(crate) max_replications: u32,
     /// Whether the whole system is left out beside its losses, as it has a test of its own.
@@ -60,8 +56,7 @@ pub(crate) struct Tester<'a> {
     pub(crate) spared: Vec<ServiceId>,
     /// The share of their usual events that longer runs get.
     pub(crate) effort: f64,
-    /// Whether only the worst case needs a certain verdict, and a loss is measured as soon as those whom it hits have reacted.
-    pub(crate) is_frugal: bool,
+    pub(crate) depth: Depth,
     /// Only so many losses are tried: those that leave the others busiest.
     pub(crate) max_losses: usize,
 }
@@ -128,42 +123,49 @@ impl Tester<'_> {
     pub(crate) fn test(
         &self,
         sets: &[Set],
-        effort: Effort,
+        rigor: Rigor,
         demand: &[f64],
     ) -> Result<Option<Tested>, StudyError> {
         let model = self.bench.model(sets);
         model
-            .map(|model| self.test_model(model, effort, demand))
+            .map(|model| self.test_model(model, rigor, demand))
             .transpose()
     }
 
     /// The losses to try, of which the last may be of many instances.
-    fn losses(&self, model: &Model, kind: Survive, demand: &[f64]) -> Result<Losses, StudyError> {
+    fn losses(
+        &self,
+        model: &Model,
+        kind: Survive,
+        demand: &[f64],
+    ) -> Result<Vec<Loss>, StudyError> {
         let is_spared = |place: Place| matches!(place, Place::Instance(service, _) if self.spared.contains(&service));
         let hardest_first = |demand: &[f64]| {
-            let mut losses = Losses::of(model, kind, demand);
-            losses.all.retain(|loss| {
+            let mut losses = kind.losses(model, demand);
+            losses.retain(|loss| {
                 self.spared.is_empty() || !loss.places(model).into_iter().flatten().any(is_spared)
             });
             losses
         };
         let mut losses = hardest_first(demand);
-        losses.all.truncate(self.max_losses);
-        let many = if self.is_frugal {
-            HARDEST + 1
+        losses.truncate(self.max_losses);
+        let (usual, on_shared_cores) = self.depth.max_single_losses;
+        let many = if model.has_limited_nodes() {
+            on_shared_cores
         } else {
-            MANY_LOSSES
+            usual
         };
-        if losses.all.len() > many
-            && kind == Survive::Instance
-            && (self.is_frugal || !model.has_limited_nodes())
-        {
+        if losses.len() > many && kind == Survive::Instance {
             if demand.is_empty() {
-                let demand = Demand::of(&self.bench.screen(model.clone(), 0..1)?);
+                let conditions = Conditions::peak_or_whole(model, self.held);
+                let intact = self
+                    .bench
+                    .test_model(model.clone(), &conditions, Effort::ONCE)?;
+                let demand = Demand::of(&intact.variant);
                 losses = hardest_first(&demand.instances);
             }
-            let others = Loss::together(&losses.all.split_off(HARDEST));
-            losses.all.push(others);
+            let others = Loss::together(&losses.split_off(HARDEST));
+            losses.push(others);
         }
         Ok(losses)
     }
@@ -172,18 +174,15 @@ impl Tester<'_> {
     /// no further replications.
     fn put_failing_first(
         &self,
-        cases: &mut [(Option<Loss>, Variant<'_>)],
+        cases: &mut [Outcome<'_>],
         replications: impl Fn(usize) -> u32,
         passes: impl Fn(&Judgement) -> bool,
     ) -> Result<(), StudyError> {
         let mut wave = 0..1;
         while !wave.is_empty() {
-            let variants = cases[wave.clone()].iter_mut().map(|(_, it)| it);
-            self.bench.run(variants, replications(wave.start), None)?;
-            if let Some(at) = wave
-                .clone()
-                .find(|at| !passes(&self.bench.judge(&cases[*at].1)))
-            {
+            self.bench
+                .extend(&mut cases[wave.clone()], replications(wave.start))?;
+            if let Some(at) = wave.clone().find(|at| !passes(&cases[*at].judgement)) {
                 cases[..=at].rotate_right(1);
                 break;
             }
@@ -192,132 +191,128 @@ impl Tester<'_> {
         Ok(())
     }
 
-    /// The most replications of cases that are as long as this one.
-    fn affordable(&self, most: u32, case: &Variant<'_>) -> u32 {
-        if !self.is_frugal {
-            return most;
-        }
-        let events = (case.events() / case.runs.len() as u64).max(EVENTS_PER_RUN);
-        let count = u64::from(most) * EVENTS_PER_RUN / events;
-        (count as u32).max(MIN_REPLICATIONS).min(most)
+    /// The losses, the hardest first, and then the whole system; none has been run yet.
+    fn cases(
+        &self,
+        model: &Model,
+        rigor: Rigor,
+        demand: &[f64],
+    ) -> Result<Vec<Outcome<'_>>, StudyError> {
+        let lost = self
+            .survive
+            .map_or(Ok(Vec::new()), |kind| self.losses(model, kind, demand))?;
+        let whole = (lost.is_empty() || !self.only_losses).then_some(None);
+        let all = lost.into_iter().map(Some).chain(whole);
+        all.map(|loss| self.case(model, rigor, loss)).collect()
+    }
+
+    fn case(
+        &self,
+        model: &Model,
+        rigor: Rigor,
+        loss: Option<Loss>,
+    ) -> Result<Outcome<'_>, StudyError> {
+        let (held, effort) = match rigor {
+            Rigor::Quick => (self.held.map(|held| held.mul_f64(0.5)), Effort::SCREEN),
+            _ => (self.held, Effort::ONCE),
+        };
+        let mut conditions = Conditions::peak_or_whole(model, held);
+        conditions.loss = loss
+            .map(|loss| Lost::under_load(model, loss, self.depth.awaits_all_services))
+            .transpose()?;
+        self.bench.prepare(model.clone(), &conditions, effort)
     }
 
     /// Decides case after case, until one fails. Returns the worst.
     pub(crate) fn test_model(
         &self,
         model: Model,
-        effort: Effort,
+        rigor: Rigor,
         demand: &[f64],
     ) -> Result<Tested, StudyError> {
         let (bench, few) = (&self.bench, (self.max_replications / 4).max(2));
-        let half = self.conditions.peak.map(|held| held.mul_f64(0.5));
-        let (model, first, most) = match effort {
-            Effort::Quick => (Conditions { peak: half }.apply(model), SEARCHING, few),
-            _ => (self.conditions.apply(model), 0, self.max_replications),
-        };
-        (bench.progress).reserve_ahead(model.run.duration.saturating_mul(RUNS_AHEAD));
-        let losses = self
-            .survive
-            .map(|kind| self.losses(&model, kind, demand))
-            .transpose()?;
-        let lost = losses.as_ref().map_or(Vec::new(), |it| it.all.clone());
-        let case = |without: Option<Loss>| {
-            let left = losses.as_ref().zip(without.as_ref()).map(|(all, loss)| {
-                if self.is_frugal {
-                    Losses::brisk(&model, loss)
-                } else {
-                    all.model(loss)
-                }
-            });
-            let left = left.unwrap_or_else(|| Ok(model.clone()))?;
-            Ok::<_, StudyError>((without, bench.variant(left, first)?))
-        };
-        let whole = (lost.is_empty() || !self.only_losses).then_some(None);
-        let mut cases: Vec<_> = lost
-            .into_iter()
-            .map(Some)
-            .chain(whole)
-            .map(case)
-            .try_collect()?;
-        let mut decided = Vec::<Judgement>::new();
+        let mut cases = self.cases(&model, rigor, demand)?;
+        let duration = cases[0].variant.model.run.duration;
+        bench
+            .progress
+            .reserve_ahead(duration.saturating_mul(RUNS_AHEAD));
         // An outage is worse than degraded answers, so a review looks further for one.
-        let answers = |it: &Judgement| {
-            it.only(|judged| judged.one.objective.key().figure != Figure::Degraded)
+        let answers = |all: &Judgement| {
+            all.only(|judged| judged.one.objective.key().figure != Figure::Degraded)
                 .holds()
         };
-        let goes_on = |it: &Judgement| it.holds() || effort == Effort::Thorough && answers(it);
-        let is_quick = effort == Effort::Quick;
-        let is_frugal = self.is_frugal && self.survive.is_some();
-        let is_clear = |judgement: &Judgement| {
-            is_frugal && judgement.holds() && judgement.is_met_or_has(CLEAR_MARGIN)
+        let goes_on = |all: &Judgement| all.holds() || rigor == Rigor::Thorough && answers(all);
+        let (is_quick, clear_margin) = (
+            rigor == Rigor::Quick,
+            self.survive.and(self.depth.clear_margin),
+        );
+        let only_worst = clear_margin.is_some();
+        let is_clear = |all: &Judgement| {
+            clear_margin.is_some_and(|margin| all.holds() && all.is_met_or_has(margin))
         };
         let first_look = |at: usize| {
-            if is_quick && at > 0 || is_frugal {
+            if is_quick && at > 0 || only_worst {
                 1
             } else {
                 2
             }
         };
         self.put_failing_first(&mut cases, first_look, goes_on)?;
-        let most = self.affordable(most, &cases[0].1);
-        while decided.len() < cases.len() && decided.iter().all(goes_on) {
-            let (at, count) = (decided.len(), first_look(decided.len()));
-            let variant = &mut cases[at].1;
-            bench.run([&mut *variant], count, None)?;
-            let requests = requests(variant);
-            let judgement = bench.confirm(variant, (count, most), |judgement, done| {
+        let most = if is_quick { few } else { self.max_replications };
+        let most = self.depth.affordable(most, cases[0].events_per_run());
+        let times = f64::from(most) / -libm::log(bench.error);
+        let mut at = 0;
+        while let (decided, [case, ..]) = cases.split_at_mut(at)
+            && decided.iter().all(|case| goes_on(&case.judgement))
+        {
+            bench.decide(case, Effort::between(first_look(at), most), |case| {
+                let (judgement, done) = (&case.judgement, case.replications());
                 // Once a case stays unclear, so does the whole test, and it is enough that all hold on average.
-                let is_unclear = decided.iter().any(|it| !it.is_met())
-                    || has_too_few(
-                        judgement,
-                        &requests,
-                        f64::from(most) / -libm::log(bench.error),
-                    );
+                let is_unclear = decided.iter().any(|other| !other.judgement.is_met())
+                    || has_too_few(case, times);
                 is_clear(judgement)
-                    || is_frugal && at > 0 && done >= 2 && judgement.holds()
+                    || only_worst && at > 0 && done >= 2 && judgement.holds()
                     || is_unclear && done >= few && judgement.holds()
-                    || is_quick && is_far(judgement, &requests, done)
+                    || is_quick && is_far(case)
             })?;
-            match cases[at].0.as_ref().and_then(Loss::halves).filter(|_| {
-                !judgement.is_met() && !is_clear(&judgement) && judgement.margin() < WELL_MET
-            }) {
-                Some([one, other]) => {
-                    drop(cases.splice(at..=at, [case(Some(one))?, case(Some(other))?]))
-                }
-                None => decided.push(judgement),
+            let found = &case.judgement;
+            let is_close = !found.is_met() && !is_clear(found) && found.margin() < WELL_MET;
+            if is_close && let Some(halves) = without(case).and_then(Loss::halves) {
+                let [one, other] = halves.map(|half| self.case(&model, rigor, Some(half)));
+                cases.splice(at..=at, [one?, other?]);
+            } else {
+                at += 1;
             }
         }
-        let order = |it: &Judgement| (answers(it), it.holds(), it.margin());
-        let single =
-            (0..decided.len()).filter(|at| cases[*at].0.as_ref().and_then(Loss::halves).is_none());
-        let worst = single.min_by(|a, b| {
-            order(&decided[*a])
-                .partial_cmp(&order(&decided[*b]))
-                .unwrap_or(Equal)
-        });
-        let worst = worst.expect("the first case is single");
-        let (without, mut variant) = cases.swap_remove(worst);
-        if !is_quick && is_frugal && decided[worst].holds() {
-            let (requests, done) = (requests(&variant), variant.runs.len() as u32);
-            let times = f64::from(most) / -libm::log(bench.error);
-            decided[worst] = bench.confirm(&mut variant, (done.max(2), most), |judgement, _| {
-                is_clear(judgement) && has_too_few(judgement, &requests, times)
+        cases.truncate(at);
+        let order = |at: &usize| {
+            let found = &cases[*at].judgement;
+            (answers(found), found.holds(), found.margin())
+        };
+        let single = cases
+            .iter()
+            .positions(|case| without(case).and_then(Loss::halves).is_none());
+        let worst = single.min_by(|a, b| order(a).partial_cmp(&order(b)).unwrap_or(Equal));
+        let mut worst = cases.swap_remove(worst.expect("the first case is single"));
+        if !is_quick && only_worst && worst.judgement.holds() {
+            bench.decide(&mut worst, Effort::between(2, most), |case| {
+                is_clear(&case.judgement) && has_too_few(case, times)
             })?;
         }
         let mut longer_s = None;
-        if effort == Effort::Long
-            && let Some(longer) = bench.prolong_within(&variant, &decided[worst], self.effort)?
+        if rigor == Rigor::Long
+            && let Some(longer) = bench.test_longer(&worst, self.effort)?
         {
-            (variant, decided[worst]) = longer;
-            longer_s = Some(variant.model.run.duration.as_secs_f64());
+            worst = longer;
+            longer_s = Some(worst.variant.model.run.duration.as_secs_f64());
         }
-        let mut tested = tested(&decided[worst], without.as_ref(), &variant)?;
+        let mut tested = tested(&worst)?;
         tested.trial.longer_s = longer_s;
         if !is_quick && !tested.trial.holds && !tested.trial.fails_at_any_load() {
-            tested.trial.bottleneck = bottleneck(&variant, &decided[worst])?;
+            tested.trial.bottleneck = bottleneck(&worst.variant, &worst.judgement)?;
         }
-        let close = decided.iter().filter(|case| !is_clear(case));
-        let verdicts = close.chain([&decided[worst]]).map(|case| case.verdict);
+        let close = cases.iter().filter(|case| !is_clear(&case.judgement));
+        let verdicts = close.chain([&worst]).map(|case| case.judgement.verdict);
         tested.trial.verdict = Verdict::weakest(verdicts).unwrap_or(Verdict::Unclear);
         Ok(tested)
     }
@@ -333,7 +328,8 @@ fn requests(variant: &Variant<'_>) -> BTreeMap<String, f64> {
 
 /// Whether an availability cannot be shown even without a failure: that takes a number of failures which it allows. The
 /// `requests` of a replication are multiplied by the replications for each of these.
-fn has_too_few(judgement: &Judgement, requests: &BTreeMap<String, f64>, times: f64) -> bool {
+fn has_too_few(case: &Outcome<'_>, times: f64) -> bool {
+    let (judgement, requests) = (&case.judgement, requests(&case.variant));
     let mut each = judgement.each.iter().map(|it| &it.one.objective);
     each.any(|it| {
         let requests = requests.get(&it.workload).filter(|_| it.is_least());
@@ -341,22 +337,24 @@ fn has_too_few(judgement: &Judgement, requests: &BTreeMap<String, f64>, times: f
     })
 }
 
-/// Whether so many replications are far from the limits of all objectives, or far beyond one.
-fn is_far(judgement: &Judgement, requests: &BTreeMap<String, f64>, replications: u32) -> bool {
+/// Whether a case is far from the limits of all objectives, or far beyond one.
+fn is_far(case: &Outcome<'_>) -> bool {
+    let (judgement, requests) = (&case.judgement, requests(&case.variant));
     let is_far_missed = |Judged { one, margin, .. }: &Judged| {
         let requests =
-            requests.get(&one.objective.workload).unwrap_or(&0.0) * f64::from(replications);
+            requests.get(&one.objective.workload).unwrap_or(&0.0) * f64::from(case.replications());
         let failures = (1.0 - one.value.mean.unwrap_or(0.0)) * requests;
         *margin <= FAR_MISSED && (!one.objective.is_least() || failures >= MANY_FAILURES)
     };
     judgement.each.iter().any(is_far_missed) || judgement.is_met_or_has(WELL_MET)
 }
 
-fn tested(
-    judgement: &Judgement,
-    without: Option<&Loss>,
-    variant: &Variant<'_>,
-) -> Result<Tested, StudyError> {
+fn without<'o>(case: &'o Outcome<'_>) -> Option<&'o Loss> {
+    case.conditions.loss.as_ref().map(|lost| &lost.places)
+}
+
+fn tested(case: &Outcome<'_>) -> Result<Tested, StudyError> {
+    let (variant, judgement, without) = (&case.variant, &case.judgement, without(case));
     let (model, runs) = (&*variant.model, &variant.runs);
     let [lost, no_majority] = without
         .map(|loss| gone(model, loss))

@@ -27,6 +27,8 @@ use crate::search::advice::{Advice, ModelFile};
 use crate::search::assumed_stateless;
 use crate::search::cure::{CommonCases, harder_fault, places_of, slower};
 use crate::trials::baseline::KnownWarnings;
+use crate::trials::conditions::Conditions;
+use crate::trials::effort::Effort;
 use crate::trials::progress::Progress;
 use clock::Duration;
 use confirm::Confirmed;
@@ -194,7 +196,10 @@ fn side_effects(problem: &Problem<'_>, sets: &[Set]) -> Result<Vec<String>, Stud
     })?;
     all.extend(fails_if.map(|case| format!("with this setting, an SLO is missed if {case}")));
     if let Some(model) = bench.model(&[sets, &[slower(loaded)]].concat()) {
-        let judgement = bench.test(model, 0..4)?.only(|judged| !judged.is_limit());
+        let judgement = bench
+            .test_model(model, &Conditions::default(), Effort::exactly(4))?
+            .judgement
+            .only(|judged| !judged.is_limit());
         if let Some(missed) = judgement.shown().first().filter(|_| !judgement.holds()) {
             let metric = missed.objective.metric();
             all.push(format!(

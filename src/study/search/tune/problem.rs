@@ -10,7 +10,9 @@ use crate::measure::objectives::objectives_of;
 use crate::measure::wanted::Wanted;
 use crate::search::advice::ModelFile;
 use crate::search::overlap;
-use crate::trials::bench::{Bench, SEARCHING};
+use crate::trials::bench::Bench;
+use crate::trials::conditions::Conditions;
+use crate::trials::effort::Effort;
 use crate::trials::memory_limit::check_memory;
 use crate::trials::progress::Progress;
 use crate::trials::quantity::{ValueType, number};
@@ -122,7 +124,12 @@ impl<'a> Problem<'a> {
         let (slos, mut missed) = (objectives_of(&self.loaded.model), Vec::new());
         if slos.len() > 1 {
             for model in self.models(&[], &self.today).unwrap_or_default() {
-                missed.extend(self.bench.test(model, SEARCHING..SEARCHING + 1)?.each);
+                missed.extend(
+                    self.bench
+                        .test_model(model, &Conditions::default(), Effort::SCREEN)?
+                        .judgement
+                        .each,
+                );
             }
         }
         missed.retain(|slo| slo.margin < 0.0 && slos.contains(&slo.one.objective));

@@ -2,7 +2,6 @@
 //! the sets that are closest to an SLO.
 
 use super::examiner::{Effect, effect_of};
-use super::glance::FAR_MISSED;
 use super::minutes::{Ledger, total_of};
 use super::search::{Faults, Search};
 use super::staged::{Staged, Tested};
@@ -10,6 +9,7 @@ use super::{Dependence, Weakest, WeakestPlan, name};
 use crate::StudyError;
 use crate::search::assumptions::{End, try_ends};
 use crate::search::catalogue::{Entry, SECTION};
+use crate::trials::effort::FAR_MISSED;
 use crate::trials::evaluate::fill;
 use itertools::Itertools;
 use model::{Alternatives, Assumption, Loaded, Set};

@@ -7,6 +7,8 @@ use crate::StudyError;
 use crate::measure::key::Figure;
 use crate::measure::objectives::{Judged, Objective, Verdict};
 use crate::trials::baseline::Baseline;
+use crate::trials::conditions::Conditions;
+use crate::trials::effort::Effort;
 use crate::trials::quantity::significant;
 use model::internal::without_faults;
 use model::{Loaded, Set, Source};
@@ -15,8 +17,8 @@ use model::{Loaded, Set, Source};
 const MIN_AVAILABILITY: f64 = 0.5;
 /// A lower objective for availability is at most so many points below what was measured.
 const MAX_POINTS: f64 = 10.0;
-/// The replications without faults.
-const REPLICATIONS: (u32, u32) = (2, 16);
+/// All faults are measured against these runs, so they are repeated whatever they cost.
+const EFFORT: Effort = Effort::CONFIRM_MISS.up_to(16);
 
 /// Finds a stage on which the model meets its objectives: at the peak of its load, or else at the mean, or else with lower
 /// objectives. Returns what is usual there; `None` if most requests fail, or a backlog grows.
@@ -28,18 +30,18 @@ pub(super) fn settle(
     let why =
         "the model is not valid without its own faults, deployments and config changes".to_owned();
     let invalid = || StudyError::NoFaults { why: why.clone() };
-    let (mut calm, mut judgement) = staged.test(&[], 0, REPLICATIONS)?.ok_or_else(invalid)?;
+    let mut outcome = staged.test(&[], EFFORT)?.ok_or_else(invalid)?;
     let mut whole_day = None;
-    if staged.stage.is_held && !judgement.holds() {
+    if staged.stage.is_held && !outcome.judgement.holds() {
         staged.stage = staged.stage.at_mean(loaded);
-        (calm, judgement) = staged.test(&[], 0, REPLICATIONS)?.ok_or_else(invalid)?;
-        let model = staged.bench.model(&without_faults(&loaded.model));
-        if staged.is_frugal {
+        outcome = staged.test(&[], EFFORT)?.ok_or_else(invalid)?;
+        if staged.depth.has_details {
+            let day = Conditions::of(without_faults(&loaded.model));
+            whole_day = staged.bench.test(&[], &day, Effort::ONCE)?;
+        } else {
             warnings.push(
                 "the downtime leaves out what fails at the peak without any fault".to_owned(),
             );
-        } else {
-            whole_day = Some(staged.bench.screen(model.ok_or_else(invalid)?, 0..1)?);
         }
         warnings.push(
             "the load is held at its mean, without any batch: at its peak, the SLOs are missed without faults"
@@ -54,12 +56,13 @@ pub(super) fn settle(
         };
         warnings.push(text.to_owned());
     }
+    let (calm, judgement) = (&outcome.variant, &outcome.judgement);
     if judgement.holds() && calm.share(Figure::Availability).is_none() {
         let why = "the workloads send no requests".to_owned();
         return Err(StudyError::NoFaults { why });
     }
-    staged.usual_events = calm.events() / calm.runs.len() as u64;
-    staged.without_faults = Baseline::of(&calm);
+    staged.usual_events = outcome.events_per_run();
+    staged.without_faults = Baseline::of(calm);
     for idle in judgement.each.iter().filter(|it| it.is_idle()) {
         let metric = idle.one.objective.metric();
         warnings.push(format!("`{metric}` is not judged: it has no traffic"));
@@ -87,8 +90,8 @@ pub(super) fn settle(
         ));
     }
     let mut scale = Scale::of(&loaded.model, staged, 0..3)?;
-    staged.usual = Usual::of(&calm, &judgement);
-    scale.add_failures(whole_day.as_ref().unwrap_or(&calm));
+    staged.usual = Usual::of(&outcome);
+    scale.add_failures(&whole_day.unwrap_or(outcome).variant);
     Ok(Some(scale))
 }
 

@@ -7,6 +7,7 @@ use super::staged::Staged;
 use crate::StudyError;
 use crate::search::catalogue::{Entry, Mirrors, Stage, manual_recovery};
 use crate::trials::bench::Bench;
+use crate::trials::effort::Effort;
 use crate::trials::evaluate::fill;
 use model::Loaded;
 use std::collections::BTreeMap;
@@ -26,9 +27,9 @@ impl<'a> Costs<'a> {
         staged.stage = stage;
         let scale = Scale::of(&loaded.model, &staged, 0..2)?;
         if let Some(stage) = staged.stage.glance(&[])
-            && let Some((calm, judgement)) = staged.on(stage).test(&[], 0, (1, 1))?
+            && let Some(calm) = staged.on(stage).test(&[], Effort::ONCE)?
         {
-            staged.usual = Usual::of(&calm, &judgement);
+            staged.usual = Usual::of(&calm);
         }
         Ok(Self {
             loaded,

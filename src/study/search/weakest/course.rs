@@ -220,7 +220,11 @@ impl Scale {
         let passed = passed.map(|time| stage.settled.saturating_add(time));
         let over = passed.fold(stage.end, Duration::max);
         let duration = over.saturating_add(stage.awaited);
-        let Some(model) = bench.model(&stage.sets_for(entries, Some(length), duration)) else {
+        let Some(model) = bench.model(
+            &stage
+                .ending(entries, length, duration.saturating_sub(stage.end))
+                .sets(),
+        ) else {
             return Ok(Courses::default());
         };
         let courses = |replication| {

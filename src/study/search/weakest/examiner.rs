@@ -1,13 +1,13 @@
 //! Finds out what one set of faults does: whether it hurts, and what it costs.
 
 use super::course::{Courses, Scale};
-use super::glance::FAR_MISSED;
 use super::minutes::Odds;
 use super::staged::{Staged, Tested};
 use crate::StudyError;
 use crate::measure::objectives::Verdict;
 use crate::measure::topology::steps;
 use crate::search::catalogue::{Entry, Kind, YEAR};
+use crate::trials::effort::FAR_MISSED;
 use itertools::Itertools;
 use model::{Model, Step};
 use std::iter::zip;
@@ -179,7 +179,9 @@ impl<'a> Examiner<'a> {
             return Ok(found);
         };
         let is_far = screened.margin() <= FAR_MISSED;
-        if staged.is_frugal && is_far && screened.judgement.verdict == Verdict::Missed {
+        if screened.margin() <= staged.depth.obvious_miss
+            && screened.judgement.verdict == Verdict::Missed
+        {
             found.judged = Some(Tested {
                 is_confirmed: true,
                 ..screened.clone()
@@ -206,7 +208,7 @@ impl<'a> Examiner<'a> {
     fn is_unfelt(&self, entry: &Entry, screened: &Tested) -> bool {
         let mut each = zip(&screened.judgement.each, &self.calm.judgement.each);
         matches!(entry.kind, Kind::Slow | Kind::Surge)
-            && (screened.is_glance || self.staged.is_frugal)
+            && (screened.is_glance || !self.staged.depth.has_details)
             && each.all(|(own, calm)| own.margin >= calm.margin - UNFELT)
     }
 
@@ -240,7 +242,7 @@ impl<'a> Examiner<'a> {
         let mut courses = watch(0..1, true)?;
         // If it does not recover in further ones, a set that seemed harmless is a weakness.
         let is_settled = (effect == Effect::Hurts || courses.are_plain()) && !courses.is_stuck();
-        let is_done = staged.is_frugal && !courses.is_stuck()
+        let is_done = !staged.depth.repeats_downtime && !courses.is_stuck()
             || is_settled && self.is_cheap(entries, &courses);
         if courses.may_vary() && !is_done {
             let is_enough = is_far && (courses.are_plain() || staged.usual_events > LONG_RUN);

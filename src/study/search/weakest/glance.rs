@@ -4,18 +4,18 @@
 
 use super::staged::{Staged, Tested};
 use crate::StudyError;
-use crate::measure::objectives::{Judged, Judgement, Verdict, WORST};
+use crate::measure::objectives::{Judged, Verdict, WORST};
 use crate::search::bottleneck::resources;
 use crate::search::catalogue::{Entry, Hit, Stage};
 use crate::trials::bench::OVERHEAD;
+use crate::trials::effort::{Effort, FAR_MISSED};
+use crate::trials::outcome::Outcome;
 use crate::trials::variant::Variant;
 use clock::Duration;
 use itertools::izip;
 use policy::config::LayerConfig::{CircuitBreaker, ClientThrottle, ConcurrencyLimit};
 use std::collections::BTreeMap;
 
-/// With this margin, an objective is missed beyond doubt.
-pub(super) const FAR_MISSED: f64 = -5.0;
 /// A glance is its own confirmation if it misses an objective by this margin, and errs with this probability at most.
 const OBVIOUS: (f64, f64) = (-20.0, 1e-6);
 /// With this margin it is met, and also if it has lost less than the second number.
@@ -41,7 +41,8 @@ pub(super) struct Usual {
 }
 
 impl Usual {
-    pub(super) fn of(calm: &Variant<'_>, judgement: &Judgement) -> Self {
+    pub(super) fn of(outcome: &Outcome<'_>) -> Self {
+        let (calm, judgement) = (&outcome.variant, &outcome.judgement);
         let mean = calm.means();
         let arrivals = calm
             .model
@@ -90,8 +91,8 @@ impl Staged<'_> {
         }
         let stages = entries.iter().filter_map(|it| self.stage.glance(&[it]));
         for (settled, stage) in BTreeMap::from_iter(stages.map(|it| (it.settled, it))) {
-            if let Some((_, calm)) = self.on(stage).test(&[], 0, (1, 1))? {
-                let margins = calm.each.iter().map(|it| it.margin);
+            if let Some(calm) = self.on(stage).test(&[], Effort::ONCE)? {
+                let margins = calm.judgement.each.iter().map(|it| it.margin);
                 self.usual.glanced.insert(settled, margins.collect());
             }
         }
@@ -143,9 +144,10 @@ impl Staged<'_> {
     /// On the stage of a glance. The margins of a harmless set are the usual ones, less what its faults have taken.
     fn screen_if_clear(&self, entries: &[&Entry]) -> Result<Option<Tested>, StudyError> {
         let calm = self.usual.glanced.get(&self.stage.settled);
-        let Some(((run, mut judgement), calm)) = self.test(entries, 0, (1, 1))?.zip(calm) else {
+        let Some((mut outcome, calm)) = self.test(entries, Effort::ONCE)?.zip(calm) else {
             return Ok(None);
         };
+        let (run, judgement) = (&outcome.variant, &mut outcome.judgement);
         let (mut is_far, mut is_harmless) = (false, run.is_finished());
         for (it, usual, calm) in izip!(&mut judgement.each, &self.usual.margins, calm) {
             it.margin = usual + (it.margin - calm).min(0.0);
@@ -156,8 +158,8 @@ impl Staged<'_> {
                 !it.is_idle() && it.margin >= (usual - WELL_MET.1).clamp(0.0, WELL_MET.0);
         }
         let has_reserves = || {
-            most_attempts(&run) < self.usual.attempts + RETRIES
-                && resources(&run).iter().all(|it| it.busy < BUSY)
+            most_attempts(run) < self.usual.attempts + RETRIES
+                && resources(run).iter().all(|it| it.busy < BUSY)
         };
         let is_clear = is_far || is_harmless && has_reserves();
         let is_obvious = |it: &Judged| {
@@ -166,11 +168,9 @@ impl Staged<'_> {
                 && it.margin > WORST
                 && it.margin <= OBVIOUS.0
         };
-        let strictly = || run.judge(&self.bench.baseline.limits(&run), OBVIOUS.1).each;
+        let strictly = || run.judge(&self.bench.baseline.limits(run), OBVIOUS.1).each;
         let is_confirmed = is_far && strictly().iter().any(is_obvious);
-        let tested = is_clear
-            .then(|| self.tested((run, judgement)))
-            .transpose()?;
+        let tested = is_clear.then(|| self.tested(outcome)).transpose()?;
         Ok(tested.map(|tested| Tested {
             is_glance: true,
             is_confirmed,

@@ -35,6 +35,7 @@ use crate::search::advice::ModelFile;
 use crate::search::catalogue::{Entry, Mirrors, Stage, catalogue, manual_recovery};
 use crate::search::saturation;
 use crate::trials::bench::Bench;
+use crate::trials::effort::Depth;
 use crate::trials::progress::Progress;
 use clock::Duration;
 use examiner::Examiner;
@@ -79,8 +80,7 @@ pub struct WeakestPlan {
     pub as_assumed: bool,
     /// Replaces the usual stage.
     pub(crate) stage: Option<Stage>,
-    /// Spends its runs on further faults, and not on repeating and shrinking the obvious ones.
-    pub(crate) is_frugal: bool,
+    pub(crate) depth: Depth,
 }
 
 impl Default for WeakestPlan {
@@ -96,7 +96,7 @@ impl Default for WeakestPlan {
             finds_tipping_points: false,
             as_assumed: false,
             stage: None,
-            is_frugal: false,
+            depth: Depth::FULL,
         }
     }
 }
@@ -148,7 +148,7 @@ pub fn weakest(
     }
     let mut staged = Staged::at_peak(bench.clone(), loaded, plan.effort);
     staged.stage = plan.stage.clone().unwrap_or(staged.stage);
-    staged.is_frugal = plan.is_frugal;
+    staged.depth = plan.depth;
     progress.reserve(staged.stage.end.saturating_mul(entries.len() as u64));
     if plan.finds_tipping_points
         && entries
@@ -217,7 +217,7 @@ fn fill(
     *open = &PARTS[2..];
     ranking.deepen(record, &sets)?;
     *open = &PARTS[3..];
-    if !plan.is_frugal {
+    if plan.depth.has_details {
         ranking.thresholds(record)?;
     }
     *open = &PARTS[4..];
@@ -234,14 +234,13 @@ fn blank(
     let rates = entries.iter().flat_map(|entry| &entry.rates);
     let (manual_recovery_s, manual_recovery_assumed) = manual_recovery(&loaded.sources);
     let stage = staged.stage.fitted(&[]);
-    let since_onset = |time: Duration| time.saturating_sub(stage.onset).as_secs_f64();
     Weakest {
         model: loaded.model.name.clone(),
         rates: rates.unique_by(|rate| &rate.key).cloned().collect(),
         manual_recovery_s,
         manual_recovery_assumed,
-        reaction_s: since_onset(stage.settled),
-        reaction_to_silence_s: since_onset(staged.stage.settled),
+        reaction_s: stage.reaction().as_secs_f64(),
+        reaction_to_silence_s: staged.stage.reaction().as_secs_f64(),
         measured_s: stage.measured().as_secs_f64(),
         awaited_s: stage.awaited.as_secs_f64(),
         seed: staged.bench.options.seed_for(&loaded.model),

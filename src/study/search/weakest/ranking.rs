@@ -2,7 +2,6 @@
 
 use super::course::Course;
 use super::examiner::Effect;
-use super::glance::FAR_MISSED;
 use super::minutes::{Ledger, total_of};
 use super::scenarios::{self, implied, scenario, shown};
 use super::search::{Faults, Search};
@@ -14,6 +13,7 @@ use crate::measure::explain::explain_and_diagnose;
 use crate::measure::objectives::Verdict;
 use crate::search::advice::ModelFile;
 use crate::search::catalogue::{DEPLOYMENTS, Entry, FAULTS, Kind, PUSHES, Size, YEAR};
+use crate::trials::effort::FAR_MISSED;
 use model::Loaded;
 use std::collections::BTreeMap;
 
@@ -206,7 +206,11 @@ impl<'a> Ranking<'a> {
         };
         let outcome = (staged.within((staged.detail * EXPLAINING, 1), &mut whys, &order, why))
             .and_then(|()| {
-                let budget = if staged.is_frugal { 0.0 } else { SHRINKING };
+                let budget = if staged.depth.has_details {
+                    SHRINKING
+                } else {
+                    0.0
+                };
                 staged.within((staged.detail * budget, 8), &mut shrunk, &order, shrink)
             });
         if whys.len().min(shrunk.len()) < order.len() {

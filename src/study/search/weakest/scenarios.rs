@@ -20,10 +20,9 @@ const SECTION: &str = "scenarios:";
 pub(super) fn shown(staged: &Staged<'_>, entries: &[&Entry], is_stuck: bool) -> Vec<Set> {
     let stage = staged.stage.fitted(entries);
     if is_stuck {
-        let duration = stage.end.saturating_add(stage.awaited);
-        stage.sets_for(entries, Some(stage.length()), duration)
+        stage.ending(entries, stage.length(), stage.awaited).sets()
     } else {
-        stage.sets(entries)
+        stage.lasting(entries).sets()
     }
 }
 

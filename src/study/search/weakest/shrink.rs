@@ -5,16 +5,15 @@ use super::examiner::Examiner;
 use crate::StudyError;
 use crate::measure::objectives::{Judgement, WORST};
 use crate::search::catalogue::{Entry, Kind, Size};
-use crate::trials::bench::SEARCHING;
+use crate::trials::effort::Effort;
 use crate::trials::quantity::significant;
 use crate::trials::threshold::{self, Scale};
 use clock::Duration;
 
 /// A range is narrowed to this share, which is less than the noise of its runs; to the second if these are long.
 const WIDTHS: (f64, f64) = (1.0 / 64.0, 1.0 / 16.0);
-/// The events of one step, for which up to so many replications are run.
-const STEP_EVENTS: u64 = 400_000;
-const MAX_REPLICATIONS: u64 = 4;
+/// A run is long from so many events on.
+const LONG_RUN_EVENTS: f64 = 400_000.0;
 /// A step takes no further replication once it is wrong with at most this probability. It only errs close to the answer.
 const STEP_ERROR: f64 = 0.15;
 /// Closer to 0 than this, an excess is within the noise of its runs.
@@ -43,7 +42,7 @@ impl Examiner<'_> {
         let are_ratios = sizes.all(|size| matches!(size, Size::Ratio(_)));
         let (ends, width) = ([f64::NEG_INFINITY, self.excess(whole)], self.width(1.0));
         let slope = are_ratios.then(|| libm::log(Size::RATIOS));
-        let level = lowest_level(ends, slope, width, |level| self.excess_of(&at(level), 1.0))?;
+        let level = lowest_level(ends, slope, width, |level| self.excess_of(&at(level)))?;
         Ok(Some((super::name(&at(level)), level <= width)))
     }
 
@@ -99,7 +98,7 @@ impl Examiner<'_> {
             if seen.0 <= 0.0 {
                 let at = |level| low * libm::pow(top.0 / low, level);
                 let load = if is_surge { top.0 } else { 1.0 };
-                let excess = |level| self.excess_of(&with(at(level)), load);
+                let excess = |level| self.excess_of(&with(at(level)));
                 let level = lowest_level([seen.0, top.1.0], None, self.width(load), excess)?;
                 factor = Some(significant(at(level), 3));
             }
@@ -112,14 +111,9 @@ impl Examiner<'_> {
         })
     }
 
-    /// How many runs fit into a step, if they are `weight` times as heavy as usual.
-    fn affordable(&self, weight: f64) -> u64 {
-        (STEP_EVENTS as f64 / (weight * self.staged.usual_events.max(1) as f64)) as u64
-    }
-
-    /// The range of levels at which a search ends.
+    /// The range of levels at which a search ends, if its runs are `weight` times as heavy as usual.
     fn width(&self, weight: f64) -> f64 {
-        if self.affordable(weight) == 0 {
+        if weight * self.staged.usual_events as f64 > LONG_RUN_EVENTS {
             WIDTHS.1
         } else {
             WIDTHS.0
@@ -137,12 +131,11 @@ impl Examiner<'_> {
     }
 
     /// By the mean of a few replications.
-    fn excess_of(&self, entries: &[Entry], weight: f64) -> Result<f64, StudyError> {
-        let count = self.affordable(weight).clamp(1, MAX_REPLICATIONS) as u32;
+    fn excess_of(&self, entries: &[Entry]) -> Result<f64, StudyError> {
         let mut staged = self.staged.clone();
         staged.bench.error = STEP_ERROR;
-        let tested = staged.test(&Vec::from_iter(entries), SEARCHING, (1, count))?;
-        Ok(tested.map_or(f64::NEG_INFINITY, |(_, found)| self.excess(&found)))
+        let tested = staged.test(&Vec::from_iter(entries), Effort::NARROW)?;
+        Ok(tested.map_or(f64::NEG_INFINITY, |found| self.excess(&found.judgement)))
     }
 }
 

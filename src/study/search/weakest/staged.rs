@@ -1,24 +1,19 @@
 //! Tests whether the objectives hold under some faults, on a stage and within budgets of work.
 
-use super::glance::{FAR_MISSED, Usual};
+use super::glance::Usual;
 use crate::StudyError;
 use crate::measure::objectives::{Judgement, Objective, Verdict};
 use crate::record::bottleneck::Bottleneck;
 use crate::search::bottleneck::{bottleneck, fullest, is_short};
 use crate::search::catalogue::{Entry, Level, Stage};
 use crate::trials::baseline::Baseline;
-use crate::trials::bench::{Bench, OVERHEAD, SEARCHING};
+use crate::trials::bench::{Bench, OVERHEAD};
+use crate::trials::effort::{Depth, Effort};
 use crate::trials::evaluate::fill;
-use crate::trials::variant::Variant;
+use crate::trials::outcome::Outcome;
 use model::Loaded;
 use std::collections::BTreeMap;
 
-/// Confirming ends after about so many events, within these numbers of replications.
-const CONFIRMING: u64 = 1_000_000;
-const REPLICATIONS: (u64, u64) = (4, 16);
-/// With so much left of each unclear objective after four replications, no further ones are run. Nor are they if all
-/// means hold after half of the replications: the other half would hardly make a miss certain.
-const WELL_MET: f64 = 0.3;
 /// The work between two looks at the budget, in events.
 const BATCH: u64 = 2_000_000;
 
@@ -33,8 +28,7 @@ pub(super) struct Staged<'a> {
     pub(super) effort: f64,
     /// Scales the budgets for sets of several faults, and for the details of weaknesses.
     pub(super) detail: f64,
-    /// As in the plan.
-    pub(super) is_frugal: bool,
+    pub(super) depth: Depth,
     /// The events of a run without faults.
     pub(super) usual_events: u64,
     pub(super) usual: Usual,
@@ -69,30 +63,31 @@ impl<'a> Staged<'a> {
             without_faults: Baseline::default(),
             effort,
             detail: 1.0,
-            is_frugal: false,
+            depth: Depth::FULL,
             usual_events: 0,
             usual: Usual::default(),
         }
     }
 
-    pub(super) fn tested(
-        &self,
-        (variant, judgement): (Variant<'_>, Judgement),
-    ) -> Result<Tested, StudyError> {
+    pub(super) fn tested(&self, outcome: Outcome<'_>) -> Result<Tested, StudyError> {
+        let is_confirmed = outcome.is_fresh();
+        let Outcome {
+            variant, judgement, ..
+        } = outcome;
         let limits = self.without_faults.limits(&variant);
         let is_exceeded =
             |limit: &Objective| !limit.is_least() && variant.mean(limit.key()) > Some(limit.target);
         let is_missed = judgement.verdict == Verdict::Missed;
         let mut found = is_missed.then(|| fullest(&variant, &judgement)).flatten();
         // A diagnosis takes a run, which only a confirmed overload is worth.
-        if !self.is_frugal && variant.first != SEARCHING && found.as_ref().is_some_and(is_short) {
+        if self.depth.has_details && is_confirmed && found.as_ref().is_some_and(is_short) {
             found = bottleneck(&variant, &judgement)?;
         }
         Ok(Tested {
             degrades: limits.iter().any(is_exceeded),
             judgement,
             is_glance: false,
-            is_confirmed: variant.first != SEARCHING,
+            is_confirmed,
             replications: variant.runs.len() as u32,
             bottleneck: found,
         })
@@ -101,7 +96,7 @@ impl<'a> Staged<'a> {
     /// A test by one replication of the search. `None` if these faults cannot happen together, as two deployments
     /// of one service.
     pub(super) fn screen(&self, entries: &[&Entry]) -> Result<Option<Tested>, StudyError> {
-        let tested = self.test(entries, SEARCHING, (1, 1))?;
+        let tested = self.test(entries, Effort::SCREEN)?;
         tested.map(|runs| self.tested(runs)).transpose()
     }
 
@@ -111,30 +106,17 @@ impl<'a> Staged<'a> {
         entries: &[&Entry],
         first: u32,
     ) -> Result<Option<Tested>, StudyError> {
-        let affordable = (CONFIRMING / self.usual_events.max(1)).next_power_of_two();
-        let most = affordable.clamp(REPLICATIONS.0, REPLICATIONS.1) as u32;
-        let most = if self.is_frugal { first } else { most };
-        let tested = self.test(entries, 0, (first, most))?;
+        let tested = self.test(entries, self.depth.confirmation.starting_with(first))?;
         tested.map(|runs| self.tested(runs)).transpose()
     }
 
     pub(super) fn test(
         &self,
         entries: &[&Entry],
-        first: u32,
-        counts: (u32, u32),
-    ) -> Result<Option<(Variant<'a>, Judgement)>, StudyError> {
-        let Some(model) = self.bench.model(&self.stage.fitted(entries).sets(entries)) else {
-            return Ok(None);
-        };
-        let mut variant = self.bench.variant(model, first)?;
-        let is_enough = |judgement: &Judgement, count| {
-            let is_hopeless = 2 * count >= counts.1 && judgement.holds();
-            count >= 4 && (is_hopeless || judgement.is_met_or_has(WELL_MET))
-                || first == SEARCHING && judgement.margin() <= FAR_MISSED
-        };
-        let judgement = self.bench.confirm(&mut variant, counts, is_enough)?;
-        Ok(Some((variant, judgement)))
+        effort: Effort,
+    ) -> Result<Option<Outcome<'a>>, StudyError> {
+        self.bench
+            .test(&[], &self.stage.fitted(entries).lasting(entries), effort)
     }
 
     /// So many events at the usual effort, scaled to this one.

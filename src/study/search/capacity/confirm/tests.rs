@@ -1,6 +1,6 @@
 //! Searches in systems whose capacity is known, with made-up noise.
 
-use super::super::estimate::{Effort, RoughResult, rough_search};
+use super::super::estimate::{Look, RoughResult, rough_search};
 use super::*;
 use rand_xoshiro::Xoshiro256PlusPlus;
 use rand_xoshiro::rand_core::{Rng, SeedableRng};
@@ -71,7 +71,7 @@ impl System {
         let (range, mut number) = ((1.0, 1e5), 1 << 20);
         let seen = rough_search(first, range, 0.02, |load, how| {
             number += 2;
-            let runs = if how == Effort::Short { 1 } else { 2 };
+            let runs = if how == Look::Short { 1 } else { 2 };
             Ok::<_, Infallible>(RoughResult {
                 reading: self.reading(load, number..number + runs).1,
                 busiest: (load / 1000.0).min(1.0),

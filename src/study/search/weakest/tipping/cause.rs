@@ -26,7 +26,7 @@ impl Cause {
     ) -> Result<Self, StudyError> {
         let model = probe
             .bench
-            .model(&probe.sets(case, false))
+            .model(&probe.conditions(case, false).sets())
             .expect("it has been run");
         let mut record = probe.bench.record(&model, Some(1))?;
         let leads = Leads::of(&record);

@@ -353,7 +353,7 @@ impl Search<'_> {
                 self.staged,
                 self.file,
                 (&trigger.name, 0),
-                probe.sets(case, is_whole),
+                probe.conditions(case, is_whole).sets(),
                 1,
             )
             .command,

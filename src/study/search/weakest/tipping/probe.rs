@@ -12,22 +12,17 @@ use crate::record::error::StudyError;
 use crate::search::catalogue::{FAULTS, Kind, Stage};
 use crate::search::weakest::staged::Staged;
 use crate::trials::bench::Bench;
+use crate::trials::conditions::Conditions;
 use crate::trials::evaluate::evaluate;
 use crate::trials::simulator::Simulator;
+use crate::trials::times::Times;
 use clock::{Duration, Instant};
 use cluster::EndReason;
 use model::internal::{call_sites, fault_events};
 use model::{Model, Set, Source};
 
-/// Faults last up to so many times what the model's timeouts and leases need to react, and for at least so many seconds.
-const REACTIONS: f64 = 1.5;
-const MIN_LONGEST_S: f64 = 30.0;
-/// The time before a fault, which shows what is normal.
-const MIN_LEAD_IN: Duration = Duration::from_secs(6);
-/// A recovery is slow from this time on. A run first waits for the second time, and is repeated for longer if it has to.
-const SLOW_RECOVERY: Duration = Duration::from_secs(20);
-const FIRST_WAIT: Duration = Duration::from_secs(24);
-const MIN_AWAITED: Duration = Duration::from_secs(120);
+/// A run first waits for so many times a slow recovery, and is repeated for longer if it has to.
+const FIRST_WAIT: f64 = 1.2;
 /// Damage has spread if a workload loses this share of its requests for so long, beyond this multiple of the exposed ones.
 const MIN_LOSS: f64 = 0.2;
 const WORST_SPAN: Duration = Duration::from_secs(10);
@@ -104,14 +99,9 @@ struct Run {
 impl<'a> Probe<'a> {
     pub(super) fn new(staged: &'a Staged<'a>) -> Result<Self, StudyError> {
         let stage = &staged.stage;
-        let reaction_s = stage.settled.saturating_sub(stage.onset).as_secs_f64();
-        let longest_s = (REACTIONS * reaction_s).max(MIN_LONGEST_S).ceil();
-        let (onset, awaited) = (
-            stage.onset.max(MIN_LEAD_IN),
-            Duration::from_secs_f64(2.0 * longest_s)
-                .saturating_add(stage.starting)
-                .max(MIN_AWAITED),
-        );
+        let phases = stage.of_triggers();
+        let (onset, awaited) = (phases.onset, phases.awaited);
+        let longest_s = phases.length().as_secs_f64();
         let events_per_s = staged.usual_events as f64 / stage.fitted(&[]).end.as_secs_f64();
         let events =
             EXPLODES * events_per_s * (onset.as_secs_f64() + longest_s + awaited.as_secs_f64());
@@ -125,12 +115,8 @@ impl<'a> Probe<'a> {
             usual: Vec::new(),
             load: 0.0,
         };
-        if let Some(calm) = probe.run(
-            &stage.sets_with([onset, onset.saturating_add(awaited.mul_f64(0.5))], |_| {
-                Vec::new()
-            }),
-            0,
-        )? {
+        let times = Times::around_fault(onset, Duration::ZERO, awaited.mul_f64(0.5));
+        if let Some(calm) = probe.run(&stage.with(times, |_| Vec::new()), 0)? {
             probe.learn(&calm);
         }
         Ok(probe)
@@ -159,8 +145,11 @@ impl<'a> Probe<'a> {
                     }
                 });
             self.load += usual.rate;
-            self.usual
-                .push(recovery.filter(|time| *time < SLOW_RECOVERY).map(|_| usual));
+            self.usual.push(
+                recovery
+                    .filter(|time| *time < self.stage.scales.slow_recovery())
+                    .map(|_| usual),
+            );
         }
     }
 
@@ -177,16 +166,22 @@ impl<'a> Probe<'a> {
         }
     }
 
-    /// The changes of the model for a run that waits for the recovery briefly, or for the whole time.
-    pub(super) fn sets(&self, Case { trigger, size, .. }: Case<'_>, is_whole: bool) -> Vec<Set> {
+    /// A run that waits for the recovery briefly, or for the whole time.
+    pub(super) fn conditions(
+        &self,
+        Case { trigger, size, .. }: Case<'_>,
+        is_whole: bool,
+    ) -> Conditions {
         let wait = if is_whole {
             self.awaited
         } else {
-            FIRST_WAIT.saturating_add(self.restart(trigger))
+            self.stage
+                .scales
+                .slow_recovery()
+                .mul_f64(FIRST_WAIT)
+                .saturating_add(self.restart(trigger))
         };
-        let end_s =
-            (self.onset.as_secs_f64() + trigger.duration(size).as_secs_f64() + wait.as_secs_f64())
-                .ceil();
+        let length = Duration::from_secs_f64(trigger.duration(size).as_secs_f64().ceil());
         let added = |list| {
             if list == FAULTS {
                 trigger.faults(size, self.onset)
@@ -195,7 +190,7 @@ impl<'a> Probe<'a> {
             }
         };
         self.stage
-            .sets_with([self.onset, Duration::from_secs_f64(end_s)], added)
+            .with(Times::around_fault(self.onset, length, wait), added)
     }
 
     /// The time that instances need to start after a crash is a part of the fault.
@@ -233,10 +228,14 @@ impl<'a> Probe<'a> {
         case: Case<'_>,
         is_whole: bool,
     ) -> Result<Option<Damage>, StudyError> {
-        let Some(run) = self.run(&self.sets(case, is_whole), case.replication)? else {
+        let Some(run) = self.run(&self.conditions(case, is_whole), case.replication)? else {
             return Ok(None);
         };
-        let slow = SLOW_RECOVERY.saturating_add(self.restart(case.trigger));
+        let slow = self
+            .stage
+            .scales
+            .slow_recovery()
+            .saturating_add(self.restart(case.trigger));
         let recoveries =
             run.recoveries(self.onset.saturating_add(case.trigger.duration(case.size)));
         let judged = recoveries
@@ -338,9 +337,9 @@ impl<'a> Probe<'a> {
         })
     }
 
-    fn run(&self, sets: &[Set], replication: u32) -> Result<Option<Run>, StudyError> {
+    fn run(&self, conditions: &Conditions, replication: u32) -> Result<Option<Run>, StudyError> {
         let Self { bench, .. } = self;
-        let Some(model) = bench.model(sets) else {
+        let Some(model) = bench.model(&conditions.sets()) else {
             return Ok(None);
         };
         let schedule = Schedule::of(&model, self.onset);

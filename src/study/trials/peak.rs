@@ -1,53 +1,63 @@
-//! What `capacity`, `size` and `review` keep the same for all that they try: the baseline, and a load profile at its peak.
+//! A load profile at its peak and autoscalers at their maximum, as `capacity`, `size` and `review` test a model.
 
 use crate::StudyError;
 use crate::measure::key::{Figure, Kind};
 use crate::measure::objectives::objectives_of;
-use crate::measure::topology::has_cache;
 use crate::measure::wanted::Wanted;
 use crate::trials::baseline::Baseline;
+use crate::trials::bench::Bench;
+use crate::trials::conditions::{Conditions, LoadLevel};
+use crate::trials::effort::Effort;
 use crate::trials::load::Load;
 use crate::trials::pilot::fixed_warmup;
-use crate::trials::progress::Progress;
-use crate::trials::run::Options;
-use crate::trials::variant::Variant;
+use crate::trials::times::Times;
 use clock::{Duration, Instant};
 use model::internal::{EventId, timeline};
-use model::{Model, RateProfile, RateSegment, Source, Warmup};
-use std::borrow::Cow;
+use model::{Model, RateProfile, RateSegment, Source};
 
 /// A peak is held for the requests of the model's own run, but for no more events, and for no less time than this.
 const MAX_EVENTS_AT_PEAK: f64 = 7e5;
 const MIN_SECONDS_AT_PEAK: f64 = 60.0;
-/// Such a run warms up for a tenth of that time, and at least for this long.
-const MIN_WARMUP: Duration = Duration::from_secs(10);
 /// A low load is so many times lower. It gets as many replications, so that it has as many requests.
 const LOW_LOAD_DIVISOR: u32 = 8;
 /// The load is lowered so often, as long as fewer requests fail.
 const MAX_LOWERINGS: u32 = 3;
 
-#[derive(Clone, Copy, Default)]
-pub(crate) struct Conditions {
-    /// If the load is held at its peak: for how long it is measured.
-    pub(crate) peak: Option<Duration>,
+impl Conditions {
+    /// The peak of a model, if that is `held` for some time. A model whose autoscalers can act keeps its profile, which
+    /// shows whether they keep up.
+    pub(crate) fn peak(model: &Model, held: Option<Duration>) -> Option<Self> {
+        let held = held.filter(|_| scaling(model).next().is_none() && at_peak(model).is_some())?;
+        Some(
+            Self::default()
+                .at(LoadLevel::Peak)
+                .lasting(Times::steady(model, held)),
+        )
+    }
+
+    /// The peak, or else the whole run with a fixed warm-up, so that all choices are measured over the same time.
+    pub(crate) fn peak_or_whole(model: &Model, held: Option<Duration>) -> Self {
+        Self::peak(model, held).unwrap_or_else(|| Self::default().lasting(Times::of(model)))
+    }
 }
 
-impl Conditions {
-    /// The conditions of a model, and its baseline. `today` is the model at its own load.
+impl<T: Clone> Bench<'_, T> {
+    /// Measures the baseline on `today`, which is the model at its own load. Returns for how long the peak is held, if the
+    /// question `may_hold` it and it stands for the whole run.
     ///
-    /// Requests that are shed there are no part of the baseline: a system does not carry a load that it rejects.
-    pub(crate) fn of(
+    /// Requests that are shed today are no part of the baseline: a system does not carry a load that it rejects.
+    pub(crate) fn measure_baseline(
+        &mut self,
         model: &Model,
         today: &Model,
         may_hold: bool,
-        (options, progress): (&Options, &Progress),
-    ) -> Result<(Self, Baseline), StudyError> {
-        let run = |model: Model, count| {
-            let mut variant = Variant::of(Cow::Owned(model), Wanted::USERS, options, progress)?;
-            variant.run_up_to(count).map(|()| variant)
+    ) -> Result<Option<Duration>, StudyError> {
+        let bench = self.apart().measuring(Wanted::USERS);
+        let run = |model: Model, held| {
+            let conditions = Conditions::peak_or_whole(&model, held);
+            bench.test_model(model, &conditions, Effort::ONCE)
         };
-        let mut conditions = Self::default();
-        let mut variant = run(conditions.apply(today.clone()), 1)?;
+        let (mut variant, mut held) = (run(today.clone(), None)?.variant, None);
         if may_hold
             && only_load_varies(model)
             && let (Ok(load), Ok(own)) = (Load::of(model, None), Load::of(today, None))
@@ -61,50 +71,29 @@ impl Conditions {
                 .min(requests / own.own())
                 .max(MIN_SECONDS_AT_PEAK);
             let seconds = seconds.min(variant.measured_seconds());
-            conditions.peak = Some(Duration::from_secs_f64(seconds.ceil()));
-            variant = run(conditions.apply(scaled_out(today.clone())), 1)?;
+            held = Some(Duration::from_secs_f64(seconds.ceil()));
+            variant = run(scaled_out(today.clone()), held)?.variant;
         }
-        let (mut baseline, mut lower) = (Baseline::of(&variant), variant.model.into_owned());
+        self.baseline = Baseline::of(&variant);
         // Such a model gets SLOs for all workloads that have enough requests.
         if objectives_of(today).is_empty() {
-            baseline.lift(today, |limit| limit.is_least());
+            self.baseline.lift(today, |limit| limit.is_least());
         }
+        let lower = Conditions::default().at(LoadLevel::Factor(1.0 / f64::from(LOW_LOAD_DIVISOR)));
         for _ in 0..MAX_LOWERINGS {
-            let sources = lower
-                .workloads
-                .iter_mut()
-                .map(|workload| &mut workload.source);
-            sources.for_each(|source| source.scale(1.0 / f64::from(LOW_LOAD_DIVISOR)));
-            if !baseline.has_unlimited_failures(today)
-                || !baseline.keep_failures_of(&run(lower.clone(), LOW_LOAD_DIVISOR)?)
-            {
+            if !self.baseline.has_unlimited_failures(today) {
+                break;
+            }
+            let (model, effort) = (
+                variant.model.into_owned(),
+                Effort::exactly(LOW_LOAD_DIVISOR),
+            );
+            variant = bench.test_model(model, &lower, effort)?.variant;
+            if !self.baseline.keep_failures_of(&variant) {
                 break;
             }
         }
-        Ok((conditions, baseline))
-    }
-
-    /// The model under these conditions. Its warm-up is fixed, so that all its variants are measured over the same time.
-    pub(crate) fn apply(self, mut model: Model) -> Model {
-        model.run.warmup = Warmup::Fixed(fixed_warmup(&model));
-        self.hold(model)
-    }
-
-    /// The model at its peak. One whose autoscalers can act keeps its profile, which shows whether they keep up.
-    pub(crate) fn hold(self, model: Model) -> Model {
-        let measured = self.peak.filter(|_| scaling(&model).next().is_none());
-        let Some((measured, mut held)) =
-            measured.and_then(|measured| Some((measured, at_peak(&model)?)))
-        else {
-            return model;
-        };
-        let mut warmup = fixed_warmup(&model);
-        if !warms_slowly(&model) {
-            warmup = warmup.min(measured.mul_f64(0.1).max(MIN_WARMUP));
-        }
-        held.run.warmup = Warmup::Fixed(warmup);
-        held.run.duration = warmup.saturating_add(measured);
-        held
+        Ok(held)
     }
 }
 
@@ -194,11 +183,4 @@ fn only_load_varies(model: &Model) -> bool {
         .all(|event| matches!(event.id, EventId::RateChange(_)))
         && !sources.any(|source| matches!(source, Source::Times(_)))
         && at_peak(model).is_some()
-}
-
-/// Whether more than its queues have to fill before a run is steady.
-fn warms_slowly(model: &Model) -> bool {
-    let mut services = model.services.iter();
-    has_cache(model)
-        || services.any(|service| service.warm_up.is_some() || service.slow_start.is_some())
 }

@@ -1,107 +1,144 @@
-//! How long the parts of a stage must be for a model to warm up, to react to a fault, and to be judged.
+//! The scales of a model: its slowest job, its rarest arrivals and its timers. The lengths of runs follow from them.
 
 use crate::measure::topology::{has_cache, steps};
 use clock::Duration;
-use model::internal::{has_action, timeline};
+use model::internal::{balancer_cache, has_action, timeline};
 use model::{CacheContent, Discovery, Model, Service, ServiceId, Sharing, Source, Step, Warmup};
 use policy::config::{LayerConfig, Span};
 
-/// The measured part has enough requests for this many to fail within the objective, within these bounds.
-const ALLOWED_FAILURES: f64 = 3.0;
-const REQUESTS: (f64, f64) = (2_000.0, 20_000.0);
-/// Breakers and limits learn from so many requests, in at most so many seconds.
-const LEARNING: (f64, f64) = (500.0, 30.0);
-/// Recovery is awaited for about so many requests.
-const AWAITED_REQUESTS: f64 = 30_000.0;
-/// No part of a run has more seconds, and longer timeouts than this count as none.
-const MAX_SECONDS: f64 = 600.0;
+/// A run is measured for so many times its slowest job, so that most jobs which begin in it also end in it.
+pub(super) const JOBS_PER_RUN: f64 = 3.0;
+/// Longer timeouts than so many seconds count as none.
 const MAX_TIMEOUT: f64 = 30.0;
 
-/// A glance is measured for this share of the usual time, but for so many requests of each workload.
-const GLANCE: (f64, f64) = (0.2, 30.0);
-
-/// The lengths of the parts, in whole seconds.
-pub(super) struct Times {
-    pub(super) lead_in: Duration,
-    /// The time to react, and the measured time after it.
-    pub(super) usual: (Duration, Duration),
-    /// These two times if an instance is silent.
-    pub(super) silent: (Duration, Duration),
-    pub(super) starting: Duration,
-    pub(super) awaited: Duration,
+/// The scales of a model under a steady load. All times are in seconds.
+#[derive(Clone, Debug)]
+pub(crate) struct Scales {
+    /// The requests per second of all workloads, and of the rarest one.
+    pub(super) rate: f64,
+    pub(super) rarest_rate: f64,
+    /// The [`slowest_job`].
+    pub(super) job: f64,
+    /// The highest limit of a latency or a delay, and the highest availability, that an SLO asks for.
+    pub(super) limit: f64,
+    pub(super) availability: f64,
+    pub(super) timeout: f64,
+    /// The time in which caches fill, groups elect their leaders, and autoscalers find their numbers.
+    pub(super) warming: f64,
+    /// See [`filling`].
+    pub(super) filling: Option<f64>,
+    /// The length of the model's own run.
+    pub(super) duration: f64,
+    services: Vec<Timers>,
 }
 
-/// Tells the services that a run has to wait for.
-pub(super) type Awaited<'a> = &'a dyn Fn(ServiceId) -> bool;
+/// The seconds that a system takes to get over a fault of a service.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Timers {
+    /// Until callers and queues have reacted to an instance that refuses connections, and to a silent one.
+    pub(super) reaction: f64,
+    pub(super) silence: f64,
+    pub(super) scaling: f64,
+    pub(super) startup: f64,
+    pub(super) reconnecting: f64,
+}
 
-impl Times {
-    /// Under a load of this many requests a second.
-    pub(super) fn of(model: &Model, rate: f64) -> Self {
-        let all: Awaited<'_> = &|_| true;
-        Self::awaiting(model, (rate, f64::INFINITY), has_cache(model), [all; 3])
+impl Scales {
+    /// `rates` has the requests per second of each workload.
+    pub(crate) fn of(model: &Model, rates: &[f64]) -> Self {
+        let rate = rates.iter().sum::<f64>().max(1e-9);
+        let targets = (0..rates.len()).filter_map(|id| model.slo.of_workload(id).availability);
+        let warming = lead_in(model, has_cache(model));
+        Self {
+            rate,
+            rarest_rate: rates.iter().copied().fold(rate, f64::min),
+            job: slowest_job(model),
+            limit: highest_limit(model),
+            availability: targets.fold(0.0, f64::max),
+            timeout: timeout(model),
+            warming: model.services.iter().map(scaling).fold(warming, f64::max),
+            filling: filling(model),
+            duration: model.run.duration.as_secs_f64(),
+            services: (0..model.services.len())
+                .map(|id| Timers::of(model, id))
+                .collect(),
+        }
     }
 
-    /// The times if it only awaits caches that fill, and that some services are `noticed`, `scaled` and `started`.
-    /// The limits of SLOs count up to `max_limit` seconds.
-    pub(super) fn brisk(
-        model: &Model,
-        (rate, max_limit): (f64, f64),
-        awaited: [Awaited<'_>; 3],
-    ) -> Self {
+    /// The scales of runs that start with the instances which autoscalers want. SLOs count up to `max_limit` seconds.
+    pub(crate) fn brisk(self, model: &Model, max_limit: f64) -> Self {
         let fills = model.services.iter().flat_map(steps).any(|step| {
             matches!(step, Step::Cache(cache) if !matches!(cache.content, CacheContent::HitRatio { warm_after: 0, .. }))
         });
-        Self::awaiting(model, (rate, max_limit), fills, awaited)
+        Self {
+            warming: lead_in(model, fills),
+            limit: self.limit.min(max_limit),
+            ..self
+        }
     }
 
-    fn awaiting(
-        model: &Model,
-        (rate, max_limit): (f64, f64),
-        has_cache: bool,
-        [noticed, scaled, started]: [Awaited<'_>; 3],
-    ) -> Self {
-        let longest = |time: fn(&Service) -> f64, is_awaited: Awaited<'_>| {
-            let awaited = (0..model.services.len()).filter(|id| is_awaited(*id));
-            awaited
-                .map(|id| time(&model.services[id]))
-                .fold(0.0, f64::max)
+    /// The longest timers, if a run `awaits` that a service is noticed, that it has scaled, and that it has started.
+    pub(crate) fn timers(&self, awaits: impl Fn(ServiceId) -> [bool; 3]) -> Timers {
+        let mut longest = Timers::default();
+        for (id, own) in self.services.iter().enumerate() {
+            let [noticed, scaled, started] = awaits(id).map(f64::from);
+            longest.reaction = longest.reaction.max(noticed * own.reaction);
+            longest.silence = longest.silence.max(noticed * own.silence);
+            longest.scaling = longest.scaling.max(scaled * own.scaling);
+            longest.startup = longest.startup.max(started * own.startup);
+            longest.reconnecting = longest.reconnecting.max(started * own.reconnecting);
+        }
+        longest
+    }
+}
+
+impl Timers {
+    pub(super) fn of(model: &Model, id: ServiceId) -> Self {
+        let service = &model.services[id];
+        let mut reaction = reaction(service) + balancer_cache(model, id).as_secs_f64();
+        let serves = |queue: &model::MessageQueue| {
+            queue.broker == Some(id) || queue.consumers.iter().any(|target| target.service == id)
         };
-        let scaling = longest(scaling, scaled);
-        let seconds = |seconds: f64| Duration::from_secs_f64(seconds.min(MAX_SECONDS).ceil());
-        // Heavy loads settle in fewer seconds, which cost more.
-        let step = (20_000.0 / rate).clamp(2.0, 5.0);
-        let learning = (LEARNING.0 / rate).min(LEARNING.1);
-        let reaction = (reaction_time(model, noticed).max(scaling) + step).max(learning);
-        let measured =
-            (requests(model) / rate).max(3.0 * step.max(highest_limit(model).min(max_limit)));
-        // Requests that wait for a timeout at the end of a shorter run would count as unanswered.
-        let (timeout, starting) = (timeout(model), longest(startup, started));
-        let silence = reaction
-            .max(longest(silence, noticed) + step)
-            .max(timeout + 2.0);
-        let awaited = (AWAITED_REQUESTS / rate)
-            .max(60.0)
-            .max(longest(reconnecting, started));
+        if model.queues.iter().any(serves) {
+            let polls = model
+                .queues
+                .iter()
+                .filter_map(|queue| model.poll_interval(queue));
+            reaction = polls
+                .map(Duration::as_secs_f64)
+                .fold(reaction.max(rebalance(model)), f64::max);
+        }
         Self {
-            lead_in: seconds(lead_in(model, has_cache).max(scaling).max(step)),
-            usual: (seconds(reaction), seconds(measured)),
-            silent: (seconds(silence), seconds(measured.max(4.0 * timeout))),
-            starting: seconds(starting),
-            awaited: seconds(awaited.max(2.0 * (silence + starting))),
+            reaction,
+            silence: silence(service),
+            scaling: scaling(service),
+            startup: startup(service),
+            reconnecting: reconnecting(service),
         }
     }
 }
 
-/// The lead-in and the measured time of a [glance](super::Stage::glance), if the rarest workload has this rate.
-pub(super) fn glance(model: &Model, usual: &Times, rarest: f64) -> Option<(Duration, Duration)> {
-    let measured = (GLANCE.0 * usual.usual.1.as_secs_f64())
-        .max(GLANCE.1 / rarest)
-        .max(3.0 * highest_limit(model));
-    let seconds = |seconds: f64| Duration::from_secs_f64(seconds.min(MAX_SECONDS).ceil());
-    Some((
-        seconds(filling(model)?).min(usual.lead_in),
-        seconds(measured),
-    ))
+/// The mean seconds that the slowest endpoint takes by itself. What outlasts the model's own run, as a session may, is no
+/// job that anyone waits for.
+pub(super) fn slowest_job(model: &Model) -> f64 {
+    let endpoints = model.services.iter().flat_map(|service| &service.endpoints);
+    let jobs = endpoints.map(|endpoint| self_time(&endpoint.steps));
+    jobs.filter(|job| *job < model.run.duration.as_secs_f64())
+        .fold(0.0, f64::max)
+}
+
+/// The mean seconds of some steps, without their calls and queueing delays.
+fn self_time(steps: &[Step]) -> f64 {
+    let time = |step: &Step| match step {
+        Step::Compute(time) | Step::Wait(time) => time.mean_ns() / 1e9,
+        Step::Repeat { times, steps } => f64::from(*times) * self_time(steps),
+        Step::Choose(all) => {
+            let weighted = all.iter().map(|(weight, steps)| weight * self_time(steps));
+            weighted.sum::<f64>() / all.iter().map(|(weight, _)| weight).sum::<f64>()
+        }
+        other => other.inner().into_iter().map(self_time).fold(0.0, f64::max),
+    };
+    steps.iter().map(time).sum()
 }
 
 /// Seconds in which a model fills with requests, and its groups elect their leaders. `None` if it has state that
@@ -146,36 +183,6 @@ fn filling(model: &Model) -> Option<f64> {
             )
         });
     is_quick.then(|| elections(model).max(highest_limit(model)).max(1.0))
-}
-
-/// Seconds after which callers and queues have reacted to an instance of these services that refuses connections.
-pub(super) fn reaction_time(model: &Model, is_hit: Awaited<'_>) -> f64 {
-    let services = model
-        .services
-        .iter()
-        .enumerate()
-        .filter(|(id, _)| is_hit(*id));
-    let times = services.map(|(id, service)| {
-        reaction(service) + model::internal::balancer_cache(model, id).as_secs_f64()
-    });
-    let polls = model.queues.iter().filter_map(|it| model.poll_interval(it));
-    let is_of_queues = |queue: &model::MessageQueue| {
-        queue.broker.is_some_and(is_hit)
-            || queue.consumers.iter().any(|target| is_hit(target.service))
-    };
-    if !model.queues.iter().any(is_of_queues) {
-        return times.fold(0.0, f64::max);
-    }
-    times
-        .chain(polls.map(Duration::as_secs_f64))
-        .fold(rebalance(model), f64::max)
-}
-
-/// The number of requests in which the strictest availability can be judged.
-fn requests(model: &Model) -> f64 {
-    let targets =
-        (0..model.workloads.len()).filter_map(|at| model.slo.of_workload(at).availability);
-    (ALLOWED_FAILURES / (1.0 - targets.fold(0.0, f64::max))).clamp(REQUESTS.0, REQUESTS.1)
 }
 
 /// Seconds in which all groups elect their leaders, even after a split vote.
@@ -225,7 +232,7 @@ fn reaction(service: &Service) -> f64 {
 }
 
 /// Seconds until a standby has taken over; the most, if they are a range.
-pub(super) fn promotion(service: &Service) -> f64 {
+pub(crate) fn promotion(service: &Service) -> f64 {
     match service.standby.as_ref().map(|standby| &standby.promotion) {
         Some(model::Distribution::Uniform { high, .. }) => high / 1e9,
         Some(time) => time.mean_ns() / 1e9,
@@ -327,6 +334,6 @@ mod tests {
             "services: {db: {instances: 2, replication: {preset: patroni}, endpoints: {put: []}}}
 workloads: {w: {target: db.put, batch: {size: 1}}}",
         );
-        assert!(super::reaction_time(&model, &|_| true) >= 30.0);
+        assert!(super::Timers::of(&model, 0).reaction >= 30.0);
     }
 }

@@ -1,0 +1,138 @@
+//! What happens to a system in a test, as opposed to what its owner chooses: faults, load, a loss, and for how long.
+
+use crate::StudyError;
+use crate::trials::load::Load;
+use crate::trials::loss::Loss;
+use crate::trials::peak::at_peak;
+use crate::trials::times::Times;
+use clock::{Duration, Instant};
+use model::{Model, Occurrence, Set, Source};
+
+/// A place is lost under load, and so not earlier than this.
+const MIN_TIME_BEFORE_LOSS: Duration = Duration::from_secs(5);
+
+/// The conditions of a test. The default is the model as it is written.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub(crate) struct Conditions {
+    /// The faults and other events, as changes of the model file. They come after those of a choice.
+    pub(crate) scenario: Vec<Set>,
+    pub(crate) load: LoadLevel,
+    pub(crate) loss: Option<Lost>,
+    /// Replaces the model's own warm-up and duration.
+    pub(crate) times: Option<Times>,
+}
+
+/// The load of a test.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub(crate) enum LoadLevel {
+    #[default]
+    AsWritten,
+    /// Each rate is held at its peak.
+    Peak,
+    /// All rates are multiplied by this.
+    Factor(f64),
+    /// The requests per second of a workload, or else of all together.
+    Rate(Option<String>, f64),
+    /// Each workload has another source.
+    Sources(Vec<Source>),
+}
+
+/// Places that are down until the end of a test.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) struct Lost {
+    pub(crate) places: Loss,
+    /// With a time, they are lost after the warm-up, the run is measured from so much later, and autoscalers do not help.
+    /// Otherwise they are down from the start.
+    pub(crate) reaction: Option<Duration>,
+}
+
+impl Conditions {
+    /// The model with these faults, or other changes of its world.
+    pub(crate) fn of(scenario: Vec<Set>) -> Self {
+        Self {
+            scenario,
+            ..Self::default()
+        }
+    }
+
+    /// These conditions under another load.
+    pub(crate) fn at(self, load: LoadLevel) -> Self {
+        Self { load, ..self }
+    }
+
+    /// These conditions in a run of another length.
+    pub(crate) fn lasting(self, times: Times) -> Self {
+        Self {
+            times: Some(times),
+            ..self
+        }
+    }
+
+    /// The scenario and the times as changes of the model file, with which a user can repeat a run.
+    pub(crate) fn sets(&self) -> Vec<Set> {
+        let times = self.times.into_iter().flat_map(Times::sets);
+        self.scenario.iter().cloned().chain(times).collect()
+    }
+
+    /// Applies the load, the times and the loss to a model that has the scenario.
+    pub(crate) fn apply(&self, mut model: Model) -> Result<Model, StudyError> {
+        let sources = model
+            .workloads
+            .iter_mut()
+            .map(|workload| &mut workload.source);
+        match &self.load {
+            LoadLevel::AsWritten => {}
+            LoadLevel::Peak => model = at_peak(&model).unwrap_or(model),
+            LoadLevel::Factor(factor) => sources.for_each(|source| source.scale(*factor)),
+            LoadLevel::Rate(workload, rate) => {
+                model = Load::of(&model, workload.as_deref())?.at(&model, *rate)
+            }
+            LoadLevel::Sources(others) => sources
+                .zip(others)
+                .for_each(|(own, other)| own.clone_from(other)),
+        }
+        if let Some(times) = self.times {
+            times.apply(&mut model);
+        }
+        match &self.loss {
+            Some(lost) => lost.apply(model),
+            None => Ok(model),
+        }
+    }
+}
+
+impl Lost {
+    pub(crate) fn apply(&self, mut model: Model) -> Result<Model, StudyError> {
+        let Some(reaction) = self.reaction else {
+            return self.places.from(&model);
+        };
+        for service in &mut model.services {
+            service.autoscale = None;
+        }
+        let own = Times::of(&model);
+        let at = own.warmup.max(MIN_TIME_BEFORE_LOSS);
+        let times = Times::measuring(at.saturating_add(reaction), own.measured());
+        times.apply(&mut model);
+        postpone(&mut model, times.warmup.saturating_sub(own.warmup));
+        self.places.at(&model, Instant::ZERO + at)
+    }
+}
+
+/// Lets the faults of a model and the changes of its rates come later.
+fn postpone(model: &mut Model, later: Duration) {
+    for fault in &mut model.faults {
+        if let Occurrence::Once { at, .. } = &mut fault.when {
+            *at += later;
+        }
+    }
+    for workload in &mut model.workloads {
+        match &mut workload.source {
+            Source::Poisson(profile) | Source::Deterministic(profile) => {
+                (profile.0.iter_mut().skip(1)).for_each(|part| part.at += later);
+            }
+            Source::Times(times) => times.iter_mut().for_each(|at| *at += later),
+            Source::Batch { at, .. } => *at += later,
+            _ => {}
+        }
+    }
+}

@@ -1,0 +1,129 @@
+//! How long a run is. A search says what it wants to see, and the scales of the model decide how long that takes.
+
+use crate::measure::topology::has_cache;
+use crate::measure::within_run::is_steady;
+use crate::trials::pilot::fixed_warmup;
+use crate::trials::scales::{JOBS_PER_RUN, slowest_job};
+use clock::Duration;
+use model::{Model, Set, Warmup};
+
+/// A steady run warms up for this share of its time, and one at a peak for at least so long.
+const WARMUP_SHARE: f64 = 0.1;
+const MIN_WARMUP: Duration = Duration::from_secs(10);
+/// A short run has so many requests, which show a p99 roughly, and at least this share of the whole run.
+pub(super) const SHORT_RUN_REQUESTS: f64 = 4000.0;
+const MIN_SHORT_RUN_SHARE: f64 = 0.05;
+/// A run needs so many requests to show an overload of a few percent.
+const OVERLOAD_REQUESTS: f64 = 10_000.0;
+
+/// A run is measured from the end of its warm-up until its duration is over.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct Times {
+    pub(crate) warmup: Duration,
+    pub(crate) duration: Duration,
+}
+
+impl Times {
+    /// The model's own times, with a warm-up that needs no run and so is the same for all choices.
+    pub(crate) fn of(model: &Model) -> Self {
+        Self {
+            warmup: fixed_warmup(model),
+            duration: model.run.duration,
+        }
+    }
+
+    /// The model's own times, with the warm-up that another run has `found` in the place of `warmup: auto`.
+    pub(crate) fn with_found_warmup(model: &Model, found: Duration) -> Self {
+        let mut times = Self::of(model);
+        if model.run.warmup == Warmup::Auto {
+            times.warmup = found.min(times.duration.mul_f64(0.5));
+        }
+        times
+    }
+
+    /// The times of a measurement or of a run that is repeated.
+    pub(crate) fn given(warmup: Duration, duration: Duration) -> Self {
+        Self { warmup, duration }
+    }
+
+    pub(super) fn measuring(warmup: Duration, measured: Duration) -> Self {
+        Self {
+            warmup,
+            duration: warmup.saturating_add(measured),
+        }
+    }
+
+    /// A run under a constant load. Its warm-up is short, unless more than its queues have to fill.
+    pub(super) fn steady(model: &Model, measured: Duration) -> Self {
+        let mut services = model.services.iter();
+        let warms_slowly = has_cache(model)
+            || services.any(|service| service.warm_up.is_some() || service.slow_start.is_some());
+        let measured = measured.max(shortest(model));
+        let mut warmup = fixed_warmup(model);
+        if !warms_slowly {
+            warmup = warmup.min(measured.mul_f64(WARMUP_SHARE).max(MIN_WARMUP));
+        }
+        Self::measuring(warmup, measured)
+    }
+
+    /// A share of the model's run, for measuring utilizations.
+    pub(crate) fn share(model: &Model, share: f64) -> Self {
+        let duration = model.run.duration.mul_f64(share).max(shortest(model));
+        Self {
+            warmup: duration.mul_f64(WARMUP_SHARE),
+            duration,
+        }
+    }
+
+    /// The part of a run that gives a first idea of so many requests per second; `None` if the model changes over time.
+    pub(crate) fn short(model: &Model, rate: f64) -> Option<Self> {
+        let whole = model.run.duration;
+        let measured = Duration::from_secs_f64(SHORT_RUN_REQUESTS / rate);
+        let measured = measured
+            .max(shortest(model))
+            .clamp(whole.mul_f64(MIN_SHORT_RUN_SHARE), whole);
+        let warmup = Self::with_found_warmup(model, Duration::ZERO)
+            .warmup
+            .min(measured.mul_f64(0.5));
+        let duration = warmup.saturating_add(measured).min(whole);
+        is_steady(model).then_some(Self { warmup, duration })
+    }
+
+    /// A longer run that shows a slight overload at this rate; `None` if the model's own has half of the requests for
+    /// that, or changes over time.
+    pub(crate) fn for_overload(model: &Model, rate: f64) -> Option<Self> {
+        let needed = Duration::from_secs_f64((OVERLOAD_REQUESTS / rate).ceil());
+        let is_short = is_steady(model) && model.run.duration < needed.mul_f64(0.5);
+        is_short.then(|| Self::measuring(fixed_warmup(model), needed))
+    }
+
+    /// The same warm-up, with a multiple of the measured time.
+    pub(crate) fn longer(self, factor: f64) -> Self {
+        Self::measuring(self.warmup, self.measured().mul_f64(factor))
+    }
+
+    pub(crate) fn measured(self) -> Duration {
+        self.duration.saturating_sub(self.warmup)
+    }
+
+    pub(super) fn sets(self) -> [Set; 2] {
+        Self::written(&self.warmup.to_string(), &self.duration.to_string())
+    }
+
+    /// Times that a user has written, which are checked with the model.
+    pub(crate) fn written(warmup: &str, duration: &str) -> [Set; 2] {
+        [
+            Set::new("run.duration", duration),
+            Set::new("run.warmup", warmup),
+        ]
+    }
+
+    pub(super) fn apply(self, model: &mut Model) {
+        (model.run.warmup, model.run.duration) = (Warmup::Fixed(self.warmup), self.duration);
+    }
+}
+
+/// No run is shortened to less than this.
+fn shortest(model: &Model) -> Duration {
+    Duration::from_secs_f64(JOBS_PER_RUN * slowest_job(model)).min(model.run.duration)
+}
