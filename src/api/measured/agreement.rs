@@ -7,6 +7,7 @@ use report::internal::REPEATED_INPUT;
 use schemars::JsonSchema;
 use serde::{Serialize, Serializer};
 use stats::{Interval, share_interval};
+use study::internal::{Figure, Statistic};
 use study::record::RunRecord;
 use study::validation::{CheckedFigure, KnownAnswer};
 use study::{Options, Progress, StudyError};
@@ -149,7 +150,7 @@ impl Agreement {
         let known = &figure.known;
         let (what, source, expected) = (&known.what, &known.source, known.expected);
         // A span begins when a worker takes the request.
-        let is_median = known.metric.ends_with("p50");
+        let is_median = Figure::of_metric(&known.metric) == Some(Figure::Latency(Statistic::P50));
         let statistic = if is_median { "mean" } else { "p99" };
         let wait = mean(&format!("services.{service}.wait.{statistic}")).unwrap_or(0.0);
         if !is_above || figure.agrees() {

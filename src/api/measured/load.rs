@@ -7,6 +7,7 @@ use import::{Pace, StepRequests};
 use model::{Distribution, Model, RateProfile, RateSegment, Source};
 use stats::{Interval, Summary, share_interval};
 use study::fit::MeasuredLoad;
+use study::internal::Figure;
 use study::validation::KnownAnswer;
 
 /// The simulated requests of a step that make its figures comparable.
@@ -121,7 +122,8 @@ impl Step {
             let metric = |at: usize| format!("{}.{key}", name(at));
             let mut terms =
                 Vec::from_iter(workloads.iter().map(|(at, share)| (metric(*at), *share)));
-            if self.measured.is_at_server && key.starts_with("latency") {
+            if self.measured.is_at_server && matches!(Figure::named(key), Some(Figure::Latency(_)))
+            {
                 // The server's clock starts when a worker takes the request.
                 let first = |at: usize| first_at_work(model, model.workloads[at].target);
                 terms.extend(

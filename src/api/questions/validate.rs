@@ -6,6 +6,7 @@ use crate::values::split_outside_brackets;
 use crate::{Agreement, Answer, Error, ErrorKind, Job, Project, Question};
 use model::{Model, Set};
 use std::path::PathBuf;
+use study::internal::Figure;
 use study::validation::{CheckedFigure, KnownAnswer};
 use study::{Options, Progress, StudyError};
 
@@ -199,7 +200,10 @@ fn suite(progress: &Progress) -> Result<Answer<Agreement>, Error> {
 /// Turns an availability above a half into the share that fails. Otherwise 99 % would be within 10 % of 91 %.
 fn by_failures(mut figure: CheckedFigure) -> CheckedFigure {
     let known = &mut figure.known;
-    if known.group == "server" && known.metric.ends_with(".availability") && known.expected > 0.5 {
+    if known.group == "server"
+        && Figure::of_metric(&known.metric) == Some(Figure::Availability)
+        && known.expected > 0.5
+    {
         known.metric = format!("1 - {}", known.metric);
         known.expected = 1.0 - known.expected;
         figure.simulated = figure.simulated.map(|share| 1.0 - share);

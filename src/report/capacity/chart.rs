@@ -16,6 +16,7 @@ use crate::units::only_if;
 use itertools::Itertools;
 use study::Unit;
 use study::capacity::{Bounded, Capacity, Case, LoadRecord, Outcome};
+use study::internal::MetricKey;
 use study::objectives::Objective;
 use study::record::Estimate;
 
@@ -145,7 +146,7 @@ fn of_time(record: &Capacity, figure: Figure<'_>) -> Plot {
     } else {
         Axis::of_latencies([low, high].into_iter())
     };
-    let is_delay = !figure.name.starts_with("latency.");
+    let is_delay = !MetricKey::of_slo(figure.workload, figure.name).is_latency();
     let (title, of) = if is_delay {
         ("Delay", "")
     } else {

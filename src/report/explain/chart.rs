@@ -3,7 +3,7 @@
 use crate::media::chart::picture::{Body, Column, Interval, Picture};
 use crate::media::chart::plot::{Axis, Color, ValueFormat};
 use crate::units::{count, milliseconds};
-use study::internal::{Tail, TailPart, diagnose};
+use study::internal::{Kind, Tail, TailPart, diagnose};
 use study::record::RunRecord;
 
 const MAX_ROWS: usize = 8;
@@ -63,9 +63,9 @@ pub(crate) fn picture(tail: &Tail) -> Picture {
             |part| part.ordinary_ms,
         ));
     }
-    let (what, subject) = match tail.subject.strip_prefix("queues.") {
-        Some(queue) => ("message", queue),
-        None => ("request", &*tail.subject),
+    let (what, subject) = match Kind::of_subject(&tail.subject) {
+        (Kind::Queue, queue) => ("message", queue),
+        _ => ("request", &*tail.subject),
     };
     let title = format!("Where the slow {what}s of {subject} spend their time");
     let about = format!(

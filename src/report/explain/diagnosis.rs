@@ -7,7 +7,9 @@ use crate::units::{availability, clock, count, listed, milliseconds, percent, pl
 use crate::words::slo::{measured, name, target};
 use itertools::Itertools;
 use study::explain::{Explanation, FindingKind};
-use study::internal::{Diagnosis, Factor, FiredLimit, Incident, Symptom, Tail, TailPart, Trigger};
+use study::internal::{
+    Diagnosis, Factor, Figure, FiredLimit, Incident, Kind, Symptom, Tail, TailPart, Trigger,
+};
 use study::objectives::Verdict;
 use study::record::ObjectiveRecord;
 
@@ -209,7 +211,7 @@ fn write_incidents(
                 .iter()
                 .any(|incident| incident.subject == slo.workload)
             || (explanation.bursts.iter()).any(|burst| burst.workloads.contains_key(&slo.workload))
-            || slo.objective == "availability" && explanation.background.failed > 0
+            || slo.is_least() && explanation.background.failed > 0
     };
     let unexplained = open_slos(diagnosis)
         .into_iter()
@@ -370,9 +372,9 @@ pub(crate) fn symptom(incidents: &[&Incident], tail: Option<&Tail>) -> String {
         percent(affected as f64 / total.max(1) as f64),
     );
     let requests = plural(affected, "request");
-    let own = match subject.strip_prefix("queues.") {
-        Some(queue) => format!("{} of {queue}", plural(affected, "message")),
-        None => format!("{requests} of {subject}"),
+    let own = match Kind::of_subject(subject) {
+        (Kind::Queue, queue) => format!("{} of {queue}", plural(affected, "message")),
+        _ => format!("{requests} of {subject}"),
     };
     match incidents[0].symptom {
         Symptom::Failed if incidents[0].burst.is_some() || incidents[0].span_s.is_none() => {
@@ -518,10 +520,7 @@ fn triggers(incident: &Incident, has_one_place: bool) -> Vec<String> {
             });
         match (
             trigger.without,
-            trigger
-                .metric
-                .as_ref()
-                .and_then(|metric| metric.rsplit_once('.')),
+            trigger.metric.as_deref().and_then(Figure::of_metric),
         ) {
             (None, _) if incident.symptom == Symptom::RolledBack => name,
             (None, _) => format!("{name}, not checked by a rerun"),
@@ -530,18 +529,25 @@ fn triggers(incident: &Incident, has_one_place: bool) -> Vec<String> {
             }
             (Some(0.0), None) => format!("{name}; without it, none fail"),
             (Some(failed), None) => format!("{name}; without it, {} fail", count(failed as u64)),
-            (Some(share), Some((_, "availability"))) => format!(
+            (Some(share), Some(Figure::Availability)) => format!(
                 "{name}; without it, availability is {}",
                 availability(share)
             ),
-            (Some(share), Some((_, metric @ ("degraded" | "lost" | "wrong" | "stuck")))) => {
-                format!("{name}; without it, {} are {metric}", percent(share))
-            }
-            (Some(ms), Some((_, quantile))) => format!(
+            (
+                Some(ms),
+                Some(
+                    Figure::Latency(statistic)
+                    | Figure::Delay(statistic)
+                    | Figure::Completion(statistic),
+                ),
+            ) => format!(
                 "{name}; without it, {} is {}",
-                quantile.replace('_', "."),
+                statistic.name().replace('_', "."),
                 milliseconds(ms)
             ),
+            (Some(share), Some(figure)) => {
+                format!("{name}; without it, {} are {figure}", percent(share))
+            }
         }
     };
     let mut lines = Vec::from_iter(open.iter().take(MAX_TRIGGERS).map(line));

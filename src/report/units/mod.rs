@@ -9,6 +9,7 @@ pub(crate) mod interval;
 use itertools::Itertools;
 use std::fmt::Display;
 use study::Unit;
+use study::internal::{Figure, MetricKey};
 use study::objectives::Objective;
 
 /// Shown in place of a figure that was not measured.
@@ -196,10 +197,8 @@ pub(crate) fn recovery_time(time: Option<String>, recovered: Option<f64>) -> Str
 
 /// The name of the share that recovers, if a metric is a time to recover.
 pub(crate) fn recovered_of(metric: &str) -> Option<String> {
-    Some(format!(
-        "{}.recovered",
-        metric.strip_suffix(".time_to_recover")?
-    ))
+    let key = MetricKey::parse(metric).filter(|key| key.figure == Figure::TimeToRecover)?;
+    Some(key.with(Figure::Recovered).to_string())
 }
 
 /// A ratio near 1 in percent, with enough digits to distinguish it from 100 %: `99.93 %`, `99.9992 %`. Only 1

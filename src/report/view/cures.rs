@@ -75,8 +75,7 @@ fn result(cure: &Cure, has_objectives: bool) -> String {
         Cure { is_sure: false, .. } => format!("meets {aim} on average"),
         _ => format!("meets {aim}"),
     };
-    let shares =
-        (cure.figures.iter()).filter(|it| it.objective.metric().ends_with(".availability"));
+    let shares = (cure.figures.iter()).filter(|figure| figure.objective.is_least());
     let gains = shares.filter_map(|it| Some(100.0 * (it.after.mean? - it.before.mean?)));
     match gains.reduce(f64::max).filter(|gain| *gain >= 0.05) {
         Some(gain) => format!(

@@ -15,7 +15,7 @@ use crate::units::listed;
 use crate::words::capital;
 use crate::words::slo::{measured, target};
 use study::compare::Comparison;
-use study::internal::explain_and_diagnose;
+use study::internal::{Kind, MetricKey, explain_and_diagnose};
 use study::record::{ObjectiveRecord, RunRecord};
 
 /// So few differences and changes are shown at the top that the chart is on the first screen.
@@ -39,7 +39,9 @@ pub fn proof(
     } = overall(comparison, changed);
     let main = match largest {
         // The backlog is the last of the plots.
-        Some(d) if d.metric.starts_with("queues.") => plots.len().checked_sub(1),
+        Some(d) if MetricKey::parse(&d.metric).is_some_and(|key| key.kind == Kind::Queue) => {
+            plots.len().checked_sub(1)
+        }
         Some(d) => plots.iter().position(|plot| plot.y.format == d.unit.into()),
         None => None,
     };

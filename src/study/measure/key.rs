@@ -159,10 +159,15 @@ impl Figure {
     }
 
     /// The figure of the rows with this name, unless only users ask for it.
-    pub(super) fn named(name: &str) -> Option<Self> {
+    pub fn named(name: &str) -> Option<Self> {
         static BY_NAME: LazyLock<BTreeMap<String, Figure>> =
             LazyLock::new(|| Figure::declared().into_iter().collect());
         BY_NAME.get(name).copied()
+    }
+
+    /// The figure of the metric with this name.
+    pub fn of_metric(name: &str) -> Option<Self> {
+        Some(MetricKey::parse(name)?.figure)
     }
 
     /// The figure of a row.
@@ -233,13 +238,30 @@ impl<'a> MetricKey<'a> {
     /// The key of an SLO, which results store as its subject and its figure.
     pub fn of_slo(subject: &'a str, figure: &str) -> Self {
         // Only a result of another version can have a figure that is unknown here.
-        match Figure::named(figure).unwrap_or(Figure::Other("unknown")) {
-            figure @ (Figure::Completion(_) | Figure::Wrong) => Kind::Orders.key("", figure),
-            figure => {
+        Self::of_subject(
+            subject,
+            Figure::named(figure).unwrap_or(Figure::Other("unknown")),
+        )
+    }
+
+    /// The key of a figure of what an SLO or an incident is about.
+    pub(super) fn of_subject(subject: &'a str, figure: Figure) -> Self {
+        match figure {
+            // A workload may be called `orders`, too.
+            Figure::Completion(_) | Figure::Wrong => Kind::Orders.key("", figure),
+            _ => {
                 let (kind, component) = Kind::of_subject(subject);
                 kind.key(component, figure)
             }
         }
+    }
+
+    /// Whether it is a latency of a workload.
+    pub const fn is_latency(self) -> bool {
+        matches!(
+            (self.kind, self.figure),
+            (Kind::Workload, Figure::Latency(_))
+        )
     }
 
     /// Another figure of the same component.

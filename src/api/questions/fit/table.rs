@@ -6,6 +6,7 @@ use model::{Dimension, parse_quantity};
 use std::io::BufRead;
 use std::path::Path;
 use study::fit::Target;
+use study::internal::Figure;
 use study::validation::KnownAnswer;
 use study::{StudyError, Unit};
 
@@ -82,7 +83,7 @@ pub(super) fn table(
 
 /// By what part of its value a figure may be off. An availability may be off by a point, or by that part of its failures.
 fn tolerance(metric: &str, value: f64) -> f64 {
-    if metric.ends_with(".availability") && value > 0.5 {
+    if Figure::of_metric(metric) == Some(Figure::Availability) && value > 0.5 {
         (TOLERANCE * (1.0 - value)).max(0.01) / value
     } else {
         TOLERANCE

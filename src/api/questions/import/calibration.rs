@@ -7,6 +7,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use study::assumptions::{Assumed, ranked};
 use study::fit::{FittedValue, Unknown, calibrate, compare};
+use study::internal::{Figure, Statistic};
 use study::validation::{CheckedFigure, median_error};
 use study::{Progress, StudyError, Unit};
 
@@ -375,7 +376,9 @@ fn times(steps: &Steps, compared: &Compared, is_held_back: bool) -> Vec<CheckedF
         let times = figures
             .iter()
             .filter(|figure| figure.unit == Unit::Milliseconds);
-        let is_mean = |figure: &CheckedFigure| figure.known.metric.ends_with(".mean");
+        let is_mean = |figure: &CheckedFigure| {
+            Figure::of_metric(&figure.known.metric) == Some(Figure::Latency(Statistic::Mean))
+        };
         let has_quantiles = !times.clone().all(is_mean);
         // A model that answers nothing is wholly wrong.
         let answered = |figure: &CheckedFigure| CheckedFigure {

@@ -4,6 +4,7 @@ use crate::Agreement;
 use crate::measured::Traced;
 use model::{Alternatives, Assumption, Loaded, Set, Template};
 use study::Progress;
+use study::internal::Figure;
 
 /// Each takes as long as the check of the model.
 const MAX_RIVALS: usize = 8;
@@ -25,7 +26,8 @@ impl Rival {
         progress: &Progress,
     ) -> Option<(Self, Agreement)> {
         let off = own.figures.iter().filter(|figure| !figure.agrees());
-        let latencies = off.filter(|figure| !figure.known.metric.ends_with(".availability"));
+        let latencies = off
+            .filter(|figure| Figure::of_metric(&figure.known.metric) != Some(Figure::Availability));
         let errors = Vec::from_iter(latencies.filter_map(|figure| figure.error()));
         let is_fast = !errors.is_empty() && errors.iter().all(|error| *error < 0.0);
         let if_it_agrees = |rival: Self| {

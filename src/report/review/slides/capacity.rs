@@ -10,6 +10,7 @@ use crate::units::{objective_name, only_if, target};
 use crate::words::capital;
 use itertools::{Itertools, chain};
 use study::Unit;
+use study::internal::MetricKey;
 use study::objectives::{Objective, Verdict};
 use study::review::{Case, Headroom, Review};
 
@@ -183,7 +184,7 @@ pub(crate) fn curve(record: &Review, unit: Unit) -> Option<Slide> {
     let title = match &limiting {
         Some((slo, limit)) => {
             let name = objective_name(&slo.objective);
-            let quantity = if slo.objective.starts_with("latency.") {
+            let quantity = if MetricKey::of_slo(&slo.workload, &slo.objective).is_latency() {
                 "latency"
             } else {
                 &name

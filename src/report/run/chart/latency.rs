@@ -10,6 +10,7 @@ use crate::media::chart::plot::{
     measure, values,
 };
 use crate::run::availability::by_window;
+use study::internal::{Figure, MetricKey, Statistic};
 use study::record::{RunRecord, WorkloadSeries};
 
 /// With more workloads than this, medians are left out: they would cover the tails.
@@ -122,10 +123,10 @@ fn with_interval(curve: Curve, record: &RunRecord, series: &WorkloadSeries) -> C
 fn objectives(record: &RunRecord, workloads: &[ColoredWorkload<'_>]) -> Vec<Rule> {
     let mut rules: Vec<Rule> = Vec::new();
     for objective in &record.slo {
-        let Some(what) = objective.objective.strip_prefix("latency.") else {
+        let Figure::Latency(statistic) = MetricKey::from(objective).figure else {
             continue;
         };
-        let drawn = workloads.len() == 1 || what == "p99";
+        let drawn = workloads.len() == 1 || statistic == Statistic::P99;
         let of_them = workloads.iter().any(|a| a.name == objective.workload);
         let target = objective.target;
         if !drawn || !of_them || !target.is_finite() || target <= 0.0 {

@@ -9,6 +9,7 @@ use crate::media::chart::plot::{
     Axis, Color, Curve, CurveKind, Plot, Rule, ValueFormat, places, values,
 };
 use crate::units::three_digits;
+use study::internal::{Figure, MetricKey, Statistic};
 use study::record::{ObjectiveRecord, RunRecord};
 
 /// Smaller shares are not drawn.
@@ -110,12 +111,13 @@ fn curves(
 
 /// What an objective allows: the latency, and the share of answers that may be slower.
 fn objective(objective: &ObjectiveRecord) -> Option<(String, f64, f64)> {
-    let quantile = objective.objective.strip_prefix("latency.p")?;
-    let percent: f64 = quantile.replace('_', ".").parse().ok()?;
+    let Figure::Latency(Statistic::Quantile(quantile)) = MetricKey::from(objective).figure else {
+        return None;
+    };
     let target = objective.target;
     let name = Rule::of(&objective.objective, target).label;
     // Rounded, as 1 - 0.999 is not exactly 0.001.
-    let share = ((100.0 - percent) * 1e7).round() / 1e9;
+    let share = ((1.0 - quantile.probability()) * 1e9).round() / 1e9;
     (target.is_finite() && target > 0.0 && share > 0.0).then_some((name, target, share))
 }
 

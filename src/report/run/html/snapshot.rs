@@ -11,6 +11,7 @@ use crate::run::text::verdict::is_without_data;
 use crate::units::milliseconds;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use study::internal::MetricKey;
 use study::record::{ObjectiveRecord, RunRecord, WorkloadSeries};
 
 /// What a later view needs of a run to show it as the setting before. The default has nothing.
@@ -154,7 +155,7 @@ pub(crate) fn of(record: &RunRecord, before: &Snapshot) -> Vec<Plot> {
 
 /// Whether latencies are missed, and nothing else. Their chart then comes first.
 fn is_only_slow(record: &RunRecord) -> bool {
-    missed(record).next().is_some() && missed(record).all(|it| it.objective.starts_with("latency"))
+    missed(record).next().is_some() && missed(record).all(|slo| MetricKey::from(slo).is_latency())
 }
 
 /// Adds a line for the p99 of the whole run, since windows with few requests tend to understate it.

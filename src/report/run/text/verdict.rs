@@ -9,6 +9,7 @@ use crate::words::shorten::distinct;
 use crate::words::slo::{measured, name, target};
 use std::collections::BTreeMap;
 use study::Unit;
+use study::internal::{Figure, Kind, MetricKey};
 use study::objectives::Verdict;
 use study::record::{Budget, Entry, Harm, ObjectiveRecord, RunRecord};
 
@@ -45,11 +46,9 @@ pub(super) fn write(record: &RunRecord, style: &Style, doc: &mut Document) {
     let width = if unclear.is_empty() { 9 } else { 10 };
     for (at, (objective, name)) in shown.iter().zip(names).enumerate() {
         line(objective, &name, width, doc);
-        let queue = objective
-            .workload
-            .strip_prefix("queues.")
-            .and_then(|it| record.queues.get(it));
-        if objective.objective.starts_with("delay")
+        let key = MetricKey::from(*objective);
+        let queue = record.queues.get(key.component);
+        if matches!(key.figure, Figure::Delay(_))
             && queue.is_some_and(|it| super::is_delay_of_lost(it, objective.value))
         {
             doc.paragraph(Tone::Faint, 4, crate::words::slo::LOST_MESSAGES);
@@ -88,9 +87,9 @@ pub(crate) fn stated(record: &RunRecord) -> impl Iterator<Item = &ObjectiveRecor
 /// The harms that no objective allows, each in a sentence.
 pub(crate) fn harms(record: &RunRecord) -> impl Iterator<Item = (&ObjectiveRecord, String)> {
     record.slo.iter().filter_map(|one| {
-        let name = one.workload.split_once('.').map_or(&*one.workload, |(_, name)| name);
+        let (kind, name) = Kind::of_subject(&one.workload);
         let (share, of) = (percent(one.value?), |all: &BTreeMap<String, Entry>, key| Some(count(all.get(name)?.count(key))));
-        let undos = if one.workload.starts_with("transactions.") { "undos of " } else { "" };
+        let undos = if kind == Kind::Transaction { "undos of " } else { "" };
         let text = match one.implied()? {
             Harm::Wrong => orders::wrong(record.orders.as_ref()?)?,
             Harm::Lost => format!("{} messages of {name} are lost ({share})", of(&record.queues, "lost")?),

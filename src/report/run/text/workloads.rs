@@ -5,6 +5,7 @@ use crate::media::document::Document;
 use crate::units::interval::with_interval;
 use crate::units::{NOTHING, count, figure, percent};
 use study::Unit;
+use study::internal::MetricKey;
 use study::record::{Entry, Estimate, RunRecord};
 
 pub(super) fn write(record: &RunRecord, doc: &mut Document) {
@@ -83,7 +84,7 @@ fn measured(record: &RunRecord, workload: &str, key: &str, unit: Unit) -> [Strin
     let estimate = with_interval(record, &format!("{workload}.{name}"), &estimate);
     // All latencies near a target get its extra digits, or p99 could look longer than p99.9.
     let objectives = record.slo.iter().filter(|o| {
-        let is_alike = unit == Unit::Milliseconds && o.objective.starts_with("latency.");
+        let is_alike = unit == Unit::Milliseconds && MetricKey::from(*o).is_latency();
         o.workload == workload && (o.objective == name || is_alike)
     });
     let format = |mean: f64| {

@@ -2,6 +2,8 @@
 
 use super::diagnosis::{Incident, Symptom, Tail};
 use super::{Burst, CureSearch, Explanation, LeftOut, VISIBLE};
+use crate::measure::figures::times::Statistic;
+use crate::measure::key::{Figure, MetricKey};
 use crate::record::profile::queue_of;
 use crate::record::{FaultSpan, RunRecord};
 
@@ -74,24 +76,28 @@ pub(crate) fn compare_metric(
     is_named: bool,
 ) -> Option<(String, f64, bool)> {
     let tail_metric = if queue_of(&incident.subject).is_some() {
-        "delay.p99"
+        Figure::Delay(Statistic::P99)
     } else {
-        "latency.p99"
+        Figure::Latency(Statistic::P99)
     };
     // The metric, and its value where nothing is wrong.
     let (metric, healthy) = match incident.symptom {
-        Symptom::Failed => ("availability", 1.0),
-        Symptom::Degraded => ("degraded", 0.0),
-        Symptom::DeadLetters | Symptom::Lost => ("lost", 0.0),
-        Symptom::WrongOrders => ("wrong", 0.0),
-        Symptom::Stuck => ("stuck", 0.0),
+        Symptom::Failed => (Figure::Availability, 1.0),
+        Symptom::Degraded => (Figure::Degraded, 0.0),
+        Symptom::DeadLetters | Symptom::Lost => (Figure::Lost, 0.0),
+        Symptom::WrongOrders => (Figure::Wrong, 0.0),
+        Symptom::Stuck => (Figure::Stuck, 0.0),
         Symptom::RolledBack => return None,
         Symptom::Slow => (
-            tail?.objective.as_deref().unwrap_or(tail_metric),
+            tail?
+                .objective
+                .as_deref()
+                .and_then(Figure::named)
+                .unwrap_or(tail_metric),
             tail?.ordinary.mean_ms,
         ),
     };
-    let metric = format!("{}.{metric}", incident.subject);
+    let metric = MetricKey::of_subject(&incident.subject, metric).to_string();
     let [now, value] = [with, without].map(|record| record.metrics.get(&metric)?.mean);
     let spared = 1.0 - (value? - healthy) / (now? - healthy);
     // A few failures are clear, too, if the rerun has none at all.
