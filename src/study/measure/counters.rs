@@ -37,8 +37,14 @@ impl<const N: usize> Counter for [u64; N] {
         std::array::from_fn(|i| self[i] + other[i])
     }
 
-    fn minus(self, other: Self) -> Self {
-        std::array::from_fn(|i| self[i] - other[i])
+    /// Each window takes this for each edge, and an iterator is slow without optimisation.
+    fn minus(mut self, other: Self) -> Self {
+        let mut at = 0;
+        while at < N {
+            self[at] -= other[at];
+            at += 1;
+        }
+        self
     }
 }
 

@@ -17,16 +17,20 @@ macro_rules! keywords {
                     $(Self::$variant => $word,)*
                 }
             }
+
+            pub(crate) fn of_word(word: &str) -> Option<Self> {
+                match word {
+                    $($word => Some(Self::$variant),)*
+                    _ => None,
+                }
+            }
         }
 
         impl std::str::FromStr for $name {
             type Err = String;
 
             fn from_str(text: &str) -> Result<Self, String> {
-                match text {
-                    $($word => Ok(Self::$variant),)*
-                    _ => Err(format!("expected one of `{}`", [$($word),*].join("`, `"))),
-                }
+                Self::of_word(text).ok_or_else(|| format!("expected one of `{}`", [$($word),*].join("`, `")))
             }
         }
     };

@@ -175,7 +175,7 @@ impl Cause {
     /// `None` for a link that only leads on to the next one.
     pub(crate) fn mechanism(&self) -> Option<Mechanism> {
         use {CauseKind as C, DueKind as D, Mechanism as M};
-        let named = self.how.as_deref().and_then(|how| how.parse().ok());
+        let named = self.how.as_deref().and_then(M::of_word);
         let due = self.due_to.as_ref().map(|due| due.kind);
         Some(match (self.what, due) {
             (C::Failed | C::Waiting | C::Changed | C::Missed, _) => return None,

@@ -56,14 +56,7 @@ keywords! {
 impl Harm {
     /// The harm that an SLO of this name limits.
     pub fn named(name: &str) -> Option<Self> {
-        let all = [
-            Self::Wrong,
-            Self::Lost,
-            Self::Stuck,
-            Self::Hanging,
-            Self::Growth,
-        ];
-        all.into_iter().find(|harm| harm.name() == name)
+        Self::of_word(name)
     }
 }
 

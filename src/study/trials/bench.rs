@@ -133,26 +133,6 @@ impl<'a> Bench<'a> {
         }
         result
     }
-
-    /// Doubles the replications within a range, until the verdict is clear or the search knows enough by so many.
-    pub(crate) fn confirm(
-        &self,
-        variant: &mut Variant<'_>,
-        (mut count, most): (u32, u32),
-        is_enough: impl Fn(&Judgement, u32) -> bool,
-    ) -> Result<Judgement, StudyError> {
-        loop {
-            self.run([&mut *variant], count, None)?;
-            let judgement = self.judge(variant);
-            if count >= most
-                || judgement.verdict != Verdict::Unclear
-                || is_enough(&judgement, count)
-            {
-                return Ok(judgement);
-            }
-            count = (2 * count).min(most);
-        }
-    }
 }
 
 impl<'a, T: Clone> Bench<'a, T> {

@@ -72,6 +72,16 @@ impl Effort {
         is_enough: |judgement, _, _| !judgement.holds(),
     };
 
+    /// Decides whether a model needs a fix. That is usually clear, so it begins with one seed less than the test of a fix.
+    pub(crate) const VERDICT: Self = Self {
+        least: Replications::within(450_000, 2, 11),
+        is_enough: |_, _, _| false,
+        ..Self::CONFIRM_FIX
+    };
+
+    /// The fewest replications that can show with certainty that a fix also works under other conditions.
+    pub(crate) const SPOT_CHECK: Self = Self::exactly(Self::CONFIRM_FIX.least.min);
+
     /// A number that the user has chosen, or that another test has had.
     pub(crate) const fn exactly(count: u32) -> Self {
         Self::between(count, count)
@@ -103,6 +113,12 @@ impl Effort {
             least: Replications::within(0, count, count),
             ..self
         }
+    }
+
+    /// This effort with the numbers that it has for runs of so many events, so that all changes of a model get the same.
+    pub(crate) fn at_cost(self, events: u64) -> Self {
+        let (least, most) = self.replications(events);
+        self.starting_with(least).up_to(most)
     }
 
     /// This effort with another maximum, whatever the runs cost.

@@ -12,6 +12,7 @@ pub(crate) mod cache;
 pub(crate) mod conditions;
 pub(crate) mod effort;
 pub(crate) mod evaluate;
+pub(crate) mod incident;
 pub(crate) mod knob;
 pub(crate) mod load;
 mod longer;
@@ -19,6 +20,7 @@ pub(crate) mod loss;
 #[cfg(feature = "files")]
 pub(crate) mod machine;
 pub(crate) mod memory_limit;
+pub(crate) mod outage;
 pub(crate) mod outcome;
 pub(crate) mod pace;
 pub(crate) mod peak;

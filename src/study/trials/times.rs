@@ -124,6 +124,6 @@ impl Times {
 }
 
 /// No run is shortened to less than this.
-fn shortest(model: &Model) -> Duration {
+pub(super) fn shortest(model: &Model) -> Duration {
     Duration::from_secs_f64(JOBS_PER_RUN * slowest_job(model)).min(model.run.duration)
 }

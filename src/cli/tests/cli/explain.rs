@@ -243,3 +243,33 @@ workloads: {u: {target: web.get, policy: p, arrivals: {deterministic: {rate: 100
     let root = &json["diagnosis"]["incidents"][0]["root_causes"][0];
     assert_eq!(root["assumed"], serde_json::json!(["services.db.workers"]));
 }
+
+/// A job blocks the only worker for 6 to 13 s of 30, so 57 to 80 % of the writes succeed. Two such replications differ
+/// too much for a verdict.
+#[test]
+fn a_doubtful_miss_gets_replications_until_it_is_certain() {
+    let model = "
+run: {duration: 30s, warmup: 0s}
+slo: {workloads: {writers: {availability: 97%}}}
+services:
+  db: {workers: 1, queue: {capacity: 5}, endpoints: {put: [compute: 10us], vacuum: [compute: {uniform: {low: 6s, high: 13s}}]}}
+workloads:
+  writers: {target: db.put, arrivals: {poisson: {rate: 3000/s}}}
+  cron: {target: db.vacuum, batch: {size: 1, at: 5s}}";
+    let dir = folder(&[("m.yaml", model)]);
+    // In the second case, another SLO is missed for certain from the start.
+    for more in ["", " --set slo.workloads.writers.latency.p50=1us"] {
+        for seed in 1..=3 {
+            let command =
+                format!("explain m.yaml --no-fixes --format json --set run.seed={seed}{more}");
+            let json: Value =
+                serde_json::from_str(&stormglass(dir.path(), &*command, 0).0).unwrap();
+            let slo = &json["diagnosis"]["slo"][0];
+            assert!(
+                (0.56..0.81).contains(&slo["value"].as_f64().unwrap()),
+                "{slo}"
+            );
+            assert_eq!(slo["verdict"], "missed", "{command}");
+        }
+    }
+}

@@ -62,6 +62,21 @@ pub(crate) fn explain_with(record: &RunRecord, diagnosis: &Diagnosis) -> Explana
     let explained = |at: usize| explain_burst(record, &ranges[at], &rows[at], &findings);
     let mut bursts = Vec::from_iter((0..ranges.len()).map(explained));
     mark_returns(&mut bursts, record.simulated_s);
+    // The end of the failures is no recovery if responses stay slow, or requests pile up.
+    let stays_ill = |name: &&String| {
+        diagnosis
+            .recovery
+            .get(*name)
+            .is_some_and(|own| own.share < 1.0)
+    };
+    if let Some(last) = bursts.last_mut().filter(|last| last.end.recovered)
+        && let Some(name) = last.workloads.keys().find(stays_ill)
+    {
+        last.end.recovered = false;
+        last.end
+            .remains
+            .get_or_insert(format!("`{name}` has not recovered at the end of the run"));
+    }
     Explanation {
         model: record.model.clone(),
         replications: record.replications,

@@ -291,7 +291,8 @@ pub struct Peak {
 /// How a burst ended.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct End {
-    /// Whether it ended before the run, and requests were answered afterwards.
+    /// Whether it ended before the run, and requests were answered afterwards. After the last burst, its workloads must
+    /// also have `recovered`.
     pub recovered: bool,
     /// Whether it ended only because no more requests came; then it is not known whether the system recovered.
     #[serde(default)]

@@ -9,12 +9,14 @@ use crate::trials::baseline::{
     Regression, TOLERANCE_UNDER_OTHER_FAULTS, regressions, regressions_without_faults,
 };
 use crate::trials::bench::Bench;
+use crate::trials::conditions::Conditions;
+use crate::trials::effort::Effort;
 use crate::trials::evaluate::fill;
+use crate::trials::incident::MAX_EVENTS_OF_A_SMALL_RUN;
 use crate::trials::quantity::number;
+use crate::trials::times::Times;
 use crate::trials::variant::Variant;
-use clock::Instant;
 use itertools::Itertools;
-use model::internal::fault_events;
 use model::{Loaded, Model, Place, Set};
 use std::fmt;
 
@@ -22,12 +24,8 @@ use std::collections::BTreeMap;
 
 /// A real processor drifts by so much within an hour.
 const SLOWER: f64 = 1.2;
-/// A run with longer faults lasts at least so many times as long as it takes them to end.
-const AFTERMATH: f64 = 1.3;
 /// The faults at so many of the services that a change concerns are tried.
 const SERVICES: usize = 2;
-/// A case has a few thousand requests. With more events than this it has exploded, as a loop of messages does, and tells nothing.
-const MAX_EVENTS: u64 = 3_000_000;
 
 /// The change with which all work takes a fifth longer.
 pub(crate) fn slower(loaded: &Loaded) -> Set {
@@ -65,21 +63,14 @@ pub(crate) fn harder_fault(
                 };
                 (new != yaml(value)).then(|| Set::new(&path, new))
             });
-        let all = Vec::from_iter(sets.iter().cloned().chain(doubled));
-        let Some(mut model) = bench.model(&all).filter(|_| all.len() > sets.len()) else {
+        let mut harder = Conditions::of(doubled.collect());
+        let model = bench.model(&[sets, &harder.scenario].concat());
+        let Some(model) = model.filter(|_| !harder.scenario.is_empty()) else {
             continue;
         };
-        // The run must still show whether the system recovers.
-        let ends = fault_events(&model).filter_map(|(_, event)| event.end);
-        let needed = ends
-            .map(|end| end.since(Instant::ZERO).mul_f64(AFTERMATH))
-            .max();
-        model.run.duration = needed
-            .unwrap_or_default()
-            .clamp(model.run.duration, model.run.duration.mul_f64(2.0));
-        let mut variant = bench.variant_of(model, 0, Wanted::USERS.with_cascade(true))?;
-        bench.run([&mut variant], 1, None)?;
-        if !passes(&variant) {
+        harder.times = Times::outlasting_faults(&model);
+        let bench = bench.measuring(Wanted::USERS.with_cascade(true));
+        if !passes(&bench.test_model(model, &harder, Effort::ONCE)?.variant) {
             return Ok(Some(words));
         }
     }
@@ -106,7 +97,8 @@ pub(crate) struct CommonCases<'a> {
     bench: &'a Bench<'a>,
     today: &'a Loaded,
     stage: Stage,
-    runs: BTreeMap<Vec<(String, String)>, Option<Variant<'a>>>,
+    /// By the label of the fault, and the sets. `None` if the model is not valid, or its run explodes.
+    runs: BTreeMap<(Option<String>, Vec<String>), Option<Variant<'a>>>,
 }
 
 impl<'a> CommonCases<'a> {
@@ -140,29 +132,33 @@ impl<'a> CommonCases<'a> {
             entries.extend(lost.map(Some));
         }
         let keys = |entry: &Option<Entry>| {
-            let staged = self
-                .stage
-                .passing(
-                    entry.as_ref(),
-                    self.stage.onset,
-                    self.stage.brief(model, entry.as_ref()),
-                )
-                .sets();
-            [&[][..], sets].map(|own| {
-                Vec::from_iter(
-                    own.iter()
-                        .chain(&staged)
-                        .map(|it| (it.path.clone(), it.value.clone())),
-                )
-            })
+            let label = entry.as_ref().map(Entry::label);
+            [&[], sets].map(|own| (label.clone(), own.iter().map(Set::to_string).collect()))
         };
         let keys = Vec::from_iter(entries.iter().map(keys));
-        fill(&mut self.runs, keys.as_flattened(), bench.progress, |key| {
-            measure(
-                bench,
-                &Vec::from_iter(key.iter().map(|(path, value)| Set::new(path, value))),
-            )
-        })?;
+        let (stage, bench) = (
+            &self.stage,
+            bench
+                .capped(MAX_EVENTS_OF_A_SMALL_RUN)
+                .measuring(Wanted::USERS),
+        );
+        fill(
+            &mut self.runs,
+            keys.as_flattened(),
+            bench.progress,
+            |(label, own)| {
+                let entry = entries
+                    .iter()
+                    .flatten()
+                    .find(|entry| Some(entry.label()) == *label);
+                let conditions = stage.passing(entry, stage.onset, stage.brief(model, entry));
+                let choice = if own.is_empty() { &[] } else { sets };
+                let outcome = bench.test(choice, &conditions, Effort::ONCE)?;
+                Ok(outcome
+                    .map(|outcome| outcome.variant)
+                    .filter(Variant::is_finished))
+            },
+        )?;
         let mut all = Vec::new();
         for (entry, [old, new]) in entries.iter().zip(&keys) {
             let (Some(old), Some(new)) = (&self.runs[old], &self.runs[new]) else {
@@ -188,18 +184,6 @@ impl<'a> CommonCases<'a> {
         };
         Ok(all.into_iter().max_by_key(size))
     }
-}
-
-/// `None` if the model is not valid, or its run explodes.
-fn measure<'a>(bench: &Bench<'a>, sets: &[Set]) -> Result<Option<Variant<'a>>, StudyError> {
-    let Some(model) = bench.model(sets) else {
-        return Ok(None);
-    };
-    let mut variant = bench
-        .capped(MAX_EVENTS)
-        .variant_of(model, 0, Wanted::USERS)?;
-    bench.run([&mut variant], 1, None)?;
-    Ok(Some(variant).filter(Variant::is_finished))
 }
 
 /// Whether the requests of a workload are refused on purpose, so that others get through.

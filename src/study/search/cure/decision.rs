@@ -1,26 +1,25 @@
 //! The replications that decide whether a model needs a fix. Its headline and its diagnosis must agree with them.
 
-use super::trade_offs::wanted;
-use super::trial::seeds;
 use crate::StudyError;
-use crate::measure::objectives::{Judgement, Verdict};
+use crate::measure::key::MetricKey;
+use crate::measure::objectives::{Judged, Verdict};
+use crate::measure::wanted::Wanted;
 use crate::record::RunRecord;
 use crate::trials::baseline::Baseline;
 use crate::trials::bench::Bench;
+use crate::trials::conditions::Conditions;
+use crate::trials::effort::Effort;
+use crate::trials::incident::RunCost;
+use crate::trials::outcome::Outcome;
 use crate::trials::progress::Progress;
 use crate::trials::run::{Options, run_with_profile};
-use crate::trials::variant::Variant;
 use model::{Model, Set, Template};
-
-/// A model that uses twice what an SLO allows needs a fix, however wide its interval is.
-const FAR_MISSED: f64 = -1.0;
 
 /// A model as it is written, with enough replications to judge it.
 pub struct Decision<'a> {
     /// With the baseline of these replications.
     pub(super) bench: Bench<'a>,
-    pub(super) today: Variant<'a>,
-    pub(super) judgement: Judgement,
+    pub(super) today: Outcome<'a>,
 }
 
 impl<'a> Decision<'a> {
@@ -48,44 +47,53 @@ impl<'a> Decision<'a> {
         run: &RunRecord,
         is_fixed: bool,
     ) -> Result<Self, StudyError> {
-        let (least, most) = seeds(run.events / u64::from(run.replications.max(1)));
-        // Today's verdict is usually clear, so it needs one seed less than a fix.
-        let counts = if is_fixed { [1, 1] } else { [least - 1, most] };
-        let [least, most] = counts.map(|count| count.max(run.replications));
-        let mut today = bench.variant_of(model.clone(), 0, wanted(model).with_cascade(true))?;
-        bench.run([&mut today], least, None)?;
-        bench.baseline = Baseline::for_fixes(&today);
-        let judgement = bench.confirm(&mut today, (least, most), |judgement, _| {
-            judgement.margin() < FAR_MISSED
-        })?;
-        Ok(Self {
-            bench,
-            today,
-            judgement,
-        })
+        let effort = if is_fixed {
+            Effort::ONCE
+        } else {
+            Effort::VERDICT
+        };
+        let (least, most) = effort.replications(RunCost::of(run).0);
+        let first = Effort::exactly(least.max(run.replications));
+        let measuring = bench.measuring(Wanted::RESOURCES.with_cascade(true));
+        let mut today = measuring.test_model(model.clone(), &Conditions::default(), first)?;
+        bench.baseline = Baseline::for_fixes(&today.variant);
+        today.judgement = bench.judge(&today.variant);
+        // The headline names each SLO that seems to be missed, even if another one has decided the verdict.
+        let may_miss = |judged: &Judged| {
+            !judged.is_implied && judged.margin < 0.0 && judged.one.verdict == Verdict::Unclear
+        };
+        while today.replications() < most
+            && (today.judgement.verdict == Verdict::Unclear
+                || today.judgement.each.iter().any(may_miss))
+        {
+            let count = (2 * today.replications()).min(most);
+            bench.extend([&mut today], count)?;
+        }
+        Ok(Self { bench, today })
     }
 
-    /// The record of its replications, if the fewer ones of a run have another verdict, or miss other SLOs.
+    /// The record of its replications, if the fewer ones of a run have another verdict, miss other SLOs, or leave a miss in doubt.
     ///
     /// # Errors
     /// Only those of any run.
     pub fn correct(&self, run: &RunRecord) -> Result<Option<RunRecord>, StudyError> {
         let missed = self
+            .today
             .judgement
             .each
             .iter()
             .filter(|judged| !judged.is_limit() && (judged.margin < 0.0 || judged.is_idle()));
-        let missed = missed.map(|judged| {
-            (
-                &judged.one.objective.workload,
-                &judged.one.objective.objective,
-            )
-        });
         let seen = run.slo.iter().filter(|slo| !slo.met);
-        let agrees = missed.eq(seen.map(|slo| (&slo.workload, &slo.objective)))
-            && self.today.compliance().map(|all| all.verdict)
+        let mut pairs = missed.clone().zip(seen.clone());
+        let agrees = missed
+            .map(|judged| judged.one.objective.key())
+            .eq(seen.map(MetricKey::from))
+            && !pairs.any(|(judged, slo)| {
+                (slo.verdict(), judged.one.verdict) == (Verdict::Unclear, Verdict::Missed)
+            })
+            && self.today.variant.compliance().map(|all| all.verdict)
                 == Verdict::weakest(run.slo.iter().map(|slo| slo.verdict()));
-        let count = self.today.runs.len() as u32;
+        let count = self.today.replications();
         if agrees || count == run.replications || run.stopped.is_some() {
             return Ok(None);
         }
@@ -93,7 +101,12 @@ impl<'a> Decision<'a> {
             replications: Some(count),
             ..self.bench.options
         };
-        let record = run_with_profile(&self.today.model, &options, self.bench.progress, true)?;
+        let record = run_with_profile(
+            &self.today.variant.model,
+            &options,
+            self.bench.progress,
+            true,
+        )?;
         self.bench.progress.go_on().map(|()| Some(record))
     }
 }

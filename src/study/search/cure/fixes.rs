@@ -8,7 +8,7 @@ use super::leads::Leads;
 use super::ranking::{MAX_FIXES, Ranking};
 use super::screen::Screen;
 use super::search::{Budget, Found, Search};
-use super::trial::{Dropped, Fix, Trial, WARNED_OF, seeds};
+use super::trial::{Dropped, Fix, Trial, WARNED_OF};
 use super::{outage, reruns};
 use crate::StudyError;
 use crate::measure::explain::diagnosis::Diagnosis;
@@ -18,22 +18,16 @@ use crate::measure::objectives::{Objective, objectives_of};
 use crate::record::RunRecord;
 use crate::search::advice::{ModelFile, settings};
 use crate::trials::baseline::KnownWarnings;
-use crate::trials::bench::{Bench, OVERHEAD};
+use crate::trials::bench::Bench;
+use crate::trials::incident::{RunCost, affordable_reruns, search_budgets};
 use crate::trials::progress::Progress;
 use clock::Duration;
 use model::{Loaded, Set, Template};
 
-/// The budget of a search, in runs of its screen and within these bounds of events: once a fix is known, and at most.
-const USUAL_BUDGET: (u64, [u64; 2]) = (120, [2_000_000, 5_000_000]);
-const MOST_BUDGET: (u64, [u64; 2]) = (500, [10_000_000, 60_000_000]);
 /// The most changes that are confirmed after each widening of a search.
 const MAX_CONFIRMED: usize = 6;
 /// The same for the policies that are not enough, of which one is shown beside fixes that add capacity.
 const MAX_POLICIES: usize = 2;
-/// Actions during an outage are tried in runs of fewer events.
-const MAX_EVENTS_OF_AN_OUTAGE: u64 = 500_000;
-/// A changed model may take so many times today's events.
-pub(super) const EXPLODES: u64 = 8;
 /// The topics under which fixes appear as they are confirmed.
 const TOPICS: [&str; MAX_FIXES] = ["fix 1", "fix 2", "fix 3"];
 
@@ -100,7 +94,7 @@ pub fn diagnose_and_cure(
         &mut record,
         (&bench, loaded),
         run,
-        reruns::affordable(run),
+        affordable_reruns(run),
     )
     .and_then(|()| decision.map_or_else(decide, Ok))
     .and_then(|decision| question.answer(decision, &diagnosis, &mut ranking, &mut record));
@@ -137,11 +131,7 @@ impl Question<'_> {
     /// False if no fix is needed. After an error, the ranking has what was confirmed until then.
     fn answer(
         &self,
-        Decision {
-            bench,
-            today,
-            judgement,
-        }: Decision<'_>,
+        Decision { bench, today }: Decision<'_>,
         diagnosis: &Diagnosis,
         ranking: &mut Ranking,
         record: &mut CureSearch,
@@ -152,9 +142,9 @@ impl Question<'_> {
             },
             model,
         ) = (*self, &self.loaded.model);
-        let events = (run.events / u64::from(run.replications.max(1))).max(1);
+        let (cost, judgement) = (RunCost::of(run), &today.judgement);
 
-        record.replications = today.runs.len() as u32;
+        record.replications = today.replications();
         record.has_objectives = !objectives_of(model).is_empty();
         let Some(worst) = judgement
             .shown()
@@ -165,7 +155,7 @@ impl Question<'_> {
             return Ok(false);
         };
         let (capped, metric, harm) = (
-            bench.capped(EXPLODES * events),
+            bench.capped(cost.cap()),
             worst.objective.key(),
             judgement.harm(),
         );
@@ -174,9 +164,8 @@ impl Question<'_> {
             loaded,
             file,
             today,
-            judgement,
             warnings: KnownWarnings::of(loaded),
-            events,
+            cost,
         };
         let (leads, mut cases) = (
             Leads::of_diagnosis(diagnosis, run),
@@ -198,8 +187,9 @@ impl Question<'_> {
         {
             screen = Screen::whole(
                 &capped,
+                model,
                 (metric, harm),
-                (4 * screen.seeds()).min(seeds(events).0),
+                cost.more_screen_seeds(screen.today.replications()),
             )?;
             found = self.search(
                 (&trial, &screen, &mut cases),
@@ -212,7 +202,7 @@ impl Question<'_> {
         complete(&found, ranking, record, |found| {
             trial.confirm(found, &screen, &mut cases)
         })?;
-        if events < MAX_EVENTS_OF_AN_OUTAGE {
+        if cost.is_cheap() {
             record.recoveries = outage::recoveries(&trial, run, &leads)?;
         } else if !run.causes.events.is_empty() {
             record.warnings.push(
@@ -241,9 +231,7 @@ impl Question<'_> {
                 .iter()
                 .all(|ids| ids.contains(&lever.id.to_string()))
         };
-        let each = screen.events() + OVERHEAD * u64::from(screen.seeds());
-        let [usual, most] = [USUAL_BUDGET, MOST_BUDGET]
-            .map(|(runs, [least, most])| (runs * each).clamp(least, most));
+        let [usual, most] = search_budgets(&screen.today);
         let mut search = Search::new(
             (trial.bench, self.loaded),
             leads,

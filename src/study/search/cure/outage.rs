@@ -6,11 +6,14 @@ use super::trial::Trial;
 use crate::StudyError;
 use crate::measure::explain::{Recovery, explain};
 use crate::measure::key::Figure;
-use crate::measure::objectives::Judgement;
+use crate::measure::wanted::Wanted;
 use crate::record::RunRecord;
 use crate::search::advice::settings;
 use crate::search::catalogue::yaml;
 use crate::trials::baseline::TOLERANCE;
+use crate::trials::conditions::Conditions;
+use crate::trials::effort::Effort;
+use crate::trials::outage::Outage;
 use clock::{Duration, Instant};
 use itertools::Itertools;
 use model::{FaultKind, Loaded, Model, Occurrence, Place, Set, Source, Variable, VariableScope};
@@ -23,51 +26,43 @@ const SERVICES: usize = 3;
 /// So many messages at the end of a run may be an outage.
 const BACKLOG: f64 = 20.0;
 
-/// An action is given up after the first number of replications, and confirmed by at most the second.
-const REPLICATIONS: (u32, u32) = (1, 8);
-
-/// What a changed model does.
-struct Rerun {
-    holds: bool,
-    /// The share of all requests that fail.
-    failed: f64,
-}
-
-/// `None` if the changes are not valid, or the run does not finish. What holds gets all replications of a confirmation, as a few
-/// may all miss a relapse, and anything else the `least`.
-fn rerun(
-    Trial { bench, .. }: &Trial<'_>,
-    sets: &[Set],
-    least: u32,
-) -> Result<Option<Rerun>, StudyError> {
-    let Some(model) = bench.model(sets) else {
-        return Ok(None);
-    };
-    let mut variant = bench.variant(model, 0)?;
-    let holds = |it: &Judgement| it.only(|it| !it.is_idle()).holds();
-    let mut judgement = bench.confirm(&mut variant, (least, least), |_, _| false)?;
-    if holds(&judgement) {
-        judgement = bench.confirm(&mut variant, (REPLICATIONS.1, REPLICATIONS.1), |_, _| false)?;
-    }
-    if !variant.is_finished() && !sets.is_empty() {
-        return Ok(None);
-    }
-    Ok(Some(Rerun {
-        holds: holds(&judgement),
-        failed: 1.0 - variant.share(Figure::Availability).unwrap_or(1.0),
-    }))
-}
-
-/// The actions that end an outage which would last to the end of the run, without failing more requests in all.
-///
-/// The outage counts from the start of its failures or from the last fault, whichever is later. An action comes after a tenth
-/// of it, and the objectives must hold from its last fifth on, for half as long as it is.
+/// The actions that end an outage which would last beyond the end of the run, without failing more requests in all.
 pub(super) fn recoveries(
     trial: &Trial<'_>,
     run: &RunRecord,
     leads: &Leads,
 ) -> Result<Vec<Recovery>, StudyError> {
-    let loaded = trial.loaded;
+    let (loaded, mut found) = (trial.loaded, Vec::new());
+    let Some(outage) = outage(loaded, run) else {
+        return Ok(found);
+    };
+    let bench = trial.bench.measuring(Wanted::USERS);
+    if outage.recovery(&bench, &[], Effort::SPOT_CHECK)?.is_some() {
+        return Ok(found);
+    }
+    let availability = |sets: &[Set]| {
+        let outcome = bench.test(sets, &Conditions::default(), Effort::ONCE)?;
+        Ok::<_, StudyError>(outcome.and_then(|outcome| outcome.variant.share(Figure::Availability)))
+    };
+    let least = availability(&[])?.map(|today| today - TOLERANCE);
+    let (at, until) = outage.action();
+    let actions = actions(loaded, leads, &at.to_string(), &until.to_string());
+    for (words, action) in actions.into_iter().chain(repairs(&loaded.model, at)) {
+        if let Some(time) = outage.recovery(&bench, &action, Effort::CONFIRM_FIX)?
+            && availability(&action)? >= least
+        {
+            let seconds = time.as_secs_f64().ceil().max(1.0);
+            found.push(Recovery {
+                change: format!("{words}; the system then recovers within {seconds} s"),
+                settings: settings(&[action, outage.conditions().sets()].concat()),
+            });
+        }
+    }
+    Ok(found)
+}
+
+/// When the trouble of a run has begun; `None` if it was there from the start.
+fn outage(loaded: &Loaded, run: &RunRecord) -> Option<Outage> {
     let burst = explain(run).bursts.into_iter().max_by_key(|it| it.failed);
     let ends = loaded.model.faults.iter().filter_map(|it| match it.when {
         Occurrence::Once { at, lasts } => Some(
@@ -102,43 +97,11 @@ pub(super) fn recoveries(
     let start = ends
         .filter(|it| *it < run.simulated_s)
         .fold(began.unwrap_or(0.0), f64::max);
-    let after =
-        |share: f64| Duration::from_secs((start + share * (run.simulated_s - start)).ceil() as u64);
-    let time = |share| after(share).to_string();
-    let judged = vec![
-        Set::new("run.warmup", time(0.8)),
-        Set::new("run.duration", time(1.3)),
-    ];
-
-    let mut found = Vec::new();
-    let holds =
-        |sets: &[Set]| rerun(trial, sets, REPLICATIONS.0).map(|it| it.is_some_and(|it| it.holds));
-    let failed =
-        |sets: &[Set]| rerun(trial, sets, REPLICATIONS.0).map(|it| it.map_or(1.0, |it| it.failed));
-    if start == 0.0 || rerun(trial, &judged, REPLICATIONS.1 / 2)?.is_none_or(|it| it.holds) {
-        return Ok(found);
-    }
-    let today = failed(&[])?;
-    let actions = actions(loaded, leads, &time(0.1), &time(0.6));
-    for (words, action) in actions
-        .into_iter()
-        .chain(repairs(&loaded.model, after(0.1)))
-    {
-        let sets = [&action[..], &judged].concat();
-        if holds(&sets)? && failed(&action)? <= today + TOLERANCE {
-            let change = format!(
-                "{words} (on average over {} seeds, the SLOs are met from {} to {} of a longer run; other times were not judged)",
-                REPLICATIONS.1,
-                time(0.8),
-                time(1.3)
-            );
-            found.push(Recovery {
-                change,
-                settings: settings(&sets),
-            });
-        }
-    }
-    Ok(found)
+    (start > 0.0).then(|| Outage {
+        onset_s: began.unwrap_or(start),
+        start_s: start,
+        end_s: run.simulated_s,
+    })
 }
 
 /// Ends each fault that lasts beyond a time, and is no surge.

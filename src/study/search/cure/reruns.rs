@@ -2,7 +2,6 @@
 //! its root causes name.
 
 use super::change::listed;
-use super::fixes::EXPLODES;
 use crate::StudyError;
 use crate::measure::causes::event_label;
 use crate::measure::explain::diagnosis::{Diagnosis, Incident, Trigger};
@@ -15,16 +14,12 @@ use crate::record::mechanism::Mechanism;
 use crate::record::{RunRecord, edge};
 use crate::trials::baseline::DEFAULT_AVAILABILITY;
 use crate::trials::bench::Bench;
+use crate::trials::incident::{MIN_RERUNS, RunCost};
 use crate::trials::progress::Progress;
 use crate::trials::run::{Options, run_with_profile};
 use itertools::Itertools;
 use model::internal::{timeline, without_faults};
 use model::{Loaded, Model, Set, Template};
-
-/// The reruns without a search for fixes, which then takes at most three times as long as the run; and those with one.
-const RERUNS: (usize, usize) = (2, 10);
-/// Beyond the first, reruns are made while they have fewer events than this in all: about half a minute of one core.
-const MAX_RERUN_EVENTS: u64 = 80_000_000;
 
 /// An event or a setting, and the changes that leave it out.
 struct Candidate {
@@ -32,11 +27,6 @@ struct Candidate {
     path: String,
     removal: Vec<Set>,
     start_s: f64,
-}
-
-/// How many reruns a search for fixes makes.
-pub(super) fn affordable(run: &RunRecord) -> usize {
-    ((MAX_RERUN_EVENTS / run.events.max(1)) as usize).clamp(RERUNS.0, RERUNS.1)
 }
 
 /// The same run with a profile, if it lacks one that its diagnosis needs: it is of an older version, or the fastest event loop
@@ -81,7 +71,7 @@ pub fn confirm_triggers(
         &mut CureSearch::default(),
         (&bench, loaded),
         run,
-        RERUNS.0,
+        MIN_RERUNS,
     ) {
         Err(StudyError::Stopped) => diagnosis.notes.push(progress.why_stopped()),
         other => other?,
@@ -101,7 +91,7 @@ pub(super) fn leave_out(
         return Ok(());
     }
     let bursts = explain_with(run, diagnosis).bursts;
-    let mut bench = bench.capped(EXPLODES * run.events / u64::from(run.replications.max(1)));
+    let mut bench = bench.capped(RunCost::of(run).cap());
     bench.options.seed = Some(run.seed);
     let singles = candidates(diagnosis, &loaded.model);
     let unchecked = singles.len().saturating_sub(most);

@@ -1,61 +1,66 @@
 //! The short run on which a search tries its candidates: the incidents of a model, without the quiet time around them.
 
 use super::leads::Leads;
-use super::search::Outcome;
-use super::trade_offs::{measured, wanted};
+use super::search;
+use super::trade_offs::measured;
 use crate::StudyError;
 use crate::measure::explain::diagnosis::{Diagnosis, Reason, Symptom};
 use crate::measure::explain::incidents::diagnose;
 use crate::measure::key::MetricKey;
 use crate::record::RunRecord;
-use crate::trials::bench::{Bench, SEARCHING};
-use crate::trials::variant::Variant;
+use crate::trials::bench::Bench;
+use crate::trials::conditions::Conditions;
+use crate::trials::effort::Effort;
+use crate::trials::incident::{RunCost, screen_efforts};
+use crate::trials::outcome::Outcome;
+use crate::trials::times::Times;
+use clock::Duration;
 use itertools::Itertools;
 use model::internal::{Action, Event, EventId, has_action, timeline};
 use model::{LatencyQuantile, Model, QuantileLimits, Set};
-use std::ops::Range;
 
-/// A run of so many events is short enough. A steady one is cut to that length, and a shorter one is repeated up to it.
-const EVENTS_PER_TRIAL: f64 = 150_000.0;
-/// The most seeds of a candidate; the second number if the first seeds miss a rare failure.
-const MAX_SEEDS: (u32, u32) = (2, 16);
 /// The seconds that are kept before an event and after an incident, so that queues and breakers are as they would be.
 const MARGINS_S: (f64, f64) = (5.0, 5.0);
-/// A steady run keeps at least so many seconds after its warm-up.
-const MIN_STEADY_S: f64 = 20.0;
 /// A run that would keep more than this share of its length is not cut.
 const MAX_KEPT_SHARE: f64 = 0.7;
 
 /// How a run is shortened.
 #[derive(Clone, PartialEq, Debug, Default)]
 struct Cut {
-    sets: Vec<Set>,
+    conditions: Conditions,
     /// If quiet time is left out: the share of the measured time that is kept.
     kept: Option<f64>,
+    /// Whether today's run misses an SLO for a time.
+    is_slow: bool,
 }
 
 /// A short run, and today's results in it.
 pub(super) struct Screen<'a> {
     bench: Bench<'a>,
     cut: Cut,
-    seeds: Range<u32>,
-    today: Option<Variant<'a>>,
+    effort: Effort,
+    pub(super) today: Outcome<'a>,
     /// The metric of the SLO that is missed by most.
     metric: MetricKey<'a>,
-    /// Whether today's run misses an SLO for a time.
-    is_slow: bool,
 }
 
 impl<'a> Screen<'a> {
     /// The whole run, on at least so many seeds that show at least half of the `harm`.
     pub(super) fn whole(
         bench: &Bench<'a>,
+        model: &Model,
         (metric, harm): (MetricKey<'a>, f64),
         seeds: u32,
     ) -> Result<Self, StudyError> {
-        let mut screen = Self::new(bench, Cut::default(), metric);
-        screen.choose_seeds(seeds, harm)?;
-        Ok(screen)
+        let mut efforts = screen_efforts(seeds).peekable();
+        loop {
+            let (effort, accepts_any) = efforts.next().expect("the last effort is accepted");
+            let screen = Self::new(bench, (Cut::default(), model.clone()), effort, metric)?;
+            let own = screen.today.judgement.harm();
+            if own >= harm / 2.0 || accepts_any && own > 0.0 || efforts.peek().is_none() {
+                return Ok(screen);
+            }
+        }
     }
 
     /// The incidents of a run, if they have the same root cause without the rest of it; else the whole run.
@@ -65,99 +70,77 @@ impl<'a> Screen<'a> {
         (run, diagnosis): (&RunRecord, &Diagnosis),
         (metric, harm): (MetricKey<'a>, f64),
     ) -> Result<Self, StudyError> {
-        let events = run.events as f64 / f64::from(run.replications.max(1));
-        let seeds = ((EVENTS_PER_TRIAL / 2.0 / events) as u32).clamp(1, MAX_SEEDS.0);
-        if let Some(cut) = cut(model, diagnosis, run.warmup_s, events) {
-            let mut screen = Self::new(bench, cut, metric);
-            screen.is_slow = (diagnosis.incidents.iter())
-                .any(|incident| incident.symptom == Symptom::Slow && incident.misses_slo);
-            let short = screen.record(&[])?.map(|record| diagnose(&record));
-            if short.is_some_and(|short| {
-                root_causes(diagnosis)
-                    .take(1)
-                    .all(|root| root_causes(&short).contains(&root))
-            }) && screen.try_seeds(SEARCHING..SEARCHING + 1)? >= harm / 2.0
+        let cost = RunCost::of(run);
+        if let Some(cut) = cut(model, diagnosis, run.warmup_s, cost)
+            && let Some(short) = cut.model(bench, &[])
+        {
+            let own = diagnose(&bench.record(&short, Some(1))?);
+            if root_causes(diagnosis)
+                .take(1)
+                .all(|root| root_causes(&own).contains(&root))
             {
-                return Ok(screen);
+                let screen = Self::new(bench, (cut, short), Effort::SCREEN, metric)?;
+                if screen.today.judgement.harm() >= harm / 2.0 {
+                    return Ok(screen);
+                }
             }
         }
-        Self::whole(bench, (metric, harm), seeds)
+        Self::whole(bench, model, (metric, harm), cost.screen_seeds())
     }
 
-    fn new(bench: &Bench<'a>, cut: Cut, metric: MetricKey<'a>) -> Self {
+    fn new(
+        bench: &Bench<'a>,
+        (cut, model): (Cut, Model),
+        effort: Effort,
+        metric: MetricKey<'a>,
+    ) -> Result<Self, StudyError> {
         let mut bench = bench.clone();
         bench.baseline.left_out = cut.kept.map_or(0.0, |kept| 1.0 - kept);
-        Self {
+        Ok(Self {
+            today: bench.test_model(model, &cut.conditions, effort)?,
             bench,
             cut,
-            seeds: 0..0,
-            today: None,
+            effort,
             metric,
-            is_slow: true,
-        }
-    }
-
-    pub(super) fn seeds(&self) -> u32 {
-        self.seeds.len() as u32
-    }
-
-    /// The events of one candidate at one amount.
-    pub(super) fn events(&self) -> u64 {
-        self.today.as_ref().map_or(0, Variant::events)
+        })
     }
 
     /// `None` if the model is not valid with these changes.
-    pub(super) fn outcome(&self, sets: &[Set]) -> Result<Option<Outcome>, StudyError> {
-        let changed = (!sets.is_empty())
-            .then(|| self.run(sets, self.seeds.clone()))
-            .transpose()?;
-        let variant = changed.as_ref().unwrap_or(&self.today);
-        Ok(variant
-            .as_ref()
-            .zip(self.today.as_ref())
-            .map(|(variant, today)| Outcome {
-                harm: self.bench.judge(variant).harm(),
-                burden: measured(today, variant)
-                    .iter()
-                    .map(|trade_off| trade_off.burden)
-                    .sum(),
-                metric: variant.mean(self.metric),
-            }))
+    pub(super) fn outcome(&self, sets: &[Set]) -> Result<Option<search::Outcome>, StudyError> {
+        let score = |changed: &Outcome<'_>| {
+            let trade_offs = measured(&self.today.variant, &changed.variant);
+            search::Outcome {
+                harm: changed.judgement.harm(),
+                burden: trade_offs.iter().map(|trade_off| trade_off.burden).sum(),
+                metric: changed.variant.mean(self.metric),
+            }
+        };
+        if sets.is_empty() {
+            return Ok(Some(score(&self.today)));
+        }
+        Ok(self.test(sets, self.effort)?.as_ref().map(score))
     }
 
     pub(super) fn leads(&self, sets: &[Set]) -> Result<Option<Leads>, StudyError> {
-        Ok(self.record(sets)?.map(|record| Leads::of(&record)))
+        let leads = |model| Ok(Leads::of(&self.bench.record(&model, Some(1))?));
+        self.cut.model(&self.bench, sets).map(leads).transpose()
     }
 
-    /// The bench that judges its runs.
-    pub(super) fn bench(&self) -> &Bench<'a> {
-        &self.bench
-    }
-
-    pub(super) fn run(
+    pub(super) fn test(
         &self,
         sets: &[Set],
-        seeds: Range<u32>,
-    ) -> Result<Option<Variant<'a>>, StudyError> {
-        let Some(model) = self.model(sets) else {
-            return Ok(None);
-        };
-        let wanted = wanted(&model);
-        let mut variant = self.bench.variant_of(model, seeds.start, wanted)?;
-        self.bench.run([&mut variant], seeds.len() as u32, None)?;
-        Ok(Some(variant))
+        effort: Effort,
+    ) -> Result<Option<Outcome<'a>>, StudyError> {
+        let test = |model| self.bench.test_model(model, &self.cut.conditions, effort);
+        self.cut.model(&self.bench, sets).map(test).transpose()
     }
+}
 
-    fn record(&self, sets: &[Set]) -> Result<Option<RunRecord>, StudyError> {
-        self.model(sets)
-            .map(|model| self.bench.record(&model, Some(1)))
-            .transpose()
-    }
-
+impl Cut {
     /// The short model, with SLOs that allow as many bad requests as those of the whole run do.
-    fn model(&self, sets: &[Set]) -> Option<Model> {
-        let mut model = self.bench.model(&[&self.cut.sets, sets].concat())?;
-        if let Some(kept) = self.cut.kept {
+    fn model(&self, bench: &Bench<'_>, sets: &[Set]) -> Option<Model> {
+        let mut model = bench.model(&[&self.conditions.sets(), sets].concat())?;
+        if let Some(kept) = self.kept {
             let slo = &mut model.slo;
             let own = slo
                 .workloads
@@ -178,28 +161,6 @@ impl<'a> Screen<'a> {
             }
         }
         Some(model)
-    }
-
-    /// Returns today's harm on these seeds.
-    fn try_seeds(&mut self, seeds: Range<u32>) -> Result<f64, StudyError> {
-        (self.today, self.seeds) = (self.run(&[], seeds.clone())?, seeds);
-        Ok(self
-            .today
-            .as_ref()
-            .map_or(0.0, |today| self.bench.judge(today).harm()))
-    }
-
-    /// Takes more seeds if failures are rare. From four on any harm will do, as every candidate runs on all of them.
-    fn choose_seeds(&mut self, mut count: u32, harm: f64) -> Result<(), StudyError> {
-        loop {
-            for first in (0..4).map(|block| SEARCHING + block * count) {
-                let own = self.try_seeds(first..first + count)?;
-                if own >= harm / 2.0 || count >= 4 && own > 0.0 || count >= MAX_SEEDS.1 {
-                    return Ok(());
-                }
-            }
-            count *= 4;
-        }
     }
 }
 
@@ -251,24 +212,24 @@ fn has_slow_state(model: &Model) -> bool {
 }
 
 /// `None` if the run is short enough, or little of it can be left out.
-fn cut(model: &Model, diagnosis: &Diagnosis, warmup_s: f64, events: f64) -> Option<Cut> {
+fn cut(model: &Model, diagnosis: &Diagnosis, warmup_s: f64, cost: RunCost) -> Option<Cut> {
     let (whole_s, timeline) = (model.run.duration.as_secs_f64(), timeline(model));
-    let seconds = |time: f64| format!("{}s", (time * 1e3).round() / 1e3);
-    let run = |warmup_s: f64, end_s: f64| {
-        [
-            Set::new("run.warmup", seconds(warmup_s)),
-            Set::new("run.duration", seconds(end_s)),
-        ]
+    let time = |seconds: f64| Duration::from_millis((seconds * 1e3).round() as u64);
+    let is_slow = (diagnosis.incidents.iter())
+        .any(|incident| incident.symptom == Symptom::Slow && incident.misses_slo);
+    let to = |times: Times, moved, kept| {
+        let saves_enough = times.duration <= model.run.duration.mul_f64(MAX_KEPT_SHARE);
+        (saves_enough && times.warmup < times.duration).then(|| Cut {
+            conditions: Conditions::of(moved).lasting(times),
+            kept,
+            is_slow,
+        })
     };
-    if events <= EVENTS_PER_TRIAL {
+    if cost.fits_a_screen() {
         return None;
     }
     if timeline.is_empty() {
-        let end_s = (warmup_s + (whole_s * EVENTS_PER_TRIAL / events).max(MIN_STEADY_S)).ceil();
-        return (end_s <= MAX_KEPT_SHARE * whole_s).then(|| Cut {
-            sets: run(warmup_s, end_s).to_vec(),
-            kept: None,
-        });
+        return to(cost.steady_screen(model, time(warmup_s)), Vec::new(), None);
     }
     let missing = diagnosis
         .incidents
@@ -321,7 +282,7 @@ fn cut(model: &Model, diagnosis: &Diagnosis, warmup_s: f64, events: f64) -> Opti
         }
         sets.push(Set::new(
             format!("{}.at", event.path),
-            seconds(start_s - removed_s),
+            time(start_s - removed_s).to_string(),
         ));
     }
     let ends = incidents
@@ -329,9 +290,8 @@ fn cut(model: &Model, diagnosis: &Diagnosis, warmup_s: f64, events: f64) -> Opti
         .map(|[_, to]| *to)
         .chain(timeline.iter().map(end_of));
     let end_s = (ends.fold(0.0, f64::max) + MARGINS_S.1).min(whole_s) - removed_s;
-    sets.extend(run(short_warmup_s, end_s));
     let kept = Some((end_s - short_warmup_s) / (whole_s - warmup_s));
-    (short_warmup_s < end_s && end_s <= MAX_KEPT_SHARE * whole_s).then_some(Cut { sets, kept })
+    to(Times::given(time(short_warmup_s), time(end_s)), sets, kept)
 }
 
 #[cfg(test)]
@@ -352,12 +312,15 @@ faults: [{at: 200s, for: 10s, errors: {service: app, ratio: 100%}}, {at: 60s, fo
         );
         let diagnosis =
             diagnose(&crate::run(&model, &Options::default(), &Progress::new()).unwrap());
-        let Cut { sets, kept } = cut(&model, &diagnosis, 20.0, 1e6).unwrap();
+        let Cut {
+            conditions, kept, ..
+        } = cut(&model, &diagnosis, 20.0, RunCost(1_000_000)).unwrap();
+        let sets = conditions.sets();
         let expected = [
             "faults.1.at=5s",
             "faults.0.at=25s",
-            "run.warmup=5s",
             "run.duration=40s",
+            "run.warmup=5s",
         ];
         assert_eq!(Vec::from_iter(sets.iter().map(Set::to_string)), expected);
         assert_eq!(kept, Some(35.0 / 280.0));

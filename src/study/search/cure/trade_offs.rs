@@ -3,8 +3,6 @@
 use super::change::Change;
 use super::changes::values_within;
 use super::price;
-use crate::measure::metrics::Metric;
-use crate::measure::wanted::Wanted;
 use crate::record::edge;
 use crate::search::overlap;
 use crate::trials::baseline::{TOLERANCE, regressions};
@@ -26,26 +24,6 @@ pub(crate) struct TradeOff {
     /// On the scale of `price`.
     pub(crate) burden: f64,
     pub(crate) words: String,
-}
-
-/// The metrics that the checks read.
-pub(super) fn wanted(model: &Model) -> Wanted {
-    let limited = model
-        .services
-        .iter()
-        .filter(|service| service.memory.is_some());
-    let kills = limited.map(|service| format!("services.{}.memory.kills", service.name));
-    let all = (!model.deployments.is_empty()).then(|| Metric::of(model, &Wanted::ALL));
-    let rollouts = all
-        .into_iter()
-        .flatten()
-        .map(|metric| metric.name)
-        .filter(|name| is_rollout(name));
-    Wanted::RESOURCES.and(
-        Vec::from_iter(kills.chain(rollouts))
-            .iter()
-            .map(String::as_str),
-    )
 }
 
 /// Whether a metric tells if a release reaches all instances.

@@ -7,32 +7,26 @@ use super::ladder::HELPS;
 use super::price::{self, Hardware};
 use super::screen::Screen;
 use super::search::Found;
-use super::trade_offs::{self, SERIOUS, Scaling, TradeOff, stops_a_release, wanted};
+use super::trade_offs::{self, SERIOUS, Scaling, TradeOff, stops_a_release};
 use crate::StudyError;
 use crate::measure::explain::{Cure, CuredFigure, Price};
 use crate::measure::key::Figure;
 use crate::measure::metrics::Unit;
 use crate::measure::objectives::{Judged, Judgement, Objective, Verdict};
+use crate::measure::wanted::Wanted;
 use crate::search::advice::{Advice, ModelFile};
 use crate::search::assumptions::try_ends;
 use crate::trials::baseline::{Cascade, KnownWarnings, TOLERANCE, Worse, regressions};
-use crate::trials::bench::{Bench, OVERHEAD};
+use crate::trials::bench::Bench;
+use crate::trials::conditions::Conditions;
+use crate::trials::effort::Effort;
+use crate::trials::incident::{EVENTS_OF_ASSUMPTIONS, RunCost};
+use crate::trials::outcome::Outcome;
 use crate::trials::variant::Variant;
 use itertools::Itertools;
 use model::{Loaded, Set};
 use stats::Summary;
 
-/// A change gets at least so many events on fresh seeds, since a few seeds may all miss a bad case. While its verdict is unclear it
-/// gets up to the second number.
-const EVENTS_OF_A_CONFIRMATION: (u64, u64) = (500_000, 3_000_000);
-/// The bounds of those two numbers of seeds. With two seeds, a 95 % interval is three times as wide as with three.
-const SEEDS: [(u64, u64); 2] = [(3, 12), (6, 32)];
-/// A model of fewer events is also run for longer, with this share of the usual events of such a test.
-const LONGER_RUN: (u64, f64) = (100_000, 0.1);
-/// A longer run that takes more events has exploded, as a loop of messages does.
-const MAX_EVENTS_OF_A_LONGER_RUN: u64 = 2_000_000;
-/// The events for other assumed values.
-const EVENTS_OF_ASSUMPTIONS: u64 = 1_000_000;
 /// If fresh seeds need more than those of the search, so many larger amounts are tried.
 const MAX_CLIMBS: usize = 3;
 /// With this margin, or in a long run, a larger amount is not worth the certainty that it may bring.
@@ -65,41 +59,27 @@ pub(super) struct Trial<'a> {
     pub(super) bench: &'a Bench<'a>,
     pub(super) loaded: &'a Loaded,
     pub(super) file: ModelFile<'a>,
-    pub(super) today: Variant<'a>,
-    pub(super) judgement: Judgement,
+    pub(super) today: Outcome<'a>,
     pub(super) warnings: KnownWarnings,
-    /// Those of one of today's runs.
-    pub(super) events: u64,
+    pub(super) cost: RunCost,
 }
 
 /// The whole runs of a change.
 struct Tested<'a> {
     change: Change,
-    variant: Variant<'a>,
-    judgement: Judgement,
+    outcome: Outcome<'a>,
     /// Why it may only put the failure off.
     fails_later: Option<String>,
 }
 
 impl Tested<'_> {
     fn holds(&self) -> bool {
-        self.judgement.holds() && self.fails_later.is_none()
+        self.outcome.judgement.holds() && self.fails_later.is_none()
     }
 
     fn is_sure(&self) -> bool {
-        self.holds() && is_sure(&self.judgement)
+        self.holds() && is_sure(&self.outcome.judgement)
     }
-}
-
-/// The least and the most seeds of a confirmation, for runs of so many events.
-pub(super) fn seeds(events: u64) -> (u32, u32) {
-    let count = |budget: u64, (least, most): (u64, u64)| {
-        (budget / (events + OVERHEAD)).clamp(least, most) as u32
-    };
-    (
-        count(EVENTS_OF_A_CONFIRMATION.0, SEEDS[0]),
-        count(EVENTS_OF_A_CONFIRMATION.1, SEEDS[1]),
-    )
 }
 
 fn is_sure(judgement: &Judgement) -> bool {
@@ -117,14 +97,12 @@ impl<'a> Trial<'a> {
         let Some(tested) = self.best_amount(found)? else {
             return Ok(Err("the runs have far more events than today's"));
         };
-        let Tested {
-            change, variant, ..
-        } = &tested;
+        let (change, variant) = (&tested.change, &tested.outcome.variant);
         if let Some(why) = self.objection(&tested) {
             return Ok(Err(why));
         }
         let hardware = Hardware::between(self.loaded, &variant.model, &change.sharing_cores());
-        let mut trade_offs = trade_offs::measured(&self.today, variant);
+        let mut trade_offs = trade_offs::measured(&self.today.variant, variant);
         trade_offs.extend(trade_offs::unseen(self.loaded, change, &variant.model));
         // To save runs, a change that only adds hardware is not tested under the common faults.
         if !(hardware.size > 0.0 && change.levers().all(|lever| lever.is_resource)) {
@@ -173,13 +151,11 @@ impl<'a> Trial<'a> {
     fn objection(
         &self,
         Tested {
-            change,
-            variant,
-            judgement,
-            ..
+            change, outcome, ..
         }: &Tested<'_>,
     ) -> Option<Dropped> {
-        let pairs = || self.judgement.beside(judgement);
+        let (variant, judgement) = (&outcome.variant, &outcome.judgement);
+        let pairs = || self.today.judgement.beside(judgement);
         let has_stated_miss = pairs().any(|(before, _)| !before.is_implied && before.margin < 0.0);
         let is_closer = pairs().any(|(before, after)| {
             before.is_implied != has_stated_miss
@@ -201,24 +177,23 @@ impl<'a> Trial<'a> {
         });
         let cuts_starts = (change.levers()).any(|lever| matches!(&lever.id, Id::Raise(key) | Id::Lower(key) if key == "startup.timeout"));
         // A workload that matters less may be shed, and an SLO for lost messages says how many may go.
-        let drops_work =
-            regressions(&self.today, variant, TOLERANCE)
-                .iter()
-                .any(|worse| match worse.kind {
-                    Worse::LostMessages => variant.model.slo.losses.messages.is_empty(),
-                    kind => matches!(
-                        kind,
-                        Worse::WrongOrders | Worse::UnfinishedRequests | Worse::UnhandledMessages
-                    ),
-                });
+        let drops_work = regressions(&self.today.variant, variant, TOLERANCE)
+            .iter()
+            .any(|worse| match worse.kind {
+                Worse::LostMessages => variant.model.slo.losses.messages.is_empty(),
+                kind => matches!(
+                    kind,
+                    Worse::WrongOrders | Worse::UnfinishedRequests | Worse::UnhandledMessages
+                ),
+            });
         // If no user is told of a call that is left out, it is work that silently stays undone.
-        let [old, new] = [&self.today, variant].map(|runs| runs.share(Figure::Degraded));
+        let [old, new] = [&self.today.variant, variant].map(|runs| runs.share(Figure::Degraded));
         let drops_work = drops_work || change.hides() && new <= old;
         if !judgement.holds()
-            && (judgement.harm() > HELPS * self.judgement.harm() || is_broken || !is_closer)
+            && (judgement.harm() > HELPS * self.today.judgement.harm() || is_broken || !is_closer)
         {
             Some("no stated SLO comes closer on fresh seeds, or another one gets worse")
-        } else if cuts_starts && stops_a_release(&self.today, variant) {
+        } else if cuts_starts && stops_a_release(&self.today.variant, variant) {
             Some("a release cannot finish")
         } else {
             drops_work.then_some("more work is lost or left undone")
@@ -234,11 +209,12 @@ impl<'a> Trial<'a> {
             };
             let is_better = |best: &Tested<'_>| {
                 (tested.holds(), tested.is_sure()) > (best.holds(), best.is_sure())
-                    || tested.judgement.harm() < HELPS * best.judgement.harm()
+                    || tested.outcome.judgement.harm() < HELPS * best.outcome.judgement.harm()
             };
-            let is_costly = self.events > EVENTS_OF_A_CONFIRMATION.0;
+            let is_costly = !self.cost.is_cheap();
             let is_last = tested.is_sure()
-                || tested.holds() && (is_costly || tested.judgement.margin() >= AMPLE_MARGIN);
+                || tested.holds()
+                    && (is_costly || tested.outcome.judgement.margin() >= AMPLE_MARGIN);
             if !best.as_ref().is_none_or(is_better) {
                 break;
             }
@@ -254,51 +230,47 @@ impl<'a> Trial<'a> {
     fn test(&self, change: Change, is_enough: bool) -> Result<Option<Tested<'a>>, StudyError> {
         let changed = self.bench.loaded(&change.sets());
         let is_clean = changed.is_none_or(|changed| self.warnings.added_in(&changed).is_none());
-        let Some(model) = self.bench.model(&change.sets()).filter(|_| is_clean) else {
-            return Ok(None);
-        };
-        let wanted = wanted(&model).with_cascade(true);
-        let mut variant = self.bench.variant_of(model, 0, wanted)?;
-        let (least, most) = seeds(self.events);
-        let counts = if is_enough {
-            (least, most)
-        } else {
-            (self.today.runs.len().min(least as usize) as u32, most)
-        };
-        let judgement = self
-            .bench
-            .confirm(&mut variant, counts, |judgement, _| !judgement.holds())?;
-        if !variant.is_finished() {
+        if !is_clean {
             return Ok(None);
         }
-        let longer = (self.events < LONGER_RUN.0).then(|| {
-            self.bench
-                .capped(MAX_EVENTS_OF_A_LONGER_RUN)
-                .prolong_within(&variant, &judgement, LONGER_RUN.1)
-        });
-        let fails_later = longer.transpose()?.flatten().and_then(|(long, judgement)| {
-            // The limits of the baseline only fit a run of the model's own length.
-            let judgement = judgement.only(|judged| !judged.is_limit());
-            let worst = judgement
-                .shown()
-                .into_iter()
-                .next()
-                .filter(|_| !judgement.holds())?;
-            let how = if worst.verdict == Verdict::Missed {
-                "is missed"
-            } else {
-                "is in doubt"
-            };
-            Some(format!(
-                "it may only put the failure off: `{}` {how} in a run of {}",
-                worst.objective.metric(),
-                long.model.run.duration
-            ))
-        });
+        let mut effort = Effort::CONFIRM_FIX.at_cost(self.cost.0);
+        if !is_enough {
+            effort = effort.starting_with(
+                self.today
+                    .replications()
+                    .min(effort.replications(self.cost.0).0),
+            );
+        }
+        let bench = self.bench.measuring(Wanted::RESOURCES.with_cascade(true));
+        let outcome = bench.test(&change.sets(), &Conditions::default(), effort)?;
+        let Some(outcome) = outcome.filter(|outcome| outcome.variant.is_finished()) else {
+            return Ok(None);
+        };
+        let fails_later = self
+            .cost
+            .test_longer(self.bench, &outcome)?
+            .and_then(|long| {
+                // The limits of the baseline only fit a run of the model's own length.
+                let judgement = long.judgement.only(|judged| !judged.is_limit());
+                let worst = judgement
+                    .shown()
+                    .into_iter()
+                    .next()
+                    .filter(|_| !judgement.holds())?;
+                let how = if worst.verdict == Verdict::Missed {
+                    "is missed"
+                } else {
+                    "is in doubt"
+                };
+                Some(format!(
+                    "it may only put the failure off: `{}` {how} in a run of {}",
+                    worst.objective.metric(),
+                    long.variant.model.run.duration
+                ))
+            });
         Ok(Some(Tested {
             change,
-            variant,
-            judgement,
+            outcome,
             fails_later,
         }))
     }
@@ -309,20 +281,15 @@ impl<'a> Trial<'a> {
         mut price: Price,
         screen: &Screen<'_>,
     ) -> Result<Cure, StudyError> {
-        let Tested {
-            change,
-            variant,
-            judgement,
-            fails_later,
-        } = tested;
+        let (change, fails_later) = (&tested.change, &tested.fails_later);
+        let (variant, judgement) = (&tested.outcome.variant, &tested.outcome.judgement);
         let slowed = [change.sets_without_luck(), vec![slower(self.loaded)]].concat();
-        let count = seeds(screen.events() / u64::from(screen.seeds())).0.min(3);
         let slowed = tested
             .holds()
-            .then(|| screen.run(&slowed, 0..count))
+            .then(|| screen.test(&slowed, Effort::SPOT_CHECK))
             .transpose()?
             .flatten();
-        let slowed = slowed.map(|variant| screen.bench().judge(&variant));
+        let slowed = slowed.map(|outcome| outcome.judgement);
         let figure = |(before, after): (&Judged, &Judged)| {
             (before.is_shown() || after.is_shown()).then(|| CuredFigure {
                 objective: after.one.objective.clone(),
@@ -334,12 +301,12 @@ impl<'a> Trial<'a> {
                 is_unchanged: before.margin < 0.0 && self.is_unchanged(variant, after),
             })
         };
-        let Scaling { instances, nodes } = Scaling::between(&self.today, variant);
+        let Scaling { instances, nodes } = Scaling::between(&self.today.variant, variant);
         if instances > 0.0 || nodes.round() as u32 > price.nodes {
             price.instances += instances.round().max(instances.min(1.0).ceil()) as u32;
             (price.nodes, price.cost) = (price.nodes.max(nodes.round() as u32), None);
         }
-        let [before, after] = [&self.today, variant].map(Cascade::of);
+        let [before, after] = [&self.today.variant, variant].map(Cascade::of);
         let ends_cascade = before.exists() && !after.exists();
         let has_slos = judgement.each.iter().any(|judged| !judged.is_implied);
         let keeps_its_promise = |harder: &Variant<'_>| {
@@ -374,6 +341,7 @@ impl<'a> Trial<'a> {
             fails_slower: slowed.is_some_and(|judgement| judgement.verdict == Verdict::Missed),
             hides: change.hides(),
             figures: self
+                .today
                 .judgement
                 .beside(judgement)
                 .filter_map(figure)
@@ -388,7 +356,12 @@ impl<'a> Trial<'a> {
     /// later ones other draws.
     fn is_unchanged(&self, changed: &Variant<'_>, after: &Judged) -> bool {
         let key = after.one.objective.key();
-        let pairs = self.today.values(key).into_iter().zip(changed.values(key));
+        let pairs = self
+            .today
+            .variant
+            .values(key)
+            .into_iter()
+            .zip(changed.values(key));
         let differences: Option<Summary> = pairs.map(|(old, new)| Some(new? - old?)).collect();
         after.margin < 0.0
             && differences.is_some_and(|all| all.mean().map(f64::abs) <= all.half_width(CONFIDENCE))

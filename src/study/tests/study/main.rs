@@ -4,5 +4,6 @@ mod common_random_numbers;
 mod diagnosis;
 mod figures;
 mod meaning;
+mod names;
 mod rooms;
 mod traces;

@@ -32,7 +32,7 @@ const CONFINED: [(&[&str], &[&str]); 2] = [
 ];
 
 /// The paths and texts of the sources below a path, without tests.
-fn sources(path: &str) -> Vec<(String, String)> {
+pub(crate) fn sources(path: &str) -> Vec<(String, String)> {
     let full = Path::new(env!("CARGO_MANIFEST_DIR")).join(path);
     if path.ends_with("/tests") || path.ends_with("/tests.rs") {
         return Vec::new();

@@ -1,0 +1,32 @@
+//! Reads the sources: no search builds the name of a metric, or decides by one. They use `MetricKey`.
+
+use crate::rooms::sources;
+use stormglass_study::internal::Figure;
+
+/// Whether a line has a text such as `"{name}.issued"` or `".availability"`. Keys of the model's `slo` look alike.
+fn names_a_metric(line: &str) -> bool {
+    let mut texts = line.split('"').skip(1).step_by(2);
+    texts.any(|text| {
+        let mut endings = text.match_indices('.').map(|(dot, _)| &text[dot + 1..]);
+        let is_name =
+            !text.contains(' ') && !text.starts_with("slo.") && !text.starts_with("workloads.");
+        is_name && endings.any(|ending| ending == "{figure}" || Figure::named(ending).is_some())
+    })
+}
+
+#[test]
+fn no_search_spells_the_name_of_a_metric() {
+    let mut found = Vec::new();
+    for (path, text) in ["trials", "search"].into_iter().flat_map(sources) {
+        let lines = text.lines().filter(|line| names_a_metric(line));
+        found.extend(lines.map(|line| format!("{path}: {}", line.trim())));
+    }
+    assert!(found.is_empty(), "{found:#?}");
+}
+
+#[test]
+fn names_are_told_from_paths_of_the_model() {
+    assert!(names_a_metric(r#"format!("queues.{name}.delay.p99")"#));
+    assert!(names_a_metric(r#"name.ends_with(".availability")"#));
+    assert!(!names_a_metric(r#"format!("services.{name}.workers")"#));
+}

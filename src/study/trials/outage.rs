@@ -1,0 +1,85 @@
+//! Tests whether a system recovers after a person has acted on an outage.
+
+use crate::StudyError;
+use crate::measure::cascade::{subjects, windows_before};
+use crate::measure::schedule::Schedule;
+use crate::trials::bench::Bench;
+use crate::trials::conditions::Conditions;
+use crate::trials::effort::Effort;
+use crate::trials::evaluate::evaluate;
+use crate::trials::simulator::Simulator;
+use crate::trials::times::Times;
+use clock::{Duration, Instant};
+use cluster::EndReason;
+use model::Set;
+
+/// An action comes after the first share of an outage. One that has to be taken back lasts until the second.
+const ACTION: (f64, f64) = (0.1, 0.6);
+/// The run is measured between these shares of the outage, so that it shows what follows the action, and a relapse.
+const MEASURED: (f64, f64) = (0.8, 1.3);
+
+/// An outage that lasts to the end of a run.
+pub(crate) struct Outage {
+    /// When its harm begins.
+    pub(crate) onset_s: f64,
+    /// The same, or the last fault if that is later.
+    pub(crate) start_s: f64,
+    pub(crate) end_s: f64,
+}
+
+impl Outage {
+    /// When an action is taken, and when it is taken back.
+    pub(crate) fn action(&self) -> (Duration, Duration) {
+        (self.after(ACTION.0), self.after(ACTION.1))
+    }
+
+    pub(crate) fn conditions(&self) -> Conditions {
+        Conditions::default().lasting(Times::given(self.after(MEASURED.0), self.after(MEASURED.1)))
+    }
+
+    /// The longest time from an action until all workloads and queues have recovered. `None` if one of them does not in
+    /// some replication, or if the action is not valid.
+    pub(crate) fn recovery(
+        &self,
+        bench: &Bench<'_>,
+        action: &[Set],
+        effort: Effort,
+    ) -> Result<Option<Duration>, StudyError> {
+        let Some(model) = bench.model(&[action, &self.conditions().sets()].concat()) else {
+            return Ok(None);
+        };
+        let schedule = Schedule::of(&model, self.after(MEASURED.0));
+        let before = windows_before(
+            Instant::ZERO + Duration::from_secs_f64(self.onset_s),
+            &schedule,
+        );
+        let span = (Instant::ZERO + self.action().0, schedule.end);
+        let run = |replications| {
+            let mut simulator =
+                Simulator::new(&model, &bench.options, bench.progress, schedule.clone());
+            simulator.windowed.resources = false;
+            let runs = evaluate(&[(simulator, replications)], &|_, simulated, own| {
+                bench.count(simulated.ended.events, simulated.violations.len() as u64);
+                let times = subjects(&model, &own.windows, &before)
+                    .map(|(health, rows)| health.recovery(&rows, schedule.window, span));
+                let time = (simulated.ended.reason == EndReason::Finished).then(|| longest(times));
+                Some((time.flatten(), simulated.ended.events))
+            });
+            bench.progress.go_on().map(|()| runs.concat())
+        };
+        // Most actions do not help, which the first replication shows.
+        let mut runs = run(0..1)?;
+        if let [(Some(_), events)] = runs[..] {
+            runs.extend(run(1..effort.replications(events).0)?);
+        }
+        Ok(longest(runs.into_iter().map(|(time, _)| time)))
+    }
+
+    fn after(&self, share: f64) -> Duration {
+        Duration::from_secs_f64((self.start_s + share * (self.end_s - self.start_s)).ceil())
+    }
+}
+
+fn longest(mut times: impl Iterator<Item = Option<Duration>>) -> Option<Duration> {
+    times.try_fold(Duration::ZERO, |longest, time| Some(longest.max(time?)))
+}
