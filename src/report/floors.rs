@@ -3,16 +3,8 @@
 use std::fs;
 use std::path::Path;
 
-/// What commands share, lowest first. Every other module is a command. `compare/sentences` has the words for metrics and
-/// for differences.
-const FLOORS: [&str; 6] = [
-    "units",
-    "style",
-    "words",
-    "compare/sentences",
-    "media",
-    "sections",
-];
+/// What commands share, lowest first. Every other module is a command.
+const FLOORS: [&str; 5] = ["units", "style", "words", "media", "sections"];
 
 /// The commands that are built on others.
 const BUILT_ON: [(&str, &[&str]); 6] = [
@@ -29,10 +21,7 @@ const EXEMPT: [&str; 5] = ["lib", "examples", "fixture", "floors", "tests"];
 
 /// The floor or the command to which a module or an item belongs.
 fn owner(path: &str) -> &str {
-    let floor = FLOORS
-        .into_iter()
-        .find(|floor| Path::new(path).starts_with(floor));
-    floor.unwrap_or_else(|| path.split('/').next().unwrap())
+    path.split('/').next().unwrap()
 }
 
 /// A re-export of the crate's root is on no floor, so nothing may use it.

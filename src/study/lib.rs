@@ -74,7 +74,14 @@ pub mod internal {
     };
     pub use crate::search::cure::internal::*;
     pub use crate::search::sweep::engine::check_metrics;
+    pub use crate::search::sweep::ranking::SweepRanking;
     pub use crate::search::tune::policies::tune_policies;
+    pub use crate::trials::ranking::{Criterion, Lead, Rationale};
+
+    /// Why the answer of `tune` is first. Each setting is given by its labels.
+    pub fn decision_of(record: &crate::tune::Tune) -> Option<&Rationale<Vec<Option<String>>>> {
+        record.decision.as_ref()
+    }
 
     /// The explanation of a run and its diagnosis, for the work of one of them.
     pub fn explain_and_diagnose(

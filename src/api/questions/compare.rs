@@ -83,6 +83,7 @@ impl CompareRequest {
         check_names(&wanted)?;
         let of_model = Some(loaded[0].model.run.replications).filter(|n| *n > 1);
         let replications = self.replications.or(of_model).unwrap_or(REPLICATIONS);
+        let may_add = self.replications.or(of_model).is_none() && self.precision.is_none();
         let plan = ComparePlan {
             seed: self.seed,
             replications,
@@ -106,7 +107,8 @@ impl CompareRequest {
                     model: loaded.model,
                 });
             }
-            let (mut record, ranking) = Ranking::with_comparison(&settings, &plan, progress)?;
+            let (mut record, ranking) =
+                Ranking::with_comparison(&settings, &plan, may_add, progress)?;
             let search = || of_comparison(&assumed, &record, progress);
             let ranges = ranges(&assumed, self.as_assumed, progress, search);
             record.set_assumptions(ranges);

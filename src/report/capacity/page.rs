@@ -1,11 +1,11 @@
 //! The document of a capacity: the answer for the system as it is and for each loss, then the curves.
 
 use super::chart;
-use crate::compare::sentences::Amount;
 use crate::media::chart::plot::ValueFormat;
 use crate::media::document::{Cell, Document, Media, Role, Table};
 use crate::media::html::About;
 use crate::style::{Style, Tone, verdict_mark};
+use crate::units::amount::Amount;
 use crate::units::interval::half_width;
 use crate::units::{
     self, availability, figure, joined, load, load_between, load_so_far, milliseconds,

@@ -2,14 +2,15 @@
 
 pub(crate) mod chart;
 
-use crate::compare::sentences::{Amount, from_to, metric};
 use crate::media::chart::Chart;
 use crate::media::data::DataTable;
 use crate::media::document::{Document, Media, Table};
 use crate::media::html::About;
 use crate::media::{Error, File};
 use crate::style::{Style, Tone};
+use crate::units::amount::Amount;
 use crate::units::{figure, joined, listed, only_if, plural};
+use crate::words::metric::{from_to, metric};
 use study::change::{Change, ChangeCase, ChangeOutcome, ChangedFigure};
 
 /// The most cases of each outcome that a summary shows.

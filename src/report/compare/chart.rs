@@ -2,13 +2,15 @@
 //! percentage points cannot share one; zero is in the middle of each.
 
 use super::changes;
-use super::sentences::{Amount, is_doubtful, is_significant, metric, scale, several, with_unit};
+use super::sentences::{is_doubtful, is_significant, several};
 use crate::media::Error;
 use crate::media::chart::picture::{Body, Column, Interval, Picture};
 use crate::media::chart::plot::{Axis, Color, measure};
 use crate::media::chart::round::{decimals, multiples, round_step};
 use crate::media::chart::{Chart, slide};
+use crate::units::amount::{Amount, scale, with_unit};
 use crate::units::{listed, only_if};
+use crate::words::metric::metric;
 use crate::words::slo::missing;
 use itertools::Itertools;
 use study::Unit;

@@ -1,12 +1,13 @@
 //! The title of a change. It follows from what users get, and from the objectives; counters within the system do not count.
 
 use super::sentences::{
-    consistency, effect_size, from_to, harm, is_doubtful, is_load, is_significant, metric, several,
+    effect_size, is_consistency, is_doubtful, is_implied, is_load, is_significant, key, several,
 };
 use crate::style::Tone;
 use crate::units::listed;
+use crate::words::metric::{from_to, metric};
 use study::compare::{Comparison, Difference, SettingRecord, Verdict};
-use study::is_of_workload;
+use study::internal::{Figure, Kind};
 use study::objectives::Verdict::{Met, Missed};
 
 /// The title of a setting.
@@ -27,12 +28,14 @@ pub(crate) fn overall<'r>(record: &'r Comparison, setting: &SettingRecord) -> Ov
             .filter(|d| d.setting == setting.name),
     );
     let affects_users = |d: &Difference| {
-        let is_delay = d.metric.starts_with("queues.") && d.metric.contains(".delay.")
-            || d.metric.starts_with("orders.completion.");
-        is_of_workload(&d.metric)
-            || harm(&d.metric).is_some()
-            || consistency(&d.metric).is_some()
-            || is_delay
+        let key = key(d);
+        key.kind == Kind::Workload
+            || key.harm().is_some()
+            || is_consistency(key.figure)
+            || matches!(
+                key.figure,
+                Figure::Delay(_) | Figure::Completion(_) | Figure::LostWork
+            )
     };
     // If no compared metric affects users, the title is based on all of them.
     let only_counters = !all.iter().any(|d| affects_users(d));
@@ -41,17 +44,20 @@ pub(crate) fn overall<'r>(record: &'r Comparison, setting: &SettingRecord) -> Ov
             .copied()
             .filter(|d| affects_users(d) || only_counters),
     );
-    let with = |verdict| {
-        let all = counted
-            .iter()
-            .copied()
-            .filter(move |d| d.verdict == verdict);
-        Vec::from_iter(all.filter(|d| !is_doubtful(record, d) && !is_load(record, d)))
-    };
+    let with =
+        |verdict| {
+            let all = counted
+                .iter()
+                .copied()
+                .filter(move |d| d.verdict == verdict);
+            Vec::from_iter(all.filter(|d| {
+                !is_doubtful(record, d) && !is_load(record, d) && !is_implied(record, d)
+            }))
+        };
     let (gains, losses) = (with(Verdict::Better), with(Verdict::Worse));
     let [before, now] =
         [&record.settings[0], setting].map(|it| Some(it.objectives.as_ref()?.verdict));
-    let is_latency = |d: &Difference| d.metric.contains(".latency.");
+    let is_latency = |d: &Difference| matches!(key(d).figure, Figure::Latency(_));
     // A higher latency does not cancel other gains as long as it meets its objective.
     let is_worth_it = gains.iter().any(|d| !is_latency(d))
         && losses
@@ -59,7 +65,7 @@ pub(crate) fn overall<'r>(record: &'r Comparison, setting: &SettingRecord) -> Ov
             .all(|d| is_latency(d) && meets_latency_objectives(setting, d));
     // The share of runs that recover often goes from none to all, which would outweigh what users notice.
     let weight = |d: &Difference| {
-        if d.metric.ends_with(".recovered") {
+        if key(d).figure == Figure::Recovered {
             0.0
         } else {
             effect_size(d)
@@ -119,10 +125,11 @@ pub(crate) fn overall<'r>(record: &'r Comparison, setting: &SettingRecord) -> Ov
 
 /// Whether the workload of a latency has objectives for its latencies, and meets them.
 fn meets_latency_objectives(setting: &SettingRecord, latency: &Difference) -> bool {
-    let (stem, _) = latency.metric.rsplit_once('.').unwrap_or_default();
     let all = setting.objectives.iter().flat_map(|of| &of.objectives);
     let mut own = all
-        .filter(|it| it.objective.metric().starts_with(stem))
+        .filter(|slo| {
+            slo.objective.workload == key(latency).component && slo.objective.unit == latency.unit
+        })
         .peekable();
     own.peek().is_some() && own.all(|it| it.verdict == Met)
 }

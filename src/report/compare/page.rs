@@ -2,16 +2,17 @@
 
 use super::chart;
 use super::overall::{Overall, overall};
-use super::sentences::cascade;
 use super::sentences::{
-    consistency, effect_size, is_doubtful, is_load, is_significant, metric, p_value, repeated_call,
-    several, signed, verdict,
+    effect_size, is_consistency, is_doubtful, is_implied, is_load, is_significant, key, p_value,
+    repeated_call, several, signed, verdict,
 };
 use crate::media::document::{Cell, Document, Media, Table};
 use crate::media::html::About;
 use crate::style::{Style, Tone, verdict_mark};
 use crate::units::{NOTHING, bound, figure, plural, seconds, three_digits};
+use crate::words::metric::metric;
 use study::compare::{Comparison, Difference, SettingRecord, Verdict};
+use study::internal::{Figure, Kind};
 use study::objectives::{self, ObjectiveVerdict};
 
 /// With more settings than this, a summary has their verdicts only; the figures are in the files.
@@ -98,9 +99,11 @@ pub(crate) fn with_opening(
         if (record.differences.iter()).any(|d| repeated_call(&d.metric).is_some()) {
             doc.note("caller->callee: attempts per call");
         }
-        if record.differences.iter().any(|it| {
-            it.metric.ends_with(".lost") && it.metric.starts_with("queues.") && is_significant(it)
-        }) {
+        if record
+            .differences
+            .iter()
+            .any(|it| key(it).harm() == Some(objectives::Harm::Lost) && is_significant(it))
+        {
             doc.note(&format!("delay: {}", crate::words::slo::LOST_MESSAGES));
         }
         let runs = plural(record.replications.into(), "replication");
@@ -152,10 +155,18 @@ fn differences<'r>(record: &'r Comparison, of: &SettingRecord) -> Vec<&'r Differ
 pub(super) fn by_importance<'r>(record: &'r Comparison, of: &SettingRecord) -> Vec<&'r Difference> {
     let mut sorted = differences(record, of);
     let is_main = |d: &Difference| {
-        repeated_call(&d.metric).is_none()
-            && consistency(&d.metric).is_none()
-            && cascade(&d.metric, false).is_none()
+        let key = key(d);
+        key.kind != Kind::Cascade
+            && !is_consistency(key.figure)
+            && !matches!(
+                key.figure,
+                Figure::Amplification
+                    | Figure::Recovered
+                    | Figure::TimeToRecover
+                    | Figure::LostWork
+            )
     };
+    sorted.retain(|d| !is_implied(record, d));
     if sorted.iter().any(|d| is_main(d)) {
         sorted.retain(|d| is_significant(d) || is_main(d));
     }

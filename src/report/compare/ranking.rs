@@ -1,9 +1,7 @@
 //! A comparison as one table of ranked settings, with the one to take and what that costs.
 
 use super::page::{by_importance, changes, compare_document, mark, pairs, warnings, with_opening};
-use super::sentences::{
-    cascade, harm, is_load, is_significant, metric, repeated_call, several, verdict,
-};
+use super::sentences::{is_load, is_significant, repeated_call, several, verdict};
 use super::{chart, over_time};
 use crate::media::chart::slide;
 use crate::media::data::DataTable;
@@ -11,12 +9,16 @@ use crate::media::document::{Cell, Document, Media, Table};
 use crate::media::{Error, File};
 use crate::style::{Tone, verdict_mark};
 use crate::units::only_if;
-use crate::units::{figure, listed, plural, quoted, recovered_of, recovery_time};
+use crate::units::{figure, listed, plural, recovered_of, recovery_time};
+use crate::words::metric::metric;
+use crate::words::ranking::reasons;
 use crate::words::shorten::broken;
 use itertools::Itertools;
 use std::collections::BTreeMap;
 use study::Better;
 use study::compare::{Comparison, Difference, SettingRecord, Verdict};
+use study::internal::Statistic;
+use study::internal::{Figure, Kind, MetricKey};
 use study::internal::{RankedSetting, Ranking};
 use study::objectives::Verdict as Slos;
 
@@ -195,39 +197,20 @@ impl Ranked<'_> {
         }
         let costs = listed(costs, MAX_EFFECTS, "; ")
             .unwrap_or_else(|| "no compared metric gets worse".to_owned());
-        let ties = ranking.settings[1..]
-            .iter()
-            .filter(|other| other.rank == best.rank)
-            .map(|other| &other.name);
-        let gains = |own: &SettingRecord| {
-            listed(
-                effects(own, |d| d.verdict == Verdict::Better),
-                MAX_EFFECTS,
-                "; ",
-            )
-        };
-        let forgone = || {
-            let next = self.recorded(ranking.settings.get(1)?);
-            Some(format!(
-                "cost: it forgoes the gains of `{}`: {}",
-                next.name,
-                gains(next)?
-            ))
-        };
+        let gains = listed(
+            effects(own, |d| d.verdict == Verdict::Better),
+            MAX_EFFECTS,
+            "; ",
+        );
         let details = [
             listed(changes(own, baseline), 2, "; ").map(|changes| format!("change: {changes}")),
-            gains(own).map(|gains| format!("gain: {gains}")),
-            if own.name == baseline.name {
-                forgone()
-            } else {
-                Some(format!("cost: {costs}"))
-            },
-            quoted(ties, MAX_EFFECTS)
-                .map(|names| format!("as good, as far as these runs show: {names}")),
+            gains.map(|gains| format!("gain: {gains}")),
+            (own.name != baseline.name).then(|| format!("cost: {costs}")),
         ];
+        let reasons = reasons(&ranking.decision.map(|name| format!("`{name}`")));
         doc.verdict(
             (tone, format!("{verb} `{}`{slos}", own.name)),
-            &Vec::from_iter(details.into_iter().flatten()),
+            &Vec::from_iter(reasons.chain(details.into_iter().flatten())),
         );
     }
 
@@ -371,6 +354,8 @@ fn mean(setting: &RankedSetting, metric: &str) -> Option<f64> {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Place {
     Availability,
+    LostWork,
+    Degraded,
     TailLatency,
     Recovery,
     Spread,
@@ -380,14 +365,20 @@ pub(crate) enum Place {
 }
 
 pub(crate) fn place(metric: &str) -> Place {
-    match metric.rsplit('.').next().unwrap_or_default() {
-        "availability" | "goodput" => Place::Availability,
-        "p99" => Place::TailLatency,
-        "p50" | "throughput" => Place::Detail,
-        _ if repeated_call(metric).is_some() => Place::Detail,
-        "time_to_recover" | "recovered" => Place::Recovery,
-        _ if cascade(metric, false).is_some() => Place::Spread,
-        _ if harm(metric).is_some() => Place::Harm,
+    let Some(key) = MetricKey::parse(metric) else {
+        return Place::Other;
+    };
+    match key.figure {
+        Figure::Availability | Figure::Goodput => Place::Availability,
+        Figure::LostWork => Place::LostWork,
+        Figure::Degraded => Place::Degraded,
+        Figure::Latency(Statistic::P99)
+        | Figure::Delay(Statistic::P99)
+        | Figure::Completion(Statistic::P99) => Place::TailLatency,
+        Figure::TimeToRecover | Figure::Recovered => Place::Recovery,
+        _ if key.kind == Kind::Cascade => Place::Spread,
+        Figure::Latency(_) | Figure::Throughput | Figure::Amplification => Place::Detail,
+        _ if key.harm().is_some() => Place::Harm,
         _ => Place::Other,
     }
 }

@@ -1,219 +1,64 @@
 //! A difference in words, in the units that people use for it. The verdict itself comes from the record.
 
-use crate::units::{NOTHING, figure};
+use crate::units::NOTHING;
+use crate::units::amount::Amount;
+use crate::words::metric::{before_and_after, metric};
 use itertools::Itertools;
 use study::compare::{Comparison, Difference, Verdict};
-use study::objectives::Harm;
-use study::{Better, Unit, is_of_workload};
+use study::internal::{Figure, Kind, MetricKey};
+use study::{Better, Unit};
 
-/// A difference as people write it: `0.31 ± 0.04` `points`.
-pub(crate) struct Amount {
-    /// Both rounded to the precision of the half-width, in the unit below.
-    difference: String,
-    half: Option<String>,
-    pub(crate) unit: &'static str,
+/// Only a result of another version can have a metric that is unknown here. It counts as a detail of a service.
+pub(super) fn key(d: &Difference) -> MetricKey<'_> {
+    MetricKey::parse(&d.metric).unwrap_or(Kind::Service.key(&d.metric, Figure::Other("unknown")))
 }
 
-/// The factor from a record's unit to the one that suits a difference of this size, and that unit's name.
-pub(crate) fn scale(unit: Unit, size: f64) -> (f64, &'static str) {
-    match unit {
-        Unit::Ratio => (100.0, "points"),
-        Unit::PerSecond => (1.0, "/s"),
-        Unit::Count => (1.0, ""),
-        Unit::Milliseconds if size >= 1000.0 => (1e-3, "s"),
-        Unit::Milliseconds if size > 0.0 && size < 0.1 => (1e3, "µs"),
-        Unit::Milliseconds => (1.0, "ms"),
-    }
+/// The differences of the same setting and component, each with its figure.
+pub(super) fn beside<'r>(
+    record: &'r Comparison,
+    d: &'r Difference,
+) -> impl Iterator<Item = (Figure, &'r Difference)> {
+    let (own, all) = (key(d), record.differences.iter());
+    all.filter(|other| other.setting == d.setting)
+        .filter_map(move |other| {
+            let key = key(other);
+            (key.with(own.figure) == own).then_some((key.figure, other))
+        })
 }
 
-impl Amount {
-    /// An amount from a difference and its half-width.
-    pub(crate) fn of(unit: Unit, difference: f64, half: Option<f64>) -> Self {
-        let half = half.filter(|half| half.is_finite());
-        let (scale, unit) = scale(unit, difference.abs().max(half.unwrap_or(0.0)));
-        let difference = difference * scale;
-        let half = half.map(|half| half * scale);
-        let places = match half.filter(|half| *half > 0.0) {
-            Some(half) => decimals(half, difference.abs() < 2.0 * half),
-            None => decimals(difference / 10.0, false),
-        };
-        let rounded = format!("{difference:.places$}");
-
-        Self {
-            // A difference that is rounded to zero has no direction.
-            difference: if is_zero(&rounded) {
-                rounded.trim_start_matches('-').to_owned()
-            } else {
-                rounded
-            },
-            half: half.map(|half| format!("{half:.places$}")),
-            unit,
-        }
-    }
-
-    /// `0.31 ± 0.04 points`, without a sign, for sentences that state the direction.
-    pub(crate) fn size(&self) -> String {
-        let size = self.difference.trim_start_matches('-');
-        self.with_unit(size)
-    }
-
-    /// `+0.31 ± 0.04 points`.
-    pub(crate) fn signed(&self) -> String {
-        if self.difference.starts_with('-') || is_zero(&self.difference) {
-            self.with_unit(&self.difference)
-        } else {
-            format!("+{}", self.size())
-        }
-    }
-
-    fn with_unit(&self, number: &str) -> String {
-        let half = self.half.as_ref();
-        let half = half.map_or_else(String::new, |half| format!(" ± {half}"));
-        with_unit(&format!("{number}{half}"), self.unit)
-    }
+/// Whether a metric shows what the protocol of a transaction costs in consistency.
+pub(super) fn is_consistency(figure: Figure) -> bool {
+    matches!(
+        figure,
+        Figure::Anomalies
+            | Figure::Compensations
+            | Figure::LongestHalfDone
+            | Figure::LongestInDoubt
+    )
 }
 
-fn is_zero(number: &str) -> bool {
-    number.chars().all(|letter| "-0.".contains(letter))
-}
-
-/// `3 ms`, `3/s`.
-pub(crate) fn with_unit(number: &str, unit: &str) -> String {
-    let gap = if matches!(unit, "" | "/s") { "" } else { " " };
-    format!("{number}{gap}{unit}")
-}
-
-/// The number of decimals that shows one digit of a half-width; two digits if the first is 1 or 2, or if `close`
-/// is set: a digit then decides on which side of zero the interval ends.
-fn decimals(half: f64, close: bool) -> usize {
-    let half = half.abs();
-    if half == 0.0 {
-        return 0;
-    }
-    let magnitude = half.log10().floor();
-    let lead = half / 10f64.powf(magnitude);
-    let digits = if lead < 2.95 || close { 1.0 } else { 0.0 };
-    (digits - magnitude).clamp(0.0, 6.0) as usize
-}
-
-/// A metric in words: `availability`, `p99`, or `p99 of admins` if there are several workloads. Other metrics
-/// keep their names.
-pub(crate) fn metric(name: &str, several: bool) -> String {
-    if let Some(call) = repeated_call(name) {
-        return format!("attempts per call {call}");
-    }
-    if let Some(words) = harm(name).or_else(|| cascade(name, several)) {
-        return words;
-    }
-    if let Some((what, step)) = consistency(name) {
-        return if several {
-            format!("{what} of {step}")
-        } else {
-            what.to_owned()
-        };
-    }
-    if let Some((queue, statistic)) = name
-        .strip_prefix("queues.")
-        .and_then(|rest| rest.split_once(".delay."))
-    {
-        return format!("{} delay of {queue}", statistic.replace('_', "."));
-    }
-    if let Some(statistic) = name.strip_prefix("orders.completion.") {
-        return format!("{} order completion", statistic.replace('_', "."));
-    }
-    if !is_of_workload(name) {
-        return name.to_owned();
-    }
-    const LATENCIES: [(&str, &str); 3] = [
-        (".latency.mean", "mean latency"),
-        (".latency.max", "longest latency"),
-        (".latency.p99_9", "p99.9"),
-    ];
-    const OTHERS: [&str; 4] = [".availability", ".goodput", ".throughput", ".degraded"];
-    let (workload, what) = if let Some((end, what)) = LATENCIES.iter().find(|l| name.ends_with(l.0))
-    {
-        (name.strip_suffix(end), (*what).to_owned())
-    } else if let Some((workload, quantile)) = name.rsplit_once(".latency.") {
-        (Some(workload), quantile.to_owned())
-    } else if let Some((workload, kind)) = name.rsplit_once(".failed.") {
-        (Some(workload), format!("failures by {kind}"))
-    } else if let Some(end) = OTHERS.iter().find(|end| name.ends_with(**end)) {
-        let what = match *end {
-            ".degraded" => "degraded responses",
-            other => &other[1..],
-        };
-        (name.strip_suffix(end), what.to_owned())
-    } else {
-        (None, name.to_owned())
-    };
-    match workload {
-        Some(workload) if several => format!("{what} of {workload}"),
-        _ => what,
-    }
-}
-
-/// `time to recover of users`, `collateral failures`; `None` for other metrics.
-pub(super) fn cascade(metric: &str, several: bool) -> Option<String> {
-    let (subject, figure) = metric.rsplit_once('.')?;
-    let of = subject
-        .strip_prefix("queues.")
-        .or(several.then_some(subject))
-        .map(|name| format!(" of {name}"))
-        .unwrap_or_default();
-    Some(match (subject, figure) {
-        ("cascade", "collateral") => "collateral failures".to_owned(),
-        ("cascade", "services") => "blast radius".to_owned(),
-        ("cascade", "amplification") => "load amplification".to_owned(),
-        (_, "time_to_recover") => format!("time to recover{of}"),
-        (_, "recovered") => format!("recovered runs{of}"),
-        _ => return None,
+/// Whether lost work or degraded responses only repeat what the sentence on the availability says.
+pub(super) fn is_implied(record: &Comparison, d: &Difference) -> bool {
+    beside(record, d).any(|(figure, other)| {
+        figure == Figure::Availability
+            && match key(d).figure {
+                Figure::LostWork => other.verdict == d.verdict,
+                Figure::Degraded => is_significant(other) && !degraded_part(other).is_empty(),
+                _ => false,
+            }
     })
-}
-
-/// `wrong orders`, `lost messages of mail`; `None` if the metric is no harm.
-pub(super) fn harm(metric: &str) -> Option<String> {
-    let (of, harm) = metric.rsplit_once('.')?;
-    let (kind, name) = of.split_once('.').unwrap_or(("", of));
-    Some(match (Harm::named(harm)?, kind) {
-        (Harm::Wrong, _) => "wrong orders".to_owned(),
-        (Harm::Lost, "queues") => format!("lost messages of {name}"),
-        (Harm::Stuck, "transactions") => format!("stuck transactions of {name}"),
-        (Harm::Hanging, _) => format!("hanging users of {name}"),
-        (Harm::Growth, _) => format!("the growth of the backlog of {name}"),
-        _ => return None,
-    })
-}
-
-/// What a metric says about consistency, and the transaction step that it is of; `None` for other metrics.
-pub(super) fn consistency(metric: &str) -> Option<(&str, &str)> {
-    let (step, key) = metric.strip_prefix("transactions.")?.rsplit_once('.')?;
-    let what = match key {
-        "anomalies" | "compensations" => key,
-        "longest_half_done" => "max time half done",
-        "longest_in_doubt" => "max time in doubt",
-        _ => return None,
-    };
-    Some((what, step))
 }
 
 /// Whether the metrics are of more than one workload, or more than one transaction step.
 pub(crate) fn several(record: &Comparison) -> bool {
-    let mut workloads: Vec<&str> = (record.differences.iter())
-        .filter(|d| is_of_workload(&d.metric))
-        .filter_map(|d| {
-            let cut = [".latency.", ".failed."]
-                .iter()
-                .find_map(|p| d.metric.rsplit_once(p));
-            cut.or_else(|| d.metric.rsplit_once('.'))
-                .map(|(workload, _)| workload)
-        })
-        .collect();
-    workloads.dedup();
-    let steps = record
-        .differences
-        .iter()
-        .filter_map(|difference| consistency(&difference.metric));
-    workloads.len() > 1 || !steps.map(|(_, step)| step).all_equal()
+    let keys = Vec::from_iter(record.differences.iter().unique_by(|d| &d.metric).map(key));
+    [Kind::Workload, Kind::Transaction].into_iter().any(|kind| {
+        !keys
+            .iter()
+            .filter(|key| key.kind == kind)
+            .map(|key| key.component)
+            .all_equal()
+    })
 }
 
 /// Whether a difference is more than chance.
@@ -226,9 +71,8 @@ pub(crate) fn is_significant(d: &Difference) -> bool {
 
 /// The call whose attempts a metric counts: `shop->bank.pay`.
 pub(crate) fn repeated_call(metric: &str) -> Option<&str> {
-    metric
-        .strip_prefix("calls.")?
-        .strip_suffix(".amplification")
+    let key = MetricKey::parse(metric)?;
+    ((key.kind, key.figure) == (Kind::Call, Figure::Amplification)).then_some(key.component)
 }
 
 /// Whether a verdict is not what it seems: a gain in availability that only degraded answers make, or a latency that
@@ -239,31 +83,26 @@ pub(crate) fn is_doubtful(record: &Comparison, d: &Difference) -> bool {
 
 /// Whether a throughput differs only as more or fewer requests are sent: availability and latency do not go with it.
 pub(super) fn is_load(record: &Comparison, d: &Difference) -> bool {
-    let Some(workload) = d.metric.strip_suffix("throughput") else {
-        return false;
-    };
-    let own = |figure: &'static str| {
-        record.differences.iter().filter(move |other| {
-            let rest = other.metric.strip_prefix(workload);
-            other.setting == d.setting && rest.is_some_and(|rest| rest.starts_with(figure))
-        })
-    };
     let relative = |d: &Difference| Some(d.mean? / d.baseline?);
-    let by_failures = own("availability").find_map(|it| Some(relative(it)? / relative(d)?));
-    by_failures.is_some_and(|part| part < 0.1) && own("latency.").all(|it| it.verdict != d.verdict)
+    let is_slight = |other| {
+        relative(other)
+            .zip(relative(d))
+            .is_some_and(|(part, all)| part / all < 0.1)
+    };
+    key(d).figure == Figure::Throughput
+        && beside(record, d)
+            .any(|(figure, other)| figure == Figure::Availability && is_slight(other))
+        && !beside(record, d).any(|(figure, other)| {
+            matches!(figure, Figure::Latency(_)) && other.verdict == d.verdict
+        })
 }
 
 /// Whether a latency is that of a setting in which more requests fail.
 fn has_fewer_successes(record: &Comparison, d: &Difference) -> bool {
-    let Some((workload, _)) = d.metric.rsplit_once(".latency.") else {
-        return false;
-    };
-    let availability = format!("{workload}.availability");
-    record.differences.iter().any(|other| {
-        other.setting == d.setting
-            && other.metric == availability
-            && other.verdict == Verdict::Worse
-    })
+    matches!(key(d).figure, Figure::Latency(_))
+        && beside(record, d).any(|(figure, other)| {
+            figure == Figure::Availability && other.verdict == Verdict::Worse
+        })
 }
 
 /// The verdict on one difference of a comparison, and what has to be known about it.
@@ -302,18 +141,6 @@ pub(super) fn sentence(d: &Difference, several: bool) -> String {
             )
         }
     }
-}
-
-/// Each has the digits that tell it from the other.
-fn before_and_after(unit: Unit, old: f64, new: f64) -> [String; 2] {
-    [figure(old, unit, Some(new)), figure(new, unit, Some(old))]
-}
-
-/// `availability rises from 83.4 % to 100 %`.
-pub(crate) fn from_to(what: &str, unit: Unit, old: f64, new: f64) -> String {
-    let verb = if new > old { "rises" } else { "falls" };
-    let [from, to] = before_and_after(unit, old, new);
-    format!("{what} {verb} from {from} to {to}")
 }
 
 /// How large a difference is, on one scale for all units: the logarithm of the factor by which the metric changes. For

@@ -1,7 +1,9 @@
-use super::sentences::{Amount, metric, sentence};
+use super::sentences::sentence;
 use super::{compare_files, compare_page};
 use crate::media::chart::slide::tests::labels;
 use crate::style::Style;
+use crate::units::amount::Amount;
+use crate::words::metric::metric;
 use study::compare::{Comparison, Correction, Difference, FullAnswers, SettingRecord, Verdict};
 use study::objectives::{self, Compliance};
 use study::{Better, Unit};

@@ -1,9 +1,10 @@
 //! How a result depends on the assumptions of its model, in words: for the terminal and for reports.
 
-use crate::compare::sentences::{Amount, metric};
 use crate::media::document::{Document, Media, Role};
 use crate::style::{Style, Tone};
+use crate::units::amount::Amount;
 use crate::units::{NOTHING, figure, listed, load, only_if, plural};
+use crate::words::metric::metric;
 use maud::Markup;
 use study::assumptions::{AssumedValue, Dependence, FigureRange, Ranges, Subject, Threshold};
 use study::capacity::{Capacity, Case};

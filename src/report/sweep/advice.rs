@@ -1,16 +1,17 @@
 //! Which setting of a sweep to take, in words.
 
 use super::names::Names;
-use super::ranking::{Criterion, Ranking, Setting, objectives};
+use super::{Ranking, objectives};
 use crate::media::document::Document;
 use crate::style::Tone;
 use crate::units::{self, figure, only_if, percent, required};
+use crate::words::ranking::reasons;
 use crate::words::search::metric;
 use itertools::Itertools;
+use study::internal::{Figure, MetricKey};
 use study::objectives::Verdict;
-use study::record::Estimate;
+use study::shell_line;
 use study::sweep::{Outline, SweepRecord};
-use study::{is_of_workload, shell_line};
 
 /// The largest number of settings, conditions or objectives that a sentence names.
 const MAX_NAMED: usize = 3;
@@ -45,21 +46,20 @@ pub(super) fn write(
         sweep.set(best),
         sweep.misses(best),
         sweep.meets(best),
-        sweep.as_good(best),
         sweep.unwatched(best),
     ];
-    let details = Vec::from_iter(details.into_iter().flatten());
+    let reasons = reasons(&ranking.decision.map(|cell| sweep.name(*cell)));
+    let details = Vec::from_iter(reasons.chain(details.into_iter().flatten()));
     doc.verdict(sweep.headline(best), &details);
 }
 
 impl Sweep<'_> {
-    fn headline(&self, best: &Setting) -> (Tone, String) {
-        let name = self.name(best);
-        if let Criterion::Figure(at, _) = self.ranking.by {
-            let metric = &self.record.figures[at].name;
+    fn headline(&self, best: &[usize]) -> (Tone, String) {
+        let name = self.name(best[0]);
+        if !self.ranking.has_slos {
             return (
                 Tone::Plain,
-                format!("{name} has the best {metric}; the model has no SLOs (`slo`) to choose by"),
+                format!("{name} ranks first; the model has no SLOs (`slo`) to choose by"),
             );
         }
         let axes = self.ranking.conditions.iter();
@@ -67,32 +67,46 @@ impl Sweep<'_> {
             "" => "the SLOs".to_owned(),
             conditions => format!("the SLOs at every {conditions}"),
         };
-        if best.missed > 0 {
-            return (
-                Tone::Bad,
-                format!("no setting meets {goal}; {name} comes closest"),
-            );
-        }
-        if best.unclear > 0 {
-            let text = format!(
-                "no setting is known to meet {goal}; {name} is the most likely to: more replications or longer runs settle it"
-            );
-            return (Tone::Warning, text);
-        }
         let all = &self.ranking.settings;
-        let has_unclear = all.iter().any(|one| one.missed == 0 && one.unclear > 0);
-        let known = only_if(has_unclear, "clearly ");
-        let met = all.iter().filter(|one| one.is_met()).count();
-        let reason = match (met, self.ranking.by) {
-            (1, _) => format!("no other setting {known}meets {goal}"),
-            (n, Criterion::Size) => {
-                format!("the smallest of the {n} settings that {known}meet {goal}")
-            }
-            (n, _) => {
-                format!("of the {n} settings that {known}meet {goal}, it leaves the most headroom")
-            }
-        };
-        (Tone::Good, format!("take {name}: {reason}"))
+        let met = all
+            .iter()
+            .filter(|setting| self.verdict(setting) == Verdict::Met)
+            .count();
+        let all_miss = all
+            .iter()
+            .all(|setting| self.verdict(setting) == Verdict::Missed);
+        match self.verdict(best) {
+            Verdict::Met => (
+                Tone::Good,
+                format!(
+                    "take {name}: it meets {goal} ({met} of {} settings clearly do)",
+                    all.len()
+                ),
+            ),
+            Verdict::Unclear => (
+                Tone::Warning,
+                format!(
+                    "{name} ranks first, but it is unclear whether it meets {goal}: more replications or longer runs settle it"
+                ),
+            ),
+            Verdict::Missed if all_miss => (
+                Tone::Bad,
+                format!("no setting meets {goal}; {name} ranks first"),
+            ),
+            Verdict::Missed => (
+                Tone::Bad,
+                format!("{name} ranks first, but does not meet {goal}"),
+            ),
+        }
+    }
+
+    /// The weakest verdict of a setting's cells.
+    fn verdict(&self, setting: &[usize]) -> Verdict {
+        let occurs = |verdict: &Verdict| self.cells(setting, *verdict).next().is_some();
+        [Verdict::Missed, Verdict::Unclear]
+            .into_iter()
+            .find(occurs)
+            .unwrap_or(Verdict::Met)
     }
 
     /// How many cells meet the objectives, where none can be chosen.
@@ -115,13 +129,13 @@ impl Sweep<'_> {
         doc.verdict((tone, text), is_unfair.then(|| why.to_owned()).as_slice());
     }
 
-    fn name(&self, setting: &Setting) -> String {
-        self.names.of_cell(setting.cells[0], &self.ranking.choices)
+    fn name(&self, cell: usize) -> String {
+        self.names.of_cell(cell, &self.ranking.choices)
     }
 
     /// The whole values, where names leave something out.
-    fn set(&self, setting: &Setting) -> Option<String> {
-        let (at, choices) = (setting.cells[0], self.ranking.choices.iter());
+    fn set(&self, setting: &[usize]) -> Option<String> {
+        let (at, choices) = (setting[0], self.ranking.choices.iter());
         let cell = &self.outline.cells[at];
         let is_short = |axis: &usize| self.names.label(at, *axis) != cell.labels[*axis];
         let mut sets = choices.clone().map(|axis| {
@@ -132,7 +146,7 @@ impl Sweep<'_> {
     }
 
     /// What it misses under the first condition under which it misses anything.
-    fn misses(&self, setting: &Setting) -> Option<String> {
+    fn misses(&self, setting: &[usize]) -> Option<String> {
         let cell = self.cells(setting, Verdict::Missed).next()?;
         let missed = objectives(self.record, cell)
             .iter()
@@ -149,58 +163,35 @@ impl Sweep<'_> {
     }
 
     /// The conditions under which it meets the objectives, if it does not under all.
-    fn meets(&self, setting: &Setting) -> Option<String> {
+    fn meets(&self, setting: &[usize]) -> Option<String> {
         let met = self
             .cells(setting, Verdict::Met)
-            .filter(|_| !setting.is_met());
+            .filter(|_| self.verdict(setting) != Verdict::Met);
         let met = listed(met.map(|cell| self.names.of_cell(cell, &self.ranking.conditions)))?;
         Some(format!("it meets them at {met}"))
     }
 
-    fn cells(&self, setting: &Setting, verdict: Verdict) -> impl Iterator<Item = usize> {
-        let cells = setting.cells.iter().copied();
+    fn cells(&self, setting: &[usize], verdict: Verdict) -> impl Iterator<Item = usize> {
+        let cells = setting.iter().copied();
         cells.filter(move |cell| self.record.verdict(*cell) == Some(verdict))
     }
 
-    /// The settings that may be after the best one only by chance.
-    fn as_good(&self, best: &Setting) -> Option<String> {
-        let by = self.ranking.by;
-        if by == Criterion::Size && best.is_met() {
-            return None;
-        }
-        let own = best.estimates(self.record, by);
-        if own.iter().all(|estimate| estimate.low.is_none()) {
-            return Some(
-                "there are no intervals, so the order may be chance: use more replications"
-                    .to_owned(),
-            );
-        }
-        let ends = |of: &Estimate| (of.low.or(of.mean), of.high.or(of.mean));
-        let overlap =
-            |(a, b): (&Estimate, &Estimate)| ends(a).0 <= ends(b).1 && ends(b).0 <= ends(a).1;
-        let alike = self.ranking.settings[1..].iter().filter(|other| {
-            let others = other.estimates(self.record, by);
-            (other.missed, other.unclear) == (best.missed, best.unclear)
-                && own.iter().zip(&others).all(overlap)
-        });
-        let alike = listed(alike.map(|other| self.name(other)))?;
-        Some(format!("as good, within the intervals: {alike}"))
-    }
-
     /// Failures that no objective limits: a setting that fails its slow requests has the best latency.
-    fn unwatched(&self, setting: &Setting) -> Option<String> {
-        let shares = setting.cells.iter().flat_map(|cell| {
+    fn unwatched(&self, setting: &[usize]) -> Option<String> {
+        let shares = setting.iter().flat_map(|cell| {
             let result = &self.record.results[*cell];
             let figures = result.figures.iter().map(|it| &it.name).enumerate();
             figures.filter_map(|(at, name)| {
-                let workload = name.strip_suffix(".availability")?;
+                let workload = MetricKey::parse(name)
+                    .filter(|key| key.figure == Figure::Availability)?
+                    .component;
                 let target = result.compliance.as_ref().and_then(|of| of.target(name));
                 let failed = 1.0 - result.estimate(at).mean?;
-                (is_of_workload(name) && target.is_none()).then_some((workload, failed))
+                target.is_none().then_some((workload, failed))
             })
         });
         let (workload, share) = shares.max_by(|a, b| a.1.total_cmp(&b.1))?;
-        let most = only_if(setting.cells.len() > 1, "up to ");
+        let most = only_if(setting.len() > 1, "up to ");
         (share >= NOTABLE).then(|| {
             format!(
                 "it fails {most}{} of the requests of {workload}, which no SLO limits",

@@ -1,6 +1,8 @@
-//! Which figures of a sweep come first if the experiment names none.
+//! Which figures of a sweep come first, and what is shown beside each.
 
+use crate::units::recovered_of;
 use study::is_of_workload;
+use study::objectives::ObjectiveVerdict;
 use study::sweep::{Outline, SweepRecord};
 
 /// What most people ask for, of each workload.
@@ -37,4 +39,26 @@ pub(super) fn in_order(outline: &Outline, record: &SweepRecord) -> (Vec<usize>, 
     } else {
         ((0..record.figures.len()).collect(), record.figures.len())
     }
+}
+
+/// The objectives of a cell, with their verdicts.
+pub(crate) fn objectives(record: &SweepRecord, cell: usize) -> &[ObjectiveVerdict] {
+    let compliance = record.results[cell].compliance.as_ref();
+    compliance.map_or(&[], |compliance| &compliance.objectives)
+}
+
+/// If a figure is a time to recover: the share of a cell's replications that have one.
+pub(crate) fn recovered(record: &SweepRecord, cell: usize, figure: usize) -> Option<f64> {
+    let (name, result) = (
+        recovered_of(&record.figures[figure].name)?,
+        &record.results[cell],
+    );
+    result
+        .estimate(
+            result
+                .figures
+                .iter()
+                .position(|figure| figure.name == name)?,
+        )
+        .mean
 }

@@ -7,16 +7,16 @@ mod choice;
 pub(crate) mod fixture;
 mod names;
 mod page;
-pub(crate) mod ranking;
 mod report;
 mod tables;
 mod values;
 
 pub(crate) use choice::by_interest;
+pub(crate) use choice::objectives;
 pub(crate) use names::{Names, ending};
 pub use page::{sweep_document, sweep_page};
-pub(crate) use ranking::{Ranking, objectives};
 pub(crate) use report::sweep_report;
+use study::internal::SweepRanking as Ranking;
 pub use tables::sweep_files;
 
 #[cfg(test)]

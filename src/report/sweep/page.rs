@@ -250,7 +250,7 @@ fn left_out(outline: &Outline, record: &SweepRecord, order: &[usize]) -> String 
 fn shown(record: &SweepRecord, cell: usize, at: usize, has_interval: bool) -> String {
     let result = &record.results[cell];
     let estimate = record.estimate(cell, at);
-    let recovered = super::ranking::recovered(record, cell, at);
+    let recovered = super::choice::recovered(record, cell, at);
     let Some(mean) = estimate
         .mean
         .filter(|_| recovered.is_none_or(|share| share == 1.0))

@@ -1,12 +1,13 @@
 //! The best setting in words, for the terminal, the report and the charts.
 
-use crate::compare::sentences::Amount;
 use crate::sections::advice::missing_patch;
 use crate::sections::assumptions::side;
 use crate::style::Tone;
 use crate::sweep::ending;
+use crate::units::amount::Amount;
 use crate::units::interval::half_width;
 use crate::units::{NOTHING, bound, count, figure, figure_within, listed, only_if, plural};
+use crate::words::ranking::reasons;
 use crate::words::search::{assumed_stateless, measured, metric, other_answer, setting};
 use itertools::Itertools;
 use study::advice::Advice;
@@ -95,6 +96,19 @@ pub(crate) fn details(record: &Tune) -> Vec<String> {
         lines.push(format!("{which}{}", objectives(record, best)));
     }
     lines.push(format!("the baseline {}", objectives(record, today)));
+    if let Some(decision) = study::internal::decision_of(record) {
+        let answer = if is_advised { best } else { today };
+        lines.splice(
+            ..0,
+            reasons(&decision.map(|labels| {
+                if *labels == today.labels {
+                    "the baseline".to_owned()
+                } else {
+                    changed_labels(record, labels, answer)
+                }
+            })),
+        );
+    }
     if is_advised {
         lines.extend(remarks(record, best));
     }
@@ -102,7 +116,7 @@ pub(crate) fn details(record: &Tune) -> Vec<String> {
     lines
 }
 
-/// What else is as good, or may be better.
+/// What may be better.
 fn remarks(record: &Tune, best: &Tested) -> impl Iterator<Item = String> {
     let others = |all: &[Tested]| {
         let all = all.iter().map(|it| changes(record, it, best));
@@ -113,7 +127,6 @@ fn remarks(record: &Tune, best: &Tested) -> impl Iterator<Item = String> {
     let wider = "at the end of the values tried, so a better one may lie beyond";
     let unsure = "better, but not sure to meet the SLOs";
     let remarks = [
-        others(&record.ties).map(|it| format!("as good with {it}")),
         others(&record.unsure).map(|it| format!("{unsure}, with {it}")),
         listed(bounds, usize::MAX, ", ").map(|it| format!("{wider}: {it}")),
     ];
@@ -198,9 +211,11 @@ pub(crate) fn names(record: &Tune) -> Vec<String> {
 
 /// The values of a setting that another does not have: `timeout 40ms, attempts 4`.
 pub(crate) fn changes(record: &Tune, own: &Tested, other: &Tested) -> String {
-    let all = names(record)
-        .into_iter()
-        .zip(own.labels.iter().zip(&other.labels));
+    changed_labels(record, &own.labels, other)
+}
+
+fn changed_labels(record: &Tune, own: &[Option<String>], other: &Tested) -> String {
+    let all = names(record).into_iter().zip(own.iter().zip(&other.labels));
     let new = all.filter(|(_, (own, other))| own != other);
     let new = new.filter_map(|(name, (own, _))| Some(format!("{name} {}", own.as_ref()?)));
     listed(new, MAX_LISTED, ", ").unwrap_or_else(|| "the baseline".to_owned())

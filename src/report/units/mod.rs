@@ -4,6 +4,7 @@
 //! Use [`figure`] for a figure beside an objective: it has enough digits to see on which side of the objective
 //! it is.
 
+pub(crate) mod amount;
 pub(crate) mod interval;
 
 use itertools::Itertools;

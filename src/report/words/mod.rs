@@ -1,6 +1,8 @@
 //! The words that several commands use for the same thing.
 
 pub(crate) mod bottleneck;
+pub(crate) mod metric;
+pub(crate) mod ranking;
 pub(crate) mod search;
 pub(crate) mod shorten;
 pub(crate) mod slo;

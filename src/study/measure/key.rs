@@ -79,6 +79,7 @@ macro_rules! figures {
 figures! {
     values {
         Amplification = "amplification",
+        Anomalies = "anomalies",
         Arrivals = "arrivals",
         Availability = "availability",
         BulkheadUtilization = "bulkhead.utilization",
@@ -86,6 +87,7 @@ figures! {
         BusiestPartitionShare = "busiest_partition.share",
         BusiestPartitionUtilization = "busiest_partition.utilization",
         Collateral = "collateral",
+        Compensations = "compensations",
         Conflicts = "conflicts",
         CpuUsed = "cpu.used",
         CpuWait = "cpu.wait",
@@ -101,6 +103,8 @@ figures! {
         Issued = "issued",
         KeysDown = "keys.down",
         KeysHurt = "keys.hurt",
+        LongestHalfDone = "longest_half_done",
+        LongestInDoubt = "longest_in_doubt",
         Lost = "lost",
         LostWork = "lost_work",
         MeanDepth = "depth.mean",
@@ -108,6 +112,7 @@ figures! {
         MeanQueueLength = "queue_length.mean",
         MemoryKills = "memory.kills",
         NodesAdded = "nodes_added",
+        Placed = "placed",
         PollLoad = "poll_load",
         Published = "published",
         Recovered = "recovered",

@@ -16,6 +16,7 @@ pub mod figures;
 pub(crate) mod growth;
 pub(crate) mod json;
 pub(crate) mod key;
+pub(crate) mod lost_work;
 pub(crate) mod metrics;
 pub mod objectives;
 pub(crate) mod observed;

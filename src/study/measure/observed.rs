@@ -23,7 +23,7 @@ use crate::measure::figures::store::{Store, StoreReads};
 use crate::measure::figures::tenants::{HurtKeys, Messages};
 use crate::measure::figures::times::Times;
 use crate::measure::figures::transaction::Transaction;
-use crate::measure::figures::workload::Workload;
+use crate::measure::figures::workload::{Overdue, Workload};
 use crate::measure::recorder::Measured;
 use crate::measure::sample::Phases;
 use crate::measure::schedule::Schedule;
@@ -164,6 +164,7 @@ impl Observed {
                 requests: measured.edges[w],
                 unanswered: measured.unanswered[w].count,
                 late: measured.late[w],
+                overdue: measured.overdue[w],
                 latency: Times::of(latency),
                 seconds,
             });
@@ -199,6 +200,7 @@ impl Observed {
             requests: *requests,
             unanswered: 0,
             late: 0,
+            overdue: Overdue::default(),
             growth: 0.0,
             hanging: None,
             latency: *latency,

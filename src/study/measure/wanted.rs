@@ -111,7 +111,7 @@ impl Scope {
     pub(super) fn has(self, kind: Kind, figure: Figure) -> bool {
         use Figure as F;
         match (kind, figure) {
-            (Kind::Workload | Kind::Queue | Kind::Cascade, _) | (_, F::Completion(_)) => true,
+            (Kind::Workload | Kind::Queue | Kind::Orders | Kind::Cascade, _) => true,
             _ if kind.key("", figure).harm().is_some() => true,
             // What searches read to find a bottleneck or a trade-off. None of these may need windows.
             (Kind::Service, F::Arrivals | F::Refused | F::MeanQueueLength | F::WorkersHeld)

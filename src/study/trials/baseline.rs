@@ -1,10 +1,10 @@
-//! What users get from a model before a search changes it, and the one judge of whether a change makes that worse.
+//! What users get from a model before a search changes it.
 //!
 //! Latency, capacity and cost can all be bought by failing or degrading requests. So where no SLO limits those shares, a
 //! search limits them itself.
 
-use crate::measure::objectives::{Harm, Judgement, Objective, Verdict, objectives_of};
-use crate::measure::sample::ERROR;
+use crate::measure::key::{Figure, Kind, MetricKey};
+use crate::measure::objectives::{Objective, objectives_of};
 use crate::trials::quantity::significant;
 use crate::trials::variant::Variant;
 use itertools::Itertools;
@@ -14,22 +14,14 @@ use std::collections::BTreeMap;
 
 /// A share without an SLO may get worse by this much. A few runs do not show it more exactly.
 pub(crate) const TOLERANCE: f64 = 0.01;
-/// Without faults, users feel a regression all year.
-pub(crate) const TOLERANCE_WITHOUT_FAULTS: f64 = 0.005;
-/// Under a fault that a change is not meant for, a single short run must show the regression.
-pub(crate) const TOLERANCE_UNDER_OTHER_FAULTS: f64 = 0.05;
-/// Lost messages and wrong orders do not heal, so they get this share of a tolerance.
-const LASTING_HARM_SHARE: f64 = 0.1;
+
 /// A fix for a model without any SLO aims at this availability.
 pub(crate) const DEFAULT_AVAILABILITY: f64 = 0.999;
 /// For each request that no longer fails, so many may be degraded: a fallback also replaces responses that were only just in time.
 const DEGRADED_PER_FAILURE: f64 = 1.5;
 /// A measured share may be off by so many standard errors.
-const STANDARD_ERRORS: f64 = 2.0;
-/// If this share more of the requests or messages is left at the end, their times only show the length of the run.
-const UNFINISHED: f64 = 0.05;
-/// A queue may always have so many more messages at the end.
-const MIN_BACKLOG: f64 = 10.0;
+pub(super) const STANDARD_ERRORS: f64 = 2.0;
+
 /// A recovery within this time is within the length of windows and timeouts.
 const PROMPT_RECOVERY_S: f64 = 10.0;
 /// From this share on, users are told that the baseline's degraded responses are accepted.
@@ -59,25 +51,37 @@ struct Share {
 }
 
 impl Shares {
+    /// Nothing fails in a workload that has no requests.
     fn of(variant: &Variant<'_>, workload: &str) -> Self {
-        let mean = |figure| variant.mean(&format!("{workload}.{figure}")).unwrap_or(0.0);
-        let runs = variant.runs.len() as f64;
-        let requests = (mean("issued") * runs).max(1.0);
-        let share = |figure, bad: fn(f64) -> f64| {
-            let values = variant.values(&format!("{workload}.{figure}"));
-            let values: Summary = values.into_iter().flatten().map(bad).collect();
-            let mean = values.mean().unwrap_or(0.0);
-            let variance =
-                (mean * (1.0 - mean) / requests).max(values.variance().unwrap_or(0.0) / runs);
-            let noise = STANDARD_ERRORS * variance.sqrt();
-            Share { mean, noise }
+        let key = |figure| Kind::Workload.key(workload, figure);
+        let Some(issued) = variant
+            .mean(key(Figure::Issued))
+            .filter(|issued| *issued > 0.0)
+        else {
+            return Self::default();
         };
-        let mut failed = share("availability", |available| 1.0 - available);
-        if mean("issued") > 0.0 && mean("succeeded") == 0.0 {
-            failed.mean = 1.0;
+        let runs = variant.runs.len() as f64;
+        let share = |figure, bad: fn(f64) -> f64| {
+            let values: Summary = variant
+                .values(key(figure))
+                .into_iter()
+                .flatten()
+                .map(bad)
+                .collect();
+            let mean = values.mean()?;
+            let variance = (mean * (1.0 - mean) / issued).max(values.variance().unwrap_or(0.0));
+            let noise = STANDARD_ERRORS * (variance / runs).sqrt();
+            Some(Share { mean, noise })
+        };
+        // Without a share, no request has ended.
+        let all = Share {
+            mean: 1.0,
+            noise: 0.0,
+        };
+        Self {
+            failed: share(Figure::Availability, |available| 1.0 - available).unwrap_or(all),
+            degraded: share(Figure::Degraded, |degraded| degraded).unwrap_or_default(),
         }
-        let degraded = share("degraded", |degraded| degraded);
-        Self { failed, degraded }
     }
 }
 
@@ -128,7 +132,7 @@ impl Baseline {
             } else {
                 0.0
             };
-            baseline.set(Objective::share(&workload.name, "availability", floor));
+            baseline.set(Objective::of(Figure::Availability.of(workload), floor));
         }
         baseline
     }
@@ -141,8 +145,8 @@ impl Baseline {
     /// Lifts the limits of some shares.
     pub(crate) fn lift(&mut self, model: &Model, is_free: impl Fn(&Objective) -> bool) {
         for workload in &model.workloads {
-            let any = [("availability", 0.0), ("degraded", 1.0)];
-            let any = any.map(|(figure, target)| Objective::share(&workload.name, figure, target));
+            let any = [(Figure::Availability, 0.0), (Figure::Degraded, 1.0)];
+            let any = any.map(|(figure, target)| Objective::of(figure.of(workload), target));
             any.into_iter()
                 .filter(&is_free)
                 .for_each(|limit| self.set(limit));
@@ -180,7 +184,7 @@ impl Baseline {
     pub(crate) fn limits_of(
         &self,
         model: &Model,
-        mean: impl Fn(&str) -> Option<f64>,
+        mean: impl Fn(MetricKey<'_>) -> Option<f64>,
     ) -> Vec<Objective> {
         let mut limits = Vec::from_iter(
             self.overrides
@@ -191,17 +195,22 @@ impl Baseline {
         for (id, workload) in model.workloads.iter().enumerate() {
             let (name, slo) = (&workload.name, model.slo.of_workload(id));
             let Shares { failed, degraded } = self.workloads.get(name).copied().unwrap_or_default();
-            let available = mean(&format!("{name}.availability")).unwrap_or(0.0);
-            let saved = (failed.mean - (1.0 - available) * (1.0 - self.left_out)).max(0.0);
+            let saved = mean(Figure::Availability.of(workload)).map_or(0.0, |available| {
+                (failed.mean - (1.0 - available) * (1.0 - self.left_out)).max(0.0)
+            });
             for (figure, stated, usual) in [
-                ("availability", slo.availability, failed.mean + failed.noise),
                 (
-                    "degraded",
+                    Figure::Availability,
+                    slo.availability,
+                    failed.mean + failed.noise,
+                ),
+                (
+                    Figure::Degraded,
                     slo.degraded,
                     degraded.mean + degraded.noise + DEGRADED_PER_FAILURE * saved,
                 ),
             ] {
-                let mut limit = Objective::share(name, figure, 0.0);
+                let mut limit = Objective::of(figure.of(workload), 0.0);
                 let own = self
                     .overrides
                     .get(&limit.metric())
@@ -238,148 +247,6 @@ impl Baseline {
             .map(|_| floor.to_owned())
             .chain(lax)
             .collect()
-    }
-}
-
-/// Something that is worse with a change than without it.
-#[derive(Clone, Debug)]
-pub(crate) struct Regression {
-    pub(crate) kind: Worse,
-    /// A workload or a queue; the metric of an SLO.
-    pub(crate) subject: String,
-    pub(crate) before: f64,
-    pub(crate) after: f64,
-    /// Whether the workload loses nothing on the whole, if a degraded response is half as bad as a failure.
-    pub(crate) is_offset: bool,
-}
-
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Worse {
-    Failures,
-    DegradedResponses,
-    LostMessages,
-    WrongOrders,
-    UnfinishedRequests,
-    /// They were refused, or are still in the queue at the end.
-    UnhandledMessages,
-    /// An SLO that was met is missed. It counts as a share that rises from 0 to 1.
-    MissedSlo,
-}
-
-/// What is worse in the runs of a changed model, by more than a tolerance and than their noise.
-pub(crate) fn regressions(
-    today: &Variant<'_>,
-    changed: &Variant<'_>,
-    tolerance: f64,
-) -> Vec<Regression> {
-    let mut all = Vec::new();
-    let mut add = |kind, subject: &str, [before, after]: [f64; 2], is_offset| {
-        let subject = subject.to_owned();
-        all.push(Regression {
-            kind,
-            subject,
-            before,
-            after,
-            is_offset,
-        });
-    };
-    for (id, workload) in today.model.workloads.iter().enumerate() {
-        let name = &workload.name;
-        let unfinished = [today, changed].map(|variant| {
-            let mean = |figure| variant.mean(&format!("{name}.{figure}")).unwrap_or(0.0);
-            mean("in_flight") / mean("issued").max(1.0)
-        });
-        if unfinished[1] > unfinished[0] + UNFINISHED && !today.model.has_sessions(id) {
-            add(Worse::UnfinishedRequests, name, unfinished, false);
-        }
-        let [old, new] = [today, changed].map(|variant| Shares::of(variant, name));
-        let loss = |shares: Shares| shares.failed.mean + shares.degraded.mean / 2.0;
-        let is_offset = loss(new) <= loss(old) + tolerance;
-        for (kind, old, new) in [
-            (Worse::Failures, old.failed, new.failed),
-            (Worse::DegradedResponses, old.degraded, new.degraded),
-        ] {
-            if new.mean > old.mean + tolerance.max(new.noise) {
-                add(kind, name, [old.mean, new.mean], is_offset);
-            }
-        }
-    }
-    for name in today.model.queues.iter().map(|queue| &queue.name) {
-        let mean = |variant: &Variant<'_>, figure| {
-            variant
-                .mean(&format!("queues.{name}.{figure}"))
-                .unwrap_or(0.0)
-        };
-        let published = mean(today, "published").max(1.0);
-        let refused = (published - mean(changed, "published")).clamp(0.0, mean(changed, "refused"));
-        let [old, new] = [
-            mean(today, "depth.end"),
-            mean(changed, "depth.end") + refused,
-        ];
-        let all = published.max(mean(changed, "published"));
-        // Messages that a change lets through for the first time are no loss.
-        if new > old + (all - published) + (UNFINISHED * all).max(MIN_BACKLOG) {
-            add(
-                Worse::UnhandledMessages,
-                name,
-                [old / published, new / all],
-                false,
-            );
-        }
-    }
-    for metric in changed.metrics() {
-        let (subject, kind) = match metric.harm() {
-            Some((queue, Harm::Lost)) => (queue.trim_start_matches("queues."), Worse::LostMessages),
-            Some((orders, Harm::Wrong)) => (orders, Worse::WrongOrders),
-            _ => continue,
-        };
-        let [old, new] = [today, changed].map(|variant| variant.mean(&metric.name).unwrap_or(0.0));
-        if new > old + (old / 2.0).clamp(LASTING_HARM_SHARE * tolerance, tolerance) {
-            add(kind, subject, [old, new], false);
-        }
-    }
-    all
-}
-
-/// The same for runs without faults, in which a change must also keep every SLO that the model meets.
-pub(crate) fn regressions_without_faults(
-    today: &Variant<'_>,
-    changed: &Variant<'_>,
-) -> Vec<Regression> {
-    let [old, new]: [Judgement; 2] = [today, changed].map(|variant| variant.judge(&[], ERROR));
-    let broken = old.beside(&new).filter(|(old, new)| {
-        let is_clear = old.one.verdict == Verdict::Met && !old.is_implied
-            || new.one.verdict == Verdict::Missed;
-        old.margin >= 0.0 && new.margin < 0.0 && is_clear
-    });
-    let broken = broken.map(|(_, new)| Regression {
-        kind: Worse::MissedSlo,
-        subject: new.one.objective.metric(),
-        before: 0.0,
-        after: 1.0,
-        is_offset: false,
-    });
-    broken
-        .chain(regressions(today, changed, TOLERANCE_WITHOUT_FAULTS))
-        .collect()
-}
-
-impl std::fmt::Display for Regression {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let subject = &self.subject;
-        let what = match self.kind {
-            Worse::Failures => format!("requests of `{subject}` fail"),
-            Worse::DegradedResponses => format!("responses to `{subject}` are degraded"),
-            Worse::LostMessages => format!("messages of `{subject}` are lost"),
-            Worse::UnfinishedRequests => {
-                format!("requests of `{subject}` are unfinished at the end")
-            }
-            Worse::UnhandledMessages => format!("messages for `{subject}` are not handled"),
-            Worse::WrongOrders => "orders go wrong".to_owned(),
-            Worse::MissedSlo => return write!(f, "`{subject}` is missed"),
-        };
-        let [before, after] = [self.before, self.after].map(percent);
-        write!(f, "{after} % of the {what} instead of {before} %")
     }
 }
 
@@ -420,7 +287,7 @@ fn place(warning: &model::Diagnostic) -> String {
 pub(crate) struct Cascade {
     /// That of the slowest workload or queue; `None` if one does not recover in every replication.
     pub(crate) recovery_s: Option<f64>,
-    collateral: f64,
+    collateral: Option<f64>,
 }
 
 impl Cascade {
@@ -431,17 +298,16 @@ impl Cascade {
             .iter()
             .filter(|metric| metric.is_recovered());
         let mut times = shares.filter_map(|metric| {
-            let (subject, _) = metric.name.rsplit_once('.')?;
-            let always = variant.mean(&metric.name)? == 1.0;
+            let always = variant.mean(metric.key())? == 1.0;
             Some(
                 variant
-                    .mean(&format!("{subject}.time_to_recover"))
+                    .mean(metric.key().with(Figure::TimeToRecover))
                     .filter(|_| always),
             )
         });
         Self {
             recovery_s: times.try_fold(0.0, |longest: f64, ms| Some(longest.max(ms? / 1e3))),
-            collateral: variant.mean("cascade.collateral").unwrap_or(0.0),
+            collateral: variant.mean(Kind::Cascade.key("", Figure::Collateral)),
         }
     }
 
@@ -450,7 +316,7 @@ impl Cascade {
     }
 
     pub(crate) fn exists(&self) -> bool {
-        self.outlasts() || self.collateral > TOLERANCE
+        self.outlasts() || self.collateral > Some(TOLERANCE)
     }
 }
 

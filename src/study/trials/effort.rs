@@ -82,6 +82,12 @@ impl Effort {
     /// The fewest replications that can show with certainty that a fix also works under other conditions.
     pub(crate) const SPOT_CHECK: Self = Self::exactly(Self::CONFIRM_FIX.least.min);
 
+    /// Settles an unclear verdict that a user will read, while all runs together take about a second.
+    pub(crate) const SETTLE: Self = Self {
+        most: Replications::within(10_000_000, 1, 40),
+        ..Self::ONCE
+    };
+
     /// A number that the user has chosen, or that another test has had.
     pub(crate) const fn exactly(count: u32) -> Self {
         Self::between(count, count)

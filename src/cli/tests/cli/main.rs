@@ -42,6 +42,7 @@ mod printed;
 mod prometheus;
 mod proxies;
 mod quantities;
+mod ranking;
 mod replay;
 mod report;
 #[cfg(unix)]

@@ -116,7 +116,7 @@ impl<'a> Design<'a> {
         let estimate = self.record.estimate(cell, figure);
         estimate.mean.filter(|mean| mean.is_finite())?;
         Some(estimate).filter(|_| {
-            crate::sweep::ranking::recovered(self.record, cell, figure)
+            crate::sweep::choice::recovered(self.record, cell, figure)
                 .is_none_or(|share| share == 1.0)
         })
     }

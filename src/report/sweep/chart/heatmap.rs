@@ -7,7 +7,7 @@ use super::{half_width, shown};
 use crate::media::chart::picture::{Body, Cell, Map, Maps, Picture};
 use crate::media::chart::plot::axis::extent;
 use crate::media::chart::plot::{Axis, ValueFormat};
-use crate::sweep::ranking::recovered;
+use crate::sweep::choice::recovered;
 use crate::units::{milliseconds, recovery_time};
 use paint::color::{Rgb, viridis};
 use study::objectives::Verdict;

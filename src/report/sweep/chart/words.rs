@@ -1,6 +1,6 @@
 //! The paths of a model and the names of metrics in words, for the axes of charts.
 
-use crate::compare::sentences;
+use crate::words::metric::metric as in_words;
 use itertools::Itertools;
 use study::is_of_workload;
 
@@ -74,9 +74,7 @@ fn factor(path: &str, with_owner: bool) -> String {
 pub(super) fn metric(name: &str, several_workloads: bool) -> String {
     let segments = Vec::from_iter(name.split('.'));
     match &segments[..] {
-        [_, "failed" | "degraded", ..] if is_of_workload(name) => {
-            sentences::metric(name, several_workloads)
-        }
+        [_, "failed" | "degraded", ..] if is_of_workload(name) => in_words(name, several_workloads),
         [workload, keys @ ..] if is_of_workload(name) && !keys.is_empty() => {
             of(phrase(keys), several_workloads.then_some(workload))
         }
@@ -89,7 +87,7 @@ pub(super) fn metric(name: &str, several_workloads: bool) -> String {
             phrase(keys),
             Some(&format!("{first}.{second}").replace("->", " → ")),
         ),
-        ["cascade", _] => sentences::metric(name, several_workloads),
+        ["cascade", _] => in_words(name, several_workloads),
         ["orders", keys @ ..] => of(phrase(keys), Some("orders")),
         [_, owner, keys @ ..] if !keys.is_empty() => of(phrase(keys), Some(owner)),
         _ => name.to_owned(),

@@ -229,6 +229,11 @@ impl Declared<'_> {
         self.each(|row| (row.name, row.figure) = (name.to_owned(), Figure::named(name)))
     }
 
+    /// The JSON has a share with its interval, and not its count.
+    pub(super) fn estimated(self) -> Self {
+        self.each(|row| row.aggregation = Aggregation::Mean)
+    }
+
     /// It grows with the measured time, so that a part of a replication does not estimate it.
     pub(super) fn total(self) -> Self {
         self.each(|row| row.is_total = true)

@@ -8,6 +8,7 @@ use super::{ComponentKind, Table, busiest, named};
 use crate::measure::counters::counters;
 use crate::measure::drain::{Consumers, Draining};
 use crate::measure::growth::Growth;
+use crate::measure::lost_work::message_limit;
 use crate::measure::metrics::Better::{Less, Neither};
 use crate::measure::metrics::Unit::{Count, Ratio};
 use crate::measure::observed::per;
@@ -41,6 +42,8 @@ pub(crate) struct QueueRecorder {
     pub(crate) never_stored: u64,
     /// The delay with which they count.
     for_ever: Duration,
+    /// The delay after which a message is lost work.
+    overdue_after: Duration,
     /// See [`poll_limit`].
     poll_limit: Option<f64>,
     growth: Growth,
@@ -123,6 +126,7 @@ impl QueueRecorder {
                 .then(|| (Gauge::default(), Draining::new(consumers.at_once(counters)))),
             consumers,
             for_ever: for_ever(model, at),
+            overdue_after: message_limit(model, at),
             poll_limit: poll_limit(model, at),
             ..Self::default()
         }
@@ -246,7 +250,12 @@ impl QueueRecorder {
         let depth = self.depth.integral(end.as_nanos()) - self.depth_before;
         let measured = seconds > 0.0;
         let never_stored = self.never_stored * self.groups;
+        let [late, overdue] =
+            [&self.times, &self.ages].map(|times| times.count_above(self.overdue_after.as_nanos()));
+        let unserved =
+            overdue + self.never_handled + never_stored + self.counts.refused * self.groups;
         Queue {
+            lost_work: (unserved + late, unserved + self.times.count()),
             counts: self.counts,
             time: Times::of(&self.times),
             delay: Times::of(&self.delays()),
@@ -303,6 +312,8 @@ pub(crate) struct Queue {
     lost_after_publish: u64,
     /// The lost messages, and all that were due, from the start of the run.
     lost: (u64, u64),
+    /// The messages that were not handled in time, and all of which that is known.
+    lost_work: (u64, u64),
     growth: f64,
     /// The time that it took to drain after its peak, and whether it was drained before the end.
     drain: Option<(Duration, bool)>,
@@ -393,6 +404,10 @@ pub(super) fn kind() -> ComponentKind {
     t.extend(busiest::of_queues());
     t.share("lost", Less, |q| q.lost)
         .help("Messages that were dropped, expired, became dead letters, or were never stored although their `publish` had succeeded, including those of the warm-up");
+    t.share("lost_work", Less, |q| q.lost_work)
+        .help("The share of messages that are not handled in time: refused, lost or late")
+        .estimated()
+        .total();
     t.mean("growth", Ratio, Less, |q| Some(q.growth))
         .help("The share of the last messages by which the backlog still grows at the end; 0 if it does not")
         .total();

@@ -194,7 +194,7 @@ impl Row {
     pub(crate) fn is_in_sections(&self) -> bool {
         let is_mean = matches!(self.aggregation, Aggregation::Mean | Aggregation::Pooled);
         let is_extreme = self.statistic.is_some_and(Statistic::is_extreme);
-        self.is_share() || is_mean && !is_extreme && !self.is_total
+        (self.is_share() || is_mean && !is_extreme) && !self.is_total
     }
 
     /// The components that have it, if not all do: "where …", "with …".
@@ -203,7 +203,7 @@ impl Row {
         only.or(self.measured)
     }
 
-    /// Whether it is a count in the JSON, and a share of another count as a metric.
+    /// Whether its metric is a share of counted cases.
     pub(crate) fn is_share(&self) -> bool {
         self.denominator.is_some()
     }

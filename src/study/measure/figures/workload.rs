@@ -3,11 +3,12 @@
 use super::call::CallCounts;
 use super::times::{Statistic, Times};
 use super::{ComponentKind, Table, named, tenants};
+use crate::measure::lost_work::tail_limit;
 use crate::measure::metrics::Better::{Less, More, Neither};
 use crate::measure::metrics::Unit::{PerSecond, Ratio};
 use crate::measure::observed::per;
+use model::Model;
 use model::Source;
-use model::{LatencyQuantile, Model};
 
 /// A workload in one replication, or in a part of it.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -18,6 +19,8 @@ pub(crate) struct Workload {
     pub(crate) unanswered: u64,
     /// The successes above [`late_ns`]; not counted in a part of a replication.
     pub(crate) late: u64,
+    /// Not counted in a part of a replication.
+    pub(crate) overdue: Overdue,
     /// The latencies of successful requests, with the ages of the unanswered ones.
     pub(crate) latency: Option<Times>,
     pub(crate) growth: f64,
@@ -26,7 +29,25 @@ pub(crate) struct Workload {
     pub(crate) seconds: f64,
 }
 
+/// The requests that are too late to count as served.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(crate) struct Overdue {
+    pub(crate) succeeded: u64,
+    /// Those that are in flight at the end.
+    pub(crate) waiting: u64,
+}
+
 impl Workload {
+    /// The requests that were not served in time, and all of which that is known.
+    fn lost_work(&self) -> (u64, u64) {
+        // Both are the oldest requests in flight, so the larger number includes the other.
+        let all = self.requests.all_ended() + self.unanswered.max(self.overdue.waiting);
+        (
+            all - self.requests.succeeded() + self.overdue.succeeded,
+            all,
+        )
+    }
+
     /// The requests that count for the availability.
     pub(crate) fn judged(&self) -> u64 {
         self.requests.all_ended() + self.unanswered
@@ -58,6 +79,10 @@ pub(super) fn kind() -> ComponentKind {
         "Succeeded ÷ (succeeded + failed + unanswered). Unanswered are requests in flight at the end that \
          have waited for twice as long as any response took, or longer than the mean latency where requests pile up",
     );
+    t.share("lost_work", Less, Workload::lost_work)
+        .help("The share of requests that are not served in time: failed, unanswered or late")
+        .estimated()
+        .total();
     t.mean("throughput", PerSecond, More, |w| {
         per(w.requests.succeeded() as f64, w.seconds)
     })
@@ -114,15 +139,9 @@ fn error_budgets(t: &mut Table<Workload>) {
     .total();
 }
 
-/// A response is late if it takes longer than the SLO for the slowest requests allows. That for the median says nothing
-/// about a single one.
+/// The latency above which a response is no goodput.
 pub(crate) fn late_ns(model: &Model, workload: usize) -> u64 {
-    let limits = model.slo.of_workload(workload).latency.into_iter();
-    let tails = limits.filter(|(quantile, _)| *quantile != LatencyQuantile::P50);
-    tails
-        .map(|(_, limit)| limit.as_nanos())
-        .max()
-        .unwrap_or(u64::MAX)
+    tail_limit(&model.slo.of_workload(workload).latency).map_or(u64::MAX, |limit| limit.as_nanos())
 }
 
 #[cfg(test)]

@@ -14,7 +14,7 @@ mod checks;
 mod marks;
 mod observer;
 
-use super::figures::workload::late_ns;
+use super::figures::workload::{Overdue, late_ns};
 use crate::measure::causes::CauseRecorder;
 use crate::measure::fault_log::FaultLog;
 use crate::measure::figures::batch::Batches;
@@ -33,6 +33,7 @@ use crate::measure::figures::tenants::MessageRecorder;
 use crate::measure::figures::times::Times;
 use crate::measure::figures::transaction::TransactionRecorder;
 use crate::measure::growth::Growth;
+use crate::measure::lost_work::request_limit;
 use crate::measure::observed::{Observed, Pooled};
 use crate::measure::schedule::Schedule;
 use crate::measure::sections::Sections;
@@ -70,8 +71,10 @@ pub(crate) struct Recorder<'a> {
     /// By workload: the latencies of successful requests that were issued after the warm-up, in windows that
     /// have ended.
     latencies: Vec<Histogram>,
-    /// By workload: the nanoseconds above which a response is late.
+    /// By workload: the nanoseconds above which a response is no goodput.
     late_ns: Vec<u64>,
+    /// By workload: the time after which a request is lost work.
+    overdue_after: Vec<Duration>,
     /// By workload: the issue times of the requests that are still waiting at the end.
     waiting: Vec<Vec<Instant>>,
     /// By workload: whether its requests are sessions. Their number is no backlog, and their length no waiting time.
@@ -130,6 +133,7 @@ pub(crate) struct Measured {
     pub(crate) unanswered: Vec<Unanswered>,
     /// By workload: the successes that were late.
     pub(crate) late: Vec<u64>,
+    pub(crate) overdue: Vec<Overdue>,
     /// By workload: how its requests in flight still grow, and how many hang.
     pub(crate) backlogs: Vec<(f64, u64)>,
     /// Only if they were requested.
@@ -162,6 +166,7 @@ impl<'a> Recorder<'a> {
             .collect();
         for (workload, limit) in it.late_ns.iter_mut().enumerate() {
             *limit = late_ns(model, workload);
+            it.overdue_after[workload] = request_limit(model, workload);
         }
         it.busiest = BusiestRecorder::of(model, &world.counters);
         for (s, service) in model.services.iter().enumerate() {
@@ -223,6 +228,7 @@ impl<'a> Recorder<'a> {
             pools: Vec::new(),
             latencies: vec![Histogram::default(); workloads],
             late_ns: vec![u64::MAX; workloads],
+            overdue_after: vec![Duration::MAX; workloads],
             waiting: vec![Vec::new(); workloads],
             has_sessions: vec![false; workloads],
             growth: vec![Growth::default(); workloads],
@@ -321,9 +327,16 @@ impl<'a> Recorder<'a> {
             .advance(self.schedule.end.since(self.checks.reported()));
         let (warm, warmup_end) = (self.warm, self.schedule.warmup_end);
         let seconds = end.since(warmup_end).as_secs_f64();
-        let (mut backlogs, mut late) = (Vec::new(), Vec::new());
+        let (mut backlogs, mut late, mut overdue) = (Vec::new(), Vec::new(), Vec::new());
         for (w, growth) in self.growth.iter().enumerate() {
             late.push(self.latencies[w].count_above(self.late_ns[w]));
+            let limit = self.overdue_after[w];
+            let is_overdue =
+                |issued: &&Instant| **issued >= warmup_end && end.since(**issued) > limit;
+            overdue.push(Overdue {
+                succeeded: self.latencies[w].count_above(limit.as_nanos()),
+                waiting: self.waiting[w].iter().filter(is_overdue).count() as u64,
+            });
             let hanging = hanging(&self.waiting[w], &self.latencies[w], (warmup_end, end));
             backlogs.push((
                 if self.has_sessions[w] {
@@ -337,6 +350,7 @@ impl<'a> Recorder<'a> {
         let mut measured = Measured {
             backlogs,
             late,
+            overdue,
             unanswered: self.count_unanswered(end, counters),
             services: self.finish_services(end, counters),
             causes: self.causes.map(CauseRecorder::finish),

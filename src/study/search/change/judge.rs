@@ -1,79 +1,94 @@
-//! From pairs of replications to the verdict on each figure of a case.
+//! Which metrics of a case are judged, and what the judge of regressions says of each.
 
 use super::cases::counterparts;
 use super::record::{ChangeOutcome, ChangedFigure};
+use crate::measure::figures::times::Statistic;
+use crate::measure::key::{Figure, Kind, MetricKey};
 use crate::measure::metrics::{Metric, Unit};
-use crate::measure::objectives::{Harm, Objective, objectives_of};
+use crate::measure::objectives::Harm;
 use crate::measure::observed::per;
+use crate::trials::difference::Difference;
+use crate::trials::regression::{Judge, Rules, Shift};
 use crate::trials::variant::Variant;
 use model::{LatencyQuantile, MessageQueue, Model};
-use stats::Paired;
 use std::collections::BTreeMap;
-use std::iter::zip;
 
-/// The tolerances of a share and of a time, without and with a fault. That of a time is a part of its old value.
-const OF_A_SHARE: (f64, f64) = (0.001, 0.01);
-const OF_A_TIME: (f64, f64) = (0.1, 0.25);
-const MIN_MILLISECONDS: f64 = 1.0;
 /// A percentile needs so many answers in a run, and the second number above it.
 const MIN_ANSWERS: (f64, f64) = (20.0, 3.0);
 /// Times are not judged if a smaller share of the requests is answered.
 const MOST: f64 = 0.5;
 
-/// The metrics that are read beside those of the judge.
-pub(super) const LOST_ORDERS: [&str; 2] = ["orders.lost", "orders.placed"];
-
-/// How strict a verdict is.
-#[derive(Clone, Copy)]
-pub(super) struct Rules {
-    /// The probability that one figure is called better or worse by chance.
-    pub(super) error: f64,
-    /// Multiplies the tolerances.
-    pub(super) tolerance: f64,
-    pub(super) is_calm: bool,
-}
+/// A metric that cannot be judged, and why.
+pub(super) type LeftOut = (String, &'static str);
+const TOO_FEW: &str = "too few requests";
 
 /// The figures of the model before and after the change, of which the first decides; and the metrics that cannot be judged.
-pub(super) fn figures(both: &[Variant<'_>; 2], rules: Rules) -> (Vec<ChangedFigure>, Vec<String>) {
-    let objectives = objectives_of(&both[1].model);
-    let mut judge = Judge {
-        both,
-        rules,
-        objectives,
+pub(super) fn figures(both: [&Variant<'_>; 2], rules: Rules) -> (Vec<ChangedFigure>, Vec<LeftOut>) {
+    let mut found = Findings {
+        judge: Judge::new(both, rules),
         figures: Vec::new(),
         left_out: Vec::new(),
     };
-    let [old, new] = both.each_ref().map(|it| workloads(&it.model));
+    let [old, new] = both.map(|variant| workloads(&variant.model));
     let pairs = new.iter().zip(counterparts(&old, &new));
     let renamed =
         BTreeMap::from_iter(pairs.filter_map(|(name, before)| Some((*name, old[before?]))));
     for (name, before) in &renamed {
-        judge.workload([before, name]);
+        found.workload(
+            [before, name].map(|name| Kind::Workload.key(name, Figure::Availability)),
+            rules,
+        );
     }
     for queue in &both[1].model.queues {
-        let name = format!("queues.{}", queue.name);
-        if both[0].model.queues.iter().any(|it| it.name == queue.name) {
-            judge.times([&name, &name], "delay", f64::INFINITY);
+        if both[0]
+            .model
+            .queues
+            .iter()
+            .any(|old| old.name == queue.name)
+        {
+            found.times(
+                [Figure::Published.of(queue); 2],
+                Figure::Delay,
+                f64::INFINITY,
+            );
         }
     }
-    let follow_orders = both.iter().all(|it| it.model.orders.is_some());
-    for (of, harm) in both[1].metrics().iter().filter_map(Metric::harm) {
-        if harm != Harm::Wrong || follow_orders {
-            let values = judge.values([renamed.get(of).unwrap_or(&of), of], harm.name());
-            judge.harm(of, harm, values);
+    let follow_orders = both.iter().all(|variant| variant.model.orders.is_some());
+    for key in both[1].metrics().iter().map(Metric::key) {
+        if key
+            .harm()
+            .is_some_and(|harm| harm != Harm::Wrong || follow_orders)
+        {
+            let before = renamed
+                .get(key.component)
+                .filter(|_| key.kind == Kind::Workload);
+            let before = key.kind.key(before.unwrap_or(&key.component), key.figure);
+            found.add(
+                key.to_string(),
+                Unit::Ratio,
+                found.judge.harm([before, key]),
+            );
         }
     }
     // It is worse to be told that a wrong order is done.
     if follow_orders {
-        let [lost, placed] = ["lost", "placed"].map(|name| judge.values(["orders"; 2], name));
-        let shares = combined(&lost, &placed, |lost, all| per(lost?, all?));
-        judge.harm("orders", Harm::Lost, shares);
+        let key = Kind::Orders.key("", Figure::Lost);
+        let shares = found
+            .judge
+            .pairs([key; 2], [Figure::Lost, Figure::Placed], |[lost, all]| {
+                per(lost?, all?.max(1.0))
+            });
+        found.add(
+            key.to_string(),
+            Unit::Ratio,
+            found.judge.lasting(shares, Harm::Lost),
+        );
         if !both[1].model.slo.completion.is_empty() {
-            judge.times(["orders"; 2], "completion", f64::INFINITY);
+            found.times([key; 2], Figure::Completion, f64::INFINITY);
         }
     }
-    judge.figures.sort_by(ChangedFigure::order);
-    (judge.figures, judge.left_out)
+    found.figures.sort_by(ChangedFigure::order);
+    (found.figures, found.left_out)
 }
 
 /// What no case can judge.
@@ -117,158 +132,80 @@ fn workloads(model: &Model) -> Vec<&str> {
     model.workloads.iter().map(|it| &*it.name).collect()
 }
 
-struct Judge<'a> {
-    both: &'a [Variant<'a>; 2],
-    rules: Rules,
-    /// The objectives of the new model.
-    objectives: Vec<Objective>,
+struct Findings<'a> {
+    judge: Judge<'a>,
     figures: Vec<ChangedFigure>,
-    left_out: Vec<String>,
+    left_out: Vec<LeftOut>,
 }
 
-impl Judge<'_> {
+impl Findings<'_> {
     /// Times leave out failed requests, so they count only where both models answer about as many.
-    fn workload(&mut self, names: [&str; 2]) {
-        // Users who have asked, or hang, and got no answer have no availability.
-        let [answered, issued, hanging] =
-            ["availability", "issued", "hanging"].map(|figure| self.values(names, figure));
-        let has_asked = |a, b| (a > Some(0.0) || b > Some(0.0)).then_some(0.0);
-        let answered = combined(
-            &answered,
-            &combined(&issued, &hanging, has_asked),
-            Option::or,
-        );
-        let Some(availability) = self.share(names[1], "availability", &answered) else {
-            return self.left_out.push(format!("{}.availability", names[1]));
+    fn workload(&mut self, keys: [MetricKey<'_>; 2], rules: Rules) {
+        let named = |figure| keys[1].with(Figure::Other(figure)).to_string();
+        let served = |lost: Shift| Shift {
+            before: 1.0 - lost.before,
+            after: 1.0 - lost.after,
+            ..lost
         };
-        self.figures.push(availability.clone());
-        let degraded = self.values(names, "degraded");
-        if degraded.iter().flatten().flatten().any(|it| *it > 0.0) {
-            let without = |all, degraded: Option<f64>| Some(all? - degraded.unwrap_or(0.0));
-            let full = combined(&answered, &degraded, without);
-            let full = self.share(names[1], "full_answers", &full);
-            self.figures.extend(full);
-        }
-        let least = availability.old.min(availability.new);
-        let is_alike = (availability.new - availability.old).abs() <= self.tolerance(OF_A_SHARE);
-        let answers = least * paired(&issued).second().mean().unwrap_or(0.0);
-        if is_alike && least >= MOST {
-            self.times(names, "latency", answers);
+        let Some(available) = self.judge.failures(keys).map(served) else {
+            return self.left_out.push((keys[1].to_string(), TOO_FEW));
+        };
+        self.add(keys[1].to_string(), Unit::Ratio, Some(available));
+        let full = self
+            .judge
+            .incomplete(keys)
+            .filter(|full| full.pairs != available.pairs);
+        self.add(named("full_answers"), Unit::Ratio, full.map(served));
+        let least = available.before.min(available.after);
+        let is_alike = (available.after - available.before).abs() <= rules.share_tolerance();
+        let issued = self.judge.pairs(keys, [Figure::Issued], |[count]| count);
+        if let Some(issued) = issued.second().mean().filter(|_| is_alike && least >= MOST) {
+            self.times(keys, Figure::Latency, least * issued);
         } else if !is_alike || least > 0.0 {
-            self.left_out.push(format!("{}.latency", names[1]));
+            self.left_out
+                .push((named("latency"), "many requests fail, or more in one model"));
         }
     }
 
-    /// With a fault, a share that meets its objective may not fall below it.
-    fn share(&self, of: &str, name: &str, values: &[[Option<f64>; 2]]) -> Option<ChangedFigure> {
-        let (metric, pairs) = (format!("{of}.{name}"), paired(values));
-        let target = self.target(&metric).unwrap_or(0.0);
-        let room = Some(pairs.first().mean()? - target).filter(|room| *room >= 0.0);
-        let tolerance = self.tolerance(OF_A_SHARE).min(room.unwrap_or(1.0));
-        let tolerance = tolerance.max(self.rules.tolerance * OF_A_SHARE.0);
-        self.figure(metric, Unit::Ratio, &pairs, tolerance)
-    }
-
-    /// The median, the 99th percentile, and those with an objective. With a fault, a time that meets its objective may
-    /// rise up to it.
-    fn times(&mut self, names: [&str; 2], kind: &str, answers: f64) {
+    /// The median latency, the 99th percentile, and those with an SLO.
+    fn times(&mut self, keys: [MetricKey<'_>; 2], figure: fn(Statistic) -> Figure, answers: f64) {
         for quantile in LatencyQuantile::ALL {
-            let figure = format!("{kind}.{}", quantile.name());
-            let metric = format!("{}.{figure}", names[1]);
-            let pairs = paired(&self.values(names, &figure));
-            let (target, old) = (self.target(&metric), pairs.first().mean().unwrap_or(0.0));
+            let keys = keys.map(|key| key.with(figure(Statistic::Quantile(quantile))));
             let is_usual = quantile == LatencyQuantile::P99
-                || quantile == LatencyQuantile::P50 && kind == "latency";
-            if !is_usual && target.is_none() {
-                continue;
-            }
-            let least = self.rules.tolerance * OF_A_TIME.0 * old;
-            let tolerance = match target.filter(|target| !self.rules.is_calm && old <= *target) {
-                Some(target) => (target - old).max(least),
-                None => self.tolerance(OF_A_TIME) * old,
-            };
-            let needed = (MIN_ANSWERS.1 / (1.0 - quantile.probability())).round();
-            let tolerance = tolerance.max(MIN_MILLISECONDS);
-            let figure = self.figure(metric.clone(), Unit::Milliseconds, &pairs, tolerance);
-            match figure.filter(|_| answers >= needed.max(MIN_ANSWERS.0)) {
-                Some(figure) => self.figures.push(figure),
-                None => self.left_out.push(metric),
+                || quantile == LatencyQuantile::P50 && keys[1].kind == Kind::Workload;
+            if is_usual || self.judge.target(keys[1]).is_some() {
+                let needed = (MIN_ANSWERS.1 / (1.0 - quantile.probability())).round();
+                match self
+                    .judge
+                    .time(keys)
+                    .filter(|_| answers >= needed.max(MIN_ANSWERS.0))
+                {
+                    None => self.left_out.push((keys[1].to_string(), TOO_FEW)),
+                    shift => self.add(keys[1].to_string(), Unit::Milliseconds, shift),
+                }
             }
         }
     }
 
-    /// What a model does not have does no harm. Where there was none, even a fault may bring hardly any.
-    fn harm(&mut self, of: &str, harm: Harm, values: Vec<[Option<f64>; 2]>) {
-        let pair = |[old, new]: [Option<f64>; 2]| (old.unwrap_or(0.0), new.unwrap_or(0.0));
-        let pairs: Paired = values.into_iter().map(pair).collect();
-        let [old, new] = [pairs.first(), pairs.second()].map(|it| it.mean().unwrap_or(0.0));
-        let least = match harm {
-            Harm::Growth => OF_A_SHARE.1,
-            _ => OF_A_SHARE.0,
+    fn add(&mut self, metric: String, unit: Unit, shift: Option<Shift>) {
+        let Some(shift) = shift else { return };
+        let Some(half_width) = shift.pairs.difference().half_width(0.95) else {
+            return self.left_out.push((metric, TOO_FEW));
         };
-        let tolerance = self.rules.tolerance * least.max(OF_A_TIME.0 * old);
-        let metric = format!("{of}.{}", harm.name());
-        let figure = self.figure(metric, Unit::Ratio, &pairs, tolerance);
-        self.figures.extend(figure.filter(|_| old + new > 0.0));
-    }
-
-    fn target(&self, metric: &str) -> Option<f64> {
-        let objective = self.objectives.iter().find(|it| it.metric() == metric);
-        objective.map(|it| it.target)
-    }
-
-    fn tolerance(&self, (calm, with_fault): (f64, f64)) -> f64 {
-        self.rules.tolerance * if self.rules.is_calm { calm } else { with_fault }
-    }
-
-    /// By replication: a figure of something that has these names before and after the change.
-    fn values(&self, names: [&str; 2], figure: &str) -> Vec<[Option<f64>; 2]> {
-        let values = |side: usize| self.both[side].values(&format!("{}.{figure}", names[side]));
-        zip(values(0), values(1)).map(Into::into).collect()
-    }
-
-    fn figure(
-        &self,
-        metric: String,
-        unit: Unit,
-        pairs: &Paired,
-        tolerance: f64,
-    ) -> Option<ChangedFigure> {
-        let half_width = |confidence| pairs.difference().half_width(confidence);
-        let size = pairs.difference().mean()?.abs();
-        let mut figure = ChangedFigure {
+        let outcome = match shift.difference {
+            Difference::Better(_) => ChangeOutcome::Better,
+            Difference::Worse(_) => ChangeOutcome::Worse,
+            Difference::Same => ChangeOutcome::Same,
+            Difference::Unknown => ChangeOutcome::Unclear,
+        };
+        self.figures.push(ChangedFigure {
             metric,
             unit,
-            old: pairs.first().mean()?,
-            new: pairs.second().mean()?,
-            half_width: half_width(0.95)?,
-            tolerance,
-            outcome: ChangeOutcome::Unclear,
-        };
-        if size > tolerance.max(half_width(1.0 - self.rules.error)?) {
-            figure.outcome = match figure.loss() {
-                loss if loss > 0.0 => ChangeOutcome::Worse,
-                _ => ChangeOutcome::Better,
-            };
-        } else if size + half_width(0.9)? <= tolerance {
-            // Two one-sided tests, each at 5 %.
-            figure.outcome = ChangeOutcome::Same;
-        }
-        Some(figure)
+            old: shift.before,
+            new: shift.after,
+            half_width,
+            tolerance: shift.tolerance,
+            outcome,
+        });
     }
-}
-
-fn paired(values: &[[Option<f64>; 2]]) -> Paired {
-    let pairs = values.iter().filter_map(|[old, new]| old.zip(*new));
-    pairs.collect()
-}
-
-/// A figure that follows from two others, in each replication and on each side.
-fn combined(
-    a: &[[Option<f64>; 2]],
-    b: &[[Option<f64>; 2]],
-    of: impl Fn(Option<f64>, Option<f64>) -> Option<f64>,
-) -> Vec<[Option<f64>; 2]> {
-    let both = a.iter().zip(b);
-    Vec::from_iter(both.map(|(a, b)| [of(a[0], b[0]), of(a[1], b[1])]))
 }

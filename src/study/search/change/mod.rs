@@ -14,14 +14,17 @@ use crate::measure::wanted::Wanted;
 use crate::search::assumptions::try_ends;
 use crate::search::shell::run_command;
 use crate::trials::bench::Bench;
-use crate::trials::pilot::fixed_warmup;
+use crate::trials::conditions::Conditions;
+use crate::trials::effort::Effort;
+use crate::trials::outcome::Outcome;
 use crate::trials::progress::Progress;
-use crate::trials::variant::Variant;
+use crate::trials::regression::Rules;
+use crate::trials::times::Times;
 use cases::{Case, OVERLOAD, cases};
 use clock::Duration;
 use itertools::Itertools;
-use judge::{LOST_ORDERS, Rules, figures, not_judged, unknown};
-use model::{Document, Loaded, Scenario, Set, Template, Warmup};
+use judge::{LeftOut, figures, not_judged, unknown};
+use model::{Document, Loaded, Scenario, Set, Template};
 use serde_json::Value as Json;
 use std::collections::BTreeMap;
 
@@ -98,7 +101,8 @@ pub fn change(
     let looks = 1 + doublings.ilog2();
     let model = &versions[1].loaded.model;
     let tests = cases.len() * (4 * model.workloads.len() + model.queues.len());
-    let bench = Bench::new(versions[1].template, versions[1].sets, Some(seed), progress);
+    let bench = Bench::new(versions[1].template, versions[1].sets, Some(seed), progress)
+        .measuring(Wanted::USERS);
     let mut study = Study {
         versions,
         plan,
@@ -199,10 +203,10 @@ struct Study<'a> {
 /// A case, and what its replications so far show.
 struct Tried<'a> {
     case: Case,
-    both: [Variant<'a>; 2],
+    both: [Outcome<'a>; 2],
     figures: Vec<ChangedFigure>,
     /// The metrics that cannot be judged.
-    left_out: Vec<String>,
+    left_out: Vec<LeftOut>,
 }
 
 impl Tried<'_> {
@@ -211,7 +215,7 @@ impl Tried<'_> {
     }
 
     fn pairs(&self) -> u32 {
-        self.both[0].runs.len().min(self.both[1].runs.len()) as u32
+        self.both[0].replications().min(self.both[1].replications())
     }
 
     /// The largest loss among the unclear figures, in tolerances; `None` if more replications cannot change the verdict.
@@ -236,7 +240,7 @@ impl<'a> Study<'a> {
             } else if tried
                 .iter()
                 .flat_map(|it| &it.both)
-                .any(|it| !it.is_finished())
+                .any(|side| !side.variant.is_finished())
             {
                 let warning = format!("{name}: a limit ended a run early");
                 self.warnings.push(warning);
@@ -274,17 +278,16 @@ impl<'a> Study<'a> {
         ahead: usize,
     ) -> Result<Option<Tried<'a>>, StudyError> {
         let model = |side: usize| self.benches[side].model(&case.sets[side]);
-        let (Some(mut old), Some(mut new)) = (model(0), model(1)) else {
+        let (Some(old), Some(new)) = (model(0), model(1)) else {
             return Ok(None);
         };
-        new.run.warmup = Warmup::Fixed(fixed_warmup(&new));
-        old.run.warmup = new.run.warmup;
+        let conditions = Conditions::of(case.sets[1].clone()).lasting(Times::of(&new));
         let runs = u64::from(2 * pairs) * (1 + ahead as u64);
         (self.benches[1].progress).reserve_ahead(new.run.duration.saturating_mul(runs));
-        let variant = |model| self.benches[1].variant_of(model, 0, Wanted::USERS.and(LOST_ORDERS));
+        let prepare = |model| self.benches[1].prepare(model, &conditions, Effort::exactly(pairs));
         let mut tried = Tried {
             case: case.clone(),
-            both: [variant(old)?, variant(new)?],
+            both: [prepare(old)?, prepare(new)?],
             figures: Vec::new(),
             left_out: Vec::new(),
         };
@@ -293,13 +296,14 @@ impl<'a> Study<'a> {
     }
 
     fn extend(&self, tried: &mut Tried<'a>, count: u32) -> Result<(), StudyError> {
-        self.benches[1].run(&mut tried.both, count.min(self.plan.max_replications), None)?;
+        self.benches[1].extend(&mut tried.both, count.min(self.plan.max_replications))?;
         let rules = Rules {
-            error: self.error,
+            error: Some(self.error),
             tolerance: self.plan.tolerance,
             is_calm: tried.case.is_calm,
         };
-        (tried.figures, tried.left_out) = figures(&tried.both, rules);
+        (tried.figures, tried.left_out) =
+            figures(tried.both.each_ref().map(|side| &side.variant), rules);
         Ok(())
     }
 
@@ -342,12 +346,7 @@ impl<'a> Study<'a> {
     fn left_out(&self) -> Vec<String> {
         let metrics = self.tried.iter().flat_map(|it| &it.left_out).sorted();
         let mut lines = unknown(self.versions.map(|it| &it.loaded.model));
-        lines.extend(metrics.dedup_with_count().map(|(count, metric)| {
-            let why = if metric.ends_with(".latency") {
-                "many requests fail, or more in one model"
-            } else {
-                "too few requests"
-            };
+        lines.extend(metrics.dedup_with_count().map(|(count, (metric, why))| {
             format!("`{metric}` in {count} of {} cases: {why}", self.tried.len())
         }));
         lines

@@ -1,6 +1,6 @@
 //! From pairs of replications to verdicts that hold for all comparisons together.
 
-use super::pairing::Pairing;
+use super::pairing::{Pairing, is_attempts};
 use super::record::{Difference, FullAnswers, Verdict};
 use crate::measure::figures::times::{Statistic, millis};
 use crate::measure::metrics::{Basis, Better};
@@ -67,7 +67,8 @@ pub(super) fn judge(
         let sides = [done[0], done[pairing.of]];
         if sides.into_iter().flatten().any(|run| run.cut.is_some()) {
             found.verdict = Verdict::Unknown;
-        } else if is_due_to_failures(pairing, &found, done, samples) || is_below_one_attempt(&found)
+        } else if is_due_to_failures(pairing, &found, done, samples)
+            || is_attempts(pairing.metric.key()) && is_below_one_attempt(&found)
         {
             found.verdict = match found.verdict {
                 Verdict::Worse => Verdict::More,
@@ -86,7 +87,6 @@ pub(super) fn judge(
 /// Less than one attempt per call is no gain: the other calls were refused, or found no instance.
 fn is_below_one_attempt(found: &Difference) -> bool {
     matches!(found.verdict, Verdict::Better | Verdict::Worse)
-        && found.metric.ends_with(super::pairing::ATTEMPTS)
         && [found.baseline, found.value]
             .iter()
             .all(|it| *it <= Some(1.0))

@@ -19,12 +19,16 @@ pub use record::{Comparison, Difference, FullAnswers, SettingRecord, Verdict};
 use crate::StudyError;
 use crate::measure::metrics::Metric;
 use crate::measure::wanted::Wanted;
-use crate::record::replication::{ReplicationResult, fingerprint, violations};
+use crate::record::Verdict::Unclear;
+use crate::record::replication::{fingerprint, violations};
+use crate::trials::bench::ModelBench;
+use crate::trials::conditions::Conditions;
+use crate::trials::effort::Effort;
 use crate::trials::evaluate::each;
+use crate::trials::outcome::Outcome;
 use crate::trials::progress::Progress;
-use crate::trials::run::Options;
 use crate::trials::stopping::{HalfWidth, until_precise};
-use crate::trials::variant::{Variant, run_variants};
+use crate::trials::variant::Variant;
 use judge::{doubts, judge};
 use model::{Model, Warmup};
 use pairing::{keep_repeated, pairings, to_refine, values};
@@ -75,7 +79,7 @@ pub fn compare(
     plan: &ComparePlan,
     progress: &Progress,
 ) -> Result<Comparison, StudyError> {
-    compare_and_rank(settings, plan, progress).map(|(comparison, _)| comparison)
+    compare_and_rank(settings, plan, false, progress).map(|(comparison, _)| comparison)
 }
 
 /// The same, with a ranking of the settings.
@@ -85,10 +89,11 @@ pub fn compare(
 pub(crate) fn compare_and_rank(
     settings: &[Setting],
     plan: &ComparePlan,
+    may_add: bool,
     progress: &Progress,
 ) -> Result<(Comparison, Ranking), StudyError> {
     let seed = plan.seed.unwrap_or(settings[0].model.run.seed);
-    let options = Options::seeded(Some(seed));
+    let bench = ModelBench::for_models(Some(seed), progress).measuring(Wanted::ALL);
     // Wrong names are reported before anything is simulated.
     let names = Vec::from_iter(
         settings
@@ -98,8 +103,13 @@ pub(crate) fn compare_and_rank(
     let (mut pairings, missing) = pairings(settings, &names, plan)?;
     to_refine(&names[0], &pairings, plan.precision.as_ref())?;
 
-    let mut variants = prepare(settings, &options, progress)?;
     let first = plan.replications.max(2);
+    let effort = if may_add {
+        Effort::SETTLE.starting_with(first)
+    } else {
+        Effort::exactly(first)
+    };
+    let mut outcomes = prepare(&bench, settings, effort)?;
     let most = (plan.precision.as_ref()).map_or(first, |_| plan.most.max(first));
     for setting in settings {
         progress.reserve(setting.model.run.duration.saturating_mul(most.into()));
@@ -107,19 +117,16 @@ pub(crate) fn compare_and_rank(
     let (mut differences, mut asked) = (Vec::new(), first);
     let ended = until_precise(first, most, |count| {
         asked = count;
-        // A time limit takes back a whole step, so the steps are small then.
-        let first = if progress.has_limit() {
-            variants[0].runs.len() as u32 + 2
-        } else {
-            count
-        };
-        let result = (first..count)
-            .step_by(2)
-            .chain([count])
-            .try_for_each(|it| run_pairs(&mut variants, it));
-        let done = runs(&variants);
+        let mut result = run_pairs(&bench, &mut outcomes, count);
+        while result.is_ok()
+            && let Some(more) = to_settle(&outcomes, effort).filter(|more| *more <= plan.most)
+        {
+            asked = more;
+            result = run_pairs(&bench, &mut outcomes, more);
+        }
+        let done = Vec::from_iter(outcomes.iter().map(|outcome| &*outcome.variant.runs));
         keep_repeated(&mut pairings, &done);
-        let samples = Vec::from_iter(variants.iter().map(Variant::sample));
+        let samples = Vec::from_iter(outcomes.iter().map(|outcome| outcome.variant.sample()));
         differences = judge(&pairings, &done, &samples, plan.correction);
         result?;
         let refined = to_refine(&names[0], &pairings, plan.precision.as_ref())?;
@@ -132,7 +139,8 @@ pub(crate) fn compare_and_rank(
         });
         Ok(widths.collect())
     });
-    let done = runs(&variants);
+    let variants = Vec::from_iter(outcomes.into_iter().map(|outcome| outcome.variant));
+    let done = Vec::from_iter(variants.iter().map(|variant| &*variant.runs));
     let (is_precise, stopped) = match (ended, done[0].len()) {
         (Err(StudyError::Stopped), finished @ 1..) => {
             let why = format!(
@@ -173,17 +181,19 @@ pub(crate) fn compare_and_rank(
 /// Prepares the models. If the warm-up is found automatically, all use the longest one, so that pairs are
 /// measured over the same time.
 fn prepare<'a>(
-    settings: &'a [Setting],
-    options: &'a Options,
-    progress: &'a Progress,
-) -> Result<Vec<Variant<'a>>, StudyError> {
+    bench: &ModelBench<'a>,
+    settings: &[Setting],
+    effort: Effort,
+) -> Result<Vec<Outcome<'a>>, StudyError> {
     let found = each(settings, |setting| {
-        Variant::new(&setting.model, options, progress).map(Variant::with_timeline)
+        let mut outcome = bench.prepare(setting.model.clone(), &Conditions::default(), effort)?;
+        outcome.variant = outcome.variant.with_timeline();
+        Ok(outcome)
     });
-    let mut found = found.into_iter().collect::<Result<Vec<_>, _>>()?;
+    let mut found = found.into_iter().collect::<Result<Vec<_>, StudyError>>()?;
     let both = settings.iter().zip(&mut found);
     let automatic = both.filter(|(setting, _)| setting.model.run.warmup == Warmup::Auto);
-    let automatic: Vec<_> = automatic.map(|(_, variant)| variant).collect();
+    let automatic: Vec<_> = automatic.map(|(_, outcome)| &mut outcome.variant).collect();
     let longest = automatic.iter().map(|variant| variant.warmup()).max();
     for variant in automatic {
         variant.set_warmup(longest.unwrap_or_default());
@@ -192,17 +202,37 @@ fn prepare<'a>(
 }
 
 /// Runs the missing replications of every setting. After a stop it keeps those that all settings have finished.
-fn run_pairs(variants: &mut [Variant<'_>], count: u32) -> Result<(), StudyError> {
-    let result = run_variants(variants.iter_mut().map(|one| (one, count)).collect(), None);
-    let pairs = variants.iter().map(|variant| variant.runs.len()).min();
-    for variant in variants {
-        variant.runs.truncate(pairs.unwrap_or_default());
+fn run_pairs(
+    bench: &ModelBench<'_>,
+    outcomes: &mut [Outcome<'_>],
+    count: u32,
+) -> Result<(), StudyError> {
+    // A time limit takes back a whole step, so the steps are small then.
+    let first = if bench.progress.has_limit() {
+        outcomes[0].replications() + 2
+    } else {
+        count
+    };
+    let mut steps = (first..count).step_by(2).chain([count]);
+    let result = steps.try_for_each(|step| bench.extend(&mut *outcomes, step));
+    let pairs = outcomes.iter().map(Outcome::replications).min();
+    for outcome in outcomes {
+        outcome
+            .variant
+            .runs
+            .truncate(pairs.unwrap_or_default() as usize);
     }
     result
 }
 
-fn runs<'v>(variants: &'v [Variant<'_>]) -> Vec<&'v [ReplicationResult]> {
-    variants.iter().map(|variant| &*variant.runs).collect()
+/// Twice the replications, if a verdict in the table is unclear and the effort pays for them.
+fn to_settle(outcomes: &[Outcome<'_>], effort: Effort) -> Option<u32> {
+    let (_, most) = effort.replications(outcomes.iter().map(Outcome::events_per_run).sum());
+    let mut verdicts = outcomes
+        .iter()
+        .filter_map(|outcome| outcome.variant.compliance());
+    Some(2 * outcomes[0].replications())
+        .filter(|more| *more <= most && verdicts.any(|all| all.verdict == Unclear))
 }
 
 fn span_and_seed_warnings(

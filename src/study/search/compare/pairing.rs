@@ -2,19 +2,22 @@
 
 use super::{ComparePlan, Precision, Setting};
 use crate::StudyError;
-use crate::measure::metrics::{Metric, find_metric, is_of_workload, require_metric};
+use crate::measure::figures::times::Statistic;
+use crate::measure::key::{Figure, Kind, MetricKey};
+use crate::measure::metrics::{Metric, find_metric, require_metric};
 use crate::record::replication::{ReplicationResult, summary};
 use itertools::Itertools;
+use model::LatencyQuantile::{P50, P99};
 
 /// The most calls between services whose attempts are compared by default.
 const MAX_CALLS: usize = 3;
 
 /// The metrics of a transaction that show what its protocol costs in consistency.
-const CONSISTENCY: [&str; 4] = [
-    ".anomalies",
-    ".compensations",
-    ".longest_half_done",
-    ".longest_in_doubt",
+const CONSISTENCY: [Figure; 4] = [
+    Figure::Anomalies,
+    Figure::Compensations,
+    Figure::LongestHalfDone,
+    Figure::LongestInDoubt,
 ];
 
 /// A metric in one setting and in the first one.
@@ -47,7 +50,7 @@ pub(super) fn pairings(
     let mut chosen = if named { Vec::new() } else { usual(first) };
     // Which calls between services are repeated, and which harms occur, is only known from the runs.
     let is_inner = |at: &usize| {
-        !named && (is_inner_call(&settings[0], &first[*at].name) || is_cost(&first[*at]))
+        !named && (is_inner_call(&settings[0], first[*at].key()) || is_cost(&first[*at]))
     };
     let mut optional: Vec<usize> = chosen.iter().copied().filter(is_inner).collect();
     let sought = plan.precision.iter().map(|precision| &precision.metric);
@@ -67,22 +70,17 @@ pub(super) fn pairings(
             chosen.push(at);
         }
     }
-    // The share of degraded answers is shown beside the availability.
-    let degraded = |all: &[Metric], metric: &Metric| {
-        let workload = metric.name.strip_suffix(".availability")?;
-        let name = format!("{workload}.degraded");
-        all.iter().position(|other| other.name == name)
-    };
-    let availability = |all: &[Metric], metric: &Metric| {
-        let (workload, _) = metric.name.rsplit_once(".latency.")?;
-        find_metric(all, &format!("{workload}.availability"))
-    };
     let mut pairings = Vec::new();
     let mut missing = Vec::new();
     for (of, (setting, known)) in settings.iter().zip(names).enumerate().skip(1) {
         let before = pairings.len();
         for at in &chosen {
             let (metric, is_optional) = (&first[*at], optional.binary_search(at).is_ok());
+            let key = metric.key();
+            let position = |all: &[Metric], figure| {
+                all.iter().position(|other| other.key() == key.with(figure))
+            };
+            let both = |figure| position(first, figure).zip(position(known, figure));
             match known.iter().position(|other| other.name == metric.name) {
                 Some(there) => pairings.push(Pairing {
                     setting: setting.name.clone(),
@@ -90,11 +88,15 @@ pub(super) fn pairings(
                     metric: metric.clone(),
                     here: *at,
                     there,
-                    degraded: degraded(first, metric).zip(degraded(known, metric)),
-                    availability: availability(first, metric).zip(availability(known, metric)),
+                    degraded: (key.figure == Figure::Availability)
+                        .then_some(Figure::Degraded)
+                        .and_then(both),
+                    availability: matches!(key.figure, Figure::Latency(_))
+                        .then_some(Figure::Availability)
+                        .and_then(both),
                     is_optional,
                 }),
-                None if !named && (metric.name.ends_with(ATTEMPTS) || is_optional) => {}
+                None if !named && (is_attempts(key) || is_optional) => {}
                 None => missing.push(format!("{} has no `{}`", setting.name, metric.name)),
             }
         }
@@ -104,7 +106,7 @@ pub(super) fn pairings(
         }
         let more = usual(known)
             .into_iter()
-            .filter(|at| known[*at].name.ends_with(".availability"))
+            .filter(|at| known[*at].key().figure == Figure::Availability)
             .filter(|at| first.iter().all(|m| m.name != known[*at].name))
             .map(|at| format!("only {} has `{}`", setting.name, known[at].name));
         if !named {
@@ -114,25 +116,28 @@ pub(super) fn pairings(
     Ok((pairings, missing))
 }
 
-/// The end of the name of a metric of attempts per call.
-pub(super) const ATTEMPTS: &str = ".amplification";
-
-/// Whether a metric counts the attempts of a service, not those of a workload.
-fn is_inner_call(setting: &Setting, name: &str) -> bool {
-    let mut workloads = setting.model.workloads.iter();
-    let caller = name
-        .strip_prefix("calls.")
-        .and_then(|it| it.split_once("->"));
-    let is_inner = caller.is_some_and(|(caller, _)| workloads.all(|it| it.name != caller));
-    is_inner && name.ends_with(ATTEMPTS)
+/// Whether a metric is the number of attempts per call.
+pub(super) fn is_attempts(key: MetricKey<'_>) -> bool {
+    (key.kind, key.figure) == (Kind::Call, Figure::Amplification)
 }
 
-/// Whether a metric is a harm, a cascade or a loss of consistency, which is compared if it occurs on either side.
+/// Whether a metric counts the attempts of a service, not those of a workload.
+fn is_inner_call(setting: &Setting, key: MetricKey<'_>) -> bool {
+    let mut workloads = setting.model.workloads.iter();
+    is_attempts(key)
+        && workloads.all(|workload| workload.name != crate::record::edge::caller(key.component))
+}
+
+/// Whether a metric is lost or degraded work, a harm, a cascade or a loss of consistency. These are compared if they occur.
 fn is_cost(metric: &Metric) -> bool {
-    let name = &metric.name;
+    let key = metric.key();
     metric.is_of_cascade()
-        || metric.harm().is_some()
-        || name.starts_with("transactions.") && CONSISTENCY.iter().any(|end| name.ends_with(end))
+        || key.harm().is_some()
+        || CONSISTENCY.contains(&key.figure)
+        || matches!(
+            (key.kind, key.figure),
+            (_, Figure::LostWork) | (Kind::Workload, Figure::Degraded)
+        )
 }
 
 /// Drops the optional pairings except the costs that occur, and the calls that either side repeats most, if it does at all.
@@ -150,12 +155,10 @@ pub(super) fn keep_repeated(pairings: &mut Vec<Pairing>, done: &[&[ReplicationRe
     repeated.sort_by(|a, b| b.0.total_cmp(&a.0));
     let mut kept = Vec::from_iter(repeated.iter().map(|it| it.1).unique().take(MAX_CALLS));
     let occurs = |pairing: &&Pairing| {
-        let harmless = f64::from(
-            pairing.metric.is_recovered()
-                || pairing.metric.figure() == ("cascade", "amplification"),
-        );
+        let figure = pairing.metric.key().figure;
+        let harmless = f64::from(matches!(figure, Figure::Recovered | Figure::Amplification));
         let mut sides = [(0, pairing.here), (pairing.of, pairing.there)].into_iter();
-        pairing.metric.figure() == ("orders", "wrong")
+        figure == Figure::Wrong
             || is_cost(&pairing.metric)
                 && sides.any(|(of, at)| {
                     summary(done[of], at)
@@ -170,22 +173,20 @@ pub(super) fn keep_repeated(pairings: &mut Vec<Pairing>, done: &[&[ReplicationRe
 
 /// The metrics that are compared by default.
 fn usual(metrics: &[Metric]) -> Vec<usize> {
-    const USUAL: [&str; 4] = [
-        ".availability",
-        ".latency.p50",
-        ".latency.p99",
-        ".throughput",
-    ];
-    let is_usual = |name: &str| {
-        if is_of_workload(name) {
-            USUAL.iter().any(|end| name.ends_with(end))
-        } else {
-            name.starts_with("calls.") && name.ends_with(ATTEMPTS)
-                || name.starts_with("queues.") && name.ends_with(".delay.p99")
-                || name == "orders.completion.p99"
-        }
+    let is_usual = |key: MetricKey<'_>| {
+        matches!(
+            (key.kind, key.figure),
+            (Kind::Workload, Figure::Availability | Figure::Throughput)
+                | (
+                    Kind::Workload,
+                    Figure::Latency(Statistic::Quantile(P50 | P99))
+                )
+                | (Kind::Call, Figure::Amplification)
+                | (Kind::Queue, Figure::Delay(Statistic::P99))
+                | (Kind::Orders, Figure::Completion(Statistic::P99))
+        )
     };
-    let is_shown = |metric: &Metric| is_usual(&metric.name) || is_cost(metric);
+    let is_shown = |metric: &Metric| is_usual(metric.key()) || is_cost(metric);
     metrics.iter().positions(is_shown).collect()
 }
 

@@ -5,22 +5,19 @@ use super::changes::{is_minor, values_within};
 use crate::StudyError;
 use crate::measure::wanted::Wanted;
 use crate::search::catalogue::{Entry, Level, Stage, Way, surging, yaml};
-use crate::trials::baseline::{
-    Regression, TOLERANCE_UNDER_OTHER_FAULTS, regressions, regressions_without_faults,
-};
 use crate::trials::bench::Bench;
 use crate::trials::conditions::Conditions;
 use crate::trials::effort::Effort;
 use crate::trials::evaluate::fill;
 use crate::trials::incident::MAX_EVENTS_OF_A_SMALL_RUN;
 use crate::trials::quantity::number;
+use crate::trials::regression::{Regression, Rules, regressions};
 use crate::trials::times::Times;
 use crate::trials::variant::Variant;
 use itertools::Itertools;
 use model::{Loaded, Model, Place, Set};
-use std::fmt;
-
 use std::collections::BTreeMap;
+use std::fmt;
 
 /// A real processor drifts by so much within an hour.
 const SLOWER: f64 = 1.2;
@@ -165,8 +162,8 @@ impl<'a> CommonCases<'a> {
                 continue;
             };
             let found = match entry {
-                None => regressions_without_faults(old, new),
-                Some(_) => regressions(old, new, TOLERANCE_UNDER_OTHER_FAULTS),
+                None => regressions(old, new, Rules::WITHOUT_FAULTS),
+                Some(_) => regressions(old, new, Rules::OTHER_FAULTS),
             };
             let found = found
                 .into_iter()

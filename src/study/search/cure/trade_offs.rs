@@ -3,10 +3,12 @@
 use super::change::Change;
 use super::changes::values_within;
 use super::price;
+use crate::measure::figures::times::Statistic;
+use crate::measure::key::{Figure, Kind};
 use crate::record::edge;
 use crate::search::overlap;
-use crate::trials::baseline::{TOLERANCE, regressions};
 use crate::trials::quantity::written;
+use crate::trials::regression::{Judge, Rules, Shift, regressions};
 use crate::trials::variant::Variant;
 use model::{Dimension, Loaded, Model, Source, parse_quantity};
 
@@ -26,17 +28,18 @@ pub(crate) struct TradeOff {
     pub(crate) words: String,
 }
 
-/// Whether a metric tells if a release reaches all instances.
-fn is_rollout(metric: &str) -> bool {
-    metric.starts_with("deployments.") && metric.ends_with(".everywhere")
-}
-
 /// What the runs with a change show against those of today.
 pub(crate) fn measured(today: &Variant<'_>, changed: &Variant<'_>) -> Vec<TradeOff> {
-    let (model, old, new, mut all) = (&today.model, today.means(), changed.means(), Vec::new());
-    let both = |metric: String| old(&metric).zip(new(&metric));
+    let (model, mut all) = (&today.model, Vec::new());
+    let judge = Judge::new([today, changed], Rules::AS_WRITTEN);
+    let rise = |key, limit: fn(f64) -> f64| {
+        let shift = judge
+            .metric([key; 2], |old| limit(old) - old)
+            .filter(Shift::is_worse)?;
+        Some((shift.before, shift.after))
+    };
     let mut add = |burden, words| all.push(TradeOff { burden, words });
-    for worse in regressions(today, changed, TOLERANCE) {
+    for worse in regressions(today, changed, Rules::AS_WRITTEN) {
         add(
             SERIOUS * (worse.after - worse.before).sqrt(),
             worse.to_string(),
@@ -44,10 +47,10 @@ pub(crate) fn measured(today: &Variant<'_>, changed: &Variant<'_>) -> Vec<TradeO
     }
     for (id, workload) in model.workloads.iter().enumerate() {
         let name = &workload.name;
+        let p99 = Figure::Latency(Statistic::P99).of(workload);
         // A lasting session is not slow.
-        if let Some((old, new)) = both(format!("{name}.latency.p99"))
+        if let Some((old, new)) = rise(p99, |old| (LONGER_FACTOR * old).max(old + LONGER_MS))
             && !model.has_sessions(id)
-            && new > (LONGER_FACTOR * old).max(old + LONGER_MS)
         {
             let burden = libm::log2(new / old.max(LONGER_MS)).max(1.0);
             let [old, new] = [old, new].map(|ms| written(Dimension::Duration, ms, 2));
@@ -68,24 +71,18 @@ pub(crate) fn measured(today: &Variant<'_>, changed: &Variant<'_>) -> Vec<TradeO
             );
         }
     }
-    for metric in changed.metrics().iter().map(|metric| &metric.name) {
-        if let Some(call) = metric
-            .strip_prefix("calls.")
-            .and_then(|rest| rest.strip_suffix(".amplification"))
-            && let Some((old, new)) = both(metric.clone())
-            && new > MORE_ATTEMPTS * old.max(1.0)
-        {
+    for call in changed.keyed().keys(Kind::Call, Figure::Amplification) {
+        if let Some((old, new)) = rise(call, |old| MORE_ATTEMPTS * old.max(1.0)) {
             let words = format!(
                 "`{}` gets {new:.1} attempts per call instead of {old:.1}",
-                edge::target(call)
+                edge::target(call.component)
             );
             add(SERIOUS * libm::log2(new / old.max(1.0)), words);
         }
     }
-    for name in model.services.iter().map(|service| &service.name) {
-        if let Some((old, new)) = both(format!("services.{name}.memory.kills"))
-            && new > 2.0 * old + 0.5
-        {
+    for service in &model.services {
+        if let Some((old, new)) = rise(Figure::MemoryKills.of(service), |old| 2.0 * old + 0.5) {
+            let name = &service.name;
             add(
                 2.0 * SERIOUS,
                 format!("`{name}` runs out of memory {new:.1} times instead of {old:.1}"),
@@ -119,14 +116,10 @@ pub(super) fn stops_a_release(today: &Variant<'_>, changed: &Variant<'_>) -> boo
                 .map(|release| release.rollback.clone()),
         )
     };
-    let mut rollouts = changed
-        .metrics()
-        .iter()
-        .map(|metric| &metric.name)
-        .filter(|name| is_rollout(name));
+    let mut rollouts = changed.keyed().keys(Kind::Deployment, Figure::Everywhere);
     rolls_back(today) == rolls_back(changed)
-        && rollouts.any(|name| {
-            today.mean(name) >= Some(0.5) && changed.mean(name).is_some_and(|share| share < 0.5)
+        && rollouts.any(|key| {
+            today.mean(key) >= Some(0.5) && changed.mean(key).is_some_and(|share| share < 0.5)
         })
 }
 
@@ -141,20 +134,20 @@ impl Scaling {
         let (mut instances, mut nodes) = (0.0, 0.0);
         let services = today.model.services.iter().zip(&changed.model.services);
         for (before, after) in services.filter(|(before, _)| before.autoscale.is_some()) {
-            let more = |figure: &str| {
-                let metric = format!("services.{}.{figure}", before.name);
+            let more = |figure: Figure| {
+                let metric = figure.of(before);
                 changed
-                    .mean(&metric)
-                    .zip(today.mean(&metric))
+                    .mean(metric)
+                    .zip(today.mean(metric))
                     .map_or(0.0, |(new, old)| new - old)
             };
             let (_, priced) = price::more_instances(before, after);
             instances += if priced > 0 {
-                (more("instances.mean") - f64::from(priced)).max(0.0)
+                (more(Figure::MeanInstances) - f64::from(priced)).max(0.0)
             } else {
-                more("instances.mean")
+                more(Figure::MeanInstances)
             };
-            nodes += more("nodes_added");
+            nodes += more(Figure::NodesAdded);
         }
         let instances = if instances > MORE_INSTANCES {
             instances

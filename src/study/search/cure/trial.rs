@@ -16,12 +16,13 @@ use crate::measure::objectives::{Judged, Judgement, Objective, Verdict};
 use crate::measure::wanted::Wanted;
 use crate::search::advice::{Advice, ModelFile};
 use crate::search::assumptions::try_ends;
-use crate::trials::baseline::{Cascade, KnownWarnings, TOLERANCE, Worse, regressions};
+use crate::trials::baseline::{Cascade, KnownWarnings};
 use crate::trials::bench::Bench;
 use crate::trials::conditions::Conditions;
 use crate::trials::effort::Effort;
 use crate::trials::incident::{EVENTS_OF_ASSUMPTIONS, RunCost};
 use crate::trials::outcome::Outcome;
+use crate::trials::regression::{Rules, Worse, regressions};
 use crate::trials::variant::Variant;
 use itertools::Itertools;
 use model::{Loaded, Set};
@@ -177,7 +178,7 @@ impl<'a> Trial<'a> {
         });
         let cuts_starts = (change.levers()).any(|lever| matches!(&lever.id, Id::Raise(key) | Id::Lower(key) if key == "startup.timeout"));
         // A workload that matters less may be shed, and an SLO for lost messages says how many may go.
-        let drops_work = regressions(&self.today.variant, variant, TOLERANCE)
+        let drops_work = regressions(&self.today.variant, variant, Rules::AS_WRITTEN)
             .iter()
             .any(|worse| match worse.kind {
                 Worse::LostMessages => variant.model.slo.losses.messages.is_empty(),

@@ -8,7 +8,7 @@ use super::{Concern, NotRecommended, Rejection};
 use crate::StudyError;
 use crate::record::Estimate;
 use crate::search::assumptions::try_ends;
-use crate::trials::baseline::regressions_without_faults;
+use crate::trials::regression::{Rules, regressions};
 use crate::trials::variant::Variant;
 use model::{Assumption, Set};
 
@@ -260,7 +260,7 @@ impl<'a> Chooser<'a> {
             return Ok(true);
         }
         let changed = self.setup.calm(&change.sets, self.calm.runs.len() as u32)?;
-        let found = regressions_without_faults(self.calm, &changed);
+        let found = regressions(self.calm, &changed, Rules::WITHOUT_FAULTS);
         Ok(found.iter().any(|worse| !worse.is_offset))
     }
 

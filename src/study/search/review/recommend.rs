@@ -17,14 +17,12 @@ use crate::measure::exhausted::QUEUEING;
 use crate::measure::explain::Price;
 use crate::search::catalogue::Kind;
 use crate::search::cure::Hardware;
-use crate::trials::baseline::{TOLERANCE, Worse, regressions};
 use crate::trials::bench::Bench;
 use crate::trials::effort::{Effort, SEARCHING};
+use crate::trials::regression::{Rules, Worse, regressions};
 use crate::trials::variant::Variant;
-use itertools::Itertools;
-
 use clock::Instant;
-
+use itertools::Itertools;
 use model::Set;
 use std::ops::Range;
 
@@ -245,7 +243,7 @@ impl<'a> Adviser<'a> {
             // More degraded responses count as lost.
             let worse = today
                 .iter()
-                .flat_map(|today| regressions(today, &found.variant, TOLERANCE));
+                .flat_map(|today| regressions(today, &found.variant, Rules::AS_WRITTEN));
             let degraded = worse.filter(|worse| worse.kind == Worse::DegradedResponses);
             Ok((found.lost() - small).max(0.0)
                 + degraded

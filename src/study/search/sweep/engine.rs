@@ -10,6 +10,9 @@ use crate::measure::metrics::{Basis, Metric, find_metric, require_metric};
 use crate::measure::wanted::Wanted;
 use crate::record::replication::{fingerprint, violations};
 use crate::record::{Estimate, MetricRecord, WithinRunRecord};
+use crate::trials::bench::Bench;
+use crate::trials::conditions::Conditions;
+use crate::trials::effort::Effort;
 use crate::trials::evaluate::{each, fill, missing};
 use crate::trials::memory_limit::check_memory;
 use crate::trials::progress::Progress;
@@ -17,7 +20,6 @@ use crate::trials::run::Options;
 use crate::trials::stopping::{HalfWidth, until_precise};
 use crate::trials::variant::Variant;
 use model::{Model, Replications, Until};
-use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The results of the requested cells.
@@ -163,19 +165,27 @@ pub fn run_cell(
     let left_out = warning(model, metrics);
     let until = replications.until.iter().map(|until| &*until.metric);
     let wanted = kept(model, metrics).and(until);
-    let mut variant = Variant::of(Cow::Borrowed(model), wanted, options, progress)?;
+    let mut bench = Bench::for_models(None, progress).measuring(wanted);
+    bench.options = *options;
+    let effort = Effort::between(replications.min, most(replications));
+    let mut outcome = bench.prepare(model.clone(), &Conditions::default(), effort)?;
     if replications.min == 1 && replications.until.is_none() {
-        variant = variant.single();
+        outcome.variant = outcome.variant.single();
     }
     let until = match &replications.until {
-        Some(until) => Some((require_metric(variant.metrics(), &until.metric)?, until)),
+        Some(until) => Some((
+            require_metric(outcome.variant.metrics(), &until.metric)?,
+            until,
+        )),
         None => None,
     };
     let is_precise = until_precise(replications.min, most(replications), |count| {
-        variant.run_up_to(count)?;
-        let width = until.and_then(|(at, until)| half_width(&variant.sample().record(at), until));
+        bench.extend([&mut outcome], count)?;
+        let width =
+            until.and_then(|(at, until)| half_width(&outcome.variant.sample().record(at), until));
         Ok(width.into_iter().collect())
     })?;
+    let variant = outcome.variant;
     let done = &variant.runs;
     let spared = u64::from(most(replications)) - done.len() as u64;
     progress.release(model.run.duration.saturating_mul(spared));

@@ -2,20 +2,18 @@
 //!
 //! Usually all, so that other `metrics` need no new runs. A large model has hundreds of thousands, so its cells keep
 //! those that the experiment names, and those that objectives and reports need. The names are then part of a cell's key.
-//! The metrics of a cascade take time, so an experiment that names only others does without them.
 
 use crate::measure::schedule::Schedule;
 use crate::measure::wanted::Wanted;
 use model::Model;
-use model::internal::has_faults;
 
 /// `metrics` are those of the experiment.
 pub(super) fn kept(model: &Model, metrics: &[String]) -> Wanted {
-    let named = Wanted::USERS.and(metrics.iter().map(String::as_str));
     if is_limited(model, metrics) {
-        return named;
+        Wanted::USERS.and(metrics.iter().map(String::as_str))
+    } else {
+        Wanted::ALL
     }
-    Wanted::ALL.with_cascade(named.has_cascade || metrics.is_empty() || !has_faults(model))
 }
 
 fn is_limited(model: &Model, metrics: &[String]) -> bool {

@@ -13,6 +13,7 @@ mod kept;
 pub(crate) mod manifest;
 mod outline;
 mod plan;
+pub(crate) mod ranking;
 mod record;
 #[cfg(test)]
 pub(crate) mod tests;

@@ -1,16 +1,18 @@
 //! From the settings that were tried to an answer.
 //!
 //! The best of many settings is partly the luckiest, and tends to sit on an objective. So the finalists get more
-//! replications, and are then tested in their order on replications that the search has not seen. Of those that are
-//! equally good, the one nearest to today's wins: it is the least risk.
+//! replications, and are then tested in their order on replications that the search has not seen. The one ranking then
+//! decides between the first that passes, its rivals, and today's setting.
 
 use super::field::Field;
 use super::space::Point;
 use super::{Standing, TuneOutcome};
 use crate::StudyError;
 use crate::measure::objectives::{Judgement, Verdict};
+use crate::record::Estimate;
+use crate::trials::ranking::{Criterion, Lead, Rationale};
 use crate::trials::stopping::{HalfWidth, until_precise};
-use std::iter::zip;
+use itertools::{Itertools, chain};
 
 /// The finalists among the settings that hold, and among those that may.
 const FINALISTS: usize = 6;
@@ -28,7 +30,9 @@ pub(super) struct Confirmed<'a> {
     pub(super) best: Point,
     /// The settings that hold, and that no other beats in all goals.
     pub(super) front: Vec<Point>,
-    pub(super) ties: Vec<Point>,
+    /// The settings of the space that were ranked, the best first.
+    pub(super) ranked: Vec<Point>,
+    pub(super) decision: Rationale<Point>,
     pub(super) unsure: Vec<Point>,
     /// `best`, or today's setting if that is as good.
     pub(super) answer: Point,
@@ -67,54 +71,128 @@ pub(super) fn confirm<'a>(search: &mut Field<'a>) -> Result<Confirmed<'a>, Study
         }
         open.retain(|point| !next.contains(point) || field.judgement(point).is_met());
     };
-    let holding = field.select(Judgement::holds);
-
-    let is_tie = |field: &Field<'_>, point: &Point| {
-        let differences = field.differences(point, &best);
-        let is_close = differences.iter().all(|it| it.verdict == Standing::Tie);
-        *point != best && is_close && field.judgement(point).holds()
-    };
-    let distance = |point: &Point| search.problem.distance(point);
-    let mut near = search.select(Judgement::holds);
-    near.retain(|point| {
-        search.is_candidate(point) && !finalists.contains(point) && is_tie(search, point)
-    });
-    near.sort_by(|a, b| distance(a).total_cmp(&distance(b)));
-    let mut ties = [&finalists, &near[..near.len().min(NEAREST)]].concat();
-    ties.retain(|point| field.holds(&best) && is_tie(search, point));
-    decide(&mut field, &ties)?;
-    let is_as_sure = |point: &Point| sureness(&field, point) >= sureness(&field, &best);
-    ties.retain(|point| is_tie(&field, point) && is_as_sure(point));
-    let is_unsure = |it: &Point| field.holds(it) && !is_as_sure(it) && beats(&field, it, &best);
-    let unsure = Vec::from_iter(holding.into_iter().filter(is_unsure));
-
-    let nearest = ties
-        .iter_mut()
-        .min_by(|a, b| distance(a).total_cmp(&distance(b)));
-    if let Some(nearest) = nearest.filter(|it| distance(it) < distance(&best)) {
-        std::mem::swap(nearest, &mut best);
-        compare(&mut field, &best, today)?;
+    // Goals count only among settings that meet the SLOs. Two of them have had their say in the front.
+    let has_goals = search.problem.has_named_goals && field.judgement(&best).holds();
+    let goals = usize::from(has_goals && search.problem.goals.len() == 1);
+    let mut entrants = rivals(search, &finalists, &best, (has_goals, goals));
+    decide(&mut field, &entrants)?;
+    if has_goals && goals == 0 {
+        entrants.retain(|rival| {
+            sureness(&field, rival) != sureness(&field, &best) && rival == today
+                || field
+                    .differences(rival, &best)
+                    .iter()
+                    .all(|goal| goal.verdict != Standing::Worse)
+        });
     }
-
-    let is_change = is_better(&field, &best, today);
-    let answer = if is_change { &best } else { today };
-    let outcome = if !field.holds(answer) {
+    let mut compared = vec![best.clone()];
+    let (mut ranked, decision) = loop {
+        let (ranked, decision) = rank(&field, &entrants, goals);
+        best = ranked
+            .iter()
+            .find(|point| !point.is_empty())
+            .unwrap_or(&best)
+            .clone();
+        if compared.contains(&best) {
+            break (ranked, decision);
+        }
+        // The further and longer runs of a new winner may change the ranking again.
+        compare(&mut field, &best, today)?;
+        compared.push(best.clone());
+    };
+    let mut unsure = field.select(Judgement::holds);
+    unsure.retain(|point| {
+        field.holds(point)
+            && sureness(&field, point) < sureness(&field, &best)
+            && beats(&field, point, &best)
+    });
+    let answer = ranked[0].clone();
+    ranked.retain(|point| !point.is_empty());
+    let outcome = if !field.holds(&answer) {
         TuneOutcome::NothingMeets
-    } else if answer == today {
+    } else if answer == *today {
         TuneOutcome::KeepToday
     } else {
         TuneOutcome::Found
     };
-    let answer = answer.clone();
     Ok(Confirmed {
         field,
         best,
         front,
-        ties,
+        ranked,
+        decision,
         unsure,
         answer,
         outcome,
     })
+}
+
+/// Today's setting, the `best`, and those of the search that the ranking may prefer to it.
+fn rivals(
+    search: &Field<'_>,
+    finalists: &[Point],
+    best: &Point,
+    (has_goals, goals): (bool, usize),
+) -> Vec<Point> {
+    let is_tie = |point: &&Point| {
+        !has_goals
+            || search
+                .differences(point, best)
+                .iter()
+                .all(|goal| goal.verdict == Standing::Tie)
+    };
+    let mut others = search.ranked();
+    others.retain(|point| {
+        point != best
+            && search.is_candidate(point)
+            && search.judgement(point).holds() >= search.judgement(best).holds()
+    });
+    let favourite = (!others.is_empty()).then(|| &others[search.rank(&others, goals).groups[0][0]]);
+    let (tested, untested): (Vec<_>, Vec<_>) = others
+        .iter()
+        .filter(is_tie)
+        .partition(|point| finalists.contains(point));
+    let holding = untested.into_iter().filter(|point| search.holds(point));
+    let nearest = holding.sorted_by_cached_key(|point| search.problem.distance(point).to_bits());
+    chain!(
+        [&search.problem.today, best],
+        favourite,
+        tested,
+        nearest.take(NEAREST)
+    )
+    .unique()
+    .cloned()
+    .collect()
+}
+
+/// Ranks the entrants that are surest to meet the SLOs, which here include the default limits and the longer runs.
+fn rank(field: &Field<'_>, entrants: &[Point], goals: usize) -> (Vec<Point>, Rationale<Point>) {
+    let surest = entrants
+        .iter()
+        .cloned()
+        .max_set_by_key(|point| sureness(field, point));
+    let ranks = field.rank(&surest, goals);
+    let mut decision = ranks.decision.map(|at| surest[*at].clone());
+    decision.lead = decision.lead.or_else(|| {
+        let over = entrants
+            .iter()
+            .find(|point| !surest.contains(point))?
+            .clone();
+        Some(Lead {
+            over,
+            criterion: Criterion::Slos,
+            difference: Estimate::default(),
+        })
+    });
+    (
+        ranks
+            .groups
+            .iter()
+            .flatten()
+            .map(|at| surest[*at].clone())
+            .collect(),
+        decision,
+    )
 }
 
 /// What is left to test when no finalist surely meets the SLOs: the settings beside a descent that did so in the search,
@@ -238,19 +316,4 @@ pub(super) fn beats(field: &Field<'_>, own: &Point, other: &Point) -> bool {
     let all = field.differences(own, other);
     let has = |verdict| all.iter().any(|it| it.verdict == verdict);
     has(Standing::Better) && !has(Standing::Worse)
-}
-
-/// Whether there is a reason to change today's setting.
-fn is_better(field: &Field<'_>, best: &Point, today: &Point) -> bool {
-    let (own, other) = (sureness(field, best), sureness(field, today));
-    if own != other {
-        return own > other;
-    }
-    if !field.judgement(best).holds() {
-        return field.judgement(best).shortfall() < field.judgement(today).shortfall();
-    }
-    let mut goals = zip(field.differences(best, today), &field.found[best].losses);
-    goals.any(|(it, loss)| {
-        it.verdict == Standing::Better || it.verdict == Standing::Unknown && loss.is_finite()
-    })
 }

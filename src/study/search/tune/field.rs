@@ -11,11 +11,15 @@ use crate::record::Estimate;
 use crate::search::advice::settings;
 use crate::search::cure::trade_offs::{self, TradeOff};
 use crate::trials::baseline::Baseline;
-use crate::trials::bench::{Bench, SEARCHING};
-use crate::trials::variant::Variant;
+use crate::trials::bench::Bench;
+use crate::trials::conditions::Conditions;
+use crate::trials::effort::Effort;
+use crate::trials::outcome::Outcome;
+use crate::trials::ranking::{Contender, Ranks, Score};
+use crate::trials::times::Times;
 use clock::Duration;
 use itertools::Itertools;
-use model::{Set, Warmup};
+use model::Set;
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
 use std::iter::zip;
@@ -28,16 +32,17 @@ pub(super) struct Field<'a> {
     pub(super) problem: &'a Problem<'a>,
     /// Other values than the assumed ones.
     assumed: Vec<Set>,
-    first: u32,
-    /// By case.
-    baselines: Vec<Baseline>,
+    /// Whether it has other random numbers than the search.
+    is_fresh: bool,
+    /// By case, each with its baseline.
+    benches: Vec<Bench<'a>>,
     /// By case: today's, so that all settings are measured over the same time.
     warmups: Vec<Duration>,
     /// Whether the objectives about the first goal are left out, because no setting meets all. The nearest setting is then
     /// the one that meets the others, and comes closest to these.
     is_relaxed: bool,
     /// By case: the model, and how to read the goals.
-    variants: BTreeMap<Point, Vec<(Variant<'a>, Vec<Formula>)>>,
+    outcomes: BTreeMap<Point, Vec<(Outcome<'a>, Vec<Formula>)>>,
     /// By case: what longer runs have shown, if that tells more.
     longer: BTreeMap<Point, Vec<Option<Judgement>>>,
     pub(super) found: BTreeMap<Point, Found>,
@@ -64,11 +69,11 @@ impl<'a> Field<'a> {
         let mut field = Self {
             problem,
             assumed,
-            first: SEARCHING,
-            baselines: Vec::new(),
+            is_fresh: false,
+            benches: vec![problem.bench.clone(); problem.cases.len()],
             warmups: Vec::new(),
             is_relaxed: false,
-            variants: BTreeMap::new(),
+            outcomes: BTreeMap::new(),
             longer: BTreeMap::new(),
             found: BTreeMap::new(),
             steps: Vec::new(),
@@ -78,12 +83,14 @@ impl<'a> Field<'a> {
             return Ok(None);
         }
         field.run(today, problem.replications)?;
-        for (variant, _) in &field.variants[&problem.today] {
-            let mut baseline = Baseline::of(variant);
-            baseline.lift(&variant.model, |limit| {
+        for (bench, (outcome, _)) in zip(&mut field.benches, field.outcomes.values_mut().flatten())
+        {
+            let variant = &outcome.variant;
+            bench.baseline = Baseline::of(variant);
+            bench.baseline.lift(&variant.model, |limit| {
                 problem.goals.iter().any(|goal| goal.name == limit.metric())
             });
-            field.baselines.push(baseline);
+            outcome.judgement = bench.judge(variant);
             field.warmups.push(variant.warmup());
         }
         field.measure(today, problem.replications)?;
@@ -94,10 +101,10 @@ impl<'a> Field<'a> {
     pub(super) fn fresh(&self) -> Self {
         Self {
             assumed: self.assumed.clone(),
-            first: 0,
-            baselines: self.baselines.clone(),
+            is_fresh: true,
+            benches: self.benches.clone(),
             warmups: self.warmups.clone(),
-            variants: BTreeMap::new(),
+            outcomes: BTreeMap::new(),
             longer: BTreeMap::new(),
             found: BTreeMap::new(),
             steps: Vec::new(),
@@ -108,7 +115,7 @@ impl<'a> Field<'a> {
     /// Prepares a setting; false if it breaks a constraint, or its model is not valid.
     pub(super) fn admits(&mut self, point: &Point) -> Result<bool, StudyError> {
         let problem = self.problem;
-        if self.variants.contains_key(point) {
+        if self.outcomes.contains_key(point) {
             return Ok(true);
         }
         let is_invalid = problem.invalid.borrow().contains_key(point);
@@ -122,18 +129,28 @@ impl<'a> Field<'a> {
             }
             return Ok(false);
         };
+        // The cost is among the metrics of resources. Recovery takes time to measure, and only the finalists are ranked by it.
+        let wanted = Wanted::RESOURCES.with_cascade(self.is_fresh);
+        let bench = problem
+            .bench
+            .measuring(wanted.and(problem.goals.iter().map(|goal| &*goal.name)));
+        let effort = if self.is_fresh {
+            Effort::ONCE
+        } else {
+            Effort::SCREEN
+        };
         let mut all = Vec::new();
-        for (at, (mut model, case)) in models.into_iter().zip(&problem.cases).enumerate() {
-            if let (Warmup::Auto, Some(length)) = (model.run.warmup, self.warmups.get(at)) {
-                model.run.warmup = Warmup::Fixed(model.run.duration.mul_f64(0.5).min(*length));
-            }
-            // The cost is among those of resources.
-            let wanted = Wanted::RESOURCES.and(problem.goals.iter().map(|goal| &*goal.name));
-            let variant = problem.bench.variant_of(model, self.first, wanted)?;
-            let formulas = problem.formulas(case, &self.assumed, point, variant.metrics());
-            all.push((variant, formulas));
+        for (at, (model, case)) in models.into_iter().zip(&problem.cases).enumerate() {
+            let mut conditions = Conditions::of(case.sets.clone());
+            conditions.times = self
+                .warmups
+                .get(at)
+                .map(|found| Times::with_found_warmup(&model, *found));
+            let outcome = bench.prepare(model, &conditions, effort)?;
+            let formulas = problem.formulas(case, &self.assumed, point, outcome.variant.keyed());
+            all.push((outcome, formulas));
         }
-        self.variants.insert(point.clone(), all);
+        self.outcomes.insert(point.clone(), all);
         Ok(true)
     }
 
@@ -141,11 +158,11 @@ impl<'a> Field<'a> {
     pub(super) fn measure(&mut self, points: &[Point], count: u32) -> Result<(), StudyError> {
         self.run(points, count)?;
         for point in points {
-            if let Some(cases) = self.variants.get(point) {
+            if let Some(cases) = self.outcomes.get(point) {
                 self.found.insert(point.clone(), self.judged(point, cases));
             }
         }
-        if self.first == SEARCHING && self.problem.may_relax {
+        if !self.is_fresh && self.problem.has_named_goals {
             self.is_relaxed = !self.found.values().any(|found| found.all.holds());
         }
         Ok(())
@@ -157,11 +174,14 @@ impl<'a> Field<'a> {
         }
         let Problem { bench, loaded, .. } = self.problem;
         (bench.progress).reserve_ahead(loaded.model.run.duration.saturating_mul(RUNS_AHEAD));
-        let all = self.variants.iter_mut();
-        let cases = all
-            .filter(|it| points.contains(it.0))
-            .flat_map(|(_, cases)| cases);
-        bench.run(cases.map(|(variant, _)| variant), count, None)
+        for (case, bench) in self.benches.iter().enumerate() {
+            let own = self
+                .outcomes
+                .iter_mut()
+                .filter(|(point, _)| points.contains(point));
+            bench.extend(own.map(|(_, cases)| &mut cases[case].0), count)?;
+        }
+        Ok(())
     }
 
     /// Tests those of these settings that hold by longer runs, too.
@@ -172,39 +192,30 @@ impl<'a> Field<'a> {
                 continue;
             }
             let mut longer = Vec::new();
-            for (case, (variant, _)) in self.variants[point].iter().enumerate() {
-                let bench = self.bench(case);
-                let found = bench.prolong(variant, &bench.judge(variant))?;
-                longer.push(found.map(|(_, judgement)| judgement));
+            for (bench, (outcome, _)) in zip(&self.benches, &self.outcomes[point]) {
+                longer.push(bench.test_longer(outcome, 1.0)?.map(|long| long.judgement));
             }
             self.longer.insert(point.clone(), longer);
         }
         self.measure(points, 0)
     }
 
-    /// With the baseline of a case.
-    fn bench(&self, case: usize) -> Bench<'a> {
-        let mut bench = self.problem.bench.clone();
-        bench.baseline = self.baselines[case].clone();
-        bench
-    }
-
     /// The loosest limit of each share without an SLO, over all cases.
     pub(super) fn limits(&self) -> Vec<Objective> {
-        let cases = zip(&self.baselines, &self.variants[&self.problem.today]);
-        let all = cases.flat_map(|(baseline, (today, _))| baseline.limits(today));
+        let cases = zip(&self.benches, &self.outcomes[&self.problem.today]);
+        let all = cases.flat_map(|(bench, (today, _))| bench.baseline.limits(&today.variant));
         let all = all.sorted_by(|a, b| b.bad_share(b.target).total_cmp(&a.bad_share(a.target)));
         all.unique_by(Objective::metric).collect()
     }
 
-    fn judged(&self, point: &Point, cases: &[(Variant<'_>, Vec<Formula>)]) -> Found {
+    fn judged(&self, point: &Point, cases: &[(Outcome<'_>, Vec<Formula>)]) -> Found {
         let problem = self.problem;
-        let judged = Vec::from_iter(cases.iter().enumerate().map(|(case, (variant, _))| {
-            let short = self.bench(case).judge(variant);
+        let judged = Vec::from_iter(cases.iter().enumerate().map(|(case, (outcome, _))| {
+            let short = outcome.judgement.clone();
             let longer = self.longer.get(point).and_then(|all| all[case].clone());
             longer.filter(|_| short.holds()).unwrap_or(short)
         }));
-        let cut = cases.iter().find_map(|(variant, _)| variant.cut());
+        let cut = cases.iter().find_map(|(outcome, _)| outcome.variant.cut());
         let is_other = |it: &Judged| {
             let (objective, goal) = (&it.one.objective, &problem.goals[0]);
             objective.metric() != goal.name || objective.is_least() != goal.maximize
@@ -212,22 +223,24 @@ impl<'a> Field<'a> {
         let each = judged.iter().flat_map(|it| it.each.clone());
         let all = Judgement::of(each.collect(), cut.is_none());
         let relaxed = all.only(is_other);
-        let count = cases[0].0.runs.len();
+        let count = cases[0].0.variant.runs.len();
         let values = Vec::from_iter((0..problem.goals.len()).map(|goal| {
             let mean = |run: usize| {
-                let each = cases.iter().map(|(it, of)| of[goal].value(&it.runs[run]));
+                let each = cases
+                    .iter()
+                    .map(|(outcome, of)| of[goal].value(&outcome.variant.runs[run]));
                 Some(each.sum::<Option<f64>>()? / cases.len() as f64)
             };
-            Values {
-                each: (0..count).map(mean).collect(),
-                is_exact: cases.iter().all(|(_, of)| of[goal].is_exact()),
-            }
+            let each = Vec::from_iter((0..count).map(mean));
+            let mut score = Score::of_goal(&problem.goals[goal], [each.clone()]);
+            score.is_exact = cases.iter().all(|(_, of)| of[goal].is_exact());
+            Values { each, score }
         }));
         let (mut goals, mut losses) = (Vec::new(), Vec::new());
         for (goal, own) in problem.goals.iter().zip(&values) {
             let estimate = Estimate::of(&own.each.iter().flatten().copied().collect(), goal.unit);
             goals.push(estimate);
-            losses.push(goal.loss(estimate.mean.filter(|_| own.is_complete())));
+            losses.push(own.score.total());
         }
         let margins = judged.iter().map(|it| it.only(Judged::is_shown).margin());
         let worst = margins.position_min_by(f64::total_cmp).unwrap_or(0);
@@ -327,13 +340,14 @@ impl<'a> Field<'a> {
     /// Whether a setting is noticeably better than another in a goal, on average over the replications that both have.
     pub(super) fn gains(&self, goal: usize, own: &Point, other: &Point) -> bool {
         let [own, other] = [own, other].map(|point| &self.found[point].values[goal]);
-        self.problem.goals[goal].gains(own, other)
+        own.gains(other)
     }
 
     /// What a setting makes worse than today's, in the case in which that weighs most.
     pub(super) fn trade_offs(&self, point: &Point) -> Vec<TradeOff> {
-        let cases = zip(&self.variants[&self.problem.today], &self.variants[point]);
-        let all = cases.map(|((today, _), (own, _))| trade_offs::measured(today, own));
+        let cases = zip(&self.outcomes[&self.problem.today], &self.outcomes[point]);
+        let all =
+            cases.map(|((today, _), (own, _))| trade_offs::measured(&today.variant, &own.variant));
         let burden = |all: &[TradeOff]| all.iter().map(|it| it.burden).sum::<f64>();
         all.max_by(|a, b| burden(a).total_cmp(&burden(b)))
             .unwrap_or_default()
@@ -342,7 +356,25 @@ impl<'a> Field<'a> {
     /// By goal: `own` minus `other`.
     pub(super) fn differences(&self, own: &Point, other: &Point) -> Vec<GoalDifference> {
         let values = zip(&self.found[own].values, &self.found[other].values);
-        let goals = zip(&self.problem.goals, values);
-        Vec::from_iter(goals.map(|(goal, (own, other))| goal.difference(own, other)))
+        values.map(|(own, other)| own.minus(other)).collect()
+    }
+
+    /// The one ranking of some settings, with so many of the goals. Of equal ones, a fresh field prefers that nearest to
+    /// today's. A search has too few replications to tell many apart, and goes by their means.
+    pub(super) fn rank(&self, points: &[Point], goals: usize) -> Ranks {
+        let contender = |point| {
+            let scores = self.found[point].values[..goals]
+                .iter()
+                .map(|values| values.score.clone());
+            let cases = self.outcomes[point]
+                .iter()
+                .map(|(outcome, _)| &outcome.variant);
+            let mut contender = Contender::of(scores.collect(), &cases.collect_vec());
+            if self.is_fresh {
+                contender.distance = self.problem.distance(point);
+            }
+            contender
+        };
+        Ranks::of(&points.iter().map(contender).collect_vec())
     }
 }

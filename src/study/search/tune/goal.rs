@@ -3,25 +3,23 @@
 use super::space::Space;
 use super::{Goal, GoalDifference, Standing, refused};
 use crate::StudyError;
-use crate::measure::metrics::{Metric, Unit, find_metric};
+use crate::measure::key::{Figure, Kind, MetricKey};
+use crate::measure::metrics::{Metric, Metrics, Unit, find_metric};
 use crate::record::Estimate;
 use crate::record::replication::ReplicationResult;
 use crate::search::price;
+use crate::trials::difference::{Difference, paired};
 use crate::trials::quantity::ValueType;
+use crate::trials::ranking::Score;
 use itertools::Itertools;
 use model::{Loaded, Placement};
-use stats::Paired;
 
 /// The name of the goal that adds up prices.
 pub(super) const COST: &str = "cost";
 /// In the place of a workload, this makes a goal the mean of all workloads.
-pub(super) const ALL_WORKLOADS: &str = "*.";
-/// The confidence of a difference. It is looked at several times, and advice to change a setting should seldom be due to chance.
+pub(super) const ALL_WORKLOADS: &str = "*";
+/// The confidence of the interval of a difference. It is high, because that is looked at several times.
 const CONFIDENCE: f64 = 0.99;
-/// A measured difference does not matter below this share of the value; of a share near 100 %, of what it lacks.
-const NEGLIGIBLE: f64 = 0.002;
-/// Users do not notice a smaller share of a time.
-const UNNOTICED: f64 = 0.03;
 /// The share of a goal, or of what a ratio lacks, by which a change of a policy must improve it.
 const WORTH_A_CHANGE: f64 = 0.05;
 
@@ -36,14 +34,38 @@ pub(super) struct Formula {
 pub(super) struct Values {
     /// By replication.
     pub(super) each: Vec<Option<f64>>,
-    /// Whether they follow from the setting alone.
-    pub(super) is_exact: bool,
+    pub(super) score: Score,
 }
 
 impl Values {
-    /// False if a replication has no value, as when it does not recover. The mean of the others would then flatter the setting.
-    pub(super) fn is_complete(&self) -> bool {
-        self.each.iter().all(Option::is_some)
+    /// Whether their mean is better than that of `other` by enough to be worth one more changed value.
+    pub(super) fn gains(&self, other: &Self) -> bool {
+        let [is_known, was_known] = [self, other].map(|values| values.score.total().is_finite());
+        let pairs = self.score.after(&other.score);
+        match pairs.first().mean().zip(pairs.difference().mean()) {
+            Some((loss, change)) if is_known == was_known => -change > WORTH_A_CHANGE * loss.abs(),
+            _ => is_known,
+        }
+    }
+
+    /// These values minus those of `other`, in the replications that both have.
+    pub(super) fn minus(&self, other: &Self) -> GoalDifference {
+        let difference = *paired(&other.each, &self.each).difference();
+        let (low, high) = difference
+            .interval(CONFIDENCE)
+            .map(|ends| (ends.low, ends.high))
+            .unzip();
+        let verdict = match self.score.against(&other.score) {
+            Difference::Better(_) => Standing::Better,
+            Difference::Worse(_) => Standing::Worse,
+            Difference::Unknown if low.is_none() => Standing::Unknown,
+            Difference::Same | Difference::Unknown => Standing::Tie,
+        };
+        let mean = difference.mean();
+        GoalDifference {
+            estimate: Estimate { mean, low, high },
+            verdict,
+        }
     }
 }
 
@@ -93,56 +115,6 @@ impl Goal {
             unit,
         })
     }
-
-    /// The value as something of which less is better; infinite if nothing was measured.
-    pub(super) fn loss(&self, value: Option<f64>) -> f64 {
-        let sign = if self.maximize { -1.0 } else { 1.0 };
-        value.map_or(f64::INFINITY, |value| sign * value)
-    }
-
-    /// Whether `own` is better than `other` by enough to be worth one more changed value.
-    pub(super) fn gains(&self, own: &Values, other: &Values) -> bool {
-        if own.is_complete() != other.is_complete() {
-            return own.is_complete();
-        }
-        let pairs = own.each.iter().zip(&other.each);
-        let pairs: Paired = pairs.filter_map(|(own, other)| other.zip(*own)).collect();
-        let base = pairs.first().mean().unwrap_or_default();
-        let base = if self.unit == Unit::Ratio {
-            base.min(1.0 - base)
-        } else {
-            base
-        };
-        -self.loss(pairs.difference().mean()) > WORTH_A_CHANGE * base.abs()
-    }
-
-    /// `own` minus `other`, from the replications that both have.
-    pub(super) fn difference(&self, own: &Values, other: &Values) -> GoalDifference {
-        let pairs = other.each.iter().zip(&own.each);
-        let pairs: Paired = pairs.filter_map(|(other, own)| other.zip(*own)).collect();
-        let difference = pairs.difference();
-        let (mean, interval) = (difference.mean(), difference.interval(CONFIDENCE));
-        let base = pairs.first().mean().unwrap_or_default();
-        let negligible = match self.unit {
-            _ if own.is_exact && other.is_exact => 1e-12 * base,
-            Unit::Ratio => NEGLIGIBLE * base.min(1.0 - base),
-            Unit::Milliseconds => UNNOTICED * base,
-            _ => NEGLIGIBLE * base,
-        };
-        let verdict = match mean.zip(interval) {
-            _ if own.is_complete() && !other.is_complete() => Standing::Better,
-            _ if other.is_complete() && !own.is_complete() => Standing::Worse,
-            None => Standing::Unknown,
-            Some((mean, it)) if it.low * it.high <= 0.0 || mean.abs() <= negligible.abs() => {
-                Standing::Tie
-            }
-            Some(_) if self.loss(mean) < 0.0 => Standing::Better,
-            Some(_) => Standing::Worse,
-        };
-        let (low, high) = (interval.map(|it| it.low), interval.map(|it| it.high));
-        let estimate = Estimate { mean, low, high };
-        GoalDifference { estimate, verdict }
-    }
 }
 
 impl Formula {
@@ -164,11 +136,13 @@ impl Formula {
     }
 
     /// The prices of all instances; an autoscaled service counts with its mean number.
-    pub(super) fn cost(loaded: &Loaded, metrics: &[Metric]) -> Self {
+    pub(super) fn cost(loaded: &Loaded, metrics: &Metrics) -> Self {
         let (mut fixed, mut scaled) = (0.0, Vec::new());
         for (service, price) in loaded.model.services.iter().zip(prices(loaded).0) {
-            let mean = format!("services.{}.instances.mean", service.name);
-            match find_metric(metrics, &mean).filter(|_| service.autoscale.is_some()) {
+            match metrics
+                .position(Figure::MeanInstances.of(service))
+                .filter(|_| service.autoscale.is_some())
+            {
                 Some(at) => scaled.push((at, price)),
                 None => fixed += price * f64::from(service.instances),
             }
@@ -194,12 +168,14 @@ impl Formula {
 
 /// The positions of the metrics whose mean is a goal such as `*.availability`.
 fn of_all_workloads(goal: &str, metrics: &[Metric]) -> impl Iterator<Item = usize> {
-    let figure = goal
-        .strip_prefix(ALL_WORKLOADS)
-        .map(|name| ("workloads", name));
-    metrics
-        .iter()
-        .positions(move |metric| Some(metric.figure()) == figure)
+    let all = MetricKey::parse(goal)
+        .filter(|key| (key.kind, key.component) == (Kind::Workload, ALL_WORKLOADS));
+    metrics.iter().positions(move |metric| {
+        Some(MetricKey {
+            component: ALL_WORKLOADS,
+            ..metric.key()
+        }) == all
+    })
 }
 
 /// By service, the price of an instance; and a warning about those that the model does not state. They are the mean of the

@@ -18,8 +18,9 @@ mod problem;
 mod record;
 mod space;
 
+pub use crate::trials::ranking::Goal;
 pub use record::{
-    Bound, Dependence, Goal, GoalDifference, Standing, Tested, Tune, TuneOutcome, TunedPath,
+    Bound, Dependence, GoalDifference, Standing, Tested, Tune, TuneOutcome, TunedPath,
 };
 
 use crate::StudyError;
@@ -33,6 +34,7 @@ use crate::trials::progress::Progress;
 use clock::Duration;
 use confirm::Confirmed;
 use field::Field;
+use itertools::Itertools;
 use model::{Experiment, Loaded, Set, Template};
 use problem::Problem;
 use space::{Point, TunedKnob};
@@ -94,6 +96,7 @@ fn search(problem: &Problem<'_>, experiment: &Experiment) -> Result<Tune, StudyE
         today: search.found[&problem.today].tested.clone(),
         best: None,
         differences: Vec::new(),
+        decision: None,
         ties: Vec::new(),
         unsure: Vec::new(),
         front: Vec::new(),
@@ -108,7 +111,8 @@ fn search(problem: &Problem<'_>, experiment: &Experiment) -> Result<Tune, StudyE
         warnings: problem.warnings.clone(),
         violations: 0,
     };
-    match solve(&mut search, &mut record) {
+    let mut finalists = Vec::new();
+    match solve(&mut search, &mut record, &mut finalists) {
         Err(StudyError::Stopped) => {
             let parts = [
                 "the best setting and its confirmation",
@@ -119,7 +123,7 @@ fn search(problem: &Problem<'_>, experiment: &Experiment) -> Result<Tune, StudyE
         }
         other => other?,
     }
-    for point in search.ranked() {
+    for point in finalists.into_iter().chain(search.ranked()).unique() {
         let mut tested = search.found[&point].tested.clone();
         record.best.get_or_insert_with(|| tested.clone());
         tested.objectives.truncate(1);
@@ -139,7 +143,11 @@ fn search(problem: &Problem<'_>, experiment: &Experiment) -> Result<Tune, StudyE
 }
 
 /// After an error, the record has what was found until then.
-fn solve(search: &mut Field<'_>, record: &mut Tune) -> Result<(), StudyError> {
+fn solve(
+    search: &mut Field<'_>,
+    record: &mut Tune,
+    finalists: &mut Vec<Point>,
+) -> Result<(), StudyError> {
     explore::explore(search)?;
     if search.ranked().is_empty() {
         let why = "no valid setting was found that satisfies the constraints";
@@ -147,6 +155,7 @@ fn solve(search: &mut Field<'_>, record: &mut Tune) -> Result<(), StudyError> {
     }
     let confirmed = confirm::confirm(search)?;
     describe(&confirmed, record);
+    finalists.clone_from(&confirmed.ranked);
     // A setting is not listed as good if its confirmation has refuted that.
     for (point, found) in &mut search.found {
         if let Some(fresh) = confirmed
@@ -195,11 +204,8 @@ fn side_effects(problem: &Problem<'_>, sets: &[Set]) -> Result<Vec<String>, Stud
             .holds()
     })?;
     all.extend(fails_if.map(|case| format!("with this setting, an SLO is missed if {case}")));
-    if let Some(model) = bench.model(&[sets, &[slower(loaded)]].concat()) {
-        let judgement = bench
-            .test_model(model, &Conditions::default(), Effort::exactly(4))?
-            .judgement
-            .only(|judged| !judged.is_limit());
+    if let Some(slow) = bench.test(sets, &Conditions::of(vec![slower(loaded)]), Effort::AVERAGE)? {
+        let judgement = slow.judgement.only(|judged| !judged.is_limit());
         if let Some(missed) = judgement.shown().first().filter(|_| !judgement.holds()) {
             let metric = missed.objective.metric();
             all.push(format!(
@@ -229,7 +235,13 @@ fn describe(confirmed: &Confirmed<'_>, record: &mut Tune) {
     record.today = tested(&problem.today);
     record.best = Some(tested(best));
     record.differences = field.differences(best, &problem.today);
-    record.ties = confirmed.ties.iter().map(tested).collect();
+    record.decision = Some(confirmed.decision.map(|point| tested(point).labels));
+    let equal = confirmed
+        .decision
+        .equal
+        .iter()
+        .filter(|point| *point != best);
+    record.ties = equal.map(tested).collect();
     record.unsure = confirmed.unsure.iter().map(tested).collect();
     if problem.goals.len() > 1 {
         record.front = confirmed.front.iter().map(tested).collect();

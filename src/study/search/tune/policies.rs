@@ -5,7 +5,7 @@ use super::goal::ALL_WORKLOADS;
 use super::problem::Problem;
 use super::{Tune, TunePlan, refused, search};
 use crate::StudyError;
-use crate::measure::metrics::is_of_workload;
+use crate::measure::key::{Figure, Kind};
 use crate::measure::objectives::objectives_of;
 use crate::search::advice::ModelFile;
 use crate::search::catalogue::yaml;
@@ -56,22 +56,13 @@ pub fn tune_policies(
     let (policies, mut own) = (Policies::of(template, loaded, file)?, plan.clone());
     if plan.goals.is_empty() {
         let first_slo = objectives_of(&loaded.model).into_iter().next();
-        let (mut goal, maximize) = first_slo.map_or_else(
-            || {
-                (
-                    format!("{}.availability", loaded.model.workloads[0].name),
-                    true,
-                )
-            },
-            |slo| (slo.metric(), slo.is_least()),
-        );
-        if let Some((_, figure)) = goal.split_once('.')
-            && loaded.model.workloads.len() > 1
-            && is_of_workload(&goal)
-        {
-            goal = format!("{ALL_WORKLOADS}{figure}");
+        let availability = Figure::Availability.of(&loaded.model.workloads[0]);
+        let mut goal = first_slo.as_ref().map_or(availability, |slo| slo.key());
+        if loaded.model.workloads.len() > 1 && goal.kind == Kind::Workload {
+            goal.component = ALL_WORKLOADS;
         }
-        own.goals.push((goal, maximize));
+        own.goals
+            .push((goal.to_string(), goal.figure == Figure::Availability));
     }
     let mut problem = Problem::new(
         (template, loaded, file),
@@ -79,7 +70,7 @@ pub fn tune_policies(
         &own,
         progress,
     )?;
-    problem.may_relax = !plan.goals.is_empty();
+    problem.has_named_goals = !plan.goals.is_empty();
     problem.start_from(&policies)?;
     if plan.goals.is_empty() {
         problem.aim_at_worst_slo()?;

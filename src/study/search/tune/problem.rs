@@ -5,7 +5,7 @@ use super::policies::Policies;
 use super::space::{Point, Space, TunedKnob};
 use super::{Goal, TunePlan, refused};
 use crate::StudyError;
-use crate::measure::metrics::Metric;
+use crate::measure::metrics::{Metric, Metrics};
 use crate::measure::objectives::objectives_of;
 use crate::measure::wanted::Wanted;
 use crate::search::advice::ModelFile;
@@ -46,14 +46,14 @@ pub(super) struct Problem<'a> {
     pub(super) warnings: Vec<String>,
     /// Where the space comes from, if not from an experiment file.
     pub(super) policies: Option<&'a Policies>,
-    /// Whether the SLOs about the first goal count less than the others, when no setting meets all.
-    pub(super) may_relax: bool,
+    /// Whether the user has named the goals. A default goal only steers the search.
+    pub(super) has_named_goals: bool,
 }
 
 /// The model or one of its scenarios, under one combination of conditions.
 pub(super) struct Case {
     pub(super) name: String,
-    sets: Vec<Set>,
+    pub(super) sets: Vec<Set>,
 }
 
 impl<'a> Problem<'a> {
@@ -87,7 +87,7 @@ impl<'a> Problem<'a> {
             invalid: RefCell::default(),
             warnings: Vec::new(),
             policies: None,
-            may_relax: true,
+            has_named_goals: true,
         };
         problem.add_cases()?;
         problem.check(&Point::new())?;
@@ -297,7 +297,7 @@ impl<'a> Problem<'a> {
         case: &Case,
         assumed: &[Set],
         point: &Point,
-        metrics: &[Metric],
+        metrics: &Metrics,
     ) -> Vec<Formula> {
         let formula = |Goal { name, .. }: &Goal| {
             let mut knobs = self.space.knobs.iter();

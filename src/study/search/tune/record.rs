@@ -1,10 +1,10 @@
 //! What a search for the best setting has found.
 
-use crate::measure::metrics::Unit;
 use crate::measure::objectives::{Objective, ObjectiveVerdict, Verdict};
 use crate::record::Estimate;
 use crate::record::keywords::keywords;
 use crate::search::advice::{Advice, OtherAnswer, Settings};
+use crate::trials::ranking::{Goal, Rationale};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -69,7 +69,10 @@ pub struct Tune {
     pub best: Option<Tested>,
     /// By goal: `best` minus `today`, from replications that the search has not seen.
     pub differences: Vec<GoalDifference>,
-    /// Other settings that are as good as `best`.
+    /// Why the answer is first, with the labels of the other settings; absent if the search was stopped.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) decision: Option<Rationale<Vec<Option<String>>>>,
+    /// Other settings that were shown to be as good as the answer.
     pub ties: Vec<Tested>,
     /// Settings that looked better than `best`, but meet the objectives only on average.
     pub unsure: Vec<Tested>,
@@ -96,18 +99,6 @@ pub struct Tune {
     pub warnings: Vec<String>,
     /// Broken invariants of the simulation.
     pub violations: u64,
-}
-
-/// What is made small or large.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
-pub struct Goal {
-    /// A metric, a path, or `cost`.
-    pub name: String,
-    /// Whether more is better.
-    pub maximize: bool,
-    /// The unit of its values.
-    pub unit: Unit,
 }
 
 /// A path whose value is chosen.

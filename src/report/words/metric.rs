@@ -1,0 +1,66 @@
+//! What a metric is called in sentences and tables.
+
+use crate::units::figure;
+use study::Unit;
+use study::internal::{Figure, Kind, MetricKey, Statistic};
+
+/// `p99 of shoppers`, `lost messages of mail`. A workload or a transaction is named only if there are `several`.
+pub(crate) fn metric(name: &str, several: bool) -> String {
+    let Some((key, what)) = MetricKey::parse(name).and_then(|key| Some((key, words(key)?))) else {
+        return name.to_owned();
+    };
+    match key.kind {
+        Kind::Orders | Kind::Cascade => what,
+        Kind::Workload | Kind::Transaction if !several && key.harm().is_none() => what,
+        Kind::Call => format!("{what} {}", key.component),
+        _ => format!("{what} of {}", key.component),
+    }
+}
+
+/// `None` if its name says it best.
+fn words(key: MetricKey<'_>) -> Option<String> {
+    let part = |statistic: Statistic| statistic.name().replace('_', ".");
+    let words = match (key.kind, key.figure) {
+        (Kind::Workload, Figure::Latency(Statistic::Mean)) => "mean latency",
+        (Kind::Workload, Figure::Latency(Statistic::Max)) => "longest latency",
+        (Kind::Workload, Figure::Latency(statistic)) => &part(statistic),
+        (Kind::Workload, Figure::Degraded) => "degraded responses",
+        (Kind::Workload, Figure::Other(name)) => {
+            &format!("failures by {}", name.strip_prefix("failed.")?)
+        }
+        (Kind::Workload, Figure::Availability | Figure::Goodput | Figure::Throughput)
+        | (_, Figure::Anomalies | Figure::Compensations) => &key.figure.to_string(),
+        (Kind::Queue, Figure::Delay(statistic)) => &format!("{} delay", part(statistic)),
+        (Kind::Queue, Figure::Lost) => "lost messages",
+        (Kind::Orders, Figure::Completion(statistic)) => {
+            &format!("{} order completion", part(statistic))
+        }
+        (Kind::Orders, Figure::Wrong) => "wrong orders",
+        (Kind::Call, Figure::Amplification) => "attempts per call",
+        (Kind::Cascade, Figure::Collateral) => "collateral failures",
+        (Kind::Cascade, Figure::Amplification) => "load amplification",
+        (Kind::Cascade, Figure::Other("services")) => "blast radius",
+        (Kind::Transaction, Figure::Stuck) => "stuck transactions",
+        (_, Figure::LongestHalfDone) => "max time half done",
+        (_, Figure::LongestInDoubt) => "max time in doubt",
+        (_, Figure::LostWork) => "lost work",
+        (_, Figure::TimeToRecover) => "time to recover",
+        (_, Figure::Recovered) => "recovered runs",
+        (_, Figure::Hanging) => "hanging users",
+        (_, Figure::Growth) => "the growth of the backlog",
+        _ => return None,
+    };
+    Some(words.to_owned())
+}
+
+/// Each has the digits that tell it from the other.
+pub(crate) fn before_and_after(unit: Unit, old: f64, new: f64) -> [String; 2] {
+    [figure(old, unit, Some(new)), figure(new, unit, Some(old))]
+}
+
+/// `availability rises from 83.4 % to 100 %`.
+pub(crate) fn from_to(what: &str, unit: Unit, old: f64, new: f64) -> String {
+    let verb = if new > old { "rises" } else { "falls" };
+    let [from, to] = before_and_after(unit, old, new);
+    format!("{what} {verb} from {from} to {to}")
+}

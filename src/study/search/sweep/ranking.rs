@@ -1,0 +1,155 @@
+//! The cells of a sweep as settings for the one ranking.
+//!
+//! An axis is either a choice, such as a timeout, or a condition, such as the load. A setting is a combination of
+//! choices, and is judged under all conditions.
+
+use super::{Outline, SweepRecord, is_condition};
+use crate::measure::key::MetricKey;
+use crate::trials::ranking::{Contender, Goal, RESOURCES, Ranks, Rationale, Score};
+use itertools::Itertools;
+use std::collections::BTreeMap;
+
+/// The settings of a sweep, best first.
+#[derive(Default)]
+pub struct SweepRanking {
+    /// The positions of the axes with several values that are choices.
+    pub choices: Vec<usize>,
+    /// The positions of the other axes with several values.
+    pub conditions: Vec<usize>,
+    /// The cells of each setting. It is empty if there is no choice, or settings were tried under different conditions.
+    pub settings: Vec<Vec<usize>>,
+    /// It names each setting by its first cell.
+    pub decision: Rationale<usize>,
+    /// Whether any model states an SLO.
+    pub has_slos: bool,
+    cells: usize,
+}
+
+impl SweepRanking {
+    /// Ranks the settings by the values that their cells have stored.
+    pub fn of(outline: &Outline, record: &SweepRecord) -> Self {
+        let cells = record.results.len();
+        let value = |cell: usize, axis: usize| &*outline.cells[cell].values[axis];
+        let values = |cell: usize, axes: &[usize]| {
+            Vec::from_iter(axes.iter().map(|axis| value(cell, *axis)))
+        };
+        let varied = (0..outline.axes.len())
+            .filter(|axis| (1..cells).any(|cell| value(cell, *axis) != value(0, *axis)));
+        let (conditions, choices): (Vec<_>, Vec<_>) =
+            varied.partition(|axis| is_condition(&outline.axes[*axis].path));
+        // By choices, then by conditions. Rounding can make several cells equal.
+        let mut table: BTreeMap<_, BTreeMap<_, Vec<usize>>> = BTreeMap::new();
+        for cell in 0..cells {
+            let setting = table.entry(values(cell, &choices)).or_default();
+            setting
+                .entry(values(cell, &conditions))
+                .or_default()
+                .push(cell);
+        }
+        let judged = record.results.iter().flat_map(|result| &result.compliance);
+        let has_slos = judged
+            .flat_map(|all| &all.objectives)
+            .any(|slo| slo.objective.harm().is_none());
+        let mut ranking = Self {
+            choices,
+            conditions,
+            has_slos,
+            cells,
+            ..Self::default()
+        };
+        if table.len() < 2
+            || !table
+                .values()
+                .map(|setting| setting.keys().collect_vec())
+                .all_equal()
+        {
+            return ranking;
+        }
+        let settings = table.into_values().map(|setting| {
+            let distinct = Vec::from_iter(setting.values().map(|equal| equal[0]));
+            (
+                Vec::from_iter(setting.into_values().flatten().sorted()),
+                distinct,
+            )
+        });
+        let (all, distinct): (Vec<_>, Vec<_>) = settings.sorted().unzip();
+        let ranks = Ranks::of(&ranking.contenders(outline, record, &distinct));
+        ranking.decision = ranks.decision.map(|setting| all[*setting][0]);
+        ranking.settings = ranks
+            .groups
+            .iter()
+            .flatten()
+            .map(|setting| all[*setting].clone())
+            .collect();
+        ranking
+    }
+
+    /// Each setting has a cell for each condition.
+    fn contenders(
+        &self,
+        outline: &Outline,
+        record: &SweepRecord,
+        settings: &[Vec<usize>],
+    ) -> Vec<Contender> {
+        // With SLOs, the metrics of an experiment only say what to show.
+        let named = record
+            .figures
+            .iter()
+            .enumerate()
+            .filter(|_| !self.has_slos && !outline.metrics.is_empty());
+        let goals = Vec::from_iter(
+            named.filter_map(|(at, figure)| Some((at, Goal::of(MetricKey::parse(&figure.name)?)?))),
+        );
+        let column = |cell: usize, figure| {
+            Vec::from_iter(
+                record.results[cell]
+                    .values
+                    .iter()
+                    .map(|run| run[record.place(cell, figure)?]),
+            )
+        };
+        // Nearly always, all cells have the same figures.
+        let mut keys = BTreeMap::new();
+        Vec::from_iter(settings.iter().map(|cells| {
+            let scores = goals.iter().map(|(at, goal)| {
+                Score::of_goal(goal, cells.iter().map(|cell| column(*cell, *at)))
+            });
+            let resources = self.choices.iter().filter_map(|&axis| {
+                let (path, value) = (
+                    &outline.axes[axis].path,
+                    &outline.cells[cells[0]].values[axis],
+                );
+                RESOURCES
+                    .contains(&path.rsplit('.').next()?)
+                    .then_some((path.clone(), value.parse().ok()?))
+            });
+            let mut contender = Contender::new(scores.collect(), resources.collect());
+            for result in cells.iter().map(|cell| &record.results[*cell]) {
+                let keys = keys.entry(&result.figures).or_insert_with(|| {
+                    let figures = result.figures.iter().enumerate();
+                    Vec::from_iter(
+                        figures
+                            .filter_map(|(at, figure)| Some((at, MetricKey::parse(&figure.name)?))),
+                    )
+                });
+                let runs = Vec::from_iter(result.values.iter().map(Vec::as_slice));
+                contender.add(result.compliance.as_ref(), keys, &runs);
+            }
+            contender
+        }))
+    }
+
+    /// Whether the settings are in the order of their ranks.
+    pub fn is_ranked(&self) -> bool {
+        !self.settings.is_empty()
+    }
+
+    /// All cells: those of the best setting first, or in the order of the plan.
+    pub fn order(&self) -> Vec<usize> {
+        if self.is_ranked() {
+            self.settings.concat()
+        } else {
+            (0..self.cells).collect()
+        }
+    }
+}
