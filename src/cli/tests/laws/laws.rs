@@ -7,13 +7,15 @@ use crate::subject::{COMMANDS, Subject};
 use serde_json::Value;
 use std::{collections::BTreeSet, fs};
 
-pub(crate) const LAWS: [fn(&Subject, &mut Findings); 6] = [
+pub(crate) const LAWS: [fn(&Subject, &mut Findings); 8] = [
     verdicts_agree,
     advice_keeps_its_promise,
     capacity_separates_met_from_missed,
     relieving_the_bottleneck_raises_capacity,
     commands_accept_what_run_accepts,
     quantities_have_one_value,
+    crate::ranks::rankings_agree,
+    crate::ranks::chance_is_no_difference,
 ];
 
 /// How far outside the interval of a capacity `run` is asked: three times the 5 % to which a review is accurate.
@@ -36,12 +38,12 @@ pub(crate) struct Findings {
 }
 
 impl Findings {
-    fn forbid(&mut self, is_violated: bool, message: String) {
+    pub(crate) fn forbid(&mut self, is_violated: bool, message: String) {
         self.checks += 1;
         self.violations.extend(is_violated.then_some(message));
     }
 
-    fn refute(&mut self, claim: &str, evidence: Option<String>) {
+    pub(crate) fn refute(&mut self, claim: &str, evidence: Option<String>) {
         let is_violated = evidence.is_some();
         self.forbid(
             is_violated,

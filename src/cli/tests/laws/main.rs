@@ -1,8 +1,8 @@
-//! Six laws that the commands must obey together, checked on random models and on model files.
+//! Eight laws that the commands must obey together, checked on random models and on model files.
 //!
 //! | variable | meaning | default |
 //! | --- | --- | --- |
-//! | `LAWS_SEEDS` | the random models, such as `0..300` | `0..4`, or none with `LAWS_MODELS` |
+//! | `LAWS_SEEDS` | the random models, such as `0..300` | `0..12`, or none with `LAWS_MODELS` |
 //! | `LAWS_MODELS` | files or folders, joined as in `PATH`, from the repository's root: `models` | none |
 //! | `LAWS_PROGRAM` | the absolute path of the program to test | the one that Cargo built |
 //! | `LAWS_KEEP` | the folder for the models that violate a law | `target/tmp/laws` |
@@ -11,10 +11,12 @@
 
 mod generator;
 mod laws;
+mod ranks;
 mod readings;
 mod subject;
 
 use laws::{Findings, LAWS};
+use rayon::prelude::*;
 use std::path::{Path, PathBuf};
 use std::{env, fs, ops::Range};
 use subject::Subject;
@@ -23,30 +25,52 @@ use subject::Subject;
 fn the_commands_obey_the_laws() {
     let default = Path::new(env!("CARGO_TARGET_TMPDIR")).join("laws");
     let kept = env::var_os("LAWS_KEEP").map_or(default, PathBuf::from);
-    let files = files().into_iter().map(Subject::from_file);
-    let (mut checked, mut violated) = ([0; LAWS.len()], [0; LAWS.len()]);
-    for subject in seeds().map(Subject::random).chain(files) {
-        let name = &subject.name;
-        for (index, law) in LAWS.iter().enumerate() {
-            let mut findings = Findings::default();
-            law(&subject, &mut findings);
-            checked[index] += usize::from(findings.checks > 0);
-            violated[index] += usize::from(!findings.violations.is_empty());
-            for violation in findings.violations {
-                println!("{name}, law {}: {violation}", index + 1);
-                fs::create_dir_all(&kept).unwrap();
-                fs::write(kept.join(format!("{name}.yaml")), &subject.yaml).unwrap();
-            }
+    let random = Vec::from_iter(seeds())
+        .into_par_iter()
+        .map(|seed| examine(&Subject::random(seed), &kept));
+    let written = files()
+        .into_par_iter()
+        .map(|file| examine(&Subject::from_file(file), &kept));
+    let all: Vec<_> = random.chain(written).with_max_len(1).collect();
+    let mut broken = Vec::new();
+    for law in 1..=LAWS.len() {
+        let own = || all.iter().map(|findings| &findings[law - 1]);
+        let checked = own().filter(|findings| findings.checks > 0).count();
+        let violated = own()
+            .filter(|findings| !findings.violations.is_empty())
+            .count();
+        let cases = own().map(|findings| findings.checks).sum();
+        let violations: usize = own().map(|findings| findings.violations.len()).sum();
+        println!(
+            "law {law}: checked on {checked} models, violated by {violated}, in {violations} of {cases} cases"
+        );
+        // The last law is about a rate.
+        let allowed = if law == LAWS.len() {
+            ranks::allowed_by_chance(cases)
+        } else {
+            0
+        };
+        broken.extend((violations > allowed).then_some(law));
+    }
+    assert!(broken.is_empty(), "laws {broken:?}; see {}", kept.display());
+}
+
+/// What each law finds. A model that violates one is `kept` in this folder.
+fn examine(subject: &Subject, kept: &Path) -> [Findings; LAWS.len()] {
+    std::array::from_fn(|index| {
+        let (mut findings, name) = (Findings::default(), &subject.name);
+        LAWS[index](subject, &mut findings);
+        for violation in &findings.violations {
+            println!("{name}, law {}: {violation}", index + 1);
+            fs::create_dir_all(kept).unwrap();
+            fs::write(kept.join(format!("{name}.yaml")), &subject.yaml).unwrap();
         }
-    }
-    for (law, (checked, violated)) in (1..).zip(checked.iter().zip(violated)) {
-        println!("law {law}: checked on {checked} models, violated by {violated}");
-    }
-    assert_eq!(violated, [0; LAWS.len()], "see {}", kept.display());
+        findings
+    })
 }
 
 fn seeds() -> Range<u64> {
-    let default = env::var_os("LAWS_MODELS").map_or("0..4", |_| "0..0");
+    let default = env::var_os("LAWS_MODELS").map_or("0..12", |_| "0..0");
     let range = env::var("LAWS_SEEDS").unwrap_or(default.into());
     let (start, end) = range.split_once("..").expect("a range, such as 0..300");
     start.parse().unwrap()..end.parse().unwrap()

@@ -1,0 +1,154 @@
+//! The laws on comparisons of settings.
+
+use crate::laws::Findings;
+use crate::readings::{list, string};
+use crate::subject::Subject;
+use serde_json::Value;
+use std::fs;
+
+/// Every random model has this pool and this policy, and at least the workers have an effect.
+const PATHS: [&str; 3] = [
+    "services.db.workers",
+    "services.web.pools.db.size",
+    "policies.user.0.timeout",
+];
+const SETTINGS: [[&str; 3]; 3] = [["1", "1", "1s"], ["3", "3", "20s"], ["6", "6", "3s"]];
+/// So many replications have the same random numbers in all three commands.
+const REPLICATIONS: u32 = 8;
+const GOAL: &str = "buyers.lost_work";
+/// The seeds on which each model is compared with itself.
+const NULL_SEEDS: [u64; 3] = [1, 2, 3];
+
+/// Law 7: `compare`, `sweep` and `tune` rank the same settings alike.
+pub(crate) fn rankings_agree(subject: &Subject, findings: &mut Findings) {
+    if subject.facts.is_none() {
+        return;
+    }
+    let sets =
+        SETTINGS.map(|values| [0, 1, 2].map(|axis| format!("{}={}", PATHS[axis], values[axis])));
+    let baseline = format!("--set {}", sets[0].join(" --set "));
+    let others = [1, 2]
+        .map(|at| format!("--with '{at}: {}'", sets[at].join("; ")))
+        .join(" ");
+    let compared = |options: &str| {
+        let all = subject.json(&format!(
+            "stormglass compare m.yaml {baseline} {others} --replications {REPLICATIONS} {options}"
+        ));
+        ["m", "1", "2"].map(|name| {
+            let own = list(&all["ranking"]["settings"])
+                .iter()
+                .find(|setting| setting["name"] == name);
+            own.expect("compare ranks each setting")["rank"].as_u64()
+        })
+    };
+    let axes = [0, 1, 2].map(|axis| {
+        format!(
+            "{}: [{}]",
+            PATHS[axis],
+            SETTINGS.map(|values| values[axis]).join(", ")
+        )
+    });
+    let experiment = format!(
+        "model: m.yaml\nreplications: {REPLICATIONS}\nmetrics: [buyers.goodput]\nsampling: zip\nvary: {{{}}}\n",
+        axes.join(", ")
+    );
+    fs::write(subject.path("e.yaml"), experiment).unwrap();
+    let position = |workers: &str| {
+        SETTINGS
+            .iter()
+            .position(|values| values[0] == workers.trim())
+    };
+
+    // The order of a sweep is that of the rows of its table.
+    let page = subject.shell(
+        "stormglass sweep e.yaml --threads 1 --format markdown",
+        None,
+    );
+    let swept = Vec::from_iter(
+        page.text
+            .lines()
+            .filter_map(|row| position(row.split('|').nth(1)?)),
+    );
+    let ranks = compared("");
+    findings.forbid(
+        swept.len() != SETTINGS.len() || !swept.is_sorted_by_key(|at| ranks[*at]),
+        format!("compare gives the ranks {ranks:?}, but sweep has the order {swept:?}"),
+    );
+
+    let tune = subject.json(&format!(
+        "stormglass tune e.yaml {baseline} --minimize {GOAL} --max-replications {REPLICATIONS}"
+    ));
+    let tried =
+        |tested: &Value| position(string(&tested["labels"][0])).expect("one of the settings");
+    // A goal counts only if a setting meets the SLOs. Default limits and longer runs may rule out one that `compare` accepts.
+    let best = &tune["best"];
+    let ranks = if best["holds"] == true {
+        compared(&format!("--metric {GOAL}"))
+    } else {
+        ranks
+    };
+    let eligible = list(&tune["tried"])
+        .iter()
+        .filter(|other| other["holds"] == best["holds"]);
+    let better = eligible
+        .map(tried)
+        .find(|other| ranks[*other] < ranks[tried(best)]);
+    findings.refute(
+        &format!("tune takes setting {}", tried(best)),
+        better.map(|_| format!("compare gives the ranks {ranks:?}")),
+    );
+}
+
+/// Law 8: a change without any effect is reported as a difference in at most 5 % of the cases.
+///
+/// An endpoint that nobody calls does nothing, but gives all later steps other random numbers.
+pub(crate) fn chance_is_no_difference(subject: &Subject, findings: &mut Findings) {
+    if subject.facts.is_none() {
+        return;
+    }
+    let unused = "endpoints: {unused: [{compute: {exponential: {mean: 1ms}}}], ";
+    fs::write(
+        subject.path("n.yaml"),
+        subject.yaml.replacen("endpoints: {", unused, 1),
+    )
+    .unwrap();
+    let own = subject.ask("run").json["seed"]
+        .as_u64()
+        .expect("a run has a seed");
+    for seed in NULL_SEEDS.map(|offset| 1000 * own + offset) {
+        let result = subject.json(&format!(
+            "stormglass compare m.yaml n.yaml --replications {REPLICATIONS} --seed {seed}"
+        ));
+        assert_ne!(
+            result["settings"][0]["fingerprint"], result["settings"][1]["fingerprint"],
+            "{}",
+            subject.name
+        );
+        let is_reported = |difference: &&Value| {
+            ["better", "worse", "more", "less"].contains(&string(&difference["verdict"]))
+        };
+        let metric = list(&result["differences"])
+            .iter()
+            .find(is_reported)
+            .map(|difference| &difference["metric"]);
+        let rank = (result["ranking"]["settings"][1]["rank"] != 1).then(|| "the rank".to_owned());
+        let reported = metric.map(Value::to_string).or(rank);
+        findings.refute(
+            "nothing has changed",
+            reported.map(|what| format!("{what} differs with seed {seed}")),
+        );
+    }
+}
+
+/// The most of so many cases that may be reported. If each is with a probability of 5 %, more are once in 100 times.
+pub(crate) fn allowed_by_chance(cases: usize) -> usize {
+    let (mut probability, mut at_most) = (0.95_f64.powi(cases as i32), 0.0);
+    let is_enough = |count: &usize| {
+        at_most += probability;
+        probability *= (cases - count) as f64 / (count + 1) as f64 * 0.05 / 0.95;
+        at_most >= 0.99
+    };
+    (0..=cases)
+        .find(is_enough)
+        .expect("fewer than 14,000 cases")
+}
