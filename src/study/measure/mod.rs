@@ -14,6 +14,7 @@ pub(crate) mod exposure;
 pub(crate) mod fault_log;
 pub mod figures;
 pub(crate) mod growth;
+pub(crate) mod history;
 pub(crate) mod json;
 pub(crate) mod key;
 pub(crate) mod lost_work;

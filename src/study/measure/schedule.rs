@@ -22,6 +22,7 @@ const MAX_WINDOWS: u64 = 240;
 const MANY_SERVICES: u64 = 1_000;
 
 impl Schedule {
+    #[cfg(test)]
     pub(crate) fn new(duration: Duration, warmup: Duration) -> Self {
         Self::with_windows(duration, warmup, MAX_WINDOWS)
     }

@@ -11,6 +11,7 @@ use crate::trials::effort::Effort;
 use crate::trials::load::Load;
 use crate::trials::pilot::fixed_warmup;
 use crate::trials::times::Times;
+use crate::trials::variant::Variant;
 use clock::{Duration, Instant};
 use model::internal::{EventId, timeline};
 use model::{Model, RateProfile, RateSegment, Source};
@@ -38,6 +39,15 @@ impl Conditions {
     /// The peak, or else the whole run with a fixed warm-up, so that all choices are measured over the same time.
     pub(crate) fn peak_or_whole(model: &Model, held: Option<Duration>) -> Self {
         Self::peak(model, held).unwrap_or_else(|| Self::default().lasting(Times::of(model)))
+    }
+}
+
+impl Variant<'_> {
+    /// One replication at the peak of its load; `None` if that is steady.
+    pub(crate) fn at_peak(&self) -> Result<Option<Self>, StudyError> {
+        at_peak(&self.model)
+            .map(|model| self.rerun(model))
+            .transpose()
     }
 }
 

@@ -21,6 +21,9 @@ const RAREST_REQUESTS: f64 = 5.0;
 const MAX_SECONDS: f64 = 600.0;
 /// A glance is measured for this share of the usual time, but for so many requests of each workload.
 const GLANCE: (f64, f64) = (0.2, 30.0);
+/// The measured part needs so many windows to show a trend. Beyond the second number, windows cost more than the run.
+const MEASURED_WINDOWS: u64 = 6;
+const MAX_WINDOWS: u64 = 240;
 /// A glance that takes more than this share of a whole run saves too little.
 const MAX_GLANCE_SHARE: f64 = 0.7;
 /// A shorter time shows neither what is normal before a fault, nor what a fault does.
@@ -157,6 +160,16 @@ impl Phases {
     /// A run that ends with the measured part, or goes on for some time `after` it.
     pub(crate) fn times(self, after: Duration) -> Times {
         Times::measuring(self.settled, self.measured().saturating_add(after))
+    }
+
+    /// Windows that are short beside the measured part, and of which one begins at the onset if they are not too many then.
+    pub(crate) fn window(self) -> Duration {
+        let [onset, measured, end] =
+            [self.onset, self.measured(), self.end].map(Duration::as_nanos);
+        let before = onset.div_ceil(measured / MEASURED_WINDOWS);
+        Duration::from_nanos(
+            (onset / before).max((end / MAX_WINDOWS).min(measured / MEASURED_WINDOWS)),
+        )
     }
 
     /// From the onset to the measured part.

@@ -4,10 +4,11 @@ use crate::measure::causes::profile::{PROFILED_REPLICATIONS, PooledProfiles, nee
 use crate::measure::figures::ModelParts;
 use crate::measure::figures::order::Orders;
 use crate::measure::figures::tenants::HurtKeys;
+use crate::measure::history::History;
 use crate::measure::observed::{Observed, Pooled};
 use crate::measure::recorder::{Recorder, Watcher};
 use crate::measure::schedule::Schedule;
-use crate::measure::windows::Windowed;
+use crate::measure::windows::{Windowed, Windows};
 use crate::measure::within_run::is_steady;
 use crate::record::Violation;
 use crate::trials::cache::Key;
@@ -34,8 +35,12 @@ pub(crate) struct Simulator<'a> {
     pub(crate) causes: bool,
     /// Whether the profile that comes with the causes covers the whole run, even if that takes a slower event loop.
     pub(crate) has_complete_profile: bool,
+    pub(crate) is_over: Option<&'a IsOver<'a>>,
     parts: OnceLock<ModelParts<'a>>,
 }
+
+/// Tells after each window whether a replication has shown enough, and ends early.
+pub(crate) type IsOver<'a> = dyn Fn(History<'_>) -> bool + Sync + 'a;
 
 /// One replication that has ended.
 #[derive(Clone)]
@@ -63,6 +68,7 @@ impl<'a> Simulator<'a> {
             single: false,
             causes: false,
             has_complete_profile: false,
+            is_over: None,
             parts: OnceLock::new(),
         }
     }
@@ -84,8 +90,9 @@ impl<'a> Simulator<'a> {
         if self.progress.is_stopped() {
             return None;
         }
-        // The cache may have this replication without its profile.
-        let is_forced = self.has_complete_profile && !needs_profile(self.model);
+        // The cache may have this replication without its profile, or beyond its early end.
+        let is_forced =
+            self.is_over.is_some() || self.has_complete_profile && !needs_profile(self.model);
         let Some(cache) = self.progress.cache.as_ref().filter(|_| !is_forced) else {
             return Some(self.simulate(number));
         };
@@ -110,8 +117,21 @@ impl<'a> Simulator<'a> {
         let mut trial = Trial::new(self.model, &self.options, self.progress, number);
         let parts = (self.parts).get_or_init(|| ModelParts::of(self.model, &trial.world));
         let (world, windowed) = (&trial.world, self.windowed);
+        let is_over = self.is_over.map(|is_over| {
+            move |windows: &Windows| {
+                is_over(History {
+                    model: self.model,
+                    schedule,
+                    windows,
+                    is_cut: false,
+                })
+            }
+        });
         let mut recorder =
             Recorder::of(self.model, world, schedule.clone(), windowed, self.progress);
+        if let Some(is_over) = &is_over {
+            recorder.until = Some(is_over);
+        }
         if self.single {
             recorder = recorder.in_sections();
         }
@@ -130,7 +150,10 @@ impl<'a> Simulator<'a> {
             );
         }
         trial.world.counters.measure_from(schedule.warmup_end);
-        let ended = trial.run(&mut recorder);
+        let mut ended = trial.run(&mut recorder);
+        if recorder.has_seen_enough && ended.reason == EndReason::Stopped {
+            ended.reason = EndReason::Finished;
+        }
         let world = &mut trial.world;
         let violations = violations(number, &ended, world, &parts.edges);
         recorder.count_unfinished(ended.at, world);

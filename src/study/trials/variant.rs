@@ -249,7 +249,7 @@ impl<'a> Variant<'a> {
     }
 
     /// Another model with the same options and random numbers, after one replication.
-    pub(crate) fn rerun(&self, model: Model) -> Result<Self, StudyError> {
+    pub(super) fn rerun(&self, model: Model) -> Result<Self, StudyError> {
         let mut other = Self::of(
             Cow::Owned(model),
             self.wanted.clone(),

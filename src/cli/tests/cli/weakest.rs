@@ -372,3 +372,19 @@ fn an_assumed_limit_that_only_faults_reach_is_still_tried() {
     assert_eq!(found["depends"].as_array().unwrap().len(), 1);
     assert_eq!(found["depends"][0]["path"], "services.db.workers");
 }
+
+#[test]
+fn a_trial_is_longer_than_a_job() {
+    let found = weakest(include_str!("weak/long_jobs.yaml"), "--max-faults 1");
+    assert!(found["measured_s"].as_f64() > Some(600.0));
+    assert!(found["tipping"]["load"].as_f64() > Some(0.0));
+    assert!(found["bad_minutes_per_year"].as_f64() > Some(0.0));
+    // At 16 times the load, 53 jobs are in progress, and there are at most 20 workers.
+    for threshold in found["thresholds"].as_array().unwrap() {
+        let is_of_front = threshold["name"] == "front-1 slow" || threshold["name"] == "front slow";
+        assert!(
+            is_of_front || threshold["factor"].is_number(),
+            "{threshold}"
+        );
+    }
+}

@@ -34,8 +34,8 @@ pub(crate) struct QueueRecorder {
     in_queue: u64,
     /// See [`cluster::internal::truncated_messages`].
     pub(crate) truncated: u64,
-    /// The messages that are lost, including those of the warm-up.
-    lost: u64,
+    /// The highest of the [`delay_limits`].
+    late_after: Option<Duration>,
     /// The messages that came back, and can be lost again, including those of the warm-up.
     replayed: u64,
     /// See [`cluster::World::messages_never_stored`].
@@ -84,6 +84,10 @@ counters! {
         published: u64,
         acknowledged: u64,
         refused: u64,
+        /// Dead letters, and messages that were dropped or have expired.
+        lost: u64,
+        /// Messages that were handled later than their [`delay_limits`] allow.
+        late: u64,
         /// Messages × nanoseconds.
         depth: u128,
         /// For a window: nanoseconds since the oldest message was published, at the end of the window.
@@ -120,6 +124,7 @@ impl QueueRecorder {
         let consumers = Consumers::of(model, queue);
         Self {
             groups: queue.consumers.len() as u64,
+            late_after: delay_limits(model, at).last().map(|(_, limit)| *limit),
             draining: Draining::new(consumers.at_once(counters)),
             unhandled: queue
                 .polls
@@ -129,6 +134,15 @@ impl QueueRecorder {
             overdue_after: message_limit(model, at),
             poll_limit: poll_limit(model, at),
             ..Self::default()
+        }
+    }
+
+    /// A message of this age is handled, which may be one of the warm-up.
+    pub(crate) fn handled(&mut self, age: Duration) {
+        if let Some(limit) = self.late_after
+            && age.as_nanos() > limit.as_nanos()
+        {
+            self.totals.late += 1;
         }
     }
 
@@ -159,7 +173,7 @@ impl QueueRecorder {
             MessageFact::Refused => totals.refused += 1,
             MessageFact::Replayed => self.replayed += 1,
             MessageFact::DeadLettered | MessageFact::Dropped | MessageFact::Expired => {
-                self.lost += 1
+                totals.lost += 1
             }
             _ => {}
         }
@@ -262,7 +276,7 @@ impl QueueRecorder {
             in_queue: self.in_queue,
             lost_after_publish: self.never_stored + self.truncated,
             lost: (
-                self.lost + never_stored,
+                self.totals.lost + never_stored,
                 self.totals.published * self.groups + self.replayed + never_stored,
             ),
             growth: self.growth.share().max(self.unhandled_growth.share()),
@@ -294,6 +308,19 @@ pub(crate) fn poll_limit(model: &Model, queue: usize) -> Option<f64> {
         .iter()
         .filter_map(|it| model.poll_limit(queue, it.service));
     limits.reduce(f64::min)
+}
+
+/// The SLOs of a queue, or else those of the orders that pass it: an order is late if one of its messages alone takes longer
+/// than the whole may.
+pub(crate) fn delay_limits(model: &Model, queue: usize) -> &[(model::LatencyQuantile, Duration)] {
+    let mut orders = model.orders.iter();
+    match model.slo.queues.iter().find(|(of, _)| *of == queue) {
+        Some((_, limits)) => limits,
+        None if orders.any(|orders| model.publishers()[queue].contains(&orders.workload)) => {
+            &model.slo.completion
+        }
+        None => &[],
+    }
 }
 
 /// The delay of a lost message.

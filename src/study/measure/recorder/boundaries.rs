@@ -44,8 +44,11 @@ impl Recorder<'_> {
             let window_end = self.window_end();
             if !self.warm && self.schedule.warmup_end <= now.min(window_end) {
                 self.end_warmup(counters);
-            } else if window_end <= now && window_end < self.schedule.end {
+            } else if window_end <= now && window_end < self.schedule.end && !self.has_seen_enough {
                 self.close_window(window_end, counters);
+                if let Some(until) = self.until {
+                    self.has_seen_enough = until(&self.windows);
+                }
             } else {
                 return;
             }

@@ -116,6 +116,9 @@ pub(crate) struct Recorder<'a> {
     /// Set at the end of the run, before its last events.
     before_end: Option<Starts>,
     checks: Checks,
+    /// Is asked after each window whether the run may end, and its last answer.
+    pub(crate) until: Option<&'a dyn Fn(&Windows) -> bool>,
+    pub(crate) has_seen_enough: bool,
 }
 
 /// What was measured in one replication. [`Observed::split`] adds the counts that need the model to `observed`.
@@ -252,6 +255,8 @@ impl<'a> Recorder<'a> {
             window_start: Instant::ZERO,
             warm: schedule.warmup_end == Instant::ZERO,
             before_end: None,
+            until: None,
+            has_seen_enough: false,
             checks: Checks::new(&schedule),
             schedule,
         }
@@ -311,7 +316,7 @@ impl<'a> Recorder<'a> {
     /// Closes the last window at the end of the run, and returns the measurements.
     pub(crate) fn finish(mut self, end: Instant, counters: &mut Counters) -> Measured {
         self.pass(end, counters);
-        if self.window_start < end {
+        if self.window_start < end && !self.has_seen_enough {
             self.close_window(end, counters);
         }
         // What is in no window of requests, such as the events at the instant at which the run was stopped.

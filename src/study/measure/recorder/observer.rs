@@ -16,7 +16,7 @@ impl Observer for Recorder<'_> {
         if let Some(time) = self.checks.pass(now, is_over, counters) {
             self.progress.advance(time);
         }
-        if self.progress.is_stopped() {
+        if self.has_seen_enough || self.progress.is_stopped() {
             return Tick::Stop;
         }
         if is_over {
@@ -144,6 +144,9 @@ impl Observer for Recorder<'_> {
         loss: Option<MessageFact>,
     ) {
         self.queues[queue].update_unhandled(now, |level, _| level.saturating_sub(1));
+        if loss.is_none() {
+            self.queues[queue].handled(now.since(started));
+        }
         if started >= self.schedule.warmup_end {
             self.queues[queue].done(now.since(started), loss.is_some());
             self.queue_workloads

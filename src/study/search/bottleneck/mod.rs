@@ -16,7 +16,6 @@ use crate::record::edge;
 use crate::record::mechanism::Mechanism;
 use crate::record::unit::Unit;
 use crate::trials::load::find_workload;
-use crate::trials::peak::at_peak;
 use crate::trials::variant::Variant;
 use model::Model;
 use usage::{Usage, usage};
@@ -40,9 +39,7 @@ pub(crate) fn bottleneck(
     variant: &Variant<'_>,
     judgement: &Judgement,
 ) -> Result<Option<Bottleneck>, StudyError> {
-    let peak = at_peak(&variant.model)
-        .map(|model| variant.rerun(model))
-        .transpose()?;
+    let peak = variant.at_peak()?;
     let measured = peak.as_ref().unwrap_or(variant);
     let fullest = fullest(measured, judgement);
     if let Some(tightest) = judgement.shown().first().filter(|_| variant.is_finished()) {

@@ -126,7 +126,7 @@ pub fn stability(
     }
     let begins = times(&with_duration(first, lengths[0]))?.begins;
     let warnings = recovery_warnings(settings, &lengths, &records)?;
-    let window = Schedule::new(first.run.duration, Duration::ZERO).window;
+    let window = Schedule::of(first, Duration::ZERO).window;
     Ok(Stability {
         stopped,
         model: first.name.clone(),
@@ -146,7 +146,7 @@ pub fn stability(
         loads,
         settings: records,
         warnings,
-        violations: runner.violations.into_inner(),
+        violations: runner.bench.violations(),
     })
 }
 

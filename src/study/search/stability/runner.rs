@@ -4,24 +4,23 @@ use super::trigger::{TriggerSpan, without};
 use super::{Boundary, Cell, Outcome, StabilityPlan, TriggerRecord, boundary};
 use crate::measure::cascade::before_faults;
 use crate::measure::counters::{Counter, Ended, succeeded};
+use crate::measure::history::History;
 use crate::measure::observed::per;
-use crate::measure::recovery::{Health, last_part};
-use crate::measure::schedule::Schedule;
+use crate::measure::recovery::last_part;
 use crate::record::Estimate;
 use crate::record::unit::Unit;
 use crate::search::{FURTHEST_DOWN, FURTHEST_UP};
-use crate::trials::evaluate::{each, evaluate};
+use crate::trials::bench::ModelBench;
+use crate::trials::conditions::{Conditions, LoadLevel};
+use crate::trials::effort::Effort;
+use crate::trials::evaluate::each;
+use crate::trials::follow::Following;
 use crate::trials::load::Load;
 use crate::trials::progress::Progress;
-use crate::trials::run::Options;
-use crate::trials::simulator::Simulator;
 use crate::trials::threshold::{Scale, Steps, Threshold, side};
 use clock::{Duration, Instant};
-use cluster::EndReason;
 use model::Model;
 use stats::Summary;
-use std::sync::atomic::AtomicU64;
-use std::sync::atomic::Ordering::Relaxed;
 
 /// A boundary above this multiple of the highest given load is not searched.
 const FAR: f64 = 4.0;
@@ -29,10 +28,8 @@ const FAR: f64 = 4.0;
 /// What the runs of a study have in common.
 pub(super) struct MapRunner<'a> {
     workloads: &'a [usize],
-    options: Options,
     plan: &'a StabilityPlan,
-    progress: &'a Progress,
-    pub(super) violations: AtomicU64,
+    pub(super) bench: ModelBench<'a>,
 }
 
 /// A setting without a trigger.
@@ -52,11 +49,8 @@ impl<'a> MapRunner<'a> {
     ) -> Self {
         Self {
             workloads,
-            options: Options::seeded(plan.seed),
-
             plan,
-            progress,
-            violations: AtomicU64::new(0),
+            bench: ModelBench::for_models(plan.seed, progress),
         }
     }
 
@@ -66,7 +60,8 @@ impl<'a> MapRunner<'a> {
         let loads = self.plan.loads.len().max(self.plan.points as usize) as f64;
         let cells = ((searched + loads) * (rows + 1) as f64) as u64;
         let runs = cells.saturating_mul(self.plan.replications.into());
-        self.progress
+        self.bench
+            .progress
             .reserve(model.run.duration.saturating_mul(runs));
     }
 
@@ -89,7 +84,7 @@ impl<'a> MapRunner<'a> {
         let (model, mut tried) = (without(model), Vec::new());
         let mut search = self.search(load.own(), FURTHEST_UP);
         while let Some(next) = search.next()
-            && let Some(cell) = self.run_load(&model, &load, next, Instant::ZERO)
+            && let Some(cell) = self.run_load(&model, next, Instant::ZERO)
         {
             search.tell(next, margin(&cell));
             tried.push((next, cell.outcome == Outcome::Recovers));
@@ -108,7 +103,7 @@ impl<'a> MapRunner<'a> {
         let is_known =
             |load| low.is_some_and(|low| load <= low) || high.is_some_and(|high| load >= high);
         let open = Vec::from_iter(loads.iter().copied().filter(|load| !is_known(*load)));
-        for cell in self.run(&without(model), &baseline.load, &open, Instant::ZERO) {
+        for cell in self.run(&without(model), &open, Instant::ZERO) {
             tried.push((cell.load, cell.outcome == Outcome::Recovers));
         }
     }
@@ -130,7 +125,7 @@ impl<'a> MapRunner<'a> {
         let mut search = self.search(low.unwrap_or(load.own()), high.map_or(1.0, |_| FURTHEST_UP));
         let (too_high, open): (Vec<f64>, Vec<f64>) = loads.iter().copied().partition(overloaded);
         let mut cells = Vec::from_iter(too_high.into_iter().map(overloaded_cell));
-        for cell in self.run(model, load, &open, times.ends) {
+        for cell in self.run(model, &open, times.ends) {
             search.tell(cell.load, margin(&cell));
             cells.push(cell);
         }
@@ -139,7 +134,7 @@ impl<'a> MapRunner<'a> {
                 search.tell(next, Some(side(false)));
                 continue;
             }
-            let Some(cell) = self.run_load(model, load, next, times.ends) else {
+            let Some(cell) = self.run_load(model, next, times.ends) else {
                 break;
             };
             search.tell(next, margin(&cell));
@@ -158,47 +153,36 @@ impl<'a> MapRunner<'a> {
 
     /// Runs all replications of some loads. They are healthy if they are so from some time after `from` on.
     /// Loads that a stop has interrupted are left out.
-    fn run(&self, model: &Model, load: &Load, loads: &[f64], from: Instant) -> Vec<Cell> {
+    fn run(&self, model: &Model, loads: &[f64], from: Instant) -> Vec<Cell> {
         let results = self
+            .bench
             .progress
-            .step(|| each(loads, |rate| self.run_load(model, load, *rate, from)));
+            .step(|| each(loads, |rate| self.run_load(model, *rate, from)));
         results.into_iter().flatten().flatten().collect()
     }
 
-    fn run_load(&self, model: &Model, load: &Load, rate: f64, from: Instant) -> Option<Cell> {
-        let model = &load.at(model, rate);
-        let replications = self.plan.replications.max(1);
-        let schedule = Schedule::new(model.run.duration, Duration::ZERO);
-        let (span, length) = ((from, schedule.end), schedule.window);
-        let first_judged = schedule.window_of(last_part(span));
-        let before = before_faults(model, &schedule);
-        let mut simulator = Simulator::new(model, &self.options, self.progress, schedule);
-        simulator.windowed.resources = false;
-        let all = evaluate(&[(simulator, 0..replications)], &|_, simulated, own| {
-            if simulated.ended.reason == EndReason::Stopped {
-                return None;
-            }
-            self.violations
-                .fetch_add(simulated.violations.len() as u64, Relaxed);
-            let recovery = |at: &usize| {
-                let rows = &own.windows.workloads[*at];
-                let health = Health {
-                    share: self.plan.healthy,
-                    ..Health::of(model, *at)
-                };
-                health
-                    .as_before(rows.get(before.clone())?)
-                    .recovery(rows, length, span)
-            };
-            let mut each = self.workloads.iter().map(recovery);
+    fn run_load(&self, model: &Model, rate: f64, from: Instant) -> Option<Cell> {
+        let conditions =
+            Conditions::default().at(LoadLevel::Rate(self.plan.workload.clone(), rate));
+        let effort = Effort::exactly(self.plan.replications.max(1));
+        let read = |run: History<'_>| {
+            let before = before_faults(run.model, run.schedule);
+            let times = run.recoveries(&before, from, Some(self.plan.healthy));
+            let mut each = self.workloads.iter().map(|at| times[*at]);
             let time = each.try_fold(Duration::ZERO, |latest, next| Some(latest.max(next?)));
-            let time = time.filter(|_| simulated.ended.reason == EndReason::Finished);
-            let rows = |at: &usize| own.windows.workloads[*at].iter().skip(first_judged);
+            let first_judged = run.schedule.window_of(last_part((from, run.schedule.end)));
+            let rows = |at: &usize| run.windows.workloads[*at].iter().skip(first_judged);
             let ended = self.workloads.iter().flat_map(rows).map(|row| row.ended);
-            Some((time, ended.fold(Ended::default(), Counter::plus)))
-        })
-        .concat();
-        (all.len() == replications as usize).then(|| cell(rate, &all))
+            (time, ended.fold(Ended::default(), Counter::plus))
+        };
+        let all = self.bench.follow(
+            model.clone(),
+            &conditions,
+            effort,
+            Following::default(),
+            read,
+        );
+        Some(cell(rate, &all.ok()?))
     }
 }
 

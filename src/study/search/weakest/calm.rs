@@ -90,7 +90,7 @@ pub(super) fn settle(
         ));
     }
     let mut scale = Scale::of(&loaded.model, staged, 0..3)?;
-    staged.usual = Usual::of(&outcome);
+    staged.usual = Usual::of(&outcome)?;
     scale.add_failures(&whole_day.unwrap_or(outcome).variant);
     Ok(Some(scale))
 }

@@ -29,7 +29,7 @@ impl<'a> Costs<'a> {
         if let Some(stage) = staged.stage.glance(&[])
             && let Some(calm) = staged.on(stage).test(&[], Effort::ONCE)?
         {
-            staged.usual = Usual::of(&calm);
+            staged.usual = Usual::of(&calm)?;
         }
         Ok(Self {
             loaded,

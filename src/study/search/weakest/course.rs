@@ -1,18 +1,20 @@
 //! The course of an incident: the bad requests of its onset, of the time that it lasts, and of the recovery.
 //!
-//! Each workload, and each queue with an objective, has a course of its own. `watch` says what is bad.
+//! Each workload, and each queue with an objective, has a course of its own. `subject` says what is bad.
 
 use super::staged::Staged;
-use super::watch::Watch;
+use super::subject::{Subject, is_change};
 use crate::StudyError;
-use crate::measure::recorder::Watcher;
+use crate::measure::cascade::windows_before;
+use crate::measure::history::History;
+use crate::measure::key::Figure;
 use crate::search::catalogue::Entry;
-use crate::trials::trial::Trial;
+use crate::trials::effort::Effort;
+use crate::trials::follow::Following;
+use crate::trials::phases::Phases;
 use crate::trials::variant::Variant;
 use clock::{Duration, Instant};
-use cluster::EndReason;
-use itertools::Itertools;
-use model::{Model, QuantileLimits, Source};
+use model::Model;
 use std::ops::Range;
 
 /// From this loss on, all requests are bad but those that were under way.
@@ -27,8 +29,10 @@ pub(super) struct Course {
     pub(super) loss: f64,
     /// If a backlog grows for as long as the faults last: the bad seconds that each second of them adds to the recovery.
     pub(super) aftermath: f64,
-    /// The share that stays if it does not recover.
+    /// The share that is still bad when the run ends, and that no draining backlog explains.
     pub(super) left: f64,
+    /// Whether it has such a share, and has not recovered.
+    is_stuck: bool,
     pub(super) recovery_s: f64,
     /// From the onset to the end of the measured part.
     pub(super) length_s: f64,
@@ -45,6 +49,7 @@ impl Course {
             loss: mean(|it| it.loss),
             aftermath: mean(|it| it.aftermath),
             left: mean(|it| it.left),
+            is_stuck: all.iter().any(|course| course.is_stuck),
             recovery_s: mean(|it| it.recovery_s),
             length_s: mean(|it| it.length_s),
             is_plain: all.iter().all(|it| it.is_plain),
@@ -75,7 +80,7 @@ impl Courses {
 
     /// Whether most replications do not recover.
     pub(super) fn is_stuck(&self) -> bool {
-        let is_stuck = |all: &&Vec<Course>| all.iter().any(|it| it.left > 0.0);
+        let is_stuck = |all: &&Vec<Course>| all.iter().any(|course| course.is_stuck);
         2 * self.0.iter().filter(is_stuck).count() > self.0.len()
     }
 }
@@ -84,34 +89,6 @@ impl Courses {
 #[derive(Clone, Debug)]
 pub(super) struct Scale(pub(super) Vec<Subject>);
 
-/// A workload or a queue.
-#[derive(Clone, Debug)]
-pub(super) struct Subject {
-    /// As objectives have it.
-    pub(super) name: String,
-    pub(super) kind: SubjectKind,
-    /// Its position among the workloads, or among the queues.
-    pub(super) at: usize,
-    /// Its highest limit of a latency or a delay.
-    pub(super) limit_ns: u64,
-    /// The share of bad requests that its objectives allow.
-    pub(super) allowed: Option<f64>,
-    /// The share that may be slow beside that.
-    may_be_slow: f64,
-    /// The share on the stage without faults.
-    pub(super) usual: f64,
-    /// The share that counts against its budget with everything up.
-    pub(super) calm: f64,
-}
-
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum SubjectKind {
-    Open,
-    Closed,
-    /// With so many groups of consumers.
-    Queue(u64),
-}
-
 impl Scale {
     /// Measures what is usual by these replications.
     pub(super) fn of(
@@ -119,51 +96,7 @@ impl Scale {
         staged: &Staged<'_>,
         replications: Range<u32>,
     ) -> Result<Self, StudyError> {
-        let mut all = Vec::new();
-        let mut add = |name, kind, at, limits: &QuantileLimits, availability: Option<f64>| {
-            let highest = limits.last();
-            let may_be_late = highest.map(|(quantile, _)| 1.0 - quantile.probability());
-            all.push(Subject {
-                name,
-                kind,
-                at,
-                limit_ns: highest.map_or(u64::MAX, |(_, limit)| limit.as_nanos()),
-                allowed: availability.map(|target| 1.0 - target).or(may_be_late),
-                may_be_slow: availability.and(may_be_late).unwrap_or(0.0),
-                usual: 0.0,
-                calm: 0.0,
-            });
-        };
-        for (at, workload) in model.workloads.iter().enumerate() {
-            let (name, slo) = (workload.name.clone(), model.slo.of_workload(at));
-            let kind = match workload.source {
-                Source::Closed { .. } => SubjectKind::Closed,
-                _ => SubjectKind::Open,
-            };
-            add(name, kind, at, &slo.latency, slo.availability);
-        }
-        // An order is late if one of its messages alone takes longer than the whole may.
-        let orders = model
-            .orders
-            .as_ref()
-            .filter(|_| !model.slo.completion.is_empty());
-        let of_orders = model
-            .publishers()
-            .into_iter()
-            .positions(|all| orders.is_some_and(|it| all.contains(&it.workload)));
-        let own = model.slo.queues.iter().map(|(at, limits)| (*at, limits));
-        for (at, limits) in own
-            .chain(of_orders.map(|at| (at, &model.slo.completion)))
-            .unique_by(|it| it.0)
-        {
-            let queue = &model.queues[at];
-            let kind = SubjectKind::Queue(queue.consumers.len() as u64);
-            add(format!("queues.{}", queue.name), kind, at, limits, None);
-        }
-        if all.iter().any(|it| it.allowed.is_some()) {
-            all.retain(|it| it.allowed.is_some());
-        }
-        let mut scale = Self(all);
+        let mut scale = Self(Subject::all(model));
         let usual = scale.watch(staged, &[], None, replications)?;
         for (at, subject) in scale.0.iter_mut().enumerate() {
             subject.usual = Course::mean(&usual.of(at)).loss;
@@ -175,8 +108,11 @@ impl Scale {
     /// Counts the requests that fail in these runs without faults.
     pub(super) fn add_failures(&mut self, calm: &Variant<'_>) {
         for subject in &mut self.0 {
-            let availability = calm.mean(&format!("{}.availability", subject.name));
-            subject.calm = subject.calm.max(1.0 - availability.unwrap_or(1.0));
+            if let Some(workload) = calm.model.workloads.get(subject.at)
+                && let Some(availability) = calm.mean(Figure::Availability.of(workload))
+            {
+                subject.calm = subject.calm.max(1.0 - availability);
+            }
         }
     }
 
@@ -219,30 +155,138 @@ impl Scale {
         let passed = entries.iter().filter_map(|entry| entry.passes);
         let passed = passed.map(|time| stage.settled.saturating_add(time));
         let over = passed.fold(stage.end, Duration::max);
-        let duration = over.saturating_add(stage.awaited);
-        let Some(model) = bench.model(
-            &stage
-                .ending(entries, length, duration.saturating_sub(stage.end))
-                .sets(),
-        ) else {
+        let wait = over.saturating_sub(stage.end).saturating_add(stage.awaited);
+        let conditions = stage.ending(entries, length, wait);
+        let Some(model) = bench.model(&conditions.sets()) else {
             return Ok(Courses::default());
         };
-        let courses = |replication| {
-            let progress = bench.progress;
-            progress.claim(duration);
-            let mut watch = Watch::new(self, &stage, over, progress);
-            let mut trial = Trial::new(&model, &bench.options, progress, replication);
-            let ended = trial.run(&mut watch);
-            trial.discard();
-            progress.go_on()?;
-            progress.advance((Instant::ZERO + duration).since(ended.at));
-            progress.finish_one();
-            bench.count(ended.events, ended.violations.len() as u64);
-            Ok(watch.courses(matches!(ended.reason, EndReason::Limit(_))))
+        let incident = Incident {
+            subjects: &self.0,
+            phases: *stage,
+            started: over.saturating_add(stage.starting),
         };
-        let all = bench
-            .progress
-            .step(|| replications.map(courses).try_collect());
-        all.unwrap_or(Err(StudyError::Stopped)).map(Courses)
+        let following = Following {
+            window: Some(stage.window()),
+            has_resources: true,
+            is_over: Some(&|run| incident.is_over(run)),
+        };
+        let effort = Effort::exactly(replications.len() as u32).numbered_from(replications.start);
+        bench
+            .follow(model, &conditions, effort, following, |run| {
+                incident.courses(run)
+            })
+            .map(Courses)
+    }
+}
+
+/// Reads the courses from the windows of a run.
+struct Incident<'a> {
+    subjects: &'a [Subject],
+    phases: Phases,
+    /// From here on, all instances are back.
+    started: Duration,
+}
+
+impl Incident<'_> {
+    /// The windows in which the faults begin, the measured part begins, and both end.
+    fn edges(&self, run: History<'_>) -> [usize; 3] {
+        let Phases {
+            onset,
+            settled,
+            end,
+            ..
+        } = self.phases;
+        let [onset, end] = [onset, end].map(|time| run.schedule.window_of(Instant::ZERO + time));
+        [
+            onset,
+            settled
+                .as_nanos()
+                .div_ceil(run.schedule.window.as_nanos() + 1) as usize,
+            end,
+        ]
+    }
+
+    fn recoveries(&self, run: History<'_>) -> Vec<Option<Duration>> {
+        let before = windows_before(Instant::ZERO + self.phases.onset, run.schedule);
+        run.recoveries(&before, Instant::ZERO + self.phases.end, None)
+    }
+
+    /// What a subject still loses in the last windows, which are half as many as those of the measured part.
+    fn left(&self, subject: &Subject, run: History<'_>) -> f64 {
+        let [_, settled, end] = self.edges(run);
+        let first = run.len().saturating_sub((end - settled) / 2).max(end);
+        let (loss, _) = subject.loss(run, first..run.len() + usize::from(run.is_cut));
+        if subject.is_negligible(loss) {
+            0.0
+        } else {
+            loss
+        }
+    }
+
+    /// Whether a longer run would add nothing to the downtime.
+    fn is_over(&self, run: History<'_>) -> bool {
+        let [_, settled, end] = self.edges(run);
+        run.len() >= end + (end - settled) / 2
+            && run.end() >= Instant::ZERO + self.started + run.schedule.window
+            && self
+                .subjects
+                .iter()
+                .all(|subject| self.left(subject, run) == 0.0)
+    }
+
+    /// The mean number of requests and messages that wait in a window.
+    fn queued(&self, run: History<'_>, window: usize) -> f64 {
+        let Some(span) = run.windows.covered.get(window) else {
+            return 0.0;
+        };
+        let queues = self
+            .subjects
+            .iter()
+            .filter_map(|subject| subject.at.checked_sub(run.model.workloads.len()));
+        let messages = queues.map(|queue| run.windows.queues[queue][window].depth);
+        let requests = run.windows.services.iter().map(|rows| rows[window].queue);
+        requests.chain(messages).sum::<u128>() as f64 / *span as f64
+    }
+
+    fn courses(&self, run: History<'_>) -> Vec<Course> {
+        let ([onset, settled, end], window_s) =
+            (self.edges(run), run.schedule.window.as_secs_f64());
+        let edges = [onset, settled.midpoint(end), end, run.len()];
+        let [before, middle, most, last] =
+            edges.map(|edge| self.queued(run, edge.saturating_sub(1)));
+        let grows = !run.is_cut && is_change(most - middle, most + middle);
+        let is_queueing = is_change(middle.max(most) - before, before + 1.0);
+        // A backlog that is on its way down when the run ends takes this many times as long.
+        let draining = (grows && is_change(most - last, most + last)).then(|| most / (most - last));
+        let (recoveries, length_s) = (self.recoveries(run), self.phases.length().as_secs_f64());
+        let waited = run.end().since(Instant::ZERO + self.phases.end);
+        let course = |subject: &Subject| {
+            let bad_s = |windows: Range<usize>| {
+                window_s * windows.len() as f64 * subject.loss(run, windows).0
+            };
+            let ((loss, is_plain), left) =
+                (subject.loss(run, settled..end), self.left(subject, run));
+            let longer = if left > 0.0 { draining } else { Some(1.0) };
+            // The faults end within a window, whose first part belongs to them.
+            let rest_s = loss * (self.phases.end.as_secs_f64() - window_s * end as f64);
+            let after_s: f64 = (end..run.len())
+                .map(|window| bad_s(window..window + 1))
+                .sum();
+            let after_s = longer.unwrap_or(0.0) * (after_s - rest_s).max(0.0);
+            let recovery = recoveries[subject.at];
+            Course {
+                bad_s: bad_s(onset..settled) + bad_s(settled..end) + rest_s + after_s,
+                loss,
+                aftermath: if grows { after_s / length_s } else { 0.0 },
+                left: if longer.is_none() { left } else { 0.0 },
+                is_stuck: longer.is_none() && recovery.is_none(),
+                recovery_s: recovery
+                    .unwrap_or(waited.mul_f64(longer.unwrap_or(1.0)))
+                    .as_secs_f64(),
+                length_s,
+                is_plain: is_plain && left == 0.0 && !is_queueing,
+            }
+        };
+        self.subjects.iter().map(course).collect()
     }
 }

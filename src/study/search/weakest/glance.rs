@@ -4,6 +4,7 @@
 
 use super::staged::{Staged, Tested};
 use crate::StudyError;
+use crate::measure::key::Figure;
 use crate::measure::objectives::{Judged, Verdict, WORST};
 use crate::search::bottleneck::resources;
 use crate::search::catalogue::{Entry, Hit, Stage};
@@ -12,7 +13,7 @@ use crate::trials::effort::{Effort, FAR_MISSED};
 use crate::trials::outcome::Outcome;
 use crate::trials::variant::Variant;
 use clock::Duration;
-use itertools::izip;
+use itertools::{Itertools, izip};
 use policy::config::LayerConfig::{CircuitBreaker, ClientThrottle, ConcurrencyLimit};
 use std::collections::BTreeMap;
 
@@ -41,16 +42,15 @@ pub(super) struct Usual {
 }
 
 impl Usual {
-    pub(super) fn of(outcome: &Outcome<'_>) -> Self {
+    pub(super) fn of(outcome: &Outcome<'_>) -> Result<Self, StudyError> {
         let (calm, judgement) = (&outcome.variant, &outcome.judgement);
-        let mean = calm.means();
         let arrivals = calm
             .model
             .services
             .iter()
-            .map(|it| mean(&format!("services.{}.arrivals", it.name)));
+            .map(|service| calm.count(Figure::Arrivals.of(service)));
         let mut layers = calm.model.policies.iter().flat_map(|it| &it.config.layers);
-        Self {
+        Ok(Self {
             swings: layers.any(|it| {
                 matches!(
                     it.config,
@@ -61,9 +61,9 @@ impl Usual {
             glanced: BTreeMap::new(),
             attempts: most_attempts(calm),
             rates: arrivals
-                .map(|it| it.unwrap_or(0.0) / calm.measured_seconds())
-                .collect(),
-        }
+                .map_ok(|count| count / calm.measured_seconds())
+                .try_collect()?,
+        })
     }
 }
 
@@ -182,6 +182,6 @@ impl Staged<'_> {
 /// The most attempts per call on any edge, in the first replication.
 fn most_attempts(variant: &Variant<'_>) -> f64 {
     let values = variant.metrics().iter().zip(&variant.runs[0].values);
-    let attempts = values.filter(|(metric, _)| metric.name.ends_with(".amplification"));
+    let attempts = values.filter(|(metric, _)| metric.key().figure == Figure::Amplification);
     attempts.filter_map(|(_, value)| *value).fold(1.0, f64::max)
 }

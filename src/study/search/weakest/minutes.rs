@@ -1,8 +1,9 @@
 //! Bad minutes a year: frequency × (onset + loss × duration + recovery), for faults that happen independently.
 
-use super::course::{Course, Subject};
+use super::course::Course;
 use super::examiner::Effect;
 use super::search::{Faults, Search};
+use super::subject::Subject;
 use crate::search::catalogue::{Entry, Rate, YEAR, manual_recovery};
 use itertools::Itertools;
 use model::Sources;

@@ -1,8 +1,8 @@
 //! The `tipping` points of a model, and the smallest sets of faults that hurt, ranked by bad minutes a year.
 //!
 //! `search` decides which sets of the catalogue to try, and leaves out mirror images. The `examiner` has them `staged`
-//! against the model when it is `calm`, at a `glance` if that is enough. `course` and `watch` measure what one incident
-//! costs, and `minutes` what a year does. `ranking` makes the record, with what `shrink` finds and with `scenarios`;
+//! against the model when it is `calm`, at a `glance` if that is enough. `course` measures what one incident
+//! costs each `subject`, and `minutes` what a year does. `ranking` makes the record, with what `shrink` finds and with `scenarios`;
 //! `assumed` tries other assumed values.
 
 mod assumed;
@@ -19,8 +19,8 @@ mod scenarios;
 mod search;
 mod shrink;
 mod staged;
+mod subject;
 mod tipping;
-mod watch;
 
 pub use crate::search::catalogue::{Kind, Rate, Scope};
 pub(crate) use costs::Costs;

@@ -1,4 +1,5 @@
 //! Reads the sources: each room uses only those below it, no question uses another, and threads, clock and disk stay where they belong.
+//! Searches leave it to `trials` how long a model runs.
 
 use std::fs;
 use std::path::Path;
@@ -30,6 +31,50 @@ const CONFINED: [(&[&str], &[&str]); 2] = [
         &["store/", "trials/machine.rs"],
     ),
 ];
+
+/// What only `trials` does, by the words that would do it in a search.
+const OF_TRIALS: [&[&str]; 3] = [
+    // It sets the length of a run.
+    &[
+        "run.duration = ",
+        "run.warmup = ",
+        "run.duration) = ",
+        "\"run.duration\"",
+        "\"run.warmup\"",
+        "Warmup::Fixed",
+        "Times {",
+    ],
+    // It runs a model without the bench.
+    &[
+        "Variant::new",
+        "Variant::of",
+        "run_variants",
+        "run_up_to",
+        ".rerun(",
+        "Simulator",
+        "trials::trial::",
+        " evaluate(",
+        ".variant(",
+        ".variant_of(",
+    ],
+    // It asks whether a model is large.
+    &[
+        "is_large ",
+        "is_large)",
+        "is_large,",
+        "is_large:",
+        "is_large;",
+        "is_large.",
+        "is_large(",
+        "is_frugal",
+        "by_size",
+        "Depth::of",
+    ],
+];
+
+/// The searches that still make runs of their own.
+const WITH_OWN_RUNS: [&str; 1] = ["review"];
+const PENDING: [&str; 5] = ["change", "compare", "cure", "sweep", "tune"];
 
 /// The paths and texts of the sources below a path, without tests.
 pub(crate) fn sources(path: &str) -> Vec<(String, String)> {
@@ -79,6 +124,8 @@ fn faults(path: &str, text: &str) -> Vec<String> {
         // The list of all results is above them.
         path != "search/saved.rs" && depth > 1 && others.any(is_used)
     };
+    let needs_trials =
+        question.is_some_and(|own| !WITH_OWN_RUNS.contains(&own) && !PENDING.contains(&own));
     let is_wrong = |line: &&str| {
         let is_misplaced = |(words, places): &(&[&str], &[&str])| {
             let begins_a_word = |(at, _): (usize, &str)| !line[..at].ends_with(char::is_alphabetic);
@@ -90,6 +137,11 @@ fn faults(path: &str, text: &str) -> Vec<String> {
         !line.split("crate::").skip(1).all(is_below)
             || line.contains(&to_root)
             || is_foreign(line)
+            || needs_trials
+                && OF_TRIALS
+                    .concat()
+                    .iter()
+                    .any(|words| format!("{line} ").contains(words))
             || CONFINED.iter().any(is_misplaced)
     };
     let code = text
@@ -118,6 +170,10 @@ fn each_rule_finds_its_fault() {
             "use crate::search::capacity::Bottleneck;",
         ),
         ("search/catalogue/mod.rs", "use super::size::Trial;"),
+        ("search/size/b.rs", "model.run.duration = longer;"),
+        ("search/fit/b.rs", "Set::new(\"run.warmup\", from)"),
+        ("search/a.rs", "variant.run_up_to(4)?;"),
+        ("search/weakest/b.rs", "if plan.is_large"),
         ("search/a/b.rs", "use rayon::prelude::*;"),
         ("search/a/b.rs", "let text = fs::read(path);"),
     ] {

@@ -2,27 +2,30 @@
 
 use super::record::TippingEffect as Effect;
 use super::triggers::Trigger;
-use crate::measure::cascade::{subjects, windows_before};
+use crate::measure::cascade::windows_before;
 use crate::measure::exposure::Hit;
+use crate::measure::history::History;
 use crate::measure::observed::per;
 use crate::measure::recovery::{CHANCE, falls_short};
-use crate::measure::schedule::Schedule;
-use crate::measure::windows::{Windows, WorkloadWindow};
+use crate::measure::windows::WorkloadWindow;
 use crate::record::error::StudyError;
 use crate::search::catalogue::{FAULTS, Kind, Stage};
 use crate::search::weakest::staged::Staged;
 use crate::trials::bench::Bench;
 use crate::trials::conditions::Conditions;
-use crate::trials::evaluate::evaluate;
-use crate::trials::simulator::Simulator;
+use crate::trials::effort::Effort;
+use crate::trials::follow::Following;
 use crate::trials::times::Times;
 use clock::{Duration, Instant};
-use cluster::EndReason;
 use model::internal::{call_sites, fault_events};
 use model::{Model, Set, Source};
 
 /// A run first waits for so many times a slow recovery, and is repeated for longer if it has to.
 const FIRST_WAIT: f64 = 1.2;
+/// A run ends early if it has recovered within this share of a slow recovery, and has then been healthy for as long. Each
+/// workload needs so many responses to show that.
+const PROMPT_RECOVERY: f64 = 0.2;
+const MIN_RESPONSES: f64 = 20.0;
 /// Damage has spread if a workload loses this share of its requests for so long, beyond this multiple of the exposed ones.
 const MIN_LOSS: f64 = 0.2;
 const WORST_SPAN: Duration = Duration::from_secs(10);
@@ -89,13 +92,6 @@ impl Damage {
     }
 }
 
-/// A run that has reached its end.
-struct Run {
-    model: Model,
-    schedule: Schedule,
-    windows: Windows,
-}
-
 impl<'a> Probe<'a> {
     pub(super) fn new(staged: &'a Staged<'a>) -> Result<Self, StudyError> {
         let stage = &staged.stage;
@@ -116,18 +112,20 @@ impl<'a> Probe<'a> {
             load: 0.0,
         };
         let times = Times::around_fault(onset, Duration::ZERO, awaited.mul_f64(0.5));
-        if let Some(calm) = probe.run(&stage.with(times, |_| Vec::new()), 0)? {
-            probe.learn(&calm);
-        }
+        let calm = stage.with(times, |_| Vec::new());
+        let learned = probe.follow(&calm, 0, Following::default(), |run| probe.learn(run))?;
+        (probe.load, probe.usual) = learned.unwrap_or_default();
         Ok(probe)
     }
 
-    fn learn(&mut self, calm: &Run) {
+    /// The load of a run without faults, and what is usual in it.
+    fn learn(&self, calm: History<'_>) -> (f64, Vec<Option<Usual>>) {
+        let (mut load, mut all) = (0.0, Vec::new());
         let (first, seconds) = (
             calm.schedule.window_of(calm.schedule.warmup_end),
             calm.schedule.measured_seconds(),
         );
-        for (subject, recovery) in calm.recoveries(self.onset).into_iter().enumerate() {
+        for (subject, recovery) in recoveries(calm, self.onset).into_iter().enumerate() {
             let usual = calm
                 .windows
                 .workloads
@@ -144,13 +142,11 @@ impl<'a> Probe<'a> {
                         in_flight: in_flight as f64 / 1e9 / seconds,
                     }
                 });
-            self.load += usual.rate;
-            self.usual.push(
-                recovery
-                    .filter(|time| *time < self.stage.scales.slow_recovery())
-                    .map(|_| usual),
-            );
+            load += usual.rate;
+            let is_healthy = recovery.is_some_and(|time| time < self.stage.scales.slow_recovery());
+            all.push(is_healthy.then_some(usual));
         }
+        (load, all)
     }
 
     /// The workloads and queues that cannot be judged.
@@ -228,17 +224,42 @@ impl<'a> Probe<'a> {
         case: Case<'_>,
         is_whole: bool,
     ) -> Result<Option<Damage>, StudyError> {
-        let Some(run) = self.run(&self.conditions(case, is_whole), case.replication)? else {
-            return Ok(None);
+        let over = self.onset.saturating_add(case.trigger.duration(case.size));
+        let is_over = |run: History<'_>| self.has_shrugged_off(run, over, case.trigger);
+        let following = Following {
+            is_over: Some(&is_over),
+            ..Following::default()
         };
+        let read = |run: History<'_>| self.damage_in(run, over, case.trigger);
+        self.follow(
+            &self.conditions(case, is_whole),
+            case.replication,
+            following,
+            read,
+        )
+    }
+
+    /// Whether a run has just shown that all were healthy right after its fault, so that it need not go on.
+    fn has_shrugged_off(&self, run: History<'_>, over: Duration, trigger: &Trigger) -> bool {
+        let prompt = self.stage.scales.slow_recovery().mul_f64(PROMPT_RECOVERY);
+        let healthy = Instant::ZERO + over + self.restart(trigger) + prompt;
+        let [first, last] = [healthy, healthy + prompt].map(|time| run.schedule.window_of(time));
+        let is_served = |rows: &Vec<_>| issued_and_good(&rows[first..]).1 >= MIN_RESPONSES;
+        let is_prompt = |time: Option<Duration>| {
+            time.is_some_and(|time| Instant::ZERO + over + time <= healthy)
+        };
+        run.len() == last
+            && run.windows.workloads.iter().all(is_served)
+            && recoveries(run, over).into_iter().all(is_prompt)
+    }
+
+    fn damage_in(&self, run: History<'_>, over: Duration, trigger: &Trigger) -> Damage {
         let slow = self
             .stage
             .scales
             .slow_recovery()
-            .saturating_add(self.restart(case.trigger));
-        let recoveries =
-            run.recoveries(self.onset.saturating_add(case.trigger.duration(case.size)));
-        let judged = recoveries
+            .saturating_add(self.restart(trigger));
+        let judged = recoveries(run, over)
             .into_iter()
             .enumerate()
             .filter(|(subject, _)| matches!(self.usual.get(*subject), Some(Some(_))));
@@ -249,17 +270,15 @@ impl<'a> Probe<'a> {
         let first = run.schedule.window_of(run.schedule.warmup_end);
         let (issued, good) =
             issued_and_good(run.windows.workloads.iter().flat_map(|rows| &rows[first..]));
-        let exposed = self
-            .exposed(&run.model, case.trigger)
-            .into_iter()
-            .enumerate();
-        let spreads =
-            exposed.filter_map(|(workload, exposed)| self.spread(&run, workload, exposed));
-        Ok(Some(Damage {
+        let exposed = self.exposed(run.model, trigger).into_iter().enumerate();
+        let spreads = exposed.filter_map(|(workload, exposed)| self.spread(run, workload, exposed));
+        // A run that has ended early would have lost nothing more.
+        let seen = (run.len() - first) as f64 / (run.schedule.windows() - first) as f64;
+        Damage {
             lasting: longest.filter(|(_, time)| time.is_none_or(|time| time >= slow)),
             spread: spreads.max_by(|a, b| (a.loss - a.exposed).total_cmp(&(b.loss - b.exposed))),
-            loss: (1.0 - good / issued.max(1.0)).max(0.0),
-        }))
+            loss: seen * (1.0 - good / issued.max(1.0)).max(0.0),
+        }
     }
 
     /// By workload: at most this share of its requests needs what the fault hits. That is as if all requests there were its own.
@@ -297,11 +316,12 @@ impl<'a> Probe<'a> {
 
     fn spread(
         &self,
-        Run {
+        History {
             model,
             schedule,
             windows,
-        }: &Run,
+            ..
+        }: History<'_>,
         workload: usize,
         exposed: f64,
     ) -> Option<Spread> {
@@ -337,43 +357,23 @@ impl<'a> Probe<'a> {
         })
     }
 
-    fn run(&self, conditions: &Conditions, replication: u32) -> Result<Option<Run>, StudyError> {
-        let Self { bench, .. } = self;
-        let Some(model) = bench.model(&conditions.sets()) else {
+    /// `None` if the model is not valid under these conditions, or the run explodes.
+    fn follow<R: Send>(
+        &self,
+        conditions: &Conditions,
+        replication: u32,
+        following: Following<'_>,
+        read: impl Fn(History<'_>) -> R + Sync,
+    ) -> Result<Option<R>, StudyError> {
+        let Some(model) = self.bench.model(&conditions.sets()) else {
             return Ok(None);
         };
-        let schedule = Schedule::of(&model, self.onset);
-        let mut simulator =
-            Simulator::new(&model, &bench.options, bench.progress, schedule.clone());
-        simulator.windowed.resources = false;
-        let mut finished = evaluate(
-            &[(simulator, replication..replication + 1)],
-            &|_, simulated, own| {
-                bench.count(simulated.ended.events, simulated.violations.len() as u64);
-                (simulated.ended.reason == EndReason::Finished).then_some(own.windows)
-            },
-        );
-        bench.progress.go_on()?;
-        Ok(finished[0].pop().map(|windows| Run {
-            model,
-            schedule,
-            windows,
-        }))
-    }
-}
-
-impl Run {
-    /// By workload and then queue: the `time_to_recover` after a fault that is `over` at some time.
-    fn recoveries(&self, over: Duration) -> Vec<Option<Duration>> {
-        let Schedule {
-            warmup_end,
-            end,
-            window,
-        } = self.schedule;
-        let before = windows_before(warmup_end, &self.schedule);
-        subjects(&self.model, &self.windows, &before)
-            .map(|(health, rows)| health.recovery(&rows, window, (Instant::ZERO + over, end)))
-            .collect()
+        let effort = Effort::ONCE.numbered_from(replication);
+        let read = |run: History<'_>| (!run.is_cut).then(|| read(run));
+        let mut found = self
+            .bench
+            .follow(model, conditions, effort, following, read)?;
+        Ok(found.pop().flatten())
     }
 }
 
@@ -381,4 +381,10 @@ fn issued_and_good<'w>(rows: impl IntoIterator<Item = &'w WorkloadWindow>) -> (f
     rows.into_iter().fold((0.0, 0.0), |(issued, good), row| {
         (issued + row.issued as f64, good + row.good() as f64)
     })
+}
+
+/// By workload and then queue: the `time_to_recover` after a fault that is `over` at some time.
+fn recoveries(run: History<'_>, over: Duration) -> Vec<Option<Duration>> {
+    let before = windows_before(run.schedule.warmup_end, run.schedule);
+    run.recoveries(&before, Instant::ZERO + over, None)
 }

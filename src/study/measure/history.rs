@@ -1,0 +1,50 @@
+//! One replication, window by window: when its workloads and queues have recovered from a fault.
+
+use super::cascade::subjects;
+use super::schedule::Schedule;
+use super::windows::Windows;
+use clock::{Duration, Instant};
+use model::Model;
+use std::ops::Range;
+
+/// The windows of a replication so far.
+#[derive(Clone, Copy)]
+pub(crate) struct History<'a> {
+    pub(crate) model: &'a Model,
+    pub(crate) schedule: &'a Schedule,
+    pub(crate) windows: &'a Windows,
+    /// Whether a limit of the simulator has ended it.
+    pub(crate) is_cut: bool,
+}
+
+impl History<'_> {
+    /// The number of its windows.
+    pub(crate) fn len(&self) -> usize {
+        self.windows.covered.len()
+    }
+
+    /// When the last of them ends.
+    pub(crate) fn end(&self) -> Instant {
+        self.schedule
+            .end
+            .min(Instant::ZERO + self.schedule.window.saturating_mul(self.len() as u64))
+    }
+
+    /// By workload and then queue: the [time to recover](super::recovery) from faults that are `over` at some time. The
+    /// windows `before` them show what is normal. A user may choose the `share` of responses that is healthy.
+    pub(crate) fn recoveries(
+        &self,
+        before: &Range<usize>,
+        over: Instant,
+        share: Option<f64>,
+    ) -> Vec<Option<Duration>> {
+        if self.is_cut {
+            return vec![None; self.model.workloads.len() + self.model.queues.len()];
+        }
+        let each = subjects(self.model, self.windows, before).map(|(mut health, rows)| {
+            health.share = share.unwrap_or(health.share);
+            health.recovery(&rows, self.schedule.window, (over, self.end()))
+        });
+        each.collect()
+    }
+}
