@@ -93,7 +93,6 @@ figures! {
         CpuWait = "cpu.wait",
         Degraded = "degraded",
         Everywhere = "everywhere",
-        Failed = "failed",
         FinalDepth = "depth.end",
         Goodput = "goodput",
         Growth = "growth",

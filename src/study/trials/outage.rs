@@ -1,16 +1,14 @@
 //! Tests whether a system recovers after a person has acted on an outage.
 
 use crate::StudyError;
-use crate::measure::cascade::{subjects, windows_before};
-use crate::measure::schedule::Schedule;
+use crate::measure::cascade::windows_before;
+use crate::measure::history::History;
 use crate::trials::bench::Bench;
 use crate::trials::conditions::Conditions;
 use crate::trials::effort::Effort;
-use crate::trials::evaluate::evaluate;
-use crate::trials::simulator::Simulator;
+use crate::trials::follow::Following;
 use crate::trials::times::Times;
 use clock::{Duration, Instant};
-use cluster::EndReason;
 use model::Set;
 
 /// An action comes after the first share of an outage. One that has to be taken back lasts until the second.
@@ -48,31 +46,26 @@ impl Outage {
         let Some(model) = bench.model(&[action, &self.conditions().sets()].concat()) else {
             return Ok(None);
         };
-        let schedule = Schedule::of(&model, self.after(MEASURED.0));
-        let before = windows_before(
-            Instant::ZERO + Duration::from_secs_f64(self.onset_s),
-            &schedule,
-        );
-        let span = (Instant::ZERO + self.action().0, schedule.end);
-        let run = |replications| {
-            let mut simulator =
-                Simulator::new(&model, &bench.options, bench.progress, schedule.clone());
-            simulator.windowed.resources = false;
-            let runs = evaluate(&[(simulator, replications)], &|_, simulated, own| {
-                bench.count(simulated.ended.events, simulated.violations.len() as u64);
-                let times = subjects(&model, &own.windows, &before)
-                    .map(|(health, rows)| health.recovery(&rows, schedule.window, span));
-                let time = (simulated.ended.reason == EndReason::Finished).then(|| longest(times));
-                Some((time.flatten(), simulated.ended.events))
-            });
-            bench.progress.go_on().map(|()| runs.concat())
+        let onset = Instant::ZERO + Duration::from_secs_f64(self.onset_s);
+        let read = |history: History<'_>| {
+            let before = windows_before(onset, history.schedule);
+            longest(history.recoveries(&before, Instant::ZERO + self.action().0, None))
+        };
+        let run = |effort| {
+            bench.follow(
+                model.clone(),
+                &self.conditions(),
+                effort,
+                Following::default(),
+                read,
+            )
         };
         // Most actions do not help, which the first replication shows.
-        let mut runs = run(0..1)?;
-        if let [(Some(_), events)] = runs[..] {
-            runs.extend(run(1..effort.replications(events).0)?);
+        let mut times = run(Effort::ONCE)?;
+        if times[0].is_some() {
+            times.extend(run(Effort::exactly(effort.least.min - 1).numbered_from(1))?);
         }
-        Ok(longest(runs.into_iter().map(|(time, _)| time)))
+        Ok(longest(times))
     }
 
     fn after(&self, share: f64) -> Duration {
@@ -80,6 +73,8 @@ impl Outage {
     }
 }
 
-fn longest(mut times: impl Iterator<Item = Option<Duration>>) -> Option<Duration> {
-    times.try_fold(Duration::ZERO, |longest, time| Some(longest.max(time?)))
+fn longest(times: Vec<Option<Duration>>) -> Option<Duration> {
+    times
+        .into_iter()
+        .try_fold(Duration::ZERO, |longest, time| Some(longest.max(time?)))
 }

@@ -4,7 +4,7 @@
 
 use crate::StudyError;
 use crate::measure::key::{Figure, MetricKey};
-use crate::measure::metrics::{Metric, Metrics, find_metric};
+use crate::measure::metrics::{Metric, Metrics};
 use crate::measure::objectives::{Compliance, Judgement, Objective, Objectives};
 use crate::measure::observed::Pooled;
 use crate::measure::sample::{Sample, Tally};
@@ -48,23 +48,6 @@ pub struct Variant<'a> {
     pub(crate) runs: Vec<ReplicationResult>,
     /// The tally of all replications that were run to their end, or into a limit.
     pub(super) tally: Tally,
-}
-
-/// A key, or the name of a metric.
-pub(crate) trait Lookup {
-    fn position(self, metrics: &Metrics) -> Option<usize>;
-}
-
-impl Lookup for MetricKey<'_> {
-    fn position(self, metrics: &Metrics) -> Option<usize> {
-        metrics.position(self)
-    }
-}
-
-impl<T: AsRef<str> + ?Sized> Lookup for &T {
-    fn position(self, metrics: &Metrics) -> Option<usize> {
-        find_metric(metrics, self.as_ref())
-    }
 }
 
 /// Changes the result of a replication by what the windows of its requests show.
@@ -180,8 +163,8 @@ impl<'a> Variant<'a> {
     }
 
     /// The mean of a metric over the replications so far; `None` if it does not apply, or nothing was measured.
-    pub(crate) fn mean(&self, key: impl Lookup) -> Option<f64> {
-        summary(&self.runs, key.position(self.keyed())?).mean()
+    pub(crate) fn mean(&self, key: MetricKey<'_>) -> Option<f64> {
+        summary(&self.runs, self.keyed().position(key)?).mean()
     }
 
     /// The mean of a count that the component must have, such as the requests of a workload.
@@ -193,8 +176,8 @@ impl<'a> Variant<'a> {
     }
 
     /// The value of a metric in each replication.
-    pub(crate) fn values(&self, key: impl Lookup) -> Vec<Option<f64>> {
-        let at = key.position(self.keyed());
+    pub(crate) fn values(&self, key: MetricKey<'_>) -> Vec<Option<f64>> {
+        let at = self.keyed().position(key);
         self.runs.iter().map(|run| run.values[at?]).collect()
     }
 

@@ -45,10 +45,11 @@ pub(super) fn recoveries(
         Ok::<_, StudyError>(outcome.and_then(|outcome| outcome.variant.share(Figure::Availability)))
     };
     let least = availability(&[])?.map(|today| today - TOLERANCE);
+    let confirmation = Effort::CONFIRM_FIX.at_cost(trial.cost.0);
     let (at, until) = outage.action();
     let actions = actions(loaded, leads, &at.to_string(), &until.to_string());
     for (words, action) in actions.into_iter().chain(repairs(&loaded.model, at)) {
-        if let Some(time) = outage.recovery(&bench, &action, Effort::CONFIRM_FIX)?
+        if let Some(time) = outage.recovery(&bench, &action, confirmation)?
             && availability(&action)? >= least
         {
             let seconds = time.as_secs_f64().ceil().max(1.0);

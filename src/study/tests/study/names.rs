@@ -3,13 +3,16 @@
 use crate::rooms::sources;
 use stormglass_study::internal::Figure;
 
-/// Whether a line has a text such as `"{name}.issued"` or `".availability"`. Keys of the model's `slo` look alike.
+/// Paths in a model file that begin so may end like a metric.
+const MODEL_PATHS: [&str; 4] = ["slo.", "workloads.", "autoscale.", ".arrivals"];
+
+/// Whether a line has a text such as `"{name}.issued"` or `".availability"`.
 fn names_a_metric(line: &str) -> bool {
     let mut texts = line.split('"').skip(1).step_by(2);
     texts.any(|text| {
         let mut endings = text.match_indices('.').map(|(dot, _)| &text[dot + 1..]);
         let is_name =
-            !text.contains(' ') && !text.starts_with("slo.") && !text.starts_with("workloads.");
+            !text.contains(' ') && !MODEL_PATHS.iter().any(|start| text.starts_with(start));
         is_name && endings.any(|ending| ending == "{figure}" || Figure::named(ending).is_some())
     })
 }
