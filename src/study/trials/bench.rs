@@ -7,7 +7,6 @@ use crate::record::RunRecord;
 use crate::trials::baseline::Baseline;
 use crate::trials::conditions::Conditions;
 use crate::trials::effort::Effort;
-pub(crate) use crate::trials::effort::SEARCHING;
 use crate::trials::memory_limit::check_memory;
 use crate::trials::outcome::Outcome;
 use crate::trials::progress::Progress;
@@ -98,40 +97,6 @@ impl<'a> Bench<'a> {
     /// The changed model with its sources.
     pub(crate) fn loaded(&self, changes: &[Set]) -> Option<Loaded> {
         self.template.loaded(&[&self.sets, changes].concat()).ok()
-    }
-
-    /// Prepares a model, whose replications begin with this one.
-    pub(crate) fn variant(&self, model: Model, first: u32) -> Result<Variant<'a>, StudyError> {
-        self.variant_of(model, first, Wanted::RESOURCES)
-    }
-
-    /// Prepares a model with other metrics than those that find a bottleneck.
-    pub(crate) fn variant_of(
-        &self,
-        model: Model,
-        first: u32,
-        wanted: Wanted,
-    ) -> Result<Variant<'a>, StudyError> {
-        let mut variant = Variant::of(Cow::Owned(model), wanted, &self.options, self.progress)?;
-        variant.first = first;
-        Ok(variant)
-    }
-
-    /// Gives each variant at least so many replications, all at the same time.
-    pub(crate) fn run<'v, 'm: 'v>(
-        &self,
-        variants: impl IntoIterator<Item = &'v mut Variant<'m>>,
-        count: u32,
-        adjust: Option<&Adjust<'_>>,
-    ) -> Result<(), StudyError> {
-        let open = variants.into_iter().map(|it| (it.runs.len(), it));
-        let mut open = Vec::from_iter(open.filter(|(done, _)| *done < count as usize));
-        let wanted = open.iter_mut().map(|(_, it)| (&mut **it, count));
-        let result = run_variants(wanted.collect(), adjust);
-        for run in open.iter().flat_map(|(done, it)| &it.runs[*done..]) {
-            self.count(run.events, run.violations.len() as u64);
-        }
-        result
     }
 }
 
@@ -224,16 +189,22 @@ impl<'a, T: Clone> Bench<'a, T> {
     }
 
     /// The same with a number for each outcome.
-    pub(crate) fn extend_each(
+    pub(crate) fn extend_each(&self, open: Vec<(&mut Outcome<'_>, u32)>) -> Result<(), StudyError> {
+        self.extend_reading(open, None)
+    }
+
+    /// The same for a caller that also reads the windows of each replication.
+    pub(crate) fn extend_reading(
         &self,
         mut open: Vec<(&mut Outcome<'_>, u32)>,
+        read: Option<&Adjust<'_>>,
     ) -> Result<(), StudyError> {
         open.retain(|(outcome, count)| outcome.replications() < *count);
         let done = Vec::from_iter(open.iter().map(|(outcome, _)| outcome.variant.runs.len()));
         let wanted = open
             .iter_mut()
             .map(|(outcome, count)| (&mut outcome.variant, *count));
-        let result = run_variants(wanted.collect(), None);
+        let result = run_variants(wanted.collect(), read);
         for ((outcome, _), done) in open.into_iter().zip(done) {
             for run in &outcome.variant.runs[done..] {
                 self.count(run.events, run.violations.len() as u64);

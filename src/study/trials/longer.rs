@@ -9,7 +9,6 @@ use crate::trials::conditions::Conditions;
 use crate::trials::effort::Effort;
 use crate::trials::outcome::Outcome;
 use crate::trials::times::Times;
-use crate::trials::variant::Variant;
 use clock::Instant;
 use model::internal::{EventId, timeline};
 use model::{FaultKind, Model, Source};
@@ -31,34 +30,10 @@ impl<'a> Bench<'a> {
     /// The outcome of longer runs, if they tell more. They get a `share` of their usual events.
     pub(crate) fn test_longer(
         &self,
-        short: &Outcome<'_>,
+        outcome: &Outcome<'_>,
         share: f64,
     ) -> Result<Option<Outcome<'a>>, StudyError> {
-        let longer = self.prolong_within(&short.variant, &short.judgement, share)?;
-        Ok(longer.map(|(variant, judgement)| Outcome {
-            conditions: short.conditions.clone().lasting(Times::of(&variant.model)),
-            variant,
-            judgement,
-        }))
-    }
-
-    /// Tests by longer runs what holds in short ones: these miss slow growth, rare spells and collapses. Returns the
-    /// longer ones if they tell more.
-    pub(crate) fn prolong(
-        &self,
-        short: &Variant<'_>,
-        found: &Judgement,
-    ) -> Result<Option<(Variant<'a>, Judgement)>, StudyError> {
-        self.prolong_within(short, found, 1.0)
-    }
-
-    /// The same with a share of the usual events.
-    pub(crate) fn prolong_within(
-        &self,
-        short: &Variant<'_>,
-        found: &Judgement,
-        share: f64,
-    ) -> Result<Option<(Variant<'a>, Judgement)>, StudyError> {
+        let (short, found) = (&outcome.variant, &outcome.judgement);
         let last = last_change(&short.model).filter(|_| found.holds());
         // What begins after the end of its run is not part of the question.
         let Some((_, ended)) =
@@ -74,21 +49,14 @@ impl<'a> Bench<'a> {
         let once = (short.events() + 1) as f64 / short.runs.len() as f64;
         let times = share * events / once / f64::from(LONGER.least.min);
         let times = times.clamp(TIMES.0, most).floor();
-        let own = Times {
-            warmup: short.warmup(),
-            duration: short.model.run.duration,
-        };
-        let (model, conditions) = (
+        let longer = Times::given(short.warmup(), short.model.run.duration).longer(times);
+        // The model has the other conditions already.
+        let (model, bench) = (
             short.model.clone().into_owned(),
-            Conditions::default().lasting(own.longer(times)),
+            self.measuring(Wanted::RESOURCES),
         );
-        let Outcome {
-            variant: long,
-            mut judgement,
-            ..
-        } = self
-            .measuring(Wanted::RESOURCES)
-            .test_model(model, &conditions, LONGER)?;
+        let long = bench.test_model(model, &Conditions::default().lasting(longer), LONGER)?;
+        let (variant, mut judgement) = (long.variant, long.judgement);
         for (now, before) in judgement.each.iter_mut().zip(&found.each) {
             let least = (1.0 - before.margin) * libm::pow(times.max(8.0), UNSETTLED);
             let most = ((1.0 - before.margin) * times * STEP).min(1.0);
@@ -102,10 +70,14 @@ impl<'a> Bench<'a> {
                 now.margin = -NEGLIGIBLE;
             }
         }
-        let judgement = Judgement::of(judgement.each, long.is_finished());
+        let judgement = Judgement::of(judgement.each, variant.is_finished());
         let is_worse = !judgement.is_met() && judgement.margin() < found.margin() / 2.0;
         let tells_more = !judgement.holds() || is_steady && (is_worse || !found.is_met());
-        Ok(tells_more.then_some((long, judgement)))
+        Ok(tells_more.then_some(Outcome {
+            variant,
+            judgement,
+            conditions: outcome.conditions.clone().lasting(longer),
+        }))
     }
 }
 

@@ -26,9 +26,4 @@ impl Outcome<'_> {
     pub(crate) fn is_fresh(&self) -> bool {
         self.variant.first < SEARCHING
     }
-
-    /// Whether their replications are pairs that differ only in the choice.
-    pub(crate) fn is_paired_with(&self, other: &Self) -> bool {
-        self.conditions == other.conditions && self.variant.first == other.variant.first
-    }
 }

@@ -4,13 +4,15 @@ use super::Retries;
 use crate::StudyError;
 use crate::measure::cascade::before_faults;
 use crate::measure::causes::calls;
+use crate::measure::history::History;
 use crate::measure::key::{Figure, Kind};
 use crate::measure::objectives::{Judged, Judgement, ObjectiveVerdict};
-use crate::measure::recovery::Health;
 use crate::measure::schedule::Schedule;
 use crate::measure::windows::Windows;
 use crate::record::replication::ReplicationResult;
 use crate::trials::bench::Bench;
+use crate::trials::conditions::Conditions;
+use crate::trials::effort::Effort;
 use crate::trials::variant::Variant;
 use clock::{Duration, Instant};
 use model::Model;
@@ -61,34 +63,37 @@ pub(super) fn episode<'a>(
     over: Instant,
     numbers: Range<u32>,
 ) -> Result<Episode<'a>, StudyError> {
-    let healths = Vec::from_iter((0..model.workloads.len()).map(|at| Health::of(&model, at)));
-    let mut variant = bench.variant(model, numbers.start)?;
-    let schedule = Schedule::of(&variant.model, variant.warmup());
-    let before = before_faults(&variant.model, &schedule);
+    let effort = Effort::ONCE.numbered_from(numbers.start);
+    let mut outcome = bench.prepare(model.clone(), &Conditions::default(), effort)?;
+    let schedule = Schedule::of(&model, outcome.variant.warmup());
     let courses = Mutex::new(BTreeMap::new());
     let read = |run: &mut ReplicationResult, windows: &Windows, schedule: &Schedule| {
-        let course = course(windows, schedule, &healths, before.clone(), over);
+        let (model, is_cut) = (&model, run.cut.is_some());
+        let course = course(
+            History {
+                model,
+                schedule,
+                windows,
+                is_cut,
+            },
+            over,
+        );
         let mut all = courses.lock().unwrap_or_else(PoisonError::into_inner);
         all.insert(run.replication, course);
     };
-    bench.run([&mut variant], numbers.len() as u32, Some(&read))?;
+    bench.extend_reading(vec![(&mut outcome, numbers.len() as u32)], Some(&read))?;
     let courses = courses.into_inner().unwrap_or_else(PoisonError::into_inner);
 
     Ok(Episode {
         courses: courses.into_values().collect(),
         window_s: schedule.window.as_secs_f64(),
-        judgement: bench.judge(&variant),
-        variant,
+        judgement: outcome.judgement,
+        variant: outcome.variant,
     })
 }
 
-fn course(
-    windows: &Windows,
-    schedule: &Schedule,
-    healths: &[Health],
-    before: Range<usize>,
-    over: Instant,
-) -> Course {
+fn course(run: History<'_>, over: Instant) -> Course {
+    let (windows, schedule) = (run.windows, run.schedule);
     let (mut offered, mut good) = (vec![0.0; schedule.windows()], vec![0.0; schedule.windows()]);
     for rows in &windows.workloads {
         for ((row, offered), good) in rows.iter().zip(&mut offered).zip(&mut good) {
@@ -98,16 +103,8 @@ fn course(
     }
     let first = schedule.window_of(schedule.warmup_end);
     let [all, answered] = [&offered, &good].map(|counts| counts.iter().skip(first).sum::<f64>());
-    let mut recoveries = healths
-        .iter()
-        .zip(&windows.workloads)
-        .map(|(health, rows)| {
-            health.as_before(rows.get(before.clone())?).recovery(
-                rows,
-                schedule.window,
-                (over, schedule.end),
-            )
-        });
+    let recoveries = run.recoveries(&before_faults(run.model, schedule), over, None);
+    let mut recoveries = recoveries.into_iter().take(windows.workloads.len());
     Course {
         lost: (1.0 - answered / all.max(1.0)).max(0.0),
         recovery: recoveries.try_fold(Duration::ZERO, |longest, next| Some(longest.max(next?))),

@@ -54,8 +54,6 @@ const OF_TRIALS: [&[&str]; 3] = [
         "Simulator",
         "trials::trial::",
         " evaluate(",
-        ".variant(",
-        ".variant_of(",
     ],
     // It asks whether a model is large.
     &[
@@ -74,7 +72,7 @@ const OF_TRIALS: [&[&str]; 3] = [
 
 /// The searches that still make runs of their own.
 const WITH_OWN_RUNS: [&str; 1] = ["review"];
-const PENDING: [&str; 5] = ["change", "compare", "cure", "sweep", "tune"];
+const PENDING: [&str; 2] = ["change", "sweep"];
 
 /// The paths and texts of the sources below a path, without tests.
 pub(crate) fn sources(path: &str) -> Vec<(String, String)> {
