@@ -3,7 +3,10 @@
 use crate::media::document::{Cell, Document, Media, Table};
 use crate::media::page::Page;
 use crate::style::{Style, Tone};
-use crate::units::{NOTHING, figure};
+use crate::units::NOTHING;
+use crate::units::interval::figure_within;
+use study::Unit;
+use study::record::Estimate;
 use study::validation::{CheckedFigure, median_error};
 
 /// The group of the known answers that only repeat an input of their model.
@@ -35,9 +38,7 @@ pub(crate) fn write(comparisons: &[CheckedFigure], doc: &mut Document) {
             .column("metric", |c| c.known.what.clone())
             .column("expected", |c| cells(c)[0].clone())
             .column("simulated", |c| {
-                let shown = |value| figure(value, c.unit, None);
-                let half = c.simulated.and(c.half).filter(|half| *half > 0.0);
-                Cell::from(c.simulated.map(shown)).within(half.map(shown))
+                Cell::beside(c.unit.into(), around(c.simulated, c.half, c.unit), None)
             })
             .column("error", |c| (cells(c)[2].clone(), mark(c).1))
             .column("", mark)
@@ -109,19 +110,19 @@ fn title(group: &str) -> &str {
 /// The expected and the simulated value with their intervals, and the error.
 fn cells(comparison: &CheckedFigure) -> [String; 3] {
     let known = &comparison.known;
-    let shown = |value: f64| figure(value, comparison.unit, None);
-    let with = |value: f64, half: f64| {
-        if half > 0.0 {
-            format!("{} ± {}", shown(value), shown(half))
-        } else {
-            shown(value)
-        }
-    };
-    let simulated = |mean| with(mean, comparison.half.unwrap_or(0.0));
+    let with =
+        |mean, half| figure_within(around(mean, half, comparison.unit), comparison.unit, None);
     let percent = |error: f64| format!("{:+.1} %", error * 100.0);
     [
-        with(known.expected, known.spread),
-        comparison.simulated.map_or(NOTHING.into(), simulated),
+        with(Some(known.expected), Some(known.spread)),
+        with(comparison.simulated, comparison.half),
         comparison.error().map_or(NOTHING.into(), percent),
     ]
+}
+
+/// The possible values within a half-width of a mean.
+fn around(mean: Option<f64>, half: Option<f64>, unit: Unit) -> Estimate {
+    let (least, most) = unit.bounds();
+    let [low, high] = [-1.0, 1.0].map(|sign| Some((mean? + sign * half?).clamp(least, most)));
+    Estimate { mean, low, high }
 }

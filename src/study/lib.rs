@@ -62,6 +62,7 @@ pub mod internal {
     pub use crate::measure::figures::times::Statistic;
     pub use crate::measure::key::{Figure, Kind, MetricKey};
     pub use crate::measure::objectives::{compliance::holds, doubt::limit_note};
+    pub use crate::measure::sample::latency_ceiling;
     pub use crate::record::limits::Origin;
     pub use crate::record::mechanism::Mechanism;
     pub use crate::record::profile::Population;

@@ -5,11 +5,10 @@ use crate::media::chart::plot::ValueFormat;
 use crate::media::document::{Cell, Document, Media, Role, Table};
 use crate::media::html::About;
 use crate::style::{Style, Tone, verdict_mark};
-use crate::units::amount::Amount;
-use crate::units::interval::half_width;
+use crate::units::interval::figure_within;
 use crate::units::{
-    self, availability, figure, joined, load, load_between, load_so_far, milliseconds,
-    objective_name, only_if, percent, quoted, rate, required, seconds, three_digits,
+    self, availability, figure, joined, load, load_between, load_so_far, objective_name, only_if,
+    percent, quoted, rate, required, seconds, three_digits,
 };
 use crate::words::capital;
 use study::Unit;
@@ -326,16 +325,9 @@ fn curve<'a>(record: &Capacity, case: &'a Case) -> Table<&'a LoadRecord> {
         .optional(&optional)
 }
 
-/// A latency with the half-width of its interval.
+/// A latency with its interval.
 fn latency(value: Estimate) -> Cell {
-    let half = half_width(value);
-    let text = value.mean.map(|mean| match half {
-        None => milliseconds(mean),
-        // Rounded to so wide an interval, the value would have no digit left.
-        Some(half) if half > mean => format!("{} ± {}", milliseconds(mean), milliseconds(half)),
-        half => Amount::of(Unit::Milliseconds, mean, half).size(),
-    });
-    Cell::from(text).sorted_by(value.mean)
+    Cell::from(figure_within(value, Unit::Milliseconds, None)).sorted_by(value.mean)
 }
 
 /// `p99 ≤ 150 ms`, `robots: availability ≥ 99.9 % over 30 days`.
@@ -362,7 +354,7 @@ fn method(record: &Capacity, doc: &mut Document) {
     );
     let confidence = format!(
         "with {} confidence, the SLOs are met at the lower end of each capacity's interval and missed at the \
-         upper end; ± are 95 % intervals of single metrics",
+         upper end; single metrics have 95 % intervals",
         percent(record.confidence)
     );
     doc.method(&text, &[confidence]);

@@ -4,12 +4,11 @@ use crate::media::File;
 use crate::media::document::{Document, Role};
 use crate::sections::advice;
 use crate::style::Tone;
-use crate::units::interval::half_width;
-use crate::units::{amount, bound, count, figure, figure_within, plural};
+use crate::units::interval::figure_within;
+use crate::units::{amount, bound, count, figure, plural};
 use crate::words::capital;
 use crate::words::search::metric;
 use itertools::{Itertools, chain};
-use study::Unit;
 use study::explain::{Cure, CureOutcome, CureSearch, CuredFigure, Effort, Explanation, Price};
 use study::objectives::{Harm, Verdict};
 
@@ -381,20 +380,7 @@ fn change(cured: &CuredFigure) -> String {
         };
         return format!("the backlog of {} {change}", objective.workload);
     }
-    let [before, after] = values.map(|it| match (it.mean.unwrap_or(f64::NAN), half_width(it)) {
-        // With `±`, it would reach below zero.
-        (mean, Some(half)) if half > mean => {
-            let most = figure(it.high.unwrap_or(mean), unit, None);
-            format!("{} (at most {most})", figure(mean, unit, Some(target)))
-        }
-        // With `±`, it would reach above 100 %.
-        (mean, Some(half)) if unit == Unit::Ratio && mean + half > 1.0 => {
-            let least = figure(it.low.unwrap_or(mean), unit, Some(target));
-            format!("{} (at least {least})", figure(mean, unit, Some(target)))
-        }
-        (mean, Some(half)) => figure_within(mean, half, unit, Some(target)),
-        (mean, _) => figure(mean, unit, Some(target)),
-    });
+    let [before, after] = values.map(|value| figure_within(value, unit, Some(target)));
     let bound = bound(objective.is_least(), target, unit, objective.period_s);
     let kind = if cured.is_implied {
         "default limit"

@@ -1,12 +1,13 @@
 //! A sweep for the terminal: which setting to take, then a row for each cell, best first, and a column for each metric,
-//! as `mean ± half-width` of its 95 % interval. If the page is too narrow for all, the other metrics are in further
+//! with its 95 % interval. If the page is too narrow for all, the other metrics are in further
 //! tables below.
 
 use super::choice::in_order;
 use super::{Names, Ranking, objectives};
 use crate::media::document::{Document, Role, Table, WIDE};
 use crate::style::{Style, Tone, verdict_mark};
-use crate::units::{figure, figure_within, only_if, plural};
+use crate::units::interval::figure_within;
+use crate::units::{figure, only_if, plural};
 use crate::units::{milliseconds, recovery_time};
 use crate::words::shorten::{broken, distinct};
 use itertools::Itertools;
@@ -68,7 +69,7 @@ fn layout(outline: &Outline, record: &SweepRecord, style: &Style) -> Document {
         .write(doc);
         let any = |is: fn(&CellResult) -> bool| record.results.iter().any(is);
         if any(|result| result.within.iter().flatten().flatten().next().is_some()) {
-            let note = "± within the one replication of a cell, from batch means";
+            let note = "intervals are within the one replication of a cell, from batch means";
             doc.text(Role::Note, Tone::Faint, 0, note);
         }
         if any(|result| result.compliance.as_ref().is_some_and(|of| !of.sure)) {
@@ -260,9 +261,10 @@ fn shown(record: &SweepRecord, cell: usize, at: usize, has_interval: bool) -> St
     let metric = &record.figures[at];
     let compliance = result.compliance.as_ref();
     let target = compliance.and_then(|compliance| compliance.target(&metric.name));
-    match crate::units::interval::half_width(estimate).filter(|_| has_interval) {
-        Some(half) => figure_within(mean, half, metric.unit, target),
-        None => figure(mean, metric.unit, target),
+    if has_interval {
+        figure_within(estimate, metric.unit, target)
+    } else {
+        figure(mean, metric.unit, target)
     }
 }
 

@@ -35,7 +35,7 @@ pub(crate) fn sweep_report(outline: &Outline, record: &SweepRecord) -> Document 
         ranges(&names, record, &chosen).section("Effect on the results", doc);
         doc.section("cells", "All cells");
         doc.note(
-            "± is half of the 95 % interval over the replications of a cell. The last column copies the command \
+            "Intervals have 95 % confidence, over the replications of a cell. The last column copies the command \
              that reproduces the cell.",
         );
         cells(outline, record, (&names, ranking.order()), &chosen).write(doc);

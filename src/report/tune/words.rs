@@ -5,9 +5,9 @@ use crate::sections::assumptions::side;
 use crate::style::Tone;
 use crate::sweep::ending;
 use crate::units::amount::Amount;
-use crate::units::interval::half_width;
-use crate::units::{NOTHING, bound, count, figure, figure_within, listed, only_if, plural};
 use crate::words::ranking::reasons;
+use crate::units::interval::{figure_within, half_width};
+use crate::units::{bound, count, figure, listed, only_if, plural};
 use crate::words::search::{assumed_stateless, measured, metric, other_answer, setting};
 use itertools::Itertools;
 use study::advice::Advice;
@@ -150,12 +150,7 @@ fn gain(record: &Tune, best: &Tested, at: usize) -> String {
 
 /// The value of a goal with its interval.
 pub(crate) fn value(record: &Tune, tested: &Tested, goal: usize) -> String {
-    let (estimate, unit) = (tested.goals[goal], record.goals[goal].unit);
-    match (estimate.mean, half_width(estimate)) {
-        (Some(mean), Some(half)) => figure_within(mean, half, unit, None),
-        (Some(mean), None) => figure(mean, unit, None),
-        (None, _) => NOTHING.to_owned(),
-    }
+    figure_within(tested.goals[goal], record.goals[goal].unit, None)
 }
 
 /// Whether a setting meets the objectives, with the closest one, or with all that it misses.

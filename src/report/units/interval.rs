@@ -1,6 +1,88 @@
-//! The interval of a figure of a run: from the replications or, if there is only one, from batches within it.
+//! Intervals as every command writes them: `99.87 ± 0.01 %`, or with both ends if `±` would mislead.
 
+use super::{MAX_DECIMALS, decimals_of, figure, fixed, round_to, rounded, scale, three_digits};
+use study::Unit;
 use study::record::{Estimate, RunRecord};
+
+/// `±` gives the longer half of an interval, so that it covers all of it. Beyond this ratio of the halves, it would
+/// overstate the shorter one by more than rounding to one digit does.
+const MAX_RATIO_OF_HALVES: f64 = 1.25;
+
+/// Halves that differ by less than this share differ only by the rounding of their ends.
+const ROUNDING: f64 = 1e-6;
+
+/// A [`figure`] with its interval, if it has one: `99.87 ± 0.01 %`, `493 ms (369 to 1,170)`.
+pub(crate) fn figure_within(of: Estimate, unit: Unit, reference: Option<f64>) -> String {
+    let mean = of.mean.unwrap_or(f64::NAN);
+    let Some(half) = half_width(of) else {
+        return figure(mean, unit, reference);
+    };
+    if let Some(ends) = lopsided_ends(of, unit, reference) {
+        return format!("{} {ends}", figure(mean, unit, reference));
+    }
+    let (scale, sign) = scale(mean, unit);
+    let (shown, decimals) = rounded(mean, unit, scale, reference);
+    // Both end at the same digit: the last of the mean, or the first or second of the half-width.
+    let places = decimals
+        .clamp(decimals_of(half * scale, 1), decimals_of(half * scale, 2))
+        .min(MAX_DECIMALS);
+    // Only the digits that tell a mean from a reference, 0 % or 100 % may go beyond that.
+    let mean = if places > decimals || reference.is_none() && unit != Unit::Ratio {
+        padded(round_to(mean * scale, places.max(decimals.min(0))), places)
+    } else {
+        padded(shown, decimals)
+    };
+    let half = padded(round_to(half * scale, places), places);
+    format!("{mean} ± {half}{sign}")
+}
+
+/// Only the interval, for small print beside its figure: `± 0.01 pts`, `(369 to 1,170)`.
+pub(crate) fn interval(of: Estimate, unit: Unit, reference: Option<f64>) -> Option<String> {
+    let half = match unit {
+        Unit::Ratio => three_digits(half_width(of)? * 100.0) + " pts",
+        _ => figure(half_width(of)?, unit, None),
+    };
+    lopsided_ends(of, unit, reference).or(Some(format!("± {half}")))
+}
+
+/// Both ends in the unit of the mean, if the halves differ much, or if `±` would reach beyond the reference or beyond what
+/// is possible.
+fn lopsided_ends(of: Estimate, unit: Unit, reference: Option<f64>) -> Option<String> {
+    let (mean, low, high) = (of.mean?, of.low?, of.high?);
+    let half = half_width(of)? * (1.0 - ROUNDING);
+    let (least, most) = unit.bounds();
+    // The interval of a time may end at a timeout.
+    let most = if unit == Unit::Milliseconds {
+        high
+    } else {
+        most
+    };
+    let mut marks = reference.into_iter().chain([least, most]);
+    let is_overreached =
+        |mark| (mean - half..=low).contains(&mark) || (high..=mean + half).contains(&mark);
+    let is_lopsided = half > MAX_RATIO_OF_HALVES * (mean - low).min(high - mean);
+    let [low_text, high_text] = [low, high].map(|end| {
+        let (shown, decimals) = rounded(end, unit, scale(mean, unit).0, reference);
+        fixed(shown, decimals)
+    });
+    (is_lopsided || marks.any(is_overreached)).then(|| format!("({low_text} to {high_text})"))
+}
+
+/// The longer half of an interval; `None` if it has no width.
+pub(crate) fn half_width(of: Estimate) -> Option<f64> {
+    let longer = (of.high? - of.mean?).max(of.mean? - of.low?);
+    Some(longer).filter(|half| half.is_finite() && *half > 0.0)
+}
+
+/// As [`fixed`], with its trailing zeros.
+fn padded(value: f64, decimals: i32) -> String {
+    let text = fixed(value, decimals);
+    let (whole, fraction) = text.split_once('.').unwrap_or((&text, ""));
+    match usize::try_from(decimals) {
+        Ok(places @ 1..) => format!("{whole}.{fraction:0<places$}"),
+        _ => text,
+    }
+}
 
 /// The figure with its interval: from the replications or, if there is only one, from within it if that
 /// interval is reliable.
@@ -28,19 +110,64 @@ pub(crate) fn method(record: &RunRecord) -> &str {
     }
 }
 
-/// What stands after `±`: the longer half of an interval, so that all of it is covered. `None` if it has no width.
-pub(crate) fn half_width(of: Estimate) -> Option<f64> {
-    let longer = (of.high? - of.mean?).max(of.mean? - of.low?);
-    Some(longer).filter(|half| half.is_finite() && *half > 0.0)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use Unit::{Milliseconds, Ratio};
 
     #[test]
-    fn a_skewed_interval_lies_within_what_is_printed() {
-        let (mean, low, high) = (Some(0.75), Some(0.25), Some(0.875));
-        assert_eq!(half_width(Estimate { mean, low, high }), Some(0.5));
+    fn an_interval_shows_both_ends_where_plus_minus_would_mislead() {
+        for (values, unit, reference, expected) in [
+            (
+                [0.9987, 0.998_577, 0.998_823],
+                Ratio,
+                Some(0.999),
+                "99.87 ± 0.01 %",
+            ),
+            (
+                [0.970_04, 0.969_21, 0.970_87],
+                Ratio,
+                None,
+                "97.00 ± 0.08 %",
+            ),
+            ([320.0, 302.0, 341.0], Milliseconds, None, "320 ± 21 ms"),
+            (
+                [493.0, 369.0, 1173.0],
+                Milliseconds,
+                None,
+                "493 ms (369 to 1,170)",
+            ),
+            (
+                [4630.0, 3700.0, 9600.0],
+                Milliseconds,
+                None,
+                "4.63 s (3.7 to 9.6)",
+            ),
+            // These are nearly even, but `±` would pass the target, a timeout, 0 % and 100 %.
+            (
+                [320.0, 302.0, 341.0],
+                Milliseconds,
+                Some(300.0),
+                "320 ms (302 to 341)",
+            ),
+            (
+                [480.0, 458.0, 500.0],
+                Milliseconds,
+                None,
+                "480 ms (458 to 500)",
+            ),
+            ([0.02, 0.0, 0.042], Ratio, None, "2 % (0 to 4.2)"),
+            ([0.98, 0.958, 1.0], Ratio, None, "98 % (95.8 to 100)"),
+            ([10.0, 10.0, 10.0], Milliseconds, None, "10 ms"),
+        ] {
+            let [mean, low, high] = values.map(Some);
+            let estimate = Estimate { mean, low, high };
+            assert_eq!(figure_within(estimate, unit, reference), expected);
+            let ends = interval(estimate, unit, reference).filter(|text| text.starts_with('('));
+            assert_eq!(
+                ends.as_deref(),
+                expected.find('(').map(|at| &expected[at..])
+            );
+        }
     }
 }

@@ -29,8 +29,9 @@ pub(crate) fn figure(value: f64, unit: Unit, reference: Option<f64>) -> String {
     if unit == Unit::Count && value > 0.0 && value < MIN_COUNT && reference.is_none() {
         return format!("<{MIN_COUNT}");
     }
-    let (shown, decimals) = rounded(value, unit, reference);
-    format!("{}{}", fixed(shown, decimals), scale(value, unit).1)
+    let (scale, sign) = scale(value, unit);
+    let (shown, decimals) = rounded(value, unit, scale, reference);
+    format!("{}{sign}", fixed(shown, decimals))
 }
 
 /// An objective as it was written: `99.875 %`, `299.999 ms`.
@@ -59,33 +60,6 @@ pub(crate) fn amount(value: f64) -> String {
     figure(value, Unit::Count, None)
 }
 
-/// The same with the half-width of its interval: `99.87 ± 0.01 %`.
-pub(crate) fn figure_within(value: f64, half: f64, unit: Unit, reference: Option<f64>) -> String {
-    if !value.is_finite() || !half.is_finite() {
-        return figure(value, unit, reference);
-    }
-    let (scale, sign) = scale(value, unit);
-    let (shown, decimals) = rounded(value, unit, reference);
-    if half == 0.0 {
-        return format!("{} ± 0{sign}", fixed(shown, decimals));
-    }
-    // Both end at the same digit: the last of the mean, or the first or second of the half-width.
-    let places = decimals
-        .clamp(decimals_of(half * scale, 1), decimals_of(half * scale, 2))
-        .min(MAX_DECIMALS);
-    // Only the digits that tell a mean from a reference, 0 % or 100 % may go beyond that.
-    let (shown, decimals) = if places > decimals || reference.is_none() && unit != Unit::Ratio {
-        (round_to(value * scale, places.max(decimals.min(0))), places)
-    } else {
-        (shown, decimals)
-    };
-    format!(
-        "{} ± {}{sign}",
-        padded(shown, decimals),
-        padded(round_to(half * scale, places), places)
-    )
-}
-
 /// Smaller mean counts are shown as `<0.001`.
 const MIN_COUNT: f64 = 0.001;
 
@@ -99,9 +73,8 @@ fn scale(value: f64, unit: Unit) -> (f64, &'static str) {
     }
 }
 
-/// A value rounded for display, in the unit of [`scale`], and its number of decimals.
-fn rounded(value: f64, unit: Unit, reference: Option<f64>) -> (f64, i32) {
-    let (scale, _) = scale(value, unit);
+/// A value times its [`scale`], rounded for display, and its number of decimals.
+fn rounded(value: f64, unit: Unit, scale: f64, reference: Option<f64>) -> (f64, i32) {
     let shown = value * scale;
     let mut marks: Vec<f64> = reference.iter().map(|mark| mark * scale).collect();
     let mut decimals = decimals_of(shown, 3);
@@ -274,16 +247,6 @@ fn fixed(value: f64, decimals: i32) -> String {
     };
     let (whole, rest) = digits.split_at(digits.find('.').unwrap_or(digits.len()));
     format!("{sign}{}{rest}", grouped(whole))
-}
-
-/// As [`fixed`], with its trailing zeros.
-fn padded(value: f64, decimals: i32) -> String {
-    let text = fixed(value, decimals);
-    let (whole, fraction) = text.split_once('.').unwrap_or((&text, ""));
-    match usize::try_from(decimals) {
-        Ok(places @ 1..) => format!("{whole}.{fraction:0<places$}"),
-        _ => text,
-    }
 }
 
 fn trimmed(value: f64, decimals: usize) -> String {
@@ -488,12 +451,6 @@ mod tests {
         );
         assert_eq!(figure(1.11e-8, Unit::Count, None), "<0.001");
         assert_eq!(figure(f64::NAN, Unit::Ratio, Some(0.9)), NOTHING);
-        let within = figure_within(0.9987, 0.000_123, Unit::Ratio, Some(0.999));
-        assert_eq!(within, "99.87 ± 0.01 %");
-        assert_eq!(
-            figure_within(0.970_04, 0.000_83, Unit::Ratio, None),
-            "97.00 ± 0.08 %"
-        );
     }
 
     proptest::proptest! {

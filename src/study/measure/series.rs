@@ -7,6 +7,7 @@ use crate::measure::figures::node::NodeUse;
 use crate::measure::figures::queue::QueueTotals;
 use crate::measure::figures::service::{ServiceSize, ServiceTotals, WorkerCount};
 use crate::measure::figures::times::millis;
+use crate::measure::sample::latency_ceiling;
 use crate::measure::windows::{EdgeWindow, P99, WorkloadWindow};
 use crate::record::{
     EdgeSeries, FaultSpan, InstanceSeries, Keyword, LimitSeries, NodeSeries, QueueSeries, Series,
@@ -28,8 +29,12 @@ impl Combined<'_> {
         let seconds: Vec<f64> = windows.covered.iter().map(|ns| *ns as f64 / 1e9).collect();
         let model = self.parts.model;
         let workloads = model.workloads.iter().enumerate().map(|(w, workload)| {
-            let series =
-                workload_series(&windows.workloads[w], &seconds, &self.pooled.latencies[w]);
+            let series = workload_series(
+                &windows.workloads[w],
+                &seconds,
+                &self.pooled.latencies[w],
+                latency_ceiling(self.parts.model, w),
+            );
             (workload.name.clone(), series)
         });
         let services = model.services.iter().enumerate().map(|(s, service)| {
@@ -166,14 +171,23 @@ fn failures<R>(
     BTreeMap::from_iter(occurred.map(|kind| (kind.name().into(), rates(kind))))
 }
 
-fn workload_series(rows: &[WorkloadWindow], seconds: &[f64], all: &Histogram) -> WorkloadSeries {
+fn workload_series(
+    rows: &[WorkloadWindow],
+    seconds: &[f64],
+    all: &Histogram,
+    ceiling_ms: f64,
+) -> WorkloadSeries {
     let rates =
         |count: fn(&WorkloadWindow) -> u64| per_second(rows, seconds, |row| count(row) as f64);
     let quantile = |at: usize| -> Vec<f64> {
         let mean = |row: &WorkloadWindow| row.quantiles[at] as f64 / 1e6 / f64::from(row.measured);
         rows.iter().map(mean).collect()
     };
-    let half = |row: &WorkloadWindow| row.p99_half_width().map_or(f64::NAN, |ns| ns / 1e6);
+    let half = |(row, p99): (&WorkloadWindow, f64)| {
+        let half = row.p99_half_width().map(|ns| ns / 1e6);
+        half.filter(|half| p99 + half <= ceiling_ms)
+            .unwrap_or(f64::NAN)
+    };
     let mut failed = failures(rows, seconds, |row| &row.ended);
     if rows.iter().any(|row| row.unanswered > 0) {
         failed.insert(UNANSWERED.into(), rates(|row| row.unanswered));
@@ -189,7 +203,7 @@ fn workload_series(rows: &[WorkloadWindow], seconds: &[f64], all: &Histogram) ->
         p95_ms: quantile(2),
         p99_ms: quantile(P99),
         p99_9_ms: quantile(4),
-        p99_half_ms: rows.iter().map(half).collect(),
+        p99_half_ms: rows.iter().zip(quantile(P99)).map(half).collect(),
         ccdf: ccdf.map(|(ns, share)| (millis(ns), share)).collect(),
     }
 }
@@ -297,7 +311,7 @@ mod tests {
             WorkloadWindow::default(),
         ];
         // Two replications of half a second each.
-        let series = workload_series(&rows, &[1.0, 1.0], &Histogram::default());
+        let series = workload_series(&rows, &[1.0, 1.0], &Histogram::default(), f64::INFINITY);
         assert_eq!(
             (series.issued[0], series.goodput[0], series.degraded[0]),
             (6.0, 4.0, 1.0)
@@ -313,6 +327,13 @@ mod tests {
         assert_eq!((series.p95_ms[0], series.p99_9_ms[0]), (2.75, 3.5));
         // t(0.975, 1) = 12.7062 times half of their distance.
         assert!((series.p99_half_ms[0] - 12.7062).abs() < 1e-4);
+        let limited = workload_series(
+            &rows,
+            &[1.0, 1.0],
+            &Histogram::default(),
+            series.p99_ms[0] + 12.0,
+        );
+        assert!(limited.p99_half_ms[0].is_nan());
         assert!(series.p50_ms[1].is_nan(), "nothing succeeded");
         let rows = [ServiceTotals {
             arrived: 4,

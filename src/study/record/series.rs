@@ -74,7 +74,7 @@ pub struct WorkloadSeries {
     #[serde(deserialize_with = "with_gaps")]
     pub p99_9_ms: Vec<f64>,
     /// Half of the 95 % interval of `p99_ms` over replications, in milliseconds; NaN if fewer than two of them
-    /// have one.
+    /// have one, or if the interval would reach beyond the timeouts of the workload.
     #[serde(deserialize_with = "with_gaps")]
     pub p99_half_ms: Vec<f64>,
     /// `(latency ms, share of successes slower)`, latency rising, all replications, after warm-up.

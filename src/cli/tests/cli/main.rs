@@ -24,6 +24,7 @@ mod implementations;
 mod import;
 #[cfg(unix)]
 mod interrupted;
+mod intervals;
 mod load;
 mod load_tests;
 #[cfg(unix)]

@@ -179,6 +179,6 @@ pub(super) fn table(grid: &Grid) -> Markup {
 fn content(cell: &Cell) -> Markup {
     html! {
         @if cell.is_command { (source::copied(&cell.text)) } @else { (prose(&cell.text)) }
-        @if let Some(half) = &cell.half { small { " ± " (half) } }
+        @if let Some(interval) = &cell.interval { small { " " (interval) } }
     }
 }

@@ -122,8 +122,8 @@ fn is_figure(cell: &Cell) -> bool {
 }
 
 fn cell(cell: &Cell) -> String {
-    let text = match &cell.half {
-        Some(half) => in_table(&format!("{} ± {half}", cell.text)),
+    let text = match &cell.interval {
+        Some(interval) => in_table(&format!("{} {interval}", cell.text)),
         None => in_table(&cell.text),
     };
     match cell.tone {

@@ -3,7 +3,6 @@
 use super::{Block, Document, Media};
 use crate::media::chart::plot::ValueFormat;
 use crate::style::{Style, Tone};
-use crate::units::interval::half_width;
 use crate::units::{NOTHING, count};
 use maud::Markup;
 use study::record::Estimate;
@@ -57,8 +56,8 @@ pub(crate) struct Cell {
     pub(super) tone: Tone,
     /// The exact figure, by which HTML sorts; NaN if it was not measured.
     pub(super) value: Option<f64>,
-    /// Half of its interval, for which the terminal has no room.
-    pub(super) half: Option<String>,
+    /// Its interval, for which the terminal has no room.
+    pub(super) interval: Option<String>,
     /// Whether HTML shows only a button that copies the text.
     pub(super) is_command: bool,
 }
@@ -80,7 +79,7 @@ impl Cell {
     pub(crate) fn beside(kind: ValueFormat, of: Estimate, target: Option<f64>) -> Self {
         let mean = of.mean.unwrap_or(f64::NAN);
         let cell = Self::from(kind.beside(mean, target)).sorted_by(Some(mean));
-        cell.within(half_width(of).map(|half| kind.width(half)))
+        cell.within(kind.interval(of, target))
     }
 
     pub(crate) fn command(line: String) -> Self {
@@ -97,15 +96,15 @@ impl Cell {
 
     /// A mean in this format, with its interval as values of this kind have it.
     pub(crate) fn estimate(format: fn(f64) -> String, kind: ValueFormat, of: Estimate) -> Self {
-        Self::number(format, of.mean).within(half_width(of).map(|half| kind.width(half)))
+        Self::number(format, of.mean).within(kind.interval(of, None))
     }
 
     pub(crate) fn sorted_by(self, value: Option<f64>) -> Self {
         Self { value, ..self }
     }
 
-    pub(crate) fn within(self, half: Option<String>) -> Self {
-        Self { half, ..self }
+    fn within(self, interval: Option<String>) -> Self {
+        Self { interval, ..self }
     }
 
     pub(crate) fn toned(self, tone: Tone) -> Self {
@@ -129,7 +128,7 @@ impl From<String> for Cell {
             text,
             tone: Tone::Plain,
             value: None,
-            half: None,
+            interval: None,
             is_command: false,
         }
     }

@@ -113,7 +113,10 @@ fn with_interval(curve: Curve, record: &RunRecord, series: &WorkloadSeries) -> C
     }
     let end = |sign: f64| -> Vec<f64> {
         let pairs = series.p99_ms.iter().zip(&series.p99_half_ms);
-        pairs.map(|(value, half)| value + sign * half).collect()
+        // Unlike `max`, `clamp` keeps the NaN of a window without an interval.
+        pairs
+            .map(|(value, half)| (value + sign * half).clamp(0.0, f64::INFINITY))
+            .collect()
     };
     curve.within(end(-1.0), end(1.0))
 }

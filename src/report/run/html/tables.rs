@@ -34,7 +34,7 @@ const MAX_METRICS: usize = 10_000;
 /// A heading and a table for each kind of component in the run.
 pub(super) fn of(record: &RunRecord) -> Document {
     Document::write(|doc| {
-        doc.note("Click a column header to sort. ± is half of the 95 % interval.");
+        doc.note("Click a column header to sort. The small print is the 95 % interval.");
         let workloads = kind("workloads");
         let is_latency = |row: &Row| row.key.starts_with("latency_ms.");
         let requests = ("workloads", "Workloads");

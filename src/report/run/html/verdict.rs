@@ -79,10 +79,9 @@ pub(crate) fn figures(w: &Entry, replications: u32) -> [[String; 3]; 6] {
     let per_run = |all: u64| count(all.div_ceil(replications.max(1).into()));
     let figure = |what: &str, key: &str, format: ValueFormat, text: fn(f64) -> String| {
         let figure = w.estimate(key);
-        let half = crate::units::interval::half_width(figure);
-        let half = half.map(|half| format!("± {}", format.width(half)));
+        let interval = format.interval(figure, None);
         let value = figure.mean.map_or("–".to_owned(), text);
-        [what.to_owned(), value, half.unwrap_or_default()]
+        [what.to_owned(), value, interval.unwrap_or_default()]
     };
     let latency = |what, key| figure(what, key, ValueFormat::Milliseconds, milliseconds);
     [

@@ -151,12 +151,12 @@ fn facts(record: &RunRecord, doc: &mut Document) {
     doc.paragraph(Tone::Plain, 2, &text);
     let text = match &record.within_run {
         _ if record.replications > 1 => {
-            "counts are summed over replications, and peaks are averaged; ± covers the 95 % interval; an SLO is \
-             unclear when that includes its target"
+            "counts are summed over replications, and peaks are averaged; intervals have 95 % confidence; an SLO is \
+             unclear when its interval includes its target"
                 .to_owned()
         }
         Some(within) => format!(
-            "± covers the 95 % interval within this run, from the means of {} batches of {}; metrics without it \
+            "the 95 % intervals are within this run, from the means of {} batches of {}; metrics without one \
              need --replications",
             within.batches,
             seconds(within.batch_s)
@@ -166,11 +166,11 @@ fn facts(record: &RunRecord, doc: &mut Document) {
     doc.paragraph(Tone::Faint, 2, &text);
     let is_withheld = |why| record.metrics.values().any(|it| it.withheld == Some(why));
     if is_withheld(Withheld::FewRequests) {
-        let text = "a percentile has no ± if too few requests are above it";
+        let text = "a percentile has no interval if too few requests are above it";
         doc.paragraph(Tone::Faint, 2, text);
     }
     if is_withheld(Withheld::RareFault) {
-        let text = "a metric has no ± if a fault that affects it occurred too rarely";
+        let text = "a metric has no interval if a fault that affects it occurred too rarely";
         doc.paragraph(Tone::Faint, 2, text);
     }
 }

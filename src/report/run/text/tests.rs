@@ -196,7 +196,7 @@ fn the_interval_within_one_run_is_shown_where_it_is_reliable() {
         ..Style::default()
     };
     let text = page(&record, &style);
-    assert_eq!(text.matches("200 ms ±7%").count(), 1, "{text}");
+    assert_eq!(text.matches("200 ± 14 ms").count(), 1, "{text}");
     assert!(
         text.contains("from the means of 22 batches of 25 s"),
         "{text}"

@@ -2,11 +2,11 @@
 
 use super::columns::{counts, failures, table};
 use crate::media::document::Document;
-use crate::units::interval::with_interval;
-use crate::units::{NOTHING, count, figure, percent};
+use crate::units::interval::{figure_within, with_interval};
+use crate::units::{count, figure, percent};
 use study::Unit;
 use study::internal::MetricKey;
-use study::record::{Entry, Estimate, RunRecord};
+use study::record::{Entry, RunRecord};
 
 pub(super) fn write(record: &RunRecord, doc: &mut Document) {
     if record.workloads.is_empty() {
@@ -15,7 +15,7 @@ pub(super) fn write(record: &RunRecord, doc: &mut Document) {
     let columns = ["issued", "succeeded", "degraded", "failed"].map(|key| (key, key));
     table(("workloads", "requests"), &record.workloads, &columns)
         .column("availability", |(name, _)| {
-            measured(record, name, "availability", Unit::Ratio).concat()
+            measured(record, name, "availability", Unit::Ratio, true)
         })
         .notes(|(_, w)| {
             let mut in_flight = counts(w, &[("in flight at the end", "in_flight")]);
@@ -34,8 +34,7 @@ pub(super) fn write(record: &RunRecord, doc: &mut Document) {
         ("p99", "latency_ms.p99", Unit::Milliseconds),
         ("p99.9", "latency_ms.p99_9", Unit::Milliseconds),
     ];
-    let mut short = table(("workloads", "latency"), &record.workloads, &[]);
-    let mut full = short.clone();
+
     let is_late = |entry: &Entry| {
         entry
             .mean("goodput")
@@ -48,13 +47,18 @@ pub(super) fn write(record: &RunRecord, doc: &mut Document) {
             .values()
             .any(is_late)
             .then_some(("goodput", "goodput", Unit::PerSecond));
-    for (heading, key, unit) in goodput.into_iter().chain(columns) {
-        let of = |name| measured(record, name, key, unit);
-        short = short.column(heading, |(name, _)| of(name)[0].clone());
-        full = full.column(heading, |(name, _)| of(name).concat());
-    }
-    // Intervals are shown if there is room; the files always have them.
-    full.or(short).write(doc);
+    let with_intervals = |has_interval: fn(&str) -> bool| {
+        let mut table = table(("workloads", "latency"), &record.workloads, &[]);
+        for (heading, key, unit) in goodput.into_iter().chain(columns) {
+            table = table.column(heading, |(name, _)| {
+                measured(record, name, key, unit, has_interval(heading))
+            });
+        }
+        table
+    };
+    // Intervals are shown as far as there is room; the files always have them.
+    let narrow = with_intervals(|heading| heading == "p99").or(with_intervals(|_| false));
+    with_intervals(|_| true).or(narrow).write(doc);
     if record
         .workloads
         .values()
@@ -75,8 +79,14 @@ fn hurt_keys(workload: &Entry) -> Option<String> {
     ))
 }
 
-/// A figure of a workload, and its interval.
-fn measured(record: &RunRecord, workload: &str, key: &str, unit: Unit) -> [String; 2] {
+/// A figure of a workload.
+fn measured(
+    record: &RunRecord,
+    workload: &str,
+    key: &str,
+    unit: Unit,
+    has_interval: bool,
+) -> String {
     let (name, estimate) = (
         key.replace("_ms", ""),
         record.workloads[workload].estimate(key),
@@ -87,25 +97,14 @@ fn measured(record: &RunRecord, workload: &str, key: &str, unit: Unit) -> [Strin
         let is_alike = unit == Unit::Milliseconds && MetricKey::from(*o).is_latency();
         o.workload == workload && (o.objective == name || is_alike)
     });
-    let format = |mean: f64| {
-        let targets = objectives.map(|o| o.target);
-        let nearest = targets.min_by(|a, b| (a - mean).abs().total_cmp(&(b - mean).abs()));
+    let (mean, targets) = (
+        estimate.mean.unwrap_or(f64::NAN),
+        objectives.map(|o| o.target),
+    );
+    let nearest = targets.min_by(|a, b| (a - mean).abs().total_cmp(&(b - mean).abs()));
+    if has_interval {
+        figure_within(estimate, unit, nearest)
+    } else {
         figure(mean, unit, nearest)
-    };
-    let mean = estimate.mean.map_or(NOTHING.into(), format);
-    [mean, interval(&estimate, unit).unwrap_or_default()]
-}
-
-/// ` ±0.02`, in percentage points, for a ratio; otherwise ` ±2%`, as a share of the mean.
-fn interval(estimate: &Estimate, unit: Unit) -> Option<String> {
-    let (mean, low, high) = (estimate.mean?, estimate.low?, estimate.high?);
-    let points = (high - mean).max(mean - low) * 100.0;
-    let share = points / mean.abs();
-    let (half, decimals, sign) = match unit {
-        Unit::Ratio if points == 0.0 => (points, 0, ""),
-        Unit::Ratio => (points, ((1.0 - points.log10().floor()) as usize).min(6), ""),
-        _ => (share, usize::from(share > 0.0 && share < 0.95), "%"),
-    };
-    half.is_finite()
-        .then(|| format!(" ±{half:.decimals$}{sign}"))
+    }
 }

@@ -2,12 +2,13 @@
 //! side. Bright colours are high values, whether that is good or bad.
 
 use super::design::Design;
+use super::shown;
 use super::words::heading;
-use super::{half_width, shown};
 use crate::media::chart::picture::{Body, Cell, Map, Maps, Picture};
 use crate::media::chart::plot::axis::extent;
 use crate::media::chart::plot::{Axis, ValueFormat};
 use crate::sweep::choice::recovered;
+use crate::units::interval::interval;
 use crate::units::{milliseconds, recovery_time};
 use paint::color::{Rgb, viridis};
 use study::objectives::Verdict;
@@ -30,7 +31,7 @@ pub(super) fn picture(design: &Design<'_>, figure: usize) -> Picture {
             },
         ) => Cell::new(
             shown(name, unit, mean),
-            half_width(unit, estimate),
+            interval(estimate, unit, None),
             viridis(colors.share(mean)),
         ),
         _ => Cell::new(
@@ -42,7 +43,7 @@ pub(super) fn picture(design: &Design<'_>, figure: usize) -> Picture {
             NOT_MEASURED,
         ),
     };
-    let words = ["heatmap", "mean, ± half of the 95 % interval"];
+    let words = ["heatmap", "mean and 95 % interval"];
     Picture {
         of: Some(name.to_owned()),
         ..maps(

@@ -20,7 +20,6 @@ use design::Design;
 use rayon::prelude::*;
 use study::Unit;
 use study::objectives::Verdict;
-use study::record::Estimate;
 use study::sweep::{Outline, SweepRecord};
 
 /// The charts of at most `most` metrics; empty if nothing was varied or measured.
@@ -95,17 +94,6 @@ fn shown(name: &str, unit: Unit, value: f64) -> String {
         Unit::PerSecond => rate(value),
         Unit::Count => three_digits(value),
     }
-}
-
-/// Half of the interval, if there is one: `± 3`, in the unit of the figure.
-fn half_width(unit: Unit, estimate: Estimate) -> Option<String> {
-    let half = crate::units::interval::half_width(estimate)?;
-    let text = match unit {
-        Unit::Ratio => three_digits(half * 100.0),
-        Unit::Milliseconds => milliseconds(half),
-        Unit::PerSecond | Unit::Count => three_digits(half),
-    };
-    Some(format!("± {text}"))
 }
 
 /// The charts of a sweep: `lines` or `rows` against one axis, and for each of its first metrics

@@ -4,6 +4,7 @@
 //! and short ones miss the slowest requests. So shares are also bounded by their counts (`shares.rs`), and quantiles are
 //! those of all replications together (`times.rs`). Every command gets its intervals, and so its verdicts, from here.
 
+mod ceiling;
 mod faults;
 mod period;
 mod shares;
@@ -11,6 +12,7 @@ mod spells;
 mod tally;
 mod times;
 
+pub use ceiling::latency_ceiling;
 pub(crate) use faults::{ENOUGH_STRIKES, Recurring};
 pub(crate) use period::Phases;
 pub(crate) use tally::Tally;
@@ -135,12 +137,20 @@ impl<'a> Sample<'a> {
             },
             Basis::Time(..) | Basis::Other => Bounds::student(mean, spread, error),
         };
-        let (least, most) = metric.unit.bounds();
+        let (least, most) = self.range(at);
         Some(Bounds {
             low: bounds.low.max(least),
             high: bounds.high.min(most),
             ..bounds
         })
+    }
+
+    /// The values that the metric at a position can have.
+    pub(crate) fn range(&self, at: usize) -> (f64, f64) {
+        match self.metrics[at].basis() {
+            Basis::Time(Timed::Latency(workload), _) => (0.0, self.tally.ceilings[workload]),
+            _ => self.metrics[at].unit.bounds(),
+        }
     }
 
     fn spread(&self, at: usize, values: &Summary) -> Option<Spread> {

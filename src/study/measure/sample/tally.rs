@@ -2,7 +2,7 @@
 
 use super::faults::{Recurring, unseen_share};
 use super::spells::{bursts, spell};
-use super::{Phases, Spread};
+use super::{Phases, Spread, latency_ceiling};
 use crate::measure::metrics::{Metric, Timed};
 use crate::measure::observed::{Observed, Pooled};
 use crate::measure::windows::Windows;
@@ -40,6 +40,8 @@ pub(crate) struct Tally {
     /// By workload: the seconds of a [`spell`].
     spells: Vec<f64>,
     bursts: Vec<(f64, f64)>,
+    /// By workload: its [`latency_ceiling`].
+    pub(super) ceilings: Vec<f64>,
     /// Whether a request took half as long as a timeout, or a bounded queue was half full.
     pub(crate) is_near_a_limit: bool,
     /// By metric: its spread within the only replication. Empty without sections.
@@ -64,6 +66,9 @@ impl Tally {
             timeline: Windows::default(),
             spells: vec![0.0; model.workloads.len()],
             bursts: bursts(model),
+            ceilings: Vec::from_iter(
+                (0..model.workloads.len()).map(|at| latency_ceiling(model, at)),
+            ),
             is_near_a_limit: false,
             sections: Vec::new(),
         }

@@ -1,10 +1,12 @@
 //! How a value is written, according to its unit. Text and the page's scripts use the same rules.
 
+use crate::units::interval::interval;
 use crate::units::{
     NOTHING, availability, clock, figure, milliseconds, percent, rate, seconds, three_digits,
 };
 use serde::Serialize;
 use study::Unit;
+use study::record::Estimate;
 
 /// The kind of a value, which decides how it is written; `figures.js` knows the same names.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
@@ -58,24 +60,29 @@ impl ValueFormat {
 
     /// The value beside an objective, with enough digits to see on which side of it the value is.
     pub(crate) fn beside(self, value: f64, objective: Option<f64>) -> String {
-        let unit = match self {
-            Self::Milliseconds => Unit::Milliseconds,
-            Self::Rate => Unit::PerSecond,
-            Self::Share => Unit::Ratio,
-            Self::Count => Unit::Count,
-            Self::Seconds | Self::Clock | Self::Quantile => return self.text(value),
-        };
-        match objective {
-            Some(_) => figure(value, unit, objective),
-            None => self.text(value),
+        match (self.unit(), objective) {
+            (Some(unit), Some(_)) => figure(value, unit, objective),
+            _ => self.text(value),
         }
     }
 
-    /// A half-width; for shares in percentage points.
-    pub(crate) fn width(self, half: f64) -> String {
+    /// The [`interval`] of such a value.
+    pub(crate) fn interval(self, of: Estimate, objective: Option<f64>) -> Option<String> {
+        if self != Self::Seconds {
+            return interval(of, self.unit()?, objective);
+        }
+        let [mean, low, high, objective] =
+            [of.mean, of.low, of.high, objective].map(|seconds| Some(seconds? * 1e3));
+        interval(Estimate { mean, low, high }, Unit::Milliseconds, objective)
+    }
+
+    fn unit(self) -> Option<Unit> {
         match self {
-            Self::Share => format!("{} pts", three_digits(half * 100.0)),
-            other => other.text(half),
+            Self::Milliseconds => Some(Unit::Milliseconds),
+            Self::Rate => Some(Unit::PerSecond),
+            Self::Share => Some(Unit::Ratio),
+            Self::Count => Some(Unit::Count),
+            Self::Seconds | Self::Clock | Self::Quantile => None,
         }
     }
 }
@@ -94,7 +101,6 @@ impl From<Unit> for ValueFormat {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use study::record::Estimate;
 
     #[test]
     fn a_value_has_its_unit_and_an_interval_its_own() {
@@ -115,8 +121,12 @@ mod tests {
             low,
             high,
         };
-        let half = estimate(Some(0.25), Some(0.75)).half_width().unwrap();
-        assert_eq!(ValueFormat::Share.width(half), "25 pts");
+        let even = estimate(Some(0.25), Some(0.75));
+        assert_eq!(ValueFormat::Share.interval(even, None).unwrap(), "± 25 pts");
+        assert_eq!(
+            ValueFormat::Seconds.interval(even, None).unwrap(),
+            "± 250 ms"
+        );
         assert_eq!(estimate(None, None).half_width(), None);
     }
 }

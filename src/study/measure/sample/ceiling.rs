@@ -1,0 +1,118 @@
+//! The longest latency that the policy of a workload allows. No interval of a latency reaches beyond it.
+
+use clock::Duration;
+use model::Model;
+use policy::config::{Backoff, Extended, Heed, Jitter, LayerConfig, RetryConfig, Span};
+
+/// In milliseconds, a time that no request of this workload can exceed; infinite if none is known.
+pub fn latency_ceiling(model: &Model, workload: usize) -> f64 {
+    let Some(policy) = model.workloads[workload].policy else {
+        return f64::INFINITY;
+    };
+    let layers = model.policies[policy].config.layers.iter();
+    // The call for a substitute begins after the policy has ended, so that no timeout of it applies.
+    if layers
+        .clone()
+        .any(|layer| layer.options.fallback_call.is_some())
+    {
+        return f64::INFINITY;
+    }
+    layers.rfold(f64::INFINITY, longest_call)
+}
+
+/// How long a call through a layer can take, if the layers inside of it take at most `inner`.
+fn longest_call(inner: f64, layer: &Extended<LayerConfig>) -> f64 {
+    let has_usual_pauses = layer.options.library.is_none() && !layer.options.jitters_up_to_next;
+    match &layer.config {
+        LayerConfig::Timeout(Span::Constant(limit)) => inner.min(limit.as_millis_f64()),
+        LayerConfig::Timeout(Span::Sampled(_))
+        | LayerConfig::Fallback(_)
+        | LayerConfig::CircuitBreaker(_)
+        | LayerConfig::ConcurrencyLimit(_)
+        | LayerConfig::ClientThrottle(_) => inner,
+        LayerConfig::Bulkhead(bulkhead) if bulkhead.queue == 0 => inner,
+        LayerConfig::Bulkhead(bulkhead) => {
+            inner
+                + bulkhead
+                    .max_wait
+                    .map_or(f64::INFINITY, Duration::as_millis_f64)
+        }
+        LayerConfig::RateLimit(limit) if has_usual_pauses => {
+            inner + limit.patience().as_millis_f64()
+        }
+        LayerConfig::Retry(retry) if has_usual_pauses => {
+            f64::from(retry.attempts) * inner + longest_pauses(retry)
+        }
+        // At the latest, a copy is sent when the one before it has failed.
+        LayerConfig::Hedge(hedge) if !hedge.heed_pushback => f64::from(hedge.attempts) * inner,
+        _ => f64::INFINITY,
+    }
+}
+
+/// The sum of the pauses between attempts; infinite if the callee has a say in them, or if they build on earlier draws.
+fn longest_pauses(retry: &RetryConfig) -> f64 {
+    let is_own =
+        retry.heed == Heed::Ignore && retry.adaptive.is_none() && retry.throttled_initial.is_none();
+    let stretch = match retry.jitter {
+        Jitter::None | Jitter::Full | Jitter::Equal if is_own => 1.0,
+        Jitter::Ratio(ratio) if is_own => 1.0 + ratio,
+        _ => return f64::INFINITY,
+    };
+    let millis = Duration::as_millis_f64;
+    let pause = |earlier: f64| match retry.backoff {
+        Backoff::Constant(pause) => millis(pause),
+        Backoff::Linear {
+            initial,
+            increment,
+            max,
+        } => millis(max).min(millis(initial) + earlier * millis(increment)),
+        Backoff::Exponential {
+            initial,
+            factor,
+            max,
+        } => millis(max).min(millis(initial) * libm::pow(factor, earlier)),
+    };
+    stretch
+        * (0..retry.attempts - 1)
+            .map(f64::from)
+            .map(pause)
+            .sum::<f64>()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn layers_around_a_timeout_add_their_attempts_and_waits() {
+        for (layers, expected) in [
+            ("timeout: 500ms", 500.0),
+            ("timeout: 500ms, retry: {attempts: 3}", 500.0),
+            (
+                "retry: {attempts: 3, backoff: 20ms}, timeout: 500ms",
+                1540.0,
+            ),
+            ("timeout: 1s, retry: {attempts: 3}, timeout: 500ms", 1000.0),
+            (
+                "bulkhead: {max_concurrent: 1, queue: 5, max_wait: 70ms}, timeout: 500ms",
+                570.0,
+            ),
+            (
+                "bulkhead: {max_concurrent: 1, queue: 5}, timeout: 500ms",
+                f64::INFINITY,
+            ),
+            ("timeout: {exponential: {mean: 500ms}}", f64::INFINITY),
+            ("retry: {attempts: 3}", f64::INFINITY),
+        ] {
+            let model = crate::testing::model(&format!(
+                "
+run: {{duration: 1s}}
+policies: {{client: [{layers}]}}
+services: {{api: {{endpoints: {{get: [compute: 1ms]}}}}}}
+workloads: {{users: {{target: api.get, policy: client, batch: {{size: 1}}}}}}
+"
+            ));
+            assert_eq!(latency_ceiling(&model, 0), expected, "{layers}");
+        }
+    }
+}
