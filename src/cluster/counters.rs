@@ -6,7 +6,8 @@
 
 use crate::census::Census;
 use crate::facts::{BulkheadFact, EdgeId, QuotaFact};
-use crate::readings::{InstanceLoad, LimitOwner, NodeLoad, PartitionLoad, QuotaTime};
+use crate::quota_meter::QuotaMeter;
+use crate::readings::{InstanceLoad, LimitOwner, NodeLoad, PartitionLoad};
 use crate::slot_counters::SlotCounters;
 use clock::{Duration, Instant};
 use policy::Outcome;
@@ -91,10 +92,10 @@ impl ServiceCounters {
     }
 
     /// Busy workers or cores × nanoseconds until now. With a CPU quota it is as [last read](crate::Observer::wants_readings),
-    /// and no period counts for more than its quota.
+    /// and work counts at the rate at which the quota pays for it.
     pub fn busy_time(&self, now: Instant) -> u128 {
         if !self.quotas.is_empty() {
-            return self.quotas.iter().map(|it| it.serving + it.starting).sum();
+            return self.quotas.iter().map(|meter| meter.busy_time(now)).sum();
         }
         self.in_cores(self.busy.integral(now.as_nanos()))
     }
@@ -102,7 +103,11 @@ impl ServiceCounters {
     /// The same without the work of start-up steps.
     pub fn serving_time(&self, now: Instant) -> u128 {
         if !self.quotas.is_empty() {
-            return self.quotas.iter().map(|it| it.serving).sum();
+            return self
+                .quotas
+                .iter()
+                .map(|meter| meter.serving_time(now))
+                .sum();
         }
         if self.by_instance.is_empty() {
             return self.busy_time(now);
@@ -162,6 +167,8 @@ pub struct ServiceCounters {
     pub fewer_workers: Gauge,
     /// Instances that are up.
     pub up: Gauge,
+    /// Instances that are not, and hold slots of their pools or bulkheads.
+    pub(crate) other_holders: Gauge,
     /// Instances that an autoscaler requests; 0 without one.
     pub instances: Gauge,
     /// Nanoseconds of work for requests that were given up or dropped at their instance, in the measured time.
@@ -172,7 +179,7 @@ pub struct ServiceCounters {
     pub failed_starts: u64,
     /// With a memory limit: the most requests that one instance has held in the measured time.
     pub most_held: u32,
-    /// The same for the bytes that it has used beyond its base.
+    /// The same for the bytes that it has used beyond its base, without those that it asked for in vain.
     pub most_memory: u64,
     /// How often an instance ran out of memory.
     pub memory_kills: u64,
@@ -181,7 +188,7 @@ pub struct ServiceCounters {
     /// As [last read](crate::Observer::wants_readings); empty if nothing but chance sets the instances apart.
     pub by_instance: Vec<InstanceLoad>,
     /// By instance, as last read; empty without a CPU quota.
-    pub(crate) quotas: Vec<QuotaTime>,
+    pub(crate) quotas: Vec<QuotaMeter>,
     /// On nodes with `cores`, as last read: the nanoseconds of a core that it has used.
     pub core_time: u128,
     /// The same that it could have used, but did not get.

@@ -24,6 +24,7 @@ mod limits;
 mod observer;
 mod probes;
 mod queues;
+mod quota_meter;
 mod readings;
 mod run;
 mod scaling;
@@ -60,7 +61,7 @@ pub mod internal {
     pub use crate::cause::Detail;
     pub use crate::census::{Census, CensusExtremes};
     pub use crate::core::{ProfilePlan, ProfileSums, Subject};
-    pub use crate::readings::QuotaTime;
+    pub use crate::quota_meter::QuotaMeter;
     pub use crate::transactions::UnfinishedTransaction;
     use crate::{ChainId, Chains, Counters, Link, ServiceCounters, World};
     use clock::{Duration, Instant};
@@ -103,8 +104,13 @@ pub mod internal {
     }
 
     /// By instance of a service, as last read; empty without a CPU quota.
-    pub fn quota_times(service: &ServiceCounters) -> &[QuotaTime] {
+    pub fn quota_meters(service: &ServiceCounters) -> &[QuotaMeter] {
         &service.quotas
+    }
+
+    /// The instances of a service that hold slots of their pools or bulkheads without being up, as start-up steps may.
+    pub fn other_holders(service: &ServiceCounters) -> &stats::Gauge {
+        &service.other_holders
     }
 
     /// How long the failed requests of a workload took, in the measured time.

@@ -14,15 +14,6 @@ pub struct InstanceLoad {
     pub waiting: Gauge,
 }
 
-/// Busy cores × nanoseconds of one instance with a CPU quota. No period counts for more than its quota.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct QuotaTime {
-    /// For requests and messages.
-    pub serving: u128,
-    /// For start-up steps.
-    pub starting: u128,
-}
-
 /// The load of one node that has `cores` or `memory`.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[non_exhaustive]

@@ -128,7 +128,10 @@ impl Instance {
     /// Updates `open` and `plain`, after any change that may affect them.
     pub(crate) fn update_flags(&mut self) {
         self.open = self.is_open();
-        self.plain = self.open && self.is_plain_service && self.error_ratio == 0.0;
+        self.plain = self.open
+            && self.is_plain_service
+            && self.error_ratio == 0.0
+            && !self.counts_while_busy;
     }
 
     /// Whether it shares cores, and otherwise ends requests as a plain instance does.

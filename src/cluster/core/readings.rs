@@ -3,6 +3,7 @@
 
 use crate::core::{Core, InstanceId};
 use crate::counters::Counters;
+use crate::quota_meter::QuotaMeter;
 use crate::readings::LimitOwner;
 use clock::Instant;
 use model::{Model, Sharing};
@@ -16,8 +17,9 @@ impl Core {
             service.by_instance.push(Default::default());
         }
         for (number, service) in counters.services.iter_mut().enumerate() {
-            if model.services[number].quota.is_some() {
-                service.quotas = vec![Default::default(); model.slots(number) as usize];
+            if let Some(quota) = model.services[number].quota {
+                let idle = QuotaMeter::new(model.services[number].cores(), quota.period);
+                service.quotas = vec![idle; model.slots(number) as usize];
             }
         }
         let partitions = model.queues.iter().map(|queue| match queue.sharing {
@@ -38,9 +40,11 @@ impl Core {
             for (load, local) in service.by_instance.iter_mut().zip(0..) {
                 *load = self.instances[first + local].load();
             }
-            for (time, local) in service.quotas.iter_mut().zip(0..) {
-                let cores = self.instances[first + local].cores();
-                *time = cores.and_then(|it| it.quota_time(now)).unwrap_or_default();
+            for (meter, local) in service.quotas.iter_mut().zip(0..) {
+                let cores = self.instances[first + local].sharing.as_mut();
+                if let Some(own) = cores.and_then(|cores| cores.quota_meter()) {
+                    *meter = *own;
+                }
             }
         }
         if !self.reporter.counters.limits.is_empty() {

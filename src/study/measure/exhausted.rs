@@ -178,9 +178,8 @@ impl Finder<'_> {
             resource: Resource::Quota,
             call: None,
             pool: None,
-            time: (sum(|row| row.throttled) / running).min(1.0),
-            // The last period has its whole quota, although the run ends within it.
-            used: (busy / (running * service.cores())).min(1.0),
+            time: sum(|row| row.throttled) / running,
+            used: busy / (running * usable_cores(self.parts.model, s)),
             since_s: (self.first + since) as f64 * self.window_s,
         };
         self.found

@@ -67,9 +67,7 @@ impl Growth {
         // It may have levelled off since. The last third begins between these readings.
         let since = [*LATER.start(), *LATER.start() + 1]
             .map(|at| end.saturating_sub(self.0[at].0) as f64 / arrivals(at, PARTS));
-        since
-            .into_iter()
-            .fold((rise / arrivals(from, to)).min(1.0), f64::min)
+        since.into_iter().fold(rise / arrivals(from, to), f64::min)
     }
 }
 

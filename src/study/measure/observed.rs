@@ -160,7 +160,7 @@ impl Observed {
             let (growth, hanging) = measured.backlogs[w];
             it.workloads.push(Workload {
                 growth,
-                hanging: per(hanging as f64, users.into()).map(|share| share.min(1.0)),
+                hanging: per(hanging as f64, users.into()),
                 requests: measured.edges[w],
                 unanswered: measured.unanswered[w].count,
                 late: measured.late[w],

@@ -209,9 +209,9 @@ fn workload_series(
 }
 
 fn service_series(rows: &[ServiceTotals], seconds: &[f64], workers: WorkerCount) -> ServiceSeries {
-    let share_of_workers = |time: fn(&ServiceTotals) -> u128| -> Vec<f64> {
-        let shares = rows.iter().zip(seconds);
-        let shares = shares.map(|(row, s)| workers.share(time(row), row, *s));
+    let share_of_workers = |times: Vec<u128>| -> Vec<f64> {
+        let shares = rows.iter().zip(seconds).zip(times);
+        let shares = shares.map(|((row, s), time)| workers.share(time, row, *s));
         shares.map(|share| share.unwrap_or(0.0)).collect()
     };
     ServiceSeries {
@@ -219,14 +219,25 @@ fn service_series(rows: &[ServiceTotals], seconds: &[f64], workers: WorkerCount)
         completed: per_second(rows, seconds, |row| row.completed as f64),
         refused: per_second(rows, seconds, |row| row.refused as f64),
         queue_length: per_second(rows, seconds, |row| row.queue as f64 / 1e9),
-        utilization: share_of_workers(|row| row.busy),
-        wasted: share_of_workers(ServiceTotals::busy_in_vain),
+        utilization: share_of_workers(rows.iter().map(|row| row.busy).collect()),
+        wasted: share_of_workers(wasted_by_window(rows)),
         instances: match workers.instances {
             Some(_) => Vec::new(),
             None => per_second(rows, seconds, |row| row.instances as f64 / 1e9),
         },
         ..ServiceSeries::default()
     }
+}
+
+/// Work is reported when it turns out to be wasted. What exceeds the work of that window was done in those before it.
+fn wasted_by_window(rows: &[ServiceTotals]) -> Vec<u128> {
+    let (mut wasted, mut left) = (vec![0; rows.len()], 0);
+    for (wasted, row) in wasted.iter_mut().zip(rows).rev() {
+        left += row.busy_in_vain();
+        *wasted = left.min(row.busy);
+        left -= *wasted;
+    }
+    wasted
 }
 
 /// Adds the series of a service whose instances are not always the same.

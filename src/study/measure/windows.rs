@@ -231,21 +231,25 @@ impl WorkloadWindow {
 /// The number of parts from which the busiest one is taken, like the hours of a day.
 const PARTS: usize = 24;
 
-/// The mean number of busy workers of an instance that is up, in the busiest part of the time after the warm-up, which
+/// The share of its `capacity` that a service used in the busiest part of the time after the warm-up, which
 /// begins in the window `first`.
-pub(crate) fn busiest(rows: &[ServiceTotals], first: usize) -> Option<f64> {
+pub(crate) fn busiest(
+    rows: &[ServiceTotals],
+    first: usize,
+    capacity: impl Fn(&ServiceTotals) -> u128,
+) -> Option<f64> {
     let rows = rows.get(first..)?;
     let length = (rows.len() / PARTS).max(1);
     let (mut busy, mut up, mut most) = (0, 0, None);
     for (at, row) in rows.iter().enumerate() {
-        (busy, up) = (busy + row.serving, up + row.up);
+        (busy, up) = (busy + row.serving, up + capacity(row));
         if at + 1 >= length {
             let mean = busy as f64 / up as f64;
             if up > 0 && most < Some(mean) {
                 most = Some(mean);
             }
             let oldest = &rows[at + 1 - length];
-            (busy, up) = (busy - oldest.serving, up - oldest.up);
+            (busy, up) = (busy - oldest.serving, up - capacity(oldest));
         }
     }
     most
@@ -281,13 +285,17 @@ mod tests {
             ..ServiceTotals::default()
         };
         let mut rows: Vec<ServiceTotals> = (0..48).map(row).collect();
-        assert_eq!(busiest(&rows, 0), Some(2.0));
-        assert_eq!(busiest(&rows, 24), Some(1.0), "all of that was warm-up");
-        assert_eq!(busiest(&rows, 48), None);
+        assert_eq!(busiest(&rows, 0, |row| row.up), Some(2.0));
+        assert_eq!(
+            busiest(&rows, 24, |row| row.up),
+            Some(1.0),
+            "all of that was warm-up"
+        );
+        assert_eq!(busiest(&rows, 48, |row| row.up), None);
         // Where their number changes, it is the share of each: two of four are as busy as one of two.
         for (window, row) in (0..).zip(&mut rows) {
             row.up = 3600 * busy(window);
         }
-        assert_eq!(busiest(&rows, 0), Some(0.5));
+        assert_eq!(busiest(&rows, 0, |row| row.up), Some(0.5));
     }
 }

@@ -149,14 +149,17 @@ impl Core {
     fn count_if_down(&mut self, slot: TaskId) {
         let task = &self.tasks[slot];
         if !self.instances[task.instance].is_up() {
-            self.report_sent_to_dead(task.call);
+            self.report_sent_to_dead(slot);
         }
     }
 
+    /// An attempt counts once, however often it is retransmitted or forwarded.
     /// The attempts of a call that began in the warm-up do not count after it either.
-    pub(in crate::core) fn report_sent_to_dead(&mut self, call: CallId) {
-        let (call, counters) = (&self.calls[call], &self.reporter.counters);
-        if counters.phase(call.started) == counters.phase(self.now) {
+    pub(in crate::core) fn report_sent_to_dead(&mut self, root: TaskId) {
+        let task = &mut self.tasks[root];
+        let is_new = !std::mem::replace(&mut task.sent_to_dead, true);
+        let (call, counters) = (&self.calls[task.call], &self.reporter.counters);
+        if is_new && counters.phase(call.started) == counters.phase(self.now) {
             let edge = self.sites[call.site].edge;
             self.reporter.sent_to_dead(edge as usize);
         }

@@ -338,10 +338,10 @@ impl Core {
 
     /// An instance has lost its memory: resets its policies and balancers.
     pub(in crate::core) fn reset_caller_state(&mut self, id: InstanceId) {
-        let instance = &self.instances[id];
-        let memory = &self.call_graph.callers[instance.service as usize];
+        let (service, local) = (self.instances[id].service, self.instances[id].local);
+        let memory = &self.call_graph.callers[service as usize];
         for &first in &memory.channels {
-            let channel = &mut self.channels[first + instance.local];
+            let channel = &mut self.channels[first + local];
             let service = self.peers[channel.peers].service as usize;
             if let Some(policy) = channel.policy {
                 let config = &self.call_graph.policies[policy as usize];
@@ -360,10 +360,11 @@ impl Core {
                     ..BulkheadFact::default()
                 };
                 self.reporter.bulkheads(channel.edge as usize, fact);
+                self.instances[id].slots_changed(&mut self.reporter, fact.running);
             }
         }
         for &first in &memory.peers {
-            let peers = &mut self.peers[first + instance.local];
+            let peers = &mut self.peers[first + local];
             let service = peers.service as usize;
             let ejected = peers.reset(&self.call_graph.balancing[service], &self.instances);
             if ejected != 0 {

@@ -6,7 +6,7 @@ use super::attempt::{GiveUpReason, list_attempted};
 use super::state::{Call, CallMode, Channel, PINNED, Site};
 use crate::core::balancing::Peers;
 use crate::core::id::SiteId;
-use crate::core::{CallId, Core, Event, NONE, PeersId, Table};
+use crate::core::{CallId, Core, Event, InstanceId, NONE, PeersId, Table};
 use crate::facts::BulkheadFact;
 use crate::observer::Reporter;
 use crate::span::SpanFact;
@@ -352,7 +352,15 @@ impl Core {
             report_breakers(&mut self.reporter, channel);
         }
         if channel.has_bulkheads {
+            let before = channel.reported_bulkheads.running;
             report_bulkheads(&mut self.reporter, channel);
+            let (after, caller) = (
+                channel.reported_bulkheads.running,
+                self.peers[channel.peers].caller,
+            );
+            if before != after && caller != InstanceId::NONE {
+                self.instances[caller].slots_changed(&mut self.reporter, (before, after));
+            }
         }
         Decision {
             send,

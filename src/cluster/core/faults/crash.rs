@@ -16,13 +16,11 @@ impl Core {
             if std::mem::take(&mut instance.initializing) {
                 instance.refuses_since = Instant::NEVER;
                 self.reporter.starting(instance.service as usize, false);
-            } else {
-                instance.report_up(&mut self.reporter, false);
             }
         }
         instance.crashes += 1;
         instance.starting = Stamp::NONE;
-        instance.update_flags();
+        instance.report_capacity(&mut self.reporter);
         if instance.crashes > 1 {
             return;
         }
@@ -177,7 +175,7 @@ impl Core {
     }
 
     fn mark_started(&mut self, id: InstanceId) {
-        self.instances[id].report_up(&mut self.reporter, true);
+        self.instances[id].report_capacity(&mut self.reporter);
         self.record_downtime_cause(id);
         self.healthy_since = self.now;
         self.notify(Notice::Started(id));

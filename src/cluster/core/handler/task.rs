@@ -59,6 +59,8 @@ pub(crate) struct Task {
     pub(crate) is_job: bool,
     /// For a root: it was forwarded by the instance that its caller had chosen.
     pub(crate) forwarded: bool,
+    /// For a root: it was reported as sent to an instance that is down.
+    pub(crate) sent_to_dead: bool,
     /// For a root that no instance has accepted yet: it has been waiting for that since `since`.
     pub(crate) accept_delayed: bool,
     /// Of a root: what the fast path has drawn ahead, together with the time of the request in the network. That is the
@@ -87,7 +89,7 @@ impl Task {
         (self.state, self.outcome) = (TaskState::Runnable, Outcome::Success);
         (self.has_worker, self.admitted) = (false, false);
         (self.computing, self.degraded) = (false, false);
-        (self.is_job, self.forwarded) = (false, false);
+        (self.is_job, self.forwarded, self.sent_to_dead) = (false, false, false);
         (self.accept_delayed, self.has_deadline) = (false, false);
         (self.first_demand, self.answer_latency) = (Duration::ZERO, Duration::ZERO);
     }
@@ -120,6 +122,7 @@ impl Task {
             degraded: false,
             is_job: false,
             forwarded: false,
+            sent_to_dead: false,
             accept_delayed: false,
             first_demand: Duration::ZERO,
             answer_latency: Duration::ZERO,

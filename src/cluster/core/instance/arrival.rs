@@ -145,7 +145,7 @@ impl Core {
         let task = &self.tasks[root];
         // If it was down when the request was sent, that was counted then.
         if task.sent > self.instances[task.instance].up_since {
-            self.report_sent_to_dead(task.call);
+            self.report_sent_to_dead(root);
         }
         if self.tasks[root].forwarded {
             self.return_to_forwarder(root);

@@ -177,10 +177,12 @@ impl Core {
             _ => return true,
         }
         usage.bytes += bytes;
-        self.reporter
-            .uses_memory(self.instances[id].service as usize, usage.bytes);
+        let used = usage.bytes;
         let has_enough = !self.lacks_memory(id);
-        if had_enough && !has_enough {
+        if has_enough {
+            self.reporter
+                .uses_memory(self.instances[id].service as usize, used);
+        } else if had_enough {
             self.notify(Notice::Kill(id, Kill::OutOfMemory));
         }
         has_enough

@@ -2,7 +2,6 @@
 
 use super::Instance;
 use crate::core::{Core, InstanceId};
-use crate::observer::Reporter;
 use crate::readings::InstanceLoad;
 use clock::Instant;
 use model::{Each, FaultKind, Model, Occurrence, Place, Sharing};
@@ -94,58 +93,6 @@ impl Instance {
             meter.busy.set(now.as_nanos(), busy);
             meter.waiting.set(now.as_nanos(), waiting);
         }
-    }
-
-    /// Reports that it is ready from now on, or no longer.
-    pub(crate) fn report_up(&self, reporter: &mut Reporter, up: bool) {
-        if self.is_reserve {
-            return;
-        }
-        reporter.instance_up(self.service as usize, up);
-        self.report_workers(reporter, up);
-        if self.meter.is_some() {
-            reporter.metered_instance_up(self.service as usize, self.local, up);
-        }
-    }
-
-    /// Moves it into the reserve, or out of it.
-    pub(crate) fn set_reserve(&mut self, reporter: &mut Reporter, is_reserve: bool) {
-        let changes = self.has_started() && self.is_reserve != is_reserve;
-        self.is_reserve &= is_reserve;
-        if changes {
-            self.report_up(reporter, !is_reserve);
-        }
-        self.is_reserve = is_reserve;
-    }
-
-    /// Changes the number of its workers, up to the maximum.
-    pub(crate) fn set_workers(&mut self, reporter: &mut Reporter, workers: u32) {
-        let workers = workers.min(self.max_workers);
-        let is_up = self.has_started() && !self.is_reserve;
-        if is_up {
-            self.report_workers(reporter, false);
-        }
-        self.added_workers += workers as i32 - self.workers as i32;
-        self.workers = workers;
-        self.busy_at_resize = self.busy;
-        if is_up {
-            self.report_workers(reporter, true);
-        }
-    }
-
-    /// Reports that its added or removed workers count from now on, or no longer.
-    fn report_workers(&self, reporter: &mut Reporter, counts: bool) {
-        let service = &mut reporter.counters.services[self.service as usize];
-        let gauge = if self.added_workers > 0 {
-            &mut service.more_workers
-        } else {
-            &mut service.fewer_workers
-        };
-        let change = i64::from(self.added_workers.abs()) * if counts { 1 } else { -1 };
-        gauge.set(
-            reporter.now.as_nanos(),
-            gauge.level().saturating_add_signed(change),
-        );
     }
 
     /// Its load since the start of the run; none without a meter.

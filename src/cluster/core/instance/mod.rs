@@ -9,6 +9,7 @@ mod answer;
 mod arrival;
 pub(super) mod batching;
 mod cancel;
+mod capacity;
 mod custom_admission;
 pub(super) mod held;
 pub(super) mod meter;
@@ -29,6 +30,7 @@ use crate::core::{Event, ReplicaId, Table};
 use crate::core::{InstanceId, NONE, TaskId, paths, sampler};
 use crate::span::InstanceRef;
 use admission::Guard;
+use capacity::Counted;
 use clock::{Duration, Instant};
 use engine::{Sampler, Stamp};
 use meter::Meter;
@@ -71,6 +73,11 @@ pub(crate) struct Instance {
     /// The share of requests that fail in addition to failures of their handlers.
     pub(crate) error_ratio: f64,
     pub(crate) queue: Queue,
+    /// Whether what it adds to the [`capacity`] of its service changes with its busy workers.
+    pub(crate) counts_while_busy: bool,
+    counted: Counted,
+    /// The slots in use at its pools and bulkheads.
+    slots: u32,
     pub(crate) location: Location,
     /// Its number among the instances of its service, from 0.
     pub(crate) local: u32,
@@ -83,7 +90,7 @@ pub(crate) struct Instance {
     /// Whether it serves requests, or will once it is ready; otherwise it is on standby, or about to replace
     /// others.
     pub(crate) is_current: bool,
-    /// Whether it is in the set of a blue-green service that gets no work. It does not count as up.
+    /// Whether it is in the set of a blue-green service that gets no work. It counts as up only while it is busy.
     pub(crate) is_reserve: bool,
     /// Whether it is in a place that its service has `drained`.
     pub(crate) is_drained: bool,
@@ -299,6 +306,12 @@ pub(super) fn instances(model: &Model, placed: &Placed) -> Table<InstanceId, Ins
                 max_workers: service.workers,
                 added_workers: 0,
                 busy_at_resize: 0,
+                counts_while_busy: false,
+                counted: Counted {
+                    is_up: !is_standby,
+                    ..Counted::default()
+                },
+                slots: 0,
                 guard: Guard::new(service, model.service_options(number)),
                 meter: has_meters.then(Box::default),
                 open: false,

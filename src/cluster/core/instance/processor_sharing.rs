@@ -10,7 +10,7 @@ use crate::core::id::ShareId;
 use crate::core::rounding::{nanos, rounded};
 use crate::core::{Slab, TaskId};
 use crate::facts::QuotaFact;
-use crate::readings::QuotaTime;
+use crate::quota_meter::QuotaMeter;
 use clock::{Duration, Instant};
 use model::{Contention, Scheduling, Service};
 use std::cmp::Reverse;
@@ -193,13 +193,13 @@ impl ProcessorSharing {
     #[inline(always)]
     pub(crate) fn count_demand(&mut self, now: Instant, is_starting: bool) {
         if let Some(quota) = &mut self.quota {
-            quota.set_demand(now, self.reported_busy, is_starting);
+            quota.meter.set(now, self.reported_busy, is_starting);
         }
     }
 
     /// `None` without a quota.
-    pub(crate) fn quota_time(&self, now: Instant) -> Option<QuotaTime> {
-        Some(self.quota.as_ref()?.time(now))
+    pub(crate) fn quota_meter(&mut self) -> Option<&mut QuotaMeter> {
+        Some(&mut self.quota.as_mut()?.meter)
     }
 
     /// What its quota has done since the last report, if anything.

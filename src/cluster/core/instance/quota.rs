@@ -4,7 +4,7 @@
 //! (<https://docs.kernel.org/scheduler/sched-bwc.html>, Linux 6.12), without bursts. Linux gives the quota to
 //! processors in slices, so that a part of it may remain unused; here all of it is used.
 
-use crate::readings::QuotaTime;
+use crate::quota_meter::QuotaMeter;
 use clock::{Duration, Instant};
 
 /// The quota of one instance.
@@ -26,49 +26,7 @@ pub(crate) struct Quota {
     is_counted: bool,
     /// The counts since the last report.
     counts: QuotaPeriods,
-    demand: Demand,
-}
-
-/// The core time that an instance asks for. It is more than the quota is charged with while the instance is paused, or
-/// waits for the cores of its node.
-#[derive(Clone, Copy, Debug)]
-struct Demand {
-    /// The cores that are busy `since` then, and whether with start-up steps.
-    cores: u32,
-    is_starting: bool,
-    since: Instant,
-    /// The end of the period of `since`, and how much of its budget was asked for until then.
-    period_end: Instant,
-    in_period: u128,
-    total: QuotaTime,
-}
-
-impl Demand {
-    fn advance(&mut self, now: Instant, period: Duration, budget: u128) {
-        if now > self.period_end {
-            self.add(self.period_end.since(self.since), budget, 1);
-            let whole = now.since(self.period_end).as_nanos() / period.as_nanos();
-            self.in_period = 0;
-            self.add(period, budget, whole.into());
-            self.in_period = 0;
-            self.since = self.period_end + Duration::from_nanos(whole * period.as_nanos());
-            self.period_end = self.since + period;
-        }
-        self.add(now.since(self.since), budget, 1);
-        self.since = now;
-    }
-
-    /// Adds the same time in each of so many periods.
-    fn add(&mut self, time: Duration, budget: u128, periods: u128) {
-        let asked = u128::from(self.cores) * u128::from(time.as_nanos());
-        let within = asked.min(budget - self.in_period);
-        self.in_period += within;
-        if self.is_starting {
-            self.total.starting += within * periods;
-        } else {
-            self.total.serving += within * periods;
-        }
-    }
+    pub(super) meter: QuotaMeter,
 }
 
 /// The numbers of periods of a quota.
@@ -92,14 +50,7 @@ impl Quota {
             used_up_at: None,
             is_counted: false,
             counts: QuotaPeriods::default(),
-            demand: Demand {
-                cores: 0,
-                is_starting: false,
-                since: Instant::ZERO,
-                period_end: Instant::NEVER,
-                in_period: 0,
-                total: QuotaTime::default(),
-            },
+            meter: QuotaMeter::new(cores, period),
         }
     }
 
@@ -130,22 +81,8 @@ impl Quota {
     pub(crate) fn begin(&mut self, now: Instant) {
         if self.began == Instant::NEVER {
             self.began = now;
-            self.demand.period_end = self.end_of_period();
+            self.meter.begin(now);
         }
-    }
-
-    /// This many cores are busy from now on.
-    pub(crate) fn set_demand(&mut self, now: Instant, cores: u32, is_starting: bool) {
-        self.demand
-            .advance(now, self.period, self.budget.round() as u128);
-        (self.demand.cores, self.demand.is_starting) = (cores, is_starting);
-    }
-
-    /// The time of busy cores until now.
-    pub(crate) fn time(&self, now: Instant) -> QuotaTime {
-        let mut demand = self.demand;
-        demand.advance(now, self.period, self.budget.round() as u128);
-        demand.total
     }
 
     /// Accounts for the time since `since`, in which this many cores worked.

@@ -368,6 +368,9 @@ fn enqueue(
 pub(in crate::core) fn hold_worker(reporter: &mut Reporter, instance: &mut Instance, more: i32) {
     instance.busy = instance.busy.wrapping_add_signed(more);
     instance.load_changed(reporter.now);
+    if instance.counts_while_busy {
+        instance.report_capacity(reporter);
+    }
     match instance.cores() {
         None => reporter.add_busy(instance.service, more),
         Some(_) => reporter.add_held(instance.service, more),

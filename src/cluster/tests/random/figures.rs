@@ -1,7 +1,7 @@
 //! Figures that were impossible or wrong where features meet, each with its right value.
 
 use super::laws::lawful_result;
-use study::record::RunRecord;
+use study::record::{Resource, RunRecord};
 
 fn result(text: &str) -> RunRecord {
     lawful_result(text).unwrap_or_else(|wrong| panic!("{wrong}\n{text}"))
@@ -106,12 +106,19 @@ workloads: {users: {target: a.x, arrivals: {deterministic: {rate: 100/s}}}}
     );
 }
 
-/// Each instance has a request for all of its four workers until the run ends, although fewer workers count.
+/// Each instance has a request for all of its four workers until the run ends. The blue-green switch adds as many idle
+/// workers for 9 of the 10 s.
 #[test]
 fn workers_that_finish_their_requests_are_fully_used_and_no_more() {
-    for change in [
-        "config: {pushes: [{at: 1s, set: {services.s.workers: 1}}]}",
-        "deployments: [{service: s, at: 1s, strategy: blue_green}]",
+    for (change, share) in [
+        (
+            "config: {pushes: [{at: 1s, set: {services.s.workers: 1}}]}",
+            1.0,
+        ),
+        (
+            "deployments: [{service: s, at: 1s, strategy: blue_green}]",
+            10.0 / 19.0,
+        ),
     ] {
         let record = result(&format!(
             "
@@ -121,7 +128,7 @@ workloads: {{w: {{target: s.e, batch: {{size: 100}}}}}}
 {change}
 "
         ));
-        close(&record, "services.s.utilization_up", 1.0, 1e-9);
+        close(&record, "services.s.utilization_up", share, 1e-9);
     }
 }
 
@@ -195,17 +202,121 @@ faults: [{at: 5020ms, for: 50s, crash: {service: worker}}]
     close(&record, "queues.q.lost", 10.0 / 20.0, 0.0);
 }
 
-/// Each instance is throttled for nine tenths of the time. The old one does not count as up, so the share is only bounded.
+/// The bank is starting and refuses the one attempt. The refusal is lost, so that the request is retransmitted again and again.
 #[test]
-fn both_sides_of_a_blue_green_switch_are_not_throttled_for_more_than_all_the_time() {
+fn a_retransmitted_attempt_is_sent_to_a_dead_instance_once() {
+    let record = result("
+run: {duration: 1s, warmup: 0s}
+services:
+  shop: {endpoints: {buy: [transaction: {protocol: saga, participants: [work: bank.pay], prepare_timeout: none, retry_interval: 100ms}]}}
+  bank: {startup: {steps: [wait: 1m]}, endpoints: {pay: []}}
+workloads: {once: {target: shop.buy, batch: {size: 1, at: 100ms}}}
+faults:
+  - {at: 10ms, for: 10ms, crash: {service: bank}}
+  - {at: 0s, loss: {from: bank, to: shop, ratio: 1}}
+");
+    let call = &record.calls["shop->bank.pay"];
+    assert_eq!(
+        ["attempts", "sent_to_dead"].map(|key| call.count(key)),
+        [1, 1]
+    );
+}
+
+/// An instance with two requests uses up its 2 ms of each 10 ms in 1 ms. The old one has such work all the time, and the
+/// new one from 25 ms on. Their first periods, which have fewer requests, are in the warm-up.
+#[test]
+fn both_sides_of_a_blue_green_switch_count_in_the_throttled_time() {
     let record = result(
         "
-run: {duration: 1s, warmup: 0s}
+run: {duration: 3s, warmup: 1s}
 services: {s: {cores: 0.2, quota: {period: 10ms}, workers: 2, endpoints: {e: [compute: 500ms]}}}
 workloads: {w: {target: s.e, arrivals: {deterministic: {rate: 100/s}}}}
-deployments: [{service: s, at: 20ms, strategy: blue_green}]
+deployments: [{service: s, at: 25ms, strategy: blue_green}]
 ",
     );
-    let share = record.metrics["services.s.quota.throttled_time"].mean;
-    assert!((Some(0.9)..=Some(1.0)).contains(&share), "{share:?}");
+    close(&record, "services.s.quota.throttled_time", 0.9, 1e-6);
+    let quota = record
+        .exhausted
+        .iter()
+        .find(|found| found.resource == Resource::Quota)
+        .unwrap();
+    assert!(
+        (quota.time - 0.9).abs() < 1e-6 && (quota.used - 1.0).abs() < 1e-6,
+        "{quota:?}"
+    );
+}
+
+/// Three requests hold three of four workers and connections until 5 s. From 1 s on, there is also an idle new instance.
+#[test]
+fn the_instance_that_a_blue_green_switch_leaves_counts_until_its_work_is_done() {
+    let run = |threading: &str| {
+        result(&format!(
+            "
+run: {{duration: 10s, warmup: 0s}}
+services:
+  s: {{workers: 4, threading: {threading}, pools: {{db: {{size: 4}}}}, endpoints: {{e: [{{hold: db, steps: [wait: 5s]}}]}}}}
+workloads: {{w: {{target: s.e, batch: {{size: 3}}}}}}
+deployments: [{{service: s, at: 1s, strategy: blue_green}}]
+"
+        ))
+    };
+    let (blocking, share) = (run("blocking"), 3.0 * 5.0 / (4.0 * (5.0 + 9.0)));
+    close(&blocking, "services.s.utilization", share, 1e-9);
+    close(&blocking, "services.s.utilization_peak", 0.75, 1e-9);
+    close(&blocking, "pools.s.db.utilization", share, 1e-9);
+    close(&run("async"), "pools.s.db.utilization", share, 1e-9);
+}
+
+/// Three requests last until 5 s. There are four workers until 1 s, then these three, and then one.
+#[test]
+fn removed_workers_count_until_their_requests_end() {
+    let record = result(
+        "
+run: {duration: 10s, warmup: 0s}
+services: {s: {workers: 4, endpoints: {e: [wait: 5s]}}}
+workloads: {w: {target: s.e, batch: {size: 3}}}
+config: {pushes: [{at: 1s, set: {services.s.workers: 1}}]}
+",
+    );
+    close(
+        &record,
+        "services.s.utilization",
+        15.0 / (4.0 + 12.0 + 5.0),
+        1e-9,
+    );
+    close(&record, "services.s.utilization_peak", 1.0, 1e-9);
+}
+
+/// The quota is unused for 100 ms, and fully used in the 60 ms that are left, although its 50 ms are gone by then.
+#[test]
+fn a_burst_counts_at_the_rate_of_its_quota() {
+    let record = result(
+        "
+run: {duration: 160ms, warmup: 0s}
+services: {s: {instances: 2, balancer: pick_first, cores: 0.5, quota: {}, endpoints: {e: [compute: 1s]}}}
+workloads: {w: {target: s.e, batch: {size: 1, at: 100ms}}}
+",
+    );
+    close(
+        &record,
+        "services.s.busiest_instance.utilization",
+        60.0 / 160.0,
+        1e-9,
+    );
+    close(&record, "services.s.utilization", 30.0 / 160.0, 1e-9);
+}
+
+/// Each request takes 30 of the 100 MB, so that the fourth fills them and has the instance killed.
+#[test]
+fn memory_is_full_only_where_it_kills() {
+    for (requests, peak) in [(3, 0.9), (4, 1.0)] {
+        let record = result(&format!(
+            "
+run: {{duration: 2s, warmup: 0s}}
+services: {{s: {{workers: 4, memory: {{limit: 100MB, per_request: 30MB}}, endpoints: {{e: [wait: 1s]}}}}}}
+workloads: {{w: {{target: s.e, batch: {{size: {requests}}}}}}}
+"
+        ));
+        close(&record, "services.s.memory.peak", peak, 1e-9);
+    }
 }

@@ -63,6 +63,7 @@ pub(crate) fn lawful_result(text: &str) -> Result<RunRecord, String> {
     wrong.extend(record.violations.iter().map(|it| format!("{it:?}")));
     wrong.extend(impossible_shares(&record));
     wrong.extend(overfull_pools(&record));
+    wrong.extend(impossible_latencies(&model, &record));
     wrong.extend(wrong_sums(&model, &json));
     if wrong.is_empty() {
         Ok(record)
@@ -81,11 +82,37 @@ fn impossible_shares(record: &RunRecord) -> Vec<String> {
             (name, share, Unit::Ratio)
         })
     });
-    let impossible = metrics.chain(exhausted).filter(|(_, value, unit)| {
-        let (least, most) = unit.bounds();
-        !(least - ROUNDING..=most + ROUNDING).contains(value)
+    let windows = record.series.services.iter().map(|(name, series)| {
+        let shares = [&series.utilization, &series.utilization_up, &series.wasted];
+        let highest = shares.into_iter().flatten().copied().fold(0.0, f64::max);
+        (
+            format!("a share in a window of {name}"),
+            highest,
+            Unit::Ratio,
+        )
     });
+    let impossible = metrics
+        .chain(exhausted)
+        .chain(windows)
+        .filter(|(_, value, unit)| {
+            let (least, most) = unit.bounds();
+            !(least - ROUNDING..=most + ROUNDING).contains(value)
+        });
     Vec::from_iter(impossible.map(|(name, value, _)| format!("{name} is {value}")))
+}
+
+/// Latencies above the ceiling at which their intervals end.
+fn impossible_latencies(model: &Model, record: &RunRecord) -> Vec<String> {
+    let too_long = model
+        .workloads
+        .iter()
+        .enumerate()
+        .filter_map(|(at, workload)| {
+            let (name, ceiling) = (&workload.name, study::internal::latency_ceiling(model, at));
+            let longest = record.workloads[name].mean("latency_ms.max")?;
+            (longest > ceiling + ROUNDING).then(|| format!("{name} took {longest} of {ceiling} ms"))
+        });
+    too_long.collect()
 }
 
 fn overfull_pools(record: &RunRecord) -> Vec<String> {

@@ -136,22 +136,22 @@ impl Slots {
             Some(totals) => totals.instances as f64 / 1e9,
             None => f64::from(self.callers) * seconds,
         };
-        let callers = wanted.max(totals.map_or(0.0, |totals| totals.up as f64 / 1e9));
-        // Callers that are stopping still hold some for a while.
-        per(taken as f64 / 1e9, self.each * callers).map(|share| share.min(1.0))
+        let running = totals.map_or(0, |totals| totals.up + totals.other_holders) as f64 / 1e9;
+        per(taken as f64 / 1e9, self.each * wanted.max(running))
     }
 
-    /// The same of the instances that were up.
+    /// The same of the instances that were up or held slots.
     pub(crate) fn share_of_up(
         self,
         taken: u128,
         seconds: f64,
         totals: impl Fn(usize) -> ServiceTotals,
     ) -> Option<f64> {
-        match self.owner {
-            Some(owner) => {
-                per(taken as f64, self.each * totals(owner).up as f64).map(|it| it.min(1.0))
-            }
+        match self.owner.map(&totals) {
+            Some(own) => per(
+                taken as f64,
+                self.each * (own.up + own.other_holders) as f64,
+            ),
             None => self.share(taken, seconds, totals),
         }
     }

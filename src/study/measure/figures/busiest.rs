@@ -1,6 +1,5 @@
 //! The busiest instance of a service, and the busiest partition of a queue: a mean over all of them hides a hot key.
 
-use super::service::can_overrun;
 use super::{ModelParts, Row, Table};
 use crate::measure::exhausted::NEARLY_ALL;
 use crate::measure::metrics::Better::{Less, Neither};
@@ -8,7 +7,7 @@ use crate::measure::metrics::Unit::{Count, Ratio};
 use crate::measure::observed::per;
 use crate::record::{Exhausted, Value};
 use clock::Instant;
-use cluster::internal::quota_times;
+use cluster::internal::quota_meters;
 use cluster::{Counters, PartitionLoad, ServiceCounters};
 use model::{Model, Sharing};
 use stats::Gauge;
@@ -60,7 +59,6 @@ pub(crate) struct BusiestRecorder {
 struct ServiceMarks {
     /// The workers of an instance, or the parts of its cores.
     capacity: f64,
-    can_overrun: bool,
     instances: Vec<InstanceMarks>,
 }
 
@@ -101,8 +99,8 @@ impl PartitionTotals {
 fn totals(service: &ServiceCounters, now: Instant) -> impl Iterator<Item = [u128; 2]> + Clone {
     (service.by_instance.iter().enumerate()).map(move |(number, load)| {
         let [busy, waiting] = [load.busy, load.waiting].map(|it| it.integral(now.as_nanos()));
-        let quota = quota_times(service).get(number);
-        [quota.map_or(busy, |it| it.serving), waiting]
+        let quota = quota_meters(service).get(number);
+        [quota.map_or(busy, |meter| meter.serving_time(now)), waiting]
     })
 }
 
@@ -124,7 +122,6 @@ impl BusiestRecorder {
         let services = services.map(|(s, (service, counted))| {
             let mut marks = ServiceMarks {
                 capacity: service.cores() * f64::from(service.core_parts()),
-                can_overrun: can_overrun(model, s),
                 instances: vec![InstanceMarks::default(); counted.by_instance.len()],
             };
             let initial = service.initial_instances() as usize;
@@ -213,14 +210,9 @@ impl BusiestRecorder {
                 });
             let (number, (_, busy, waiting, exhausted)) =
                 ranked.reduce(|best, next| if next.1 > best.1 { next } else { best })?;
-            let share = busy / service.capacity;
             let instance = Instance {
                 number,
-                utilization: if service.can_overrun {
-                    share.min(1.0)
-                } else {
-                    share
-                },
+                utilization: busy / service.capacity,
                 queue_length: waiting as f64 / time,
                 exhausted: f64::from(exhausted) / f64::from(self.windows.max(1)),
             };

@@ -10,8 +10,8 @@ use crate::measure::observed::per;
 use crate::record::Resource;
 use clock::Instant;
 use cluster::ServiceCounters;
-use cluster::internal::quota_times;
-use model::{Memory, Model, Scheduling, Strategy};
+use cluster::internal::{other_holders, quota_meters};
+use model::{Memory, Model, Scheduling};
 use stats::Gauge;
 
 counters! {
@@ -44,6 +44,8 @@ counters! {
         quota_used_up: u64,
         /// Instances that are up × nanoseconds.
         up: u128,
+        /// Instances that are not, and hold slots of their pools or bulkheads × nanoseconds.
+        other_holders: u128,
         /// The workers that pushes and versions add to these × nanoseconds, and those that they remove.
         more_workers: u128,
         fewer_workers: u128,
@@ -98,7 +100,7 @@ impl ServiceTotals {
             queue: until_now(&service.queue),
             busy: service.busy_time(now),
             serving: service.serving_time(now),
-            asked: match quota_times(service) {
+            asked: match quota_meters(service) {
                 [] => 0,
                 _ => until_now(&service.busy) / u128::from(service.core_parts.max(1)),
             },
@@ -110,6 +112,7 @@ impl ServiceTotals {
             more_workers: until_now(&service.more_workers),
             fewer_workers: until_now(&service.fewer_workers),
             up: until_now(&service.up),
+            other_holders: until_now(other_holders(service)),
             instances: until_now(&service.instances),
             scaled_up: service.scaled_up,
             scaled_down: service.scaled_down,
@@ -145,7 +148,7 @@ pub(crate) struct Extremes {
     pub(crate) most_memory: u64,
     /// Until the first work of a request began.
     pub(crate) wait: Option<Times>,
-    /// Busy workers of an instance that is up, in the busiest part of the time.
+    /// The utilization of the instances that are up, in the busiest part of the time.
     pub(crate) busiest: Option<f64>,
 }
 
@@ -158,7 +161,6 @@ pub(crate) struct ServiceSize {
     workers: WorkerCount,
     /// The memory of one instance.
     memory: Option<Memory>,
-    can_overrun: bool,
 }
 
 /// Workers or cores of a service.
@@ -182,18 +184,6 @@ pub(crate) fn usable_cores(model: &Model, s: usize) -> f64 {
         .fold(own.cores(), f64::max)
 }
 
-/// Whether a service can do more work than the capacity of its instances that are up, which is then fully used:
-/// - the quota of a whole period is there even if an instance is up, or measured, for only a part of it;
-/// - workers that a change removes finish their requests, and so do the instances that a blue-green switch leaves.
-pub(crate) fn can_overrun(model: &Model, s: usize) -> bool {
-    let service = &model.services[s];
-    service.quota.is_some()
-        || (model.revisions.iter())
-            .any(|it| it.service == s && it.settings.workers != service.workers)
-        || (model.deployments.iter())
-            .any(|it| it.service == s && it.strategy == Strategy::BlueGreen)
-}
-
 impl ServiceSize {
     pub(crate) fn of(model: &Model, s: usize) -> Self {
         let service = &model.services[s];
@@ -213,30 +203,17 @@ impl ServiceSize {
             ),
             workers: count(service.workers.into(), true),
             memory: service.memory,
-            can_overrun: can_overrun(model, s),
         }
     }
 
     /// The utilization of the instances that were up; `None` if none was.
     pub(crate) fn share_of_up(self, totals: &ServiceTotals) -> Option<f64> {
-        let there = totals.up as f64 * self.busy.each + self.busy.added(totals);
-        let share = per(totals.serving as f64, there)?;
-        Some(if self.can_overrun {
-            share.min(1.0)
-        } else {
-            share
-        })
+        per(totals.serving as f64, self.capacity_of_up(totals) as f64)
     }
 
-    /// The same totals, in which an instance with twice the model's workers counts as two that are up.
-    pub(crate) fn weighted(self, rows: &[ServiceTotals]) -> Vec<ServiceTotals> {
-        let up = |it: &ServiceTotals| {
-            it.up
-                .saturating_add_signed((self.busy.added(it) / self.busy.each) as i128)
-        };
-        rows.iter()
-            .map(|it| ServiceTotals { up: up(it), ..*it })
-            .collect()
+    /// Their workers or cores × nanoseconds. Work is counted in whole nanoseconds, so one that has begun counts here.
+    pub(crate) fn capacity_of_up(self, totals: &ServiceTotals) -> u128 {
+        (totals.up as f64 * self.busy.each + self.busy.added(totals)).ceil() as u128
     }
 }
 
@@ -247,9 +224,9 @@ impl WorkerCount {
         let wanted = self
             .instances
             .map_or(totals.instances as f64, |it| it * seconds * 1e9);
-        // Instances that are stopping still work, and those that are down would be as large as the others.
+        // Instances that are starting or stopping work, too, and those that are down would be as large as the others.
         let each = self.each + per(self.added(totals), up).unwrap_or(0.0);
-        per(time as f64, each * wanted.max(up)).map(|it| it.min(1.0))
+        per(time as f64, each * wanted.max(up + totals.starting as f64))
     }
 
     fn added(self, totals: &ServiceTotals) -> f64 {
@@ -281,10 +258,10 @@ pub(super) fn kind() -> ComponentKind {
     })
     .help(
         "Busy worker time ÷ (workers × time); with `processor_sharing` busy core time ÷ (cores × \
-         time), in which no period of a `quota` counts for more than 100 %. With `autoscale`, of the instances that the autoscaler wanted, or of those that were up if these were more",
+         time), where a burst counts at the rate of its `quota`. It is of the instances that the model or the autoscaler wanted, or of those that were up or ran start-up steps if these were more",
     );
     t.mean("utilization_peak", Ratio, Neither, |s| {
-        Some((s.extremes?.busiest? / s.capacity.busy.each).min(1.0))
+        s.extremes?.busiest
     })
     .help("Utilization of the instances that were up, in the busiest twenty-fourth of the run, such as the \
          peak hour of a day");
@@ -394,9 +371,8 @@ fn quota(t: &mut Table<Service>) {
     })
     .help("Periods in which an instance used up its quota");
     t.mean("quota.throttled_time", Ratio, Less, |s| {
-        // The instances that a blue-green switch leaves are not up, and still work.
-        let (throttled, running) = (s.totals.throttled, s.totals.up + s.totals.starting);
-        per(throttled as f64, running.max(throttled) as f64)
+        let running = s.totals.up + s.totals.starting;
+        per(s.totals.throttled as f64, running as f64)
     })
     .help("Share of the time in which an instance was throttled");
     let has_quota = |parts: &ModelParts<'_>, s: usize| parts.model.services[s].quota.is_some();
@@ -430,8 +406,13 @@ fn restarts(t: &mut Table<Service>) {
         .help("How often an instance was killed because it had run out of memory");
     t.mean("memory.peak", Ratio, Less, |s| {
         let memory = s.capacity.memory?;
-        let held = s.extremes?.most_memory as f64;
-        Some(((memory.base as f64 + held) / memory.limit as f64).min(1.0))
+        // An instance is killed when it has filled its memory, and asks for more.
+        let held = s.extremes?.most_memory;
+        let used = match s.totals.memory_kills {
+            0 => memory.base + held,
+            _ => memory.limit,
+        };
+        Some(used as f64 / memory.limit as f64)
     })
     .help("The most memory that one instance used, as a share of its limit");
     t.from(first).only("if requests take `memory`", |parts, s| {

@@ -60,7 +60,7 @@ pub(crate) struct Recorder<'a> {
     windowed: Windowed,
     /// Whether edges have windows: those of bulkheads are among them.
     has_edge_windows: bool,
-    /// By service, if the workers of any may change.
+    /// By service.
     sizes: Vec<ServiceSize>,
     progress: &'a dyn Watcher,
     /// By edge.
@@ -199,14 +199,8 @@ impl<'a> Recorder<'a> {
             it.queues = (0..model.queues.len()).map(recorder).collect();
             it.windows.queues = vec![Vec::new(); model.queues.len()];
         }
-        let grows = |s| model.service_options(s).worker_growth.is_some();
-        if !model.deployments.is_empty()
-            || model.config.is_some()
-            || (0..model.services.len()).any(grows)
-        {
-            it.sizes = (0..model.services.len())
-                .map(|s| ServiceSize::of(model, s))
-                .collect();
+        it.sizes = Vec::from_iter((0..model.services.len()).map(|s| ServiceSize::of(model, s)));
+        if !model.deployments.is_empty() || model.config.is_some() {
             it.deployments = vec![Deployment::default(); changes(model).len()];
         }
         it
@@ -461,10 +455,11 @@ impl<'a> Recorder<'a> {
                 },
                 wait: wait.flatten(),
                 most_memory: service.most_memory,
-                busiest: match self.sizes.get(s) {
-                    Some(size) => busiest(&size.weighted(&self.windows.services[s]), first),
-                    None => busiest(&self.windows.services[s], first),
-                },
+                busiest: self.sizes.get(s).and_then(|size| {
+                    busiest(&self.windows.services[s], first, |row| {
+                        size.capacity_of_up(row)
+                    })
+                }),
             };
             services.push((totals, extremes));
         }

@@ -128,6 +128,9 @@ impl Core {
             refused: counts[1],
         };
         self.reporter.pool(pool.number, fact);
+        if let Some(owner) = pool.instance {
+            self.instances[owner].slots_changed(&mut self.reporter, fact.running);
+        }
     }
 
     /// A task has waited for a connection as long as it may.
