@@ -85,7 +85,7 @@ fn the_interval_of_a_latency_ends_at_its_timeout() {
     assert!(shows_both_ends(&page, latency("p99")), "{page}");
 
     let (page, _) = stormglass(dir.path(), "sweep e.yaml --out sweep", 0);
-    let p99 = stored(&dir.path().join("sweep/cells.csv"))[0];
+    let p99 = stored(&dir.path().join("sweep/sweep.csv"))[0];
     assert!(
         p99[2] <= 500.0 && shows_both_ends(&page, p99),
         "{p99:?} in {page}"

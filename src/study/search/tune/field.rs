@@ -237,9 +237,14 @@ impl<'a> Field<'a> {
             Values { each, score }
         }));
         let (mut goals, mut losses) = (Vec::new(), Vec::new());
-        for (goal, own) in problem.goals.iter().zip(&values) {
+        for (at, (goal, own)) in problem.goals.iter().zip(&values).enumerate() {
             let estimate = Estimate::of(&own.each.iter().flatten().copied().collect(), goal.unit);
-            goals.push(estimate);
+            let ceilings = cases
+                .iter()
+                .map(|(outcome, of)| of[at].ceiling(&outcome.variant.sample()));
+            let ceiling = ceilings.sum::<f64>() / cases.len() as f64;
+            let high = estimate.high.map(|high| high.min(ceiling));
+            goals.push(Estimate { high, ..estimate });
             losses.push(own.score.total());
         }
         let margins = judged.iter().map(|it| it.only(Judged::is_shown).margin());

@@ -5,6 +5,7 @@ use super::{Goal, GoalDifference, Standing, refused};
 use crate::StudyError;
 use crate::measure::key::{Figure, Kind, MetricKey};
 use crate::measure::metrics::{Metric, Metrics, Unit, find_metric};
+use crate::measure::sample::Sample;
 use crate::record::Estimate;
 use crate::record::replication::ReplicationResult;
 use crate::search::price;
@@ -155,6 +156,15 @@ impl Formula {
 
     pub(super) fn is_exact(&self) -> bool {
         self.metrics.is_empty()
+    }
+
+    /// The highest value that is possible, such as the timeout for a latency.
+    pub(super) fn ceiling(&self, sample: &Sample<'_>) -> f64 {
+        let parts = self.metrics.iter().filter(|(_, factor)| *factor > 0.0);
+        parts
+            .map(|(at, factor)| factor * sample.range(*at).1)
+            .chain(self.constant)
+            .sum()
     }
 
     pub(super) fn value(&self, run: &ReplicationResult) -> Option<f64> {
