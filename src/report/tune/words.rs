@@ -98,6 +98,15 @@ pub(crate) fn details(record: &Tune) -> Vec<String> {
     lines.push(format!("the baseline {}", objectives(record, today)));
     if let Some(decision) = study::internal::decision_of(record) {
         let answer = if is_advised { best } else { today };
+        let mut decision = decision.clone();
+        // The line of the goal has its own interval for the gain over the baseline.
+        if let Some(lead) = decision
+            .lead
+            .as_mut()
+            .filter(|lead| lead.over == today.labels)
+        {
+            lead.difference = Default::default();
+        }
         lines.splice(
             ..0,
             reasons(&decision.map(|labels| {

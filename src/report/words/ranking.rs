@@ -37,11 +37,7 @@ fn lead(
         Criterion::TimeToRecover => "it recovers sooner",
         Criterion::TailLatency => "its p99 is lower",
     };
-    // A mean over several kinds of harm is no quantity that a reader could look up.
-    let Some(mean) = difference
-        .mean
-        .filter(|_| !matches!(criterion, Criterion::Recovery | Criterion::Harm))
-    else {
+    let Some(mean) = difference.mean else {
         return format!("It is ahead of {over} because {reason}.");
     };
     let amount = Amount::of(
@@ -50,7 +46,7 @@ fn lead(
         difference.half_width().filter(|half| *half > 0.0),
     );
     format!(
-        "It is ahead of {over} because {reason}, by {} on average.",
+        "It is ahead of {over} because {reason}, by {}.",
         amount.size()
     )
 }

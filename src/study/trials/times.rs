@@ -106,7 +106,7 @@ impl Times {
         self.duration.saturating_sub(self.warmup)
     }
 
-    pub(super) fn sets(self) -> [Set; 2] {
+    pub(crate) fn sets(self) -> [Set; 2] {
         Self::written(&self.warmup.to_string(), &self.duration.to_string())
     }
 

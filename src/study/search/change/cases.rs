@@ -5,6 +5,7 @@ use crate::search::catalogue::{
     DEPLOYMENTS, Entry, FAULTS, Kind, Level, Mirrors, PUSHES, Scope, Stage, Way, catalogue,
     dependencies, surging,
 };
+use crate::trials::times::Times;
 use model::internal::call_sites;
 use model::{Model, Part, Place, Scenario, ServiceId, Set};
 use std::collections::BTreeMap;
@@ -213,7 +214,7 @@ fn surge(model: &Model) -> Option<Entry> {
 fn written(new: &Version<'_>, scenarios: &[Scenario]) -> Vec<Case> {
     let (model, sources) = (&new.loaded.model, &new.loaded.sources);
     let faults = Set::new(FAULTS, sources.value(FAULTS).unwrap_or("[]".to_owned()));
-    let duration = Set::new("run.duration", model.run.duration.to_string());
+    let [duration, _] = Times::of(model).sets();
     let case = |name: String, own: &[Set]| {
         let own = Vec::from_iter(own.iter().filter(|set| set.path != "name").cloned());
         let of_old = [&[faults.clone(), duration.clone()], &own[..]].concat();

@@ -3,9 +3,12 @@
 use super::outline::Cell;
 use super::plan::SweepPlan;
 use crate::measure::observed::per;
+use crate::measure::wanted::Wanted;
+use crate::trials::bench::Bench;
+use crate::trials::conditions::Conditions;
+use crate::trials::effort::Effort;
 use crate::trials::progress::Progress;
 use crate::trials::run::Options;
-use crate::trials::variant::Variant;
 
 /// The number of cells that are tried, spread over the plan.
 const PILOTS: usize = 5;
@@ -36,8 +39,10 @@ pub fn forecast_by_clock(
     let speeds = Vec::from_iter(places.filter_map(|place| {
         let model = plan.model(cells[place]);
         let speed = progress.speed_of(PATIENCE_S, |progress| {
+            let mut bench = Bench::for_models(None, progress).measuring(Wanted::ALL);
+            bench.options = *options;
             // Only how far it comes matters.
-            let _ = Variant::new(&model, options, progress).and_then(|variant| variant.run(0));
+            let _ = bench.test_model(model, &Conditions::default(), Effort::ONCE);
         });
         speed.map(f64::recip)
     }));

@@ -16,7 +16,6 @@ pub use criterion::{Criterion, Goal};
 pub(crate) use score::Score;
 
 use crate::record::Estimate;
-use crate::trials::difference::Difference;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::cmp::Ordering;
@@ -53,8 +52,7 @@ pub struct Lead<Setting> {
     pub over: Setting,
     /// What decided.
     pub criterion: Criterion,
-    /// The paired difference, as a mean over workloads, queues and conditions. It is negative, also for a goal that is
-    /// maximized. Its values are null if it was not measured beyond noise.
+    /// By how much it is better, with the 95 % interval of the pairs. The values are null unless a single metric has decided.
     pub difference: Estimate,
 }
 
@@ -96,10 +94,7 @@ impl Ranks {
         let lead = deciding.map(|at| Lead {
             over: groups[1][0],
             criterion: best.scores[at].criterion.clone(),
-            difference: match best.scores[at].against(&all[groups[1][0]].scores[at]) {
-                Difference::Better(estimate) => estimate,
-                _ => Estimate::default(),
-            },
+            difference: best.scores[at].lead_over(&all[groups[1][0]].scores[at]),
         });
         Self {
             groups,

@@ -96,6 +96,14 @@ impl Score {
         Difference::is_better(&pairs, self.tolerance(other, &pairs), error)
     }
 
+    /// By how much it beats another. A mean of several terms is left out, because no table shows it.
+    pub(super) fn lead_over(&self, other: &Self) -> Estimate {
+        if self.terms.max(other.terms) > 1 || other.is_lacking() || !self.beats(other, ERROR) {
+            return Estimate::default();
+        }
+        Estimate::of(other.after(self).difference(), self.criterion.unit())
+    }
+
     /// How it does against another.
     pub(crate) fn against(&self, other: &Self) -> Difference {
         let pairs = self.after(other);

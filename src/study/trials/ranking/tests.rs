@@ -108,7 +108,7 @@ fn settings_are_as_good_only_if_their_pairs_show_it() {
         Ranks::of(&all.map(|lost| setting(Missed, &[], &[(LOST, lost)])));
     assert_eq!(groups, [vec![0, 1, 2], vec![3]]);
     assert_eq!((decision.equal, decision.undecided), (vec![1], vec![2]));
-    assert!((decision.lead.unwrap().difference.mean.unwrap() + 0.02).abs() < 1e-12);
+    assert!((decision.lead.unwrap().difference.mean.unwrap() - 0.02).abs() < 1e-12);
 }
 
 #[test]
