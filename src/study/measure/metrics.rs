@@ -193,11 +193,6 @@ impl Metric {
         matches!(self.row.figure, Some(Figure::Recovered))
     }
 
-    /// The key of its kind, and its name within its component: `("workloads", "latency.p99")`.
-    pub(crate) fn figure(&self) -> (&'static str, &'static str) {
-        (self.kind.table().key, &self.row.name)
-    }
-
     /// The distribution of which it is the mean.
     pub(crate) fn mean_of(&self) -> Option<Timed> {
         // Few have a statistic, and that is quicker to see than the basis.

@@ -24,7 +24,6 @@ use cluster::EndReason;
 use model::Model;
 use model::internal::has_faults;
 use std::borrow::Cow;
-use std::collections::BTreeMap;
 use std::sync::{Mutex, OnceLock, PoisonError};
 
 /// A model that is ready to run: its warm-up is known.
@@ -193,12 +192,6 @@ impl<'a> Variant<'a> {
                 .map_or(0.0, |share| own * share);
         }
         (issued > 0.0).then(|| sum / issued)
-    }
-
-    /// The same for many metrics.
-    pub(crate) fn means(&self) -> impl Fn(&str) -> Option<f64> {
-        let positions = BTreeMap::from_iter(self.metrics().iter().map(|it| &*it.name).zip(0..));
-        move |name: &str| summary(&self.runs, *positions.get(name)?).mean()
     }
 
     /// The first limit that has ended a replication early.
