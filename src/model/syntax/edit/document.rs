@@ -4,7 +4,7 @@
 //! written out there.
 
 use super::tree::{Value, WrittenValue as Node};
-use super::{is_same, with};
+use super::{ORDERED_MAP, is_same, with};
 use crate::syntax::assumption::KEYS;
 use crate::syntax::set::{Reshape, Set, holds_names, keys, policy_to_expand, preset_layers};
 use crate::syntax::{tree, yaml};
@@ -135,8 +135,9 @@ impl Document {
             };
         };
         let value = nested(missing, value);
-        // A section or a name comes last, a setting first.
-        if Rc::ptr_eq(node, &self.root) || holds_names(&known) {
+        // A section, a name or a layer comes last, a setting first.
+        if Rc::ptr_eq(node, &self.root) || holds_names(&known) || known.last() == Some(&ORDERED_MAP)
+        {
             self.clone().with_entry(node, key, &value)
         } else {
             self.clone().with_first_entry(node, key, &value)

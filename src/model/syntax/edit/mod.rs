@@ -12,6 +12,8 @@ pub use tree::WrittenValue;
 
 /// Up to so many sets are written and checked one by one, each of which reads the whole text.
 const FEW: usize = 16;
+/// The entries of this map are layers, which act in their order.
+const ORDERED_MAP: &str = "admission";
 
 /// The text of a model with these sets, which means what the text and the sets mean. What a changed place shares with
 /// others by an anchor or a merge is written out. `None` if a set is not valid, or cannot be written.
@@ -38,7 +40,7 @@ fn with(mut tree: Node, set: &Set) -> Option<Node> {
     Some(tree)
 }
 
-/// Whether two trees have the same values, in any order of keys.
+/// Whether two trees have the same values, in any order of keys where that means nothing.
 fn is_same(a: &Node, b: &Node) -> bool {
     match (&a.kind, &b.kind) {
         (NodeKind::Null, NodeKind::Null) => true,
@@ -49,8 +51,21 @@ fn is_same(a: &Node, b: &Node) -> bool {
         (NodeKind::Map(own), NodeKind::Map(other)) => {
             let mut entries = own.iter();
             own.len() == other.len()
-                && entries.all(|(key, a)| b.get(&key.text).is_some_and(|b| is_same(a, b)))
+                && entries.all(|(key, a)| {
+                    b.get(&key.text).is_some_and(|b| {
+                        is_same(a, b) && (&*key.text != ORDERED_MAP || has_same_order(a, b))
+                    })
+                })
         }
         _ => false,
+    }
+}
+
+fn has_same_order(a: &Node, b: &Node) -> bool {
+    match (&a.kind, &b.kind) {
+        (NodeKind::Map(a), NodeKind::Map(b)) => {
+            a.iter().zip(b.iter()).all(|(a, b)| a.0.text == b.0.text)
+        }
+        _ => true,
     }
 }

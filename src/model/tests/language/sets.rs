@@ -428,3 +428,18 @@ workloads: {w: {target: s.e, batch: {size: 1}}}";
     );
     assert!(with(&[Set::new("queues.q.prge_at", "null")]).is_none());
 }
+
+#[test]
+fn a_new_layer_of_admission_has_the_place_that_its_set_gives_it() {
+    let text = "services: {web: {admission: {concurrency_limit: {fixed: 8}}, endpoints: {get: [compute: 1ms]}}}
+workloads: {users: {target: web.get, arrivals: {poisson: {rate: 5/s}}}}";
+    let sets = [Set::new(
+        "services.web.admission.rate_limit",
+        "{token_bucket: {rate: 5/s, burst: 10}}",
+    )];
+    let model = |text: &str, sets: &[Set]| read(text, "m.yaml", &(), sets).unwrap().model;
+    assert_eq!(
+        model(&stormglass_model::edited(text, &sets).unwrap(), &[]),
+        model(text, &sets)
+    );
+}
