@@ -223,3 +223,22 @@ workloads: {u: {target: db.get, arrivals: {poisson: {rate: 30/s}}}}
         assert!(value.as_f64() <= growth["target"].as_f64(), "{load}");
     }
 }
+
+/// The core is full at 13.3 req/s. Four workers would carry 18.6 req/s, and two only 9.3.
+#[test]
+fn workers_that_wait_for_a_core_are_no_bottleneck() {
+    for (workers, resource) in [(4, "cores"), (2, "workers")] {
+        let model = format!("run: {{duration: 5m, warmup: 5s}}
+slo: {{latency: {{p90: 500ms}}}}
+services: {{web: {{cores: 1, workers: {workers}, endpoints: {{get: [{{compute: 75ms}}, {{wait: 140ms}}]}}}}}}
+workloads: {{users: {{target: web.get, arrivals: {{poisson: {{rate: 5/s}}}}}}}}");
+        let dir = folder(&[("m.yaml", &model)]);
+        let (json, _) = stormglass(
+            dir.path(),
+            "capacity m.yaml --points 0 --within 20% --format json",
+            0,
+        );
+        let found: Value = serde_json::from_str(&json).unwrap();
+        assert_eq!(found["cases"][0]["bottleneck"]["resource"], resource);
+    }
+}

@@ -123,7 +123,7 @@ fn of_service(service: &Service, variant: &Variant<'_>) -> Usage {
         && (busy >= QUEUEING && service.cores() < service.workers.into()
             || busy >= SATURATED
             || is_throttled
-            || busy >= held);
+            || busy >= held - waiting_for_cores(service, busy));
     let resource = if of_cores {
         Resource::Cores
     } else {
@@ -142,6 +142,14 @@ fn of_service(service: &Service, variant: &Variant<'_>) -> Usage {
 
         taken: if of_cores { busy } else { held },
     }
+}
+
+/// The share of a service's workers that only wait for its cores, so that more workers would not help. This is Sakasegawa's
+/// approximation of an M/M/c queue, without the lengths for which there are too few workers.
+fn waiting_for_cores(service: &Service, busy: f64) -> f64 {
+    let (workers, cores) = (f64::from(service.workers), service.cores());
+    let unlimited = libm::pow(busy, (2.0 * (cores + 1.0)).sqrt()) / (1.0 - busy);
+    unlimited * (1.0 - libm::pow(busy, (workers - cores).max(0.0))) / workers
 }
 
 /// The lowest rate limit that all requests of a service share, in a run that is measured for so many seconds.
