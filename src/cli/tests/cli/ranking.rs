@@ -43,6 +43,9 @@ fn a_breaker_does_not_win_by_skipping_the_call() {
     );
     assert_eq!(tuned["best"]["labels"], json!(["5s"]));
     assert_eq!(tuned["decision"]["lead"]["criterion"], "degraded");
+    let descended = answer(FRAUD, "", "tune m.yaml");
+    assert_eq!(descended["outcome"], "found");
+    assert_eq!(descended["decision"]["lead"]["criterion"], "degraded");
     let swept = ask(FRAUD, experiment, "sweep e.yaml --format markdown");
     assert!(
         swept.find("| 5s |").unwrap() < swept.find("| 60s |").unwrap(),

@@ -48,6 +48,8 @@ fn improve(
     limit: usize,
 ) -> Result<Point, StudyError> {
     let (mut current, mut idle) = (field.problem.today.clone(), 0);
+    // With two reasons for a step, the descent could go round in a circle.
+    let mut visited = vec![current.clone()];
     for &knob in knobs.iter().cycle() {
         if idle == knobs.len() || field.found.len() >= limit {
             break;
@@ -55,11 +57,15 @@ fn improve(
         let values = 0..field.problem.space.dimensions[knob].len;
         let mut others = Vec::from_iter(values.map(|at| with(&current, knob, at)));
         field.measure(&others, FIRST)?;
-        others
-            .retain(|other| field.found.contains_key(other) && helps(field, goal, other, &current));
+        others.retain(|other| {
+            field.found.contains_key(other)
+                && !visited.contains(other)
+                && helps(field, goal, other, &current)
+        });
         idle += 1;
         if let Some(next) = best(field, goal, others) {
             (current, idle) = (next, 1);
+            visited.push(current.clone());
             field.steps.push(current.clone());
             tell_best(field);
         }
@@ -89,12 +95,13 @@ fn best(field: &Field<'_>, goal: usize, points: Vec<Point>) -> Option<Point> {
     points.into_iter().min_by(|a, b| order(field, goal, a, b))
 }
 
-/// By how far the SLOs are missed, then by a goal.
+/// By how far the SLOs are missed, then by a goal, then by the requests that are not served in full.
 fn order(field: &Field<'_>, goal: usize, a: &Point, b: &Point) -> Ordering {
     let key = |point: &Point| {
         (
             field.judgement(point).shortfall(),
             field.found[point].losses[goal],
+            field.found[point].unserved,
         )
     };
     key(a).partial_cmp(&key(b)).unwrap_or(Ordering::Equal)
@@ -107,7 +114,10 @@ fn missed(judgement: &Judgement) -> usize {
 fn helps(field: &Field<'_>, goal: usize, new: &Point, old: &Point) -> bool {
     let [own, other] = [new, old].map(|point| field.judgement(point));
     match (own.holds(), other.holds()) {
-        (true, true) => field.gains(goal, new, old),
+        (true, true) => {
+            field.gains(goal, new, old)
+                || field.serves_more(new, old) && !field.gains(goal, old, new)
+        }
         (false, false) => {
             // Coming nearer to one SLO is no reason to give up another.
             let baseline = field.judgement(&field.problem.today);

@@ -5,12 +5,13 @@ use super::problem::Problem;
 use super::space::Point;
 use super::{GoalDifference, Tested};
 use crate::StudyError;
+use crate::measure::key::Figure;
 use crate::measure::objectives::{Judged, Judgement, Objective};
 use crate::measure::wanted::Wanted;
 use crate::record::Estimate;
 use crate::search::advice::settings;
 use crate::search::cure::trade_offs::{self, TradeOff};
-use crate::trials::baseline::Baseline;
+use crate::trials::baseline::{Baseline, TOLERANCE};
 use crate::trials::bench::Bench;
 use crate::trials::conditions::Conditions;
 use crate::trials::effort::Effort;
@@ -55,6 +56,8 @@ pub(super) struct Found {
     pub(super) tested: Tested,
     /// By goal; less is better.
     pub(super) losses: Vec<f64>,
+    /// The share of requests that are lost or degraded, summed over the cases.
+    pub(super) unserved: f64,
     values: Vec<Values>,
     all: Judgement,
     relaxed: Judgement,
@@ -262,9 +265,13 @@ impl<'a> Field<'a> {
             objectives: judged[worst].shown(),
             cut,
         };
+        let shares = cases.iter().flat_map(|(outcome, _)| {
+            [Figure::LostWork, Figure::Degraded].map(|figure| outcome.variant.share(figure))
+        });
         Found {
             tested,
             losses,
+            unserved: shares.flatten().sum(),
             values,
             all,
             relaxed,
@@ -339,6 +346,7 @@ impl<'a> Field<'a> {
             let mut goals = zip(&found.values, &self.found[other].values);
             goals.any(|(own, other)| zip(&own.each, &other.each).any(|(a, b)| a != b))
                 || found.all.shortfall() != self.found[other].all.shortfall()
+                || self.serves_more(own, other)
         })
     }
 
@@ -346,6 +354,11 @@ impl<'a> Field<'a> {
     pub(super) fn gains(&self, goal: usize, own: &Point, other: &Point) -> bool {
         let [own, other] = [own, other].map(|point| &self.found[point].values[goal]);
         own.gains(other)
+    }
+
+    /// Whether a setting loses or degrades clearly fewer requests than another, which the ranking counts after the goals.
+    pub(super) fn serves_more(&self, own: &Point, other: &Point) -> bool {
+        self.found[own].unserved + TOLERANCE < self.found[other].unserved
     }
 
     /// What a setting makes worse than today's, in the case in which that weighs most.
