@@ -26,8 +26,10 @@ pub(crate) struct Rules {
     /// The probability that a metric is called better or worse by chance. A search that checks its advice has too few
     /// runs for that, and would rather suspect a good change than advise a bad one.
     pub(crate) error: Option<f64>,
-    /// Multiplies the tolerances.
+    /// Multiplies the tolerances of shares and times.
     pub(crate) tolerance: f64,
+    /// Multiplies that of lasting harm.
+    pub(crate) harm_tolerance: f64,
     /// Without faults, users feel a regression all year.
     pub(crate) is_calm: bool,
 }
@@ -36,15 +38,19 @@ impl Rules {
     pub(crate) const AS_WRITTEN: Self = Self {
         error: None,
         tolerance: 1.0,
+        harm_tolerance: 1.0,
         is_calm: false,
     };
+    /// A fix may spend a little of the error budget on normal days, as any shorter timeout does.
     pub(crate) const WITHOUT_FAULTS: Self = Self {
         is_calm: true,
+        tolerance: 5.0,
         ..Self::AS_WRITTEN
     };
     /// Under a fault that a change is not meant for, a single short run must show the regression.
     pub(crate) const OTHER_FAULTS: Self = Self {
         tolerance: 5.0,
+        harm_tolerance: 5.0,
         ..Self::AS_WRITTEN
     };
 
@@ -204,7 +210,7 @@ impl<'a> Judge<'a> {
             SHARE_TOLERANCE.0
         };
         let tolerance = least.max(TIME_TOLERANCE.0 * pairs.first().mean()?);
-        let shift = self.shift(pairs, self.rules.tolerance * tolerance, 0.0);
+        let shift = self.shift(pairs, self.rules.harm_tolerance * tolerance, 0.0);
         shift.filter(|shift| shift.before + shift.after > 0.0)
     }
 

@@ -300,6 +300,7 @@ impl<'a> Study<'a> {
         let rules = Rules {
             error: Some(self.error),
             tolerance: self.plan.tolerance,
+            harm_tolerance: self.plan.tolerance,
             is_calm: tried.case.is_calm,
         };
         (tried.figures, tried.left_out) =
