@@ -137,7 +137,9 @@ impl Agreement {
     fn add_latency(&mut self, quantile: Quantile, service: &str, record: &RunRecord) {
         let (mut known, low, high) = (quantile.known, quantile.low, quantile.high);
         let mean = |metric: &str| record.metrics.get(metric).and_then(|metric| metric.mean);
-        let simulated = mean(&known.metric).unwrap_or_default();
+        let Some(simulated) = mean(&known.metric) else {
+            return self.figures.extend(known.beside(record));
+        };
         let is_above = simulated > known.expected;
         known.spread = if is_above {
             high.map_or(0.0, |high| high - known.expected)

@@ -175,7 +175,7 @@ fn a_latency_is_no_better_if_fewer_requests_succeed() {
 fn metrics_have_the_words_that_people_use() {
     assert_eq!(metric("w.latency.p99_9", false), "p99.9");
     assert_eq!(metric("w.latency.mean", true), "mean latency of w");
-    assert_eq!(metric("my.shop.latency.p50", true), "p50 of my.shop");
+    assert_eq!(metric("my-shop.latency.p50", true), "p50 of my-shop");
     assert_eq!(metric("w.failed.timeout", false), "failures by timeout");
     assert_eq!(metric("w.degraded", true), "degraded responses of w");
     assert_eq!(metric("calls.a->b.c.failed", true), "calls.a->b.c.failed");

@@ -79,7 +79,7 @@ impl Sweep<'_> {
             Verdict::Met => (
                 Tone::Good,
                 format!(
-                    "take {name}: it meets {goal} ({met} of {} settings clearly do)",
+                    "take {name}: it meets {goal} ({met} of {} settings)",
                     all.len()
                 ),
             ),

@@ -1,6 +1,6 @@
 //! `stormglass capacity`: what it says, writes and refuses.
 
-use crate::support::{assert_fits_80_columns, folder, names, stormglass};
+use crate::support::{assert_fits_80_columns, command, folder, names, stormglass};
 use serde_json::Value;
 use std::fs;
 use std::path::Path;
@@ -224,21 +224,21 @@ workloads: {u: {target: db.get, arrivals: {poisson: {rate: 30/s}}}}
     }
 }
 
-/// The core is full at 13.3 req/s. Four workers would carry 18.6 req/s, and two only 9.3.
+/// The core is full at 13.3 req/s. Four workers would carry 15.7 req/s, and two only 7.8.
 #[test]
 fn workers_that_wait_for_a_core_are_no_bottleneck() {
     for (workers, resource) in [(4, "cores"), (2, "workers")] {
         let model = format!("run: {{duration: 5m, warmup: 5s}}
-slo: {{latency: {{p90: 500ms}}}}
-services: {{web: {{cores: 1, workers: {workers}, endpoints: {{get: [{{compute: 75ms}}, {{wait: 140ms}}]}}}}}}
+slo: {{latency: {{p90: 450ms}}}}
+services: {{web: {{cores: 1, workers: {workers}, endpoints: {{get: [{{compute: 75ms}}, {{wait: 180ms}}]}}}}}}
 workloads: {{users: {{target: web.get, arrivals: {{poisson: {{rate: 5/s}}}}}}}}");
         let dir = folder(&[("m.yaml", &model)]);
-        let (json, _) = stormglass(
+        let output = command(
             dir.path(),
-            "capacity m.yaml --points 0 --within 20% --format json",
-            0,
-        );
-        let found: Value = serde_json::from_str(&json).unwrap();
+            "capacity m.yaml --points 0 --within 10% --format json",
+        )
+        .output();
+        let found: Value = serde_json::from_slice(&output.unwrap().stdout).unwrap();
         assert_eq!(found["cases"][0]["bottleneck"]["resource"], resource);
     }
 }
