@@ -146,6 +146,9 @@ fn remarks(record: &Tune, best: &Tested) -> impl Iterator<Item = String> {
 fn gain(record: &Tune, best: &Tested, at: usize) -> String {
     let unit = record.goals[at].unit;
     let (old, new) = (record.today.goals[at].mean, best.goals[at].mean);
+    if let Some(same) = new.filter(|_| new == old) {
+        return format!("{}, as in the baseline", figure(same, unit, None));
+    }
     let mut text = figure(new.unwrap_or(f64::NAN), unit, old);
     text.extend(old.map(|it| format!(" (baseline {})", figure(it, unit, new))));
     text.extend(record.differences.get(at).and_then(|difference| {

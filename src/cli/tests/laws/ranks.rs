@@ -26,19 +26,22 @@ pub(crate) fn rankings_agree(subject: &Subject, findings: &mut Findings) {
     }
     let sets =
         SETTINGS.map(|values| [0, 1, 2].map(|axis| format!("{}={}", PATHS[axis], values[axis])));
-    let baseline = format!("--set {}", sets[0].join(" --set "));
-    let others = [1, 2]
-        .map(|at| format!("--with '{at}: {}'", sets[at].join("; ")))
-        .join(" ");
-    let compared = |options: &str| {
+    let [first, second, third] =
+        [0, 1, 2].map(|at| format!("--with '{at}: {}'", sets[at].join("; ")));
+    let compared = |options: String| {
         let all = subject.json(&format!(
-            "stormglass compare m.yaml {baseline} {others} --replications {REPLICATIONS} {options}"
+            "stormglass compare m.yaml {options} {second} {third} --replications {REPLICATIONS}"
         ));
-        ["m", "1", "2"].map(|name| {
-            let own = list(&all["ranking"]["settings"])
+        let rank = |name| {
+            list(&all["ranking"]["settings"])
                 .iter()
-                .find(|setting| setting["name"] == name);
-            own.expect("compare ranks each setting")["rank"].as_u64()
+                .find(|setting| setting["name"] == name)?["rank"]
+                .as_u64()
+        };
+        ["0", "1", "2", "m"].map(|name| {
+            rank(name)
+                .or(rank("m"))
+                .expect("compare ranks each setting")
         })
     };
     let axes = [0, 1, 2].map(|axis| {
@@ -69,34 +72,37 @@ pub(crate) fn rankings_agree(subject: &Subject, findings: &mut Findings) {
             .lines()
             .filter_map(|row| position(row.split('|').nth(1)?)),
     );
-    let ranks = compared("");
+    let ranks = compared(format!("--set {}", sets[0].join(" --set ")));
     findings.forbid(
         swept.len() != SETTINGS.len() || !swept.is_sorted_by_key(|at| ranks[*at]),
         format!("compare gives the ranks {ranks:?}, but sweep has the order {swept:?}"),
     );
 
     let tune = subject.json(&format!(
-        "stormglass tune e.yaml {baseline} --minimize {GOAL} --max-replications {REPLICATIONS}"
+        "stormglass tune e.yaml --minimize {GOAL} --max-replications {REPLICATIONS}"
     ));
     let tried =
         |tested: &Value| position(string(&tested["labels"][0])).expect("one of the settings");
     // A goal counts only if a setting meets the SLOs. Default limits and longer runs may rule out one that `compare` accepts.
-    let best = &tune["best"];
-    let ranks = if best["holds"] == true {
-        compared(&format!("--metric {GOAL}"))
+    let is_changed = tune["command"].is_string() || tune["nearest"]["command"].is_string();
+    let (answer, at) = if is_changed {
+        (&tune["best"], tried(&tune["best"]))
     } else {
-        ranks
+        (&tune["today"], SETTINGS.len())
     };
-    let eligible = list(&tune["tried"])
+    let ranks = compared(if answer["holds"] == true {
+        format!("{first} --metric {GOAL}")
+    } else {
+        first
+    });
+    let others = list(&tune["tried"])
         .iter()
-        .filter(|other| other["holds"] == best["holds"]);
-    let better = eligible
-        .map(tried)
-        .find(|other| ranks[*other] < ranks[tried(best)]);
-    findings.refute(
-        &format!("tune takes setting {}", tried(best)),
-        better.map(|_| format!("compare gives the ranks {ranks:?}")),
-    );
+        .map(|other| (other, tried(other)));
+    let mut all = others.chain([(&tune["today"], SETTINGS.len())]);
+    findings.forbid(
+    all.any(|(other, its)| other["holds"] == answer["holds"] && ranks[its] < ranks[at]),
+    format!("tune takes setting {at}, but compare gives the ranks {ranks:?}; the last is the baseline"),
+);
 }
 
 /// Law 8: a change without any effect is reported as a difference in at most 5 % of the cases.
