@@ -21,7 +21,7 @@ use serde::{Deserialize, Serialize};
 use std::cmp::Ordering;
 
 /// The probability that one criterion divides two equal settings. The eight that are measured, with one goal, share 5 %.
-/// It does not depend on the number of settings, so that the same two are ranked alike among any others.
+/// It does not depend on the number of settings, so that the same two get the same test among any others.
 const ERROR: f64 = 0.05 / 8.0;
 /// A setting cannot win by a later criterion while it seems to lose an earlier one with this p-value. With few
 /// replications, a steady p99 would otherwise outweigh a large but noisy loss.
