@@ -179,7 +179,7 @@ pub struct ServiceCounters {
     pub failed_starts: u64,
     /// With a memory limit: the most requests that one instance has held in the measured time.
     pub most_held: u32,
-    /// The same for the bytes that it has used beyond its base, without those that it asked for in vain.
+    /// With a memory limit: the peak bytes of one instance above its base. A failed allocation does not count.
     pub most_memory: u64,
     /// How often an instance ran out of memory.
     pub memory_kills: u64,

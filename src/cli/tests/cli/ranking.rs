@@ -53,7 +53,8 @@ fn a_breaker_does_not_win_by_skipping_the_call() {
     );
 }
 
-/// After the pause, the baseline works off requests that nobody waits for. Both settings miss an SLO, the baseline narrowly.
+/// After the pause, the baseline still serves requests that have timed out, and narrowly misses its availability SLO.
+/// The other setting drops them, but its retries make it miss the latency SLO.
 #[test]
 fn the_ranking_has_the_verdicts_of_the_table() {
     let model = "run: {duration: 100s, warmup: 10s}

@@ -107,7 +107,7 @@ pub(crate) fn rankings_agree(subject: &Subject, findings: &mut Findings) {
 
 /// Law 8: a change without any effect is reported as a difference in at most 5 % of the cases.
 ///
-/// An endpoint that nobody calls does nothing, but gives all later steps other random numbers.
+/// The change adds an unused endpoint. That shifts the random streams of all later steps, so the runs differ only by chance.
 pub(crate) fn chance_is_no_difference(subject: &Subject, findings: &mut Findings) {
     if subject.facts.is_none() {
         return;
