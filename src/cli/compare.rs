@@ -16,7 +16,7 @@ use study::compare::{Correction, Precision};
 Examples:
   stormglass compare shop.yaml shop-with-hedges.yaml
   stormglass compare old.yaml new.yaml --under-faults --format markdown
-  stormglass compare shop.yaml --with policies.pay.retry.attempts=1
+  stormglass compare shop.yaml --with policies.pay.retry.attempts=1 --scenario all
   stormglass compare shop.yaml --with 'none: policies.pay.retry.attempts=1' \\
       --with 'many: policies.pay.retry.attempts=5; policies.pay.timeout=1s'")]
 pub(crate) struct CompareArgs {
@@ -28,6 +28,14 @@ pub(crate) struct CompareArgs {
     #[arg(long = "with", value_name = "[NAME:] PATH=VALUE")]
     with: Vec<Written<Variant>>,
 
+    /// Compare in this scenario of the model; repeat it, or give `all`, for a table of settings by scenarios. Without `--with`,
+    /// the scenarios that change neither faults nor load are the settings.
+    #[arg(
+        long = "scenario",
+        value_name = "NAME",
+        conflicts_with = "under_faults"
+    )]
+    scenarios: Vec<String>,
     /// Check one change for regressions: without faults, at twice the load, in the model's scenarios, and while single
     /// services fail. Exits with code 3 if it is worse in any of them.
     #[arg(long, conflicts_with_all = ["replications", "metrics", "correction"])]
@@ -119,6 +127,7 @@ pub(crate) fn compare(args: &CompareArgs) -> Result<Exit, Exit> {
     request.as_assumed = args.assumptions.as_assumed;
     let mut rank = api::RankRequest::default();
     (rank.compare, rank.verbose) = (request, args.verbose);
+    rank.scenario.clone_from(&args.scenarios);
     Ok(Exit::after(&answer(args, rank)?))
 }
 

@@ -11,6 +11,7 @@ use std::time::Duration;
 /// Those of this command line, which all its projects share.
 static PLUGINS: OnceLock<Vec<Arc<Plugin>>> = OnceLock::new();
 
+const DEFAULT_TIMEOUT: Duration = Duration::from_secs(10);
 const MAX_TIMEOUT: Duration = Duration::from_hours(24);
 
 /// The programs that decide for `custom` layers.
@@ -52,6 +53,7 @@ impl Plugins {
             let thread_number = || rayon::current_thread_index().unwrap_or(0);
             Plugin::new(name, command, self.plugin_timeout, thread_number)
         };
+        study::internal::keep_in_commands(&self.words());
         let plugins = PLUGINS.get_or_init(|| self.commands.iter().map(new).collect());
         project.with_registry(|known| {
             plugins
@@ -74,7 +76,9 @@ impl Plugins {
             "--plugin-timeout={}ms",
             self.plugin_timeout.as_millis().max(1)
         );
-        flags.chain([timeout]).collect()
+        flags
+            .chain((self.plugin_timeout != DEFAULT_TIMEOUT).then_some(timeout))
+            .collect()
     }
 }
 
@@ -82,12 +86,15 @@ fn all() -> &'static [Arc<Plugin>] {
     PLUGINS.get().map_or(&[], Vec::as_slice)
 }
 
-/// The names and versions, as an addition to the hash of the build: results depend on both.
-pub(crate) fn versions() -> String {
-    let version = |plugin: &Arc<Plugin>| format!(" + {} {}", plugin.name(), plugin.version());
-    let mut versions = Vec::from_iter(all().iter().map(version));
+/// The name and the version of each, sorted.
+pub(crate) fn versions() -> Vec<String> {
+    let mut versions = Vec::from_iter(
+        all()
+            .iter()
+            .map(|plugin| format!("{} {}", plugin.name(), plugin.version())),
+    );
     versions.sort();
-    versions.concat()
+    versions
 }
 
 pub(crate) fn stop() {

@@ -15,7 +15,9 @@ pub(crate) fn program() -> Program {
         Some(host) => host.program.clone(),
         None => program_in(&std::env::current_exe().unwrap_or_default()),
     };
-    program.hash += &crate::plugins::versions();
+    for version in crate::plugins::versions() {
+        program.hash += &format!(" + {version}");
+    }
     program
 }
 

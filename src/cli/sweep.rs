@@ -99,6 +99,7 @@ pub(crate) fn sweep(mut args: SweepArgs) -> Result<Exit, Exit> {
     }
     let out_dir = open::<SweepResult>(&destination, out)?;
     let store = CellStore::new(out_dir.folder());
+    note_reuse(&planned, &store, args.format);
     let answer = run_cells(&args, |progress| {
         if let Some(dask) = dask {
             let batches = planned.batches(&project, Arc::new(store.clone()))?;
@@ -113,6 +114,30 @@ pub(crate) fn sweep(mut args: SweepArgs) -> Result<Exit, Exit> {
     } else {
         exit
     })
+}
+
+/// Says how many cells will not be run again, because an edited plugin with its old version would go unnoticed.
+fn note_reuse(planned: &PlannedSweep, store: &CellStore, format: Format) {
+    let cells = &planned.outline().cells;
+    let reused = cells
+        .iter()
+        .filter(|cell| store.get(&cell.key).is_some())
+        .count();
+    let plugins = match &*crate::plugins::versions().join(", ") {
+        "" => String::new(),
+        versions => {
+            format!(" ({versions}).\nIf you have edited a plugin since, change its version")
+        }
+    };
+    let note = format!(
+        "{reused} of {} cells are reused from an earlier sweep{plugins}.\n\n",
+        cells.len()
+    );
+    match (reused, format) {
+        (0, _) => {}
+        (_, Format::Text) => terminal::print(&note),
+        _ => terminal::eprint(&note),
+    }
 }
 
 fn plan(args: &SweepArgs, project: &Project) -> Result<PlannedSweep, Exit> {

@@ -62,7 +62,7 @@ pub mod internal {
     pub use crate::census::{Census, CensusExtremes};
     pub use crate::core::{ProfilePlan, ProfileSums, Subject};
     pub use crate::quota_meter::QuotaMeter;
-    pub use crate::transactions::UnfinishedTransaction;
+    pub use crate::transactions::{OverdueTransactions, UnfinishedTransaction};
     use crate::{ChainId, Chains, Counters, Link, ServiceCounters, World};
     use clock::{Duration, Instant};
     use std::collections::BTreeMap;
@@ -116,6 +116,11 @@ pub mod internal {
     /// How long the failed requests of a workload took, in the measured time.
     pub fn failure_times(counters: &Counters, workload: usize) -> &stats::Histogram {
         &counters.failure_times[workload]
+    }
+
+    /// By step: the transactions that were left in doubt or half done in a run that has ended at this time.
+    pub fn overdue_transactions(world: &World, end: clock::Instant) -> Vec<OverdueTransactions> {
+        world.transactions.overdue(world.counters.from, end)
     }
 
     /// The transactions that are not over.

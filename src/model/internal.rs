@@ -3,7 +3,9 @@
 use crate::types::{Model, PolicyId, ServiceId, StepOptions, TransactionKeys};
 use clock::Duration;
 use policy::Outcome;
+use policy::config::ExtendedPolicy;
 
+pub use crate::language::experiment::design::{StatedDesign, stated_design};
 pub use crate::language::policies::effective::{effective_layers, layers_in};
 pub use crate::language::policies::element::CANCELS;
 pub use crate::language::schema::definitions;
@@ -20,7 +22,7 @@ pub use crate::types::calls::{
     CallKind, CallSite, Caller, call_sites, calls_behind, participant_calls, written_calls,
 };
 pub use crate::types::holding::with_wider_holds;
-pub use crate::types::mean_time::mean_time_ns;
+pub use crate::types::mean_time::{far_above, mean_time_ns};
 pub use crate::types::queue_settings::{
     Acks, BatchingProducer, Fetching, Partitioner, PollLoop, QueueSettings, Replicas,
     queue_settings,
@@ -136,4 +138,11 @@ pub fn stays_on_node(model: &Model, service: ServiceId) -> bool {
 /// The text from which a model was read, with its sets. It lacks what a program has changed in the model since.
 pub fn sources(model: &Model) -> Option<&crate::Sources> {
     model.options.origin.0.as_deref()
+}
+
+/// Whether the `fallback` of a policy makes a call whose response is not degraded.
+pub fn has_failover(model: &Model, policy: &ExtendedPolicy) -> bool {
+    model
+        .fallback_call(policy)
+        .is_some_and(|call| !call.is_degraded)
 }

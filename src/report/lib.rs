@@ -92,6 +92,7 @@ pub fn html(found: &SavedResult, about: &About) -> String {
 pub mod internal {
     pub use crate::capacity::designs::{designs_document, designs_file};
     pub use crate::compare::ranking::{ranking_document, ranking_files};
+    pub use crate::compare::scenarios::{scenarios_document, scenarios_files};
     pub use crate::explain::diagnosis::diagnosis_document;
     pub use crate::weakest::verbose_weakest_document;
 
@@ -148,7 +149,7 @@ pub mod internal {
         document.page(style)
     }
 
-    /// The chart of the first tail of a diagnosis, if that belongs to an incident.
+    /// The chart of the first tail of a diagnosis, if that misses an SLO or belongs to the first incident.
     ///
     /// # Errors
     /// Only by a bug.
@@ -156,7 +157,13 @@ pub mod internal {
         diagnosis: &study::internal::Diagnosis,
         model: &str,
     ) -> Result<Vec<File>, Error> {
-        let mut slow = (diagnosis.incidents.iter())
+        let main = diagnosis
+            .incidents
+            .iter()
+            .enumerate()
+            .filter(|(at, incident)| *at == 0 || incident.misses_slo);
+        let mut slow = main
+            .map(|(_, incident)| incident)
             .filter(|incident| incident.symptom == study::internal::Symptom::Slow);
         let Some(tail) = slow.find_map(|incident| {
             diagnosis

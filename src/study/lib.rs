@@ -71,9 +71,13 @@ pub mod internal {
     pub use crate::search::capacity::question::CapacityQuestion;
     pub use crate::search::compare::{
         ranking::{RankedSetting, Ranking},
+        scenarios::{PlannedRow, ScenarioTable, TableColumn, TableRow, changes_conditions},
         timeline::SettingTimeline,
     };
     pub use crate::search::cure::internal::*;
+    pub use crate::search::shell::{command_line, keep_in_commands, kept_flags};
+    pub use crate::search::sweep::design::SweepDesign;
+    pub use crate::search::sweep::differences::{CellDifference, baselines};
     pub use crate::search::sweep::engine::check_metrics;
     pub use crate::search::sweep::ranking::SweepRanking;
     pub use crate::search::tune::policies::tune_policies;

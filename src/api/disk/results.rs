@@ -8,6 +8,7 @@ use serde::Serialize;
 use std::path::{Path, PathBuf};
 use study::explain::Explanation;
 use study::folder::{SavedResult, read, read_record, read_result, results};
+use study::internal::SweepDesign;
 use study::sweep::{Cell, CellStore, Outline};
 use study::{Contents, OutDir, PlannedOutput, ResultKind, WrittenFiles};
 
@@ -131,9 +132,9 @@ impl Saved for SweepResult {
     const KIND: ResultKind = ResultKind::Sweep;
 
     fn records(&self) -> Vec<(&'static str, Contents<'_>)> {
-        let (name, outline) = study::folder::sweep_file(self.outline());
+        let outline = SweepDesign::of(self.record()).beside(self.outline());
         vec![
-            (name, outline.into()),
+            (Self::KIND.file(), outline.into()),
             ("manifest.json", self.manifest().into()),
         ]
     }
@@ -235,7 +236,13 @@ pub fn merge(
 ) -> Result<(Answer<SweepResult>, Destination), study::sweep::MergeError> {
     let (outline, results) = study::sweep::merge(folders)?;
     let destination = Destination::of_sweep(&outline);
-    Ok((SweepResult::answer(outline, results), destination))
+    let design = folders
+        .iter()
+        .find_map(|folder| SweepDesign::of_first_shard(&CellStore::new(folder)));
+    Ok((
+        SweepResult::answer(outline, design.unwrap_or_default(), results),
+        destination,
+    ))
 }
 
 impl SweepResult {
@@ -272,7 +279,7 @@ impl PlannedSweep {
         let is_wanted = |cell: &Cell| Outline::shard_of(cell.index, of) == shard;
         let answer = self.run(is_wanted, &store, progress)?;
         if !answer.stopped && answer.violations == 0 {
-            store.put_shard(shard, of, self.outline())?;
+            self.design.put_shard(&store, shard, of, self.outline())?;
         }
         Ok(answer)
     }

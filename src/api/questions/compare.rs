@@ -7,6 +7,7 @@ use crate::values::values;
 use crate::{Answer, Destination, Error, ErrorKind, Job, Project, Question};
 use crate::{Set, Variant, Written, limits};
 use itertools::{Itertools, chain};
+use model::{Loaded, Model};
 use std::path::{Path, PathBuf};
 use study::assumptions::{Assumed, of_comparison};
 use study::compare::{ComparePlan, Comparison, Correction, Precision, Setting};
@@ -61,7 +62,7 @@ impl Question for CompareRequest {
     fn prepare(self, project: &Project) -> Result<Job<Comparison>, Error> {
         let request = RankRequest {
             compare: self,
-            verbose: false,
+            ..RankRequest::default()
         };
         Ok(request.prepare(project)?.map(|ranked| ranked.comparison))
     }
@@ -75,23 +76,40 @@ impl CompareRequest {
         sets: &[Set],
         variants: Vec<Variant>,
     ) -> Result<Job<RankedComparison>, Error> {
+        let wanted = wanted(&inputs, sets, variants, &self.settings);
+        self.job_of(inputs, wanted, None)
+    }
+
+    /// The plan, and whether replications may be added to it.
+    pub(super) fn plan(&self, first: &Model) -> Result<(ComparePlan, bool), Error> {
         let enough = limits::REPLICATIONS_FOR_INTERVAL;
         limits::check("replications", self.replications, enough.clone())?;
         limits::check("max_replications", self.max_replications, enough)?;
-        let wanted = wanted(&inputs, sets, variants, &self.settings);
-        let loaded = Error::collect(wanted.iter().map(|one| inputs[one.input].model(&one.sets)))?;
-        check_names(&wanted)?;
-        let of_model = Some(loaded[0].model.run.replications).filter(|n| *n > 1);
-        let replications = self.replications.or(of_model).unwrap_or(REPLICATIONS);
-        let may_add = self.replications.or(of_model).is_none() && self.precision.is_none();
+        let stated = self
+            .replications
+            .or(Some(first.run.replications).filter(|count| *count > 1));
+        let replications = stated.unwrap_or(REPLICATIONS);
         let plan = ComparePlan {
             seed: self.seed,
             replications,
             precision: self.precision.as_deref().cloned(),
             most: self.max_replications.max(replications),
-            metrics: self.metrics,
+            metrics: self.metrics.clone(),
             correction: self.correction,
         };
+        Ok((plan, stated.is_none() && self.precision.is_none()))
+    }
+
+    /// Compares these settings, whose changes include those of the `scenario`.
+    pub(super) fn job_of(
+        self,
+        inputs: Vec<Input>,
+        wanted: Vec<Wanted>,
+        scenario: Option<String>,
+    ) -> Result<Job<RankedComparison>, Error> {
+        let loaded = Error::collect(wanted.iter().map(|one| inputs[one.input].model(&one.sets)))?;
+        let (plan, may_add) = self.plan(&loaded[0].model)?;
+        check_names(&wanted)?;
         let (destination, doubts) = (destination(&inputs, &wanted), model::doubts(&loaded));
         let warnings = inputs.iter().flat_map(Input::warnings).collect();
         let time = self.time.as_deref().copied();
@@ -100,12 +118,7 @@ impl CompareRequest {
             for (one, loaded) in wanted.into_iter().zip(loaded) {
                 let input = &inputs[one.input];
                 assumed.push(Assumed::new(&input.template, &one.sets, &loaded));
-                settings.push(Setting {
-                    name: one.name,
-                    file: input.file.display().to_string(),
-                    sets: one.sets.iter().map(Set::to_string).collect(),
-                    model: loaded.model,
-                });
+                settings.push(one.setting(&inputs, &loaded));
             }
             let (mut record, ranking) =
                 Ranking::with_comparison(&settings, &plan, may_add, progress)?;
@@ -119,7 +132,11 @@ impl CompareRequest {
                 is_precise,
                 RankedComparison {
                     comparison: record,
-                    ranking,
+                    ranking: Ranking {
+                        scenario,
+                        ..ranking
+                    },
+                    by_scenario: None,
                     verbose: false,
                 },
             ))
@@ -144,6 +161,17 @@ pub(super) struct Wanted {
     /// The position of its file.
     pub(super) input: usize,
     pub(super) sets: Vec<Set>,
+}
+
+impl Wanted {
+    pub(super) fn setting(&self, inputs: &[Input], loaded: &Loaded) -> Setting {
+        Setting {
+            name: self.name.clone(),
+            file: inputs[self.input].file.display().to_string(),
+            sets: self.sets.iter().map(Set::to_string).collect(),
+            model: loaded.model.clone(),
+        }
+    }
 }
 
 /// The first file, the other files, the variants of the first, and `own`, whose files are the last.

@@ -31,12 +31,18 @@ impl Question for CuresRequest {
         let input = project.input()?;
         check_size(&input.model(&project.sets)?.model)?;
         let job = ExplainRequest::default().prepare(project)?;
+        let asked = project.sets.clone();
         Ok(Job::unsaved(input.warnings(), move |progress| {
             let explanation = job.answer(progress)?.result;
             let search = explanation.search.clone().unwrap_or_default();
             let apply = |cure: &Cure| {
                 let text = input.template.text();
-                Some(unfolded(text, &model::edited(text, cure.advice.sets())?))
+                // What was only set for the question, such as the faults of a scenario, stays out of the text.
+                let own = cure.advice.sets().iter().filter(|set| !asked.contains(set));
+                Some(unfolded(
+                    text,
+                    &model::edited(text, &Vec::from_iter(own.cloned()))?,
+                ))
             };
             let offers = Offers::new(&explanation.cures, &search, &apply);
             Ok(Answer::new(

@@ -18,6 +18,7 @@ mod proof;
 mod rank;
 mod review;
 mod run;
+mod scenario_table;
 mod scenarios;
 mod size;
 mod stability;

@@ -26,13 +26,9 @@ impl Question for ScenariosRequest {
             return Err(Error::input(why).of_key("run"));
         }
         let (input, sets) = (project.input()?, run.sets(project));
-        let variant = |mut scenario: Scenario| {
-            // The last change is the name of the model; a comparison has names of its own.
-            scenario.sets.pop();
-            Variant {
-                name: Some(scenario.name),
-                sets: [scenario.sets, sets.clone()].concat(),
-            }
+        let variant = |scenario: Scenario| Variant {
+            sets: [changes(&scenario), &sets].concat(),
+            name: Some(scenario.name),
         };
         let variants = Vec::from_iter(all(&input, &sets, "all")?.into_iter().map(variant));
         let compare = CompareRequest {
@@ -49,9 +45,17 @@ impl Question for ScenariosRequest {
 
 /// The changes of the scenario of this name, then `sets`, which win over them.
 pub(super) fn sets_of(name: &str, input: &Input, sets: &[Set]) -> Result<Vec<Set>, Error> {
-    let scenarios = all(input, sets, name)?;
+    Ok([&find(&all(input, sets, name)?, name)?.sets, sets].concat())
+}
+
+/// The changes of a scenario without the last, which is the name of the model: a comparison has names of its own.
+pub(super) fn changes(scenario: &Scenario) -> &[Set] {
+    &scenario.sets[..scenario.sets.len() - 1]
+}
+
+pub(super) fn find<'a>(scenarios: &'a [Scenario], name: &str) -> Result<&'a Scenario, Error> {
     if let Some(scenario) = scenarios.iter().find(|scenario| scenario.name == name) {
-        return Ok([&scenario.sets, sets].concat());
+        return Ok(scenario);
     }
     let known = scenarios.iter().map(|it| &it.name).join("`, `");
     let why = format!("there is no scenario `{name}`; there are `{known}`");
@@ -59,7 +63,7 @@ pub(super) fn sets_of(name: &str, input: &Input, sets: &[Set]) -> Result<Vec<Set
 }
 
 /// At least one; `wanted` is for the error.
-fn all(input: &Input, sets: &[Set], wanted: &str) -> Result<Vec<Scenario>, Error> {
+pub(super) fn all(input: &Input, sets: &[Set], wanted: &str) -> Result<Vec<Scenario>, Error> {
     let scenarios = input.template.scenarios(&input.model(sets)?)?;
     if scenarios.is_empty() {
         return Err(Error::input(format!(

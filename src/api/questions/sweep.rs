@@ -12,6 +12,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, PoisonError};
 use study::Options;
 use study::folder::{SavedResult, SweepFolder};
+use study::internal::SweepDesign;
 use study::objectives::Compliance;
 use study::record::Estimate;
 use study::sweep::{Cell, CellResult, Cells, Figure, Forecast, MemoryCells};
@@ -44,6 +45,7 @@ pub struct PlannedSweep {
     /// What is probably unintended in the model.
     pub warnings: Vec<Diagnostic>,
     plan: SweepPlan,
+    pub(crate) design: SweepDesign,
     doubts: Vec<String>,
     /// The model file, then the files that the models of the cells name.
     pub(super) files: Vec<PathBuf>,
@@ -97,11 +99,13 @@ impl PlannedSweep {
         let ends = ends.flat_map(|cell| template.loaded(&outline.sets(cell)));
         let doubts = model::doubts(&Vec::from_iter(ends));
         let warnings = diagnostics(&unscaled);
+        let design = SweepDesign::new(&experiment);
         let mut files = vec![experiment.model];
         files.append(&mut named.lock().unwrap_or_else(PoisonError::into_inner));
         Ok(Self {
             warnings,
             plan,
+            design,
             doubts,
             files,
         })
@@ -152,7 +156,7 @@ impl PlannedSweep {
                 finished.put(cell)?;
             }
         }
-        let mut answer = SweepResult::answer(swept.outline, swept.finished);
+        let mut answer = SweepResult::answer(swept.outline, self.design.clone(), swept.finished);
         answer.warnings.clone_from(&self.warnings);
         Ok(answer)
     }
@@ -174,9 +178,13 @@ pub struct SweepResult(
 );
 
 impl SweepResult {
-    pub(crate) fn answer(outline: Outline, results: Vec<CellResult>) -> Answer<Self> {
+    pub(crate) fn answer(
+        outline: Outline,
+        design: SweepDesign,
+        results: Vec<CellResult>,
+    ) -> Answer<Self> {
         let violations = results.iter().map(|result| result.violations).sum();
-        let record = SweepRecord::new(&outline, results);
+        let record = design.given_to(SweepRecord::new(&outline, results));
         let (stopped, is_precise) = (outline.stopped.is_some(), record.imprecise() == 0);
         let result = Self(SweepFolder { outline, record });
         Answer {

@@ -13,6 +13,7 @@ mod disk;
 pub(crate) mod events;
 mod locks;
 mod machines;
+mod overdue;
 mod plan;
 mod recovery;
 mod saga;
@@ -37,6 +38,7 @@ use events::{Body, Job, JobKind, Timer, TimerKind};
 use locks::{Claim, Locks};
 use machines::{Actions, Asker, Input, Machines, Role};
 use model::Model;
+pub use overdue::OverdueTransactions;
 pub use plan::TransactionStep;
 use plan::{Participation, Plan, purpose};
 use policy::Outcome;
@@ -72,6 +74,8 @@ pub(crate) struct Transactions {
     most_failures: u32,
     /// The step and the start of each saga that has given up an undo.
     given_up: OrderedMap<Txn, (usize, Instant)>,
+    /// By step: of those that are over.
+    overdue: Vec<OverdueTransactions>,
 }
 
 impl Transactions {
@@ -96,6 +100,12 @@ impl Transactions {
             actions: Actions::default(),
             most_failures: 0,
             given_up: OrderedMap::new(),
+            overdue: Vec::from_iter(
+                core.program
+                    .transactions
+                    .iter()
+                    .map(|(_, step)| OverdueTransactions::new(model, step)),
+            ),
             checkers: Checkers::default(),
         }
     }
@@ -326,6 +336,9 @@ impl Transactions {
 
     fn remove(&mut self, core: &mut Core, txn: Txn) {
         let transaction = self.ongoing.remove(txn);
+        if transaction.started >= core.reporter.counters.from {
+            self.overdue[transaction.step as usize].count(&transaction, core.now);
+        }
         for timer in &transaction.timers {
             core.cancel_timer(timer.handle);
         }

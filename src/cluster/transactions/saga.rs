@@ -223,6 +223,7 @@ impl Transactions {
         }
         saga.progress.failures = 0;
         core.data.orders.give_up_undo(saga.origin.order);
+        saga.progress.has_given_up = true;
         self.given_up
             .insert(txn, (saga.step as usize, saga.started));
         self.set_dirty(core, StepId { txn, step }, false);
@@ -236,6 +237,13 @@ impl Transactions {
         let service = self.plans[step as usize].parts[id.step as usize].service;
         let part = &mut transaction.parts[id.step as usize];
         let is_change = std::mem::replace(&mut part.is_dirty, marked) != marked;
+        if is_change {
+            transaction
+                .progress
+                .half_done
+                .get_or_insert((core.now, core.now))
+                .1 = core.now;
+        }
         for &key in part.keys.iter().filter(|_| is_change) {
             if marked {
                 core.data

@@ -169,7 +169,7 @@ impl Transactions {
     fn confirm_or_cancel_site(&mut self, core: &mut Core, txn: Txn, site: Site, kind: JobKind) {
         self.cancel_timer(core, txn, site, TimerKind::WorkTimeout);
         if let Some(since) = self.tcc_site(txn, site).voted.take() {
-            self.ongoing[txn].report(core, TransactionFact::InDoubt(core.now.since(since)));
+            self.ongoing[txn].doubt_ends(core, since);
         }
         let mut jobs = self.ongoing[txn].parts_at(site);
         jobs.retain(|part| self.undo_or_confirm(core, (txn, *part), kind));

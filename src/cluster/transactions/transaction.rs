@@ -9,7 +9,7 @@ use crate::core::{
     Core, InstanceId, NONE, Obstacle, OrderId, Origin, Slab, StepId, TaskRef, TimerHandle, Writes,
 };
 use crate::facts::TransactionFact;
-use clock::Instant;
+use clock::{Duration, Instant};
 use engine::Keyed;
 use model::TransactionProtocol;
 use protocol::transaction::Site;
@@ -74,6 +74,12 @@ pub(crate) struct Progress {
     pub(crate) failures: u32,
     /// Whether a participant has found a key locked.
     has_met_lock: bool,
+    /// The longest time in doubt of the participants that know the outcome.
+    pub(super) longest_doubt: Duration,
+    /// Sagas: when the first step was done, and when one was last done, committed or undone.
+    pub(super) half_done: Option<(Instant, Instant)>,
+    /// Sagas: whether an undo was given up, so that it stays half done.
+    pub(super) has_given_up: bool,
 }
 
 /// The state of a transaction at one of its sites. Sagas need none: all their work is acknowledged before they end.
@@ -262,6 +268,22 @@ impl Transaction {
             state.voted = Some(core.now);
             self.report(core, TransactionFact::Prepared);
         }
+    }
+
+    /// A site that has voted at this time learns the outcome.
+    pub(super) fn doubt_ends(&mut self, core: &mut Core, voted: Instant) {
+        let time = core.now.since(voted);
+        self.progress.longest_doubt = self.progress.longest_doubt.max(time);
+        self.report(core, TransactionFact::InDoubt(time));
+    }
+
+    /// The first vote of a site that still does not know the outcome.
+    pub(super) fn in_doubt_since(&self) -> Option<Instant> {
+        let undecided = self
+            .sites
+            .iter()
+            .filter(|(_, state)| state.open && !state.decided);
+        undecided.filter_map(|(_, state)| state.voted).min()
     }
 
     /// A participant finds one of its keys locked by another transaction.

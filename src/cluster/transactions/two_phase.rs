@@ -10,7 +10,6 @@ use super::events::{Body, JobKind, TimerKind};
 use super::machines::{Actions, Asker, Input, Machines, Role, UNIQUE, VALID};
 use super::plan::Plan;
 use crate::core::Core;
-use crate::facts::TransactionFact;
 use clock::Instant;
 use protocol::transaction::{Outcome, Site, Txn};
 use protocol::two_phase_commit::{
@@ -243,7 +242,7 @@ impl Transactions {
         if let Some(state) = transaction.site(site) {
             state.open &= outcome != Outcome::Abort;
             if let (false, Some(at)) = (std::mem::replace(&mut state.decided, true), state.voted) {
-                transaction.report(core, TransactionFact::InDoubt(core.now.since(at)));
+                transaction.doubt_ends(core, at);
             }
         }
         self.cancel_timer(core, txn, site, TimerKind::WorkTimeout);

@@ -19,19 +19,16 @@ pub struct UnfinishedTransaction {
 
 impl Transactions {
     pub(crate) fn unfinished(&self) -> impl Iterator<Item = UnfinishedTransaction> {
-        let ongoing = self.ongoing.iter().map(|transaction| {
-            let undecided = transaction
-                .sites
-                .iter()
-                .filter(|(_, state)| state.open && !state.decided);
-            UnfinishedTransaction {
+        let ongoing = self
+            .ongoing
+            .iter()
+            .map(|transaction| UnfinishedTransaction {
                 step: transaction.step as usize,
                 started: transaction.started,
-                in_doubt_since: undecided.filter_map(|(_, state)| state.voted).min(),
+                in_doubt_since: transaction.in_doubt_since(),
                 is_half_done: transaction.progress.outcome == Some(Outcome::Abort)
                     && transaction.parts.iter().any(|part| part.is_dirty),
-            }
-        });
+            });
         let given_up = self
             .given_up
             .iter()

@@ -24,7 +24,7 @@ pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     );
     let fallbacks = graph.model.options.fallback_calls.iter();
     graph.spread(
-        fallbacks.map(|call| graph.endpoint(call.0)).collect(),
+        fallbacks.map(|call| graph.endpoint(call.target)).collect(),
         &mut seen,
     );
     let changes = ["scenarios", "deployments", "config", "faults"]

@@ -2,10 +2,21 @@
 
 use super::actions::{Action, actions};
 use super::{Model, Target, TransactionProtocol};
+use clock::Duration;
 use std::collections::BTreeMap;
 
 /// Calls are followed so deep, so that no chain of services overflows the stack.
 const MAX_DEPTH: u32 = 16;
+/// Without an SLO, work is late if it takes this many times as long as on an idle system. An M/M/1 queue at 80 % gets
+/// there for 2 % of its requests.
+const LATE_FACTOR: f64 = 20.0;
+/// Nothing faster is late without an SLO: the idle time leaves out the network, batches and replication.
+const MIN_LIMIT: Duration = Duration::from_secs(1);
+
+/// The time after which work is late that has no SLO, and takes `idle_ns` on an idle system.
+pub fn far_above(idle_ns: f64) -> Duration {
+    Duration::from_nanos((LATE_FACTOR * idle_ns) as u64).max(MIN_LIMIT)
+}
 
 /// The mean time of an endpoint in nanoseconds, roughly: without queues, failures and the network. Every cache lookup is a
 /// miss, an `if` takes its slower branch, and a cycle of calls counts once.

@@ -19,7 +19,7 @@ pub(crate) mod mean_time;
 mod model;
 pub(crate) mod moments;
 mod network;
-mod options;
+pub(crate) mod options;
 mod placement;
 pub(crate) mod queue_settings;
 mod queues;

@@ -12,7 +12,7 @@ use crate::internal::{
     BalancerOptions, DiscoveryPreset, EndpointKind, FailoverAgent, TransactionOptions,
 };
 use clock::Duration;
-use policy::config::CustomConfig;
+use policy::config::{CustomConfig, ExtendedPolicy};
 use policy::custom::balancer::CustomBalancerConfig;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -30,7 +30,7 @@ pub struct ModelOptions {
     /// The `stop` and `drain` faults, by their numbers.
     pub(crate) disruptions: BTreeMap<usize, Disruption>,
     /// The calls of fallbacks, each once, by their numbers in policies.
-    pub(crate) fallback_calls: Vec<(Target, Option<PolicyId>)>,
+    pub(crate) fallback_calls: Vec<FallbackCall>,
     pub(crate) variables: Vec<super::Variable>,
     /// By the name of a queue.
     pub(crate) queues: BTreeMap<String, QueueOptions>,
@@ -44,6 +44,14 @@ pub struct ModelOptions {
     pub(crate) error_outcomes: BTreeMap<usize, policy::Outcome>,
     pub(crate) events: super::timeline::WrittenEvents,
     pub(crate) origin: Origin,
+}
+
+/// The call that a `fallback` makes.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub(crate) struct FallbackCall {
+    pub(crate) target: Target,
+    pub(crate) policy: Option<PolicyId>,
+    pub(crate) is_degraded: bool,
 }
 
 /// The text from which a model was read. Models are equal however they were written.
@@ -406,14 +414,17 @@ impl Model {
         mut policy: Option<PolicyId>,
     ) -> Vec<(Target, Option<PolicyId>)> {
         let mut calls = vec![(target, policy)];
-        while let Some(number) =
-            policy.and_then(|at| policies[at].config.layers.first()?.options.fallback_call)
-            && let Some(&next) = self.options.fallback_calls.get(number as usize)
-            && calls.iter().all(|(tried, _)| *tried != next.0)
+        while let Some(next) = policy.and_then(|at| self.fallback_call(&policies[at].config))
+            && calls.iter().all(|(tried, _)| *tried != next.target)
         {
-            calls.push(next);
-            policy = next.1;
+            calls.push((next.target, next.policy));
+            policy = next.policy;
         }
         calls
+    }
+
+    pub(crate) fn fallback_call(&self, policy: &ExtendedPolicy) -> Option<&FallbackCall> {
+        let number = policy.layers.first()?.options.fallback_call?;
+        self.options.fallback_calls.get(number as usize)
     }
 }

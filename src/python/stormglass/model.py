@@ -264,8 +264,9 @@ class Model(Searches):
 
     def compare(
         self,
-        others: Model | Iterable[Model] | Mapping[str, Model | Changes],
+        others: Model | Iterable[Model] | Mapping[str, Model | Changes] = (),
         *,
+        scenario: Texts = (),
         seed: int | None = None,
         replications: int | None = None,
         metrics: Texts = (),
@@ -284,6 +285,8 @@ class Model(Searches):
         Args:
             others: Models, which are called B, C and so on. Or, by name, models or changes of
                 this one: `{"once": {"policies.charge.retry.attempts": 1}}`.
+            scenario: The scenarios to compare them in, or `"all"`. Without `others`, the scenarios
+                that change neither faults nor load are the settings.
             replications: Runs of each setting, or with `precision` their initial number; by
                 default the model's, or 10.
             metrics: Such as `"shoppers.latency.p99"`; by default each workload's main metrics.
@@ -307,7 +310,9 @@ class Model(Searches):
             as_assumed=as_assumed,
             time=optional(time),
         )
-        ranked = request("rank", compare=asked["compare"], verbose=verbose)
+        ranked = request(
+            "rank", compare=asked["compare"], scenario=texts(scenario), verbose=verbose
+        )
         return Comparison(project.ask(ranked, threads, progress))
 
     def compare_under_faults(

@@ -74,7 +74,10 @@ class Run(Result):
 
 
 class Comparison(Result):
-    """Settings under the same random numbers. Tables: `differences`, `replications`, `ranking`."""
+    """Settings under the same random numbers. Tables: `differences`, `replications`, `ranking`.
+
+    With several scenarios, `by_scenario` and the table `scenarios` take the place of `ranking`.
+    """
 
     settings: list[Json]
     """Each with its `name`, `fingerprint` and `objectives`; the first is the baseline."""
@@ -82,6 +85,8 @@ class Comparison(Result):
     """By `setting` and `metric`: `mean`, `low` and `high` in the metric's `unit`, and `verdict`."""
     ranking: Json
     """Its `settings` are the best first, each with its `name`, `rank`, `metrics` and `timeline`."""
+    by_scenario: Json
+    """Its `settings` are the best first. Each of its `scenarios` has `metrics` by setting."""
     seed: int
     replications: int
 

@@ -137,3 +137,14 @@ def test_an_imported_model_is_that_of_the_command(root: Path, command: Command) 
     command("import", compose, "--rate", "10/s", "--out", "compose.yaml")
     assert model.text == Path("compose.yaml").read_text()
     assert model.origin and model.origin.notes
+
+
+def test_settings_are_compared_in_scenarios(command: Command) -> None:
+    scenarios = "{busy: {set: {run.load: 2x}}, small: {set: {services.web.workers: 1}}}"
+    Path("shop.yaml").write_text(f"{SHOP}\nscenarios: {scenarios}\n")
+    model = Model.load("shop.yaml")
+    words = ["compare", "shop.yaml", "--scenario", "all", "--replications", "2", "--format", "json"]
+    table = json.loads(command(*words).stdout)["by_scenario"]
+    assert model.compare(scenario="all", replications=2).by_scenario == table
+    own = model.compare({"small": {"services.web.workers": 1}}, scenario="busy", replications=2)
+    assert own.differences == table["scenarios"][1]["differences"]

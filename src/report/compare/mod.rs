@@ -5,6 +5,7 @@ mod over_time;
 pub(crate) mod overall;
 mod page;
 pub(crate) mod ranking;
+pub(crate) mod scenarios;
 pub(crate) mod sentences;
 
 pub(crate) use page::{changes, verdicts, with_opening};
@@ -12,6 +13,7 @@ pub use page::{compare_document, compare_html, compare_markdown, compare_page};
 
 use crate::media::data::DataTable;
 use crate::media::{Error, File};
+use itertools::iproduct;
 use study::compare::{Comparison, SettingRecord};
 
 /// The tables and the chart of a comparison.
@@ -19,54 +21,80 @@ use study::compare::{Comparison, SettingRecord};
 /// # Errors
 /// When one cannot be formed, which is a defect of this crate.
 pub fn compare_files(record: &Comparison) -> Result<Vec<File>, Error> {
-    let mut files = vec![difference_table(record)?, replications(record)?];
+    let all = [(None, record)];
+    let mut files = vec![difference_table(&all)?, replications(&all)?];
     files.extend(chart::draw(record)?.files());
     Ok(files)
 }
 
-fn replications(record: &Comparison) -> Result<File, Error> {
+/// A comparison, and the name of its scenario if there are several.
+type InScenario<'a> = (Option<&'a str>, &'a Comparison);
+
+/// A table that begins with the scenario of each row, if there are scenarios.
+fn by_scenario<'a, A: Copy + Sync, B: Copy + Sync>(
+    all: &[InScenario<'_>],
+    rows: Vec<(Option<&'a str>, A, B)>,
+) -> DataTable<'a, (Option<&'a str>, A, B)> {
+    let table = DataTable::of(rows);
+    if all.iter().all(|(scenario, _)| scenario.is_none()) {
+        return table;
+    }
+    table.text("scenario", |(scenario, ..)| scenario.unwrap_or_default())
+}
+
+fn replications(all: &[InScenario<'_>]) -> Result<File, Error> {
     let mut rows = Vec::new();
-    for (at, setting) in record.settings.iter().enumerate() {
-        for replication in 0..record.replications as usize {
+    for &(scenario, record) in all {
+        for ((at, setting), replication) in iproduct!(
+            record.settings.iter().enumerate(),
+            0..record.replications as usize
+        ) {
             rows.extend(record.values.iter().filter_map(|(metric, values)| {
                 let value = *values.get(at)?.get(replication)?;
-                Some((setting, replication, metric, value))
+                Some((scenario, setting, (replication, metric, value)))
             }));
         }
     }
-    DataTable::of(rows)
-        .text("setting", |(setting, ..)| &setting.name)
-        .integer("replication", |(_, replication, ..)| replication as i64)
-        .text("metric", |(.., metric, _)| metric)
-        .number("value", |(.., value)| value)
+    by_scenario(all, rows)
+        .text("setting", |(_, setting, _)| &setting.name)
+        .integer("replication", |(.., (replication, ..))| replication as i64)
+        .text("metric", |(.., (_, metric, _))| metric)
+        .number("value", |(.., (.., value))| value)
         .csv("replications")
 }
 
-fn difference_table(record: &Comparison) -> Result<File, Error> {
-    let setting = |name: &str| record.settings.iter().find(|setting| setting.name == name);
+fn difference_table(all: &[InScenario<'_>]) -> Result<File, Error> {
+    let rows = all.iter().flat_map(|&(scenario, record)| {
+        record
+            .differences
+            .iter()
+            .map(move |d| (scenario, record, d))
+    });
     let objectives = |setting: Option<&SettingRecord>| {
         let compliance = setting.and_then(|setting| setting.objectives.as_ref());
         compliance.map_or("", |compliance| compliance.verdict.name())
     };
-    DataTable::of(&record.differences)
-        .text("setting", |d| &d.setting)
-        .text("metric", |d| &d.metric)
-        .text("unit", |d| d.unit.name())
-        .integer("pairs", |d| d.pairs as i64)
-        .number("baseline", |d| d.baseline)
-        .number("value", |d| d.value)
-        .number("difference", |d| d.mean)
-        .number("low", |d| d.low)
-        .number("high", |d| d.high)
-        .number("half_width", |d| d.half_width)
-        .number("detectable", |d| d.detectable)
-        .number("p", |d| d.p)
-        .number("p_adjusted", |d| d.p_adjusted)
-        .number("variance_ratio", |d| d.variance_ratio)
-        .text("verdict", |d| d.verdict.name())
-        .number("full_answers", |d| d.full.map(|full| full.mean))
-        .text("objectives", |d| objectives(setting(&d.setting)))
-        .text("baseline_objectives", |_| {
+    by_scenario(all, rows.collect())
+        .text("setting", |(_, _, d)| &d.setting)
+        .text("metric", |(_, _, d)| &d.metric)
+        .text("unit", |(_, _, d)| d.unit.name())
+        .integer("pairs", |(_, _, d)| d.pairs as i64)
+        .number("baseline", |(_, _, d)| d.baseline)
+        .number("value", |(_, _, d)| d.value)
+        .number("difference", |(_, _, d)| d.mean)
+        .number("low", |(_, _, d)| d.low)
+        .number("high", |(_, _, d)| d.high)
+        .number("half_width", |(_, _, d)| d.half_width)
+        .number("detectable", |(_, _, d)| d.detectable)
+        .number("p", |(_, _, d)| d.p)
+        .number("p_adjusted", |(_, _, d)| d.p_adjusted)
+        .number("variance_ratio", |(_, _, d)| d.variance_ratio)
+        .text("verdict", |(_, _, d)| d.verdict.name())
+        .number("full_answers", |(_, _, d)| d.full.map(|full| full.mean))
+        .text("objectives", |(_, record, d)| {
+            objectives(record.settings.iter().find(|own| own.name == d.setting))
+        })
+        .text("baseline_objectives", |(_, record, _)| {
             objectives(record.settings.first())
         })
         .csv("differences")

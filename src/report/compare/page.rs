@@ -275,7 +275,10 @@ fn wanted(judged: &ObjectiveVerdict) -> String {
 }
 
 /// A narrow terminal has shorter headings, and fewer columns.
-fn figures<'r>(record: &'r Comparison, setting: &SettingRecord) -> Table<&'r Difference> {
+pub(super) fn figures<'r>(
+    record: &'r Comparison,
+    setting: &SettingRecord,
+) -> Table<&'r Difference> {
     let (first, several) = (&record.settings[0], several(record));
     let table = |baseline: &str, own: &str, difference: &str| {
         Table::of(differences(record, setting))

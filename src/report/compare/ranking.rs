@@ -1,7 +1,7 @@
 //! A comparison as one table of ranked settings, with the one to take and what that costs.
 
 use super::page::{by_importance, changes, compare_document, mark, pairs, warnings, with_opening};
-use super::sentences::{is_load, is_significant, repeated_call, several, verdict};
+use super::sentences::{is_load, is_significant, several, verdict};
 use super::{chart, over_time};
 use crate::media::chart::slide;
 use crate::media::data::DataTable;
@@ -30,7 +30,8 @@ const MAX_EFFECTS: usize = 3;
 const MAX_LINES: usize = 35;
 const MIN_METRICS: usize = 8;
 /// A heading is broken into lines of about so many letters.
-const HEADING_WIDTH: usize = 10;
+pub(super) const HEADING_WIDTH: usize = 10;
+pub(super) const NO_ADVICE: &str = "No setting is advised: they differ in their load, faults, SLOs or duration, or a run did not finish";
 
 /// The ranked table. If it is `verbose`, each pair follows.
 pub fn ranking_document(record: &Comparison, ranking: &Ranking, verbose: bool) -> Document {
@@ -113,9 +114,15 @@ struct Ranked<'a> {
 impl Ranked<'_> {
     fn write(&self, max_metrics: usize, doc: &mut Document) {
         let (settings, baseline) = (&self.ranking.settings, &self.record.settings[0].name);
+        let scenario = self
+            .ranking
+            .scenario
+            .as_ref()
+            .map(|name| format!(" in `{name}`"))
+            .unwrap_or_default();
         doc.only(Media::SUMMARY, |doc| {
             doc.title(&format!(
-                "{} settings of {}, best first",
+                "{} settings of {}{scenario}, best first",
                 settings.len(),
                 self.record.settings[0].model
             ))
@@ -146,8 +153,7 @@ impl Ranked<'_> {
     fn advice(&self, doc: &mut Document) {
         let (Self { record, ranking }, best) = (*self, &self.ranking.settings[0]);
         if !ranking.is_fair {
-            let why = "No setting is advised: they differ in their load, faults, SLOs or duration, or a run did not finish";
-            return doc.verdict((Tone::Plain, why.to_owned()), &[]);
+            return doc.verdict((Tone::Plain, NO_ADVICE.to_owned()), &[]);
         }
         let (own, baseline) = (self.recorded(best), &record.settings[0]);
         let has_period = own
@@ -226,10 +232,25 @@ impl Ranked<'_> {
         });
         let count = all.len();
         let differs = |own: &Difference| {
-            differences
-                .iter()
-                .any(|d| d.metric == own.metric && is_significant(d))
+            let share = recovered_of(&own.metric);
+            differences.iter().any(|d| {
+                (d.metric == own.metric || Some(&d.metric) == share.as_ref()) && is_significant(d)
+            })
         };
+        let has_victims = all.iter().any(|d| {
+            matches!(
+                Figure::of_metric(&d.metric),
+                Some(Figure::LeftHalfDone | Figure::LeftInDoubt)
+            )
+        });
+        let is_idle = !all.iter().any(|d| differs(d));
+        all.retain(|d| match place(&d.metric) {
+            _ if !self.ranking.named_metrics.is_empty() => true,
+            Place::Degraded => true,
+            Place::Unfinished if has_victims => true,
+            Place::Availability | Place::TailLatency if is_idle => true,
+            _ => differs(d),
+        });
         all.sort_by_key(|d| (!differs(d), place(&d.metric)));
         let mut turns = BTreeMap::new();
         all.sort_by_cached_key(|d| {
@@ -240,13 +261,15 @@ impl Ranked<'_> {
                 .or_insert(0);
             (
                 place == Place::Detail,
-                if place == Place::Spread { 0 } else { turn },
+                if matches!(place, Place::Spread | Place::Degraded | Place::Unfinished) {
+                    0
+                } else {
+                    turn
+                },
             )
         });
         all.truncate(most);
-        if all.iter().any(|d| place(&d.metric) != Place::Detail) {
-            all.retain(|d| differs(d) || repeated_call(&d.metric).is_none());
-        }
+
         all.sort_by_key(|d| {
             (
                 place(&d.metric),
@@ -297,7 +320,7 @@ impl Ranked<'_> {
                 lines[row].1[column].clone()
             });
         }
-        wide.with_whole_names().or(tall.with_wrapped_names())
+        wide.with_whole_names().or(tall.in_blocks())
     }
 
     fn cell(&self, setting: &RankedSetting, Difference { metric, unit, .. }: &Difference) -> Cell {
@@ -356,6 +379,8 @@ pub(crate) enum Place {
     Availability,
     LostWork,
     Degraded,
+    /// Transactions that are half done or in doubt.
+    Unfinished,
     TailLatency,
     Recovery,
     Spread,
@@ -372,6 +397,10 @@ pub(crate) fn place(metric: &str) -> Place {
         Figure::Availability | Figure::Goodput => Place::Availability,
         Figure::LostWork => Place::LostWork,
         Figure::Degraded => Place::Degraded,
+        Figure::LeftHalfDone
+        | Figure::LeftInDoubt
+        | Figure::LongestHalfDone
+        | Figure::LongestInDoubt => Place::Unfinished,
         Figure::Latency(Statistic::P99)
         | Figure::Delay(Statistic::P99)
         | Figure::Completion(Statistic::P99) => Place::TailLatency,

@@ -32,6 +32,8 @@ pub(super) fn is_consistency(figure: Figure) -> bool {
         figure,
         Figure::Anomalies
             | Figure::Compensations
+            | Figure::LeftHalfDone
+            | Figure::LeftInDoubt
             | Figure::LongestHalfDone
             | Figure::LongestInDoubt
     )

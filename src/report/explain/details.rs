@@ -132,7 +132,11 @@ pub(crate) fn write(record: &RunRecord, folder: Option<&str>, doc: &mut Document
         0 => String::new(),
         more => format!("… and {more} more; "),
     };
-    let command = format!("stormglass explain {}", folder.unwrap_or("DIR"));
+    let command = format!(
+        "stormglass explain {}{}",
+        folder.unwrap_or("DIR"),
+        study::internal::kept_flags()
+    );
     if command.matches(' ').count() == 2 {
         let text = format!("{more}{command} confirms the triggers, and finds fixes");
         return doc.paragraph(Tone::Faint, 2, &text);

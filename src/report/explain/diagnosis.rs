@@ -376,8 +376,30 @@ pub(crate) fn symptom(incidents: &[&Incident], tail: Option<&Tail>) -> String {
         (Kind::Queue, queue) => format!("{} of {queue}", plural(affected, "message")),
         _ => format!("{requests} of {subject}"),
     };
+    let of_subject = incidents
+        .iter()
+        .filter(|incident| incident.subject == *subject)
+        .filter_map(|incident| incident.of_subject);
+    let is_whole = incidents[0].burst.is_some() || incidents[0].span_s.is_none();
+    // A share of all workloads would hide how hard one of them is hit.
+    if let Some([hit, all]) = of_subject
+        .reduce(|[hit, all], [more, of]| [hit + more, all + of])
+        .filter(|_| is_whole || incidents[0].symptom == Symptom::Degraded)
+    {
+        let what = if incidents[0].symptom == Symptom::Failed {
+            "failed"
+        } else {
+            "got a degraded response"
+        };
+        let share = percent(hit as f64 / all.max(1) as f64);
+        return if hit == affected {
+            format!("{own} {what} ({share})")
+        } else {
+            format!("{requests} {what}, including {share} of those of {subject}")
+        };
+    }
     match incidents[0].symptom {
-        Symptom::Failed if incidents[0].burst.is_some() || incidents[0].span_s.is_none() => {
+        Symptom::Failed if is_whole => {
             format!("{requests} failed ({share})")
         }
         Symptom::Failed => format!("{requests} failed ({share} of those outside of incidents)"),

@@ -12,6 +12,7 @@ use crate::units::{milliseconds, recovery_time};
 use crate::words::shorten::{broken, distinct};
 use itertools::Itertools;
 use std::collections::BTreeSet;
+use study::internal::{SweepDesign, baselines};
 use study::objectives::Verdict;
 use study::sweep::{CellResult, Outline, SweepRecord};
 use unicode_width::UnicodeWidthStr;
@@ -88,6 +89,15 @@ pub(crate) fn warnings(outline: &Outline, record: &SweepRecord, most: usize) -> 
     if let (wide @ 1.., cells) = (record.imprecise(), record.results.len()) {
         all.push(format!("in {wide} of {cells} cells the interval is still wider than requested after `max` replications"));
     }
+    if !SweepDesign::of(record).baseline.is_empty()
+        && let alone @ 1.. = baselines(outline, record)
+            .iter()
+            .filter(|baseline| baseline.is_none())
+            .count()
+    {
+        all.push(format!("differences.csv lacks {}, because the `baseline` was not run under the same conditions", plural(alone as u64, "cell")));
+    }
+    all.extend(super::chart::unused_places(outline, record));
     let of_cells = BTreeSet::from_iter(record.results.iter().flat_map(|r| &r.warnings));
     let mut of_cells = Vec::from_iter(of_cells);
     // Those of all cells come first: doubts about the model must not be cut off.

@@ -8,6 +8,7 @@ use crate::media::document::{Cell, Document, Table};
 use crate::style::verdict_mark;
 use crate::units::{count, plural};
 use itertools::Itertools;
+use study::internal::SweepDesign;
 use study::sweep::{Outline, SweepRecord};
 
 /// If there are more figures than this, the others are only in the tables.
@@ -20,7 +21,7 @@ pub(crate) fn sweep_report(outline: &Outline, record: &SweepRecord) -> Document 
     Document::write(|doc| {
         doc.title(&outline.name);
         doc.facts(&facts(outline, record));
-        doc.command(&outline.command());
+        doc.command(&(outline.command() + &SweepDesign::of(record).flags));
         advice::write(outline, record, &ranking, doc);
         doc.violations(record.results.iter().map(|result| result.violations).sum());
         doc.warnings(&warnings(outline, record, 20));
@@ -146,6 +147,10 @@ fn cells(
             Cell::beside(record.figures[at].unit.into(), value, target)
         });
     }
-    let command = |cell: usize| Cell::command(outline.run_command(&cells[cell], runs(cell)));
+    let command = |cell: usize| {
+        Cell::command(
+            outline.run_command(&cells[cell], runs(cell)) + &SweepDesign::of(record).flags,
+        )
+    };
     table.column("run", command)
 }

@@ -1,9 +1,10 @@
-//! A sweep as tidy tables: one with a row for each cell and metric, one with a row for each replication.
+//! A sweep as tidy tables: one with a row for each cell and metric, one with a row for each replication, and the differences from the baseline.
 
 use super::chart;
 use crate::media::chart::Chart;
 use crate::media::data::{Cells, DataTable, Values};
 use crate::media::{Error, File};
+use study::internal::CellDifference;
 use study::sweep::{Method, Outline, SweepRecord, ValueType};
 
 /// The tables of a sweep whose cells are complete, as CSV and Parquet; and
@@ -16,6 +17,7 @@ pub fn sweep_files(outline: &Outline, record: &SweepRecord) -> Result<Vec<File>,
     let ((cells, replications), charts) = rayon::join(tables, || chart::draw(outline, record));
     let mut files = cells?;
     files.extend(replications?);
+    files.extend(differences(outline, record)?);
     files.extend(charts?.into_iter().flat_map(Chart::files));
     files.extend(chart::paper_figures(outline, record));
     Ok(files)
@@ -119,4 +121,27 @@ fn replications(outline: &Outline, record: &SweepRecord) -> Result<Vec<File>, Er
         .text("unit", |(_, (_, figure, _))| figure.unit.name())
         .number("value", |(_, (.., value))| value);
     with_numbers(table, outline).files("replications", &about(outline))
+}
+
+/// Each test weakens the others, so an experiment that names no metrics gets only the main ones. `None` if no cell has a baseline.
+fn differences(outline: &Outline, record: &SweepRecord) -> Result<Option<File>, Error> {
+    let (order, main) = super::choice::in_order(outline, record);
+    let all = CellDifference::all(outline, record, &order[..main]);
+    if all.is_empty() {
+        return Ok(None);
+    }
+    let table = settings(outline, all.iter().map(|own| (own.cell, own)).collect())
+        .integer("baseline_cell", |(_, own)| {
+            outline.cells[own.baseline].index as i64
+        })
+        .text("metric", |(_, own)| &record.figures[own.figure].name)
+        .text("unit", |(_, own)| record.figures[own.figure].unit.name())
+        .integer("pairs", |(_, own)| own.pairs as i64)
+        .number("baseline", |(_, own)| own.means[0])
+        .number("value", |(_, own)| own.means[1])
+        .estimate("difference", |(_, own)| own.difference)
+        .number("p", |(_, own)| own.p)
+        .number("p_adjusted", |(_, own)| own.p_adjusted)
+        .text("verdict", |(_, own)| own.verdict.name());
+    with_numbers(table, outline).csv("differences").map(Some)
 }

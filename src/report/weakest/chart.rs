@@ -10,6 +10,8 @@ use crate::units::percent;
 use study::weakest::Weakest;
 
 const ROWS: usize = 10;
+/// A smaller share of the total is lost in its rounding.
+const VISIBLE: f64 = 0.005;
 
 pub(crate) fn picture(record: &Weakest) -> Picture {
     let groups = record.groups();
@@ -32,17 +34,30 @@ pub(crate) fn picture(record: &Weakest) -> Picture {
             cells,
         }
     };
-    let minutes = column("minutes of downtime a year", ValueFormat::Count, &|group| {
+    let mut minutes = column("minutes of downtime a year", ValueFormat::Count, &|group| {
         let [low, high] = [0, 1].map(|end| group.sum(|it| it.noise[end]));
         ([low, group.minutes(), high], few_digits(group.minutes()))
     });
-    let loss = column(
+    let mut loss = column(
         "failed or slow requests during the fault",
         ValueFormat::Share,
         &|group| ([group.first().loss; 3], percent(group.first().loss)),
     );
+    let rest = rest(record, &rows);
+    for (_, value) in &rest {
+        minutes.cells.push(Some(Interval::new(
+            [*value; 3],
+            few_digits(*value),
+            Color::Grey,
+        )));
+        loss.cells.push(None);
+    }
+    minutes.axis = Axis::from_zero(
+        ValueFormat::Count,
+        minutes.cells.iter().flatten().map(|cell| cell.high),
+    );
     let budget = record.budget_minutes_per_year;
-    let budget = budget.map(|minutes| format!(", with an error budget of {}", few_digits(minutes)));
+    let budget = budget.map(|minutes| format!("; the budget is {}", few_digits(minutes)));
     let is_assumed = has_assumed_rates(record);
     let (title, total) = (title(record), few_digits(record.bad_minutes_per_year));
     let title =
@@ -52,9 +67,32 @@ pub(crate) fn picture(record: &Weakest) -> Picture {
          like it",
         if is_assumed { "assumed" } else { "the model's" }
     );
-    let names = rows.iter().map(|it| it.counted(plainly(it.first())));
+    let names = rows
+        .iter()
+        .map(|it| it.counted(plainly(it.first())))
+        .chain(rest.iter().map(|(name, _)| name.to_string()));
     let body = Body::intervals(names.map(|name| (name, None)), vec![minutes, loss]);
     Picture::new("weakest", &title, &about, body)
+}
+
+/// The parts of the total that are in none of these rows.
+fn rest(record: &Weakest, rows: &[Group<'_>]) -> Vec<(&'static str, f64)> {
+    let calm = super::minutes_without_faults(record).unwrap_or_default();
+    let shown: f64 = rows
+        .iter()
+        .map(|group| group.sum(|own| own.minutes_in_total.unwrap_or(own.bad_minutes_per_year)))
+        .sum();
+    let parts = [
+        (
+            "all other faults",
+            record.bad_minutes_per_year - calm - shown,
+        ),
+        ("without any fault", calm),
+    ];
+    parts
+        .into_iter()
+        .filter(|(_, minutes)| *minutes > VISIBLE * record.bad_minutes_per_year)
+        .collect()
 }
 
 /// The chart of the weakest points, `weakest`: those with most bad minutes a year.

@@ -82,8 +82,11 @@ fn first_screen(record: &Weakest, tipping: &Tipping, extent: Extent) -> Document
             );
             doc.say(&loss(record).unwrap_or_default());
             doc.say(&format!(
-                "downtime at guessed `failure_rates`: {} minutes a year",
-                few_digits(record.bad_minutes_per_year)
+                "downtime at guessed `failure_rates`: {} minutes a year{}",
+                few_digits(record.bad_minutes_per_year),
+                minutes_without_faults(record)
+                    .map(|minutes| format!(", {} of them without any fault", few_digits(minutes)))
+                    .unwrap_or_default()
             ));
         }
         doc.say(
@@ -249,4 +252,9 @@ pub fn weakest_files(record: &Weakest) -> Result<Vec<File>, Error> {
         files.extend(Chart::files(chart::draw(record)?));
     }
     Ok(files)
+}
+
+/// The part of the downtime that needs no fault, if there is any.
+fn minutes_without_faults(record: &Weakest) -> Option<f64> {
+    Some(record.budgets.first()?.calm_minutes_per_year).filter(|minutes| *minutes > 0.0)
 }

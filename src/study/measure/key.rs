@@ -102,6 +102,8 @@ figures! {
         Issued = "issued",
         KeysDown = "keys.down",
         KeysHurt = "keys.hurt",
+        LeftHalfDone = "left_half_done",
+        LeftInDoubt = "left_in_doubt",
         LongestHalfDone = "longest_half_done",
         LongestInDoubt = "longest_in_doubt",
         Lost = "lost",

@@ -3,14 +3,8 @@
 //! The limit follows from the model, and not from a run. No policy can therefore raise it by letting all work wait.
 
 use clock::Duration;
-use model::internal::mean_time_ns;
+use model::internal::{far_above, mean_time_ns};
 use model::{LatencyQuantile, Model};
-
-/// Without an SLO, work is late if it takes this many times as long as on an idle system. An M/M/1 queue at 80 % gets
-/// there for 2 % of its requests.
-const LATE_FACTOR: f64 = 20.0;
-/// Nothing faster is late without an SLO: the idle time leaves out the network, batches and replication.
-const MIN_LIMIT: Duration = Duration::from_secs(1);
 
 /// The highest SLO for the slowest requests or messages. That for the median says nothing about a single one.
 pub(crate) fn tail_limit(slos: &[(LatencyQuantile, Duration)]) -> Option<Duration> {
@@ -39,8 +33,4 @@ pub(crate) fn message_limit(model: &Model, queue: usize) -> Duration {
             far_above(handlers.fold(0.0, f64::max))
                 .saturating_add(model.poll_interval(queue).unwrap_or_default())
         })
-}
-
-fn far_above(idle_ns: f64) -> Duration {
-    Duration::from_nanos((LATE_FACTOR * idle_ns) as u64).max(MIN_LIMIT)
 }

@@ -39,14 +39,24 @@ impl Causes {
 
     /// The number of requests that ended in some windows.
     pub(crate) fn ended_in(&self, is_counted: impl Fn(usize) -> bool) -> u64 {
-        let ended = self
-            .ended
-            .values()
-            .flat_map(|ended| ended.iter().enumerate());
-        ended
-            .filter(|(window, _)| is_counted(*window))
-            .map(|(_, count)| count)
-            .sum()
+        self.ended_by_workload(is_counted).values().sum()
+    }
+
+    /// The same by workload.
+    pub(crate) fn ended_by_workload(
+        &self,
+        is_counted: impl Fn(usize) -> bool,
+    ) -> BTreeMap<&str, u64> {
+        let sum = |ended: &[u64]| {
+            (0..ended.len())
+                .filter(|window| is_counted(*window))
+                .map(|window| ended[window])
+                .sum()
+        };
+        self.ended
+            .iter()
+            .map(|(workload, ended)| (&**workload, sum(ended)))
+            .collect()
     }
 
     /// The last event with this label that began until then, or else the first.

@@ -23,10 +23,21 @@ pub struct CallSettings {
     pub key: String,
     /// The name of its policy.
     pub policy: Option<String>,
-    /// The layers of the policy, as the model language names them.
+    /// The layers of the policy, as the model language names them. `custom` is followed by `custom:IMPLEMENTATION`.
     pub layers: Vec<String>,
     /// Whether instances of the caller make such a call when they start.
     pub is_at_startup: bool,
+}
+
+impl CallSettings {
+    pub(crate) const IMPLEMENTATION: &str = "custom:";
+
+    /// The names of the plugins and other implementations of its `custom` layers.
+    pub(crate) fn implementations(&self) -> impl Iterator<Item = &str> {
+        self.layers
+            .iter()
+            .filter_map(|layer| layer.strip_prefix(Self::IMPLEMENTATION))
+    }
 }
 
 /// A service.

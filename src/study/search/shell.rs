@@ -2,9 +2,38 @@
 
 use itertools::Itertools;
 use model::Set;
+use std::sync::OnceLock;
+
+/// Flags of this process without which its models do not run, quoted, each after a space. Only printed commands depend on them.
+static KEPT_FLAGS: OnceLock<String> = OnceLock::new();
+
+/// Lets every command that this process suggests end with these words. Only the first call counts.
+pub fn keep_in_commands(words: &[String]) {
+    KEPT_FLAGS.get_or_init(|| {
+        words
+            .iter()
+            .map(|word| format!(" {}", quoted(word)))
+            .join("")
+    });
+}
+
+/// What a suggested command ends with.
+pub fn kept_flags() -> &'static str {
+    KEPT_FLAGS.get().map_or("", String::as_str)
+}
+
+/// A command of stormglass with these arguments.
+pub fn command_line<'w>(arguments: impl IntoIterator<Item = &'w str>) -> String {
+    format!("stormglass {}{}", shell_line(arguments), kept_flags())
+}
 
 /// The command that runs a model file with these changes, followed by options with numbers.
 pub fn run_command(file: &str, sets: &[Set], options: &[(&str, u64)]) -> String {
+    bare_run_command(file, sets, options) + kept_flags()
+}
+
+/// The same without the kept flags, which a sweep stores by itself.
+pub(crate) fn bare_run_command(file: &str, sets: &[Set], options: &[(&str, u64)]) -> String {
     let mut line = shell_line(["stormglass", "run", file]);
     for set in sets {
         line += &format!(" --set {}", quoted(&set.to_string()));

@@ -14,6 +14,7 @@ use crate::store::output::atomic_swap::FolderLock;
 use crate::store::output::contents::Contents;
 use crate::store::output::ownership::ResultKind;
 use crate::store::sweep::cells::{CellStore, file_of_cell};
+use crate::store::sweep::design::StoredDesign;
 use itertools::Itertools;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -230,6 +231,10 @@ impl Reader<'_> {
             })
         });
         let record = SweepRecord::new(&outline, results.collect::<Result<_, _>>()?);
+        let record = self
+            .json::<StoredDesign>("sweep.json")?
+            .design
+            .given_to(record);
         Ok(SweepFolder { outline, record })
     }
 

@@ -256,7 +256,7 @@ for (const transport of TRANSPORTS) {
     await press(page, "shorter period");
     await sees(page, "#changes", "shorter period");
     assert.match(await page.inputValue("#text"), /cores: 2/);
-    await press(page, "Variants");
+    await press(page, "Scenarios");
     await sees(page, "#compare .verdict.good", "4 cores");
   });
 

@@ -3,12 +3,13 @@ import { make, one } from "../../report/media/html/assets/dom.js";
 import { button, explained, fold, listOf, plural, prose } from "./elements.js";
 import { pause, unlessCancelled } from "./events.js";
 import { giveWayTo, viewed } from "./runs.js";
+import { keyOfSubject } from "./scenario.js";
 import { askAbout, changed, model, opened, setText } from "./session.js";
 
 /** How long a text must stay before the search starts. */
 const SETTLE_MS = 400;
 
-/** @type {Map<string, Cures>} By the text of the model. */
+/** @type {Map<string, Cures>} By the text and the scenario. */
 const knownCures = new Map();
 /** @type {AbortController | undefined} Of the search for the present text. */
 let cureSearch;
@@ -30,7 +31,7 @@ function showCures({ outcome, cures, notes }) {
 }
 
 async function searchCures() {
-  const { text } = model, known = knownCures.get(text), own = cureSearch = new AbortController(), began = performance.now();
+  const about = { ...model }, known = knownCures.get(keyOfSubject(about)), own = cureSearch = new AbortController(), began = performance.now();
   if (known) return showCures(known);
   const state = make("span", {}, "Searching for fixes"), stop = button("Stop", () => {
     own.abort();
@@ -43,10 +44,10 @@ async function searchCures() {
     state.textContent = `Searching for fixes (${Math.round((performance.now() - began) / 1000)} s)`;
     found.replaceChildren(...soFar.map(line => make("p", {}, ...prose(line))));
   };
-  const reply = await askAbout("cures", {}, { ...model, text }, { signal: own.signal, onProgress });
+  const reply = await askAbout("cures", {}, about, { signal: own.signal, onProgress });
   own.signal.throwIfAborted();
   if (reply.error) return one("#cures").replaceChildren(make("p", {}, "No fix was tried: ", explained(reply.error.diagnostics[0])));
-  knownCures.set(text, reply.result);
+  knownCures.set(keyOfSubject(about), reply.result);
   showCures(reply.result);
 }
 

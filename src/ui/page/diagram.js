@@ -10,7 +10,7 @@ import { framed } from "./timeline.js";
 import { redrawn, setZoom } from "./zoom.js";
 
 /** A model that is opened with more boxes than this is folded. */
-const MAX_BOXES = 14;
+const MAX_BOXES = 20;
 
 /** @type {{source: string, whole: string, painters: import("./painters.js").Painter[]}} */
 let drawing = { source: "", whole: "", painters: [] };

@@ -35,7 +35,7 @@ function showComparison(comparison) {
     showJudgement("verdict", "Cannot be compared", ...comparison.error.diagnostics.map(reason => make("p", {}, explained(reason))));
     return;
   }
-  const head = one("header.top", parsed(comparison.report)), verdict = one(".verdict", head), lines = all("li", verdict).filter(line => !line.textContent.endsWith(".yaml"));
+  const head = one("header.top", parsed(comparison.report)), verdict = one(".verdict", head), lines = all("li", verdict).filter(line => !/\.yaml$|^[\w.-]+=/.test(line.textContent));
   const folded = make("details", { open: Boolean(document.querySelector("#judgement details[open]")) },
     make("summary", {}, `${comparison.replications} pairs of runs on the same random numbers`),
     make("ul", {}, ...lines.slice(SHOWN_DIFFERENCES)), ...all(".note:not(.bad)", head));

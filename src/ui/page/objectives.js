@@ -9,6 +9,11 @@ import { editModel, outlined } from "./session.js";
 
 /** A short recording cannot show that a higher availability is met. */
 const MAX_PROPOSED = 99.5;
+/** So many workloads have the fields of their own SLOs here, and so many others a link to theirs. */
+const MAX_OWN_SLOS = 2, MAX_SLO_LINKS = 3;
+
+/** @param {{name: string, more: Control[]}} workload */
+const slosOf = ({ name, more }) => more.filter(({ id }) => id.startsWith("slo.")).map(control => ({ ...control, label: control.label.replace("SLO", name) }));
 
 /**
  * Round objectives with room for half as many failures again, and for twice the latency. A workload that fails more than
@@ -29,21 +34,25 @@ export function proposedObjectives(availabilities, p99) {
 }
 
 export function enableObjectives() {
-  /** @type {Control[]} */
+  /** @type {Control[][]} Those of all workloads, and those of single ones. */
   let controls = [];
-  const show = fieldsIn(one("#objectives div"), async (control, value) => {
+  const groups = all("#objectives > div").map(group => fieldsIn(group, async (control, value) => {
     const kind = control.id.startsWith("slo.") ? "plain" : "shape";
     const failure = await editModel([{ id: control.id, value }], changeInWords(control, value), { kind });
     if (!failure) return;
     notifyOf("This cannot be set.", failure);
-    show(controls);
-  });
+    show();
+  }));
+  const show = () => { groups.forEach((showGroup, at) => showGroup(controls[at])); };
   outlined.listen(({ outline }) => {
-    show(controls = outline.objectives);
-    Object.assign(all("#objectives .row").at(-1)?.dataset ?? {}, { name: "run duration", standsFor: "--set run.duration" });
-    const special = outline.nodes.filter(({ more }) => more.some(({ id, value }) => id.startsWith("slo.") && value));
-    const links = special.slice(0, 3).map(node => button(node.name, () => select(keyOfNode(node)), { className: "link" }));
-    one("#objectives p").replaceChildren(...links.length ? ["Other SLOs for", ...links, special.length > 3 ? "…" : ""] : []);
+    const workloads = outline.nodes.filter(({ kind }) => kind === "workload");
+    const own = workloads.filter(node => slosOf(node).some(({ value }) => value)).slice(0, MAX_OWN_SLOS);
+    controls = [outline.objectives, own.flatMap(slosOf)];
+    show();
+    Object.assign(all("#objectives > :first-child .row").at(-1)?.dataset ?? {}, { name: "run duration", standsFor: "--set run.duration" });
+    const others = workloads.length > 1 ? workloads.filter(node => !own.includes(node)) : [];
+    const links = others.slice(0, MAX_SLO_LINKS).map(node => button(node.name, () => select(keyOfNode(node)), { className: "link" }));
+    one("#objectives p").replaceChildren(...links.length ? ["Own SLOs for", ...links, others.length > MAX_SLO_LINKS ? "…" : ""] : []);
   });
   viewed.listen(({ view: { availability, p99_ms }, setting }) => {
     if (setting.outline.has_objectives || p99_ms === null) return;

@@ -65,7 +65,8 @@ const arrowsOf = ({ nodes, links, diagram }) => all("g.link", parsed(diagram)).f
   const removal = owner.kind === "service" ? { id: `disconnect ${keyOfNode(owner)}`, value: keyOfNode(other) } : undefined;
   const calls = links.find(link => link.from === boxes[0] && link.to === boxes[1])?.calls ?? [];
   const note = removal ? "" : `To move it, drag from ${from.name} to another service.`;
-  if (!calls.length) return [{ key: `arrow ${name}`, kind: "arrow", name, note, line: owner.line, controls: [], removal, boxes }];
+  const controls = to.kind === "service" ? from.controls.filter(({ id }) => id.endsWith(".transaction.protocol")) : [];
+  if (!calls.length) return [{ key: `arrow ${name}`, kind: "arrow", name, note, line: owner.line, controls, removal, boxes }];
   const cached = from.caches.filter(cache => cache.callees.includes(to.name)).flatMap(cache => cache.controls);
   return calls.map(call => ({
     ...call, key: keyOfCall(call), kind: "call", name: call.name.replace("->", " → "), removal, boxes,

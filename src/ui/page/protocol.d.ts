@@ -7,6 +7,7 @@ interface Message {
   request: object;
   main?: string;
   files?: Record<string, string | { base64: string }>;
+  set?: string[];
   render?: string[];
 }
 

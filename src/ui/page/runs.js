@@ -1,10 +1,12 @@
 // Runs the model after each change: one replication at once, then more of it and of the setting before.
 import { oneAtATime, pause, Topic, unlessCancelled } from "./events.js";
+import { keyOfSubject, scenarioSets } from "./scenario.js";
 import { askAbout, changed, changesOf, model, opened, outlined } from "./session.js";
 
 /**
- * What is run: a text, and the one that it is compared with.
- * @typedef {{name: string, files: Files, text: string, outline: Outline, before?: string, changes: string[]}} Setting
+ * What is run, and what it is compared with.
+ * @typedef {{text: string, scenario: string | undefined}} Side
+ * @typedef {Side & {name: string, files: Files, outline: Outline, before?: Side, changes: string[]}} Setting
  */
 
 /** Replications are added by themselves up to this number, while that takes less than `PATIENCE_MS`. */
@@ -25,26 +27,26 @@ export const runFailed = new Topic();
 /** @type {Topic<{replications: number, fraction: number} | null>} What is being run, if anything. */
 export const working = new Topic();
 
-/** @type {Map<string, Pick<View, "snapshot" | "timeline">>} The curves of recent runs, by their replications and text. */
+/** @type {Map<string, Pick<View, "snapshot" | "timeline">>} The curves of recent runs, by their replications, text and scenario. */
 const snapshots = new Map();
 /** @type {Setting | undefined} */
 let wanted;
 let firstRun = new AbortController(), laterRuns = new AbortController();
 let urgentWork = Promise.resolve();
-let runMs = 0, shownReplications = 0, isTyped = false, isAgainstOpened = false;
+let runMs = 0, shownReplications = 0, isTyped = false, isAgainstOpened = false, isScenarioNew = false;
 
 /**
  * @param {Setting} setting
- * @param {string} text
+ * @param {Side} side
  * @param {{replications: number, before?: unknown}} request
  * @param {AbortSignal} signal
  */
-async function viewOf(setting, text, request, signal) {
+async function viewOf(setting, side, request, signal) {
   const { replications } = request;
-  const reply = await askAbout("view", request, { ...setting, text }, reporting(replications, signal));
+  const reply = await askAbout("view", request, { ...setting, ...side }, reporting(replications, signal));
   if (reply.error) return reply;
   const { snapshot, timeline } = reply.result;
-  snapshots.set(`${replications} ${text}`, { snapshot, timeline });
+  snapshots.set(`${replications} ${keyOfSubject(side)}`, { snapshot, timeline });
   if (snapshots.size > MAX_SNAPSHOTS) snapshots.delete([...snapshots.keys()][0]);
   return reply;
 }
@@ -68,10 +70,10 @@ function reporting(replications, signal) {
  * @returns {Promise<boolean>} whether it could be run
  */
 async function showRun(setting, replications, signal) {
-  const key = `${replications} ${setting.before}`;
+  const key = `${replications} ${setting.before && keyOfSubject(setting.before)}`;
   if (setting.before && !snapshots.has(key)) await viewOf(setting, setting.before, { replications }, signal);
   const began = performance.now(), before = snapshots.get(key);
-  const reply = await viewOf(setting, setting.text, { replications, before: before?.snapshot }, signal);
+  const reply = await viewOf(setting, setting, { replications, before: before?.snapshot }, signal);
   signal.throwIfAborted();
   if (reply.error) {
     runFailed.send(reply.error);
@@ -88,15 +90,24 @@ async function showRun(setting, replications, signal) {
  * @param {number} replications
  * @param {AbortSignal} signal
  */
-async function showDifference({ name, files, text, before }, replications, signal) {
+async function showDifference(setting, replications, signal) {
+  const { name, files, text, before } = setting;
   if (!before) return;
-  // Settings are named after their files, which stay beside the data that they name.
-  const [first, second] = ["before.yaml", "now.yaml"].map(file => name.replace(/[^/\\]*$/, file));
-  const about = { name: first, text: before, files: { ...files, [second]: text } };
-  const request = { others: [second], replications, as_assumed: true, correction: "bonferroni" };
+  const { about, second } = beforeAndNow({ name, files, text }, before);
+  const request = { settings: [{ name: "now", file: second, set: await scenarioSets(setting) }], replications, as_assumed: true, correction: "bonferroni" };
   const reply = await askAbout("compare", request, about, { ...reporting(replications, signal), render: ["report"] });
   signal.throwIfAborted();
   compared.send(reply.error ? reply : { report: reply.report ?? "", replications });
+}
+
+/**
+ * Two texts as files. Settings are named after their files, which stay beside the data that they name.
+ * @param {{name: string, files: Files, text: string}} now
+ * @param {Side} before
+ */
+export function beforeAndNow({ name, files, text }, before) {
+  const [first, second] = ["before.yaml", "now.yaml"].map(file => name.replace(/[^/\\]*$/, file));
+  return { about: { name: first, ...before, files: { ...files, [second]: text } }, second };
 }
 
 const nextReplications = () => Math.max(4, 2 * shownReplications);
@@ -153,8 +164,11 @@ export function comparedSteps(isWhole) {
 
 /** @param {{text: string, outline: Outline}} current */
 function runSetting({ text, outline }) {
-  const steps = comparedSteps(false), before = steps[0]?.text, changes = changesOf(steps);
-  wanted = { name: model.name, files: model.files, text, outline, before: before === text ? undefined : before, changes };
+  const { name, files, scenario } = model, steps = comparedSteps(false);
+  // A scenario that was just selected is compared with the base model. After an edit, both sides have it.
+  const before = isScenarioNew ? { text, scenario: undefined } : { text: steps[0]?.text ?? text, scenario };
+  const changes = isScenarioNew && scenario ? [scenario] : changesOf(steps);
+  wanted = { name, files, text, scenario, outline, changes, before: keyOfSubject(before) === keyOfSubject({ text, scenario }) ? undefined : before };
   runWanted();
 }
 
@@ -180,6 +194,7 @@ export function runMore() {
 /** @param {boolean} isOpened whether to compare with the model as it was opened, and not with the last setting */
 export function compareWithOpened(isOpened) {
   isAgainstOpened = isOpened;
+  isScenarioNew = false;
   stopRuns();
   if (wanted) runSetting(wanted);
 }
@@ -194,7 +209,9 @@ export function enableRuns() {
     isTyped = gesture === "typing";
     shownReplications = 0;
     laterRuns.abort();
-    if (runMs > QUICK_MS) firstRun.abort();
+    isScenarioNew = gesture === "scenario";
+    if (isScenarioNew) wanted = undefined;
+    if (isScenarioNew || runMs > QUICK_MS) firstRun.abort();
   });
   outlined.listen(runSetting);
 }

@@ -7,16 +7,18 @@ import { remarkOnSearch } from "./diagnosis.js";
 import { button, download, explained, notifyOf, parsed, prose } from "./elements.js";
 import { unlessCancelled } from "./events.js";
 import { select } from "./parts.js";
-import { askAbout, changed, editModel, model, opened } from "./session.js";
+import { beforeAndNow } from "./runs.js";
+import { keyOfSubject } from "./scenario.js";
+import { askAbout, changed, editModel, model, opened, selectScenario } from "./session.js";
 import { fileStem } from "./share.js";
-import { textWithoutVariant, variants } from "./variants.js";
+import { scenarios, textWithoutVariant } from "./variants.js";
 
 /** @typedef {"capacity" | "size" | "weakest" | "stability" | "review" | "compare"} SearchName */
 
 /** The worst ones get a button. */
 const MAX_WEAKNESSES = 3;
 
-/** @type {Map<string, {text: string, stop: AbortController, result?: Advised}>} What each search was asked about. */
+/** @type {Map<string, {key: string, stop: AbortController, result?: Advised}>} What each search was asked about. */
 const askedSearches = new Map();
 
 /** @param {string} name */
@@ -28,7 +30,7 @@ function showTab(name) {
   one("#runs").hidden = name !== "result";
   // The diagram's figures are those of the run, and not of a search.
   one("#system").classList.toggle("idle", name !== "result");
-  const asked = askedSearches.get(name), { capacity, bottleneck } = asked?.text === model.text && asked.result?.cases?.[0] || {};
+  const asked = askedSearches.get(name), { capacity, bottleneck } = asked?.key === keyOfSubject(model) && asked.result?.cases?.[0] || {};
   if (!capacity || !bottleneck) return remarkOnSearch(undefined);
   const key = `services.${bottleneck.service}`;
   select(key, false);
@@ -40,20 +42,30 @@ function showTab(name) {
  * @param {HTMLElement} panel
  */
 function requestOf(panel) {
-  if (panel.id === "compare") {
-    const each = variants.map(({ name, changes }) => `${name.replace(/[:=]/g, " ")}: ${changes.map(({ id, value }) => `${id}=${value}`).join("; ")}`);
-    return { with: each, as_assumed: true };
-  }
   const options = /** @type {HTMLInputElement[]} */ (all(".options [name]", panel)).filter(({ value }) => value);
   return Object.fromEntries(options.map(({ name, type, checked, value, dataset }) =>
     [name, type === "checkbox" ? checked : "number" in dataset ? Number(value) : value.replaceAll(" ", "")]));
 }
 
+/**
+ * The table of settings by scenarios. Its settings are the user's edits, the variants of an example, or else the model's own.
+ * @param {boolean} isOfEdits
+ */
+function tableQuestion(isOfEdits) {
+  const request = (/** @type {object} */ settings) => ({ compare: { ...settings, as_assumed: true }, scenario: scenarios.length ? ["all"] : [] });
+  if (isOfEdits && scenarios.length && model.steps.length) {
+    const { about, second } = beforeAndNow(model, { text: model.steps[0].text, scenario: undefined });
+    return { about, request: request({ others: [second] }) };
+  }
+  const variants = (model.variants ?? []).map(({ name, changes }) => `${name}: ${changes.map(({ id, value }) => `${id}=${value}`).join("; ")}`);
+  return { about: { ...model, text: textWithoutVariant(), scenario: undefined }, request: request({ with: variants }) };
+}
+
 /** @param {SearchName} name */
 async function search(name) {
   askedSearches.get(name)?.stop.abort();
-  const panel = one(`#${name}`), output = one(".output", panel), { text } = model, stop = new AbortController();
-  askedSearches.set(name, { text, stop });
+  const panel = one(`#${name}`), output = one(".output", panel), key = keyOfSubject(model), stop = new AbortController();
+  askedSearches.set(name, { key, stop });
   const bar = make("progress", { ariaLabel: "Progress of the search" }), state = make("span", {}, "Searching");
   const cancel = button("Cancel", () => {
     stop.abort();
@@ -69,12 +81,11 @@ async function search(name) {
     if (fraction > 0) bar.value = fraction;
     state.textContent = `Searching for ${Math.round((performance.now() - began) / 1000)} s`;
   };
-  const about = { ...model, text: name === "compare" ? textWithoutVariant() : text };
-  const request = name === "compare" ? { compare: requestOf(panel) } : requestOf(panel);
+  const { about, request } = name === "compare" ? tableQuestion(Boolean(requestOf(panel).opened)) : { about: { ...model }, request: requestOf(panel) };
   const reply = await askAbout(name === "compare" ? "rank" : name, request, about, { signal: stop.signal, onProgress, render: ["report"] });
   stop.signal.throwIfAborted();
   if (reply.error) return output.replaceChildren(...reply.error.diagnostics.map(reason => make("p", { className: "note" }, explained(reason))));
-  askedSearches.set(name, { text, stop, result: reply.result });
+  askedSearches.set(name, { key, stop, result: reply.result });
   showReport(name, reply.result, reply.report ?? "");
   if (!panel.hidden) showTab(name);
 }
@@ -90,6 +101,7 @@ const startSearch = name => unlessCancelled(search(name));
 function offersOf(name, result) {
   /** @type {(label: string, inWords: string, values: [string, unknown][]) => HTMLElement} */
   const offer = (label, inWords, values) => button(label, async () => {
+    if (name === "weakest") selectScenario(undefined);
     const failure = await editModel(values.map(([id, value]) => ({ id, value: String(value) })), inWords, name === "weakest" ? { kind: "condition" } : {});
     if (failure) notifyOf("This cannot be written into the text.", failure);
   });
@@ -123,7 +135,7 @@ export function enableSearches() {
     const name = /** @type {SearchName} */ (panel.id);
     one(`[data-tab=${name}]`).onclick = () => {
       showTab(name);
-      if (askedSearches.get(name)?.text !== model.text) startSearch(name);
+      if (askedSearches.get(name)?.key !== keyOfSubject(model)) startSearch(name);
     };
     one(".options", panel).onchange = () => startSearch(name);
   }

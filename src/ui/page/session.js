@@ -1,5 +1,6 @@
-// The open model. Its text is the whole state: controls change the text, and everything else follows from it.
+// The open model. Its text and the selected scenario are the whole state: controls change the text, and everything else follows.
 import { oneAtATime, Topic } from "./events.js";
+import { baseOutline, editsInScenario, keyOfSubject, scenarioSets } from "./scenario.js";
 import { ask } from "./transport.js";
 
 /**
@@ -11,6 +12,7 @@ import { ask } from "./transport.js";
  * @property {string} saved the text that the user has elsewhere
  * @property {Step[]} steps earlier texts
  * @property {Step[]} undone later ones, the next one last
+ * @property {string} [scenario] the name of the selected one
  * @property {boolean} [isFile] whether the server has its file
  * @property {{before: string, after: string}} [outside] the last change by another program
  * @property {Message["files"]} [sources] the configuration that it was imported from
@@ -35,7 +37,7 @@ export let model = modelOf({ name: "model.yaml", text: "" });
 
 /** Another model is shown. */
 export const opened = new Topic();
-/** @type {Topic<string | undefined>} The text is new; by which gesture, if it is one. */
+/** @type {Topic<string | undefined>} The text or the scenario is new; by which gesture, if it is one. */
 export const changed = new Topic();
 /** @type {Topic<{text: string, outline: Outline}>} */
 export const outlined = new Topic();
@@ -51,29 +53,50 @@ let edits = Promise.resolve();
 let waitingEdits = 0;
 
 /**
- * Asks the engine about a text of a model.
+ * Asks the engine about a text of a model, in its scenario.
  * @template {keyof Results} Name
  * @param {Name} name
  * @param {object} request
- * @param {{name: string, text: string, files: Message["files"]}} about
+ * @param {import("./scenario.js").Subject} about
  * @param {AskOptions & {render?: string[]}} [options]
  * @returns {Promise<{result: Results[Name], report?: string, error?: undefined} | {error: Failure}>}
  */
 export async function askAbout(name, request, about, { render, ...options } = {}) {
   const files = { ...about.files, [about.name]: about.text };
-  const { answer, report, error } = await ask({ request: { [name]: request }, main: about.name, files, render }, options);
+  const set = about.scenario && !["edit", "complete", "export"].includes(name) ? await scenarioSets({ ...about }) : [];
+  const { answer, report, error } = await ask({ request: { [name]: request }, main: about.name, files, set, render }, options);
   return error ? { error } : { result: /** @type {Results[Name]} */ (answer?.result[name]), report };
 }
 
+/**
+ * The text of a model after some edits.
+ * @param {Change[]} changes
+ * @param {import("./scenario.js").Subject} about
+ * @param {AskOptions} [options]
+ */
+export async function askToEdit(changes, about, options) {
+  const request = await editsInScenario(changes, about);
+  return request.error ? { error: request.error } : askAbout("edit", request, about, options);
+}
+
 const readOutline = oneAtATime(async () => {
-  const asked = model, { text } = model;
-  const reply = await askAbout("outline", {}, model);
-  if (asked !== model || text !== model.text) return;
+  const asked = model, about = { ...model };
+  const reply = await askAbout("outline", {}, about), base = about.scenario ? await baseOutline(about) : undefined;
+  if (asked !== model || keyOfSubject(about) !== keyOfSubject(model)) return;
+  if (base && !base.scenarios.some(({ name }) => name === about.scenario)) return selectScenario(undefined);
   isRefused = Boolean(reply.error);
   if (reply.error) refused.send(reply.error);
-  else outlined.send({ text, outline: reply.result });
+  else outlined.send({ text: about.text, outline: { ...reply.result, ...base && { scenarios: base.scenarios, warnings: base.warnings } } });
 });
 changed.listen(readOutline);
+
+/** @param {string | undefined} name */
+export function selectScenario(name) {
+  if (name === model.scenario) return;
+  model.scenario = name;
+  endGesture();
+  changed.send("scenario");
+}
 
 /** @param {Model} next */
 export function openModel(next) {
@@ -153,7 +176,7 @@ export function editModel(changes, inWords, manner) {
     // The user may type meanwhile.
     do {
       text = asked.text;
-      reply = await askAbout("edit", { changes }, asked);
+      reply = await askToEdit(changes, { ...asked });
     } while (text !== asked.text);
     waitingEdits--;
     if (!reply.error && asked === model) setText(reply.result.text, inWords, manner);

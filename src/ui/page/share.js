@@ -3,6 +3,7 @@ import { make, one } from "../../report/media/html/assets/dom.js";
 import { button, download, listOf, notify, notifyOf, prose } from "./elements.js";
 import { pngFile, svgFile } from "./picture.js";
 import { comparedSteps } from "./runs.js";
+import { scenarioChanges, scenarioSets } from "./scenario.js";
 import { askAbout, changesOf, model, modelOf } from "./session.js";
 import { exportPage, start, toLink } from "./transport.js";
 import { diagramSvg } from "./zoom.js";
@@ -11,6 +12,8 @@ import { diagramSvg } from "./zoom.js";
 const HISTORY_FILE = "as-opened.txt";
 /** The caveats of those changes, one per line. */
 const CAVEATS_FILE = "as-opened.caveats";
+/** The name of the selected scenario. */
+const SCENARIO_FILE = "as-opened.scenario";
 
 /** The name of the model's file, without folder and ending. */
 export const fileStem = () => model.name.replace(/^.*[/\\]|\.[^.]*$/g, "") || "model";
@@ -22,7 +25,8 @@ export const fileStem = () => model.name.replace(/^.*[/\\]|\.[^.]*$/g, "") || "m
 export const sourceNames = text => [...text.matchAll(/^# {3}(?:file|found|part) \S+ (.+)$/gm)].map(([, name]) => name);
 
 function packed() {
-  const { name, text, title, files } = model, steps = comparedSteps(true);
+  const { name, text, title, scenario } = model, steps = comparedSteps(true);
+  const files = { ...model.files, ...scenario && { [SCENARIO_FILE]: scenario } };
   if (!steps.length) return { name, text, title, files };
   const changes = changesOf(steps).join(" · "), caveats = steps.flatMap(step => step.caveats ?? []).join("\n");
   return { name, text, title, files: { ...files, [HISTORY_FILE]: `${changes}\n${steps[0].text}`, ...caveats && { [CAVEATS_FILE]: caveats } } };
@@ -30,22 +34,39 @@ function packed() {
 
 /** @param {Parameters<typeof modelOf>[0]} source */
 export function unpacked(source) {
-  const { [HISTORY_FILE]: earlier = "", [CAVEATS_FILE]: caveats, ...files } = source.files ?? {};
+  const { [HISTORY_FILE]: earlier = "", [CAVEATS_FILE]: caveats, [SCENARIO_FILE]: scenario, ...files } = source.files ?? {};
   const [change, ...lines] = earlier.split("\n");
-  return { ...modelOf({ ...source, files }), steps: lines.length ? [{ text: lines.join("\n"), change, caveats: caveats?.split("\n") }] : [] };
+  return { ...modelOf({ ...source, files }), scenario, steps: lines.length ? [{ text: lines.join("\n"), change, caveats: caveats?.split("\n") }] : [] };
 }
 
 const exported = () => askAbout("export", {}, { ...model, files: { ...model.files, ...model.sources } });
 
+/** What the before/after report is about: the edits, or else the scenario. */
+function proofChanges() {
+  const edits = changesOf(comparedSteps(true));
+  return model.scenario ? [...edits, `${edits.length ? "both in " : ""}the scenario \`${model.scenario}\``] : edits;
+}
+
+/** The two sides of that report. Where they differ in their scenario, it is written into copies of their texts. */
+async function proofSides() {
+  const [first] = comparedSteps(true), now = { ...model }, earlier = first ? { ...now, text: first.text } : { ...now, scenario: undefined };
+  if (String(await scenarioSets(earlier)) === String(await scenarioSets(now))) return { before: earlier.text, about: now };
+  const [before, after] = await Promise.all([earlier, now].map(async side => askAbout("edit", { changes: await scenarioChanges(side) }, side)));
+  if (before.error) return { error: before.error };
+  return after.error ? { error: after.error } : { before: before.result.text, about: { ...now, text: after.result.text, scenario: undefined } };
+}
+
 async function shareProof() {
   const name = `${fileStem()}-proof.html`, steps = comparedSteps(true), bar = make("progress");
-  const replications = Math.max(8, Number(one("#result").dataset.replications ?? 0)), about = { ...model }, changes = changesOf(steps);
+  const replications = Math.max(8, Number(one("#result").dataset.replications ?? 0)), changes = proofChanges();
+  const { before, about, error } = await proofSides();
+  if (error) return notifyOf("The before/after report cannot be made.", error);
   const caveats = steps.flatMap(step => step.caveats ?? []).map(words => `The search for this fix also found: ${words}`);
   notify("warn", "Running the model before and after the change… ", bar);
   const files = await exported();
   if (!files.error) caveats.push(...files.result.by_hand.map(({ value, why }) => `Change \`${value}\` by hand in your files: ${why}`));
   else if (sourceNames(about.text).length) caveats.push(`The diff of your files is missing: ${files.error.diagnostics.map(it => it.message).join("; ")}`);
-  const request = { before: steps[0].text, changes, caveats, diff: files.error ? "" : files.result.diff, replications };
+  const request = { before, changes, caveats, diff: files.error ? "" : files.result.diff, replications };
   const reply = await askAbout("proof", request, about, { render: ["report"], onProgress: fraction => { bar.value = fraction; } });
   if (reply.error) return notifyOf("The before/after report cannot be made.", reply.error);
   download(name, reply.report ?? "");
@@ -105,7 +126,7 @@ export function enableSharing() {
   one("#share-link").hidden = start.transport !== "wasm" || !location.protocol.startsWith("http");
   one("#share-page").hidden = !start.canExport;
   one("#share").onbeforetoggle = () => {
-    const changes = changesOf(comparedSteps(true));
+    const changes = proofChanges();
     one("#share-proof").hidden = !changes.length;
     one("#share-proof b").replaceChildren(...prose(changes.join(" · ")));
     one("#share-diff").hidden = !sourceNames(model.text).length;

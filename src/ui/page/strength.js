@@ -1,6 +1,6 @@
 // Finds a size at which a new fault does harm. No fixed size does: a service at 5 % utilization hardly notices a factor of 4.
 import { button, closeNotice, notify, prose } from "./elements.js";
-import { askAbout, changed, model } from "./session.js";
+import { askAbout, askToEdit, changed, model } from "./session.js";
 
 /** A loss of availability that shows in the charts. It is a tenth of the requests while a fault of the page lasts. */
 const CLEAR_LOSS = .01;
@@ -32,7 +32,7 @@ export async function harmfulChange({ id, value, stronger }) {
   signal.onabort = () => stop.isConnected && notify("warn", "The fault was not added.");
   const before = await askAbout("view", {}, about, { signal }), changes = [value, ...stronger].map(size => ({ id, value: size }));
   for (const change of changes) {
-    const edited = await askAbout("edit", { changes: [change] }, about, { signal });
+    const edited = await askToEdit([change], about, { signal });
     const after = edited.error ? edited : await askAbout("view", {}, { ...about, text: edited.result.text }, { signal });
     signal.throwIfAborted();
     // An error comes again when the change is applied, and is shown then.

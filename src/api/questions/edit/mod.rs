@@ -4,12 +4,14 @@ mod cache;
 mod drawing;
 mod layout;
 mod policy;
+mod rate_limit;
 mod references;
 mod time;
 
 pub(super) use layout::unfolded;
 pub(super) use model::Document;
 pub(super) use policy::{Policies, Setting};
+pub(super) use rate_limit::{RATE_LIMIT, rate_of};
 pub(super) use time::own_time;
 
 use crate::request::request;
@@ -114,6 +116,9 @@ impl Question for EditRequest {
                 .split_once(' ')
                 .filter(|(verb, _)| !verb.contains('.'))
             {
+                Some((RATE_LIMIT, path)) => draft.write(&|document| {
+                    rate_limit::with_rate(document, path, change.value.trim())
+                })?,
                 Some((verb, part)) => draft.draw(verb, part, change.value.trim())?,
                 None => {
                     let written = change.write(document);

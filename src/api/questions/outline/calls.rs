@@ -71,10 +71,15 @@ pub(super) fn links(topology: &Topology, controls: &Controls<'_>) -> Vec<Calls> 
 }
 
 impl Controls<'_> {
-    /// The pool that a call holds, or one to add; its fallback; and the settings of its retry and its breaker.
+    /// The pool that a call holds, or one to add; its fallback and its rate limit; and the settings of its retry and its breaker.
     fn more_of_call(&self, call: &str, policy: Option<&Policy>) -> Vec<Control> {
         let mut all = self.pool_of_call(call).unwrap_or_default();
         all.extend(self.of_call(call, policy, Setting::Fallback));
+        all.extend(
+            policy
+                .iter()
+                .flat_map(|policy| self.rate_limit(&format!("policies.{}", policy.name))),
+        );
         let layer = |setting| self.document.layer_of(&policy?.name, setting);
         if let Some(layer) = layer(Setting::Attempts) {
             let path = format!("{layer}.retry");

@@ -1,6 +1,6 @@
 //! The controls with which a page changes the values of a model.
 
-use crate::questions::edit::{Document, own_time};
+use crate::questions::edit::{Document, RATE_LIMIT, find, own_time, rate_of};
 use model::{Abandoned, Endpoint, Loaded, Pool, Service, Target, Threading};
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -42,7 +42,12 @@ pub(super) struct Controls<'a> {
 
 impl Controls<'_> {
     pub(super) fn line(&self, path: &str) -> Option<usize> {
-        self.loaded.sources.locate(path).map(|at| at.line)
+        // A value that is only set for the question has no line in the text.
+        self.loaded
+            .sources
+            .locate(path)
+            .filter(|at| at.file != "--set")
+            .map(|at| at.line)
     }
 
     /// Of the value at a path; it is optional if it has no default.
@@ -88,12 +93,74 @@ impl Controls<'_> {
         let (path, now) = (path("abandoned"), Some(abandoned.to_owned()));
         let mut abandoned = self.control("abandoned requests", Kind::Choice, path, now);
         abandoned.options = &["serve", "drop_queued", "cancel"];
-        vec![
+        let own = vec![
             count("instances", "instances", Some(service.instances)),
             count("workers", "workers", Some(service.workers)),
             count("queue capacity", "queue.capacity", None),
             abandoned,
-        ]
+        ];
+        let limit = self.rate_limit(&format!("services.{}.admission", service.name));
+        [own, limit, self.protocols(service)].concat()
+    }
+
+    /// The rate limit of a policy or of an `admission`, or one to add.
+    pub(super) fn rate_limit(&self, owner: &str) -> Vec<Control> {
+        let (path, has) = (format!("{owner}.rate_limit"), |path: &str| {
+            self.loaded.sources.value(path).is_some()
+        });
+        let rate = rate_of(&path, has).or_else(|| (!has(&path)).then(|| path.clone()));
+        let rate = rate.map(|key| Control {
+            id: format!("{RATE_LIMIT} {path}"),
+            ..self.control("rate limit", Kind::Rate, key, None)
+        });
+        let others = [
+            ("rate limit: burst", Kind::Count, "token_bucket.burst"),
+            ("rate limit: burst", Kind::Count, "gcra.burst"),
+            (
+                "rate limit: calls per window",
+                Kind::Count,
+                "fixed_window.limit",
+            ),
+            (
+                "rate limit: calls per window",
+                Kind::Count,
+                "sliding_window.limit",
+            ),
+            ("rate limit: calls per period", Kind::Count, "cycles.limit"),
+        ];
+        rate.into_iter()
+            .chain(self.written(&path, &others))
+            .collect()
+    }
+
+    /// The protocol of each transaction in the handlers of a service.
+    fn protocols(&self, service: &Service) -> Vec<Control> {
+        let mut all = Vec::new();
+        for Endpoint { name, .. } in &service.endpoints {
+            let handler = format!("services.{}.endpoints.{name}", service.name);
+            let steps = find(self.document, &handler, &|step| {
+                step.get("transaction").is_some()
+            });
+            for (number, step) in (1..).zip(&steps) {
+                let label = if steps.len() > 1 {
+                    format!("protocol of {name} #{number}")
+                } else {
+                    format!("protocol of {name}")
+                };
+                // Only a preset does without the key.
+                let control = self.control(
+                    &label,
+                    Kind::Choice,
+                    format!("{step}.transaction.protocol"),
+                    Some("xa".to_owned()),
+                );
+                all.push(Control {
+                    options: &["saga", "two_phase_commit", "xa", "tcc"],
+                    ..control
+                });
+            }
+        }
+        all
     }
 
     /// The own time of each endpoint.

@@ -55,7 +55,7 @@ impl Controls<'_> {
             ("share that fails", Kind::Share, "errors.ratio"),
         ];
         let mut controls = self.written(path, &all);
-        if self.line(&format!("{path}.at")).is_some() {
+        if self.loaded.sources.value(&format!("{path}.at")).is_some() {
             let lasts = self.control("lasts", Kind::Duration, format!("{path}.for"), None);
             controls.insert(1, lasts);
         }

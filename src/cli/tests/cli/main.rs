@@ -12,6 +12,7 @@ mod change;
 mod compare;
 mod cures;
 mod doubts;
+mod emphasis;
 mod explain;
 #[cfg(unix)]
 mod export;
@@ -49,6 +50,7 @@ mod report;
 #[cfg(unix)]
 mod review;
 mod scale;
+mod scenario_table;
 mod scenarios;
 mod shards;
 #[cfg(unix)]
@@ -60,6 +62,7 @@ mod stability;
 mod stdin;
 mod support;
 mod sweep;
+mod sweep_design;
 mod time_limit;
 mod trace;
 mod tune;

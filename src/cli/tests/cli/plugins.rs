@@ -257,3 +257,56 @@ fn the_example_plugins_give_the_counts_of_their_presets() {
         }
     }
 }
+
+/// Some calls time out, too, but these are not the reason for the rejections that follow them.
+#[test]
+fn a_diagnosis_names_the_plugin_that_rejects() {
+    let args = [
+        "explain",
+        "m.yaml",
+        GATE,
+        "--no-fixes",
+        "--set=policies.p.custom.with.limit=1",
+        "--set=policies.p.timeout=500ms",
+    ];
+    let root = &json(project().path(), &args)["diagnosis"]["incidents"][0]["root_causes"][0];
+    assert_eq!(root["at"], "web->db.get");
+    assert!(root["words"].as_str().unwrap().contains("`gate`"), "{root}");
+}
+
+#[test]
+fn manifests_keep_the_flag_and_a_sweep_counts_what_it_reuses() {
+    let dir = project();
+    let run = |args: &str| {
+        stormglass(
+            dir.path(),
+            &Vec::from_iter(args.split(' ').chain([GATE])),
+            0,
+        )
+        .0
+    };
+    run("run m.yaml --out run");
+    run("sweep e.yaml --shard 1/1 --out shards");
+    stormglass(dir.path(), "merge shards --out merged", 0);
+    for (folder, key) in [
+        ("run", "/command"),
+        ("merged", "/command"),
+        ("merged", "/cells/1/run"),
+    ] {
+        let manifest: Value = serde_json::from_slice(
+            &fs::read(dir.path().join(folder).join("manifest.json")).unwrap(),
+        )
+        .unwrap();
+        let command = manifest.pointer(key).unwrap().as_str().unwrap();
+        assert_eq!(
+            command.matches(&format!(" '{GATE}'")).count(),
+            1,
+            "{command}"
+        );
+    }
+    let page = run("sweep e.yaml --out merged");
+    assert!(
+        page.starts_with("2 of 2 ") && page.contains("gate one"),
+        "{page}"
+    );
+}

@@ -22,7 +22,7 @@ fn the_readme_prints_what_it_shows() {
 
 #[test]
 fn tutorials_print_what_they_show() {
-    check_pages(is_tutorial);
+    check_pages(|page| is_walkthrough(page) && page != "README.md");
 }
 
 #[test]
@@ -37,7 +37,7 @@ fn is_tutorial(page: &str) -> bool {
 
 /// Readers follow these pages step by step, so all their commands run, and none is shortened.
 fn is_walkthrough(page: &str) -> bool {
-    page == "README.md" || is_tutorial(page)
+    ["README.md", "docs/quick-reference.md"].contains(&page) || is_tutorial(page)
 }
 
 fn check_pages(selects: fn(&str) -> bool) {

@@ -5,6 +5,7 @@
 
 mod architecture;
 mod commands;
+mod quick_reference;
 mod shown;
 
 use commands::run;

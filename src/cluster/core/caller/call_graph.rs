@@ -9,6 +9,7 @@ use crate::core::network::location::Location;
 use crate::core::{Core, Edge, InstanceId, NONE, PeersId, Program};
 use crate::facts::BulkheadFact;
 use engine::stream_key;
+use model::internal::has_failover;
 use model::{Model, PolicyId, Target};
 use policy::config::ExtendedPolicy;
 use policy::{BulkheadCounts, Pipeline};
@@ -196,6 +197,8 @@ impl Core {
             request_path,
             answer_path,
             fallback: SiteId::NONE,
+            has_failover: policy
+                .is_some_and(|policy| has_failover(model, &self.call_graph.policies[policy])),
             instance: crate::core::NONE,
         });
     }

@@ -62,9 +62,10 @@ impl Core {
         }
         self.report_end(second, outcome);
         self.calls.remove(second);
+        let is_degraded = outcome.is_success() && !self.sites[self.calls[first].site].has_failover;
         self.end_call(
             first,
-            if outcome.is_success() {
+            if is_degraded {
                 Outcome::Degraded
             } else {
                 outcome

@@ -107,6 +107,8 @@ pub(crate) struct Site {
     pub(crate) answer_path: PathId,
     /// The site of the call that its fallback makes, or none.
     pub(crate) fallback: SiteId,
+    /// Whether that call gives a full response.
+    pub(crate) has_failover: bool,
     /// Which of the current instances it calls, or none if the balancer picks one.
     pub(crate) instance: u32,
 }

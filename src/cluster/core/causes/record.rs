@@ -315,6 +315,10 @@ impl Core {
             };
             let own = match layer {
                 "rate_limit" => Some(ChainId::EMPTY),
+                // Unless it is a breaker that has opened, nothing shows that earlier failures are its reason.
+                "custom" if core.channels[channel].reported_breakers == (0, 0) => {
+                    Some(ChainId::EMPTY)
+                }
                 "bulkhead" | "concurrency_limit" => Some(tracker.sample_channel(core, channel, 0)),
                 _ => None,
             };

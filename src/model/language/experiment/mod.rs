@@ -4,6 +4,7 @@
 //! metric exists, is checked when a cell is loaded.
 
 mod axis;
+pub(crate) mod design;
 mod shape;
 
 use crate::language::defs::Defs;
@@ -15,8 +16,6 @@ use crate::syntax::problem::Span;
 use crate::syntax::report::Report;
 use crate::syntax::set::Set;
 use crate::syntax::sources::{Sources, read_file};
-use crate::syntax::suggest::did_you_mean;
-use crate::syntax::tree::truncated;
 pub use axis::Axis;
 use policy::custom::Registry;
 use shape::{ExperimentShape, ReplicationsShape, SamplingShape};
@@ -155,7 +154,10 @@ fn resolve(shape: ExperimentShape, name: &str, cx: &mut Reader<'_>) -> Option<Ex
         SamplingShape::LatinHypercube(points) => Sampling::LatinHypercube(points.samples.0),
         SamplingShape::Sobol(points) => Sampling::Sobol(points.samples.0),
     };
-    let vary = shape.vary.value.0;
+    let design = design::resolve(&shape, cx);
+    let mut vary = shape.vary.value.0;
+    vary.iter_mut()
+        .for_each(|axis| axis.design = design.clone());
     if sampling == Sampling::Zip
         && let [first, rest @ ..] = &*vary
         && let Some(other) = rest.iter().find(|axis| axis.len() != first.len())
@@ -176,14 +178,8 @@ fn resolve(shape: ExperimentShape, name: &str, cx: &mut Reader<'_>) -> Option<Ex
         .as_ref()
         .map_or(&[][..], |list| &list.value.0);
     for constraint in constraints {
-        let paths: Vec<&str> = vary.iter().map(|axis| axis.path.as_str()).collect();
         let at = shape.constraints.as_ref().map_or(Span::START, |c| c.span);
-        let left = constraint.0.left.as_str();
-        if !paths.contains(&left) {
-            let help = did_you_mean(left, &paths, "`vary` has", "`vary` is empty");
-            cx.problem(at, format!("`{}` is not varied", truncated(left)))
-                .help(help);
-        }
+        design::varied(&vary, &constraint.0.left, at, cx);
     }
     Some(Experiment {
         name: shape

@@ -1,10 +1,11 @@
 //! The keys of an experiment file.
 
 use super::axis::{Axis, AxisShape};
+use super::design::{ByPath, FigureShape, StatedDesign};
 use super::{Comparison, Constraint};
 use crate::language::defs::{Defs, parsed};
 use crate::language::quantity::{Count, PositiveNumber};
-use crate::language::reader::{List, Reader, ShortOrMap, Value};
+use crate::language::reader::{List, Reader, ShortOrMap, Spanned, Value};
 use crate::language::shape::{choice, record};
 use crate::syntax::set::Set;
 use crate::syntax::tree::{Key, Node, NodeKind, truncated};
@@ -30,6 +31,12 @@ record! {
         default replications: ReplicationsShape = "10",
         /// The metrics in the table, such as `shoppers.latency.p99`; all when absent.
         optional metrics: List<String, 1>,
+        /// The varied paths that are no choices, beside load, faults and network; service times when absent.
+        optional conditions: List<Spanned<String>>,
+        /// The values that the others are compared with, as PATH: VALUE or LABEL; the first of each choice when absent.
+        optional baseline: ByPath,
+        /// How the charts are laid out.
+        optional figure: FigureShape,
     }
 }
 
@@ -137,6 +144,7 @@ impl Value for Axes {
             good.then(|| Axis {
                 path: key.text.clone(),
                 values: values.0,
+                design: StatedDesign::default(),
             })
         });
         Some(Self(axes.collect()))
@@ -147,7 +155,7 @@ impl Value for Axes {
     }
 }
 
-fn by_path<'n>(node: &'n Node, cx: &mut Reader<'_>) -> Option<&'n [(Key, Node)]> {
+pub(super) fn by_path<'n>(node: &'n Node, cx: &mut Reader<'_>) -> Option<&'n [(Key, Node)]> {
     match &node.kind {
         NodeKind::Map(entries) => Some(entries),
         _ => {

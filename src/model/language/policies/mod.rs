@@ -28,6 +28,7 @@ use crate::language::reader::{
 };
 use crate::language::shape::{choice, record, words};
 use crate::syntax::problem::Span as TextSpan;
+use crate::types::options::FallbackCall;
 use crate::types::{Distribution, Policy};
 use clock::Duration;
 use policy::config::{
@@ -137,8 +138,10 @@ record! {
         optional call: String,
         /// The policy of that call; without one there is no retry and no timeout.
         optional policy: String,
+        /// `false` if that call gives a full response, as a second provider does; `true` when absent.
+        optional degraded: bool,
     }
-    requires { "policy" => "call" }
+    requires { "policy" => "call", "degraded" => "call" }
 }
 
 words! {
@@ -298,7 +301,14 @@ fn resolve_layer(
                     .policy
                     .as_ref()
                     .and_then(|name| names.policy(name, cx));
-                let call = (names.target(call, cx)?, policy);
+                let call = FallbackCall {
+                    target: names.target(call, cx)?,
+                    policy,
+                    is_degraded: fallback
+                        .degraded
+                        .as_ref()
+                        .is_none_or(|degraded| degraded.value),
+                };
                 options.fallback_call = Some(index_of(call, &mut cx.options.fallback_calls));
             }
             LayerConfig::Fallback(config)

@@ -59,7 +59,10 @@ impl<'a> Scale<'a> {
     fn of_numbers(axis: &'a Axis) -> Self {
         let (ticks, unit) = axis.bare_ticks(6.0);
         let name = match unit {
-            "" => axis.name.clone(),
+            // A label of the user may have the unit already.
+            unit if unit.is_empty() || axis.name.ends_with(&format!("({unit})")) => {
+                axis.name.clone()
+            }
             unit => format!("{} ({unit})", axis.name),
         };
         Self { axis, ticks, name }

@@ -6,12 +6,15 @@ use super::table::{Cell, Grid};
 use crate::media::page::Page;
 use crate::style::{Style, Tone};
 use crate::words::shorten::{broken, clean, distinct, shorten};
+use itertools::Itertools;
 use unicode_width::UnicodeWidthStr;
 
 /// Between two columns.
 const GAP: &str = "  ";
 /// Names are not shortened below this length.
 const MIN_NAME: usize = 8;
+/// A table in blocks does not break its names below this length.
+const READABLE_NAME: usize = 18;
 /// The number of spaces before every line.
 const INDENT: usize = 2;
 
@@ -29,14 +32,42 @@ impl Grid {
                 grid.columns.remove(at);
             }
         }
-        if grid.fits(&style) {
-            grid.lines(page);
-        } else {
-            grid.paragraphs(page);
+        for (number, block) in grid.blocks(&style).iter().enumerate() {
+            if number > 0 {
+                page.blank();
+            }
+            if block.fits(&style) {
+                block.lines(page);
+            } else {
+                block.paragraphs(page);
+            }
         }
         if let Some(what) = self.left_out {
             page.more(all, grid.columns.len(), what);
         }
+    }
+
+    /// The table itself, or as few blocks of equally many columns as leave room for the names.
+    fn blocks(&self, style: &Style) -> Vec<Self> {
+        let count = self.columns.len() - 1;
+        if !self.has_blocks || count == 0 {
+            return vec![self.clone()];
+        }
+        let block = |columns: &[_]| Self {
+            columns: [&self.columns[..1], columns].concat(),
+            ..self.clone()
+        };
+        let has_room = |block: &Self| {
+            let widths = block.widths(style);
+            block.fits(style)
+                && INDENT + widths[0].min(READABLE_NAME) + figures(&widths) <= style.columns()
+        };
+        let layouts = (1..=count).map(|blocks| {
+            Vec::from_iter(self.columns[1..].chunks(count.div_ceil(blocks)).map(block))
+        });
+        layouts
+            .find_or_first(|blocks| blocks.iter().all(has_room))
+            .unwrap_or_default()
     }
 
     /// Whether the table fits if names are shortened as far as they may be.

@@ -25,6 +25,8 @@ pub(super) struct Grid {
     pub(super) has_whole_names: bool,
     /// Whether it breaks them into lines instead.
     pub(super) has_wrapped_names: bool,
+    /// Whether the columns that do not fit follow in further blocks, each with the names.
+    pub(super) has_blocks: bool,
     /// The headings of the columns that a narrow terminal leaves out, one after the other.
     pub(super) optional: Vec<String>,
     /// What these columns are, if the terminal is to count them.
@@ -224,6 +226,12 @@ impl<R: Copy> Table<R> {
     pub(crate) fn with_wrapped_names(mut self) -> Self {
         self.grid.has_wrapped_names = true;
         self
+    }
+
+    /// The same table, which a terminal splits into blocks of columns if it has to.
+    pub(crate) fn in_blocks(mut self) -> Self {
+        self.grid.has_blocks = true;
+        self.with_wrapped_names()
     }
 
     /// A terminal leaves out the columns with these headings, one after the other, until the table fits.

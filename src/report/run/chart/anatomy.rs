@@ -1,10 +1,10 @@
 //! The anatomy of an outage: for each service how busy it was, how many requests waited, how many of the calls to
 //! it failed and which breakers were open, as strips above each other on one time axis.
 
-use super::graph::{Graph, Part};
+use super::graph::{Graph, Part, crossings};
 use super::over_time::{self, per_window};
 use crate::media::chart::picture::{Body, Group, Picture, Strips};
-use crate::media::chart::plot::{Curve, CurveKind, Measure, Plot, highest, mean, measure};
+use crate::media::chart::plot::{Curve, CurveKind, FAILING, Measure, Plot, highest, mean, measure};
 use crate::units::only_if;
 use itertools::Itertools;
 use std::collections::BTreeMap;
@@ -12,6 +12,8 @@ use study::record::{RunRecord, Series, ServiceSeries};
 
 /// A service is full if at least this share of its workers is busy over a whole window.
 const FULL: f64 = 0.8;
+/// Calls must fail in so many windows in a row for an outage. In a single short one, one failure is a large share.
+const OUTAGE_WINDOWS: usize = 3;
 /// The largest number of workloads above the services.
 const MAX_WORKLOADS: usize = 2;
 
@@ -19,7 +21,11 @@ const MAX_WORKLOADS: usize = 2;
 pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
     let graph = Graph::of(record);
     let groups = groups(record, &graph)?;
-    let title = if graph.parts.iter().any(|part| highest(&part.failing) > 0.0) {
+    let mut spells = graph
+        .parts
+        .iter()
+        .flat_map(|part| crossings(&part.failing, FAILING, 0));
+    let title = if spells.any(|(start, end)| end - start >= OUTAGE_WINDOWS) {
         "Anatomy of an outage"
     } else {
         "Services over time"
@@ -128,6 +134,27 @@ fn strip(series: &Series, what: Measure, values: &[f64], most: f64) -> Plot {
 mod tests {
     use super::*;
     use crate::fixture::checkout;
+    use study::record::LinkKind;
+
+    #[test]
+    fn a_participant_of_transactions_has_the_strips_of_a_called_service() {
+        let (called, mut joined) = (checkout(), checkout());
+        let calls = joined
+            .topology
+            .links
+            .iter_mut()
+            .filter(|link| link.kind == LinkKind::Call);
+        calls.for_each(|link| link.kind = LinkKind::Transaction);
+        let strips = |record| {
+            Vec::from_iter(
+                groups(record, &Graph::of(record))
+                    .unwrap()
+                    .into_iter()
+                    .map(|group| (group.name, group.strips.len())),
+            )
+        };
+        assert_eq!(strips(&joined), strips(&called));
+    }
 
     #[test]
     fn the_worst_hit_come_first_and_strips_that_say_nothing_are_left_out() {

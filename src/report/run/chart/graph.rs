@@ -3,7 +3,7 @@
 
 use crate::media::chart::plot::add;
 use itertools::{Itertools, chain};
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use study::record::{LinkKind, NodeKind, RunRecord, Topology};
 
 /// Workloads and services, and the calls between them.
@@ -45,14 +45,17 @@ impl<'a> Graph<'a> {
         }
         // By part and window: the calls a second that succeeded there, and those that failed.
         let mut ended = vec![[Vec::new(), Vec::new()]; parts.len()];
-        let mut calls = Vec::new();
+        let (mut calls, mut counted) = (Vec::new(), BTreeSet::new());
         for link in &topology.links {
             let ends = (numbers.get(&link.from), numbers.get(&link.to));
-            let (Some(&from), Some(&to), LinkKind::Call) = (ends.0, ends.1, link.kind) else {
+            let (Some(&from), Some(&to), LinkKind::Call | LinkKind::Transaction) =
+                (ends.0, ends.1, link.kind)
+            else {
                 continue;
             };
             calls.push((from, to));
-            for edge in &link.edges {
+            // A plain call and a transaction may share an edge.
+            for edge in link.edges.iter().filter(|edge| counted.insert(*edge)) {
                 if let Some(series) = record.series.edges.get(edge) {
                     for part in chain([to], parts[from].is_workload.then_some(from)) {
                         let [succeeded, failed] = &mut ended[part];
@@ -70,7 +73,10 @@ impl<'a> Graph<'a> {
             let windows = succeeded.iter().zip(failed);
             part.failing = windows.map(|(good, bad)| bad / (good + bad)).collect();
         }
-        Self { parts, calls }
+        Self {
+            parts,
+            calls: calls.into_iter().unique().collect(),
+        }
     }
 }
 

@@ -38,7 +38,8 @@ pub(super) fn write(record: &RunRecord, doc: &mut Document) {
             "other services affected {}",
             three_digits(services)
         )),
-        mean("amplification").map(|factor| format!("load amplification ×{}", three_digits(factor))),
+        mean("amplification")
+            .map(|factor| format!("peak load on a service ×{}", three_digits(factor))),
     ];
     doc.say(&joined(&spread.map(Option::unwrap_or_default), " · "));
 }

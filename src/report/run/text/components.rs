@@ -308,7 +308,8 @@ pub(super) fn transactions(all: &Entries, doc: &mut Document) {
     let problems = [
         ("found a key locked", "conflicts"),
         ("lock timeouts", "lock_timeouts"),
-        ("participants in doubt at the end", "in_doubt"),
+        ("left in doubt", "left_in_doubt"),
+        ("left half done", "left_half_done"),
         ("lost with their handlers", "lost"),
         ("in flight at the end", "in_flight"),
         ("compensations", "compensations"),

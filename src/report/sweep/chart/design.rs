@@ -10,6 +10,7 @@ use crate::units::only_if;
 use crate::words::shorten::shorten;
 use itertools::Itertools;
 use std::collections::BTreeMap;
+use study::internal::SweepDesign;
 use study::objectives::{Objective, Verdict};
 use study::record::Estimate;
 use study::sweep::{Outline, SweepRecord, ValueType};
@@ -25,8 +26,10 @@ pub(super) struct Design<'a> {
     pub(super) name: &'a str,
     pub(super) record: &'a SweepRecord,
     pub(super) ranking: Ranking,
-    /// The axes, those with the most values first.
+    /// The horizontal axis, then that of the lines, then those of the panels.
     pub(super) axes: Vec<Dimension>,
+    /// Whether an axis has lines; otherwise the panels begin with the second.
+    has_lines: bool,
     /// The indices of the figures that are drawn.
     pub(super) figures: Vec<usize>,
     /// The cell for each combination of levels.
@@ -37,6 +40,8 @@ pub(super) struct Design<'a> {
 pub(super) struct Dimension {
     /// The path in words.
     pub(super) name: String,
+    /// The positions of the paths that change together in it.
+    pub(super) paths: Vec<usize>,
     pub(super) kind: ValueType,
     /// Its values: numbers in ascending order, others in the order of the plan.
     pub(super) levels: Vec<Level>,
@@ -55,7 +60,11 @@ pub(super) struct Level {
 
 impl<'a> Design<'a> {
     pub(super) fn of(outline: &'a Outline, record: &'a SweepRecord, most: usize) -> Self {
-        let names = Names::of(outline);
+        let (names, ranking, stated) = (
+            Names::of(outline),
+            Ranking::of(outline, record),
+            SweepDesign::of(record),
+        );
         let mut axes: Vec<Dimension> = Vec::new();
         let paths = Vec::from_iter(outline.axes.iter().map(|axis| &*axis.path));
         for (at, name) in words::factors(&paths).into_iter().enumerate() {
@@ -65,16 +74,33 @@ impl<'a> Design<'a> {
             }
             // Paths that always change together, as in `zip`, are one axis.
             match axes.iter_mut().find(|other| other.moves_with(&axis)) {
-                Some(other) => other.name = format!("{} and {}", other.name, axis.name),
+                Some(other) => {
+                    other.name = format!("{} and {}", other.name, axis.name);
+                    other.paths.push(at);
+                }
                 None => axes.push(axis),
             }
         }
-        axes.sort_by_key(|axis| (axis.kind == ValueType::Text, usize::MAX - axis.levels.len()));
+        for axis in &mut axes {
+            if let Some(label) = axis
+                .paths
+                .iter()
+                .find_map(|at| stated.labels.get(paths[*at]))
+            {
+                axis.name.clone_from(label);
+            }
+        }
+        let places = stated
+            .places
+            .each_ref()
+            .map(|path| paths.iter().position(|own| Some(*own) == path.as_deref()));
+        let (axes, has_lines) = super::places::arranged(axes, places, &ranking.choices);
         let mut design = Self {
             name: &outline.name,
             record,
-            ranking: Ranking::of(outline, record),
+            ranking,
             axes,
+            has_lines,
             figures: Vec::new(),
             places: BTreeMap::new(),
         };
@@ -94,6 +120,18 @@ impl<'a> Design<'a> {
         all.is_some_and(|all| all <= 2 * self.cells())
     }
 
+    /// The axis with a line for each value.
+    pub(super) fn lines(&self) -> Option<&Dimension> {
+        self.axes.get(1).filter(|_| self.has_lines)
+    }
+
+    /// The axes with a panel for each combination of values.
+    pub(super) fn panel_axes(&self) -> &[Dimension] {
+        self.axes
+            .get(1 + usize::from(self.has_lines)..)
+            .unwrap_or_default()
+    }
+
     pub(super) fn cells(&self) -> usize {
         self.record.results.len()
     }
@@ -105,6 +143,12 @@ impl<'a> Design<'a> {
 
     /// A metric in words.
     pub(super) fn words(&self, figure: usize) -> String {
+        if let Some(label) = SweepDesign::of(self.record)
+            .labels
+            .get(self.figure(figure).0)
+        {
+            return label.clone();
+        }
         let names = self.figures.iter().map(|other| self.figure(*other).0);
         let workloads = names.filter(|name| is_of_workload(name));
         let is_one = workloads.map(|name| name.split('.').next()).all_equal();
@@ -154,9 +198,9 @@ impl<'a> Design<'a> {
         self.places.get(&all).copied()
     }
 
-    /// A panel for each combination of the axes after the first two, with its title and those values; one without such axes.
+    /// A panel for each combination of their axes, with its title and those values; one without such axes.
     pub(super) fn panels(&self) -> Vec<(String, Vec<usize>)> {
-        let axes = self.axes.get(2..).unwrap_or_default();
+        let axes = self.panel_axes();
         let all = axes
             .iter()
             .map(|axis| 0..axis.levels.len())
@@ -175,9 +219,8 @@ impl<'a> Design<'a> {
     /// The remark in the subtitle about panels that are not drawn.
     pub(super) fn left_out_panels(&self) -> String {
         let all: usize = self
-            .axes
+            .panel_axes()
             .iter()
-            .skip(2)
             .map(|axis| axis.levels.len())
             .product();
         only_if(
@@ -240,6 +283,7 @@ impl Dimension {
             .collect();
         Self {
             name,
+            paths: vec![at],
             kind,
             levels,
             of_cell,

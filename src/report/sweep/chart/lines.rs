@@ -1,4 +1,4 @@
-//! Figures against the numeric axis with the most values: a panel for each figure, and a line for each value of
+//! Figures against the horizontal axis: a panel for each figure, and a line for each value of
 //! the next axis, with its 95 % interval as a ribbon.
 
 use super::design::Design;
@@ -13,9 +13,9 @@ use study::Unit;
 /// The largest number of lines in a panel.
 const MAX_LINES: usize = 8;
 
-/// With more than two axes, the panels are the values of the others, and each metric has a chart of its own.
+/// If the panels are the values of further axes, each metric has a chart of its own.
 pub(super) fn pictures(design: &Design<'_>) -> Vec<Picture> {
-    if design.axes.len() <= 2 {
+    if design.panel_axes().is_empty() {
         return vec![picture(design, &design.figures)];
     }
     let own = |(number, metric): (usize, &usize)| Picture {
@@ -70,11 +70,10 @@ pub(super) fn figure(design: &Design<'_>, metric: usize) -> Figure {
         }
     }
     let mut legend = design
-        .axes
-        .get(1)
+        .lines()
         .map_or_else(String::new, |next| heading(&next.name));
     // A figure has no subtitle, but must not hide that it is a slice of the sweep.
-    if let Some(all) = design.axes.get(1).map(|next| next.levels.len())
+    if let Some(all) = design.lines().map(|next| next.levels.len())
         && all > MAX_LINES
     {
         legend += &format!(" ({MAX_LINES} of {all})");
@@ -90,11 +89,7 @@ pub(super) fn figure(design: &Design<'_>, metric: usize) -> Figure {
 }
 
 fn about_lines(design: &Design<'_>) -> String {
-    match design
-        .axes
-        .get(1)
-        .map(|next| (next.levels.len(), &next.name))
-    {
+    match design.lines().map(|next| (next.levels.len(), &next.name)) {
         None => String::new(),
         Some((all, name)) if all > MAX_LINES => {
             format!("a line for {MAX_LINES} of {all} values of {name}")
@@ -117,11 +112,10 @@ fn shown(count: usize) -> Vec<usize> {
 fn plots(design: &Design<'_>, figure: usize) -> Vec<Plot> {
     let (name, unit) = (heading(&design.words(figure)), design.figure(figure).1);
     let lines = design
-        .axes
-        .get(1)
+        .lines()
         .map_or_else(Vec::new, |next| shown(next.levels.len()));
-    let curves_of = |panel: &[usize]| match design.axes.get(1) {
-        None => vec![curve(design, figure, &[], "mean", Color::Blue)],
+    let curves_of = |panel: &[usize]| match design.lines() {
+        None => vec![curve(design, figure, panel, "mean", Color::Blue)],
         Some(next) => (lines.iter().enumerate())
             .map(|(at, line)| {
                 let color = Color::level(next.is_numeric(), at, lines.len());

@@ -5,6 +5,7 @@
 mod design;
 mod heatmap;
 mod lines;
+mod places;
 mod recovery;
 mod rows;
 mod scatter;
@@ -19,6 +20,7 @@ use crate::words::slo::missing;
 use design::Design;
 use rayon::prelude::*;
 use study::Unit;
+use study::internal::SweepDesign;
 use study::objectives::Verdict;
 use study::sweep::{Outline, SweepRecord};
 
@@ -44,7 +46,7 @@ pub(crate) fn pictures(outline: &Outline, record: &SweepRecord, most: usize) -> 
     } else if design.axes.len() == 1 {
         pictures.push(rows::picture(&design));
     }
-    if design.axes.len() > 1 {
+    if design.lines().is_some() {
         pictures.extend(each(heatmap::picture));
         pictures.extend(recovery::picture(&design));
     }
@@ -71,6 +73,13 @@ pub(super) fn figures<'a>(
     };
     let metrics = design.figures.iter().filter(|_| !design.axes.is_empty());
     metrics.map(figure).collect()
+}
+
+/// A warning if the charts cannot be laid out as the experiment's `figure` says.
+pub(super) fn unused_places(outline: &Outline, record: &SweepRecord) -> Option<String> {
+    SweepDesign::of(record).places.iter().flatten().next()?;
+    let is_sampled = !Design::of(outline, record, 0).is_grid();
+    is_sampled.then(|| "`x`, `lines` and `panels` of the `figure` need a grid, so these cells are drawn as scatter plots".to_owned())
 }
 
 /// Creates a chart; `about` is a list of remarks, some of which may be empty.

@@ -84,8 +84,20 @@ fn call(model: &Model, site: &CallSite) -> CallSettings {
             handler => handler.path(model),
         },
         policy: policy.map(|policy| policy.name.clone()),
-        layers: layers.map(|layer| layer_name(layer).to_owned()).collect(),
+        layers: layers
+            .flat_map(|layer| [Some(layer_name(layer).to_owned()), implementation(layer)])
+            .flatten()
+            .collect(),
         is_at_startup: false,
+    }
+}
+
+fn implementation(layer: &LayerConfig) -> Option<String> {
+    match layer {
+        LayerConfig::Custom(custom) if custom.role == Role::Other => {
+            Some([CallSettings::IMPLEMENTATION, custom.maker.name()].concat())
+        }
+        _ => None,
     }
 }
 

@@ -75,6 +75,9 @@ pub struct Incident {
     pub affected: u64,
     /// All of them during its burst; for other failures, outside of bursts; else in the whole run.
     pub total: u64,
+    /// The same two counts of the subject alone, if they include several workloads.
+    #[serde(skip)]
+    pub of_subject: Option<[u64; 2]>,
     /// What started it: the confirmed events and settings, or else those that the evidence names or a rerun has cleared.
     pub triggers: Vec<Trigger>,
     /// The mechanisms that hurt, the strongest first. Empty if none stands out.

@@ -84,14 +84,14 @@ fn sentence(
     behind: Option<&Reason>,
 ) -> String {
     let (record, at, service) = (view.record, &*reason.at, edge::callee(&reason.at));
-    let clause = phrases::clause(reason);
+    let clause = phrases::clause_in(view, reason);
     let because = behind.map_or(String::new(), |behind| {
         match (reason.mechanism, behind.mechanism) {
             // For a partition, it is enough that one instance is down.
             (M::NoConsumer | M::Broker, M::Down) => {
                 format!(", because {} has lost an instance", behind.at)
             }
-            _ => format!(", because {}", phrases::clause(behind)),
+            _ => format!(", because {}", phrases::clause_in(view, behind)),
         }
     });
     // The call for which those wait that hold the resource.
@@ -469,7 +469,7 @@ pub(super) fn made_worse(
         .into_iter()
         .filter(|(_, part)| *part >= MIN_WORSE_SHARE)
     {
-        let clause = phrases::clause(&reason);
+        let clause = phrases::clause_in(&View::whole(record), &reason);
         let words = match reason.mechanism {
             M::Workers => format!(
                 "the workers of {} are exhausted while they wait for it",

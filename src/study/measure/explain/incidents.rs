@@ -33,9 +33,11 @@ pub fn diagnose(record: &RunRecord) -> Diagnosis {
     bursts::add_stragglers(record, &mut ranges, &mut in_bursts, &mut steady);
     let mut incidents = Vec::new();
     for (number, (range, rows)) in ranges.iter().zip(&in_bursts).enumerate() {
-        let total = record.causes.ended_in(|window| range.contains(&window));
+        let total = record
+            .causes
+            .ended_by_workload(|window| range.contains(&window));
         incidents.extend(
-            of_rows(record, Symptom::Failed, rows, total).map(|incident| Incident {
+            of_rows(record, Symptom::Failed, rows, &total).map(|incident| Incident {
                 span_s: Some(span_s(
                     record,
                     &(bursts::stalled_since(record, &incident.subject, range.start)..range.end),
@@ -48,25 +50,25 @@ pub fn diagnose(record: &RunRecord) -> Diagnosis {
     }
     let quiet = record
         .causes
-        .ended_in(|window| ranges.iter().all(|range| !range.contains(&window)));
+        .ended_by_workload(|window| ranges.iter().all(|range| !range.contains(&window)));
     let issued = record
         .workloads
-        .values()
-        .map(|workload| workload.count("issued"))
-        .sum();
+        .iter()
+        .map(|(name, workload)| (&**name, workload.count("issued")))
+        .collect();
     let degraded = super::degraded_rows(record);
     for (symptom, rows, total) in [
         (Symptom::Failed, steady, quiet),
         (Symptom::Degraded, degraded, issued),
     ] {
-        let Some(incident) = of_rows(record, symptom, &rows, total) else {
+        let Some(incident) = of_rows(record, symptom, &rows, &total) else {
             continue;
         };
         let is_explained = |other: &Incident| {
             (other.symptom, &other.subject) == (incident.symptom, &incident.subject)
                 && other.affected > incident.affected
         };
-        if incident.affected as f64 >= MIN_STEADY_SHARE * total as f64
+        if incident.affected as f64 >= MIN_STEADY_SHARE * incident.total as f64
             || incident.misses_slo && !incidents.iter().any(is_explained)
         {
             incidents.push(incident);
@@ -161,7 +163,7 @@ fn of_rows(
     record: &RunRecord,
     symptom: Symptom,
     rows: &[&CauseCount],
-    total: u64,
+    totals: &BTreeMap<&str, u64>,
 ) -> Option<Incident> {
     let objectives: &[_] = if symptom == Symptom::Failed {
         &["availability", "hanging", "growth"]
@@ -172,13 +174,17 @@ fn of_rows(
     let missed = workloads
         .iter()
         .find(|(workload, _)| misses(record, workload, objectives));
-    let (subject, _) = missed.or(workloads.first())?;
+    let (subject, own) = missed.or(workloads.first())?;
     let witnesses = evidence::of_failures(record, rows);
     Some(Incident {
         span_s: episode(record, &core_windows(&witnesses, SPAN_MARGIN)),
         misses_slo: missed.is_some(),
         affected: rows.iter().map(|row| row.count).sum(),
-        total,
+        total: totals.values().sum(),
+        of_subject: totals
+            .get(subject.as_str())
+            .filter(|_| totals.len() > 1)
+            .map(|total| [*own as u64, *total]),
         ..of_witnesses(record, symptom, subject, &witnesses, &[])
     })
 }
@@ -340,6 +346,7 @@ fn of_witnesses(
         misses_slo: false,
         affected: 0,
         total: 0,
+        of_subject: None,
         triggers: likely_triggers(record, witnesses),
         made_worse,
         route: places

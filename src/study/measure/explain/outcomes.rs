@@ -166,6 +166,7 @@ fn incident(
         misses_slo: misses(record, subject, &["wrong", "lost", "stuck"]),
         affected,
         total: total.max(affected),
+        of_subject: None,
         triggers: labels
             .map(|label| trigger(record, &label, [record.simulated_s; 2]))
             .collect(),

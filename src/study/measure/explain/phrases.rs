@@ -4,6 +4,7 @@ use super::diagnosis::Reason;
 use super::view::View;
 use crate::record::mechanism::Mechanism as M;
 use crate::record::{Feature, edge};
+use itertools::Itertools;
 
 /// What a mechanism does at its place, as a clause.
 pub(super) fn clause(Reason { mechanism, at }: &Reason) -> String {
@@ -76,6 +77,31 @@ pub(super) fn clause(Reason { mechanism, at }: &Reason) -> String {
         M::Poll => format!("messages of {at} wait for the next poll"),
         M::Unknown => "the cause is not known".to_owned(),
     }
+}
+
+/// The same with the name of the plugin, if one has rejected calls.
+pub(super) fn clause_in(view: &View<'_>, reason: &Reason) -> String {
+    let call = view
+        .call(&reason.at)
+        .filter(|_| reason.mechanism == M::Throttle);
+    let Some(call) = call.filter(|call| call.implementations().next().is_some()) else {
+        return clause(reason);
+    };
+    let built_in = call
+        .layers
+        .iter()
+        .map(String::as_str)
+        .filter(|layer| *layer == "client_throttle");
+    let layers = call
+        .implementations()
+        .chain(built_in)
+        .unique()
+        .join("` or `");
+    format!(
+        "the layer `{layers}` of {} rejects calls to {}",
+        edge::caller(&reason.at),
+        edge::target(&reason.at)
+    )
 }
 
 /// The label of a root, which charts and tables show.

@@ -11,7 +11,7 @@ use crate::measure::observed::per;
 use crate::record::Value;
 use clock::{Duration, Instant};
 use cluster::TransactionFact;
-use cluster::internal::UnfinishedTransaction;
+use cluster::internal::{OverdueTransactions, UnfinishedTransaction};
 use stats::Histogram;
 
 /// Counts the events of the transactions of one step.
@@ -20,6 +20,7 @@ pub(crate) struct TransactionRecorder {
     pub(crate) counts: TransactionCounts,
     /// From the start of the run: those that have aborted, and those of them that have nothing left to undo.
     pub(crate) aborts: (u64, u64),
+    pub(crate) overdue: OverdueTransactions,
     growth: Growth,
     /// Participants that have voted and not learned the outcome.
     in_doubt: u64,
@@ -109,7 +110,12 @@ impl TransactionRecorder {
             .max(self.longest_open_doubt.map(Duration::as_nanos));
         Transaction {
             longest_doubt: longest_doubt.or(has_ended.then_some(0)).map(millis),
-            longest_half_done: has_ended.then(|| self.longest_half_done.as_millis_f64()),
+            longest_half_done: has_ended.then(|| {
+                self.longest_half_done
+                    .max(self.overdue.longest_half_done)
+                    .as_millis_f64()
+            }),
+            overdue: self.overdue,
             growth: self.growth.share(),
             counts: self.counts,
             in_doubt: self.in_doubt,
@@ -124,6 +130,7 @@ impl TransactionRecorder {
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(crate) struct Transaction {
     counts: TransactionCounts,
+    overdue: OverdueTransactions,
     growth: f64,
     in_doubt: u64,
     latency: Option<Times>,
@@ -204,7 +211,11 @@ pub(super) fn kind() -> ComponentKind {
     })
     .help("The longest time in doubt, also if it lasts to the end of the run; 0 for a saga");
     t.mean("longest_half_done_ms", Milliseconds, Less, |tx| tx.longest_half_done)
-        .help("The longest time from the start of an aborted transaction until its work was compensated, or the run ended; 0 for two-phase commit");
+        .help("The longest time from the start of an aborted transaction until its work was compensated, or the run ended; or the longest of `left_half_done`. It is 0 for two-phase commit");
+    t.sum("left_in_doubt", Less, |tx| tx.overdue.in_doubt)
+        .help("Transactions with a participant that was in doubt for over 20 times the mean work of all participants, and over 1 s");
+    t.sum("left_half_done", Less, |tx| tx.overdue.half_done)
+        .help("Sagas with a step that was neither committed nor undone for that long, or whose undo was given up");
     ComponentKind {
         key: "transactions",
         singular: "transaction",

@@ -295,6 +295,10 @@ impl<'a> Recorder<'a> {
         for (step, started) in world.stuck_transactions() {
             self.transactions[step].counts.stuck += u64::from(started >= warmup_end);
         }
+        let overdue = cluster::internal::overdue_transactions(world, end);
+        for (step, overdue) in self.transactions.iter_mut().zip(overdue) {
+            step.overdue = overdue;
+        }
         for transaction in cluster::internal::unfinished_transactions(world) {
             if transaction.started >= warmup_end {
                 self.transactions[transaction.step].count_unfinished(end, transaction);

@@ -4,7 +4,6 @@ use super::pairing::{Pairing, is_attempts};
 use super::record::{Difference, FullAnswers, Verdict};
 use crate::measure::figures::times::{Statistic, millis};
 use crate::measure::metrics::{Basis, Better};
-use crate::measure::objectives::seldom;
 use crate::measure::sample::Sample;
 use crate::record::replication::{ReplicationResult, summary};
 use itertools::Itertools;
@@ -14,7 +13,7 @@ use stats::{Paired, bonferroni, holm, share_interval};
 use std::iter::zip;
 
 /// With this probability, no interval and no verdict of a comparison is wrong.
-pub(super) const CONFIDENCE: f64 = 0.95;
+pub(crate) const CONFIDENCE: f64 = 0.95;
 
 /// The probability with which a difference as large as `detectable` is found.
 const POWER: f64 = 0.8;
@@ -145,15 +144,14 @@ fn is_due_to_failures(
     explained().unwrap_or(false)
 }
 
-/// What the differences of a setting may hide: a fault that hardly struck, and percentiles of runs that are too short.
-pub(super) fn doubts(
+/// A warning for each percentile of a setting that is too low in its pairs, because the runs are short.
+pub(super) fn low_percentiles(
     pairings: &[Pairing],
     of: usize,
     done: &[ReplicationResult],
     sample: &Sample<'_>,
 ) -> Vec<String> {
-    let fault = sample.tally.seldom().next();
-    let mut doubts = Vec::from_iter(fault.map(|fault| seldom(fault, sample.tally)));
+    let mut doubts = Vec::new();
     let own = pairings.iter().filter(|pairing| pairing.of == of.max(1));
     for at in own.map(|pairing| if of == 0 { pairing.here } else { pairing.there }) {
         let metric = &sample.metrics[at];
@@ -241,7 +239,7 @@ fn difference(
     }
 }
 
-fn verdict(better: Better, pairs: &Paired, p_adjusted: Option<f64>) -> Verdict {
+pub(crate) fn verdict(better: Better, pairs: &Paired, p_adjusted: Option<f64>) -> Verdict {
     let (Some(p), Some(mean)) = (p_adjusted, pairs.difference().mean()) else {
         return Verdict::Unknown;
     };

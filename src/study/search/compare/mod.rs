@@ -5,11 +5,12 @@
 //! mean has a Student's t interval. All settings are compared with the first.
 
 pub(crate) mod assumed;
-mod judge;
+pub(super) mod judge;
 mod pairing;
 mod precision;
 pub(crate) mod ranking;
 mod record;
+pub(crate) mod scenarios;
 pub(crate) mod timeline;
 
 pub use judge::Correction;
@@ -18,6 +19,7 @@ pub use record::{Comparison, Difference, FullAnswers, SettingRecord, Verdict};
 
 use crate::StudyError;
 use crate::measure::metrics::Metric;
+use crate::measure::objectives::seldom;
 use crate::measure::wanted::Wanted;
 use crate::record::Verdict::Unclear;
 use crate::record::replication::{fingerprint, violations};
@@ -29,10 +31,9 @@ use crate::trials::outcome::Outcome;
 use crate::trials::progress::Progress;
 use crate::trials::stopping::{HalfWidth, until_precise};
 use crate::trials::variant::Variant;
-use judge::{doubts, judge};
+use judge::{judge, low_percentiles};
 use model::{Model, Warmup};
-use pairing::{keep_repeated, pairings, to_refine, values};
-use ranking::Ranking;
+use pairing::{Pairing, keep_repeated, pairings, to_refine, values};
 
 /// One of the compared settings.
 #[derive(Clone, Debug)]
@@ -79,19 +80,52 @@ pub fn compare(
     plan: &ComparePlan,
     progress: &Progress,
 ) -> Result<Comparison, StudyError> {
-    compare_and_rank(settings, plan, false, progress).map(|(comparison, _)| comparison)
+    reserve(settings, plan, progress);
+    Ok(measure(settings, plan, false, progress)?.comparison)
 }
 
-/// The same, with a ranking of the settings.
-///
-/// # Errors
-/// Those of [`compare`].
-pub(crate) fn compare_and_rank(
+impl ComparePlan {
+    /// The first number of replications, and the most that a precision leads to.
+    fn counts(&self) -> (u32, u32) {
+        let first = self.replications.max(2);
+        (
+            first,
+            self.precision
+                .as_ref()
+                .map_or(first, |_| self.most.max(first)),
+        )
+    }
+}
+
+/// Tells the progress bar how much will be simulated.
+fn reserve(settings: &[Setting], plan: &ComparePlan, progress: &Progress) {
+    for setting in settings {
+        progress.reserve(
+            setting
+                .model
+                .run
+                .duration
+                .saturating_mul(plan.counts().1.into()),
+        );
+    }
+}
+
+/// A comparison with the runs behind it.
+struct Measured<'a> {
+    comparison: Comparison,
+    variants: Vec<Variant<'a>>,
+    pairings: Vec<Pairing>,
+    /// Those of its warnings that concern only its differences.
+    warnings_on_pairs: Vec<String>,
+}
+
+/// It `may_add` replications for an unclear verdict.
+fn measure<'a>(
     settings: &[Setting],
     plan: &ComparePlan,
     may_add: bool,
-    progress: &Progress,
-) -> Result<(Comparison, Ranking), StudyError> {
+    progress: &'a Progress,
+) -> Result<Measured<'a>, StudyError> {
     let seed = plan.seed.unwrap_or(settings[0].model.run.seed);
     let bench = ModelBench::for_models(Some(seed), progress).measuring(Wanted::ALL);
     // Wrong names are reported before anything is simulated.
@@ -103,17 +137,14 @@ pub(crate) fn compare_and_rank(
     let (mut pairings, missing) = pairings(settings, &names, plan)?;
     to_refine(&names[0], &pairings, plan.precision.as_ref())?;
 
-    let first = plan.replications.max(2);
+    let (first, most) = plan.counts();
     let effort = if may_add {
         Effort::SETTLE.starting_with(first)
     } else {
         Effort::exactly(first)
     };
     let mut outcomes = prepare(&bench, settings, effort)?;
-    let most = (plan.precision.as_ref()).map_or(first, |_| plan.most.max(first));
-    for setting in settings {
-        progress.reserve(setting.model.run.duration.saturating_mul(most.into()));
-    }
+
     let (mut differences, mut asked) = (Vec::new(), first);
     let ended = until_precise(first, most, |count| {
         asked = count;
@@ -153,12 +184,29 @@ pub(crate) fn compare_and_rank(
     };
 
     let mut warnings = span_and_seed_warnings(settings, &variants, plan.seed, seed);
+    let mut on_pairs = Vec::new();
     for (of, (setting, variant)) in settings.iter().zip(&variants).enumerate() {
-        let doubts = doubts(&pairings, of, done[of], &variant.sample());
-        let own = variant.warnings(done[of]).into_iter().chain(doubts);
-        warnings.extend(own.map(|what| format!("{}: {what}", setting.name)));
+        let (sample, named) = (variant.sample(), |what| format!("{}: {what}", setting.name));
+        let fault = sample
+            .tally
+            .seldom()
+            .next()
+            .map(|fault| seldom(fault, sample.tally));
+        warnings.extend(
+            variant
+                .warnings(done[of])
+                .into_iter()
+                .chain(fault)
+                .map(named),
+        );
+        on_pairs.extend(
+            low_percentiles(&pairings, of, done[of], &sample)
+                .into_iter()
+                .map(named),
+        );
     }
-    let ranking = Ranking::of(settings, &variants, &pairings, !plan.metrics.is_empty());
+    warnings.extend(on_pairs.iter().cloned());
+
     let comparison = Comparison {
         assumptions: None,
         stopped,
@@ -175,7 +223,12 @@ pub(crate) fn compare_and_rank(
         violations: done.iter().map(|done| violations(done)).sum(),
         values: values(&pairings, &done),
     };
-    Ok((comparison, ranking))
+    Ok(Measured {
+        comparison,
+        variants,
+        pairings,
+        warnings_on_pairs: on_pairs,
+    })
 }
 
 /// Prepares the models. If the warm-up is found automatically, all use the longest one, so that pairs are

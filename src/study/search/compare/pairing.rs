@@ -13,7 +13,9 @@ use model::LatencyQuantile::{P50, P99};
 const MAX_CALLS: usize = 3;
 
 /// The metrics of a transaction that show what its protocol costs in consistency.
-const CONSISTENCY: [Figure; 4] = [
+const CONSISTENCY: [Figure; 6] = [
+    Figure::LeftHalfDone,
+    Figure::LeftInDoubt,
     Figure::Anomalies,
     Figure::Compensations,
     Figure::LongestHalfDone,
@@ -172,7 +174,7 @@ pub(super) fn keep_repeated(pairings: &mut Vec<Pairing>, done: &[&[ReplicationRe
 }
 
 /// The metrics that are compared by default.
-fn usual(metrics: &[Metric]) -> Vec<usize> {
+pub(super) fn usual(metrics: &[Metric]) -> Vec<usize> {
     let is_usual = |key: MetricKey<'_>| {
         matches!(
             (key.kind, key.figure),

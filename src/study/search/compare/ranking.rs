@@ -1,8 +1,8 @@
 //! The settings of a comparison in the order of the one ranking, each with its own metrics.
 
-use super::pairing::Pairing;
 use super::timeline::SettingTimeline;
-use super::{ComparePlan, Comparison, Setting};
+use super::{ComparePlan, Comparison, Measured, Setting, measure, reserve};
+use crate::measure::key::MetricKey;
 use crate::measure::metrics::Metric;
 use crate::record::Estimate;
 use crate::record::error::StudyError;
@@ -25,6 +25,12 @@ pub struct Ranking {
     /// Why the first one is first; empty in results of older versions.
     #[serde(default)]
     pub decision: Rationale<String>,
+    /// The metrics that were asked for by name.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub named_metrics: Vec<String>,
+    /// The scenario in which all settings ran.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub scenario: Option<String>,
 }
 
 /// A setting with its own metrics.
@@ -53,59 +59,71 @@ impl Ranking {
         may_add: bool,
         progress: &Progress,
     ) -> Result<(Comparison, Self), StudyError> {
-        super::compare_and_rank(settings, plan, may_add, progress)
-    }
-
-    /// If the user has `named` the metrics, they are the goals.
-    pub(super) fn of(
-        settings: &[Setting],
-        variants: &[Variant<'_>],
-        pairings: &[Pairing],
-        are_named: bool,
-    ) -> Self {
+        reserve(settings, plan, progress);
+        let Measured {
+            comparison,
+            variants,
+            pairings,
+            ..
+        } = measure(settings, plan, may_add, progress)?;
         let metrics = Vec::from_iter(
             pairings
                 .iter()
                 .unique_by(|pairing| pairing.here)
                 .map(|pairing| &pairing.metric),
         );
-        let named = metrics.iter().filter(|metric| {
-            are_named
-                && variants
-                    .iter()
-                    .all(|variant| variant.keyed().position(metric.key()).is_some())
-        });
-        let goals = Vec::from_iter(
-            named.filter_map(|metric| Some((metric.key(), Goal::of(metric.key())?))),
-        );
-        let contenders = variants.iter().enumerate().map(|(position, variant)| {
-            let scores = goals
-                .iter()
-                .map(|(key, goal)| Score::of_goal(goal, [variant.values(*key)]));
-            let mut contender = Contender::of(scores.collect(), &[variant]);
-            contender.distance = f64::from(position > 0);
-            contender
-        });
-        let (ranks, mut ranked) = (Ranks::of(&contenders.collect_vec()), Vec::new());
-        for group in ranks.groups {
-            let rank = ranked.len() as u32 + 1;
-            ranked.extend(
-                group
-                    .into_iter()
-                    .map(|at| RankedSetting::of(rank, &settings[at], &variants[at], &metrics)),
-            );
-        }
-        let is_fair = variants.iter().all(Variant::is_finished)
-            && settings
-                .iter()
-                .map(|setting| conditions(&setting.model))
-                .all_equal();
-        Self {
-            is_fair,
-            settings: ranked,
+        let named = metrics.iter().filter(|_| !plan.metrics.is_empty());
+        let named_metrics = Vec::from_iter(named.map(|metric| metric.name.clone()));
+        let ranks = ranks(&[&variants], &named_metrics);
+        let ranked = |(rank, at): (u32, usize)| {
+            RankedSetting::of(rank, &settings[at], &variants[at], &metrics)
+        };
+        let ranking = Self {
+            is_fair: is_fair(&variants),
+            settings: ranks.numbered().map(ranked).collect(),
             decision: ranks.decision.map(|at| settings[*at].name.clone()),
-        }
+            named_metrics,
+            scenario: None,
+        };
+        Ok((comparison, ranking))
     }
+}
+
+/// Ranks settings by their runs in each scenario; the first is the baseline. The metrics that the user has `named` are the goals.
+pub(super) fn ranks(scenarios: &[&[Variant<'_>]], named: &[String]) -> Ranks {
+    let goals = Vec::from_iter(named.iter().filter_map(|name| {
+        let key = MetricKey::parse(name)?;
+        let has_it = |row: &&[Variant<'_>]| {
+            row.iter().all(|own| own.keyed().position(key).is_some())
+                && row.iter().any(|own| own.mean(key).is_some())
+        };
+        Some((
+            key,
+            Goal::of(key)?,
+            scenarios.iter().copied().filter(has_it).collect_vec(),
+        ))
+    }));
+    let contenders = (0..scenarios[0].len()).map(|setting| {
+        let scores = goals.iter().map(|(key, goal, rows)| {
+            Score::of_goal(goal, rows.iter().map(|row| row[setting].values(*key)))
+        });
+        let mut contender = Contender::of(
+            scores.collect(),
+            &scenarios.iter().map(|row| &row[setting]).collect_vec(),
+        );
+        contender.distance = f64::from(setting > 0);
+        contender
+    });
+    Ranks::of(&contenders.collect_vec())
+}
+
+/// Whether all settings ran to their end, under the same conditions.
+pub(super) fn is_fair(variants: &[Variant<'_>]) -> bool {
+    variants.iter().all(Variant::is_finished)
+        && variants
+            .iter()
+            .map(|variant| conditions(&variant.model))
+            .all_equal()
 }
 
 impl RankedSetting {
@@ -145,7 +163,7 @@ impl RankedSetting {
 }
 
 /// The duration, load, SLOs and faults, which must be equal for a fair ranking.
-fn conditions(model: &Model) -> impl PartialEq {
+pub(super) fn conditions(model: &Model) -> impl PartialEq {
     let workloads = model.workloads.iter().enumerate().map(|(id, workload)| {
         (
             &workload.name,

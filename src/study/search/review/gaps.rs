@@ -5,7 +5,7 @@ use super::setup::Setup;
 use super::{Command, Level, Review, ReviewPlan};
 use crate::search::advice::ModelFile;
 use crate::search::price;
-use crate::search::shell::shell_line;
+use crate::search::shell::command_line;
 use crate::trials::load::Load;
 use crate::trials::peak::{at_peak, scaling};
 use model::{Loaded, Set};
@@ -131,10 +131,10 @@ pub(super) fn commands(
     let sets = Vec::from_iter(file.sets.iter().map(Set::to_string));
     let command = |purpose: &str, name, options: &[&str]| {
         let sets = sets.iter().flat_map(|set| ["--set", set]);
-        let words = ["stormglass", name, file.name].into_iter().chain(sets);
+        let words = [name, file.name].into_iter().chain(sets);
         Command {
             purpose: purpose.to_owned(),
-            line: shell_line(words.chain(options.iter().copied())),
+            line: command_line(words.chain(options.iter().copied())),
         }
     };
     let mut options = Vec::from_iter(plan.growth.iter().flat_map(|(_, text)| ["--growth", text]));

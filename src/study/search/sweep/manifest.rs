@@ -92,13 +92,13 @@ pub fn manifest(outline: &Outline, record: &SweepRecord) -> String {
         fingerprint: &result.fingerprint,
         warnings: &result.warnings,
         key: &cell.key,
-        run: outline.run_command(cell, result.values.len()),
+        run: outline.run_command(cell, result.values.len()) + &record.design.flags,
     });
     let mut seeds = outline.cells.iter().map(|cell| cell.seed);
     let manifest = Manifest {
         manifest_format: 1,
         name: &outline.name,
-        command: outline.command(),
+        command: outline.command() + &record.design.flags,
         program: &outline.program,
         plan: &outline.plan,
         experiment: &outline.experiment,

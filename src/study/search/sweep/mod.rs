@@ -7,6 +7,8 @@
 mod cell;
 mod cells;
 mod check;
+pub(crate) mod design;
+pub(crate) mod differences;
 pub(crate) mod engine;
 mod forecast;
 mod kept;

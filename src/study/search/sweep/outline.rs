@@ -4,7 +4,7 @@
 //! but the figures.
 
 use crate::search::hash::{digest, sha256};
-use crate::search::shell::{run_command, shell_line};
+use crate::search::shell::{bare_run_command, shell_line};
 use crate::trials::quantity::ValueType;
 use model::{Experiment, Replications, Set, Until};
 use schemars::JsonSchema;
@@ -203,7 +203,7 @@ impl Outline {
             ("--seed", cell.seed),
             ("--replications", replications as u64),
         ];
-        run_command(&self.model.file, &self.sets(cell), &options)
+        bare_run_command(&self.model.file, &self.sets(cell), &options)
     }
 
     /// The shard, from 1, that a cell belongs to. Cells are assigned in turn, so that values that change along

@@ -3,7 +3,7 @@
 //! An axis is either a choice, such as a timeout, or a condition, such as the load. A setting is a combination of
 //! choices, and is judged under all conditions.
 
-use super::{Outline, SweepRecord, is_condition};
+use super::{Outline, SweepRecord};
 use crate::measure::key::MetricKey;
 use crate::trials::ranking::{Contender, Goal, RESOURCES, Ranks, Rationale, Score};
 use itertools::Itertools;
@@ -35,8 +35,11 @@ impl SweepRanking {
         };
         let varied = (0..outline.axes.len())
             .filter(|axis| (1..cells).any(|cell| value(cell, *axis) != value(0, *axis)));
-        let (conditions, choices): (Vec<_>, Vec<_>) =
-            varied.partition(|axis| is_condition(&outline.axes[*axis].path));
+        let (conditions, choices): (Vec<_>, Vec<_>) = varied.partition(|axis| {
+            record
+                .design
+                .is_condition(outline, &outline.axes[*axis].path)
+        });
         // By choices, then by conditions. Rounding can make several cells equal.
         let mut table: BTreeMap<_, BTreeMap<_, Vec<usize>>> = BTreeMap::new();
         for cell in 0..cells {
@@ -100,19 +103,12 @@ impl SweepRanking {
         let goals = Vec::from_iter(
             named.filter_map(|(at, figure)| Some((at, Goal::of(MetricKey::parse(&figure.name)?)?))),
         );
-        let column = |cell: usize, figure| {
-            Vec::from_iter(
-                record.results[cell]
-                    .values
-                    .iter()
-                    .map(|run| run[record.place(cell, figure)?]),
-            )
-        };
+
         // Nearly always, all cells have the same figures.
         let mut keys = BTreeMap::new();
         Vec::from_iter(settings.iter().map(|cells| {
             let scores = goals.iter().map(|(at, goal)| {
-                Score::of_goal(goal, cells.iter().map(|cell| column(*cell, *at)))
+                Score::of_goal(goal, cells.iter().map(|cell| record.column(*cell, *at)))
             });
             let resources = self.choices.iter().filter_map(|&axis| {
                 let (path, value) = (

@@ -1,6 +1,7 @@
 //! The results of a sweep: those of all its cells, and their common figures.
 
 use super::cell::{CellResult, Figure};
+use super::design::SweepDesign;
 use super::outline::Outline;
 use crate::measure::metrics::plain_name;
 use crate::measure::objectives::Verdict;
@@ -16,6 +17,7 @@ pub struct SweepRecord {
     pub results: Vec<CellResult>,
     /// By cell and figure: the position in the cell's result; `None` if the model of the cell does not have it.
     places: Vec<Vec<Option<usize>>>,
+    pub(super) design: SweepDesign,
 }
 
 impl SweepRecord {
@@ -41,12 +43,23 @@ impl SweepRecord {
             figures,
             results,
             places,
+            design: SweepDesign::default(),
         }
     }
 
     /// The position of a figure in the result of a cell; `None` if its model does not have it.
     pub fn place(&self, cell: usize, figure: usize) -> Option<usize> {
         self.places[cell][figure]
+    }
+
+    /// The value of a figure in each replication of a cell.
+    pub(super) fn column(&self, cell: usize, figure: usize) -> Vec<Option<f64>> {
+        Vec::from_iter(
+            self.results[cell]
+                .values
+                .iter()
+                .map(|run| run[self.place(cell, figure)?]),
+        )
     }
 
     /// The mean and the interval of a figure in a cell; empty if its model does not have the figure.

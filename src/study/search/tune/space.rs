@@ -49,7 +49,13 @@ pub(super) struct Dimension {
 impl<'a> Space<'a> {
     /// A path that is a goal is always chosen, and so are all if there is no other choice.
     pub(super) fn of(experiment: &'a Experiment, goals: &[&str]) -> Result<Self, StudyError> {
-        let is_given = |axis: &&Axis| is_condition(&axis.path) && !goals.contains(&&*axis.path);
+        let stated = model::internal::stated_design(experiment)
+            .conditions
+            .unwrap_or_default();
+        let is_given = |axis: &&Axis| {
+            (is_condition(&axis.path) || stated.contains(&axis.path))
+                && !goals.contains(&&*axis.path)
+        };
         let has_knob = !experiment.vary.iter().all(|axis| is_given(&axis));
         let axes = experiment.vary.iter();
         let (given, chosen): (Vec<_>, Vec<_>) = axes.partition(|axis| has_knob && is_given(axis));

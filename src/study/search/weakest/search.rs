@@ -7,7 +7,7 @@ use super::examiner::{Effect, Examiner, Finding};
 use super::minutes::Odds;
 use super::staged::Tested;
 use crate::StudyError;
-use crate::search::catalogue::{Entry, Mirrors, Shape};
+use crate::search::catalogue::{Entry, Kind, Mirrors, Shape};
 use itertools::Itertools;
 use std::collections::BTreeMap;
 
@@ -94,6 +94,17 @@ impl<'a> Search<'a> {
             if a.effect == b.effect && (within(a, b) || within(b, a)) {
                 return false;
             }
+        }
+        // Surges of all workloads together are an entry of their own, with its own rate.
+        let entries = &self.examiner.entries;
+        let is_surge = |entry: &Entry| entry.kind == Kind::Surge;
+        if set.len() > 1
+            && set.iter().all(|at| is_surge(&entries[*at]))
+            && entries
+                .iter()
+                .any(|entry| is_surge(entry) && entry.hits.len() == set.len())
+        {
+            return false;
         }
         let is_harmless = |part: &Faults| self.effect(part) == Some(Effect::None);
         set.len() == 1 || subsets(set, set.len() - 1).iter().all(is_harmless)

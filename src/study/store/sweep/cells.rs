@@ -4,7 +4,7 @@
 //! that cannot be read is run again.
 
 use crate::StudyError;
-use crate::measure::json::to_json;
+use crate::search::sweep::design::SweepDesign;
 use crate::search::sweep::{CellResult, Cells, Outline};
 use crate::store::output::{read_json, write_files};
 use itertools::Itertools;
@@ -84,16 +84,7 @@ impl CellStore {
     /// [`StudyError::Output`] if the file cannot be written.
     #[inline]
     pub fn put_shard(&self, shard: u32, of: u32, sweep: &Outline) -> Result<(), StudyError> {
-        let record = ShardRecord {
-            shard_format: SHARD_FORMAT,
-            shard,
-            of,
-            sweep: sweep.clone(),
-        };
-        let text = to_json(&record);
-        let name = file_of_shard(shard, of);
-        write_files(&self.folder, &[(name, text + "\n")])?;
-        Ok(())
+        SweepDesign::default().put_shard(self, shard, of, sweep)
     }
 
     /// The finished shard in this folder.

@@ -1,6 +1,7 @@
 //! A sweep on disk: its cells as files, its shards for other machines, and their merge.
 
 pub(super) mod cells;
+pub(super) mod design;
 mod merge;
 mod plan;
 mod tasks;

@@ -1,5 +1,6 @@
 //! A setting as the ranking sees it. This is plain data, so that it can come from runs or from the stored cells of a sweep.
 
+use super::criterion::UNNOTICED;
 use super::{Criterion, ERROR, Score};
 use crate::measure::key::{Figure, MetricKey};
 use crate::measure::metrics::Metric;
@@ -139,6 +140,13 @@ impl Contender {
                         .resources
                         .iter()
                         .all(|(path, own)| Some(own) <= other.resources.get(path))
+            }
+            // A few late requests do not outweigh a fallback that degrades half of all responses.
+            Criterion::LostWork => {
+                let [lost, degraded] =
+                    [at, at + 1].map(|at| self.scores[at].total() - other.scores[at].total());
+                self.scores[at].beats(&other.scores[at], error)
+                    && !(degraded.is_finite() && UNNOTICED * degraded > -lost)
             }
             _ => self.scores[at].beats(&other.scores[at], error),
         }

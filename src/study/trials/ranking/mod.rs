@@ -1,9 +1,8 @@
 //! The one ranking of settings, for `compare`, `sweep` and `tune`.
 //!
-//! The first [`Criterion`] in which settings differ, by more than noise and by enough to matter, divides them into those
-//! that keep up with its leader and those that do not. Each part is then divided in the same way. Settings that no
-//! criterion divides share a rank. Unlike a count of wins between all pairs, this cannot go round in a circle, and it is
-//! quick for thousands of settings.
+//! Between two settings, the first [`Criterion`] decides in which they differ, by more than noise and by enough to matter.
+//! The settings that no other beats share the first rank, and the rest is ranked in the same way. Where there are too many
+//! pairs, or their wins go round in a circle, each setting is only tested against the leader of a criterion.
 
 mod contender;
 mod criterion;
@@ -26,6 +25,8 @@ const ERROR: f64 = 0.05 / 8.0;
 /// A setting cannot win by a later criterion while it seems to lose an earlier one with this p-value. With few
 /// replications, a steady p99 would otherwise outweigh a large but noisy loss.
 const SUSPICION: f64 = 0.1;
+/// All pairs are tested among up to so many settings. A sweep may have thousands.
+const MAX_FOR_ALL_PAIRS: usize = 32;
 
 /// Settings by their positions among the contenders.
 pub(crate) struct Ranks {
@@ -37,7 +38,7 @@ pub(crate) struct Ranks {
 /// Why the first setting of a ranking is first.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize, JsonSchema)]
 pub struct Rationale<Setting> {
-    /// What puts it ahead of the next rank; null if there is none.
+    /// What puts it ahead; null if it beats no other.
     pub lead: Option<Lead<Setting>>,
     /// The settings of its rank that were shown to be as good.
     pub equal: Vec<Setting>,
@@ -48,7 +49,7 @@ pub struct Rationale<Setting> {
 /// What puts the first setting ahead of another.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct Lead<Setting> {
-    /// The first setting of the next rank.
+    /// The next setting that it beats.
     pub over: Setting,
     /// What decided.
     pub criterion: Criterion,
@@ -57,6 +58,16 @@ pub struct Lead<Setting> {
 }
 
 impl Ranks {
+    /// Each setting after its rank, which is 1 and the number of settings that are better.
+    pub(crate) fn numbered(&self) -> impl Iterator<Item = (u32, usize)> {
+        let mut next = 1;
+        self.groups.iter().flat_map(move |group| {
+            let rank = next;
+            next += group.len() as u32;
+            group.iter().map(move |setting| (rank, *setting))
+        })
+    }
+
     /// Ranks one setting or more, which have the same goals and conditions.
     pub(crate) fn of(all: &[Contender]) -> Self {
         let means = Vec::from_iter(all.iter().map(Contender::means));
@@ -65,17 +76,16 @@ impl Ranks {
                 .partial_cmp(&means[b][from..])
                 .unwrap_or(Ordering::Equal)
         };
-        let (mut groups, mut deciding) = (Vec::new(), None);
+        let mut groups = Vec::new();
         let mut open = vec![Vec::from_iter(0..all.len())];
         while let Some(mut group) = open.pop() {
-            let division = (0..all[0].scores.len()).find_map(|at| {
-                group.sort_by(|a, b| order(*a, *b, at).then(a.cmp(b)));
-                Some((at, divide(all, &group, at)?))
+            let division = unbeaten(all, &group).or_else(|| {
+                (0..all[0].scores.len()).find_map(|at| {
+                    group.sort_by(|a, b| order(*a, *b, at).then(a.cmp(b)));
+                    divide(all, &group, at)
+                })
             });
-            if let Some((at, (ahead, behind))) = division {
-                if groups.is_empty() {
-                    deciding = Some(at);
-                }
+            if let Some((ahead, behind)) = division.filter(|(_, behind)| !behind.is_empty()) {
                 open.extend([behind, ahead]);
             } else {
                 group.sort_by(|a, b| {
@@ -91,10 +101,13 @@ impl Ranks {
         let (equal, undecided) = groups[0][1..]
             .iter()
             .partition(|tie| best.equals(&all[**tie]));
-        let lead = deciding.map(|at| Lead {
-            over: groups[1][0],
-            criterion: best.scores[at].criterion.clone(),
-            difference: best.scores[at].lead_over(&all[groups[1][0]].scores[at]),
+        let lead = groups[1..].iter().flatten().find_map(|&over| {
+            let at = deciding(best, &all[over])?;
+            Some(Lead {
+                over,
+                criterion: best.scores[at].criterion.clone(),
+                difference: best.scores[at].lead_over(&all[over].scores[at]),
+            })
         });
         Self {
             groups,
@@ -107,17 +120,37 @@ impl Ranks {
     }
 }
 
+/// Whether a setting wins against another by the criterion at this position.
+fn wins(own: &Contender, other: &Contender, at: usize) -> bool {
+    own.beats(other, at, ERROR) && !(0..at).any(|earlier| other.beats(own, earlier, SUSPICION))
+}
+
+/// The position of the first criterion by which it wins.
+fn deciding(own: &Contender, other: &Contender) -> Option<usize> {
+    (0..own.scores.len()).find(|at| wins(own, other, *at))
+}
+
+/// The settings that no other beats, and the rest; `None` if there are none, or too many to test.
+fn unbeaten(all: &[Contender], group: &[usize]) -> Option<(Vec<usize>, Vec<usize>)> {
+    if group.len() > MAX_FOR_ALL_PAIRS {
+        return None;
+    }
+    let is_unbeaten = |own: &&usize| {
+        group
+            .iter()
+            .all(|other| other == *own || deciding(&all[*other], &all[**own]).is_none())
+    };
+    let (ahead, behind): (Vec<usize>, _) = group.iter().partition(is_unbeaten);
+    (!ahead.is_empty()).then_some((ahead, behind))
+}
+
 /// The settings that keep up with the first in the criterion at this position, and the others; `None` if all do.
 fn divide(all: &[Contender], sorted: &[usize], at: usize) -> Option<(Vec<usize>, Vec<usize>)> {
     let mut leaders = vec![&all[sorted[0]]];
     let (mut ahead, mut behind) = (vec![sorted[0]], Vec::new());
     for &position in &sorted[1..] {
         let own = &all[position];
-        let wins = |leader: &&Contender| {
-            leader.beats(own, at, ERROR)
-                && !(0..at).any(|earlier| own.beats(leader, earlier, SUSPICION))
-        };
-        if leaders.iter().any(wins) {
+        if leaders.iter().any(|leader| wins(leader, own, at)) {
             behind.push(position);
             continue;
         }

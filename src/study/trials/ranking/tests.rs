@@ -190,3 +190,31 @@ fn noise_divides_at_most_one_pair_in_twenty() {
     let divided = (0..2000).filter(|_| winner(&[draw(), draw()]).1.is_some());
     assert!(divided.count() <= 100);
 }
+
+/// The noisy setting leads in lost work, but beats nobody by it. Its p99 must not then decide between the other two.
+#[test]
+fn a_noisy_leader_does_not_reverse_two_others() {
+    let all = [([0.0, 0.0, 0.27], 10.0), ([0.1; 3], 90.0), ([0.2; 3], 10.0)]
+        .map(|(lost, p99)| setting(Met, &[], &[(LOST, lost), (P99, [p99; 3])]));
+    assert_eq!(Ranks::of(&all[1..]).groups, [[0], [1]]);
+    assert_eq!(Ranks::of(&all).groups, [[0], [1], [2]]);
+}
+
+#[test]
+fn a_tiny_gain_in_lost_work_does_not_pay_for_many_degraded_responses() {
+    let of = |lost, degraded| {
+        setting(
+            Met,
+            &[],
+            &[(LOST, [lost; 3]), ("users.degraded", [degraded; 3])],
+        )
+    };
+    assert_eq!(
+        winner(&[of(0.0, 0.5), of(0.01, 0.0)]),
+        (1, Some(Criterion::Degraded))
+    );
+    assert_eq!(
+        winner(&[of(0.0, 0.5), of(0.02, 0.0)]),
+        (0, Some(Criterion::LostWork))
+    );
+}

@@ -1,0 +1,125 @@
+//! Which setting to take for all scenarios, and where that is not enough.
+
+use super::cells::TableCell;
+use crate::compare::changes;
+use crate::media::document::Document;
+use crate::style::Tone;
+use crate::units::{listed, only_if, quoted};
+use crate::words::ranking::reasons;
+use itertools::chain;
+use study::internal::{Figure, ScenarioTable, TableRow};
+use study::objectives::Verdict;
+
+/// The most settings, scenarios or changes that a sentence names.
+const MAX_NAMED: usize = 3;
+/// The advice mentions degraded responses from this share on; the table has all.
+const NOTABLE: f64 = 0.01;
+
+pub(super) fn write(table: &ScenarioTable, doc: &mut Document) {
+    if !table.is_fair {
+        return doc.verdict(
+            (Tone::Plain, crate::compare::ranking::NO_ADVICE.to_owned()),
+            &[],
+        );
+    }
+    let settings = &table.scenarios[0].comparison.settings;
+    let (best, baseline, all) = (
+        &table.settings[0].name,
+        &settings[0].name,
+        table.scenarios.len(),
+    );
+    let met = |name: &String| {
+        TableCell::all(table)
+            .filter(|cell| cell.column.name == *name && cell.verdict() == Some(Verdict::Met))
+            .count()
+    };
+    let mut slos = TableCell::all(table)
+        .filter_map(TableCell::compliance)
+        .flat_map(|of| &of.objectives);
+    let has_slos = slos.any(|slo| slo.objective.harm().is_none());
+    let choice = only_if(
+        settings.len() > 1,
+        format!(
+            "{} `{best}`. ",
+            if best == baseline { "Keep" } else { "Take" }
+        ),
+    );
+    let against = only_if(
+        best != baseline,
+        format!("; `{baseline}` meets them in {}", met(baseline)),
+    );
+    let headline = match met(best) {
+        _ if !has_slos => (
+            Tone::Plain,
+            format!("{choice}The model has no SLOs (`slo`) to judge by."),
+        ),
+        own if own == all => (
+            Tone::Good,
+            format!("{choice}It meets the SLOs in all {all} scenarios{against}."),
+        ),
+        own => (
+            Tone::Warning,
+            format!("{choice}It meets the SLOs in {own} of {all} scenarios{against}."),
+        ),
+    };
+    let own = settings.iter().find(|setting| setting.name == *best);
+    let change = own
+        .and_then(|own| listed(changes(own, &settings[0]), MAX_NAMED, "; "))
+        .map(|changes| format!("change: {changes}"));
+    let rivals = table.scenarios.iter().filter_map(|row| {
+        let mut cells = TableCell::of_row(table, row);
+        cells
+            .next()
+            .filter(|own| own.verdict() == Some(Verdict::Missed))?;
+        let others = cells
+            .filter(|cell| cell.verdict() == Some(Verdict::Met))
+            .map(|cell| &cell.column.name);
+        Some(format!(
+            "In `{}`, the SLOs are met only by {}.",
+            row.name,
+            quoted(others, MAX_NAMED)?
+        ))
+    });
+    let reasons = reasons(&table.decision.map(|name| format!("`{name}`")));
+    doc.verdict(
+        headline,
+        &Vec::from_iter(chain!(reasons, degradation(table), rivals, change)),
+    );
+}
+
+/// The price of a fallback in the best setting, where it is highest.
+fn degradation(table: &ScenarioTable) -> Option<String> {
+    let own = table
+        .scenarios
+        .iter()
+        .filter_map(|row| TableCell::of_row(table, row).next());
+    let shares = own.filter_map(|cell| Some((cell.highest(Figure::Degraded)?, cell)));
+    let (_, cell) = shares
+        .filter(|(share, _)| *share >= NOTABLE)
+        .max_by(|a, b| a.0.total_cmp(&b.0))?;
+    Some(format!(
+        "In `{}`, {} of its responses are degraded.",
+        cell.row.name,
+        cell.degraded()?
+    ))
+}
+
+/// Names the scenarios in which all settings miss an SLO, and the command that finds a fix.
+pub(super) fn write_next_step(table: &ScenarioTable, doc: &mut Document) {
+    let is_open = |row: &&TableRow| {
+        TableCell::of_row(table, row).all(|cell| cell.verdict() == Some(Verdict::Missed))
+    };
+    let open = Vec::from_iter(table.scenarios.iter().filter(is_open));
+    if let Some(names) = quoted(open.iter().map(|row| &row.name), MAX_NAMED) {
+        let finding = only_if(
+            table.settings.len() > 1,
+            format!("No setting meets the SLOs in {names}. "),
+        );
+        doc.gap();
+        doc.say(&format!(
+            "{finding}To find fixes for `{}`, run:",
+            open[0].name
+        ));
+        doc.command(&open[0].explain);
+    }
+}

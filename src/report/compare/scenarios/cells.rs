@@ -1,0 +1,121 @@
+//! One setting in one scenario.
+
+use crate::media::document::Cell;
+use crate::style::Tone;
+use crate::units::{NOTHING, percent, significant};
+use study::Unit;
+use study::internal::{Figure, Kind, MetricKey, ScenarioTable, TableColumn, TableRow};
+use study::objectives::{Compliance, ObjectiveVerdict, Verdict};
+use study::record::Estimate;
+
+#[derive(Clone, Copy)]
+pub(super) struct TableCell<'a> {
+    pub(super) row: &'a TableRow,
+    pub(super) column: &'a TableColumn,
+}
+
+impl<'a> TableCell<'a> {
+    pub(super) fn all(table: &'a ScenarioTable) -> impl Iterator<Item = Self> {
+        table
+            .scenarios
+            .iter()
+            .flat_map(|row| Self::of_row(table, row))
+    }
+
+    /// The best setting comes first.
+    pub(super) fn of_row(
+        table: &'a ScenarioTable,
+        row: &'a TableRow,
+    ) -> impl Iterator<Item = Self> {
+        table
+            .settings
+            .iter()
+            .map(move |column| Self { row, column })
+    }
+
+    pub(super) fn metrics(self) -> impl Iterator<Item = (&'a String, &'a Estimate)> {
+        self.row
+            .metrics
+            .get(&self.column.name)
+            .into_iter()
+            .flatten()
+    }
+
+    pub(super) fn mean(self, key: MetricKey<'_>) -> Option<f64> {
+        self.row
+            .metrics
+            .get(&self.column.name)?
+            .get(&key.to_string())?
+            .mean
+    }
+
+    /// The highest mean of a figure among the workloads and queues.
+    pub(super) fn highest(self, figure: Figure) -> Option<f64> {
+        let is_wanted = |key: MetricKey<'_>| {
+            key.figure == figure && matches!(key.kind, Kind::Workload | Kind::Queue)
+        };
+        let own = self
+            .metrics()
+            .filter(|(name, _)| MetricKey::parse(name).is_some_and(is_wanted));
+        own.filter_map(|(_, value)| value.mean).reduce(f64::max)
+    }
+
+    pub(super) fn lost_work(self) -> String {
+        self.highest(Figure::LostWork)
+            .map_or(NOTHING.into(), short_percent)
+    }
+
+    /// `None` if no response is degraded.
+    pub(super) fn degraded(self) -> Option<String> {
+        self.highest(Figure::Degraded)
+            .filter(|share| *share > 0.0)
+            .map(short_percent)
+    }
+
+    pub(super) fn compliance(self) -> Option<&'a Compliance> {
+        let mut settings = self.row.comparison.settings.iter();
+        settings
+            .find(|setting| setting.name == self.column.name)?
+            .objectives
+            .as_ref()
+    }
+
+    pub(super) fn verdict(self) -> Option<Verdict> {
+        Some(self.compliance()?.verdict)
+    }
+
+    pub(super) fn slo(self, key: MetricKey<'_>) -> Option<&'a ObjectiveVerdict> {
+        let name = key.to_string();
+        self.compliance()?
+            .objectives
+            .iter()
+            .find(|slo| slo.objective.metric() == name)
+    }
+}
+
+/// A share with two digits, so that more settings fit beside each other.
+fn short_percent(share: f64) -> String {
+    match 100.0 * share {
+        0.0 | 99.0.. => percent(share),
+        ..0.01 => "<0.01 %".to_owned(),
+        points => format!(
+            "{} %",
+            significant(points, if points < 0.1 { 1 } else { 2 })
+        ),
+    }
+}
+
+/// A figure with a sign if it misses an SLO, or may.
+pub(super) fn marked(text: String, verdict: Option<Verdict>) -> Cell {
+    match verdict {
+        Some(Verdict::Missed) => (format!("✗ {text}"), Tone::Bad).into(),
+        Some(Verdict::Unclear) => (format!("? {text}"), Tone::Warning).into(),
+        Some(Verdict::Met) | None => text.into(),
+    }
+}
+
+pub(super) fn unit(metric: &str) -> Unit {
+    MetricKey::parse(metric)
+        .and_then(MetricKey::row)
+        .map_or(Unit::Count, |row| row.unit)
+}

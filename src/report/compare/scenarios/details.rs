@@ -1,0 +1,162 @@
+//! For each scenario, the metrics in which the settings differ, and the transactions that are left behind.
+
+use super::cells::{TableCell, marked, unit};
+use super::{has_several, with_settings};
+use crate::compare::ranking::{Place, place};
+use crate::compare::sentences::{effect_size, is_significant};
+use crate::media::document::{Cell, Document, Media, Table};
+use crate::style::Tone;
+use crate::units::{figure, recovery_time};
+use crate::words::metric::metric;
+use itertools::Itertools;
+use study::internal::{Figure, Kind, MetricKey, ScenarioTable, TableRow};
+use study::objectives::Verdict;
+
+/// The most metrics of a scenario on a terminal without `--verbose`.
+const MAX_METRICS: usize = 8;
+/// Paired runs find differences that nobody would notice. One gets a row from about this share on.
+const NOTICED: f64 = 0.1;
+
+pub(super) fn write(table: &ScenarioTable, verbose: bool, doc: &mut Document) {
+    let groups = table.scenarios.iter().map(|row| (row, shown(table, row)));
+    let groups = Vec::from_iter(groups.filter(|(_, keys)| !keys.is_empty()));
+    if groups.is_empty() {
+        return;
+    }
+    let [workloads, transactions] =
+        [Figure::LostWork, Figure::LeftInDoubt].map(|figure| has_several(table, figure));
+    let name = |key: MetricKey<'_>| {
+        metric(
+            &key.to_string(),
+            if key.kind == Kind::Transaction {
+                transactions
+            } else {
+                workloads
+            },
+        )
+    };
+    let value = |row, key, at: usize| {
+        value(
+            TableCell {
+                row,
+                column: &table.settings[at],
+            },
+            key,
+        )
+    };
+    let is_comparison = table.settings.len() > 1 && table.named_metrics.is_empty();
+    doc.section(
+        "details",
+        if is_comparison {
+            "What differs"
+        } else {
+            "Metrics"
+        },
+    );
+    doc.only(Media::WIDE, |doc| {
+        let lines = groups
+            .iter()
+            .flat_map(|(row, keys)| keys.iter().map(|key| (*row, *key)));
+        let start = Table::of(lines)
+            .id("details-table")
+            .column("scenario", |(row, _)| &*row.name)
+            .column("metric", |(_, key)| name(key));
+        with_settings(start, table, |(row, key), at| value(row, key, at)).write(doc);
+    });
+    // A terminal has no room for two columns of names, so each scenario is a line above its metrics.
+    doc.only(Media::TERMINAL, |doc| {
+        let most = if verbose || !table.named_metrics.is_empty() {
+            usize::MAX
+        } else {
+            MAX_METRICS
+        };
+        let lines = groups.iter().flat_map(|(row, keys)| {
+            [None]
+                .into_iter()
+                .chain(keys.iter().take(most).map(Some))
+                .map(|key| (*row, key))
+        });
+        let start = Table::of(lines).column("", |(row, key)| match key {
+            None => (row.name.clone(), Tone::Heading),
+            Some(key) => (format!("· {}", name(*key)), Tone::Plain),
+        });
+        with_settings(start, table, |(row, key), at| {
+            key.map_or("".into(), |key| value(row, *key, at))
+        })
+        .write(doc);
+        doc.more(
+            groups
+                .iter()
+                .map(|(_, keys)| keys.len().saturating_sub(most))
+                .sum(),
+            0,
+            "with `--verbose`",
+        );
+    });
+}
+
+fn value(cell: TableCell<'_>, key: MetricKey<'_>) -> Cell {
+    let (mean, slo) = (cell.mean(key), cell.slo(key));
+    let text = mean.map(|mean| {
+        figure(
+            mean,
+            unit(&key.to_string()),
+            slo.map(|slo| slo.objective.target),
+        )
+    });
+    let recovered = cell
+        .mean(key.with(Figure::Recovered))
+        .filter(|_| key.figure == Figure::TimeToRecover);
+    marked(recovery_time(text, recovered), slo.map(|slo| slo.verdict)).sorted_by(mean)
+}
+
+/// The metrics that the user has named, or else those that decide in this scenario.
+fn shown<'a>(table: &'a ScenarioTable, row: &'a TableRow) -> Vec<MetricKey<'a>> {
+    let cells = || TableCell::of_row(table, row);
+    if !table.named_metrics.is_empty() {
+        let named = table
+            .named_metrics
+            .iter()
+            .filter(|name| row.metrics.values().any(|own| own.contains_key(*name)));
+        return named.filter_map(|name| MetricKey::parse(name)).collect();
+    }
+    let occurs = |key: MetricKey<'_>| cells().any(|cell| cell.mean(key) > Some(0.0));
+    let is_missed = |key: MetricKey<'_>| {
+        cells()
+            .filter_map(|cell| cell.slo(key))
+            .any(|slo| slo.verdict != Verdict::Met)
+    };
+    let differs = |key: MetricKey<'_>| {
+        let name = key.to_string();
+        let mut all = row.comparison.differences.iter();
+        all.any(|d| d.metric == name && is_significant(d) && effect_size(d) >= NOTICED)
+            || !cells()
+                .filter_map(|cell| cell.slo(key))
+                .map(|slo| slo.verdict == Verdict::Missed)
+                .all_equal()
+            || table.settings.len() == 1 && is_missed(key)
+    };
+    let decides = |key: &MetricKey<'_>| match key.figure {
+        Figure::LeftHalfDone | Figure::LongestHalfDone => occurs(key.with(Figure::LeftHalfDone)),
+        Figure::LeftInDoubt | Figure::LongestInDoubt => occurs(key.with(Figure::LeftInDoubt)),
+        // The table above has these two, but does not say whose they are. For requests, the availability and the p99 do.
+        Figure::Degraded => differs(*key) && has_several(table, Figure::Availability),
+        Figure::LostWork => differs(*key) && key.kind == Kind::Queue,
+        Figure::TimeToRecover => differs(*key) || differs(key.with(Figure::Recovered)),
+        Figure::Recovered => false,
+        _ => {
+            differs(*key)
+                && (is_missed(*key)
+                    || !matches!(place(&key.to_string()), Place::Detail | Place::Spread))
+        }
+    };
+    let names = cells()
+        .flat_map(TableCell::metrics)
+        .map(|(name, _)| name)
+        .sorted_by_cached_key(|name| (place(name), *name))
+        .dedup();
+    names
+        .filter_map(|name| MetricKey::parse(name))
+        .filter(decides)
+        .collect()
+}

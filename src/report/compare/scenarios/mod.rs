@@ -1,0 +1,207 @@
+//! Settings by scenarios: the one to take, the work that each loses in each scenario, and what else differs.
+
+mod advice;
+mod cells;
+mod chart;
+mod details;
+
+use super::ranking::HEADING_WIDTH;
+use crate::media::chart::slide;
+use crate::media::data::DataTable;
+use crate::media::document::{Cell, Document, Media, Table};
+use crate::media::{Error, File};
+use crate::units::{joined, only_if, plural, quoted};
+use crate::words::shorten::broken;
+use cells::TableCell;
+use itertools::{Itertools, iproduct};
+use study::internal::{Figure, MetricKey, ScenarioTable};
+use study::objectives::Verdict;
+
+/// The most warnings without `--verbose`.
+const MAX_WARNINGS: usize = 2;
+
+/// The table with its advice. If it is `verbose`, it has all rows that differ, and the differences of each pair.
+pub fn scenarios_document(table: &ScenarioTable, verbose: bool) -> Document {
+    Document::write(|doc| {
+        doc.is_comment = true;
+        doc.title(&title(table));
+        advice::write(table, doc);
+        doc.html_section("scenarios", "Lost work");
+        overview(table, doc);
+        doc.pictures([chart::picture(table)]);
+        details::write(table, verbose, doc);
+        advice::write_next_step(table, doc);
+        remarks(table, verbose, doc);
+        if verbose && table.settings.len() > 1 {
+            doc.only(Media::SUMMARY, |doc| {
+                for (row, at) in iproduct!(&table.scenarios, 1..table.settings.len()) {
+                    let settings = &row.comparison.settings;
+                    doc.heading(&format!(
+                        "{}: {} against {}",
+                        row.name, settings[at].name, settings[0].name
+                    ));
+                    super::page::figures(&row.comparison, &settings[at]).write(doc);
+                }
+            });
+        }
+    })
+}
+
+/// The metrics, the differences and the replications of all scenarios as CSV, and the chart.
+///
+/// # Errors
+/// Only by a bug.
+pub fn scenarios_files(table: &ScenarioTable) -> Result<Vec<File>, Error> {
+    let rows = TableCell::all(table).flat_map(|cell| {
+        cell.metrics()
+            .map(move |(name, value)| (cell, name, *value))
+    });
+    let metrics = DataTable::of(rows)
+        .text("scenario", |(cell, ..)| &cell.row.name)
+        .text("setting", |(cell, ..)| &cell.column.name)
+        .integer("rank", |(cell, ..)| cell.column.rank.into())
+        .text("metric", |(_, name, _)| name)
+        .text("unit", |(_, name, _)| cells::unit(name).name())
+        .estimate("mean", |(.., value)| value)
+        .text("objectives", |(cell, ..)| {
+            cell.verdict().map_or("", Verdict::name)
+        });
+    let comparisons = Vec::from_iter(
+        table
+            .scenarios
+            .iter()
+            .map(|row| (Some(&*row.name), &row.comparison)),
+    );
+    let mut files = vec![metrics.csv("scenarios")?];
+    files.extend(slide::draw(&chart::picture(table), "")?.files());
+    files.extend([
+        super::difference_table(&comparisons)?,
+        super::replications(&comparisons)?,
+    ]);
+    Ok(files)
+}
+
+fn title(table: &ScenarioTable) -> String {
+    let model = &table.scenarios[0].comparison.settings[0].model;
+    let scenarios = plural(table.scenarios.len() as u64, "scenario");
+    match table.settings.len() {
+        1 => format!("{model} in {scenarios}"),
+        settings => format!("{settings} settings of {model} in {scenarios}, best first"),
+    }
+}
+
+/// Adds a column for each setting.
+fn with_settings<R: Copy>(
+    start: Table<R>,
+    table: &ScenarioTable,
+    cell: impl Fn(R, usize) -> Cell,
+) -> Table<R> {
+    let settings = table.settings.iter().enumerate();
+    let all = settings.fold(start, |so_far, (at, setting)| {
+        so_far.column(&broken(&setting.name, HEADING_WIDTH), |row| cell(row, at))
+    });
+    all.in_blocks()
+}
+
+/// A row for each scenario.
+fn overview(table: &ScenarioTable, doc: &mut Document) {
+    let is_degraded = TableCell::all(table).any(|cell| cell.degraded().is_some());
+    let heading = format!("lost work{}", only_if(is_degraded, " (degraded)"));
+    let start = Table::of(&table.scenarios)
+        .id("scenarios-table")
+        .column(&heading, |row| &*row.name);
+    doc.gap();
+    with_settings(start, table, |row, at| {
+        let cell = TableCell {
+            row,
+            column: &table.settings[at],
+        };
+        let degraded = cell.degraded().map(|share| format!(" ({share})"));
+        cells::marked(
+            cell.lost_work() + &degraded.unwrap_or_default(),
+            cell.verdict(),
+        )
+        .sorted_by(cell.highest(Figure::LostWork))
+    })
+    .write(doc);
+    let occurs = |verdict| TableCell::all(table).any(|cell| cell.verdict() == Some(verdict));
+    let legend = [
+        "Lost work is the share of requests that fail or are late.",
+        only_if(
+            has_several(table, Figure::LostWork),
+            "Each cell shows the workload or queue that is hit hardest.",
+        ),
+        only_if(!is_degraded, "No response is degraded."),
+        only_if(occurs(Verdict::Missed), "✗ misses an SLO."),
+        only_if(occurs(Verdict::Unclear), "? may miss an SLO."),
+    ];
+    doc.note(&joined(&legend, " "));
+}
+
+/// Whether more than one component has this figure.
+fn has_several(table: &ScenarioTable, figure: Figure) -> bool {
+    let keys = TableCell::all(table)
+        .flat_map(TableCell::metrics)
+        .filter_map(|(name, _)| MetricKey::parse(name));
+    !keys.filter(|key| key.figure == figure).all_equal()
+}
+
+/// What limits the result, and what was run.
+fn remarks(table: &ScenarioTable, verbose: bool, doc: &mut Document) {
+    let comparisons = || table.scenarios.iter().map(|row| &row.comparison);
+    let assuming = table
+        .scenarios
+        .iter()
+        .filter(|row| row.comparison.assumptions.is_some());
+    let depends = |record: &study::compare::Comparison| {
+        record
+            .differences
+            .iter()
+            .any(|d| crate::sections::assumptions::depends(record, d))
+    };
+    if let Some(row) = assuming.find_or_first(|row| depends(&row.comparison)) {
+        crate::sections::assumptions::write(row.comparison.assumptions.as_ref(), doc);
+        doc.note(&format!(
+            "This is for `{}`; comparison.json has the ranges of all scenarios.",
+            row.name
+        ));
+    }
+    doc.violations(comparisons().map(|record| record.violations).sum());
+    let not_run =
+        quoted(&table.not_run, usize::MAX).map(|names| format!("It was stopped before {names}."));
+    let stopped = table.scenarios.iter().filter_map(|row| {
+        Some(format!(
+            "`{}`: {}",
+            row.name,
+            row.comparison.stopped.as_ref()?
+        ))
+    });
+    doc.warnings(&Vec::from_iter(stopped.chain(not_run)));
+    let all = table.scenarios.iter().flat_map(|row| {
+        super::page::warnings(&row.comparison)
+            .into_iter()
+            .filter(|text| verbose || !row.warnings_on_pairs.contains(text))
+            .map(|text| (text, &row.name))
+    });
+    let warnings = Vec::from_iter(crate::words::by_key(all).into_iter().map(|(text, rows)| {
+        let names = quoted(&rows, 2).filter(|_| rows.len() < table.scenarios.len());
+        text + &names
+            .map(|names| format!(" (in {names})"))
+            .unwrap_or_default()
+    }));
+    let shown = warnings
+        .len()
+        .min(if verbose { usize::MAX } else { MAX_WARNINGS });
+    doc.warnings(&warnings[..shown]);
+    doc.more(warnings.len(), shown, "with `--verbose`");
+    let counts = comparisons()
+        .map(|record| record.replications)
+        .minmax()
+        .into_option()
+        .unwrap_or_default();
+    let counts = [counts.0, counts.1].iter().dedup().join(" to ");
+    doc.facts(&format!(
+        "{counts} replications of each · seed {}",
+        table.scenarios[0].comparison.seed
+    ));
+}

@@ -1,0 +1,176 @@
+//! The same settings in several scenarios: a comparison for each scenario, and one ranking over all of them.
+
+use super::pairing::usual;
+use super::ranking::{conditions, is_fair, ranks};
+use super::{ComparePlan, Comparison, Setting, measure, reserve};
+use crate::StudyError;
+use crate::measure::metrics::{Metric, find_metric};
+use crate::measure::wanted::Wanted;
+use crate::record::Estimate;
+use crate::trials::progress::Progress;
+use crate::trials::ranking::Rationale;
+use crate::trials::variant::Variant;
+use itertools::{Itertools, chain};
+use model::{Model, Scenario};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// Settings by scenarios.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+pub struct ScenarioTable {
+    /// Whether all runs ended, and the settings have the same load, faults, SLOs and duration. Only then is one advised.
+    pub is_fair: bool,
+    /// The settings, the best first.
+    pub settings: Vec<TableColumn>,
+    /// Why the first one is first.
+    pub decision: Rationale<String>,
+    /// The metrics that were asked for by name.
+    pub named_metrics: Vec<String>,
+    /// In the order in which they were asked for.
+    pub scenarios: Vec<TableRow>,
+    /// The scenarios that a stop has left out.
+    pub not_run: Vec<String>,
+}
+
+/// A setting, ranked over all scenarios.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+pub struct TableColumn {
+    /// Its name.
+    pub name: String,
+    /// 1 and the number of settings that are better.
+    pub rank: u32,
+}
+
+/// All settings in one scenario.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+pub struct TableRow {
+    /// The name of the scenario; `no fault` or `as written` for the model itself.
+    pub name: String,
+    /// The command that diagnoses the baseline in it.
+    pub explain: String,
+    /// By setting, then by metric, as `run` reports them.
+    pub metrics: BTreeMap<String, BTreeMap<String, Estimate>>,
+    /// Those of the `warnings` that concern only the `differences`, and not these metrics.
+    pub warnings_on_pairs: Vec<String>,
+    /// Each setting against the first.
+    #[serde(flatten)]
+    pub comparison: Comparison,
+}
+
+/// A row before it is run. All rows have the same settings, in the same order.
+#[derive(Clone, Debug)]
+pub struct PlannedRow {
+    /// As in [`TableRow`].
+    pub name: String,
+    /// As in [`TableRow`].
+    pub explain: String,
+    /// Their models have the scenario.
+    pub settings: Vec<Setting>,
+}
+
+/// Whether a scenario changes what happens to a model, and is not only another setting of it.
+pub fn changes_conditions(model: &Model, scenario: &Scenario) -> bool {
+    let is_of_world = |path: &str| matches!(path.split('.').next(), Some("faults" | "network"));
+    let events = |model| model::internal::timeline(model).len();
+    conditions(model) != conditions(&scenario.model)
+        || events(model) != events(&scenario.model)
+        || scenario.sets.iter().any(|set| is_of_world(&set.path))
+}
+
+impl ScenarioTable {
+    /// Runs one row or more. It `may_add` replications to a row with an unclear verdict.
+    ///
+    /// # Errors
+    /// Those of [`super::compare`].
+    pub fn of(
+        rows: &[PlannedRow],
+        plan: &ComparePlan,
+        may_add: bool,
+        progress: &Progress,
+    ) -> Result<Self, StudyError> {
+        let known = Vec::from_iter(
+            rows.iter()
+                .map(|row| Metric::of(&row.settings[0].model, &Wanted::ALL)),
+        );
+        let name = |word: &String| {
+            let found = known
+                .iter()
+                .find_map(|all| Some(all[find_metric(all, word)?].name.clone()));
+            found.ok_or_else(|| StudyError::no_metric(word, &known[known.len() - 1]))
+        };
+        let named_metrics: Vec<_> = plan.metrics.iter().map(name).try_collect()?;
+        plan.precision
+            .as_ref()
+            .map(|precision| name(&precision.metric))
+            .transpose()?;
+        rows.iter()
+            .for_each(|row| reserve(&row.settings, plan, progress));
+        let (mut scenarios, mut variants) = (Vec::new(), Vec::new());
+        for (row, known) in rows.iter().zip(&known) {
+            // Some metrics, such as the time to recover, exist only with a fault.
+            let mut plan = plan.clone();
+            plan.metrics
+                .retain(|word| find_metric(known, word).is_some());
+            plan.precision
+                .take_if(|precision| find_metric(known, &precision.metric).is_none());
+            let measured = match measure(&row.settings, &plan, may_add, progress) {
+                Err(StudyError::Stopped) if !scenarios.is_empty() => break,
+                other => other?,
+            };
+            let cells = row.settings.iter().zip(&measured.variants);
+            scenarios.push(TableRow {
+                name: row.name.clone(),
+                explain: row.explain.clone(),
+                metrics: cells
+                    .map(|(setting, variant)| {
+                        (setting.name.clone(), estimates(variant, &named_metrics))
+                    })
+                    .collect(),
+                warnings_on_pairs: measured.warnings_on_pairs,
+                comparison: measured.comparison,
+            });
+            variants.push(measured.variants);
+        }
+        let ranks = ranks(
+            &Vec::from_iter(variants.iter().map(Vec::as_slice)),
+            &named_metrics,
+        );
+        let setting = |at: &usize| rows[0].settings[*at].name.clone();
+        let not_run = Vec::from_iter(rows[scenarios.len()..].iter().map(|row| row.name.clone()));
+        Ok(Self {
+            is_fair: not_run.is_empty() && variants.iter().all(|row| is_fair(row)),
+            settings: ranks
+                .numbered()
+                .map(|(rank, at)| TableColumn {
+                    name: setting(&at),
+                    rank,
+                })
+                .collect(),
+            decision: ranks.decision.map(setting),
+            named_metrics,
+            scenarios,
+            not_run,
+        })
+    }
+}
+
+/// The usual metrics, the `named` ones, and those with an SLO.
+fn estimates(variant: &Variant<'_>, named: &[String]) -> BTreeMap<String, Estimate> {
+    let (all, sample) = (variant.metrics(), variant.sample());
+    let slos = variant
+        .compliance()
+        .into_iter()
+        .flat_map(|compliance| compliance.objectives);
+    let further = chain(
+        slos.map(|slo| slo.objective.metric()),
+        named.iter().cloned(),
+    );
+    let positions = chain(
+        usual(all),
+        further.filter_map(|name| find_metric(all, &name)),
+    );
+    positions
+        .map(|at| (all[at].name.clone(), sample.record(at).estimate()))
+        .collect()
+}

@@ -1,0 +1,73 @@
+//! How the cells of a sweep are compared, drawn and repeated. None of it changes a cell, and it is stored beside the outline.
+
+use super::{Outline, SweepRecord, is_condition};
+use crate::search::shell::kept_flags;
+use model::Experiment;
+use model::internal::{StatedDesign, stated_design};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// What an experiment states about its axes, each of which is given by its path.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct SweepDesign {
+    /// `None` if the experiment does not say.
+    pub conditions: Option<Vec<String>>,
+    /// The values of the baseline, as YAML.
+    pub baseline: BTreeMap<String, String>,
+    /// `x`, `lines` and `panels`.
+    pub places: [Option<String>; 3],
+    /// By path or metric.
+    pub labels: BTreeMap<String, String>,
+    /// What each command that repeats the sweep ends with, quoted for a shell.
+    pub flags: String,
+}
+
+impl SweepDesign {
+    /// That of an experiment which this process runs.
+    pub fn new(experiment: &Experiment) -> Self {
+        let StatedDesign {
+            conditions,
+            baseline,
+            places,
+            labels,
+        } = stated_design(experiment);
+        Self {
+            conditions,
+            baseline,
+            places,
+            labels,
+            flags: kept_flags().to_owned(),
+        }
+    }
+
+    /// That of a finished sweep.
+    pub fn of(record: &SweepRecord) -> &Self {
+        &record.design
+    }
+
+    /// The same record with this design.
+    pub fn given_to(self, mut record: SweepRecord) -> SweepRecord {
+        record.design = self;
+        record
+    }
+
+    /// Whether a varied path is no choice. Unless the experiment says otherwise, a service time is one only if nothing else is.
+    pub(super) fn is_condition(&self, outline: &Outline, path: &str) -> bool {
+        let is_service_time = |path: &str| {
+            path.starts_with("services.")
+                && path
+                    .split('.')
+                    .skip(4)
+                    .any(|key| key == "compute" || key == "wait")
+        };
+        let is_choice = |path: &str| !is_condition(path) && !is_service_time(path);
+        is_condition(path)
+            || match &self.conditions {
+                Some(stated) => stated.iter().any(|own| own == path),
+                None => {
+                    is_service_time(path) && outline.axes.iter().any(|axis| is_choice(&axis.path))
+                }
+            }
+    }
+}

@@ -1,0 +1,135 @@
+//! The paired differences of the cells of a sweep from its baseline.
+
+use super::{Outline, SweepRecord};
+use crate::measure::key::MetricKey;
+use crate::record::Estimate;
+use crate::record::unit::Better;
+use crate::search::compare::Verdict;
+use crate::search::compare::judge::{CONFIDENCE, verdict};
+use crate::trials::difference::paired;
+use itertools::{Itertools, iproduct};
+use stats::Paired;
+use std::collections::BTreeMap;
+
+/// A metric in one cell, minus that in the baseline under the same conditions.
+#[derive(Clone, Copy, Debug)]
+pub struct CellDifference {
+    /// The position of the cell.
+    pub cell: usize,
+    /// The position of the baseline's cell.
+    pub baseline: usize,
+    /// The position of the metric among the record's figures.
+    pub figure: usize,
+    /// The replications in which both have a value.
+    pub pairs: u64,
+    /// The means of the baseline and of the cell, over these pairs.
+    pub means: [Option<f64>; 2],
+    /// With Bonferroni's correction, so that all intervals of the sweep hold together with 95 % confidence.
+    pub difference: Estimate,
+    /// The p-value of this difference alone.
+    pub p: Option<f64>,
+    /// The same after the correction.
+    pub p_adjusted: Option<f64>,
+    /// It agrees with the interval.
+    pub verdict: Verdict,
+}
+
+impl CellDifference {
+    /// The differences in these `figures`, of all cells that have a baseline.
+    pub fn all(outline: &Outline, record: &SweepRecord, figures: &[usize]) -> Vec<Self> {
+        let baselines = baselines(outline, record).into_iter().enumerate();
+        let cells = baselines.filter_map(|(cell, baseline)| {
+            Some((cell, baseline.filter(|baseline| *baseline != cell)?))
+        });
+        let all = Vec::from_iter(
+            iproduct!(cells, figures).map(|((cell, baseline), &figure)| {
+                (
+                    cell,
+                    baseline,
+                    figure,
+                    paired(
+                        &record.column(baseline, figure),
+                        &record.column(cell, figure),
+                    ),
+                )
+            }),
+        );
+        let family = all
+            .iter()
+            .filter(|(.., pairs)| pairs.difference().count() > 1)
+            .count()
+            .max(1) as f64;
+        let judged = |(cell, baseline, figure, pairs): (_, _, usize, Paired)| {
+            let row = MetricKey::parse(&record.figures[figure].name).and_then(MetricKey::row);
+            let interval = pairs
+                .difference()
+                .interval(1.0 - (1.0 - CONFIDENCE) / family);
+            let p = pairs.p_value();
+            let p_adjusted = p.map(|p| (p * family).min(1.0));
+            Self {
+                cell,
+                baseline,
+                figure,
+                pairs: pairs.difference().count(),
+                means: [pairs.first().mean(), pairs.second().mean()],
+                difference: Estimate {
+                    mean: pairs.difference().mean(),
+                    low: interval.map(|interval| interval.low),
+                    high: interval.map(|interval| interval.high),
+                },
+                p,
+                p_adjusted,
+                verdict: verdict(
+                    row.map_or(Better::Neither, |row| row.better),
+                    &pairs,
+                    p_adjusted,
+                ),
+            }
+        };
+        all.into_iter().map(judged).collect()
+    }
+}
+
+/// By cell: the cell that has the baseline's values, and else its own. Where there is none, as with `zip`, it is the first
+/// with the baseline's values under the same conditions. Sampled or excluded cells may have none at all.
+pub fn baselines(outline: &Outline, record: &SweepRecord) -> Vec<Option<usize>> {
+    let (design, cells) = (&record.design, &outline.cells[..record.results.len()]);
+    let is_condition = Vec::from_iter(
+        outline
+            .axes
+            .iter()
+            .map(|axis| design.is_condition(outline, &axis.path)),
+    );
+    let fixed = Vec::from_iter(outline.axes.iter().enumerate().map(|(at, axis)| {
+        if !design.baseline.is_empty() {
+            return design.baseline.get(&axis.path);
+        }
+        Some(&cells.first()?.values[at])
+            .filter(|_| !is_condition[at] || !is_condition.contains(&false))
+    }));
+    let key = |cell: usize, with_choices: bool| {
+        let free = (0..fixed.len())
+            .filter(|at| fixed[*at].is_none() && (with_choices || is_condition[*at]));
+        (
+            with_choices,
+            free.map(|at| &cells[cell].values[at]).collect_vec(),
+        )
+    };
+    let candidates = cells.iter().positions(|cell| {
+        fixed
+            .iter()
+            .zip(&cell.values)
+            .all(|(wanted, own)| wanted.is_none_or(|wanted| wanted == own))
+    });
+    let known = BTreeMap::from_iter(
+        candidates
+            .rev()
+            .flat_map(|cell| [true, false].map(|with_choices| (key(cell, with_choices), cell))),
+    );
+    Vec::from_iter((0..cells.len()).map(|cell| {
+        known
+            .get(&key(cell, true))
+            .or(known.get(&key(cell, false)))
+            .copied()
+    }))
+}
