@@ -144,6 +144,7 @@ fn transaction() -> Entry {
         ("in_flight", 20.into()),
         ("commit_rate", within(0.9983, 0.0002).into()),
         ("in_doubt", 3.into()),
+        ("left_in_doubt", 3.into()),
         ("in_doubt_ms.mean", within(6.0, 0.5).into()),
         ("in_doubt_ms.p99", within(1200.0, 90.0).into()),
         ("in_doubt_ms.max", within(9000.0, 1000.0).into()),

@@ -2,7 +2,7 @@
 
 use crate::media::chart::picture::{Body, Picture};
 use crate::media::chart::plot::{
-    Axis, Band, Color, Curve, CurveKind, Plot, Shade, ValueFormat, places, values,
+    Axis, Band, Color, Curve, CurveKind, Pattern, Plot, Shade, ValueFormat, places, values,
 };
 use crate::units::{joined, only_if, plural};
 use std::collections::BTreeMap;
@@ -11,6 +11,9 @@ use study::internal::{Ranking, SettingTimeline};
 
 /// Each has two panels.
 const MAX_WORKLOADS: usize = 3;
+
+/// The fullest queue gets a panel from so many messages on. Fewer may just be those that consumers work on.
+const MIN_BACKLOG: f64 = 50.0;
 
 type Series = BTreeMap<String, Vec<Option<f64>>>;
 
@@ -25,10 +28,9 @@ pub(crate) fn picture(record: &Comparison, ranking: &Ranking) -> Option<Picture>
         .iter()
         .filter(|setting| setting.name != baseline.name);
     let shown = Vec::from_iter(
-        others
-            .take(Color::OWN.len())
-            .zip(Color::OWN)
-            .chain([(baseline, Color::Black)]),
+        [(baseline, Color::Black)]
+            .into_iter()
+            .chain(others.zip(Color::OWN)),
     );
     let availability = |workload: &String| {
         baseline
@@ -43,20 +45,25 @@ pub(crate) fn picture(record: &Comparison, ranking: &Ranking) -> Option<Picture>
                 title: &str,
                 series: fn(&SettingTimeline) -> &Series,
                 axis: fn(&[Curve]) -> Axis| {
-        let curves = Vec::from_iter(shown.iter().map(|(setting, color)| {
+        let curves = Vec::from_iter(shown.iter().enumerate().map(|(at, (setting, color))| {
             let own = series(&setting.timeline)
                 .get(workload)
                 .into_iter()
                 .flatten();
             let times = (0..own.clone().count())
                 .map(|window| (window as f64 + 0.5) * setting.timeline.window_s);
-            Curve::new(
+            let curve = Curve::new(
                 &setting.name,
                 *color,
                 CurveKind::Line,
                 own.map(|value| value.unwrap_or(f64::NAN)).collect(),
             )
-            .at(times.collect())
+            .at(times.collect());
+            // Settings often have the same values, and a solid line would hide those below it.
+            Curve {
+                pattern: Some(Pattern(at)),
+                ..curve
+            }
         }));
         let end = places(&curves).fold(0.0, f64::max) + baseline.timeline.window_s / 2.0;
         let time = Axis::linear(ValueFormat::Clock, 0.0, end).named("simulated time");
@@ -92,6 +99,22 @@ pub(crate) fn picture(record: &Comparison, ranking: &Ranking) -> Option<Picture>
             |curves| Axis::of_latencies(values(curves)),
         )
     });
+    let peak = |depths: &[Option<f64>]| depths.iter().flatten().copied().fold(0.0, f64::max);
+    let queues = shown
+        .iter()
+        .flat_map(|(setting, _)| &setting.timeline.backlog)
+        .map(|(queue, depths)| (queue, peak(depths)));
+    let fullest = queues
+        .filter(|(_, peak)| *peak >= MIN_BACKLOG)
+        .max_by(|a, b| a.1.total_cmp(&b.1));
+    let backlog = fullest.map(|(queue, _)| {
+        plot(
+            queue,
+            "Backlog",
+            |own| &own.backlog,
+            |curves| Axis::from_zero(ValueFormat::Count, values(curves)),
+        )
+    });
     let about = [
         format!(
             "means of {}",
@@ -111,13 +134,21 @@ pub(crate) fn picture(record: &Comparison, ranking: &Ranking) -> Option<Picture>
             format!("the worst {MAX_WORKLOADS} of {} workloads", workloads.len()),
         ),
     ];
-    let title = format!("{} settings over time", shown.len());
+    let scenario = ranking
+        .scenario
+        .as_ref()
+        .map(|name| format!(", in the scenario {name}"));
+    let title = format!(
+        "{} settings over time{}",
+        shown.len(),
+        scenario.unwrap_or_default()
+    );
     Some(
         Picture::new(
             "settings",
             &title,
             &joined(&about, " · "),
-            Body::Panels(goodputs.chain(latencies).collect()),
+            Body::Panels(goodputs.chain(latencies).chain(backlog).collect()),
         )
         .with_source(&record.settings[0].model),
     )

@@ -1,7 +1,7 @@
 //! A comparison as one table of ranked settings, with the one to take and what that costs.
 
 use super::page::{by_importance, changes, compare_document, mark, pairs, warnings, with_opening};
-use super::sentences::{is_load, is_significant, several, verdict};
+use super::sentences::{is_load, is_noticed, is_significant, several, verdict};
 use super::{chart, over_time};
 use crate::media::chart::slide;
 use crate::media::data::DataTable;
@@ -247,6 +247,9 @@ impl Ranked<'_> {
         all.retain(|d| match place(&d.metric) {
             _ if !self.ranking.named_metrics.is_empty() => true,
             Place::Degraded => true,
+            Place::Spread | Place::Detail => differences
+                .iter()
+                .any(|own| own.metric == d.metric && is_noticed(own)),
             Place::Unfinished if has_victims => true,
             Place::Availability | Place::TailLatency if is_idle => true,
             _ => differs(d),

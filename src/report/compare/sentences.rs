@@ -71,6 +71,11 @@ pub(crate) fn is_significant(d: &Difference) -> bool {
     )
 }
 
+/// Whether it is also about a tenth or more. Paired runs find differences that nobody would notice.
+pub(super) fn is_noticed(d: &Difference) -> bool {
+    is_significant(d) && effect_size(d) >= 0.1
+}
+
 /// The call whose attempts a metric counts: `shop->bank.pay`.
 pub(crate) fn repeated_call(metric: &str) -> Option<&str> {
     let key = MetricKey::parse(metric)?;

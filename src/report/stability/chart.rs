@@ -31,7 +31,12 @@ pub(crate) fn picture(record: &Stability) -> Picture {
         lines: lines.collect(),
     };
     let maps = Maps {
-        down: "trigger duration".to_owned(),
+        down: if record.settings.len() > 1 {
+            "setting and trigger duration"
+        } else {
+            "trigger duration"
+        }
+        .to_owned(),
         across: format!("load of {}", record.grown()),
         rows: triggers.iter().map(|(s, t)| name(record, s, t)).collect(),
         columns: record.loads.iter().map(|rate| load(*rate)).collect(),

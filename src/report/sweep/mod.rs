@@ -3,6 +3,7 @@
 mod advice;
 pub(crate) mod chart;
 mod choice;
+mod differences;
 #[cfg(test)]
 pub(crate) mod fixture;
 mod names;

@@ -68,6 +68,7 @@ fn layout(outline: &Outline, record: &SweepRecord, style: &Style) -> Document {
             has_intervals: true,
         }
         .write(doc);
+        super::differences::write(outline, record, doc);
         let any = |is: fn(&CellResult) -> bool| record.results.iter().any(is);
         if any(|result| result.within.iter().flatten().flatten().next().is_some()) {
             let note = "intervals are within the one replication of a cell, from batch means";

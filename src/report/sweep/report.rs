@@ -34,6 +34,7 @@ pub(crate) fn sweep_report(outline: &Outline, record: &SweepRecord) -> Document 
         doc.section("varied", "What was varied");
         varied(outline, doc);
         ranges(&names, record, &chosen).section("Effect on the results", doc);
+        super::differences::write(outline, record, doc);
         doc.section("cells", "All cells");
         doc.note(
             "Intervals have 95 % confidence, over the replications of a cell. The last column copies the command \

@@ -62,14 +62,22 @@ pub(crate) fn picture(record: &Weakest) -> Picture {
     let (title, total) = (title(record), few_digits(record.bad_minutes_per_year));
     let title =
         format!("{title}: {total} minutes of downtime a year") + &budget.unwrap_or_default();
+    let whose = crate::units::only_if(
+        record.budgets.len() > 1,
+        format!("for {} · ", record.workload),
+    );
     let about = format!(
-        "at {} failure rates · mean and 95 % interval · orange: above a quarter of the budget · (+N): N more \
+        "{whose}at {} failure rates · mean and 95 % interval · orange: above a quarter of the budget · (+N): N more \
          like it",
         if is_assumed { "assumed" } else { "the model's" }
     );
     let names = rows
         .iter()
-        .map(|it| it.counted(plainly(it.first())))
+        .map(|group| match &group.first().workload {
+            own if *own == record.workload => group.counted(plainly(group.first())),
+            // Its minutes are not those of the title.
+            other => format!("{}, for {other}", group.counted(plainly(group.first()))),
+        })
         .chain(rest.iter().map(|(name, _)| name.to_string()));
     let body = Body::intervals(names.map(|name| (name, None)), vec![minutes, loss]);
     Picture::new("weakest", &title, &about, body)
@@ -80,7 +88,8 @@ fn rest(record: &Weakest, rows: &[Group<'_>]) -> Vec<(&'static str, f64)> {
     let calm = super::minutes_without_faults(record).unwrap_or_default();
     let shown: f64 = rows
         .iter()
-        .map(|group| group.sum(|own| own.minutes_in_total.unwrap_or(own.bad_minutes_per_year)))
+        .filter(|group| group.first().workload == record.workload)
+        .map(|group| group.minutes())
         .sum();
     let parts = [
         (

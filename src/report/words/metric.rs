@@ -35,10 +35,11 @@ fn words(key: MetricKey<'_>) -> Option<String> {
         (Kind::Orders, Figure::Completion(statistic)) => {
             &format!("{} order completion", part(statistic))
         }
+        (Kind::Queue, Figure::Other("depth.max")) => "peak backlog",
         (Kind::Orders, Figure::Wrong) => "wrong orders",
         (Kind::Call, Figure::Amplification) => "attempts per call",
         (Kind::Cascade, Figure::Collateral) => "collateral failures",
-        (Kind::Cascade, Figure::Amplification) => "peak load factor",
+        (Kind::Cascade, Figure::Amplification) => "peak to normal load",
         (Kind::Cascade, Figure::Other("services")) => "blast radius",
         (Kind::Transaction, Figure::Stuck) => "stuck transactions",
         (_, Figure::LeftHalfDone) => "transactions half done",

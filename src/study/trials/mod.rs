@@ -44,3 +44,4 @@ pub(crate) mod times;
 pub mod trace;
 pub(crate) mod trial;
 pub(crate) mod variant;
+pub(crate) mod verdict;

@@ -286,6 +286,7 @@ impl<'a> Variant<'a> {
         if self.has_timeline {
             tally.timeline.covered.clone_from(&own.windows.covered);
             tally.timeline.workloads.clone_from(&own.windows.workloads);
+            tally.timeline.queues.clone_from(&own.windows.queues);
         }
         let values = metrics.iter().map(|m| m.value(&simulated.observed));
         let run = ReplicationResult {

@@ -46,13 +46,13 @@ async function savedRun(page, folder, ...flags) {
 withModel("one stays selected during edits, is on both sides of a report, and is not saved into the base model", PAY, async (page, { folder, file }) => {
   await choose(page, "fraud down");
   assert.equal(await page.inputValue("#text"), PAY);
-  await sees(page, "#difference", /Worse: availability falls from 100 % to 75/);
+  await sees(page, "#difference", /Worse: availability falls from 100 % to 74.7 %/);
   await clickArrow(page, "call from pay to fraud");
   await page.click("#further summary");
   await change(page, () => field(page, "fallback").click());
   assert.equal(await pressed(page), "fraud down");
-  // The crash lasts a quarter of the run. Before the edit these requests fail, and after it they are degraded.
-  assert.match(await share(page, /the before.after report/), /availability 75(\.\d)? % → 100 %, but only by degraded/);
+  // 101 of 399 requests meet the crash, with those at both its ends. Before the edit they fail, and after it they are degraded.
+  assert.match(await share(page, /the before.after report/), /availability 74.7 % → 100 %, but only by degraded/);
   assert.equal((await savedRun(page, folder)).workloads.payers.degraded, 0);
   assert.equal(readFileSync(file, "utf8").match(/crash/g).length, 1);
   await choose(page, "base model");
@@ -91,7 +91,7 @@ withModel("the table has the settings by the scenarios", PAY, async page => {
 });
 
 withModel("a workload's SLO, a rate limit and the protocol can be changed", PAY, async (page, { folder }) => {
-  const slo = page.getByLabel("payers: availability");
+  const slo = page.getByRole("textbox", { name: "payers: availability" });
   await change(page, () => slo.fill("90").then(() => slo.press("Enter")));
   await press(page, "service pay");
   await change(page, () => field(page, "protocol").selectOption("two_phase_commit"));

@@ -50,7 +50,7 @@ fn an_outline_has_the_values_that_can_be_changed() {
     assert_eq!(each(&found["nodes"], "line"), json!([13, 6, 10, 11]));
     assert_eq!(
         each(&found["nodes"][1]["controls"], "value"),
-        json!(["2", "9", "", "serve"])
+        json!(["2", "9", "", "serve", ""])
     );
     assert_eq!(found["load"], json!({"factor": 2.0, "rate": 10.0}));
     let [preset, careful, bare] = [0, 1, 2].map(|at| &found["links"][at]["calls"][0]["controls"]);

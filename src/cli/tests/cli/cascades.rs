@@ -140,9 +140,10 @@ vary: {run.load: [10/s, 20/s, 40/s], policies.client.retry.attempts: [1, 2], ser
             .matches(text)
             .count()
     };
+    // Each load has a panel, and each discipline a line over the attempts.
     assert_eq!(
         count("figure-users.recovered.svg", "class=\"intervals\""),
-        2 * 2
+        3 * 2
     );
     assert_eq!(count("recovery.svg", ">never<"), 1);
 }

@@ -90,11 +90,12 @@ fn folders_without_a_list_of_files_still_work() {
         fs::write(out.join(&marker), format!("{before}\n}}\n")).unwrap();
         let old: Value = serde_json::from_slice(&fs::read(out.join(&marker)).unwrap()).unwrap();
         assert!(old.get("folder").is_none());
-        // No version that wrote format 1 drew figures for papers, or ranked settings.
+        // No version that wrote format 1 drew figures for papers, ranked settings, or wrote the differences of a sweep.
         for name in names.iter().filter(|name| {
             ["figure-", "ranking.", "settings."]
                 .iter()
                 .any(|new| name.starts_with(new))
+                || args.starts_with("sweep") && *name == "differences.csv"
         }) {
             fs::remove_file(out.join(name)).unwrap();
         }

@@ -122,12 +122,12 @@ fn markdown_has_the_cells_and_only_the_details_that_differ() {
     let rows = |start: &str| Vec::from_iter(page.lines().filter(|line| line.starts_with(start)));
     assert_eq!(
         rows("| vendor down")[0],
-        "| vendor down | 0 % | 0 % (25 %) | ✗ 25 % |"
+        "| vendor down | 0 % | 0 % (25 %) | **✗ 25 %** |"
     );
     assert!(rows("| vendor down").len() > 1);
     assert_eq!(
         rows("| pay"),
-        [r"| pay \| down | ✗ 10 % | ✗ 10 % | ✗ 10 % |"]
+        [r"| pay \| down | **✗ 10 %** | **✗ 10 %** | **✗ 10 %** |"]
     );
 }
 
@@ -136,13 +136,25 @@ fn many_settings_stay_a_table_in_80_columns() {
     let settings = Vec::from_iter(
         (10..19).map(|ms| format!("--with=timeout{ms}0: policies.p.timeout={ms}0ms")),
     );
-    for (scenario, row, cell) in [
-        ("all", "  vendor down ", "✗ 25 %"),
-        ("vendor down", "  availability ", "75 %"),
+    let metrics = [
+        "availability",
+        "lost_work",
+        "degraded",
+        "goodput",
+        "latency.mean",
+        "latency.p50",
+        "latency.p99",
+        "failed.timeout",
+    ]
+    .map(|name| format!("--metric=users.{name}"));
+    for (scenario, metrics, row, cell) in [
+        ("all", &[][..], "  vendor down ", "✗ 25 %"),
+        ("vendor down", &metrics, "  availability ", " %"),
     ] {
         let args = Vec::from_iter(
             settings
                 .iter()
+                .chain(metrics)
                 .map(String::as_str)
                 .chain(["--scenario", scenario]),
         );
@@ -226,4 +238,29 @@ scenarios:
             assert_near(mean(format!("longest_{state}")), 1000.0 * seconds, 700.0);
         }
     }
+}
+
+#[test]
+fn the_chart_of_one_scenario_has_a_backlog_that_grows() {
+    let model = "
+run: {duration: 20s, replications: 2}
+services:
+  web: {workers: 9, endpoints: {post: [publish: jobs]}}
+  worker: {workers: 9, endpoints: {work: [compute: 1ms]}}
+queues: {jobs: {consumer: worker.work}}
+workloads: {users: {target: web.post, arrivals: {deterministic: {rate: 50/s}}}}
+scenarios: {down: {faults: [{at: 0s, for: 20s, crash: {service: worker}}]}}
+";
+    let dir = folder(&[("m.yaml", model)]);
+    let args = "compare m.yaml --with services.web.workers=8 --scenario down --out o --format json";
+    let record: Value = serde_json::from_str(&stormglass(dir.path(), args, 0).0).unwrap();
+    let timeline = &record["ranking"]["settings"][0]["timeline"];
+    let depths = timeline["backlog"]["jobs"].as_array().unwrap();
+    let middle = 20.0 - timeline["window_s"].as_f64().unwrap() / 2.0;
+    assert_near(depths.last().unwrap(), 50.0 * middle, 1.0);
+    assert!(
+        fs::read_to_string(dir.path().join("o/settings.svg"))
+            .unwrap()
+            .contains("Backlog of jobs")
+    );
 }

@@ -157,3 +157,16 @@ fn a_mistake_names_its_line_and_what_is_allowed() {
         );
     }
 }
+
+#[test]
+fn the_output_has_a_row_for_each_difference_from_a_stated_baseline() {
+    let dir = project("baseline: {policies.p: twice}");
+    let (page, _) = stormglass(dir.path(), "sweep e.yaml --out o", 0);
+    let (_, differences) = page.split_once("Differences from").unwrap();
+    for (policy, sign) in [(", once ", '-'), (", thrice ", '+')] {
+        let rows = differences
+            .lines()
+            .filter(|line| line.contains(policy) && line.contains(sign));
+        assert_eq!(rows.count(), 6, "{page}");
+    }
+}

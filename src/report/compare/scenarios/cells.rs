@@ -2,7 +2,8 @@
 
 use crate::media::document::Cell;
 use crate::style::Tone;
-use crate::units::{NOTHING, percent, significant};
+use crate::units::{NOTHING, joined, only_if, percent, significant};
+use crate::words::metric::metric;
 use study::Unit;
 use study::internal::{Figure, Kind, MetricKey, ScenarioTable, TableColumn, TableRow};
 use study::objectives::{Compliance, ObjectiveVerdict, Verdict};
@@ -112,6 +113,28 @@ pub(super) fn marked(text: String, verdict: Option<Verdict>) -> Cell {
         Some(Verdict::Unclear) => (format!("? {text}"), Tone::Warning).into(),
         Some(Verdict::Met) | None => text.into(),
     }
+}
+
+/// What the signs of these verdicts mean.
+pub(super) fn legend<'a>(slos: impl Iterator<Item = &'a ObjectiveVerdict>) -> String {
+    let open = Vec::from_iter(slos.filter(|slo| slo.verdict != Verdict::Met));
+    let occurs = |verdict| open.iter().any(|slo| slo.verdict == verdict);
+    let harm = open.iter().find(|slo| slo.objective.harm().is_some());
+    let harm = harm.map(|slo| {
+        format!(
+            "Lasting harm, such as {}, counts as a missed SLO.",
+            metric(&slo.objective.metric(), true)
+        )
+    });
+    let signs = [
+        only_if(occurs(Verdict::Missed), "✗ misses an SLO."),
+        only_if(
+            occurs(Verdict::Unclear),
+            "? is too close to an SLO to tell.",
+        ),
+        harm.as_deref().unwrap_or_default(),
+    ];
+    joined(&signs, " ")
 }
 
 pub(super) fn unit(metric: &str) -> Unit {

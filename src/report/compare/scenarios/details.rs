@@ -1,9 +1,9 @@
 //! For each scenario, the metrics in which the settings differ, and the transactions that are left behind.
 
-use super::cells::{TableCell, marked, unit};
+use super::cells::{TableCell, legend, marked, unit};
 use super::{has_several, with_settings};
 use crate::compare::ranking::{Place, place};
-use crate::compare::sentences::{effect_size, is_significant};
+use crate::compare::sentences::is_noticed;
 use crate::media::document::{Cell, Document, Media, Table};
 use crate::style::Tone;
 use crate::units::{figure, recovery_time};
@@ -14,8 +14,6 @@ use study::objectives::Verdict;
 
 /// The most metrics of a scenario on a terminal without `--verbose`.
 const MAX_METRICS: usize = 8;
-/// Paired runs find differences that nobody would notice. One gets a row from about this share on.
-const NOTICED: f64 = 0.1;
 
 pub(super) fn write(table: &ScenarioTable, verbose: bool, doc: &mut Document) {
     let groups = table.scenarios.iter().map(|row| (row, shown(table, row)));
@@ -42,6 +40,7 @@ pub(super) fn write(table: &ScenarioTable, verbose: bool, doc: &mut Document) {
                 column: &table.settings[at],
             },
             key,
+            !table.named_metrics.is_empty(),
         )
     };
     let is_comparison = table.settings.len() > 1 && table.named_metrics.is_empty();
@@ -93,9 +92,13 @@ pub(super) fn write(table: &ScenarioTable, verbose: bool, doc: &mut Document) {
             "with `--verbose`",
         );
     });
+    let slos = groups
+        .iter()
+        .flat_map(|(row, keys)| TableCell::of_row(table, row).cartesian_product(keys));
+    doc.note(&legend(slos.filter_map(|(cell, key)| cell.slo(*key))));
 }
 
-fn value(cell: TableCell<'_>, key: MetricKey<'_>) -> Cell {
+fn value(cell: TableCell<'_>, key: MetricKey<'_>, is_named: bool) -> Cell {
     let (mean, slo) = (cell.mean(key), cell.slo(key));
     let text = mean.map(|mean| {
         figure(
@@ -107,7 +110,12 @@ fn value(cell: TableCell<'_>, key: MetricKey<'_>) -> Cell {
     let recovered = cell
         .mean(key.with(Figure::Recovered))
         .filter(|_| key.figure == Figure::TimeToRecover);
-    marked(recovery_time(text, recovered), slo.map(|slo| slo.verdict)).sorted_by(mean)
+    // Unless the user has named the metrics, the share of runs that recover has a row of its own.
+    marked(
+        recovery_time(text, recovered.filter(|share| is_named || *share == 0.0)),
+        slo.map(|slo| slo.verdict),
+    )
+    .sorted_by(mean)
 }
 
 /// The metrics that the user has named, or else those that decide in this scenario.
@@ -129,12 +137,12 @@ fn shown<'a>(table: &'a ScenarioTable, row: &'a TableRow) -> Vec<MetricKey<'a>> 
     let differs = |key: MetricKey<'_>| {
         let name = key.to_string();
         let mut all = row.comparison.differences.iter();
-        all.any(|d| d.metric == name && is_significant(d) && effect_size(d) >= NOTICED)
+        all.any(|d| d.metric == name && is_noticed(d))
             || !cells()
                 .filter_map(|cell| cell.slo(key))
                 .map(|slo| slo.verdict == Verdict::Missed)
                 .all_equal()
-            || table.settings.len() == 1 && is_missed(key)
+            || (table.settings.len() == 1 || key.harm().is_some()) && is_missed(key)
     };
     let decides = |key: &MetricKey<'_>| match key.figure {
         Figure::LeftHalfDone | Figure::LongestHalfDone => occurs(key.with(Figure::LeftHalfDone)),
@@ -143,7 +151,9 @@ fn shown<'a>(table: &'a ScenarioTable, row: &'a TableRow) -> Vec<MetricKey<'a>> 
         Figure::Degraded => differs(*key) && has_several(table, Figure::Availability),
         Figure::LostWork => differs(*key) && key.kind == Kind::Queue,
         Figure::TimeToRecover => differs(*key) || differs(key.with(Figure::Recovered)),
-        Figure::Recovered => false,
+        Figure::Recovered => cells()
+            .filter_map(|cell| cell.mean(*key))
+            .any(|share| 0.0 < share && share < 1.0),
         _ => {
             differs(*key)
                 && (is_missed(*key)

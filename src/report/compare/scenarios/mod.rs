@@ -124,7 +124,14 @@ fn overview(table: &ScenarioTable, doc: &mut Document) {
         .sorted_by(cell.highest(Figure::LostWork))
     })
     .write(doc);
-    let occurs = |verdict| TableCell::all(table).any(|cell| cell.verdict() == Some(verdict));
+    let deciding = TableCell::all(table)
+        .filter_map(TableCell::compliance)
+        .flat_map(|all| {
+            all.objectives
+                .iter()
+                .filter(|slo| slo.verdict == all.verdict)
+        });
+    let signs = cells::legend(deciding);
     let legend = [
         "Lost work is the share of requests that fail or are late.",
         only_if(
@@ -132,8 +139,7 @@ fn overview(table: &ScenarioTable, doc: &mut Document) {
             "Each cell shows the workload or queue that is hit hardest.",
         ),
         only_if(!is_degraded, "No response is degraded."),
-        only_if(occurs(Verdict::Missed), "✗ misses an SLO."),
-        only_if(occurs(Verdict::Unclear), "? may miss an SLO."),
+        &signs,
     ];
     doc.note(&joined(&legend, " "));
 }

@@ -148,7 +148,7 @@ fn transactions_say_what_they_cost_and_what_is_left_of_them() {
     for note in [
         "8.01 messages each",
         "4.99 forced writes each",
-        "participants in doubt at the end: 3",
+        "left in doubt: 3",
         "anomalies: 2",
     ] {
         assert!(notes.contains(note), "{notes}");

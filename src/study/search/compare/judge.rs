@@ -1,19 +1,17 @@
 //! From pairs of replications to verdicts that hold for all comparisons together.
 
 use super::pairing::{Pairing, is_attempts};
-use super::record::{Difference, FullAnswers, Verdict};
+use super::record::{Difference, FullAnswers};
 use crate::measure::figures::times::{Statistic, millis};
-use crate::measure::metrics::{Basis, Better};
+use crate::measure::metrics::Basis;
 use crate::measure::sample::Sample;
 use crate::record::replication::{ReplicationResult, summary};
+use crate::trials::verdict::{CONFIDENCE, Verdict, verdict};
 use itertools::Itertools;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stats::{Paired, bonferroni, holm, share_interval};
 use std::iter::zip;
-
-/// With this probability, no interval and no verdict of a comparison is wrong.
-pub(crate) const CONFIDENCE: f64 = 0.95;
 
 /// The probability with which a difference as large as `detectable` is found.
 const POWER: f64 = 0.8;
@@ -236,23 +234,5 @@ fn difference(
         variance_ratio: pairs.variance_ratio(),
         verdict: verdict(metric.better, pairs, p_adjusted),
         full: None,
-    }
-}
-
-pub(crate) fn verdict(better: Better, pairs: &Paired, p_adjusted: Option<f64>) -> Verdict {
-    let (Some(p), Some(mean)) = (p_adjusted, pairs.difference().mean()) else {
-        return Verdict::Unknown;
-    };
-    if mean == 0.0 && pairs.difference().variance() == Some(0.0) {
-        return Verdict::Same;
-    }
-    if p > 1.0 - CONFIDENCE {
-        return Verdict::Indistinguishable;
-    }
-    match (better, mean > 0.0) {
-        (Better::More, true) | (Better::Less, false) => Verdict::Better,
-        (Better::More, false) | (Better::Less, true) => Verdict::Worse,
-        (Better::Neither, true) => Verdict::More,
-        (Better::Neither, false) => Verdict::Less,
     }
 }

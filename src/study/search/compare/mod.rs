@@ -5,7 +5,7 @@
 //! mean has a Student's t interval. All settings are compared with the first.
 
 pub(crate) mod assumed;
-pub(super) mod judge;
+mod judge;
 mod pairing;
 mod precision;
 pub(crate) mod ranking;
@@ -13,9 +13,10 @@ mod record;
 pub(crate) mod scenarios;
 pub(crate) mod timeline;
 
+pub use crate::trials::verdict::Verdict;
 pub use judge::Correction;
 pub use precision::{Precision, Width};
-pub use record::{Comparison, Difference, FullAnswers, SettingRecord, Verdict};
+pub use record::{Comparison, Difference, FullAnswers, SettingRecord};
 
 use crate::StudyError;
 use crate::measure::metrics::Metric;
@@ -212,7 +213,7 @@ fn measure<'a>(
         stopped,
         seed,
         replications: done[0].len() as u32,
-        confidence: judge::CONFIDENCE,
+        confidence: crate::trials::verdict::CONFIDENCE,
         correction: plan.correction,
         family: differences.iter().filter(|d| d.p.is_some()).count() as u32,
         precise: plan.precision.as_ref().map(|_| is_precise),

@@ -5,8 +5,8 @@
 use super::Correction;
 use crate::measure::metrics::{Better, Unit};
 use crate::measure::objectives::Compliance;
-use crate::record::keywords::keywords;
 use crate::search::assumptions::Ranges;
+use crate::trials::verdict::Verdict;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -134,25 +134,5 @@ impl FullAnswers {
     /// Whether fewer requests were answered in full, with certainty.
     pub fn is_loss(&self) -> bool {
         self.half_width.is_some_and(|half| -self.mean > half)
-    }
-}
-
-keywords! {
-    /// The verdict on a difference.
-    Verdict {
-        /// It changed in the desired direction.
-        Better = "better",
-        /// It changed in the other direction.
-        Worse = "worse",
-        /// It grew, which is neither good nor bad. For a latency: it may only have answers that the first setting fails.
-        More = "more",
-        /// It fell, which is neither good nor bad. For a latency: it may only lack answers that now fail.
-        Less = "less",
-        /// The difference may be due to chance.
-        Indistinguishable = "indistinguishable",
-        /// It is the same in every replication.
-        Same = "same",
-        /// There are fewer than two pairs, or a run did not finish.
-        Unknown = "unknown",
     }
 }

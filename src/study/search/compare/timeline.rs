@@ -19,6 +19,9 @@ pub struct SettingTimeline {
     pub goodput: BTreeMap<String, Vec<Option<f64>>>,
     /// By workload: its p99 in milliseconds; null without a success.
     pub p99_ms: BTreeMap<String, Vec<Option<f64>>>,
+    /// By queue: the mean number of its messages.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub backlog: BTreeMap<String, Vec<Option<f64>>>,
     /// The scheduled faults.
     pub faults: Vec<FaultSpan>,
 }
@@ -56,7 +59,19 @@ impl SettingTimeline {
                     .as_secs_f64(),
             })
         });
+        let backlog = model
+            .queues
+            .iter()
+            .zip(&windows.queues)
+            .filter(|(_, rows)| !rows.is_empty())
+            .map(|(queue, rows)| {
+                let depths = rows.iter().zip(&windows.covered).map(|(row, ns)| {
+                    (*ns > 0).then(|| significant(row.depth as f64 / *ns as f64, 4))
+                });
+                (queue.name.clone(), depths.collect())
+            });
         Self {
+            backlog: backlog.collect(),
             window_s: schedule.window.as_secs_f64(),
             goodput: series(|row, seconds| row.good() as f64 / seconds),
             p99_ms: series(|row, _| row.quantiles[P99] as f64 / 1e6 / f64::from(row.measured)),

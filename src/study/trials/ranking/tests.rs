@@ -162,7 +162,8 @@ fn a_setting_is_cheaper_if_it_meets_the_slos_and_needs_more_of_nothing() {
         Ranks::of(&all.map(|(instances, p99)| setting(verdict, &instances, &[(P99, [p99; 3])])))
             .groups
     };
-    assert_eq!(ranks(Met), [[1], [0], [2]]);
+    // The second is cheaper than the third. Neither is cheaper than the first, so there the p99 decides.
+    assert_eq!(ranks(Met), [[1], [2], [0]]);
     assert_eq!(ranks(Missed), [[2], [1], [0]]);
 }
 
