@@ -1,6 +1,6 @@
 //! The differences of a sweep's cells from the baseline that its experiment states, as a table.
 
-use super::Names;
+use super::names::{Names, heading};
 use crate::media::document::{Cell, Document, Table};
 use crate::style::Tone;
 use crate::units::amount::Amount;
@@ -23,7 +23,7 @@ pub(super) fn write(outline: &Outline, record: &SweepRecord, doc: &mut Document)
     let (order, main) = super::choice::in_order(outline, record);
     let all = CellDifference::all(outline, record, &order[..main]);
     let Some(first) = all.first() else { return };
-    let (names, axes) = (Names::of(outline), 0..outline.axes.len());
+    let (names, axes) = (Names::stated(outline, record), 0..outline.axes.len());
     let fixed = Vec::from_iter(
         outline
             .axes
@@ -43,10 +43,9 @@ pub(super) fn write(outline: &Outline, record: &SweepRecord, doc: &mut Document)
                     .join(", ")
             });
     for (column, figure) in order[..main].iter().enumerate() {
-        table = table.column(
-            &broken(&record.figures[*figure].name, HEADING_WIDTH),
-            |row| cell(&row[column], record),
-        );
+        table = table.column(&broken(heading(record, *figure), HEADING_WIDTH), |row| {
+            cell(&row[column], record)
+        });
     }
     table
         .summary_rows(|at, _| at < MAX_ROWS)

@@ -2,7 +2,8 @@
 
 use super::values;
 use std::collections::{BTreeMap, BTreeSet};
-use study::sweep::{Outline, ValueType};
+use study::internal::SweepDesign;
+use study::sweep::{Outline, SweepRecord, ValueType};
 
 /// What the axes of a sweep and their values are called on pages and charts. Files have them in full.
 pub(crate) struct Names {
@@ -27,6 +28,17 @@ impl Names {
         }
     }
 
+    /// The same, with the experiment's own words for its paths.
+    pub(crate) fn stated(outline: &Outline, record: &SweepRecord) -> Self {
+        let mut names = Self::of(outline);
+        for (name, axis) in names.axes.iter_mut().zip(&outline.axes) {
+            if let Some(label) = SweepDesign::of(record).labels.get(&axis.path) {
+                name.clone_from(label);
+            }
+        }
+        names
+    }
+
     pub(crate) fn label(&self, cell: usize, axis: usize) -> &str {
         &self.labels[axis][cell]
     }
@@ -42,6 +54,12 @@ impl Names {
             });
         Vec::from_iter(words).join(", ")
     }
+}
+
+/// The experiment's own words for the metric at this position, or else its name.
+pub(super) fn heading(record: &SweepRecord, figure: usize) -> &str {
+    let name = &record.figures[figure].name;
+    SweepDesign::of(record).labels.get(name).unwrap_or(name)
 }
 
 /// The labels that the experiment gives; if it gives none, names by what differs between the values.

@@ -3,6 +3,7 @@
 //! tables below.
 
 use super::choice::in_order;
+use super::names::heading;
 use super::{Names, Ranking, objectives};
 use crate::media::document::{Document, Role, Table, WIDE};
 use crate::style::{Style, Tone, verdict_mark};
@@ -58,7 +59,7 @@ fn layout(outline: &Outline, record: &SweepRecord, style: &Style) -> Document {
         );
         doc.text(Role::Title, Tone::Plain, 0, &title);
         super::advice::write(outline, record, &ranking, doc);
-        let (names, rows, style) = (Names::of(outline), ranking.order(), *style);
+        let (names, rows, style) = (Names::stated(outline, record), ranking.order(), *style);
         Tables {
             outline,
             record,
@@ -235,7 +236,9 @@ impl Tables<'_> {
         }));
         let width = figures.iter().map(|(figure, _)| figure.width()).max();
         let width = width.filter(|_| is_broken).unwrap_or(usize::MAX);
-        to.column(&broken(metric, width), |cell| figures[cell].clone())
+        to.column(&broken(heading(record, at), width), |cell| {
+            figures[cell].clone()
+        })
     }
 }
 

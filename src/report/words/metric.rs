@@ -42,6 +42,9 @@ fn words(key: MetricKey<'_>) -> Option<String> {
         (Kind::Cascade, Figure::Amplification) => "peak to normal load",
         (Kind::Cascade, Figure::Other("services")) => "blast radius",
         (Kind::Transaction, Figure::Stuck) => "stuck transactions",
+        (Kind::Transaction, Figure::Other(state @ ("started" | "committed" | "aborted"))) => {
+            &format!("{state} transactions")
+        }
         (_, Figure::LeftHalfDone) => "transactions half done",
         (_, Figure::LeftInDoubt) => "transactions in doubt",
         (_, Figure::LongestHalfDone) => "max time half done",
@@ -51,6 +54,7 @@ fn words(key: MetricKey<'_>) -> Option<String> {
         (_, Figure::Recovered) => "recovered runs",
         (_, Figure::Hanging) => "hanging users",
         (_, Figure::Growth) => "the growth of the backlog",
+        (Kind::Queue | Kind::Transaction, Figure::Other(name)) => &name.replace(['.', '_'], " "),
         _ => return None,
     };
     Some(words.to_owned())

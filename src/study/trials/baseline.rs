@@ -234,7 +234,7 @@ impl Baseline {
 
     /// What users should know of the limits for this model.
     pub(crate) fn notes(&self, model: &Model) -> Vec<String> {
-        let floor = "without an availability SLO, at most 1 % of the requests may fail beyond those that fail at a low load; set your own limit with `slo.availability`";
+        let floor = "in a workload without an availability SLO, at most 1 % of the requests may fail beyond those that fail at a low load; set your own limit with `slo.availability`";
         let mut workloads = model.workloads.iter().enumerate();
         let lax = workloads.find(|(id, workload)| {
             let own = self.workloads.get(&workload.name);

@@ -258,8 +258,9 @@ scenarios: {down: {faults: [{at: 0s, for: 20s, crash: {service: worker}}]}}
     let depths = timeline["backlog"]["jobs"].as_array().unwrap();
     let middle = 20.0 - timeline["window_s"].as_f64().unwrap() / 2.0;
     assert_near(depths.last().unwrap(), 50.0 * middle, 1.0);
+    stormglass(dir.path(), "report o", 0);
     assert!(
-        fs::read_to_string(dir.path().join("o/settings.svg"))
+        fs::read_to_string(dir.path().join("o/report.html"))
             .unwrap()
             .contains("Backlog of jobs")
     );

@@ -160,8 +160,16 @@ fn a_mistake_names_its_line_and_what_is_allowed() {
 
 #[test]
 fn the_output_has_a_row_for_each_difference_from_a_stated_baseline() {
-    let dir = project("baseline: {policies.p: twice}");
+    let dir = project(
+        "baseline: {policies.p: twice}\nfigure: {labels: {run.load: Demand, users.availability: Served}}",
+    );
     let (page, _) = stormglass(dir.path(), "sweep e.yaml --out o", 0);
+    // Both tables have the labels.
+    assert_eq!(
+        ["Demand", "Served"].map(|label| page.matches(label).count()),
+        [2, 2],
+        "{page}"
+    );
     let (_, differences) = page.split_once("Differences from").unwrap();
     for (policy, sign) in [(", once ", '-'), (", thrice ", '+')] {
         let rows = differences

@@ -47,7 +47,7 @@ pub(super) fn write(table: &ScenarioTable, doc: &mut Document) {
         ),
     );
     let against = only_if(
-        best != baseline,
+        met(best) != met(baseline),
         format!("; `{baseline}` meets them in {}", met(baseline)),
     );
     let headline = match met(best) {

@@ -6,9 +6,10 @@ use crate::compare::ranking::{Place, place};
 use crate::compare::sentences::is_noticed;
 use crate::media::document::{Cell, Document, Media, Table};
 use crate::style::Tone;
-use crate::units::{figure, recovery_time};
+use crate::units::{figure, joined, only_if, recovery_time};
 use crate::words::metric::metric;
 use itertools::Itertools;
+use study::Unit;
 use study::internal::{Figure, Kind, MetricKey, ScenarioTable, TableRow};
 use study::objectives::Verdict;
 
@@ -95,7 +96,20 @@ pub(super) fn write(table: &ScenarioTable, verbose: bool, doc: &mut Document) {
     let slos = groups
         .iter()
         .flat_map(|(row, keys)| TableCell::of_row(table, row).cartesian_product(keys));
-    doc.note(&legend(slos.filter_map(|(cell, key)| cell.slo(*key))));
+    let mut keys = groups.iter().flat_map(|(_, keys)| keys);
+    let notes = [
+        only_if(
+            keys.clone()
+                .any(|key| unit(&key.to_string()) == Unit::Count),
+            "Counts are means per run.",
+        ),
+        only_if(
+            keys.any(|key| key.figure == Figure::Anomalies),
+            "Anomalies are reads and writes of data whose saga was still undecided.",
+        ),
+        &legend(slos.filter_map(|(cell, key)| cell.slo(*key))),
+    ];
+    doc.note(&joined(&notes, " "));
 }
 
 fn value(cell: TableCell<'_>, key: MetricKey<'_>, is_named: bool) -> Cell {

@@ -136,7 +136,7 @@ fn overview(table: &ScenarioTable, doc: &mut Document) {
         "Lost work is the share of requests that fail or are late.",
         only_if(
             has_several(table, Figure::LostWork),
-            "Each cell shows the workload or queue that is hit hardest.",
+            "Each cell shows the workload or queue that is hit hardest, with or without an SLO.",
         ),
         only_if(!is_degraded, "No response is degraded."),
         &signs,
