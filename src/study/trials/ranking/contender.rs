@@ -140,6 +140,7 @@ impl Contender {
                         .resources
                         .iter()
                         .all(|(path, own)| Some(own) <= other.resources.get(path))
+                    && !self.sheds_more_than(other)
             }
             // A few late requests do not outweigh a fallback that degrades half of all responses.
             Criterion::LostWork => {

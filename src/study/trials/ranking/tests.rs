@@ -123,6 +123,18 @@ fn an_unclear_verdict_counts_only_if_its_metric_differs() {
 }
 
 #[test]
+fn a_setting_is_not_cheaper_by_turning_requests_away() {
+    let both = [(1.0, 0.99), (3.0, 0.0)].map(|(instances, lost)| {
+        setting(
+            Met,
+            &[instances],
+            &[("users.availability", [1.0 - lost; 3]), (LOST, [lost; 3])],
+        )
+    });
+    assert_eq!(winner(&both), (1, Some(Criterion::LostWork)));
+}
+
+#[test]
 fn a_latency_slo_is_not_won_by_turning_requests_away() {
     let both = [(Met, 0.6, 0.4), (Missed, 1.0, 0.05)].map(|(verdict, available, lost)| {
         setting(
