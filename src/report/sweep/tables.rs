@@ -123,12 +123,12 @@ fn replications(outline: &Outline, record: &SweepRecord) -> Result<Vec<File>, Er
     with_numbers(table, outline).files("replications", &about(outline))
 }
 
-/// Each test weakens the others, so an experiment that names no metrics gets only the main ones. `None` if no cell has a baseline.
-fn differences(outline: &Outline, record: &SweepRecord) -> Result<Option<File>, Error> {
+/// Each test weakens the others, so an experiment that names no metrics gets only the main ones. There are no files if no cell has a baseline.
+fn differences(outline: &Outline, record: &SweepRecord) -> Result<Vec<File>, Error> {
     let (order, main) = super::choice::in_order(outline, record);
     let all = CellDifference::all(outline, record, &order[..main]);
     if all.is_empty() {
-        return Ok(None);
+        return Ok(Vec::new());
     }
     let table = settings(outline, all.iter().map(|own| (own.cell, own)).collect())
         .integer("baseline_cell", |(_, own)| {
@@ -143,5 +143,5 @@ fn differences(outline: &Outline, record: &SweepRecord) -> Result<Option<File>, 
         .number("p", |(_, own)| own.p)
         .number("p_adjusted", |(_, own)| own.p_adjusted)
         .text("verdict", |(_, own)| own.verdict.name());
-    with_numbers(table, outline).csv("differences").map(Some)
+    with_numbers(table, outline).files("differences", &about(outline))
 }

@@ -95,7 +95,7 @@ fn folders_without_a_list_of_files_still_work() {
             ["figure-", "ranking.", "settings."]
                 .iter()
                 .any(|new| name.starts_with(new))
-                || args.starts_with("sweep") && *name == "differences.csv"
+                || args.starts_with("sweep") && name.starts_with("differences.")
         }) {
             fs::remove_file(out.join(name)).unwrap();
         }
