@@ -71,7 +71,7 @@ pub(crate) fn is_significant(d: &Difference) -> bool {
     )
 }
 
-/// Whether it is also about a tenth or more. Paired runs find differences that nobody would notice.
+/// Whether a difference is significant, and at least about 10 % of the value. Smaller ones would only fill the table.
 pub(super) fn is_noticed(d: &Difference) -> bool {
     is_significant(d) && effect_size(d) >= 0.1
 }

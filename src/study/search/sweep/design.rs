@@ -52,7 +52,7 @@ impl SweepDesign {
         record
     }
 
-    /// Whether a varied path is no choice. Unless the experiment says otherwise, a service time is one only if nothing else is.
+    /// Whether a varied path is a condition. By default, a service time is a condition if the sweep has another choice.
     pub(super) fn is_condition(&self, outline: &Outline, path: &str) -> bool {
         let is_service_time = |path: &str| {
             path.starts_with("services.")

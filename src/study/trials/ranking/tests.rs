@@ -204,7 +204,7 @@ fn noise_divides_at_most_one_pair_in_twenty() {
     assert!(divided.count() <= 100);
 }
 
-/// The noisy setting leads in lost work, but beats nobody by it. Its p99 must not then decide between the other two.
+/// Two settings keep their order beside a third that has the lowest mean of lost work, but is too noisy to win by it.
 #[test]
 fn a_noisy_leader_does_not_reverse_two_others() {
     let all = [([0.0, 0.0, 0.27], 10.0), ([0.1; 3], 90.0), ([0.2; 3], 10.0)]
