@@ -31,6 +31,7 @@ mod savings;
 mod setup;
 mod sizing;
 mod supply;
+pub(crate) mod timeline;
 
 pub use after_loss::CapacityAfterLoss;
 pub use day::{Day, Hour};

@@ -357,6 +357,7 @@ impl<'a> Adviser<'a> {
             drawback: change.drawback.clone(),
             overload: None,
             not_if: chosen.not_if.clone(),
+            is_optional: false,
         }
     }
 

@@ -1,5 +1,6 @@
 //! What a review has found. Loads are requests per second, and shares 0..=1.
 
+use super::timeline::{OutageAfterLoss, PlanTimeline};
 use super::{CapacityAfterLoss, Day, Month, Need, Plan};
 use crate::measure::objectives::{Objective, ObjectiveVerdict};
 use crate::record::keywords::keywords;
@@ -173,6 +174,15 @@ pub struct Review {
     /// What is needed now and at the horizon; null if no workload has a rate.
     #[serde(default)]
     pub plan: Option<Plan>,
+    /// The plan by month; null if no workload has a rate.
+    #[serde(default)]
+    pub(crate) timeline: Option<PlanTimeline>,
+    /// How long the SLOs are missed after each kind of loss at the peak.
+    #[serde(default)]
+    pub(crate) outages: Vec<OutageAfterLoss>,
+    /// If the system is overloaded at its peak: the lower load of `own_faults`, `dependencies`, `overloads`, `risks` and the fixes.
+    #[serde(default)]
+    pub(crate) studied_at: Option<f64>,
     /// What the model or the question lacks, and how to add it.
     pub lacks: Vec<String>,
     /// The `doubts` of the model.
@@ -555,6 +565,9 @@ pub struct Recommendation {
     pub overload: Option<Overload>,
     /// The assumed values with which it gains less than half as much, as `PATH=VALUE`.
     pub not_if: Vec<String>,
+    /// Whether the review's patch leaves it out: it adds hardware that the plan does not need, or a model cannot state it.
+    #[serde(default)]
+    pub(crate) is_optional: bool,
 }
 
 /// A change that was tried, and is not recommended.
