@@ -5,7 +5,9 @@ use crate::StudyError;
 use crate::measure::key::{Figure, Kind};
 use crate::record::edge;
 use crate::trials::loss::Loss;
+use crate::trials::scales::startup;
 use crate::trials::variant::Variant;
+use clock::Duration;
 use cluster::World;
 use itertools::Itertools;
 use model::{Loaded, Model, Place, ReplicationProtocol, Service};
@@ -70,6 +72,30 @@ fn moves(model: &Model, service: usize, lost: &[Place]) -> bool {
             && tolerated.unwrap_or(size.reschedule_after) < model.run.duration
             && placed.scheduler.find(service, own, is_left).is_some()
     })
+}
+
+/// The time after which the last instance of some lost nodes or zones has started elsewhere; `None` if none moves.
+pub(crate) fn moving(model: &Model, lost: &[Place]) -> Option<Duration> {
+    let nodes = lost.iter().filter_map(|place| match place {
+        Place::Zone(zone) | Place::Node(zone, _) => Some((*place, model.node_size(*zone))),
+        _ => None,
+    });
+    let each = nodes
+        .filter(|(_, node)| node.is_limited())
+        .flat_map(|(place, node)| {
+            let movable = model
+                .instances_at(place)
+                .into_iter()
+                .map(|(service, ..)| service)
+                .filter(|id| model.needs_room(*id) && !model::internal::stays_on_node(model, *id));
+            movable.map(move |id| {
+                let waiting = model::internal::reconciler_settings(model, id)
+                    .reschedule_after
+                    .unwrap_or(node.reschedule_after);
+                waiting.saturating_add(Duration::from_secs_f64(startup(&model.services[id])))
+            })
+        });
+    each.max()
 }
 
 /// Services with an instance that fits on no node at the start.

@@ -42,7 +42,7 @@ pub(crate) enum LoadLevel {
 pub(crate) struct Lost {
     pub(crate) places: Loss,
     /// With a time, they are lost after the warm-up, the run is measured from so much later, and autoscalers do not help.
-    /// Otherwise they are down from the start.
+    /// Otherwise they are down from the start, and the warm-up lasts at least until callers have noticed that.
     pub(crate) reaction: Option<Duration>,
 }
 
@@ -103,15 +103,22 @@ impl Conditions {
 
 impl Lost {
     pub(crate) fn apply(&self, mut model: Model) -> Result<Model, StudyError> {
-        let Some(reaction) = self.reaction else {
-            return self.places.from(&model);
-        };
-        for service in &mut model.services {
-            service.autoscale = None;
-        }
         let own = Times::of(&model);
-        let at = own.warmup.max(MIN_TIME_BEFORE_LOSS);
-        let times = Times::measuring(at.saturating_add(reaction), own.measured());
+        let (at, warmup) = match self.reaction {
+            Some(reaction) => {
+                model
+                    .services
+                    .iter_mut()
+                    .for_each(|service| service.autoscale = None);
+                let at = own.warmup.max(MIN_TIME_BEFORE_LOSS);
+                (at, at.saturating_add(reaction))
+            }
+            None => match Self::reaction(&model, &self.places, false)? {
+                [noticing, _] if noticing <= own.warmup => return self.places.from(&model),
+                [noticing, settling] => (Duration::ZERO, noticing.saturating_add(settling)),
+            },
+        };
+        let times = Times::measuring(warmup, own.measured());
         times.apply(&mut model);
         postpone(&mut model, times.warmup.saturating_sub(own.warmup));
         self.places.at(&model, Instant::ZERO + at)

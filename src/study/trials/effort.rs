@@ -53,6 +53,19 @@ impl Effort {
         ..Self::between(2, 8)
     };
 
+    /// The same for one of the many loads or changes that a search compares. Long runs differ little.
+    pub(crate) const ESTIMATE: Self = Self {
+        least: Replications::within(700_000, 1, 2),
+        most: Replications::within(2_600_000, 4, 8),
+        ..Self::AVERAGE
+    };
+
+    /// Shows how an incident goes, and whether each replication recovers.
+    pub(crate) const COURSE: Self = Self {
+        least: Replications::within(3_000_000, 2, 4),
+        ..Self::ONCE
+    };
+
     /// Makes sure of a miss. If all means hold after half of the replications, the other half would hardly show one.
     pub(crate) const CONFIRM_MISS: Self = Self {
         most: Replications::within(1_500_000, 4, 16),
@@ -164,7 +177,6 @@ impl Replications {
 /// How a search divides its runs between many cases and the certainty of each.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Depth {
-    pub(crate) average: Effort,
     /// The test of a fault that seems to break an SLO.
     pub(crate) confirmation: Effort,
     /// A single run that certainly misses an SLO by this margin needs no such test.
@@ -178,7 +190,7 @@ pub(crate) struct Depth {
     pub(crate) max_single_losses: (usize, usize),
     /// Whether a loss is measured only when all services have had time to react, or already when those that it hits have.
     pub(crate) awaits_all_services: bool,
-    /// If only the worst loss needs a certain verdict: the margin with which the others are not repeated.
+    /// If only the worst loss needs a certain verdict: the margin with which one run of another is enough. Four runs need half of it.
     pub(crate) clear_margin: Option<f64>,
     /// Runs with more events get fewer replications than were asked for.
     events_per_run: u64,
@@ -187,7 +199,6 @@ pub(crate) struct Depth {
 impl Depth {
     /// Every case gets a certain verdict.
     pub(crate) const FULL: Self = Self {
-        average: Effort::AVERAGE,
         confirmation: Effort::CONFIRM_MISS,
         obvious_miss: f64::NEG_INFINITY,
         repeats_downtime: true,
@@ -199,22 +210,19 @@ impl Depth {
     };
 
     /// The runs go to further cases, and not to repeating the obvious ones.
-    const BROAD: Self = Self {
-        average: Effort::AVERAGE.starting_with(1).up_to(4),
-        confirmation: Effort::CONFIRM_MISS.up_to(1),
+    pub(crate) const BROAD: Self = Self {
+        confirmation: Effort {
+            most: Replications::within(600_000, 1, 16),
+            ..Effort::CONFIRM_MISS
+        },
         obvious_miss: FAR_MISSED,
         repeats_downtime: false,
         has_details: false,
         max_single_losses: (4, 4),
         awaits_all_services: false,
-        clear_margin: Some(CLEAR_MARGIN),
+        clear_margin: Some(2.0 * CLEAR_MARGIN),
         events_per_run: 300_000,
     };
-
-    /// A large model has many cases, or runs that cannot be shortened.
-    pub(crate) fn of(is_large: bool) -> Self {
-        if is_large { Self::BROAD } else { Self::FULL }
-    }
 
     /// How many of the `wanted` replications are run, if each takes so many events.
     pub(crate) fn affordable(self, wanted: u32, events: u64) -> u32 {

@@ -74,17 +74,6 @@ impl Loss {
         Self { parts }
     }
 
-    /// The same with the first instance of a service in place of any other.
-    pub(crate) fn of_first_instances(&self) -> Self {
-        let first = |(kind, name): &(PlaceKind, String)| match name.rsplit_once('-') {
-            Some((service, _)) if *kind == PlaceKind::Instance => (*kind, format!("{service}-1")),
-            _ => (*kind, name.clone()),
-        };
-        Self {
-            parts: self.parts.iter().map(first).collect(),
-        }
-    }
-
     /// Every other place, and the rest; `None` for a single one.
     pub(crate) fn halves(&self) -> Option<[Self; 2]> {
         let half = |first| Self {

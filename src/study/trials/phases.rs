@@ -207,6 +207,19 @@ impl Lost {
         places: Loss,
         awaits_all_services: bool,
     ) -> Result<Self, StudyError> {
+        let [noticing, settling] = Self::reaction(model, &places, awaits_all_services)?;
+        Ok(Self {
+            places,
+            reaction: Some(noticing.saturating_add(settling)),
+        })
+    }
+
+    /// The time in which a loss is noticed, and that in which queues settle afterwards.
+    pub(super) fn reaction(
+        model: &Model,
+        places: &Loss,
+        awaits_all_services: bool,
+    ) -> Result<[Duration; 2], StudyError> {
         let lost = places
             .places(model)?
             .into_iter()
@@ -227,7 +240,6 @@ impl Lost {
         if !awaits_all_services && consumers.any(|target| is_hit(target.service)) {
             settling = settling.max(DRAINING * rebalance(model));
         }
-        let reaction = Some(Duration::from_secs_f64(noticing + settling));
-        Ok(Self { places, reaction })
+        Ok([noticing, settling].map(Duration::from_secs_f64))
     }
 }

@@ -2,10 +2,12 @@
 
 use crate::measure::topology::has_cache;
 use crate::measure::within_run::is_steady;
+use crate::trials::peak::at_peak;
 use crate::trials::pilot::fixed_warmup;
+use crate::trials::quantity::significant;
 use crate::trials::scales::{JOBS_PER_RUN, slowest_job};
 use clock::Duration;
-use model::{Model, Set, Warmup};
+use model::{Model, Set, Source, Warmup};
 
 /// A steady run warms up for this share of its time, and one at a peak for at least so long.
 const WARMUP_SHARE: f64 = 0.1;
@@ -15,6 +17,12 @@ pub(super) const SHORT_RUN_REQUESTS: f64 = 4000.0;
 const MIN_SHORT_RUN_SHARE: f64 = 0.05;
 /// A run needs so many requests to show an overload of a few percent.
 const OVERLOAD_REQUESTS: f64 = 10_000.0;
+
+/// One of the many runs of a review is measured for about so many events, within these seconds. It is longer only if the
+/// model's own run is, or for so many times the longest time that an SLO allows.
+const BRIEF_EVENTS: f64 = 300_000.0;
+const BRIEF_SECONDS: (f64, f64) = (20.0, 600.0);
+const LIMITS_PER_RUN: f64 = 5.0;
 
 /// A run is measured from the end of its warm-up until its duration is over.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -118,7 +126,7 @@ impl Times {
         ]
     }
 
-    pub(super) fn apply(self, model: &mut Model) {
+    pub(crate) fn apply(self, model: &mut Model) {
         (model.run.warmup, model.run.duration) = (Warmup::Fixed(self.warmup), self.duration);
     }
 }
@@ -126,4 +134,32 @@ impl Times {
 /// No run is shortened to less than this.
 pub(super) fn shortest(model: &Model) -> Duration {
     Duration::from_secs_f64(JOBS_PER_RUN * slowest_job(model)).min(model.run.duration)
+}
+
+/// The fewest seconds in which an SLO with a limit of so many seconds can be judged.
+pub(crate) fn to_judge(model: &Model, limit: f64) -> f64 {
+    BRIEF_SECONDS
+        .0
+        .max((LIMITS_PER_RUN * limit).min(model.run.duration.as_secs_f64()))
+}
+
+/// The seconds for which a steady load with so many events per second is measured briefly, times an `effort`.
+pub(crate) fn brief(model: &Model, events: f64, limit: f64, effort: f64) -> f64 {
+    let paid = (BRIEF_EVENTS / events).min(BRIEF_SECONDS.1.max(model.run.duration.as_secs_f64()));
+    significant(
+        to_judge(model, limit)
+            .max(shortest(model).as_secs_f64())
+            .max(effort * paid),
+        2,
+    )
+}
+
+/// The seconds that the batches of a model get; `None` without any. A day is long for its profile, and not for its batches.
+pub(crate) fn for_batches(model: &Model) -> Option<f64> {
+    model
+        .workloads
+        .iter()
+        .find(|workload| matches!(workload.source, Source::Batch { .. }))?;
+    let own = model.run.duration.as_secs_f64();
+    Some(at_peak(model).map_or(own, |_| own.min(BRIEF_SECONDS.1)))
 }

@@ -9,8 +9,7 @@ use super::crossing::{Reading, balance};
 use crate::StudyError;
 use crate::measure::objectives::Judgement;
 use crate::search::{FURTHEST_UP, rounded};
-use crate::trials::threshold::{Scale, Steps, Threshold, side};
-use std::ops::Range;
+use crate::trials::threshold::{Scale, Steps, Threshold};
 
 /// The maximum factor from one load to the next, while all give the same result.
 const LONGEST_STEP: f64 = 8.0;
@@ -100,27 +99,20 @@ pub(super) fn rough_search<E>(
 
 /// The highest load that meets the SLOs on average, between the nearest loads that were tried; all 0 if there is none. It serves
 /// to compare many variants of a model, where 95 % confidence for each would take several times as long.
-///
-/// The capacity is `known` to lie in a range, which may reach from 0 to infinity.
 pub(crate) fn estimate(
     expected: f64,
-    known: Range<f64>,
+
     mut judge_at: impl FnMut(f64) -> Result<Judgement, StudyError>,
 ) -> Result<Bounded, StudyError> {
     let steps = Steps {
         start: expected,
-        lowest: known.start.max(LOW_LOAD_SHARE * expected.min(known.end)),
-        highest: known.end.min(FURTHEST_UP * expected),
+        lowest: LOW_LOAD_SHARE * expected,
+        highest: FURTHEST_UP * expected,
         factor: FIRST_STEP,
         max_factor: LONGEST_STEP,
     };
     let mut search = Threshold::new(Scale::Load(ESTIMATE_WIDTH), steps);
-    search.run(|load| {
-        if load <= rounded(known.start) || known.end.is_finite() && load >= rounded(known.end) {
-            return Ok(side(load <= rounded(known.start)));
-        }
-        judge_at(load).map(|judgement| balance(judgement.margin()))
-    })?;
+    search.run(|load| judge_at(load).map(|judgement| balance(judgement.margin())))?;
     let (low, high) = search.bracket();
     let (low, high) = low.map_or((0.0, 0.0), |low| (low, high.unwrap_or(low)));
     let value = rounded(search.crossing().unwrap_or(f64::midpoint(low, high)));

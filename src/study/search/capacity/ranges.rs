@@ -39,7 +39,7 @@ impl CapacityQuestion<'_> {
         let estimates = |point: &Point, starts: &[f64]| {
             let (runners, mut events) = (self.cases(assumed.at(assumptions, point)?).ok()?, 0);
             let each = runners.iter().zip(starts).map(|(runner, start)| {
-                estimate(*start, 0.0..f64::INFINITY, |load| {
+                estimate(*start, |load| {
                     let point = runner.glance(load)?;
                     events += point.outcome.variant.events();
                     Ok(point.outcome.judgement)

@@ -151,6 +151,16 @@ impl Stage {
         stage
     }
 
+    /// The same stage with more time to react.
+    pub(crate) fn delayed(mut self, time: Duration) -> Self {
+        self.phases.settled = self.settled.saturating_add(time);
+        self.phases.end = self.end.saturating_add(time);
+        Self {
+            is_fixed: true,
+            ..self
+        }
+    }
+
     /// The stage of a [glance](Scales::glance) at these entries; `None` if they take their own time.
     pub(crate) fn glance(&self, entries: &[&Entry]) -> Option<Self> {
         let whole = self.fitted(entries);

@@ -1,23 +1,28 @@
-//! What a loss leaves: the capacity without an instance or a zone, and the services that have only one instance to lose.
+//! What a loss leaves: the capacity without an instance, a node or a zone, and how long users suffer from it.
 
 use super::setup::Setup;
-use super::supply::Usage;
-use super::{Case, Dependency, Growth, Headroom, LoadRow, Trouble};
+use super::timeline::OutageAfterLoss;
+use super::{Case, Headroom, LoadRow, ReviewPlan};
 use crate::StudyError;
-use crate::record::Verdict;
+use crate::measure::cascade::windows_before;
+use crate::measure::exhausted::SATURATED;
+use crate::measure::history::History;
 use crate::search::capacity::estimate;
-use crate::search::catalogue::Survive;
-use crate::search::losses::unaware;
-use crate::trials::conditions::Lost;
+use crate::search::losses::{moving, unaware};
+use crate::search::size::{Demand, Survive};
+use crate::trials::conditions::{Conditions, Lost};
+use crate::trials::effort::Effort;
+use crate::trials::follow::Following;
 use crate::trials::loss::Loss;
-use crate::trials::peak::scaled_out;
-use model::{Model, Set};
+use crate::trials::times::Times;
+use clock::{Duration, Instant};
+use model::{Model, Place, ServiceId, Set};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use std::ops::Range;
 
-/// A single instance is a point of failure if this share of a workload's requests fails without it.
-const FAILED_SHARE: f64 = 0.01;
+/// An outage is watched for at most so long, in windows of the second time.
+const MAX_WATCHED: Duration = Duration::from_secs(20 * 60);
+const WINDOW: Duration = Duration::from_secs(5);
 
 /// The capacity while an instance or a zone is down.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
@@ -27,7 +32,7 @@ pub struct CapacityAfterLoss {
     pub case: Case,
     /// What is lost, such as `instance:db-1` or `zone:a`.
     pub without: String,
-    /// The highest load that meets the SLOs on average; 0 if no load does.
+    /// The highest load that meets the SLOs on average, with autoscalers at their maximum; 0 if no load does.
     pub capacity: f64,
     /// The months until the growth reaches it.
     pub months: Option<f64>,
@@ -36,138 +41,194 @@ pub struct CapacityAfterLoss {
     pub unaware: Vec<String>,
 }
 
-/// The capacity after the worst loss of an instance, and of a zone. If an instance cannot be lost at any load, that of the
-/// busiest service with several instances is added: it tells when these become too few.
+/// The capacity after the worst loss of each kind. If a single instance cannot be lost at any load, that of the busiest service
+/// with several instances is added: it tells when these become too few.
 pub(super) fn capacities(
     setup: &Setup<'_>,
-    rows: &[LoadRow],
-    headroom: &Headroom,
-    growth: Option<Growth>,
+    peak: &LoadRow,
+    (headroom, usage): (&Headroom, &Demand),
+    plan: &ReviewPlan,
 ) -> Result<Vec<CapacityAfterLoss>, StudyError> {
-    let Some(limit) = headroom.limit() else {
+    let (Some(limit), mut found) = (headroom.limit(), Vec::new()) else {
         return Ok(Vec::new());
     };
-    let peak = headroom.capacity.own_load;
-    let busiest = busiest_instance(&setup.model, |service| headroom.utilization(service));
-    let usage = Usage::of(setup, headroom);
-    let mut found = Vec::<CapacityAfterLoss>::new();
+    let (model, own_load) = (
+        setup.scaled_out(headroom.factor(), &[])?,
+        headroom.capacity.own_load,
+    );
     let node = setup.survive.filter(|place| *place == Survive::Node);
     for place in [Some(Survive::Instance), node, Some(Survive::Zone)]
         .into_iter()
         .flatten()
     {
         let case = Case::of(place);
-        let expected = usage
-            .capacity(&scaled_out(setup.model.clone()), Some(place))
-            .min(limit);
-        let cells = rows.iter().filter_map(|row| row.load.zip(row.cell(case)));
-        let cells = Vec::from_iter(cells);
-        let missed = cells.iter().find(|(_, cell)| !cell.trial.holds);
-        let met = cells.iter().take_while(|(_, cell)| cell.trial.holds);
-        let low = met.last().map_or(0.0, |(load, _)| load.min(limit));
-        let worst = missed.or(cells.last());
-        let worst = worst.and_then(|(_, cell)| cell.trial.without.as_ref()?.parse::<Loss>().ok());
-        let busiest = busiest.clone().filter(|_| case == Case::Instance);
-        let busiest = busiest.map(|(loss, _)| loss);
-        let mut add = |loss: &Loss, (capacity, unaware): (f64, Vec<String>)| {
-            // A larger loss includes a smaller one, so only noise makes it leave more.
-            let smaller = found
-                .iter()
-                .filter(|other| other.case != case && other.capacity > 0.0);
-            let capacity = smaller.map(|other| other.capacity).fold(capacity, f64::min);
+        let Some(trial) = peak.cell(case).map(|cell| &cell.trial) else {
+            continue;
+        };
+        let mut add = |without, (capacity, unaware): (f64, Vec<String>)| {
             found.push(CapacityAfterLoss {
                 case,
-                without: loss.to_string(),
+                without,
                 capacity,
-                months: growth.map(|growth| growth.months_until(capacity / peak)),
+                months: plan.months_until(capacity / own_load),
                 unaware,
             })
         };
-        if let Some(((load, cell), loss)) = missed.zip(worst.as_ref()) {
-            let (capacity, unaware) = if low == 0.0 && cell.trial.fails_at_any_load() {
-                (0.0, cell.trial.unaware.clone())
-            } else {
-                capacity_without(setup, &[], loss, low..load.min(limit), expected)?
-            };
-            add(loss, (capacity, unaware));
-            if capacity > 0.0 || cell.trial.lost.is_empty() {
+        let expected = expected_capacity(setup, usage, &model, Some(place)).min(limit);
+        let fatal = trial
+            .without
+            .as_ref()
+            .filter(|_| !trial.holds && trial.fails_at_any_load());
+        let fatal = fatal
+            .and_then(|loss| loss.parse::<Loss>().ok())
+            .filter(|loss| loss.places(&model).is_ok());
+        if let Some(loss) = fatal
+            && let left @ (0.0, _) = capacity_without(setup, &[], &loss, expected.min(own_load))?
+        {
+            add(loss.to_string(), left);
+            if place != Survive::Instance || trial.lost.is_empty() {
                 continue;
             }
         }
-        let other = busiest.or(worst.filter(|_| missed.is_none()));
-        if let Some(loss) = other.filter(|_| !headroom.is_open()) {
+        if let Some(loss) = hardest(&model, place, usage, &[]).filter(|_| !headroom.is_open()) {
             add(
-                &loss,
-                capacity_without(setup, &[], &loss, low..limit, expected)?,
+                loss.to_string(),
+                capacity_without(setup, &[], &loss, expected)?,
             );
         }
     }
     Ok(found)
 }
 
-/// The instance whose loss leaves the others of its service busiest, and their utilization then.
-fn busiest_instance(model: &Model, utilization: impl Fn(&str) -> f64) -> Option<(Loss, f64)> {
-    let services = model.services.iter().enumerate();
-    let shared = services.filter(|(id, service)| {
-        service.instances > 1 && !service.has_leader() && !model.is_external(*id)
-    });
-    let each = shared.map(|(_, service)| {
-        let count = f64::from(service.max_instances());
-        let loss = Loss::of("instance", format!("{}-1", service.name));
-        (loss, utilization(&service.name) * count / (count - 1.0))
-    });
-    each.filter(|(_, busy)| *busy > 0.0)
-        .max_by(|a, b| a.1.total_cmp(&b.1))
+/// The load at which the fullest resource is saturated by the utilization law. A search for a capacity begins there.
+pub(super) fn expected_capacity(
+    setup: &Setup<'_>,
+    usage: &Demand,
+    model: &Model,
+    loss: Option<Survive>,
+) -> f64 {
+    let shares = usage
+        .busy
+        .iter()
+        .filter_map(|(supply, _)| usage.utilization(model, *supply, loss));
+    setup.peak.unwrap_or(1.0)
+        * shares
+            .reduce(f64::max)
+            .map_or(1.0, |share| SATURATED / share)
 }
 
-/// The capacity between a load that is `known` to meet the SLOs, or 0, and one that misses them. If there is none,
-/// also the services whose lost instances are still called.
+/// The loss that leaves the other instances of a service busiest. Single instances, primaries and the `spared` do not count.
+pub(super) fn hardest(
+    model: &Model,
+    place: Survive,
+    usage: &Demand,
+    spared: &[ServiceId],
+) -> Option<Loss> {
+    let shares_work = |id: ServiceId| {
+        model.services[id].instances > 1
+            && !model.services[id].has_leader()
+            && !spared.contains(&id)
+    };
+    let busy = Vec::from_iter(
+        usage
+            .instances
+            .iter()
+            .enumerate()
+            .map(|(id, busy)| busy * f64::from(shares_work(id))),
+    );
+    let counts = |place| !matches!(place, Place::Instance(id, _) if !shares_work(id));
+    place
+        .losses(model, &busy)
+        .into_iter()
+        .find(|loss| loss.places(model).into_iter().flatten().all(counts))
+}
+
+/// The capacity under the conditions of `capacity --without`. If there is none, also the services whose lost instances are
+/// still called.
 pub(super) fn capacity_without(
     setup: &Setup<'_>,
     changes: &[Set],
     loss: &Loss,
-    known: Range<f64>,
     expected: f64,
 ) -> Result<(f64, Vec<String>), StudyError> {
-    let peak = setup.peak.unwrap_or(1.0);
-    let mut still_called = Vec::new();
+    let (peak, mut still_called) = (setup.peak.unwrap_or(1.0), Vec::new());
+    let lost = Lost {
+        places: loss.clone(),
+        reaction: None,
+    };
     let judge_at = |load: f64| {
-        let model = setup.valid(&setup.at(load / peak, changes))?;
-        // An autoscaler may not run that instance at this load.
-        let lost = |places| Lost::under_load(&model, places, false);
-        let lost = lost(loss.clone()).or_else(|_| lost(loss.of_first_instances()))?;
-        let (runs, judgement) = setup.on_average(lost.apply(model)?)?;
+        let (runs, judgement) =
+            setup.on_average(lost.apply(setup.scaled_out(load / peak, changes)?)?)?;
         still_called = unaware(&runs);
         Ok(judgement)
     };
-    let capacity = estimate(expected, known, judge_at)?.value;
+    let capacity = estimate(expected, judge_at)?.value;
     still_called.retain(|_| capacity == 0.0);
     Ok((capacity, still_called))
 }
 
-/// The services of one instance without which requests fail, or the SLOs are missed at the `peak`.
-pub(super) fn single_points(
-    model: &Model,
-    peak: Option<&LoadRow>,
-    dependencies: &[Dependency],
-) -> Vec<String> {
-    let trial = |case| Some(&peak?.cell(case)?.trial);
-    let holds = trial(Case::AllUp).is_some_and(|baseline| baseline.holds);
-    let missed = trial(Case::Instance).filter(|loss| holds && loss.verdict == Verdict::Missed);
-    let is_needed = |id: usize, name: &String| {
-        let own = dependencies.iter().filter(|other| other.service == *name);
-        let mut effects = own.flat_map(|dependency| &dependency.effects);
-        model
-            .workloads
-            .iter()
-            .any(|workload| workload.target.service == id)
-            || missed.is_some_and(|loss| loss.lost.contains(name))
-            || effects
-                .any(|effect| effect.trouble == Trouble::Down && effect.failed >= FAILED_SHARE)
-    };
-    let services = model.services.iter().enumerate();
-    let single = services.filter(|(id, service)| {
-        service.instances == 1 && !model.is_external(*id) && is_needed(*id, &service.name)
-    });
-    single.map(|(_, service)| service.name.clone()).collect()
+/// How long each loss hurts with which the SLOs are missed at the `peak`, if they are met with everything up.
+pub(super) fn outages(
+    setup: &Setup<'_>,
+    peak: &LoadRow,
+) -> Result<Vec<OutageAfterLoss>, StudyError> {
+    let (model, mut found) = (setup.valid(&setup.at(1.0, &[]))?, Vec::new());
+    for cell in peak
+        .cells
+        .iter()
+        .filter(|cell| !cell.trial.holds && peak.holds(None))
+    {
+        let Some(loss) = cell
+            .trial
+            .without
+            .as_ref()
+            .and_then(|loss| loss.parse::<Loss>().ok())
+        else {
+            continue;
+        };
+        let (lead_in, reaction) = (setup.stage.onset.max(WINDOW), setup.stage.length());
+        let moved = moving(&model, &loss.places(&model)?)
+            .unwrap_or_default()
+            .min(MAX_WATCHED);
+        let watched = moved
+            .saturating_add(reaction)
+            .saturating_add(setup.stage.awaited)
+            .min(MAX_WATCHED);
+        let (times, onset) = (
+            Times::around_fault(lead_in, watched, Duration::ZERO),
+            Instant::ZERO + lead_in,
+        );
+        let recovery = |run: History<'_>| {
+            let each = run.recoveries(&windows_before(onset, run.schedule), onset, None);
+            each.into_iter()
+                .try_fold(Duration::ZERO, |longest, time| Some(longest.max(time?)))
+        };
+        let is_over = |run: History<'_>| {
+            run.end() > onset + reaction
+                && recovery(run)
+                    .is_some_and(|time| run.end() > onset + time + setup.stage.measured())
+        };
+        let following = Following {
+            window: Some(WINDOW),
+            is_over: Some(&is_over),
+            ..Following::default()
+        };
+        let lasts = setup.bench.follow(
+            loss.at(&model, onset)?,
+            &Conditions::default().lasting(times),
+            Effort::ONCE,
+            following,
+            recovery,
+        )?[0];
+        // An SLO can be missed without any outage, as by a slow tail or degraded responses.
+        if lasts != Some(Duration::ZERO) {
+            found.push(OutageAfterLoss {
+                case: cell.case,
+                without: loss.to_string(),
+                lasts_s: lasts.map(Duration::as_secs_f64),
+                watched_s: watched.as_secs_f64(),
+            });
+        }
+    }
+    Ok(found)
 }

@@ -31,9 +31,18 @@ impl Work {
         )
     }
 
+    /// The instances that run at a multiple of this work.
+    pub(super) fn instances(&self, id: ServiceId, service: &Service, factor: f64) -> u32 {
+        let wanted = self.wanted(id, service, factor);
+        service
+            .autoscale
+            .as_ref()
+            .map_or(wanted, |scale| wanted.clamp(scale.min.max(1), scale.max))
+    }
+
     /// The fewest instances that keep an autoscaler within its tolerance at a multiple of this work, which is what a
     /// rising load leaves it at. One that follows a queue is taken to stop where requests begin to queue.
-    pub(super) fn instances(&self, id: ServiceId, service: &Service, factor: f64) -> u32 {
+    pub(super) fn wanted(&self, id: ServiceId, service: &Service, factor: f64) -> u32 {
         let Some((scale, &[busy, held])) = service.autoscale.as_ref().zip(self.0.get(id)) else {
             return service.instances;
         };
@@ -45,8 +54,7 @@ impl Work {
             ScaleMetric::QueueLength | ScaleMetric::Backlog(_) => busy.max(held) / QUEUEING,
         });
         wanted.reduce(f64::max).map_or(service.instances, |wanted| {
-            let count = (factor * wanted / (1.0 + scale.tolerance_up)).ceil() as u32;
-            count.clamp(scale.min.max(1), scale.max)
+            (factor * wanted / (1.0 + scale.tolerance_up)).ceil() as u32
         })
     }
 }

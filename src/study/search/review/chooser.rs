@@ -1,7 +1,7 @@
 //! Chooses among the changes against one concern: each is tried alone, and the best of each kind is confirmed on fresh
 //! seeds.
 
-use super::plan::Planner;
+use super::planner::Planner;
 use super::proposal::{Kind, Proposal, merged};
 use super::setup::Setup;
 use super::{Concern, NotRecommended, Rejection};
@@ -244,7 +244,7 @@ impl<'a> Chooser<'a> {
     }
 
     /// Whether a change still gains the `least` on top of those that were chosen against the same concern. Safeguards
-    /// against outages each have their own faults, and fewer retries remove a cause, so these always count.
+    /// against outages each have their own faults, and fewer retries remove a cause of overload, so these always count.
     fn adds(
         &self,
         against: Concern,
@@ -254,7 +254,10 @@ impl<'a> Chooser<'a> {
     ) -> Result<bool, StudyError> {
         let chosen = self.chosen.iter().filter(|it| it.against == against);
         let given = merged(self.setup, chosen.map(|it| &it.change));
-        if given.is_empty() || against == Concern::Outages || change.kind == Kind::Retries {
+        if given.is_empty()
+            || against == Concern::Outages
+            || change.kind == Kind::Retries && against != Concern::Deployments
+        {
             return Ok(true);
         }
         let gain = gauge.gain(change, &given, Seeds::Search)?;

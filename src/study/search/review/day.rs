@@ -114,9 +114,9 @@ fn hour(setup: &Setup<'_>, headroom: &Headroom, rates: &Rates) -> Result<Hour, S
             let both = of_peak
                 .zip(own.as_ref())
                 .filter(|(_, own)| limit.is_some() && own.busy > 0.0);
-            // No workload is above its peak, so only noise makes an hour busier.
+
             let capacity = both.map(|(peak, own)| {
-                rounded(rates.total() * headroom.factor() * (peak.busy / own.busy).max(1.0))
+                rounded(rates.total() * headroom.factor() * peak.busy / own.busy)
             });
             (work, own.map(|used| (used.service, used.busy)), capacity)
         }
@@ -124,13 +124,7 @@ fn hour(setup: &Setup<'_>, headroom: &Headroom, rates: &Rates) -> Result<Hour, S
     let services = setup.model.services.iter().enumerate();
     let counts = services
         .filter(|(id, _)| !setup.model.is_external(*id))
-        .map(|(id, service)| {
-            (
-                service,
-                work.instances(id, service, 1.0)
-                    .min(setup.work.instances(id, service, 1.0)),
-            )
-        });
+        .map(|(id, service)| (service, work.instances(id, service, 1.0)));
     let autoscaled = counts
         .clone()
         .filter(|(service, _)| service.autoscale.is_some());

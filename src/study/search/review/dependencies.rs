@@ -1,10 +1,11 @@
 //! What each workload loses while a service that others call is down, silent or slow.
 
 use super::setup::Setup;
-use super::{Dependency, Effect, Trouble};
+use super::{Case, Dependency, Effect, Review, Trouble};
 use crate::StudyError;
 use crate::measure::figures::times::Statistic;
 use crate::measure::key::{Figure, Kind};
+use crate::record::Verdict;
 use crate::search::catalogue::{self, Entry, Stage, Way};
 use crate::trials::conditions::Conditions;
 use crate::trials::effort::Effort;
@@ -20,8 +21,20 @@ const MAX_DEPENDENCIES: usize = 40;
 /// A slow dependency takes this many times as long.
 pub const SLOWER: f64 = 10.0;
 
-/// The dependencies, the most harmful first, and the number of those that were not tried.
-pub(super) fn dependencies(setup: &Setup<'_>) -> Result<(Vec<Dependency>, usize), StudyError> {
+/// A single instance is a point of failure if this share of a workload's requests fails without it.
+const FAILED_SHARE: f64 = 0.01;
+
+/// Adds the dependencies and the single points of failure. Returns the number of dependencies that were not tried.
+pub(super) fn fill(setup: &Setup<'_>, record: &mut Review) -> Result<usize, StudyError> {
+    let loss = record
+        .peak()
+        .filter(|row| row.holds(None))
+        .and_then(|row| row.cell(Case::Instance));
+    let mut needed = Vec::from_iter(
+        loss.iter()
+            .filter(|cell| !cell.trial.holds)
+            .flat_map(|cell| cell.trial.lost.clone()),
+    );
     let loaded = setup.loaded(1.0, &[]);
     // Autoscalers are at their maximum, which a slow service would take them to.
     let variant = |stage: &Stage, entries: &[&Entry]| {
@@ -76,6 +89,14 @@ pub(super) fn dependencies(setup: &Setup<'_>) -> Result<(Vec<Dependency>, usize)
                 workloads.filter_map(|it| effect(trouble, &it.name, of(trouble).1, variant)),
             );
         }
+        let usual = setup.bench.judge(&calm);
+        let breaks_slo = usual
+            .beside(&variants[0].judgement)
+            .any(|(before, after)| before.margin >= 0.0 && after.one.verdict == Verdict::Missed);
+        let fails = effects
+            .iter()
+            .any(|effect| effect.trouble == Trouble::Down && effect.failed >= FAILED_SHARE);
+        needed.extend((breaks_slo || fails).then(|| name(at).clone()));
         all.push(Dependency {
             service: name(at).clone(),
             effects,
@@ -84,7 +105,24 @@ pub(super) fn dependencies(setup: &Setup<'_>) -> Result<(Vec<Dependency>, usize)
     let weight = |it: &Effect| it.failed + it.degraded / 100.0;
     let harm = |it: &Dependency| it.effects.iter().map(weight).sum::<f64>();
     all.sort_by(|a, b| harm(b).total_cmp(&harm(a)));
-    Ok((all, untried))
+    record.dependencies = all;
+    needed.extend(
+        setup
+            .model
+            .workloads
+            .iter()
+            .map(|workload| name(workload.target.service).clone()),
+    );
+    let running = setup
+        .settled(setup.model.clone(), 1.0)
+        .services
+        .into_iter()
+        .enumerate();
+    let single = running.filter(|(id, service)| {
+        service.instances == 1 && !setup.model.is_external(*id) && needed.contains(&service.name)
+    });
+    record.single_points_of_failure = single.map(|(_, service)| service.name).collect();
+    Ok(untried)
 }
 
 /// Both runs have the same requests. `None` for a workload without any.

@@ -4,8 +4,8 @@ use super::loads::is_deployed;
 use super::setup::Setup;
 use super::{Command, Level, Review, ReviewPlan};
 use crate::search::advice::ModelFile;
-use crate::search::price;
 use crate::search::shell::command_line;
+use crate::search::{price, rounded};
 use crate::trials::load::Load;
 use crate::trials::peak::{at_peak, scaling};
 use model::{Loaded, Set};
@@ -62,7 +62,7 @@ pub(super) fn lacks(own: &Loaded, record: &Review, plan: &ReviewPlan) -> Vec<Str
             "a peak load: the load is steady, and counts as the peak. If the real one is higher, set it with `--load`",
         ),
         (
-            has_rate && plan.growth.is_none(),
+            has_rate && !plan.is_dated(),
             "a growth rate: there are no dates. Give one, as in `--growth 5%/month`",
         ),
     ];
@@ -106,11 +106,7 @@ pub(super) fn not_covered(setup: &Setup<'_>, untried: usize, repeats_own: bool) 
             "the SLOs while stateful services are restarted; add them to `deployments`",
         ),
         (
-            setup.is_large,
-            "the loss of every single node and instance: in a model of this size, the table has only the hardest, and all of the kind that `--survive` names",
-        ),
-        (
-            setup.is_large && !model.slo.queues.is_empty(),
+            setup.max_limit.is_finite() && !model.slo.queues.is_empty(),
             "the downtime of queues whose messages are late only after a long fault; `weakest` has it",
         ),
         (untried > 0, &dependencies),
@@ -146,6 +142,21 @@ pub(super) fn commands(
     );
     let start = plan.start.map(String::from);
     options.extend(start.iter().flat_map(|month| ["--start", month]));
+    let forecast = &plan.forecast;
+    options.extend(
+        forecast
+            .file
+            .iter()
+            .flat_map(|(name, _)| ["--demand", name]),
+    );
+    let peaks = Vec::from_iter(forecast.peaks.iter().filter_map(|(month, factor)| {
+        Some(format!("{}={factor}x", plan.start?.after(*month as f64)))
+    }));
+    options.extend(peaks.iter().flat_map(|peak| ["--peak", peak]));
+    let margin = forecast
+        .margin
+        .map(|share| format!("{}%", rounded(100.0 * share)));
+    options.extend(margin.iter().flat_map(|share| ["--margin", share]));
     let effort = plan.effort.map(|it| it.to_string());
     options.extend(effort.iter().flat_map(|it| ["--effort", it]));
     options.extend(plan.as_assumed.then_some("--as-assumed"));

@@ -2,37 +2,62 @@
 
 use super::Headroom;
 use super::chooser::{Gain, Gauge, Gauged, Seeds};
-use super::episode::Episode;
-use super::proposal::Proposal;
+use super::proposal::{Proposal, Troubled};
 use super::risks::{Class, Classes, costliest};
 use super::setup::Setup;
 use crate::StudyError;
 use crate::measure::objectives::Judgement;
+use crate::record::Verdict;
 use crate::search::capacity::{Bounded, estimate};
 use crate::search::catalogue::{Entry, catalogue};
 use crate::search::weakest::{Costs, Weakest};
+use crate::trials::conditions::Conditions;
+use crate::trials::effort::Effort;
+use crate::trials::stress::lost_work;
 use model::Set;
-use stats::Summary;
+use stats::Paired;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
-use std::ops::Range;
+
 use std::rc::Rc;
 
 /// The first replication of a search, and the first that confirms. All others of a review begin at 0.
 const LOOKS: u32 = 1000;
 const FRESH: u32 = 2000;
+/// The most pairs of replications that confirm a gain in downtime, which hardly varies, and one in lost work.
+const MAX_PAIRS: (u32, u32) = (3, 12);
+/// A change costs capacity if the SLOs are certainly missed with it at this share of today's capacity.
+const KEPT_CAPACITY: f64 = 0.9;
 /// A change usually multiplies the capacity by about this.
 const USUAL_GAIN: f64 = 1.25;
 /// All changes together are tried on the classes of faults that cause this share of today's downtime, at most so many.
 const TOGETHER: (f64, usize) = (0.95, 48);
 
 impl Seeds {
-    /// The numbers of the replications, if a search takes so many, and a confirmation two more.
-    fn numbers(self, count: u32) -> Range<u32> {
-        match self {
-            Self::Search => LOOKS..LOOKS + count,
-            Self::Fresh => FRESH..FRESH + count + 2,
+    /// The gain by pairs of replications. A search looks at one; a confirmation goes on while a gain is likely but not certain.
+    fn gain(
+        self,
+        most: u32,
+        pair: impl Fn(u32) -> Result<Option<(f64, f64)>, StudyError>,
+    ) -> Gauged {
+        let (mut pairs, mut gain) = (Vec::new(), None);
+        for number in match self {
+            Self::Search => LOOKS..LOOKS + 1,
+            Self::Fresh => FRESH..FRESH + most,
+        } {
+            let Some(pair) = pair(number)? else {
+                return Ok(None);
+            };
+            pairs.push(pair);
+            gain = paired(&pairs);
+            if gain
+                .as_ref()
+                .is_none_or(|gain| gain.low > 0.0 || pairs.len() > 1 && gain.after >= gain.before)
+            {
+                break;
+            }
         }
+        Ok(gain)
     }
 }
 
@@ -88,25 +113,46 @@ impl<'a> OfCapacity<'a> {
         Ok(self.setup.on_average(model)?.1)
     }
 
-    /// The [`estimate`] with these changes; `None` if they are not valid.
-    pub(super) fn with(&self, changes: &[Set]) -> Result<Option<Bounded>, StudyError> {
-        self.near(self.expected, 0.0, changes)
+    /// The capacity with these changes, if it is lower than `today`'s beyond chance.
+    pub(super) fn if_lower(&self, today: f64, changes: &[Set]) -> Result<Option<f64>, StudyError> {
+        let load = KEPT_CAPACITY * today;
+        let test = |changes: &[Set], effort| {
+            self.setup.bench.test_model(
+                self.setup.scaled_out(load / self.peak, changes)?,
+                &Conditions::default(),
+                effort,
+            )
+        };
+        if self.judge(load, changes)?.holds() {
+            return Ok(None);
+        }
+        let effort = Effort::CONFIRM_FIX.numbered_from(FRESH);
+        if test(changes, effort)?.judgement.verdict != Verdict::Missed
+            || !test(&[], effort)?.judgement.holds()
+        {
+            return Ok(None);
+        }
+        Ok(self
+            .near(load, changes)?
+            .map(|found| found.value)
+            .filter(|capacity| *capacity < load))
     }
 
-    /// The same for changes that are known to carry a load, and `expected` to carry another.
+    /// The [`estimate`] with these changes; `None` if they are not valid.
+    pub(super) fn with(&self, changes: &[Set]) -> Result<Option<Bounded>, StudyError> {
+        self.near(self.expected, changes)
+    }
+
+    /// The same for changes that are `expected` to carry a load.
     pub(super) fn near(
         &self,
         expected: f64,
-        carried: f64,
+
         changes: &[Set],
     ) -> Result<Option<Bounded>, StudyError> {
         let changes = if self.is_open { &[] } else { changes };
         kept(&self.kept, key(changes, 0), || {
-            let estimate = |_| {
-                estimate(expected.max(carried), carried..f64::INFINITY, |load| {
-                    self.judge(load, changes)
-                })
-            };
+            let estimate = |_| estimate(expected, |load| self.judge(load, changes));
             self.setup.model(changes).map(estimate).transpose()
         })
     }
@@ -227,17 +273,10 @@ impl Gauge for OfOutages<'_> {
 
     fn gain(&self, change: &Proposal, given: &[Set], on: Seeds) -> Gauged {
         let classes = self.classes.for_change(change);
-        let (mut before, mut after) = (Vec::new(), Vec::new());
-        let mut gain = None;
-        // Most faults cost the same in every replication, so two often confirm a gain.
-        for number in on.numbers(1) {
-            before.extend(self.minutes(given, &classes, number)?);
-            after.extend(self.minutes(&change.after(given), &classes, number)?);
-            gain = paired(Some(before.clone()), Some(after.clone()));
-            if gain.as_ref().is_none_or(|gain| gain.low > 0.0) {
-                break;
-            }
-        }
+        let minutes = |changes: &[Set], number| self.minutes(changes, &classes, number);
+        let gain = on.gain(MAX_PAIRS.0, |number| {
+            Ok(minutes(given, number)?.zip(minutes(&change.after(given), number)?))
+        })?;
         Ok(gain.map(|gain| Gain {
             before: self.today,
             after: (self.today - (gain.before - gain.after)).max(0.0),
@@ -246,61 +285,54 @@ impl Gauge for OfOutages<'_> {
     }
 }
 
-/// Runs some replications of an episode with changes.
-type Run<'a> = dyn Fn(&[Set], Range<u32>) -> Result<Option<Episode<'a>>, StudyError> + 'a;
-
-/// The share of the requests of an episode that fail or are late.
-pub(super) struct OfEpisode<'a> {
-    /// The sets with which the model has the episode.
+/// The share of the work that is lost in an incident.
+pub(super) struct OfLostWork<'a> {
+    setup: &'a Setup<'a>,
+    /// The sets with which the model has the incident.
     incident: Vec<Set>,
-    run: &'a Run<'a>,
-    /// The replications of a search.
-    count: u32,
-    kept: Kept<Option<Vec<f64>>>,
+    model: &'a Troubled<'a>,
+    kept: Kept<Option<f64>>,
 }
 
-impl<'a> OfEpisode<'a> {
-    pub(super) fn new(setup: &Setup<'_>, incident: Vec<Set>, run: &'a Run<'a>) -> Self {
-        let kept = Kept::default();
+impl<'a> OfLostWork<'a> {
+    pub(super) fn new(setup: &'a Setup<'a>, incident: Vec<Set>, model: &'a Troubled<'a>) -> Self {
         Self {
+            setup,
             incident,
-            run,
-            count: setup.by_size(2, 1),
-            kept,
+            model,
+            kept: Kept::default(),
         }
     }
 }
 
-impl Gauge for OfEpisode<'_> {
+impl Gauge for OfLostWork<'_> {
     fn incident(&self) -> &[Set] {
         &self.incident
     }
 
     fn gain(&self, change: &Proposal, given: &[Set], on: Seeds) -> Gauged {
-        let lost = |changes: &[Set]| {
-            kept(
-                &self.kept,
-                key(changes, on.numbers(self.count).start),
-                || {
-                    let episode = (self.run)(changes, on.numbers(self.count))?;
-                    Ok(episode.map(|it| it.courses.iter().map(|course| course.lost).collect()))
-                },
-            )
+        let lost = |changes: &[Set], number| {
+            kept(&self.kept, key(changes, number), || {
+                let runs = (self.model)(changes)
+                    .map(|model| self.setup.runs(model, Effort::ONCE.numbered_from(number)));
+                Ok(runs.transpose()?.and_then(|runs| lost_work(&runs)[0]))
+            })
         };
-        Ok(paired(lost(given)?, lost(&change.after(given))?))
+        on.gain(MAX_PAIRS.1, |number| {
+            Ok(lost(given, number)?.zip(lost(&change.after(given), number)?))
+        })
     }
 }
 
 /// How much a loss falls, from replications with the same requests. A single one has no bounds.
-fn paired(before: Option<Vec<f64>>, after: Option<Vec<f64>>) -> Option<Gain> {
-    let (before, after) = before.zip(after)?;
-    let gains: Summary = before.iter().zip(&after).map(|(a, b)| a - b).collect();
-    let (gain, half) = (gains.mean()?, gains.half_width(0.95));
-    let half = half.unwrap_or(f64::INFINITY);
+fn paired(pairs: &[(f64, f64)]) -> Option<Gain> {
+    let pairs = Paired::from_iter(pairs.iter().copied());
+    let (before, after) = pairs.first().mean().zip(pairs.second().mean())?;
+    let half = pairs.difference().half_width(0.95).unwrap_or(f64::INFINITY);
     Some(Gain {
-        before: Summary::from_iter(before).mean()?,
-        after: Summary::from_iter(after).mean()?,
-        low: gain - half,
-        high: gain + half,
+        before,
+        after,
+        low: before - after - half,
+        high: before - after + half,
     })
 }

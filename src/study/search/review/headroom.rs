@@ -7,11 +7,10 @@ use crate::record::Verdict;
 use crate::search::assumptions::{Assumed, Ranges};
 use crate::search::bottleneck::resources;
 use crate::search::capacity::question::CapacityQuestion;
-use crate::search::capacity::{
-    Bottleneck, Bounded, Capacity, CapacityPlan, Limit, LoadRecord, Outcome, Resource,
-};
-use crate::trials::effort::Effort;
-use crate::trials::peak::{scaled_out, scaling, with_room};
+use crate::search::capacity::{Bottleneck, Capacity, CapacityPlan, Limit, LoadRecord, Resource};
+use crate::search::size::Demand;
+use crate::trials::effort::{Depth, Effort};
+use crate::trials::peak::{scaled_out, scaling};
 use crate::trials::quantity::significant;
 use itertools::Itertools;
 use model::Model;
@@ -19,7 +18,7 @@ use model::internal::is_stateful;
 
 /// The width of the interval of a capacity, as a share of it.
 const WITHIN: f64 = 0.08;
-/// The most replications of a load at the usual effort, and at a low one or in a large model.
+/// The most replications of a load at the usual effort, and at a low one.
 const MAX_REPLICATIONS: u32 = 32;
 const MAX_REPLICATIONS_AT_LOW_EFFORT: u32 = 8;
 /// The further loads of its curve.
@@ -30,27 +29,26 @@ const CALM: f64 = 0.7;
 const AMPLE: f64 = 100.0;
 /// Runs are made as long as suits this multiple of the peak, at most.
 const FURTHEST: f64 = 16.0;
-/// A capacity is at most this share of a load that misses the SLOs.
-const BELOW_MISSED: f64 = 0.99;
 
-/// The headroom of the model at its peak, whose SLOs were tested at the loads of these `rows`; and what the capacity owes
-/// to assumed values.
+/// The headroom of the model at its peak, whose SLOs were tested at the loads of these `rows`; what the peak keeps busy; and
+/// what the capacity owes to assumed values.
 pub(super) fn headroom(
     setup: &Setup<'_>,
     rows: &[LoadRow],
     peak: f64,
     review: &ReviewPlan,
     warnings: &mut Vec<String>,
-) -> Result<(Headroom, Option<Ranges>), StudyError> {
-    let mut fills = fills(setup, peak, 1.0)?;
+) -> Result<(Headroom, Demand, Option<Ranges>), StudyError> {
+    let (mut fills, mut usage) = fills(setup, peak, 1.0)?;
     let likely = fills
         .first()
         .map_or(FURTHEST, |first| CALM * first.full_at / peak);
     let mut timed = setup.timed(likely.clamp(1.0 / FURTHEST, FURTHEST));
-    timed.extend(setup.scaled(likely.max(1.0), &[], with_room));
-    let most = (setup.effort
-        * f64::from(setup.by_size(MAX_REPLICATIONS, MAX_REPLICATIONS_AT_LOW_EFFORT)))
-        as u32;
+    timed.extend(setup.scaled(likely.max(1.0), &[]));
+    let most = Depth::BROAD.affordable(
+        (setup.effort * f64::from(MAX_REPLICATIONS)) as u32,
+        setup.events_at(likely.min(FURTHEST)),
+    );
     let (bench, sets) = (&setup.bench, setup.sets(&timed));
     let question = CapacityQuestion {
         model: &scaled_out(setup.valid(&timed)?),
@@ -71,20 +69,15 @@ pub(super) fn headroom(
     let mut capacity = question.search()?;
     bench.progress.go_on()?;
     warnings.extend(missed_below(&capacity, rows, &setup.model));
-    // The rows have the instances that autoscalers want, and not their maximum.
-    if scaling(&setup.model).next().is_none() {
-        agree_with_rows(&mut capacity, rows);
-    }
-    // The plan relieves the bottleneck as well.
-    if !setup.is_large {
-        question.relieve(&mut capacity, bench.template, &sets)?;
-    }
+
+    question.relieve(&mut capacity, bench.template, &sets)?;
+
     bench.count(0, capacity.violations);
     let limit = limit(&capacity);
     if let Some(factor) = limit.map(|limit| CALM * limit / peak)
         && factor < 1.0
     {
-        fills = self::fills(setup, peak, factor)?;
+        (fills, usage) = self::fills(setup, peak, factor)?;
     }
     if let Some((found, limit)) = capacity.cases[0].bottleneck.as_mut().zip(limit) {
         look_behind_pool(found, &fills, limit);
@@ -103,7 +96,7 @@ pub(super) fn headroom(
     {
         warnings.push(format!("queue `{queue}` looks nearly full, but kept up in these short runs; `capacity` tests it for longer"));
     }
-    let months = |load: f64| Some(review.growth.as_ref()?.0.months_until(load / peak));
+    let months = |load: f64| review.months_until(load / peak);
     for fill in &mut fills {
         fill.months = months(fill.full_at);
     }
@@ -115,7 +108,7 @@ pub(super) fn headroom(
         fills,
         after_loss: Vec::new(),
     };
-    Ok((headroom, ranges))
+    Ok((headroom, usage, ranges))
 }
 
 /// A pool that has ample room at the capacity only fills because its holders wait for what is nearly full then.
@@ -126,7 +119,7 @@ fn look_behind_pool(found: &mut Bottleneck, fills: &[Fill], capacity: f64) {
     let cause = (fills.iter()).find(|fill| fill.used.queue.is_none() && share(fill) > CALM);
     if let Some(cause) = cause.filter(|_| found.pool.is_some() && has_room) {
         *found = Bottleneck {
-            busy: share(cause).min(1.0),
+            busy: share(cause),
             relief: found.relief.take(),
             ..cause.used.clone()
         };
@@ -182,38 +175,8 @@ fn missed_below(capacity: &Capacity, rows: &[LoadRow], model: &Model) -> Option<
         .then(|| format!("the SLOs are missed at {load} req/s; {met} req/s meet them {why}"))
 }
 
-/// The rows were tested with longer runs than the search's. So the capacity is moved above the loads that meet the SLOs
-/// there, and below those that miss them.
-fn agree_with_rows(capacity: &mut Capacity, rows: &[LoadRow]) {
-    let found = limit(capacity).unwrap_or(0.0);
-    let tested = rows
-        .iter()
-        .filter_map(|row| Some((row.load?, row.cells[0].trial.holds)));
-    let met = tested.clone().take_while(|(_, holds)| *holds).last();
-    let missed = tested
-        .clone()
-        .find(|(_, holds)| !holds)
-        .map(|(load, _)| load);
-    let mut limit = found.max(met.map_or(0.0, |(load, _)| load));
-    let case = &mut capacity.cases[0];
-    if let Some(missed) = missed.filter(|missed| limit >= *missed) {
-        (limit, case.high) = (BELOW_MISSED * missed, Some(missed));
-    }
-    if limit != found {
-        case.low = Some(case.low.filter(|low| *low < limit).unwrap_or(limit));
-        case.high = case.high.map(|high| high.max(limit));
-        case.capacity = case.high.map(|_| limit);
-        case.outcome = case.high.map_or(Outcome::Above, |_| Outcome::Found);
-        case.headroom = case.low.zip(case.high).map(|(low, high)| Bounded {
-            value: limit / capacity.own_load,
-            low: low / capacity.own_load,
-            high: high / capacity.own_load,
-        });
-    }
-}
-
 /// Measures all resources at a multiple of the peak. Each fills in proportion to the load (the utilization law).
-fn fills(setup: &Setup<'_>, peak: f64, factor: f64) -> Result<Vec<Fill>, StudyError> {
+fn fills(setup: &Setup<'_>, peak: f64, factor: f64) -> Result<(Vec<Fill>, Demand), StudyError> {
     let model = setup.scaled_out(factor, &[])?;
     let variant = setup.runs(model, Effort::exactly(4))?;
     let all = resources(&variant).into_iter();
@@ -234,7 +197,7 @@ fn fills(setup: &Setup<'_>, peak: f64, factor: f64) -> Result<Vec<Fill>, StudyEr
     });
     let mut fills = Vec::from_iter(fills);
     fills.sort_by(|a, b| a.full_at.total_cmp(&b.full_at));
-    Ok(fills)
+    Ok((fills, Demand::of(&variant).times(1.0 / factor)))
 }
 
 /// Why more instances do not add to a resource.

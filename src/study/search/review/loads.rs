@@ -1,12 +1,12 @@
 //! Whether the objectives hold at today's load, at the peak and after growth, in each case of a loss or a deployment.
 
 use super::setup::Setup;
-use super::{Case, Cell, DeploymentCause, Growth, Level, LoadRow};
+use super::{Case, Cell, DeploymentCause, Level, LoadRow, ReviewPlan};
 use crate::StudyError;
 use crate::measure::explain::explain_and_diagnose;
 use crate::record::{Verdict, edge};
 use crate::search::catalogue::{self, DEPLOYMENTS, Kind, Stage, catalogue, yaml};
-use crate::search::rounded;
+
 use crate::search::size::{Rigor, Survive, Tested};
 use crate::trials::load::Load;
 use crate::trials::quantity::significant;
@@ -16,25 +16,14 @@ use model::internal::is_stateful;
 use model::{Model, Set};
 use std::cmp::Reverse;
 
-/// The months ahead that a review looks.
-const MONTHS: f64 = 12.0;
-/// Without a growth, it looks at this multiple of the peak.
-const MORE: f64 = 1.5;
 /// The mean load has a row of its own below this share of the peak.
 const LOWER: f64 = 0.9;
-/// The most replications of a case; and of one without a loss that is still unclear, although its closest SLO is further
-/// than this share from its target. Closer than that, further replications seldom decide.
-const USUAL_REPLICATIONS: u32 = 16;
+/// The most replications of a case after a loss or in a deployment, and with everything up.
+const USUAL_REPLICATIONS: u32 = 8;
 const MAX_REPLICATIONS: u32 = 64;
-const DECIDABLE_MARGIN: f64 = 0.2;
-/// With the recommendations, and for a large model at a load beyond the forecast, it is
-/// enough to know whether the SLOs are met on average.
-const REPLICATIONS_WITH_CHANGES: u32 = 4;
-/// A large model loses only so many of its nodes, unless it is to survive that.
-const MAX_NODES: usize = 4;
 
 /// The loads of the table, as multiples of the peak.
-pub(super) fn levels(setup: &Setup<'_>, growth: Option<Growth>) -> Vec<(Level, f64)> {
+pub(super) fn levels(setup: &Setup<'_>, plan: &ReviewPlan) -> Vec<(Level, f64)> {
     let Some(peak) = setup.peak else {
         return vec![(Level::Today, 1.0)];
     };
@@ -46,8 +35,17 @@ pub(super) fn levels(setup: &Setup<'_>, growth: Option<Growth>) -> Vec<(Level, f
     } else {
         vec![(Level::Today, 1.0)]
     };
-    let grown = |growth: Growth| (Level::Grown, rounded(growth.after(MONTHS)));
-    levels.push(growth.map_or((Level::More, MORE), grown));
+    let horizon = plan.demand().pop().filter(|factor| *factor != 1.0);
+    levels.extend(horizon.map(|factor| {
+        (
+            if plan.is_dated() {
+                Level::Grown
+            } else {
+                Level::More
+            },
+            factor,
+        )
+    }));
     levels
 }
 
@@ -75,7 +73,7 @@ pub(super) fn row(
     let sets = setup.at(factor, changes);
     let model = setup.valid(&sets)?;
     let mut cells = Vec::new();
-    // A system that survives a larger loss seldom fails on a part of it, so a large one only tries the hardest part.
+    // A system that survives a larger loss seldom fails on a part of it, so only the hardest part is tried.
     let mut survives_more = false;
     for case in cases(&model, setup.survive).into_iter().rev() {
         let deployed =
@@ -91,37 +89,18 @@ pub(super) fn row(
             Case::Zone => Some(Survive::Zone),
             Case::AllUp | Case::Deployment => None,
         };
-        let test = |effort, replications| {
-            let mut tester = setup.tester(&[], survive, replications);
-            if setup.is_large && survive != setup.survive {
-                tester.max_losses = match case {
-                    _ if survives_more => 1,
-                    Case::Node => MAX_NODES,
-                    _ => usize::MAX,
-                };
-            }
-            tester.test_model(model.clone(), effort, &setup.demand.instances)
+        // The verdict of the review rests on this case. Long runs would only add calm time to a loss or a deployment.
+        let decides = case == Case::AllUp && factor == 1.0 && changes.is_empty();
+        let (rigor, replications) = if decides {
+            (Rigor::Long, MAX_REPLICATIONS)
+        } else {
+            (Rigor::Thorough, USUAL_REPLICATIONS)
         };
-        let tested = match case {
-            _ if !changes.is_empty() || setup.is_large && level == Level::More => {
-                test(Rigor::Thorough, REPLICATIONS_WITH_CHANGES)?
-            }
-            // Long runs would only add calm time to a loss or a deployment.
-            Case::AllUp if factor == 1.0 || level != Level::Mean && !setup.is_large => {
-                test(Rigor::Long, MAX_REPLICATIONS)?
-            }
-            _ => match test(Rigor::Thorough, USUAL_REPLICATIONS)? {
-                Tested { trial, margin, .. }
-                    if survive.is_none()
-                        && !setup.is_large
-                        && trial.verdict == Verdict::Unclear
-                        && margin.abs() > DECIDABLE_MARGIN =>
-                {
-                    test(Rigor::Thorough, MAX_REPLICATIONS)?
-                }
-                tested => tested,
-            },
-        };
+        let mut tester = setup.tester(&[], survive, replications);
+        if survives_more && survive != setup.survive {
+            tester.max_losses = 1;
+        }
+        let tested = tester.test_model(model.clone(), rigor, &setup.demand.instances)?;
         survives_more = survive.is_some() && tested.trial.holds;
         cells.insert(0, Cell::of(case, tested));
     }
@@ -150,15 +129,21 @@ pub(super) fn deploying(setup: &Setup<'_>, factor: f64, changes: &[Set]) -> Vec<
         restart.elements(DEPLOYMENTS, Duration::from_secs_f64(at), None)
     });
     let deployments = Set::new(DEPLOYMENTS, yaml(&each.collect()));
-    // Deployments recur, so no error budget pays for them as for a single incident.
-    let period = Vec::from_iter(
-        setup
-            .model
-            .slo
-            .period
-            .map(|_| Set::new("slo.period", "null")),
-    );
-    [setup.at(factor, changes), vec![deployments], period].concat()
+    // Over a period, what has not ended halfway through the rest of the run would count as lasting.
+    let longest = restarts
+        .iter()
+        .filter_map(|restart| restart.passes)
+        .max()
+        .filter(|_| setup.model.slo.period.is_some());
+    let lasting =
+        setup.lasting(setup.seconds(factor) + 2.0 * longest.map_or(0.0, Duration::as_secs_f64));
+    [
+        changes,
+        &lasting,
+        &setup.loaded(factor, changes),
+        &[deployments],
+    ]
+    .concat()
 }
 
 /// The root causes of what goes wrong in such a run at the peak, one for each service.

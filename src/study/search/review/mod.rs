@@ -1,8 +1,8 @@
 //! A capacity review: whether a model holds, how far its load can grow, what will hurt it, and what to change.
 //!
 //! All parts share one `setup`. `loads`, `headroom` and `risks` ask the searches of `size`, `capacity` and `weakest`;
-//! `after_loss`, `day`, `ramp`, `dependencies` and `overload` have runs of their own. Then `recommend` makes the `plan` of
-//! `sizing` and `savings`, takes the `safeguards`, and has a `proposal` sought for each other concern; the `chooser` measures
+//! `after_loss`, `day`, `ramp`, `dependencies` and `overload` have runs of their own. The `planner` has the search of `size` meet the
+//! `forecast`, and `purchases` makes a `timeline` of that. `recommend` takes the `safeguards`, and has a `proposal` sought for each other concern; the `chooser` measures
 //! and confirms them with the `gauges`. `needs` sums up the hardware, and `gaps` says what is left open.
 
 mod after_loss;
@@ -10,7 +10,7 @@ mod autoscaling;
 mod chooser;
 mod day;
 mod dependencies;
-mod episode;
+pub(crate) mod forecast;
 mod gaps;
 mod gauges;
 mod growth;
@@ -20,17 +20,18 @@ mod month;
 mod needs;
 mod overload;
 mod plan;
+mod planner;
 mod profile;
 mod proposal;
+mod purchases;
 mod ramp;
 mod recommend;
 mod record;
 mod risks;
 mod safeguards;
-mod savings;
+
 mod setup;
-mod sizing;
-mod supply;
+
 pub(crate) mod timeline;
 
 pub use after_loss::CapacityAfterLoss;
@@ -52,19 +53,26 @@ use crate::measure::objectives::{Verdict, objectives_of};
 use crate::search::advice::ModelFile;
 use crate::search::assumptions::{Assumed, Ranges, of_run};
 use crate::search::losses::moves_at_once;
+use crate::search::size::Demand;
 use crate::search::size::Survive;
 use crate::trials::progress::Progress;
 use crate::trials::quantity::significant;
 use crate::trials::variant::Variant;
+use gauges::OfCapacity;
 use itertools::Itertools;
-use model::{Loaded, Template};
+use model::{Loaded, Set, Template};
 use overload::Surge;
+use planner::Planner;
 use recommend::Adviser;
 use setup::{Part, Setup};
 use std::cmp::Reverse;
 
 /// Changes are tried against the model's own faults if its run has at most this many events.
 const MAX_OWN_EVENTS: f64 = 5e6;
+/// The replications with everything up, against which each fix is compared.
+const CALM_RUNS: u32 = 4;
+/// An overloaded system is studied at this share of its capacity, at which requests hardly queue.
+const CARRIED: f64 = 0.7;
 /// An unclear verdict with a smaller margin makes that of the review unclear.
 const CLOSE: f64 = 0.1;
 
@@ -84,6 +92,7 @@ pub struct ReviewPlan {
     pub against: Vec<String>,
     /// Does not try other values than the assumed ones.
     pub as_assumed: bool,
+    pub(crate) forecast: forecast::Forecast,
 }
 
 /// Reviews the model that a template has `loaded` with the sets of `file`.
@@ -101,7 +110,7 @@ pub fn review(
     progress: &Progress,
 ) -> Result<Review, StudyError> {
     let setup = Setup::new(template, loaded, file, plan, progress)?;
-    let calm = setup.calm(&[], 4)?;
+    let calm = setup.calm(&[], CALM_RUNS)?;
     let run = setup.bench.record(&calm.model, Some(1))?;
     let mut record = Review {
         model: loaded.model.name.clone(),
@@ -116,6 +125,7 @@ pub fn review(
         has_objectives: !setup.is_derived,
         workloads: workloads(&calm)?,
         nodes: nodes(&calm),
+        needs: needs::Bill::new(&setup, []).needs([(1.0, &[]); 2]),
         system: run.topology.clone(),
         warnings: Vec::from_iter(moves_at_once(loaded)),
         assumptions: Ranges::untried(&[Assumed::new(template, file.sets, loaded)]),
@@ -147,10 +157,9 @@ fn fill(
     plan: &ReviewPlan,
     calm: Variant<'_>,
 ) -> Result<(), StudyError> {
-    let growth = plan.growth.as_ref().map(|it| it.0);
     let progress = setup.bench.progress;
     setup.begin(Part::Loads);
-    for level in loads::levels(setup, growth) {
+    for level in loads::levels(setup, plan) {
         record.loads.push(loads::row(setup, level, &[])?);
         if let Some(peak) = record.peak() {
             let verdict = if peak.cells[0].trial.holds {
@@ -161,22 +170,23 @@ fn fill(
             progress.tell("with everything up", format!("the SLOs {verdict}"));
         }
     }
-    let mut repeats_own = true;
-    if model::internal::has_faults(&setup.own.model) {
-        let (found, events) = own_faults(setup)?;
-        (record.own_faults, repeats_own) = (found, events as f64 <= MAX_OWN_EVENTS * setup.effort);
-    }
     setup.begin(Part::Headroom);
+    let mut measured = None;
     if let Some(peak) = setup.peak {
-        let (found, ranges) =
+        let (found, usage, ranges) =
             headroom::headroom(setup, &record.loads, peak, plan, &mut record.warnings)?;
         record.assumptions = ranges.or(record.assumptions.take());
+        let row = record.peak().cloned();
         let found = record.headroom.insert(found);
         if let Some(limit) = found.limit().filter(|_| !found.is_open()) {
             progress.tell("capacity", format!("about {}/s", significant(limit, 2)));
         }
-        found.after_loss = after_loss::capacities(setup, &record.loads, found, growth)?;
+        if let Some(row) = &row {
+            found.after_loss = after_loss::capacities(setup, row, (found, &usage), plan)?;
+            record.outages = after_loss::outages(setup, row)?;
+        }
         record.day = day::day(setup, found)?;
+        measured = Some((usage, OfCapacity::new(setup, found)));
     } else if record.assumptions.is_some() && !plan.as_assumed {
         let assumed = Assumed::new(
             setup.bench.template,
@@ -187,35 +197,124 @@ fn fill(
         record.assumptions = of_run(&assumed, &run, progress).or(record.assumptions.take());
     }
     progress.go_on()?;
-    setup.begin(Part::Dependencies);
-    let (dependencies, untried) = dependencies::dependencies(setup)?;
-    record.single_points_of_failure =
-        after_loss::single_points(&setup.model, record.peak(), &dependencies);
-    record.dependencies = dependencies;
+    setup.begin(Part::Plan);
+    let planner = measured
+        .as_ref()
+        .map(|(usage, gauge)| add_plan(record, setup, plan, usage, gauge))
+        .transpose()?;
+    let planned = planner
+        .as_ref()
+        .zip(measured.as_ref().map(|(_, gauge)| gauge));
+
+    // The figures of an overloaded system would only tell how long its runs are.
+    let misses = record.peak().is_some_and(|row| !row.holds(None));
+    let limit = record
+        .headroom
+        .as_ref()
+        .and_then(Headroom::limit)
+        .filter(|limit| misses && Some(*limit) < setup.peak);
+    record.studied_at = limit.map(|limit| significant(CARRIED * limit, 2));
+    let Some(load) = record.studied_at else {
+        return add_studies(record, [setup; 2], plan, planned, &calm);
+    };
+    let sets = &[
+        &setup.bench.sets[..],
+        &[Set::new("run.load", format!("{load}/s"))],
+    ]
+    .concat();
+    let loaded = setup
+        .bench
+        .template
+        .loaded(sets)
+        .map_err(StudyError::InvalidModel)?;
+    let mut lower = Setup::new(
+        setup.bench.template,
+        &loaded,
+        ModelFile { sets, ..setup.file },
+        plan,
+        progress,
+    )?;
+    lower.is_derived = setup.is_derived;
+    let result = add_studies(
+        record,
+        [setup, &lower],
+        plan,
+        planned,
+        &lower.calm(&[], CALM_RUNS)?,
+    );
+    setup.bench.count(0, lower.bench.violations());
+    result
+}
+
+fn add_plan<'a>(
+    record: &mut Review,
+    setup: &'a Setup<'a>,
+    plan: &ReviewPlan,
+    usage: &'a Demand,
+    gauge: &OfCapacity<'_>,
+) -> Result<Planner<'a>, StudyError> {
+    let planner = Planner::new(setup, usage, plan, record)?;
+
+    let (now, horizon) = (planner.demand[0], planner.horizon());
+    let is_limited = record.headroom.iter().any(|today| !today.is_open());
+    record.plan = Some(planner.summary(is_limited.then_some(gauge))?);
+    record.timeline = Some(planner.timeline(plan, record)?);
+    record.needs = planner
+        .bill()
+        .needs([(now, &planner.sets(now)), (horizon, &planner.sets(horizon))]);
+    record.advice = proposal::advice(setup.file, &planner.bill().priced(&planner.sets(horizon)));
+    if let Some(day) = &mut record.day {
+        day.ramp_with_plan.clone_from(&planner.ramp);
+    }
+    Ok(planner)
+}
+
+/// Adds what is no question of capacity. It is studied at the load of the second setup, at which the `calm` runs were made.
+fn add_studies<'a>(
+    record: &mut Review,
+    [at_peak, setup]: [&'a Setup<'a>; 2],
+    plan: &ReviewPlan,
+    planned: Option<(&'a Planner<'a>, &'a OfCapacity<'a>)>,
+    calm: &'a Variant<'a>,
+) -> Result<(), StudyError> {
+    at_peak.begin(Part::Dependencies);
+    let mut repeats_own = true;
+    if model::internal::has_faults(&setup.own.model) {
+        let (found, events) = own_faults(setup)?;
+        (record.own_faults, repeats_own) = (found, events as f64 <= MAX_OWN_EVENTS * setup.effort);
+    }
+    let untried = dependencies::fill(setup, record)?;
     record.not_covered = gaps::not_covered(setup, untried, repeats_own);
-    setup.begin(Part::Overloads);
-    let surges = Vec::from_iter(record.headroom.iter().flat_map(|it| Surge::all(setup, it)));
+
+    at_peak.begin(Part::Overloads);
+    let surges = Vec::from_iter(
+        record
+            .headroom
+            .iter()
+            .flat_map(|headroom| Surge::all(setup, headroom)),
+    );
     for surge in &surges {
         record.overloads.extend(surge.overload(setup, &[])?);
     }
 
-    setup.begin(Part::Risks);
+    at_peak.begin(Part::Risks);
     record.risks = risks::risks(setup, &mut record.warnings)?;
-    setup.begin(Part::AgainstCapacity);
     record.concerns = concerns(record);
     if record.concerns.contains(&Concern::Deployments) {
         record.deployment_causes = loads::deployment_causes(setup)?;
     }
     let (surge, as_assumed) = (surges.last().copied(), plan.as_assumed);
     Adviser {
+        at_peak,
         setup,
+        planned,
         surge,
         repeats_own,
         as_assumed,
-        calm: &calm,
+        calm,
     }
     .fill(record)?;
-    setup.begin(Part::End);
+    at_peak.begin(Part::End);
     Ok(())
 }
 
@@ -261,7 +360,10 @@ fn own_faults(setup: &Setup<'_>) -> Result<(Option<OwnFaults>, u64), StudyError>
     let Some(model) = setup.bench.model(&[]) else {
         return Ok((None, 0));
     };
-    let record = setup.bench.record(&model, setup.by_size(None, Some(1)))?;
+    let paid = MAX_OWN_EVENTS / (setup.events * model.run.duration.as_secs_f64());
+    let record = setup
+        .bench
+        .record(&model, Some(model.run.replications.min(paid as u32).max(1)))?;
     let bursts = explain(&record).bursts.into_iter();
     let roots = bursts.filter_map(|it| it.roots.into_iter().next());
     let roots = roots.sorted_by_key(|root| Reverse(root.failed));
@@ -278,7 +380,26 @@ fn own_faults(setup: &Setup<'_>) -> Result<(Option<OwnFaults>, u64), StudyError>
 fn concerns(record: &Review) -> Vec<Concern> {
     let misses = |row: &LoadRow| !row.cells[0].trial.holds;
     let mut expected = record.loads.iter().filter(|row| row.level != Level::More);
-    let is_short = expected.any(|row| !row.holds(record.survive)) || record.lags();
+    // A peak may lie between the loads of the table.
+    let mut months = record
+        .timeline
+        .iter()
+        .filter(|plan| plan.is_dated)
+        .flat_map(|plan| &plan.months);
+    let capacity = record
+        .headroom
+        .as_ref()
+        .filter(|today| !today.is_open())
+        .and_then(|today| {
+            let after_loss = today
+                .after_loss
+                .iter()
+                .find(|loss| Some(loss.case) == record.survive.map(Case::of));
+            after_loss.map(|loss| loss.capacity).or(today.limit())
+        });
+    let is_short = expected.any(|row| !row.holds(record.survive))
+        || record.lags()
+        || months.any(|month| capacity.is_some_and(|capacity| month.load > capacity));
     let holds = record.peak().filter(|row| !misses(row));
     let misses_only = |case| {
         let cell = holds.and_then(|row| row.cell(case));

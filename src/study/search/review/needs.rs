@@ -1,7 +1,9 @@
 //! The size and cost of each service and pool of nodes: as it is, as today's load needs it, and as the last load does.
 
+use super::proposal::Proposal;
 use super::setup::Setup;
 use crate::measure::explain::Price;
+use crate::search::cure::Hardware;
 use crate::search::{price, rounded};
 use crate::trials::quantity::{number, significant};
 use model::{Model, Scheduling, Set};
@@ -21,9 +23,9 @@ pub struct Need {
     pub is_zone: bool,
     /// As the model is.
     pub today: Footprint,
-    /// With the recommendations, sized for the peak.
+    /// In the first month of the plan.
     pub now: Footprint,
-    /// With the recommendations, sized for the last of `loads`.
+    /// In its last month.
     pub horizon: Footprint,
 }
 
@@ -63,100 +65,172 @@ impl Footprint {
     }
 }
 
-/// What some changes add to the price of each machine of a service or a zone, which has so many today.
-fn surcharge((owner, count): (&str, u32), sets: &[Set], price_of: &dyn Fn(&[Set]) -> Price) -> f64 {
-    let sizes = ["cores", "workers", "memory"].map(|key| format!("{owner}.{key}"));
-    let larger = Vec::from_iter(sets.iter().filter(|set| sizes.contains(&set.path)).cloned());
-    let added = larger.first().and_then(|_| price_of(&larger).cost);
-    added.map_or(0.0, |added| added / f64::from(count))
+/// Tells what a changed system costs. Loads are multiples of the peak.
+pub(super) struct Bill<'a> {
+    setup: &'a Setup<'a>,
+    /// The services whose added workers need no further cores.
+    sharing_cores: Vec<String>,
 }
 
-/// The cost of all that runs at a stage and has a price; `None` if nothing has one, or something without one grows.
-pub(super) fn total(needs: &[Need], stage: fn(&Need) -> Footprint) -> Option<f64> {
-    let costs = needs.iter().map(|need| {
-        stage(need)
-            .running_cost
-            .or((stage(need) == need.today).then_some(0.0))
-    });
-    costs.sum::<Option<f64>>().filter(|sum| *sum > 0.0)
-}
+impl<'a> Bill<'a> {
+    pub(super) fn new<'p>(
+        setup: &'a Setup<'a>,
+        fixes: impl IntoIterator<Item = &'p Proposal>,
+    ) -> Self {
+        Self {
+            setup,
+            sharing_cores: fixes
+                .into_iter()
+                .flat_map(|fix| fix.sharing_cores.clone())
+                .collect(),
+        }
+    }
 
-/// Some changes, and the new prices of the machines that they enlarge.
-pub(super) fn priced(
-    setup: &Setup<'_>,
-    sets: &[Set],
-    price_of: &dyn Fn(&[Set]) -> Price,
-) -> Vec<Set> {
-    let model = &setup.model;
-    let services = model.services.iter().map(|service| {
-        (
-            format!("services.{}", service.name),
-            service.max_instances(),
-        )
-    });
-    let zones = model
-        .zones
-        .iter()
-        .map(|zone| (format!("zones.{}", zone.name), zone.nodes.unwrap_or(1)));
-    let prices = services.chain(zones).filter_map(|(owner, count)| {
-        let path = format!("{owner}.price");
-        let today = number(&setup.own.sources.value(&path)?)?;
-        let added = surcharge((&owner, count), sets, price_of);
-        (added > 0.0).then(|| Set::new(path, significant(today + added, 6).to_string()))
-    });
-    sets.iter().cloned().chain(prices).collect()
-}
+    /// The hardware that some changes add, with autoscalers at their maximum.
+    pub(super) fn hardware(&self, sets: &[Set]) -> Price {
+        let changed = self.setup.model(sets);
+        changed
+            .map(|model| Hardware::between(self.setup.own, &model, &self.sharing_cores).price)
+            .unwrap_or_default()
+    }
 
-/// The needs with the changes for now and for the horizon, which is a `factor` of the peak. `price_of` tells what some changes add.
-pub(super) fn needs(
-    setup: &Setup<'_>,
-    changes: [&[Set]; 2],
-    factor: f64,
-    price_of: &dyn Fn(&[Set]) -> Price,
-) -> Vec<Need> {
-    let running = |factor, sets: &[Set]| setup.model(&setup.at(factor, sets));
-    let today = &running(1.0, &[]).unwrap_or_else(|| setup.model.clone());
-    let models = [running(1.0, changes[0]), running(factor, changes[1])];
-    let need = |name: &String, is_zone, each: Option<f64>, size: &dyn Fn(&Model) -> Footprint| {
-        let owner = format!("{}.{name}", if is_zone { "zones" } else { "services" });
-        let [now, horizon] = [0, 1].map(|stage| {
-            let added = surcharge((&owner, size(today).count), changes[stage], price_of);
-            size(models[stage].as_ref().unwrap_or(today)).costing(each.map(|each| each + added))
-        });
-        Need {
-            name: name.clone(),
+    /// What runs at a load with some changes, beyond what runs at the peak today.
+    pub(super) fn beyond_today(&self, factor: f64, sets: &[Set]) -> Price {
+        let instances = |factor, sets| {
+            let services = self
+                .footprints(factor, sets)
+                .into_iter()
+                .filter(|(_, is_zone, _)| !is_zone);
+            services
+                .filter_map(|(.., footprint)| footprint.running)
+                .sum::<u32>()
+        };
+        Price {
+            instances: instances(factor, sets).saturating_sub(instances(1.0, &[])),
+            cost: self.added((1.0, &[]), (factor, sets)),
+            ..self.hardware(sets)
+        }
+    }
+
+    /// The cost of all that runs and has a price; `None` if nothing has one, or something without one grows.
+    pub(super) fn total(&self, factor: f64, sets: &[Set]) -> Option<f64> {
+        let today = self
+            .footprints(1.0, &[])
+            .into_iter()
+            .filter_map(|(.., footprint)| footprint.running_cost);
+        Some(today.sum::<f64>() + self.added((1.0, &[]), (factor, sets))?).filter(|sum| *sum > 0.0)
+    }
+
+    /// How much more one system costs than another; `None` if they differ in something without a price.
+    pub(super) fn added(&self, before: (f64, &[Set]), after: (f64, &[Set])) -> Option<f64> {
+        let both = self
+            .footprints(before.0, before.1)
+            .into_iter()
+            .zip(self.footprints(after.0, after.1));
+        both.map(|((.., old), (.., new))| {
+            if old == new {
+                Some(0.0)
+            } else {
+                Some(new.running_cost? - old.running_cost?)
+            }
+        })
+        .sum()
+    }
+
+    /// The needs now and at the horizon.
+    pub(super) fn needs(&self, stages: [(f64, &[Set]); 2]) -> Vec<Need> {
+        let [now, horizon] = stages.map(|(factor, sets)| self.footprints(factor, sets));
+        let each = itertools::izip!(self.footprints(1.0, &[]), now, horizon);
+        each.map(|((name, is_zone, today), (.., now), (.., horizon))| Need {
+            name,
             is_zone,
-            today: size(today).costing(each),
+            today,
             now,
             horizon,
-        }
-    };
-    let services = today.services.iter().enumerate();
-    let services = services
-        .filter(|(id, _)| !today.is_external(*id))
-        .map(|(id, service)| {
-            // On nodes of a stated size, the nodes are what is paid for.
-            let each = price(setup.own, service).or(today.needs_room(id).then_some(0.0));
-            need(&service.name, false, each, &|model| of_service(model, id))
-        });
-    let zones = today.zones.iter().enumerate();
-    let zones = zones
-        .filter(|(id, _)| today.node_size(*id).is_limited())
-        .map(|(id, zone)| {
-            need(&zone.name, true, today.node_size(id).price, &|model| {
-                Footprint {
-                    count: model.zones[id].nodes.unwrap_or(0),
-                    cores: model.node_size(id).cores,
-                    workers: None,
-                    has_standby: false,
-                    min: None,
-                    running: model.zones[id].nodes,
-                    running_cost: None,
-                    cost: None,
-                }
-            })
-        });
-    services.chain(zones).collect()
+        })
+        .collect()
+    }
+
+    /// Some changes, and the new prices of the machines that they enlarge.
+    pub(super) fn priced(&self, sets: &[Set]) -> Vec<Set> {
+        let prices = self
+            .footprints(1.0, &[])
+            .into_iter()
+            .filter_map(|(name, is_zone, today)| {
+                let owner = owner(&name, is_zone);
+                let (path, added) = (
+                    format!("{owner}.price"),
+                    self.surcharge(&owner, today.count, sets),
+                );
+                let price = number(&self.setup.own.sources.value(&path)?)?;
+                (added > 0.0).then(|| Set::new(path, significant(price + added, 6).to_string()))
+            });
+        sets.iter().cloned().chain(prices).collect()
+    }
+
+    /// What some changes add to the price of each machine of a service or a zone, which has so many today.
+    fn surcharge(&self, owner: &str, count: u32, sets: &[Set]) -> f64 {
+        let sizes = ["cores", "workers", "memory"].map(|key| format!("{owner}.{key}"));
+        let larger = Vec::from_iter(sets.iter().filter(|set| sizes.contains(&set.path)).cloned());
+        let added = larger.first().and_then(|_| self.hardware(&larger).cost);
+        added.map_or(0.0, |added| added / f64::from(count))
+    }
+
+    /// The services, and then the zones whose nodes have a size, each with its name and whether it is a zone.
+    fn footprints(&self, factor: f64, sets: &[Set]) -> Vec<(String, bool, Footprint)> {
+        let (setup, today) = (self.setup, &self.setup.model);
+        let changed = sets.first().and_then(|_| setup.model(sets));
+        let model = setup.settled(changed.unwrap_or_else(|| today.clone()), factor);
+        let footprint = |name: &String,
+                         is_zone,
+                         each: Option<f64>,
+                         size: fn(&Model, usize) -> Footprint,
+                         id| {
+            let added = self.surcharge(&owner(name, is_zone), size(today, id).count, sets);
+            (
+                name.clone(),
+                is_zone,
+                size(&model, id).costing(each.map(|each| each + added)),
+            )
+        };
+        let services = today
+            .services
+            .iter()
+            .enumerate()
+            .filter(|(id, _)| !today.is_external(*id))
+            .map(|(id, service)| {
+                // On nodes of a stated size, the nodes are what is paid for.
+                let each = price(setup.own, service).or(today.needs_room(id).then_some(0.0));
+                footprint(&service.name, false, each, of_service, id)
+            });
+        let zones = today
+            .zones
+            .iter()
+            .enumerate()
+            .filter(|(id, _)| today.node_size(*id).is_limited());
+        services
+            .chain(zones.map(|(id, zone)| {
+                footprint(&zone.name, true, today.node_size(id).price, of_zone, id)
+            }))
+            .collect()
+    }
+}
+
+fn owner(name: &str, is_zone: bool) -> String {
+    format!("{}.{name}", if is_zone { "zones" } else { "services" })
+}
+
+fn of_zone(model: &Model, id: usize) -> Footprint {
+    Footprint {
+        count: model.zones[id].nodes.unwrap_or(0),
+        cores: model.node_size(id).cores,
+        workers: None,
+        has_standby: false,
+        min: None,
+        running: model.zones[id].nodes,
+        running_cost: None,
+        cost: None,
+    }
 }
 
 /// The `cores` of a service's instances, as the model states them.

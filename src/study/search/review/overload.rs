@@ -1,16 +1,27 @@
 //! What is served while the load is twice as high, and whether the system comes back afterwards.
 
-use super::episode::{Course, Episode, episode, retries};
 use super::setup::{Setup, time};
-use super::{Headroom, Overload};
+use super::{Headroom, Overload, Retries};
 use crate::StudyError;
-use crate::measure::key::Figure;
+use crate::measure::cascade::before_faults;
+use crate::measure::causes::calls;
+use crate::measure::history::History;
+use crate::measure::key::{Figure, Kind};
+use crate::measure::objectives::Judged;
+use crate::measure::schedule::Schedule;
+use crate::measure::windows::Windows;
+use crate::record::replication::ReplicationResult;
 use crate::search::bottleneck::bottleneck;
+use crate::trials::conditions::Conditions;
+use crate::trials::effort::Effort;
 use crate::trials::quantity::significant;
+use crate::trials::times::to_judge;
+use crate::trials::variant::Variant;
 use clock::{Duration, Instant};
 use itertools::Itertools;
 use model::{Set, Workload};
-use std::ops::Range;
+use std::collections::BTreeMap;
+use std::sync::{Mutex, PoisonError};
 
 /// The factor of the surge.
 pub const SURGE: f64 = 2.0;
@@ -21,11 +32,11 @@ const CLEARLY: f64 = 1.2;
 const MAX_SECONDS: f64 = 30.0;
 /// The time before a surge and after it, as multiples of its length.
 const BEFORE: f64 = 0.5;
-const AFTER: f64 = 5.0;
-const REPLICATIONS: u32 = 4;
-/// A large model is watched for longer only if it has not recovered by then.
-const AFTER_IF_LARGE: f64 = 2.0;
-const REPLICATIONS_IF_LARGE: u32 = 2;
+const AFTER: f64 = 2.0;
+/// If the system has not recovered by then, it is watched for this multiple.
+const MAX_AFTER: f64 = 5.0;
+/// Calls with fewer attempts each are not worth a look.
+const MIN_ATTEMPTS: f64 = 1.01;
 
 /// A surge of all workloads.
 #[derive(Clone, Copy)]
@@ -42,28 +53,22 @@ impl Surge {
     /// One from the peak, and one from near the capacity.
     pub(super) fn all(setup: &Setup<'_>, headroom: &Headroom) -> Vec<Self> {
         let found = headroom.limit().filter(|_| !headroom.is_open());
-        let busy = found.map(|it| significant(BUSY * it, 2) / headroom.capacity.own_load);
+        let busy = found.map(|it| significant(BUSY * it, 2) / setup.peak.unwrap_or(1.0));
         let factors = [1.0].into_iter().chain(busy.filter(|it| *it > CLEARLY));
-        let shortest = setup.shortest(|slo| matches!(slo.key().figure, Figure::Latency(_)));
+        let shortest = to_judge(
+            &setup.model,
+            setup.limit(|slo| matches!(slo.key().figure, Figure::Latency(_))),
+        );
         let surge = |factor| {
-            let lasts_s = setup.by_size(
-                shortest.max(setup.seconds(factor).min(MAX_SECONDS)),
-                shortest,
-            );
+            let lasts_s = shortest.max(setup.seconds(factor).min(MAX_SECONDS));
             Self {
                 factor,
                 from_s: setup.warmup_s + BEFORE * lasts_s,
                 lasts_s,
-                after: setup.by_size(AFTER, AFTER_IF_LARGE),
+                after: AFTER,
             }
         };
         factors.map(surge).collect()
-    }
-
-    /// For a search: the same with just enough time after it to tell a quick recovery, and its share of the whole run.
-    pub(super) fn briefly_watched(self) -> (Self, f64) {
-        let (after, end) = (1.5, |after: f64| self.from_s + (1.0 + after) * self.lasts_s);
-        (Self { after, ..self }, end(after) / end(self.after))
     }
 
     pub(super) fn sets(self, setup: &Setup<'_>, changes: &[Set]) -> Vec<Set> {
@@ -77,33 +82,57 @@ impl Surge {
         [changes, &lasting, &loaded, &[faults]].concat()
     }
 
-    /// `None` if the changes are not valid.
-    pub(super) fn run<'a>(
-        self,
-        setup: &Setup<'a>,
-        changes: &[Set],
-        numbers: Range<u32>,
-    ) -> Result<Option<Episode<'a>>, StudyError> {
-        let over = Instant::ZERO + Duration::from_secs_f64(self.from_s + self.lasts_s);
-        let model = setup.model(&self.sets(setup, changes));
-        let episode = model.map(|model| episode(&setup.bench, model, over, numbers));
-        episode.transpose()
-    }
-
     /// What it does to the model with these changes.
     pub(super) fn overload(
         self,
         setup: &Setup<'_>,
         changes: &[Set],
     ) -> Result<Option<Overload>, StudyError> {
-        let replications = setup.by_size(REPLICATIONS, REPLICATIONS_IF_LARGE);
-        let Some(episode) = self.run(setup, changes, 0..replications)? else {
+        let Some(model) = setup.model(&self.sets(setup, changes)) else {
             return Ok(None);
         };
-        let (courses, window_s) = (&episode.courses, episode.window_s);
-        if self.after < AFTER && courses.iter().any(|course| course.recovery.is_none()) {
+        let events = setup.events * self.factor * model.run.duration.as_secs_f64();
+        let (replications, _) = Effort::COURSE.replications(events as u64);
+        let mut outcome =
+            setup
+                .bench
+                .prepare(model.clone(), &Conditions::default(), Effort::COURSE)?;
+        let (over, courses) = (
+            Instant::ZERO + Duration::from_secs_f64(self.from_s + self.lasts_s),
+            Mutex::new(BTreeMap::new()),
+        );
+        let read = |run: &mut ReplicationResult, windows: &Windows, schedule: &Schedule| {
+            let course = Course::of(
+                History {
+                    model: &model,
+                    schedule,
+                    windows,
+                    is_cut: run.cut.is_some(),
+                },
+                over,
+            );
+            courses
+                .lock()
+                .unwrap_or_else(PoisonError::into_inner)
+                .insert(run.replication, course);
+        };
+        setup
+            .bench
+            .extend_reading(vec![(&mut outcome, replications)], Some(&read))?;
+        let courses = Vec::from_iter(
+            courses
+                .into_inner()
+                .unwrap_or_else(PoisonError::into_inner)
+                .into_values(),
+        );
+        let window_s = Schedule::of(&model, outcome.variant.warmup())
+            .window
+            .as_secs_f64();
+        let is_harm =
+            |judged: &Judged| judged.one.objective.harm().is_some() && judged.margin < 0.0;
+        if self.after < MAX_AFTER && courses.iter().any(|course| course.recovery.is_none()) {
             return Self {
-                after: AFTER,
+                after: MAX_AFTER,
                 ..self
             }
             .overload(setup, changes);
@@ -127,7 +156,7 @@ impl Surge {
             lasts_s: self.lasts_s,
             watched_s: self.after * self.lasts_s,
             goodput: good / (to - from).max(1) as f64,
-            lost: episode.lost(),
+            lost: outcome.variant.share(Figure::LostWork).unwrap_or(0.0),
             lost_in_surge: (came > 0.0).then(|| (1.0 - good / came).max(0.0)),
             replications,
             recovered: recoveries.len() as u32,
@@ -135,10 +164,67 @@ impl Surge {
             window_s,
             offered,
             answered,
-            harm: episode.harm(),
-            bottleneck: bottleneck(&episode.variant, &episode.judgement)?,
-            retries: retries(&episode.variant),
+            harm: outcome.judgement.only(is_harm).shown().into_iter().next(),
+            bottleneck: bottleneck(&outcome.variant, &outcome.judgement)?,
+            retries: retries(&outcome.variant),
             command: setup.command(&self.sets(setup, changes)),
         }))
     }
+}
+
+/// One replication of a surge.
+struct Course {
+    /// By window: the requests that came, and those that were answered in time.
+    offered: Vec<f64>,
+    good: Vec<f64>,
+    /// The time until all workloads had recovered; `None` if one had not.
+    recovery: Option<Duration>,
+}
+
+impl Course {
+    fn of(run: History<'_>, over: Instant) -> Self {
+        let rows = |window: usize| {
+            run.windows
+                .workloads
+                .iter()
+                .filter_map(move |rows| rows.get(window))
+        };
+        let sums = |window| {
+            rows(window).fold((0.0, 0.0), |sum, row| {
+                (sum.0 + row.issued as f64, sum.1 + row.good() as f64)
+            })
+        };
+        let (offered, good) = (0..run.schedule.windows()).map(sums).unzip();
+        let each = run
+            .recoveries(&before_faults(run.model, run.schedule), over, None)
+            .into_iter();
+        let recovery = each
+            .take(run.model.workloads.len())
+            .try_fold(Duration::ZERO, |longest, next| Some(longest.max(next?)));
+        Self {
+            offered,
+            good,
+            recovery,
+        }
+    }
+}
+
+/// The calls that are retried, the one with the most attempts first.
+fn retries(variant: &Variant<'_>) -> Vec<Retries> {
+    let mut retried = Vec::new();
+    for (call, settings) in calls(&variant.model) {
+        if settings.layers.iter().any(|layer| layer == "retry")
+            && let Some(policy) = settings.policy
+            && let Some(attempts) = variant.mean(Kind::Call.key(&call, Figure::Amplification))
+            && attempts >= MIN_ATTEMPTS
+        {
+            retried.push(Retries {
+                call,
+                policy,
+                attempts,
+            });
+        }
+    }
+    retried.sort_by(|a, b| b.attempts.total_cmp(&a.attempts));
+    retried
 }

@@ -1,6 +1,6 @@
 //! A change that a review may recommend, and the searches that find them.
 
-use super::setup::{SHARE_IF_LARGE, Setup};
+use super::setup::Setup;
 use crate::StudyError;
 use crate::search::advice::{Advice, ModelFile};
 use crate::search::catalogue::DEPLOYMENTS;
@@ -12,7 +12,7 @@ use itertools::Itertools;
 use model::{Model, Set};
 
 /// The events of a search at the usual effort, once it has a fix and at most.
-const WORK: (f64, f64) = (4e6, 10e6);
+const WORK: (f64, f64) = (3e6, 7e6);
 /// So many of its changes are measured in full.
 const FINALISTS: usize = 3;
 
@@ -105,10 +105,10 @@ impl Proposal {
 pub(super) type Troubled<'a> = dyn Fn(&[Set]) -> Option<Model> + Sync + 'a;
 
 /// The best changes without a drawback. `harm` runs a model, and is 0 if all is well. If it `may_grow`, hardware may be
-/// added, and further levers to the first. Runs that have a `share` of their usual length get that share of the work.
+/// added, and further levers to the first.
 pub(super) fn proposals(
     setup: &Setup<'_>,
-    (model, share): (&Troubled<'_>, f64),
+    model: &Troubled<'_>,
     harm: &(dyn Fn(&Bench<'_>, Model) -> Result<f64, StudyError> + Sync),
     may_grow: bool,
 ) -> Result<Vec<Proposal>, StudyError> {
@@ -119,8 +119,8 @@ pub(super) fn proposals(
     let (leads, capped) = (Leads::of(&record), setup.capped(&record));
     let harm = |model| harm(&capped, model);
     let measure = |sets: &[Set]| Ok(model(sets).map(harm).transpose()?.map(Outcome::of));
-    let share = share * setup.by_size(1.0, SHARE_IF_LARGE);
-    let [usual, most] = [WORK.0, WORK.1].map(|it| (it * share * setup.effort) as u64);
+
+    let [usual, most] = [WORK.0, WORK.1].map(|events| (events * setup.effort) as u64);
     let diagnose = |sets: &[Set]| {
         let record = model(sets).map(|model| capped.record(&model, Some(1)));
         Ok(record.transpose()?.as_ref().map(Leads::of))

@@ -11,6 +11,7 @@ use crate::trials::effort::Effort;
 use crate::trials::peak::scaling;
 use crate::trials::pilot::fixed_warmup;
 use crate::trials::scales::scaling as scaling_time;
+use crate::trials::times::Times;
 use clock::{Duration, Instant};
 use itertools::Itertools;
 use model::{Model, Set};
@@ -147,8 +148,8 @@ impl Rise {
             service.instances = self.work[start].instances(id, service, factor);
         }
         let (warmup, ramp) = (fixed_warmup(&model), Duration::from_secs_f64(seconds));
-        model.run.duration =
-            warmup.saturating_add(Duration::from_secs_f64(seconds + self.reaction_s));
+        Times::around_fault(warmup, ramp, Duration::from_secs_f64(self.reaction_s))
+            .apply(&mut model);
         let course = [
             (Instant::ZERO, Duration::ZERO, &self.rates[start]),
             (Instant::ZERO + warmup, ramp, &self.rates[1]),

@@ -1,36 +1,32 @@
 //! The recommendations: which changes are tried against which concern, and what all confirmed ones do together.
 
 use super::chooser::{Chooser, Chosen, Doubt};
-use super::episode::episode;
-use super::gauges::{OfCapacity, OfEpisode, OfOutages};
+use super::gauges::{OfCapacity, OfLostWork, OfOutages};
+use super::needs::Bill;
 use super::overload::Surge;
-use super::plan::Planner;
+use super::planner::Planner;
 use super::proposal::{Kind as Does, Proposal, Troubled, advice, merged, proposals};
 use super::risks::Classes;
 use super::setup::{Part, Setup};
-use super::{
-    Case, Concern, Headroom, Overload, Recommendation, Review, Together, WithinBudget, loads,
-    needs, safeguards,
-};
+use super::{Concern, Overload, Recommendation, Review, Together, WithinBudget, loads, safeguards};
 use crate::StudyError;
-use crate::measure::exhausted::QUEUEING;
 use crate::measure::explain::Price;
-use crate::search::catalogue::Kind;
-use crate::search::cure::Hardware;
+use crate::search::catalogue::{DEPLOYMENTS, Kind};
+use crate::trials::conditions::Conditions;
+use crate::trials::stress::lost_work;
+
 use crate::trials::bench::Bench;
-use crate::trials::effort::{Effort, SEARCHING};
+use crate::trials::effort::Effort;
 use crate::trials::regression::{Rules, Worse, regressions};
 use crate::trials::variant::Variant;
-use clock::Instant;
+
 use itertools::Itertools;
 use model::Set;
-use std::ops::Range;
 
 /// A run that loses a smaller share of its requests needs no change.
 const MIN_LOST_IN_OVERLOAD: f64 = 0.02;
 const MIN_LOST_OTHERWISE: f64 = 0.001;
-/// A change costs capacity if the SLOs are missed with it at this share of today's capacity.
-const KEPT_CAPACITY: f64 = 0.9;
+
 /// The most dependencies for which a fallback is tried.
 const MAX_FALLBACKS: usize = 2;
 /// The most assumptions at whose ends a gain is checked.
@@ -38,7 +34,11 @@ const MAX_DOUBTS: usize = 2;
 
 /// Finds the recommendations for what a review has found.
 pub(super) struct Adviser<'a> {
+    /// The system at its peak, and at the load at which it is studied. They differ if it is overloaded.
+    pub(super) at_peak: &'a Setup<'a>,
     pub(super) setup: &'a Setup<'a>,
+    /// `None` without a rate.
+    pub(super) planned: Option<(&'a Planner<'a>, &'a OfCapacity<'a>)>,
     /// The hardest surge.
     pub(super) surge: Option<Surge>,
     /// Whether the model as it is written is short enough to be run often.
@@ -51,125 +51,134 @@ pub(super) struct Adviser<'a> {
 impl<'a> Adviser<'a> {
     /// After an error, the record has what was confirmed until then.
     pub(super) fn fill(&self, record: &mut Review) -> Result<(), StudyError> {
-        let planner = Planner::new(self.setup, record)?;
-        if let Some((day, planner)) = record.day.as_mut().zip(planner.as_ref()) {
-            day.ramp_with_plan.clone_from(&planner.ramp);
-        }
-        let mut chooser =
-            Chooser::new(self.setup, self.calm, self.doubts(record), planner.as_ref());
-        // Outages are measured at the peak, so the objectives must hold there.
-        let holds = record.peak().is_some_and(|row| row.cells[0].trial.holds);
-        let risks = record.risks.as_ref().filter(|_| holds);
-        let outages = risks.map(|it| OfOutages::new(self.setup, it));
-        let limited = record.headroom.as_ref().filter(|it| !it.is_open());
-        let capacity = record
-            .headroom
+        let planner = self.planned.map(|(planner, _)| planner);
+        let mut chooser = Chooser::new(self.setup, self.calm, self.doubts(record), planner);
+        // Outages are measured against a system that meets its SLOs.
+        let holds = record.studied_at.is_some() || record.peak().is_some_and(|row| row.holds(None));
+        let outages = record
+            .risks
             .as_ref()
-            .map(|today| OfCapacity::new(self.setup, today));
-        let planned = planner.as_ref().zip(capacity.as_ref());
-        if let Some((planner, gauge)) = planned
-            && let Some(size) = planner.proposal()
+            .filter(|_| holds)
+            .map(|risks| OfOutages::new(self.setup, risks));
+        if let Some((planner, gauge)) = self.planned
+            && let Some(size) = planner.proposal()?
         {
-            planner.capacity(gauge, &size.sets)?;
+            planner.capacity(gauge, (planner.horizon(), &size.sets), None)?;
             chooser.accept_size(size, gauge)?;
         }
         let searched = self.search(record, &mut chooser, outages.as_ref());
-        let mut chosen = in_order(chooser.chosen, record);
+        let chosen = in_order(chooser.chosen, record);
         record.not_recommended = chooser.rejected;
         record.recommendations = self.recommendations(&chosen);
-        // Where two changes disagree, the size counts.
-        let size_first = chosen
+        // Where two changes disagree, the plan counts.
+        let patched = chosen
             .iter()
+            .filter(|one| !self.is_optional(one))
             .sorted_by_key(|one| one.against != Concern::Capacity);
-        let all = merged(self.setup, size_first.map(|one| &one.change));
-        record.advice = advice(self.setup.file, &self.priced(&all, &chosen));
-        searched?;
-        let others = chosen.iter().filter(|one| one.against != Concern::Capacity);
-        let for_peak = planner
-            .as_ref()
-            .map(|planner| planner.now.proposal(self.setup));
-        let now = merged(
-            self.setup,
-            for_peak.iter().chain(others.map(|one| &one.change)),
+        let patched = Vec::from_iter(patched.map(|one| &one.change));
+        let all = merged(self.at_peak, patched.iter().copied());
+        record.advice = advice(
+            self.at_peak.file,
+            &Bill::new(self.at_peak, patched.iter().copied()).priced(&all),
         );
-        let factor = planner.as_ref().map_or(1.0, |planner| planner.factor);
-        record.needs = needs::needs(self.setup, [&now, &all], factor, &|sets| {
-            self.price(sets, &chosen)
-        });
-        self.setup.begin(Part::Together);
-        if let Some((planner, gauge)) = planned {
-            record.plan =
-                Some(planner.plan(record, &all, gauge, &|sets| self.priced(sets, &chosen))?);
-        }
-        for (recommended, chosen) in record.recommendations.iter_mut().zip(&chosen) {
-            if let Some(surge) = self.surge.filter(|_| chosen.against == Concern::Overload) {
-                recommended.overload = surge.overload(self.setup, &chosen.change.sets)?;
+        searched?;
+
+        self.at_peak.begin(Part::Together);
+        let limit = record
+            .headroom
+            .as_ref()
+            .filter(|today| !today.is_open())
+            .and_then(|today| today.limit());
+        for (
+            recommended,
+            Chosen {
+                against, change, ..
+            },
+        ) in record.recommendations.iter_mut().zip(&chosen)
+        {
+            if let Some(surge) = self.surge.filter(|_| *against == Concern::Overload) {
+                recommended.overload = surge.overload(self.setup, &change.sets)?;
             }
-            if let Some((headroom, gauge)) = limited.zip(capacity.as_ref()) {
-                recommended.lowers_capacity_to = self.lower_capacity(chosen, headroom, gauge)?;
+            let only_adds = matches!(
+                change.kind,
+                Does::Capacity | Does::Rollback | Does::Fallback(_)
+            );
+            if let Some((limit, (_, gauge))) = limit.zip(self.planned).filter(|_| !only_adds) {
+                recommended.lowers_capacity_to = gauge.if_lower(limit, &change.sets)?;
             }
         }
-        let is_valid = !all.is_empty() && self.setup.model(&all).is_some();
-        if let Some(peak) = record.peak().filter(|_| is_valid) {
-            let price = self.price(&all, &chosen);
-            let minutes = outages.as_ref().map_or(Ok(None), |it| it.total(&all))?;
-            let within_budget = risks.zip(minutes).and_then(|(today, left)| {
-                let range = left..today.bad_minutes_per_year;
-                range
-                    .contains(&today.budget_minutes_per_year?)
-                    .then_some(WithinBudget {
-                        changes: chosen.len(),
-                        bad_minutes_per_year: left,
-                    })
-            });
-            // A fallback would pass off a starved service as more capacity.
-            chosen.retain(|one| !one.change.is_fallback() && one.change.kind != Does::Rollback);
-            let whole = merged(self.setup, chosen.iter().map(|it| &it.change));
-            let capacity = limited
-                .and(planned)
-                .map_or(Ok(None), |(planner, gauge)| planner.capacity(gauge, &whole))?;
-            record.together = Some(Together {
-                peak: loads::row(self.setup, (peak.level, 1.0), &all)?,
-                capacity,
-                bad_minutes_per_year: minutes,
-                within_budget,
-                overload: self
-                    .surge
-                    .map_or(Ok(None), |it| it.overload(self.setup, &all))?,
-                instances: price.instances,
-                nodes: price.nodes,
-                cores: price.cores,
-                cost: price.cost,
-            });
+        if !all.is_empty() {
+            self.together(record, &patched, outages.as_ref())?;
         }
         Ok(())
     }
 
-    /// The capacity with a change alone, if it is clearly lower than today's.
-    fn lower_capacity(
+    /// Adds what the changes of the patch do together.
+    fn together(
         &self,
-        chosen: &Chosen,
-        headroom: &Headroom,
-        gauge: &OfCapacity<'_>,
-    ) -> Result<Option<f64>, StudyError> {
-        let change = &chosen.change;
-        let only_adds = matches!(
-            change.kind,
-            Does::Capacity | Does::Rollback | Does::Fallback(_)
-        );
-        let Some(today) = headroom
-            .limit()
-            .filter(|_| !only_adds && chosen.against != Concern::Capacity)
+        record: &mut Review,
+        patched: &[&Proposal],
+        outages: Option<&OfOutages<'_>>,
+    ) -> Result<(), StudyError> {
+        let (setup, all) = (self.at_peak, merged(self.at_peak, patched.iter().copied()));
+        let Some((peak, last)) = record
+            .peak()
+            .zip(record.loads.last())
+            .map(|(peak, last)| (peak.level, last.level))
         else {
-            return Ok(None);
+            return Ok(());
         };
-        if gauge.judge(KEPT_CAPACITY * today, &change.sets)?.holds() {
-            return Ok(None);
+        if let Some((plan, (planner, _))) = record.plan.as_mut().zip(self.planned) {
+            plan.check = Some(loads::row(setup, (last, planner.horizon()), &all)?);
         }
-        let found = gauge
-            .near(KEPT_CAPACITY * today, 0.0, &change.sets)?
-            .map(|found| found.value);
-        Ok(found.filter(|capacity| *capacity < KEPT_CAPACITY * today))
+        let minutes = outages.map_or(Ok(None), |gauge| gauge.total(&all))?;
+        let within_budget = record
+            .risks
+            .as_ref()
+            .zip(minutes)
+            .and_then(|(today, left)| {
+                let range = left..today.bad_minutes_per_year;
+                range
+                    .contains(&today.budget_minutes_per_year?)
+                    .then_some(WithinBudget {
+                        changes: patched.len(),
+                        bad_minutes_per_year: left,
+                    })
+            });
+        // A fallback would pass off a starved service as more capacity.
+        let whole = merged(
+            setup,
+            patched
+                .iter()
+                .copied()
+                .filter(|change| !change.is_fallback() && change.kind != Does::Rollback),
+        );
+        let limited = self
+            .planned
+            .filter(|_| record.headroom.iter().any(|today| !today.is_open()));
+        let Price {
+            instances,
+            nodes,
+            cores,
+            cost,
+            ..
+        } = self.price_of_plan();
+        record.together = Some(Together {
+            peak: loads::row(setup, (peak, 1.0), &all)?,
+            capacity: limited.map_or(Ok(None), |(planner, gauge)| {
+                planner.capacity(gauge, (planner.horizon(), &whole), None)
+            })?,
+            bad_minutes_per_year: minutes,
+            within_budget,
+            overload: self
+                .surge
+                .map_or(Ok(None), |surge| surge.overload(self.setup, &all))?,
+            instances,
+            nodes,
+            cores,
+            cost,
+        });
+        Ok(())
     }
 
     fn search(
@@ -179,7 +188,21 @@ impl<'a> Adviser<'a> {
         outages: Option<&OfOutages<'_>>,
     ) -> Result<(), StudyError> {
         let setup = self.setup;
-        setup.begin(Part::AgainstOverload);
+        let against = |chooser: &mut Chooser<'_>,
+                       concern,
+                       incident,
+                       model: &Troubled<'_>,
+                       usual: Option<Proposal>| {
+            let proposed = usual
+                .into_iter()
+                .chain(self.against_losses(model, concern)?);
+            chooser.among(
+                concern,
+                proposed.collect(),
+                &OfLostWork::new(setup, incident, model),
+            )
+        };
+        self.at_peak.begin(Part::AgainstOverload);
         // A surge from a load that is not expected needs no fix, as long as the system recovers from it.
         let matters =
             |surge: &&Overload| surge.load <= record.highest_load() || !surge.comes_back();
@@ -189,36 +212,27 @@ impl<'a> Adviser<'a> {
             .filter(matters)
             .map_or(0.0, |surge| surge.lost);
         if let Some(surge) = self.surge.filter(|_| lost >= MIN_LOST_IN_OVERLOAD) {
-            let run = |sets: &[Set], numbers: Range<u32>| surge.run(setup, sets, numbers);
-            let (brief, share) = surge.briefly_watched();
-            let model = |sets: &[Set]| setup.model(&brief.sets(setup, sets));
-            let proposed =
-                self.against_losses((&model, share), MIN_LOST_IN_OVERLOAD / share, false)?;
-            let incident = [setup.steady.clone(), brief.sets(setup, &[])].concat();
-            chooser.among(
+            let incident = [setup.steady.clone(), surge.sets(setup, &[])].concat();
+            against(
+                chooser,
                 Concern::Overload,
-                proposed,
-                &OfEpisode::new(setup, incident, &run),
+                incident,
+                &|sets| setup.model(&surge.sets(setup, sets)),
+                None,
             )?;
         }
-        setup.begin(Part::AgainstOutages);
+        self.at_peak.begin(Part::AgainstOutages);
         if let Some(gauge) = outages {
             let proposed = self.for_outages(record, &gauge.classes);
             chooser.among(Concern::Outages, proposed, gauge)?;
         }
-        setup.begin(Part::AgainstOthers);
-        let mut against = |concern, incident, model: &Troubled<'_>, usual: Option<Proposal>| {
-            let run = |sets: &[Set], numbers| {
-                let run = |model| episode(&setup.bench, model, Instant::ZERO, numbers);
-                model(sets).map(run).transpose()
-            };
-            let mut proposed = Vec::from_iter(usual);
-            proposed.extend(self.against_losses((model, 1.0), MIN_LOST_OTHERWISE, true)?);
-            chooser.among(concern, proposed, &OfEpisode::new(setup, incident, &run))
-        };
+        self.at_peak.begin(Part::AgainstOthers);
         let has = |concern| record.concerns.contains(&concern);
-        if (has(Concern::OwnFaults) || record.calm_loss().is_some()) && self.repeats_own {
+        if (has(Concern::OwnFaults) || record.studied_at.is_none() && record.calm_loss().is_some())
+            && self.repeats_own
+        {
             against(
+                chooser,
                 Concern::OwnFaults,
                 Vec::new(),
                 &|sets| setup.bench.model(sets),
@@ -233,52 +247,54 @@ impl<'a> Adviser<'a> {
                 &record.deployment_causes,
             );
             let incident = [setup.steady.clone(), loads::deploying(setup, 1.0, &[])].concat();
-            against(Concern::Deployments, incident, &model, usual)?;
+            against(chooser, Concern::Deployments, incident, &model, usual)?;
         }
         Ok(())
     }
 
-    /// What lowers the share of requests that fail or are late, down to one that is `small`.
+    /// What lowers the lost work, down to a share that is small. More hardware is no fix of a surge.
     fn against_losses(
         &self,
-        (model, share): (&Troubled<'_>, f64),
-        small: f64,
-        may_grow: bool,
+        model: &Troubled<'_>,
+        concern: Concern,
     ) -> Result<Vec<Proposal>, StudyError> {
-        let seeds = || SEARCHING..SEARCHING + 1;
+        let may_grow = concern != Concern::Overload;
+        let small = if may_grow {
+            MIN_LOST_OTHERWISE
+        } else {
+            MIN_LOST_IN_OVERLOAD
+        };
         let today = model(&[])
             .map(|model| self.setup.runs(model, Effort::SCREEN))
             .transpose()?;
         let harm = |bench: &Bench<'_>, model| {
-            let found = episode(bench, model, Instant::ZERO, seeds())?;
+            let found = bench.test_model(model, &Conditions::default(), Effort::SCREEN)?;
+            let does_harm = found
+                .judgement
+                .each
+                .iter()
+                .any(|judged| judged.one.objective.harm().is_some() && judged.margin < 0.0);
             // More degraded responses count as lost.
             let worse = today
                 .iter()
                 .flat_map(|today| regressions(today, &found.variant, Rules::AS_WRITTEN));
             let degraded = worse.filter(|worse| worse.kind == Worse::DegradedResponses);
-            Ok((found.lost() - small).max(0.0)
-                + degraded
-                    .map(|worse| worse.after - worse.before)
-                    .sum::<f64>()
-                + f64::from(found.harm().is_some())
-                + 2.0 * f64::from(!found.variant.is_finished()))
+            Ok(
+                (lost_work(&found.variant)[0].unwrap_or(0.0) - small).max(0.0)
+                    + degraded
+                        .map(|worse| worse.after - worse.before)
+                        .sum::<f64>()
+                    + f64::from(does_harm)
+                    + 2.0 * f64::from(!found.variant.is_finished()),
+            )
         };
-        proposals(self.setup, (model, share), &harm, may_grow)
+        proposals(self.setup, model, &harm, may_grow)
     }
 
     fn for_outages(&self, record: &Review, classes: &Classes) -> Vec<Proposal> {
         let (setup, own) = (self.setup, self.setup.own);
         let hurt = classes.services(own, |kind| kind != Kind::BadPush);
         let pushed = classes.services(own, |kind| kind == Kind::BadPush);
-        // What is left after a loss may be too little.
-        let cells = record.peak().into_iter().flat_map(|row| &row.cells);
-        let losses = cells.filter(|it| matches!(it.case, Case::Instance | Case::Node | Case::Zone));
-        let missed = losses.filter(|it| !it.trial.holds && it.trial.lost.is_empty());
-        let short = Vec::from_iter(
-            missed
-                .filter_map(|it| it.trial.bottleneck.as_ref())
-                .filter(|found| found.busy >= QUEUEING),
-        );
         // What fills first does the main work.
         let first = record.headroom.as_ref().and_then(|it| it.fills.first());
         let is_minor = |name: &&&str| first.is_none_or(|it| it.used.service != **name);
@@ -291,10 +307,6 @@ impl<'a> Adviser<'a> {
         let lost = lost.filter_map(|it| it.service.as_deref());
         let weak = Vec::from_iter(hurt.iter().copied().chain(lost).unique());
         let mut all = safeguards::common(setup, &weak);
-        // A loss that was asked for is a matter of the plan.
-        if setup.survive.is_none() {
-            all.extend(safeguards::more(setup, &short));
-        }
         all.extend(safeguards::rollback(own, &pushed));
         all.extend(fallbacks.take(MAX_FALLBACKS));
         all
@@ -315,66 +327,70 @@ impl<'a> Adviser<'a> {
         found.take(MAX_DOUBTS).collect()
     }
 
-    fn recommendations(&self, chosen: &[Chosen]) -> Vec<Recommendation> {
-        let cost = |first: &[Chosen]| {
-            self.price(
-                &merged(self.setup, first.iter().map(|one| &one.change)),
-                first,
-            )
-            .cost
-        };
-        let costs = Vec::from_iter((0..=chosen.len()).map(|count| cost(&chosen[..count])));
-        let each = chosen.iter().zip(costs.windows(2)).map(|(one, costs)| {
-            let alone = self.recommendation(one);
-            let added = costs[0].zip(costs[1]).map(|(before, with)| with - before);
-            Recommendation {
-                added_cost: added.or(alone.cost),
-                ..alone
-            }
-        });
-        each.collect()
+    /// Whether the patch leaves a change out: only the plan buys hardware, and a model has a rollback only with a deployment.
+    fn is_optional(
+        &self,
+        Chosen {
+            against, change, ..
+        }: &Chosen,
+    ) -> bool {
+        let price = Bill::new(self.at_peak, [change]).hardware(&change.sets);
+        let adds_hardware =
+            price.instances + price.nodes > 0 || price.cores + price.memory_mib > 0.0;
+        *against != Concern::Capacity
+            && (adds_hardware || change.sets.iter().any(|set| set.path == DEPLOYMENTS))
     }
 
-    fn recommendation(&self, chosen: &Chosen) -> Recommendation {
-        let (change, gain) = (&chosen.change, &chosen.gain);
-        let price = self.price(&change.sets, std::slice::from_ref(chosen));
-        Recommendation {
-            against: chosen.against,
-            change: change.words.clone(),
-            advice: advice(
-                self.setup.file,
-                &self.priced(&change.sets, std::slice::from_ref(chosen)),
-            ),
-            before: gain.before,
-            after: gain.after,
-            gain: gain.estimate(),
-            instances: price.instances,
-            nodes: price.nodes,
-            cores: price.cores,
-            cost: price.cost,
-            added_cost: None,
-            lowers_capacity_to: None,
-            drawback: change.drawback.clone(),
-            overload: None,
-            not_if: chosen.not_if.clone(),
-            is_optional: false,
+    fn price_of_plan(&self) -> Price {
+        match self.planned {
+            Some((planner, _)) => planner
+                .bill()
+                .beyond_today(planner.horizon(), &planner.sets(planner.horizon())),
+            None => Bill::new(self.at_peak, []).hardware(&[]),
         }
     }
 
-    fn priced(&self, changes: &[Set], chosen: &[Chosen]) -> Vec<Set> {
-        needs::priced(self.setup, changes, &|sets| self.price(sets, chosen))
-    }
-
-    fn price(&self, changes: &[Set], chosen: &[Chosen]) -> Price {
-        let sharing = Vec::from_iter(
-            chosen
-                .iter()
-                .flat_map(|one| one.change.sharing_cores.clone()),
-        );
-        let changed = self.setup.model(changes);
-        changed
-            .map(|it| Hardware::between(self.setup.own, &it, &sharing).price)
-            .unwrap_or_default()
+    fn recommendations(&self, chosen: &[Chosen]) -> Vec<Recommendation> {
+        let bill = Bill::new(self.at_peak, chosen.iter().map(|one| &one.change));
+        let plan = chosen.iter().filter(|one| one.against == Concern::Capacity);
+        let cost = |count: usize| {
+            bill.hardware(&merged(
+                self.at_peak,
+                plan.clone().chain(&chosen[..count]).map(|one| &one.change),
+            ))
+            .cost
+        };
+        let each = chosen.iter().enumerate().map(|(at, one)| {
+            let (change, gain, is_plan) =
+                (&one.change, &one.gain, one.against == Concern::Capacity);
+            let price = if is_plan {
+                self.price_of_plan()
+            } else {
+                bill.hardware(&change.sets)
+            };
+            let added = cost(at)
+                .zip(cost(at + 1))
+                .map(|(before, with)| with - before);
+            Recommendation {
+                against: one.against,
+                change: change.words.clone(),
+                advice: advice(self.at_peak.file, &bill.priced(&change.sets)),
+                before: gain.before,
+                after: gain.after,
+                gain: gain.estimate(),
+                instances: price.instances,
+                nodes: price.nodes,
+                cores: price.cores,
+                cost: price.cost,
+                added_cost: added.filter(|_| !is_plan).or(price.cost),
+                lowers_capacity_to: None,
+                drawback: change.drawback.clone(),
+                overload: None,
+                not_if: one.not_if.clone(),
+                is_optional: self.is_optional(one),
+            }
+        });
+        each.collect()
     }
 }
 

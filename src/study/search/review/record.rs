@@ -61,7 +61,7 @@ keywords! {
         Mean = "mean",
         /// Each workload at its highest rate.
         Peak = "peak",
-        /// The peak after a year of the growth.
+        /// The demand at the horizon, which is usually a year ahead.
         Grown = "grown",
         /// One and a half times the peak, if no growth was given.
         More = "more",
@@ -109,7 +109,7 @@ pub struct Review {
     pub outcome: ReviewOutcome,
     /// What is wrong, the most urgent first.
     pub concerns: Vec<Concern>,
-    /// All recommended changes together, and how to apply them.
+    /// The plan at its horizon with the recommendations that are not optional, and how to apply them.
     #[serde(flatten)]
     pub advice: Advice,
     /// The model's name.
@@ -166,9 +166,9 @@ pub struct Review {
     pub recommendations: Vec<Recommendation>,
     /// The other changes that were tried.
     pub not_recommended: Vec<NotRecommended>,
-    /// The model with all recommended changes; null without any.
+    /// The model with the patch; null without any.
     pub together: Option<Together>,
-    /// The instances, nodes and cost that the recommendations amount to.
+    /// The instances, nodes and cost that the plan amounts to.
     #[serde(default)]
     pub needs: Vec<Need>,
     /// What is needed now and at the horizon; null if no workload has a rate.
@@ -396,13 +396,6 @@ impl Headroom {
         self.limit().map_or(1.0, |it| it / self.capacity.own_load)
     }
 
-    /// The share of a service's workers or cores that the peak needs.
-    pub(super) fn utilization(&self, service: &str) -> f64 {
-        let mut all = self.fills.iter().map(|fill| &fill.used);
-        let own = all.find(|used| used.service == service && used.node.is_none());
-        own.map_or(0.0, |used| used.busy)
-    }
-
     /// The capacity with one instance lost. Without any, spare instances would not help.
     pub(super) fn without_instance(&self) -> Option<f64> {
         let losses = self
@@ -543,7 +536,7 @@ pub struct Recommendation {
     pub after: f64,
     /// The improvement, with its 95 % interval; for a capacity, with the range that the tested loads leave.
     pub gain: Estimate,
-    /// The instances that it adds; with an autoscaler, to its maximum.
+    /// The instances that it adds; with an autoscaler, to its maximum. For the plan: those that run at the horizon beyond today's.
     pub instances: u32,
     /// The nodes that it adds.
     #[serde(default)]
@@ -553,7 +546,7 @@ pub struct Recommendation {
     pub cores: f64,
     /// What they cost; null if one has no `price`.
     pub cost: Option<f64>,
-    /// What it costs on top of the recommendations before it, so that these add up to the cost of all.
+    /// What it costs on top of the plan and the recommendations before it, so that these add up to the cost of all.
     #[serde(default)]
     pub added_cost: Option<f64>,
     /// The capacity with this change alone, if that is clearly lower than today's.
@@ -602,7 +595,7 @@ keywords! {
     }
 }
 
-/// The model with all recommended changes.
+/// The model with the patch.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct Together {

@@ -5,19 +5,18 @@ use super::setup::Setup;
 use crate::StudyError;
 use crate::search::catalogue::{Entry, Kind, Scope, catalogue};
 use crate::search::weakest::{Weakest, WeakestOutcome, WeakestPlan, weakest};
+use crate::trials::effort::Depth;
 use itertools::Itertools;
 use model::{Loaded, ServiceId};
 use std::collections::BTreeMap;
 
-/// The share of the usual effort of `weakest` that the ranking gets.
-const EFFORT: f64 = 0.5;
-/// A large model gets less, with which it still tries the likeliest faults once.
-const EFFORT_IF_LARGE: f64 = 0.1;
+/// The share of the usual effort of `weakest` that the ranking gets. It is enough to try the likeliest faults once.
+const EFFORT: f64 = 0.1;
 /// A change is tried on at most so many classes, which have this share of the minutes that it might save.
 const MAX_CLASSES: usize = 16;
 const MOST: f64 = 0.9;
-/// In a large model, a class with less than this share of all minutes is not worth its runs.
-const MIN_SHARE_IF_LARGE: f64 = 0.04;
+/// A class with less than this share of all minutes is not worth its runs.
+const MIN_SHARE: f64 = 0.04;
 
 /// The ranking of the model as it is; `None` if it fails without any fault, or has turned all off. After a stop, a
 /// warning has the worst so far.
@@ -30,9 +29,9 @@ pub(super) fn risks(
     };
     let plan = WeakestPlan {
         // With less, not even the single faults of a small model are all tried.
-        effort: setup.by_size(EFFORT, EFFORT_IF_LARGE) * setup.effort.max(0.2),
+        effort: EFFORT * setup.effort.max(1.0),
         stage: Some(setup.stage_of(&loaded, &[])),
-        depth: setup.depth(),
+        depth: Depth::BROAD,
         max_faults: 1,
         as_assumed: true,
         ..WeakestPlan::default()
@@ -119,7 +118,7 @@ impl Classes {
             *sums.entry(Class::of(&entry)).or_insert(0.0) +=
                 minutes(&entry.label()).unwrap_or(&0.0);
         }
-        let least = setup.by_size(0.0, MIN_SHARE_IF_LARGE) * sums.values().sum::<f64>();
+        let least = MIN_SHARE * sums.values().sum::<f64>();
         let mut all = Vec::from_iter(sums.into_iter().filter(|(_, minutes)| *minutes > least));
         all.sort_by(|a, b| b.1.total_cmp(&a.1));
         Self(all)

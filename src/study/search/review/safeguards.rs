@@ -5,7 +5,7 @@ use super::DeploymentCause;
 use super::proposal::{Kind, Proposal};
 use super::setup::Setup;
 use crate::measure::topology::falls_back;
-use crate::search::capacity::Bottleneck;
+
 use crate::search::catalogue::{self, DEPLOYMENTS, catalogue, yaml};
 use crate::search::cure::{Id, Lever, Recipe, listed, moved};
 use itertools::Itertools;
@@ -16,8 +16,6 @@ use model::internal::{
 use model::{Loaded, Model, RollbackMode, Set, Target};
 
 const ROLLBACK: &str = "{mode: automatic, detect: {error_rate: 10%, over: 10s}}";
-/// What is short after a loss is multiplied by this.
-const MORE: f64 = 1.5;
 
 /// Health checks, second instances, standbys, timeouts, ejection and a better balancer for these services. Each has its most
 /// modest amount, so that a timeout does not fire without a fault.
@@ -58,36 +56,6 @@ pub(super) fn pre_stop(
     };
     let loaded = setup.bench.template.loaded(&setup.sets(deploying)).ok()?;
     Proposal::of(setup, &moved(&loaded, 1.0, &[&is_wanted])[0])
-}
-
-/// More instances of what is short, or more nodes.
-pub(super) fn more(setup: &Setup<'_>, short: &[&Bottleneck]) -> Option<Proposal> {
-    // A higher maximum adds nothing to an autoscaler that stays below it.
-    let is_at_maximum = |name: &str| {
-        let mut services = setup.model.services.iter().enumerate();
-        services.any(|(id, service)| {
-            service.name == name
-                && setup.work.instances(id, service, 1.0) == service.max_instances()
-        })
-    };
-    let adds_to = |lever: &Lever, short: &Bottleneck| match (
-        short.node.as_ref().and_then(|node| node.rsplit_once('-')),
-        &lever.id,
-    ) {
-        (Some((zone, _)), Id::Apply(Recipe::MoreNodes)) => lever.owner == format!("zones.{zone}"),
-        (None, Id::Raise(key)) => {
-            lever.owner == format!("services.{}", short.service)
-                && ["instances", "autoscale.max"].contains(&&**key)
-                && is_at_maximum(&short.service)
-        }
-        _ => false,
-    };
-    let changes = moved(
-        setup.own,
-        MORE,
-        &[&|lever| short.iter().any(|short| adds_to(lever, short))],
-    );
-    Proposal::of(setup, &changes[0])
 }
 
 /// An automatic rollback for the deployments of these services. A model states one with a deployment, so those that

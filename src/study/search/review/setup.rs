@@ -18,29 +18,21 @@ use crate::trials::bench::Bench;
 use crate::trials::conditions::Conditions;
 use crate::trials::effort::{Depth, Effort};
 use crate::trials::load::Load;
-use crate::trials::peak::{at_peak, scaled_out, with_room};
+use crate::trials::peak::{scaled_out, with_room};
 use crate::trials::progress::Progress;
-use crate::trials::quantity::{significant, written};
+use crate::trials::quantity::written;
+use crate::trials::times::{self, Times};
 use crate::trials::variant::Variant;
 use clock::Duration;
-use model::{Dimension, Loaded, Model, Set, Source, Template};
+use model::{Dimension, Loaded, Model, Set, Template};
 use std::sync::atomic::AtomicUsize;
 use std::sync::atomic::Ordering::Relaxed;
 
-/// A run is measured for about this many events, within these seconds; longer only if the model's own run is.
-const EVENTS: f64 = 300_000.0;
-const MIN_SECONDS: f64 = 20.0;
-const MAX_SECONDS: f64 = 600.0;
-/// It is also measured for this many times the longest time that an objective allows.
-const OBJECTIVES: f64 = 5.0;
 /// SLOs often allow messages minutes, where they take a fraction of a second. If a first run shows that they take less
-/// than so many seconds, the runs of a large model are fitted to what they take. A backlog that grows is judged anyway.
+/// than so many seconds, the runs are fitted to what they take. A backlog that grows is judged anyway.
 const SHORT_DELAY: f64 = 12.0;
-/// With more events in a simulated second, or more services, a model is large. Its runs cannot be shortened, or it has
-/// many cases, so each case gets fewer runs.
-const LARGE: (f64, f64) = (5_000.0, 10.0);
-/// Its longer runs and its searches for fixes get this share of their usual events.
-pub(super) const SHARE_IF_LARGE: f64 = 0.5;
+/// The longer runs of a review get at most this share of the events of those of `size`, which tests one load only.
+const LONGER_RUNS: f64 = 0.5;
 /// A changed model may take so many times the events of today, or of serving all requests.
 const EXPLODES: u64 = 3;
 
@@ -49,10 +41,10 @@ const EXPLODES: u64 = 3;
 pub(super) enum Part {
     Loads,
     Headroom,
+    Plan,
     Dependencies,
     Overloads,
     Risks,
-    AgainstCapacity,
     AgainstOverload,
     AgainstOutages,
     AgainstOthers,
@@ -61,7 +53,7 @@ pub(super) enum Part {
 }
 
 /// The runs that the progress expects of each part.
-const USUAL_RUNS: [u64; 11] = [120, 80, 30, 10, 350, 20, 50, 350, 40, 150, 0];
+const USUAL_RUNS: [u64; 11] = [80, 80, 200, 30, 10, 100, 50, 150, 40, 80, 0];
 
 /// Makes the models of a review.
 pub(super) struct Setup<'a> {
@@ -80,9 +72,9 @@ pub(super) struct Setup<'a> {
     /// What the peak needs, and what autoscalers see of it.
     pub(super) demand: Demand,
     pub(super) work: Work,
-    pub(super) is_large: bool,
+
     /// The seconds up to which the limit of an SLO makes runs longer.
-    max_limit: f64,
+    pub(super) max_limit: f64,
     /// The events in a simulated second at the peak.
     pub(super) events: f64,
     pub(super) warmup_s: f64,
@@ -119,7 +111,7 @@ impl<'a> Setup<'a> {
             is_derived: false,
             demand: Demand::default(),
             work: Work::default(),
-            is_large: false,
+
             max_limit: f64::INFINITY,
             events: f64::INFINITY,
             warmup_s: stage.onset.as_secs_f64(),
@@ -157,13 +149,12 @@ impl<'a> Setup<'a> {
         self.max_limit = latency.max(SHORT_DELAY);
         let mut pilot = run(self)?;
         let events = |run: &Variant<'_>| run.events() as f64 / run.model.run.duration.as_secs_f64();
-        let size = (events(&pilot) / LARGE.0).max(self.model.services.len() as f64 / LARGE.1);
-        self.is_large = size > self.effort.max(1.0);
+
         let taken = delays
             .iter()
             .map(|slo| pilot.mean(slo.key()).unwrap_or(slo.target) / 1e3);
         let taken = taken.fold(0.0, f64::max);
-        if self.is_large && taken < SHORT_DELAY {
+        if taken < SHORT_DELAY {
             self.max_limit = latency.max(taken);
             self.stage = Stage::brisk(self.own, self.max_limit);
         } else {
@@ -177,16 +168,11 @@ impl<'a> Setup<'a> {
         Ok(())
     }
 
-    /// One value for most models, and another for large ones.
-    pub(super) fn by_size<T>(&self, usual: T, large: T) -> T {
-        if self.is_large { large } else { usual }
-    }
-
     /// Judges a model by the means of a few runs.
     pub(super) fn on_average(&self, model: Model) -> Result<(Variant<'a>, Judgement), StudyError> {
         let outcome = self
             .bench
-            .test_model(model, &Conditions::default(), self.depth().average)?;
+            .test_model(model, &Conditions::default(), Effort::ESTIMATE)?;
         Ok((outcome.variant, outcome.judgement))
     }
 
@@ -196,10 +182,6 @@ impl<'a> Setup<'a> {
             .bench
             .test_model(model, &Conditions::default(), effort)?
             .variant)
-    }
-
-    pub(super) fn depth(&self) -> Depth {
-        Depth::of(self.is_large)
     }
 
     /// A warning of `check` that the model has only with these changes.
@@ -259,25 +241,17 @@ impl<'a> Setup<'a> {
 
     /// This multiple of the peak, with the instances that autoscalers then want and have room for.
     pub(super) fn loaded(&self, factor: f64, changes: &[Set]) -> Vec<Set> {
-        [self.load(factor), self.scaled(factor, changes, with_room)].concat()
+        [self.load(factor), self.scaled(factor, changes)].concat()
     }
 
-    fn load(&self, factor: f64) -> Vec<Set> {
+    pub(super) fn load(&self, factor: f64) -> Vec<Set> {
         let load = self.peak.filter(|_| factor != 1.0);
         let load = load.map(|peak| written(Dimension::Rate, factor * peak, 4));
         Vec::from_iter(load.map(|load| Set::new("run.load", load)))
     }
 
-    /// The instances that autoscalers want at this multiple of the peak, as far as they are `granted`.
-    pub(super) fn scaled(
-        &self,
-        factor: f64,
-        changes: &[Set],
-        granted: fn(&Model, Vec<u32>) -> Vec<u32>,
-    ) -> Vec<Set> {
-        let is_needed = !changes.is_empty();
-        let changed = is_needed.then(|| self.model(changes)).flatten();
-        let model = changed.as_ref().unwrap_or(&self.model);
+    /// The model with the instances that autoscalers want at this multiple of the peak, as far as they have room.
+    pub(super) fn settled(&self, mut model: Model, factor: f64) -> Model {
         let wanted = model.services.iter().enumerate().map(|(id, service)| {
             // Under a steady load, the model's own number is what runs today.
             let least = if self.stage.is_held {
@@ -287,12 +261,29 @@ impl<'a> Setup<'a> {
             };
             self.work.instances(id, service, factor).max(least)
         });
-        let counts = model.services.iter().zip(granted(model, wanted.collect()));
-        let new = counts.filter(|(service, count)| service.instances != *count);
-        new.map(|(service, count)| {
+        let counts = with_room(&model, wanted.collect());
+        model
+            .services
+            .iter_mut()
+            .zip(counts)
+            .for_each(|(service, count)| service.instances = count);
+        model
+    }
+
+    /// The same as further changes of the model.
+    pub(super) fn scaled(&self, factor: f64, changes: &[Set]) -> Vec<Set> {
+        let changed = changes.first().and_then(|_| self.model(changes));
+        let model = changed.as_ref().unwrap_or(&self.model);
+        let both = self
+            .settled(model.clone(), factor)
+            .services
+            .into_iter()
+            .zip(&model.services);
+        let new = both.filter(|(running, written)| running.instances != written.instances);
+        new.map(|(service, _)| {
             Set::new(
                 format!("services.{}.instances", service.name),
-                count.to_string(),
+                service.instances.to_string(),
             )
         })
         .collect()
@@ -305,39 +296,46 @@ impl<'a> Setup<'a> {
 
     /// A run without deployments that is measured for so many seconds.
     pub(super) fn lasting(&self, seconds: f64) -> Vec<Set> {
-        vec![
-            Set::new(DEPLOYMENTS, "[]"),
-            Set::new("run.duration", time(self.warmup_s + seconds)),
-            Set::new("run.warmup", time(self.warmup_s)),
-        ]
+        let times = Times::written(&time(self.warmup_s), &time(self.warmup_s + seconds));
+        [Set::new(DEPLOYMENTS, "[]")]
+            .into_iter()
+            .chain(times)
+            .collect()
     }
 
     /// How long a run at this multiple of the peak is measured.
     pub(super) fn seconds(&self, factor: f64) -> f64 {
-        let own = self.model.run.duration.as_secs_f64();
-        let mut sources = self.model.workloads.iter().map(|it| &it.source);
-        if sources.any(|it| matches!(it, Source::Batch { .. })) {
-            // A day is long for its profile, and not for its batches.
-            let own = at_peak(&self.own.model).map_or(own, |_| own.min(MAX_SECONDS));
-            return own + self.stage.length().as_secs_f64();
+        match times::for_batches(&self.own.model) {
+            Some(seconds) => seconds + self.stage.length().as_secs_f64(),
+            None => times::brief(
+                &self.model,
+                self.events * factor,
+                self.limit(|_| true),
+                self.effort,
+            ),
         }
-        let seconds = (EVENTS / (self.events * factor)).min(MAX_SECONDS.max(own));
-        significant(self.shortest(|_| true).max(self.effort * seconds), 2)
     }
 
-    /// The shortest time in which some objectives can be judged.
-    pub(super) fn shortest(&self, counts: fn(&Objective) -> bool) -> f64 {
-        let objectives = objectives_of(&self.model).into_iter();
-        let times = objectives.filter(|it| it.unit == Unit::Milliseconds && counts(it));
-        let longest = times.map(|slo| slo.target / 1e3).fold(0.0, f64::max);
-        let longest = OBJECTIVES * longest.min(self.max_limit);
-        MIN_SECONDS.max(longest.min(self.model.run.duration.as_secs_f64()))
+    /// The longest time that some objectives allow, in seconds.
+    pub(super) fn limit(&self, counts: fn(&Objective) -> bool) -> f64 {
+        let times = objectives_of(&self.model)
+            .into_iter()
+            .filter(|slo| slo.unit == Unit::Milliseconds && counts(slo));
+        times
+            .map(|slo| slo.target / 1e3)
+            .fold(0.0, f64::max)
+            .min(self.max_limit)
+    }
+
+    /// The events of a run at this multiple of the peak.
+    pub(super) fn events_at(&self, factor: f64) -> u64 {
+        (self.events * factor * (self.warmup_s + self.seconds(factor))) as u64
     }
 
     /// The model with these changes at a multiple of the peak, as `capacity` tests it.
     pub(super) fn scaled_out(&self, factor: f64, changes: &[Set]) -> Result<Model, StudyError> {
         // Where room is short, it goes first to those who need it at the peak.
-        let first = self.scaled(factor.max(1.0), changes, with_room);
+        let first = self.scaled(factor.max(1.0), changes);
         self.valid(&[changes, &self.timed(factor), &self.load(factor), &first].concat())
             .map(scaled_out)
     }
@@ -356,8 +354,9 @@ impl<'a> Setup<'a> {
             max_replications,
             only_losses: true,
             spared: Vec::new(),
-            effort: self.effort.min(self.by_size(1.0, SHARE_IF_LARGE)),
-            depth: self.depth(),
+            effort: self.effort.min(LONGER_RUNS),
+            depth: Depth::BROAD,
+            settle: None,
             max_losses: usize::MAX,
         }
     }
@@ -382,6 +381,7 @@ impl<'a> Setup<'a> {
         let names = &[
             "loads",
             "headroom",
+            "the plan",
             "dependencies",
             "overloads",
             "risks",
@@ -392,7 +392,7 @@ impl<'a> Setup<'a> {
             _ if current >= Part::Together as usize => {
                 &["what the recommendations cost in capacity, and their joint effect"]
             }
-            _ => &names[current.min(Part::AgainstCapacity as usize)..],
+            _ => &names[current.min(Part::AgainstOverload as usize)..],
         }
     }
 }

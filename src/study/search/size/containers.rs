@@ -1,7 +1,7 @@
 //! The CPU requests and limits of instances. They change only where that saves nodes, or makes the objectives hold.
 
+use super::Demand;
 use super::knobs::{Kind, SizedKnob};
-use super::tester::Demand;
 use super::{Container, Cores};
 use crate::trials::quantity::number;
 use model::{Loaded, Model, ServiceId, Set};

@@ -1,6 +1,7 @@
 //! The numbers of a model that are sized. Each is a count of steps, so that "one fewer" has a meaning for all.
 
 use super::containers::Request;
+use super::supply::{Supply, Unit};
 use crate::StudyError;
 use crate::record::bottleneck::{Bottleneck, Limit, Resource};
 use crate::search::price;
@@ -10,11 +11,12 @@ use crate::trials::quantity::{number, written};
 use model::internal::is_stateful;
 use model::{Dimension, Loaded, Model, Placement, Set, parse_quantity};
 use std::str::FromStr;
+use std::sync::Arc;
 
 /// The most instances that a model may have.
 const MAX_INSTANCES: u32 = 10_000;
 /// The most nodes of a zone that are tried.
-const MAX_NODES: u32 = 1_000;
+pub(super) const MAX_NODES: u32 = 1_000;
 /// Where nodes are sized, an instance without a price weighs this share of a node, and one with a price at most that of a
 /// node without.
 const NEGLIGIBLE: f64 = 1e-4;
@@ -50,9 +52,9 @@ impl FromStr for Varied {
 }
 
 /// A number that is sized.
-#[derive(Clone, Debug)]
-pub(super) struct SizedKnob {
-    pub(super) path: String,
+#[derive(Clone)]
+pub(crate) struct SizedKnob {
+    pub(crate) path: String,
     pub(super) kind: Kind,
     pub(super) low: u32,
     pub(super) high: u32,
@@ -65,6 +67,8 @@ pub(super) struct SizedKnob {
     /// For instances: the CPU request and the limit that go with them, if these change.
     pub(super) request: Option<Request>,
     pub(super) limit: Option<Set>,
+    /// The changes for a count, if it is not simply the value at the path.
+    pub(super) changes: Option<Arc<dyn Fn(u32) -> Vec<Set> + Send + Sync>>,
     step: (Dimension, f64),
 }
 
@@ -78,6 +82,8 @@ pub(super) enum Kind {
     },
     /// The nodes of this zone.
     Nodes(usize),
+    /// The size of a machine or a pool, counted from that which it has.
+    Size(Supply),
     Other,
 }
 
@@ -91,7 +97,23 @@ impl SizedKnob {
         Some(number(self.today.as_ref()?)? / self.step.1)
     }
 
-    fn counting(path: String, kind: Kind, today: u32) -> Self {
+    /// Whether a higher count gives more of a supply.
+    pub(super) fn provides(&self, model: &Model, supply: Supply) -> bool {
+        match self.kind {
+            Kind::Instances(service) => {
+                supply
+                    == Supply {
+                        service,
+                        unit: Unit::Instances,
+                    }
+            }
+            Kind::Nodes(zone) => supply.unit == Unit::Nodes && supply.zones(model).contains(&zone),
+            Kind::Size(own) => own == supply,
+            Kind::Minimum { .. } | Kind::Other => false,
+        }
+    }
+
+    pub(super) fn counting(path: String, kind: Kind, today: u32) -> Self {
         Self {
             path,
             kind,
@@ -102,6 +124,7 @@ impl SizedKnob {
             weight: 1.0,
             request: None,
             limit: None,
+            changes: None,
             step: (Dimension::Number, 1.0),
         }
     }
@@ -258,7 +281,7 @@ pub(super) fn stateful(model: &Model, knobs: &[SizedKnob]) -> Vec<String> {
 }
 
 /// Sets the weights of instances, and of nodes, which have their cores as weights before. Says if a price is missing.
-fn weigh(knobs: &mut [SizedKnob]) -> Option<String> {
+pub(super) fn weigh(knobs: &mut [SizedKnob]) -> Option<String> {
     let nodes = knobs.iter().filter(|it| matches!(it.kind, Kind::Nodes(_)));
     let nodes = Vec::from_iter(nodes.map(|it| (it.price, it.weight)));
     let warning = match nodes.iter().filter(|it| it.0.is_none()).count() {
@@ -320,7 +343,10 @@ pub(super) fn sets(knobs: &[SizedKnob], point: &Point) -> Vec<Set> {
         if let Kind::Minimum { start } = &knob.kind {
             sets.push(Set::new(start, knob.text(count)));
         }
-        sets.push(Set::new(&knob.path, knob.text(count)));
+        match &knob.changes {
+            Some(changes) => sets.extend(changes(count)),
+            None => sets.push(Set::new(&knob.path, knob.text(count))),
+        }
         sets.extend(knob.request.iter().map(|it| it.of(count)));
         sets.extend(knob.limit.clone());
     }

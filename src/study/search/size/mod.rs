@@ -2,25 +2,33 @@
 //!
 //! `knobs` are the numbers, and `search` decides which to try. The `tester` tests them in
 //! all cases. `containers` has other requests and limits, which may save `nodes`.
+//! Its `ascent` follows the `demand` for each `supply`. `review` runs the same search on the knobs of `offers`.
 //! If no number is enough, `remedy` searches for a cure; `assumed` tries other assumed values.
 
+mod ascent;
 mod assumed;
-
 mod containers;
+mod demand;
 mod knobs;
 mod nodes;
+mod offers;
 mod record;
 mod remedy;
 mod search;
+mod supply;
 mod tester;
 
 pub use crate::search::catalogue::Survive;
+pub(crate) use demand::Demand;
+pub(crate) use knobs::SizedKnob;
 pub use knobs::Varied;
+pub(crate) use offers::{Running, instances};
 pub use record::{
     Container, Cores, Dependence, Fewer, Remedy, Size, SizeOutcome, SizedValue, Totals, Trial, Turn,
 };
-pub(crate) use remedy::other_change;
-pub(crate) use tester::{Demand, Rigor, Tested, Tester};
+pub(crate) use remedy::{other_change, redundancy};
+pub(crate) use supply::{Supply, Unit};
+pub(crate) use tester::{Rigor, Tested, Tester};
 
 use crate::StudyError;
 use crate::measure::objectives::{Objective, Verdict};
@@ -33,9 +41,9 @@ use crate::trials::effort::Depth;
 use crate::trials::load::Load;
 use crate::trials::progress::Progress;
 use clock::Duration;
-use knobs::{Kind, Point, SizedKnob, sets};
+use knobs::{Kind, Point, sets};
 use model::{Assumption, Loaded, Set, Template};
-use search::Search;
+pub(crate) use search::Search;
 
 /// The runs that the progress expects of a search for each of its numbers, and the most numbers that need any.
 const USUAL_RUNS: u64 = 15;
@@ -117,6 +125,7 @@ pub fn size(
         effort: 1.0,
         depth: Depth::FULL,
         max_losses: usize::MAX,
+        settle: None,
     };
     let today = tester.test(&[], Rigor::Long, &[])?;
     let mut record = Size {
@@ -345,7 +354,7 @@ impl Sizing<'_> {
                     best += weight(knob)? * f64::from(*count);
                 }
                 Kind::Minimum { .. } => {}
-                Kind::Other => return None,
+                Kind::Size(_) | Kind::Other => return None,
             }
         }
         (best > 0.0).then_some(Totals { today, best })

@@ -1,12 +1,14 @@
 //! What helps when no number of instances is enough: more of the resources that stay short, or else another change.
 
+use super::Trial;
 use super::knobs::{self, SizedKnob};
 use super::search;
 use super::tester::{Rigor, Tested, Tester};
 use crate::StudyError;
 use crate::record::mechanism::Mechanism;
 use crate::search::bottleneck::is_short;
-use crate::search::cure::{Budget, Change, Id, Leads, Lever, Outcome, Recipe, Search};
+use crate::search::cure::{Budget, Change, Id, Leads, Lever, Outcome, Recipe, Search, moved};
+use crate::trials::bench::Bench;
 use crate::trials::stress::objection;
 use itertools::Itertools;
 use model::{Loaded, Set};
@@ -175,4 +177,26 @@ pub(crate) fn other_change(
         }
     }
     Ok(closer)
+}
+
+/// What no amount replaces, for each service that needs it: a second instance, a standby, or callers that notice a loss.
+pub(crate) fn redundancy(bench: &Bench<'_>, trial: &Trial) -> Vec<Change> {
+    use Recipe::{HealthCheck, SecondInstance, SpreadZones, Standby};
+    let Some(loaded) = bench.loaded(&[]) else {
+        return Vec::new();
+    };
+    let unaware = trial.unaware.iter().filter(|_| trial.would_dilute());
+    let each = trial.lost.iter().chain(unaware).unique().flat_map(|name| {
+        let is_wanted = |lever: &Lever| {
+            lever.owner == format!("services.{name}")
+                && match lever.id {
+                    Id::Apply(SecondInstance | Standby | SpreadZones) => trial.lost.contains(name),
+                    Id::Apply(HealthCheck) => !trial.lost.contains(name),
+                    _ => false,
+                }
+        };
+        moved(&loaded, 1.0, &[&is_wanted])
+    });
+    each.filter(|change| change.levers().next().is_some())
+        .collect()
 }

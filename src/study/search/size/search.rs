@@ -1,14 +1,17 @@
 //! The search for the cheapest point that holds.
 //!
 //! 1. A run with ample instances shows how many each service keeps busy while it waits for no other.
-//! 2. From there all numbers rise together until the objectives hold. They rise from below, as more can be worse.
+//! 2. From the numbers of the utilization law, [the bottleneck grows](super::ascent) until the objectives hold. If they do not,
+//!    all numbers rise together. They rise from below, as more can be worse.
 //! 3. Each number is lowered as far as it goes. Then one is traded for another, as long as that is cheaper, or leaves
 //!    a wider margin at the same cost: services share their objectives. Nodes have [steps of their own](super::nodes).
 //! 4. The result, and one fewer of each number, are tested on fresh replications. A surprise sends the search back.
 
+use super::Demand;
 use super::knobs::{Kind, Point, SizedKnob, sets, valid};
-use super::tester::{Demand, Rigor, Tested, Tester};
+use super::tester::{Rigor, Tested, Tester};
 use crate::StudyError;
+use crate::measure::exhausted::{NEARLY_ALL, QUEUEING};
 use crate::measure::objectives::Verdict;
 use crate::search::with;
 use model::{Model, Set};
@@ -22,18 +25,20 @@ const MOST_AMPLE: u32 = 128;
 const RUNG: f64 = 1.4;
 const TOP: f64 = 16.0;
 /// A shortfall is smaller if it falls to this share; a margin is wider by this much.
-const SMALLER: f64 = 0.9;
+pub(super) const SMALLER: f64 = 0.9;
 const WIDER: f64 = 0.01;
 /// A number with which a margin is below this is too low, whatever the others are.
 const HOPELESS: f64 = -20.0;
 /// The number of knobs that give in trades, and of those that take.
 const TRADERS: usize = 4;
+/// An expense is large beside another if it is so many times as high.
+const WORTH_A_TRADE: f64 = 4.0;
 /// After so many surprises, no quick test that holds is believed.
 const MISLED: usize = 3;
 
 pub(super) type Found<T> = Result<T, StudyError>;
 
-pub(super) struct Search<'a> {
+pub(crate) struct Search<'a> {
     pub(super) tester: &'a Tester<'a>,
     pub(super) knobs: &'a [SizedKnob],
     /// Other changes of the model.
@@ -63,6 +68,14 @@ impl<'a> Search<'a> {
             floors: knobs.iter().map(|knob| knob.low).collect(),
             demand: Demand::default(),
             is_told: false,
+        }
+    }
+
+    /// A search for a model whose demand has been measured.
+    pub(crate) fn knowing(tester: &'a Tester<'a>, knobs: &'a [SizedKnob], demand: Demand) -> Self {
+        Self {
+            demand,
+            ..Self::new(tester, knobs, Vec::new())
         }
     }
 
@@ -107,7 +120,7 @@ impl<'a> Search<'a> {
     }
 
     /// The point that comes closest to the objectives; of several, the highest.
-    pub(super) fn closest(&self) -> Option<(&Point, &Tested)> {
+    pub(crate) fn closest(&self) -> Option<(&Point, &Tested)> {
         self.valid_points()
             .filter(|(point, it)| !(it.trial.holds && self.misleads(point)))
             .max_by(|a, b| b.1.shortfall.total_cmp(&a.1.shortfall))
@@ -123,7 +136,14 @@ impl<'a> Search<'a> {
 
     fn descend(&mut self) -> Found<Point> {
         let ample = self.ample()?;
-        let start = self.climb(ample)?;
+        // The utilization law says nothing about other numbers.
+        let has_others = self.knobs.iter().any(|knob| knob.kind == Kind::Other);
+        let found = if has_others {
+            None
+        } else {
+            self.ascend(self.by_utilization(NEARLY_ALL, self.tester.survive))?
+        };
+        let start = found.map_or_else(|| self.climb(ample), Ok)?;
         if self.holds(&start)? {
             self.improve(start)
         } else {
@@ -214,6 +234,7 @@ impl<'a> Search<'a> {
                     )
             }
             Kind::Nodes(_) => needed,
+            Kind::Size(_) => knob.low,
             Kind::Minimum { .. } => knob.high,
             Kind::Other => (f64::from(knob.low.max(1)) * factor).round() as u32,
         }
@@ -240,7 +261,7 @@ impl<'a> Search<'a> {
     }
 
     /// Makes a point that holds cheaper. The minimums of autoscalers come last: until then they equal their maximums.
-    fn improve(&mut self, mut best: Point) -> Found<Point> {
+    pub(crate) fn improve(&mut self, mut best: Point) -> Found<Point> {
         let nodes = self.node_knobs();
         let mut order = Vec::from_iter((0..best.len()).filter(|at| !nodes.contains(at)));
         order.sort_by(|a, b| self.knobs[*b].weight.total_cmp(&self.knobs[*a].weight));
@@ -269,9 +290,15 @@ impl<'a> Search<'a> {
             let (mut step, mut lowest) = (1, self.floors[at]);
             while point[at] > lowest {
                 let count = point[at] - step.min((point[at] - lowest).div_ceil(2));
-                let lower = with(&point, at, count);
-                if self.holds(&lower)? {
-                    (point[at], step) = (count, step.saturating_mul(4));
+                let mut lower = with(&point, at, count);
+                // An instance that the worst loss takes away again only helps at the very edge of an SLO.
+                if !self.tester.depth.has_details {
+                    lower[at] = self.trimmed(&lower, at);
+                }
+                if self.holds(&lower)?
+                    && (self.tester.depth.has_details || !self.is_overloaded(&lower, at))
+                {
+                    (point[at], step) = (lower[at], step.saturating_mul(4));
                 } else {
                     lowest = count + 1;
                     if self.result(&lower).is_some_and(|it| it.margin < HOPELESS) {
@@ -290,18 +317,35 @@ impl<'a> Search<'a> {
         let mut givers = Vec::from_iter(knobs.iter().copied().filter(|at| spare(at) > 0));
         givers.sort_by_key(|at| std::cmp::Reverse(spare(at)));
         givers.truncate(TRADERS);
-        let busy = |at: &usize| {
-            busy(&self.demand, &self.knobs[*at].kind).map_or(1.0, |it| it / f64::from(best[*at]))
+        let Some(model) = self.model(best) else {
+            return Ok(None);
         };
+        let busy = Vec::from_iter(self.knobs.iter().map(|knob| {
+            self.utilization(&model, knob, self.tester.survive)
+                .unwrap_or(f64::from(!matches!(knob.kind, Kind::Size(_))))
+        }));
         let mut takers = knobs.to_vec();
-        takers.sort_by(|a, b| busy(b).total_cmp(&busy(a)));
+        takers.sort_by(|a, b| busy[*b].total_cmp(&busy[*a]));
         takers.truncate(TRADERS);
         for &taker in &takers {
             for &giver in givers.iter().filter(|giver| **giver != taker) {
                 // What one and two steps of the giver pay for.
                 let ratio = self.knobs[giver].weight / self.knobs[taker].weight;
+                // Without details, a trade must put off a large expense, and relieve something at which requests queue.
+                if !self.tester.depth.has_details
+                    && (ratio < WORTH_A_TRADE || busy[taker] < QUEUEING)
+                {
+                    continue;
+                }
                 let twice = if ratio == 1.0 { 1.0 } else { 2.0 * ratio };
-                for more in BTreeSet::from([ratio, twice].map(|it| (it as u32).max(1))) {
+                let most = if self.tester.depth.has_details {
+                    u32::MAX
+                } else {
+                    best[taker].min(ratio as u32)
+                };
+                for more in
+                    BTreeSet::from([ratio, twice].map(|steps| (steps as u32).min(most).max(1)))
+                {
                     let traded = self.point(|at, _| match at {
                         _ if at == taker => best[at].saturating_add(more),
                         _ if at == giver => best[at] - 1,
@@ -383,13 +427,13 @@ impl<'a> Search<'a> {
         self.holds(point)
     }
 
-    fn sets(&self, point: &Point) -> Vec<Set> {
+    pub(crate) fn sets(&self, point: &Point) -> Vec<Set> {
         [self.changes.clone(), sets(self.knobs, point)].concat()
     }
 
     /// The model at a point; `None` if it is not valid.
     pub(super) fn model(&self, point: &Point) -> Option<Model> {
-        self.tester.bench.model(&self.sets(point))
+        self.tester.model(&self.sets(point))
     }
 
     /// Numbers with which an instance has no room do not hold.
@@ -400,6 +444,7 @@ impl<'a> Search<'a> {
         if let Some(it) = tested.as_mut().filter(|it| !it.trial.no_room.is_empty()) {
             (it.trial.holds, it.trial.verdict) = (false, Verdict::Missed);
         }
+
         self.tried.insert(valid(self.knobs, point), tested);
         if let Some(best) = self.cheapest().filter(|_| self.is_told) {
             let values = self
@@ -426,6 +471,6 @@ fn busy(demand: &Demand, kind: &Kind) -> Option<f64> {
     match *kind {
         Kind::Instances(service) => demand.instances.get(service).copied(),
         Kind::Nodes(zone) => demand.nodes.get(zone).copied(),
-        Kind::Minimum { .. } | Kind::Other => None,
+        Kind::Minimum { .. } | Kind::Size(_) | Kind::Other => None,
     }
 }

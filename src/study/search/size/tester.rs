@@ -1,11 +1,11 @@
 //! Tests whether the objectives hold with some numbers, in all cases, with as few replications as that takes.
 
-use super::containers::node_cores;
-use super::{Survive, Trial};
+use super::{Demand, Supply, Survive, Trial};
 use crate::StudyError;
+use crate::measure::exhausted::NEARLY_ALL;
 use crate::measure::key::{Figure, Kind};
 use crate::measure::objectives::{Judged, Judgement, Verdict};
-use crate::search::bottleneck::{bottleneck, fullest};
+use crate::search::bottleneck::{bottleneck, fullest, resources};
 use crate::search::losses::{gone, no_room, unaware};
 use crate::trials::bench::Bench;
 use crate::trials::conditions::{Conditions, Lost};
@@ -18,6 +18,7 @@ use itertools::Itertools;
 use model::{Model, Place, ServiceId, Set};
 use std::cmp::Ordering::Equal;
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 /// A quick test needs no certain verdict for an objective with a margin beyond these: half of what it allows is left, or
 /// twice as much is used.
@@ -59,6 +60,8 @@ pub(crate) struct Tester<'a> {
     pub(crate) depth: Depth,
     /// Only so many losses are tried: those that leave the others busiest.
     pub(crate) max_losses: usize,
+    /// Gives a model the instances that its autoscalers run at the load. Without it, a run starts as the model is written.
+    pub(crate) settle: Option<Arc<dyn Fn(Model) -> Model + Send + Sync + 'a>>,
 }
 
 /// The result of a test.
@@ -74,53 +77,27 @@ pub(crate) struct Tested {
     /// That distance, but 0 only if they hold.
     pub(crate) harm: f64,
     pub(crate) demand: Demand,
+    /// The highest utilization of any resource.
+    pub(super) busiest: f64,
     /// Those of the worst case.
     pub(super) conditions: Conditions,
 }
 
-/// What the work of a model needs.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Demand {
-    /// By service: the instances that it keeps busy, the cores of nodes that it uses, and the share of the time in which a
-    /// quota stops it.
-    pub(crate) instances: Vec<f64>,
-    pub(super) cores: Vec<f64>,
-    pub(super) throttled: Vec<f64>,
-    /// By zone: the nodes that are kept busy.
-    pub(crate) nodes: Vec<f64>,
-}
-
-impl Demand {
-    pub(crate) fn of(variant: &Variant<'_>) -> Self {
-        let (model, mut it) = (&*variant.model, Self::default());
-        for (at, service) in model.services.iter().enumerate() {
-            let mean = |figure: Figure| variant.mean(figure.of(service));
-            // Without a quota nothing is throttled, and without limited nodes none of their cores is used.
-            let [busy, waits, cores] = [Figure::Utilization, Figure::CpuWait, Figure::CpuUsed]
-                .map(|figure| mean(figure).unwrap_or(0.0));
-            let throttled = mean(Figure::ThrottledTime).unwrap_or(0.0);
-            let instances = mean(Figure::MeanInstances).unwrap_or(service.instances.into());
-            // An instance uses no more than one node.
-            let nodes = node_cores(model, at).map_or(0.0, |node| cores / node);
-            // With a quota, the utilization has only a part of the wait for cores.
-            let used = match service.quota {
-                Some(_) if waits > 0.0 => cores / model.cpu_share(at) / service.cores(),
-                _ => busy * (1.0 - waits) * instances,
-            };
-            it.instances.push(used.max(nodes));
-            it.cores.push(cores);
-            it.throttled.push(throttled);
-        }
-        it.nodes = vec![0.0; model.zones.len()];
-        for node in model.limited_nodes() {
-            let busy = variant.mean(Kind::Node.key(&model.node_name(node), Figure::Utilization));
-            it.nodes[node.0] += busy.unwrap_or(0.0);
-        }
-        it
-    }
-}
-
 impl Tester<'_> {
+    /// `None` if the model is not valid with these changes.
+    pub(crate) fn model(&self, sets: &[Set]) -> Option<Model> {
+        Some(
+            self.settle
+                .iter()
+                .fold(self.bench.model(sets)?, |model, settle| settle(model)),
+        )
+    }
+
+    /// A loss, unless a supply is spared.
+    pub(super) fn loss_of(&self, supply: Supply, loss: Option<Survive>) -> Option<Survive> {
+        loss.filter(|_| !self.spared.contains(&supply.service))
+    }
+
     /// `None` if the model is not valid with these changes. `demand` tells which case is likely to fail first.
     pub(crate) fn test(
         &self,
@@ -128,7 +105,7 @@ impl Tester<'_> {
         rigor: Rigor,
         demand: &[f64],
     ) -> Result<Option<Tested>, StudyError> {
-        let model = self.bench.model(sets);
+        let model = self.model(sets);
         model
             .map(|model| self.test_model(model, rigor, demand))
             .transpose()
@@ -166,10 +143,31 @@ impl Tester<'_> {
                 let demand = Demand::of(&intact.variant);
                 losses = hardest_first(&demand.instances);
             }
-            let others = Loss::together(&losses.split_off(HARDEST));
-            losses.push(others);
+            // Those of single instances come first, and each takes a service away.
+            let single = losses
+                .iter()
+                .take_while(|loss| self.only_losses && is_outage(model, loss))
+                .count();
+            let others = losses.split_off(HARDEST.max(single));
+            losses.extend(others.first().map(|_| Loss::together(&others)));
         }
         Ok(losses)
+    }
+
+    /// Of the losses that take a whole service away, the worst is that with which most requests fail.
+    fn put_largest_outage_first(
+        &self,
+        model: &Model,
+        cases: &mut [Outcome<'_>],
+    ) -> Result<(), StudyError> {
+        let count = cases
+            .iter()
+            .take_while(|case| without(case).is_some_and(|loss| is_outage(model, loss)))
+            .count();
+        self.bench.extend(&mut cases[..count], 1)?;
+        let served = |case: &Outcome<'_>| case.variant.share(Figure::Availability).unwrap_or(1.0);
+        cases[..count].sort_by(|a, b| served(a).total_cmp(&served(b)));
+        Ok(())
     }
 
     /// Looks at the hardest case, then at a few at a time, until one seems to fail. If that is confirmed, the others need
@@ -244,13 +242,12 @@ impl Tester<'_> {
                 .holds()
         };
         let goes_on = |all: &Judgement| all.holds() || rigor == Rigor::Thorough && answers(all);
-        let (is_quick, clear_margin) = (
-            rigor == Rigor::Quick,
-            self.survive.and(self.depth.clear_margin),
-        );
+        let (is_quick, clear_margin) = (rigor == Rigor::Quick, self.depth.clear_margin);
         let only_worst = clear_margin.is_some();
-        let is_clear = |all: &Judgement| {
-            clear_margin.is_some_and(|margin| all.holds() && all.is_met_or_has(margin))
+        let is_clear = |case: &Outcome<'_>| {
+            let (all, count) = (&case.judgement, f64::from(case.replications()));
+            clear_margin
+                .is_some_and(|margin| all.holds() && all.is_met_or_has(margin / count.sqrt()))
         };
         let first_look = |at: usize| {
             if is_quick && at > 0 || only_worst {
@@ -259,6 +256,9 @@ impl Tester<'_> {
                 2
             }
         };
+        if self.only_losses && !is_quick {
+            self.put_largest_outage_first(&model, &mut cases)?;
+        }
         self.put_failing_first(&mut cases, first_look, goes_on)?;
         let most = if is_quick { few } else { self.max_replications };
         let most = self.depth.affordable(most, cases[0].events_per_run());
@@ -272,13 +272,12 @@ impl Tester<'_> {
                 // Once a case stays unclear, so does the whole test, and it is enough that all hold on average.
                 let is_unclear = decided.iter().any(|other| !other.judgement.is_met())
                     || has_too_few(case, times);
-                is_clear(judgement)
-                    || only_worst && at > 0 && done >= 2 && judgement.holds()
+                is_clear(case)
                     || is_unclear && done >= few && judgement.holds()
                     || is_quick && is_far(case)
             })?;
             let found = &case.judgement;
-            let is_close = !found.is_met() && !is_clear(found) && found.margin() < WELL_MET;
+            let is_close = !found.is_met() && !is_clear(case) && found.margin() < WELL_MET;
             if is_close && let Some(halves) = without(case).and_then(Loss::halves) {
                 let [one, other] = halves.map(|half| self.case(&model, rigor, Some(half)));
                 cases.splice(at..=at, [one?, other?]);
@@ -287,9 +286,18 @@ impl Tester<'_> {
             }
         }
         cases.truncate(at);
+        // A short run may end before a slight overload shows.
+        let may_fall_behind = |case: &Outcome<'_>| {
+            only_worst && case.judgement.holds() && busiest(&case.variant) >= NEARLY_ALL
+        };
         let order = |at: &usize| {
             let found = &cases[*at].judgement;
-            (answers(found), found.holds(), found.margin())
+            (
+                answers(found),
+                found.holds(),
+                !may_fall_behind(&cases[*at]),
+                found.margin(),
+            )
         };
         let single = cases
             .iter()
@@ -298,11 +306,11 @@ impl Tester<'_> {
         let mut worst = cases.swap_remove(worst.expect("the first case is single"));
         if !is_quick && only_worst && worst.judgement.holds() {
             bench.decide(&mut worst, Effort::between(2, most), |case| {
-                is_clear(&case.judgement) && has_too_few(case, times)
+                is_clear(case) && has_too_few(case, times)
             })?;
         }
         let mut longer_s = None;
-        if rigor == Rigor::Long
+        if (rigor == Rigor::Long || may_fall_behind(&worst))
             && let Some(longer) = bench.test_longer(&worst, self.effort)?
         {
             worst = longer;
@@ -313,7 +321,7 @@ impl Tester<'_> {
         if !is_quick && !tested.trial.holds && !tested.trial.fails_at_any_load() {
             tested.trial.bottleneck = bottleneck(&worst.variant, &worst.judgement)?;
         }
-        let close = cases.iter().filter(|case| !is_clear(&case.judgement));
+        let close = cases.iter().filter(|case| !is_clear(case));
         let verdicts = close.chain([&worst]).map(|case| case.judgement.verdict);
         tested.trial.verdict = Verdict::weakest(verdicts).unwrap_or(Verdict::Unclear);
         Ok(tested)
@@ -351,6 +359,28 @@ fn is_far(case: &Outcome<'_>) -> bool {
     judgement.each.iter().any(is_far_missed) || judgement.is_met_or_has(WELL_MET)
 }
 
+/// The depth of a queue is no utilization.
+fn busiest(variant: &Variant<'_>) -> f64 {
+    let used = resources(variant)
+        .into_iter()
+        .filter(|used| used.queue.is_none());
+    used.map(|used| used.busy).fold(0.0, f64::max)
+}
+
+/// Whether a loss has all instances of some service.
+fn is_outage(model: &Model, loss: &Loss) -> bool {
+    let lost = loss
+        .places(model)
+        .into_iter()
+        .flatten()
+        .flat_map(|place| model.instances_at(place));
+    let mut counts = lost
+        .map(|(service, ..)| service)
+        .sorted()
+        .dedup_with_count();
+    counts.any(|(count, service)| count >= model.services[service].instances as usize)
+}
+
 fn without<'o>(case: &'o Outcome<'_>) -> Option<&'o Loss> {
     case.conditions.loss.as_ref().map(|lost| &lost.places)
 }
@@ -368,6 +398,7 @@ fn tested(case: &Outcome<'_>) -> Result<Tested, StudyError> {
         shortfall: judgement.shortfall(),
         harm: judgement.harm(),
         demand: Demand::of(variant),
+        busiest: busiest(variant),
         conditions: case.conditions.clone(),
         trial: Trial {
             holds: judgement.holds(),

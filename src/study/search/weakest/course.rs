@@ -2,13 +2,15 @@
 //!
 //! Each workload, and each queue with an objective, has a course of its own. `subject` says what is bad.
 
+use super::minutes::Odds;
 use super::staged::Staged;
 use super::subject::{Subject, is_change};
 use crate::StudyError;
 use crate::measure::cascade::windows_before;
 use crate::measure::history::History;
 use crate::measure::key::Figure;
-use crate::search::catalogue::Entry;
+use crate::search::catalogue::{Entry, Kind, YEAR};
+use crate::search::losses::moving;
 use crate::trials::effort::Effort;
 use crate::trials::follow::Following;
 use crate::trials::phases::Phases;
@@ -151,7 +153,7 @@ impl Scale {
         replications: Range<u32>,
     ) -> Result<Courses, StudyError> {
         let (stage, bench) = (staged.stage.fitted(entries), &staged.bench);
-        let length = length.unwrap_or(stage.length());
+        let (is_whole, length) = (length.is_none(), length.unwrap_or(stage.length()));
         let passed = entries.iter().filter_map(|entry| entry.passes);
         let passed = passed.map(|time| stage.settled.saturating_add(time));
         let over = passed.fold(stage.end, Duration::max);
@@ -171,11 +173,28 @@ impl Scale {
             is_over: Some(&|run| incident.is_over(run)),
         };
         let effort = Effort::exactly(replications.len() as u32).numbered_from(replications.start);
-        bench
-            .follow(model, &conditions, effort, following, |run| {
-                incident.courses(run)
-            })
-            .map(Courses)
+        let crashes = entries
+            .iter()
+            .filter(|entry| is_whole && matches!(entry.kind, Kind::Refusing | Kind::Silent));
+        let moved = moving(
+            &model,
+            &Vec::from_iter(crashes.filter_map(|entry| Some(entry.place?.0))),
+        );
+        let courses = bench.follow(model, &conditions, effort, following, |run| {
+            incident.courses(run)
+        })?;
+        // A loss counts for as long as its fault lasts, unless it ends when the instances have moved to other nodes.
+        let (odds, goes_on) = (
+            Odds::of(entries, 1.0),
+            courses.iter().flatten().any(|course| course.loss > 0.0),
+        );
+        let is_outlasted = |time: Duration| {
+            time.saturating_add(length).as_secs_f64() < odds.share * YEAR / odds.per_year
+        };
+        match moved.filter(|time| goes_on && *time > stage.reaction() && is_outlasted(*time)) {
+            Some(time) => self.watch(&staged.on(stage.delayed(time)), entries, None, replications),
+            None => Ok(Courses(courses)),
+        }
     }
 }
 

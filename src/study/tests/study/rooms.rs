@@ -70,9 +70,6 @@ const OF_TRIALS: [&[&str]; 3] = [
     ],
 ];
 
-/// The searches that still make runs of their own.
-const WITH_OWN_RUNS: [&str; 1] = ["review"];
-
 /// The paths and texts of the sources below a path, without tests.
 pub(crate) fn sources(path: &str) -> Vec<(String, String)> {
     let full = Path::new(env!("CARGO_MANIFEST_DIR")).join(path);
@@ -121,7 +118,7 @@ fn faults(path: &str, text: &str) -> Vec<String> {
         // The list of all results is above them.
         path != "search/saved.rs" && depth > 1 && others.any(is_used)
     };
-    let needs_trials = question.is_some_and(|own| !WITH_OWN_RUNS.contains(&own));
+    let needs_trials = question.is_some();
     let is_wrong = |line: &&str| {
         let is_misplaced = |(words, places): &(&[&str], &[&str])| {
             let begins_a_word = |(at, _): (usize, &str)| !line[..at].ends_with(char::is_alphabetic);

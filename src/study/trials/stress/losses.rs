@@ -9,7 +9,7 @@ use crate::trials::variant::Variant;
 use stats::Summary;
 
 /// By replication: the share of the work that is not done in time.
-pub(super) fn lost_work(runs: &Variant<'_>) -> Vec<Option<f64>> {
+pub(crate) fn lost_work(runs: &Variant<'_>) -> Vec<Option<f64>> {
     shares(runs, [Figure::LostWork; 2])
 }
 

@@ -9,7 +9,7 @@ mod losses;
 mod order;
 
 pub(crate) use harder::slower;
-pub(crate) use losses::{lasting_harm, loss};
+pub(crate) use losses::{lasting_harm, loss, lost_work};
 pub(crate) use order::{Entrant, ranked};
 
 use crate::StudyError;

@@ -1,5 +1,8 @@
 //! A capacity review of a model.
 
+mod demand;
+mod sheet;
+
 use crate::measured::measurements;
 use crate::request::request;
 use crate::{Agreement, Answer, Destination, Error, Job, Project, Question, Set, Written};
@@ -17,10 +20,19 @@ request! {
         /// How fast the load grows: a share per `week`, `month`, `quarter` or `year`, such as `5%/month`.
         #[arg(value_name = "SHARE/PERIOD", allow_hyphen_values = true)]
         growth: Option<Written<Growth>>,
+        /// A month whose demand is multiplied, such as `2028-02=3x`. Can be repeated.
+        #[arg(value_name = "MONTH=FACTOR")]
+        peak: Vec<String>,
+        /// Your own forecast: a CSV file with the peak requests per second of each month.
+        #[arg(value_name = "FILE")]
+        demand: Option<PathBuf>,
+        /// The reserve that the plan keeps above the demand; by default `5%`.
+        #[arg(value_name = "SHARE", allow_hyphen_values = true)]
+        margin: Option<String>,
         /// Plan for the SLOs to be met while any one `instance`, `node` or `zone` is down.
         #[arg(value_name = "PLACE")]
         survive: Option<Survive>,
-        /// The month from which the load grows, such as `2027-03`; by default the current one.
+        /// The month from which the load grows, such as `2027-03`; by default the current one, or the first of a forecast.
         #[arg(value_name = "MONTH")]
         start: Option<Written<Month>>,
         /// Traces of the real system, to show how well the model agrees with it.
@@ -70,14 +82,9 @@ impl Question for ReviewRequest {
             measured = Some((traced, model, unused));
         }
         let mut plan = ReviewPlan::default();
-        plan.growth = self.growth.map(|growth| (*growth, growth.to_string()));
+        let warnings = self.add_demand(&mut plan, project, &loaded.model)?;
         plan.against = Vec::from_iter(self.against.iter().map(|it| it.display().to_string()));
         plan.survive = self.survive;
-        plan.start = self.start.as_deref().copied();
-        #[cfg(feature = "files")]
-        if plan.growth.is_some() {
-            plan.start = plan.start.or_else(current_month);
-        }
         plan.effort = self.effort;
         plan.as_assumed = self.as_assumed;
         let destination = Destination::new(format!("{}-review", loaded.model.name), &input.file);
@@ -100,23 +107,11 @@ impl Question for ReviewRequest {
             let each = record.recommendations.iter_mut().map(|it| &mut it.advice);
             super::export::add_to(each.chain([&mut record.advice]), &project, &input, &sets);
             record.measurements = agreement.map(|it| Measurements::new(&it.figures, it.undecided));
-            record.warnings.splice(..0, model::doubts([&loaded]));
+            record
+                .warnings
+                .splice(..0, warnings.into_iter().chain(model::doubts([&loaded])));
             Ok(Answer::new(record.violations, true, record))
         })
         .within(time))
     }
-}
-
-/// In UTC.
-#[cfg(feature = "files")]
-#[allow(
-    clippy::disallowed_types,
-    clippy::disallowed_methods,
-    reason = "it only names the months of a result"
-)]
-fn current_month() -> Option<Month> {
-    use chrono::Datelike;
-    let seconds = std::time::UNIX_EPOCH.elapsed().ok()?.as_secs();
-    let now = chrono::DateTime::from_timestamp(seconds.try_into().ok()?, 0)?;
-    format!("{}-{}", now.year(), now.month()).parse().ok()
 }

@@ -1,0 +1,222 @@
+//! The demand by month, from `growth`, `peak` or the file of `demand`, and the reserve on top of it.
+
+use super::ReviewRequest;
+use super::sheet::{self, Row};
+use crate::{Error, Project};
+use model::Model;
+use study::Load;
+use study::internal::Forecast;
+use study::review::{Month, ReviewPlan};
+
+/// Each month takes runs of its own.
+const MAX_MONTHS: u32 = 60;
+/// Runs at a higher multiple of the model's load take too long. A forecast that is so far off probably has another unit.
+const MAX_FACTOR: f64 = 100.0;
+/// A forecast gets a warning if its first month differs from the model by this factor.
+const SURPRISING: f64 = 1.5;
+/// A forecast has a few lines; a larger file is something else.
+const MAX_BYTES: usize = 50_000;
+
+impl ReviewRequest {
+    /// Adds the start and the forecast to a plan. Returns the warnings.
+    pub(super) fn add_demand(
+        &self,
+        plan: &mut ReviewPlan,
+        project: &Project,
+        model: &Model,
+    ) -> Result<Vec<String>, Error> {
+        let (mut forecast, mut warnings) = (Forecast::default(), Vec::new());
+        plan.growth = self
+            .growth
+            .as_ref()
+            .map(|growth| (**growth, growth.to_string()));
+        plan.start = self.start.as_deref().copied();
+        forecast.margin = self.margin.as_deref().map(margin).transpose()?;
+        if let Some(file) = &self.demand {
+            if self.growth.is_some() {
+                return Err(Error::input(
+                    "a forecast has its growth already; give either a forecast or a growth rate",
+                )
+                .of_key("demand"));
+            }
+            let text = project.text(file)?;
+            if text.len() > MAX_BYTES {
+                return Err(Error::input(format!(
+                    "a forecast may have at most {MAX_BYTES} bytes; keep one line for each month"
+                ))
+                .in_file(file));
+            }
+            let rows = sheet::read(&text).map_err(|error| error.in_file(file))?;
+            let start = number(*plan.start.get_or_insert(date(rows[0].month)));
+            let factors = factors(rows, start, Load::of(model, None)?.own(), &mut warnings);
+            forecast.file = Some((
+                file.display().to_string(),
+                factors.map_err(|error| error.in_file(file))?,
+            ));
+        }
+        #[cfg(feature = "files")]
+        if plan.growth.is_some() || !self.peak.is_empty() {
+            plan.start = plan.start.or_else(current_month);
+        }
+        for text in &self.peak {
+            Load::of(model, None)?;
+            let found = peak(text, plan.start, &forecast);
+            forecast.peaks.push(
+                found.map_err(|why| Error::input(format!("`{text}`: {why}")).of_key("peak"))?,
+            );
+        }
+        if forecast.add_to(plan) > MAX_FACTOR && !self.peak.is_empty() {
+            return Err(Error::input(format!(
+                "the demand may be at most {MAX_FACTOR} times the model's load"
+            ))
+            .of_key("peak"));
+        }
+        Ok(warnings)
+    }
+}
+
+fn margin(text: &str) -> Result<f64, Error> {
+    let percent = text
+        .trim()
+        .strip_suffix('%')
+        .and_then(|number| number.trim().parse::<f64>().ok());
+    let why = || {
+        Error::input(format!(
+            "must be a share from `0%` to `100%`, such as `20%`, not `{text}`"
+        ))
+        .of_key("margin")
+    };
+    Ok(percent
+        .filter(|percent| (0.0..=100.0).contains(percent))
+        .ok_or_else(why)?
+        / 100.0)
+}
+
+/// The position of its month, and its factor.
+fn peak(text: &str, start: Option<Month>, forecast: &Forecast) -> Result<(usize, f64), String> {
+    let read = || {
+        let (month, factor) = text.split_once('=')?;
+        let factor = factor
+            .trim()
+            .strip_suffix(['x', 'X', '×'])?
+            .parse::<f64>()
+            .ok();
+        month
+            .trim()
+            .parse::<Month>()
+            .ok()
+            .zip(factor.filter(|factor| *factor > 1.0))
+    };
+    let (month, factor) =
+        read().ok_or("write a month and a factor above 1, such as `2028-02=3x`")?;
+    let start = start.ok_or("a peak needs the month of `start`")?;
+    let count = forecast
+        .file
+        .as_ref()
+        .map_or(MAX_MONTHS, |(_, factors)| factors.len() as u32);
+    let at = number(month)
+        .checked_sub(number(start))
+        .filter(|at| *at < count);
+    let at = at.ok_or_else(|| {
+        format!(
+            "its month must be from {start} to {}",
+            start.after(f64::from(count - 1))
+        )
+    })? as usize;
+    if forecast.peaks.iter().any(|(other, _)| *other == at) {
+        return Err("that month has a peak already; keep the higher one".to_owned());
+    }
+    Ok((at, factor))
+}
+
+/// From the `start` on, as multiples of the model's `own` load. Missing months lie on a straight line.
+fn factors(
+    mut rows: Vec<Row>,
+    start: u32,
+    own: f64,
+    warnings: &mut Vec<String>,
+) -> Result<Vec<f64>, Error> {
+    let last = rows[rows.len() - 1];
+    if !(start + 1..=start + MAX_MONTHS).contains(&last.month) {
+        let why = format!(
+            "the forecast ends in {}, but must end 1 to {MAX_MONTHS} months after the start in {}",
+            date(last.month),
+            date(start)
+        );
+        return Err(Error::input(why)
+            .at_line(last.line)
+            .help("change its months, or `start`"));
+    }
+    let differs = |factor: f64, times: f64| factor.max(factor.recip()) > times;
+    if let Some(Row { line, load, .. }) = rows
+        .iter()
+        .find(|row| row.month >= start && differs(row.load / own, MAX_FACTOR))
+    {
+        let why = format!(
+            "a demand of {load} req/s differs from the model's {own:.1} by over {MAX_FACTOR} times"
+        );
+        return Err(Error::input(why)
+            .at_line(*line)
+            .help("give the peak of each month in requests per second, and not its total"));
+    }
+    let missing = (start..last.month)
+        .filter(|month| rows.iter().all(|row| row.month != *month))
+        .count();
+    warnings
+        .extend((missing > 0).then(|| {
+            format!("the forecast lacks {missing} of its months; they were interpolated")
+        }));
+    warnings.extend(
+        (rows[0].month < start)
+            .then(|| format!("the forecast's months before {} are left out", date(start))),
+    );
+    if start < rows[0].month {
+        rows.insert(
+            0,
+            Row {
+                line: 0,
+                month: start,
+                load: own,
+            },
+        );
+    }
+    let between = |(from, to): (Row, Row)| {
+        let slope = (to.load - from.load) / f64::from(to.month - from.month);
+        (from.month.max(start)..to.month)
+            .map(move |month| from.load + slope * f64::from(month - from.month))
+    };
+    let loads = Vec::from_iter(
+        rows.windows(2)
+            .map(|pair| (pair[0], pair[1]))
+            .flat_map(between)
+            .chain([last.load]),
+    );
+    if differs(loads[0] / own, SURPRISING) {
+        warnings.push(format!("the forecast begins with {:.1} req/s, but the model's peak is {own:.1}; check its unit", loads[0]));
+    }
+    Ok(loads.into_iter().map(|load| load / own).collect())
+}
+
+fn number(month: Month) -> u32 {
+    sheet::month(&month.to_string(), false).expect("a month is written as a forecast may write it")
+}
+
+fn date(number: u32) -> Month {
+    format!("{}-{}", number / 12, number % 12 + 1)
+        .parse()
+        .expect("its year has four digits")
+}
+
+/// In UTC.
+#[cfg(feature = "files")]
+#[allow(
+    clippy::disallowed_types,
+    clippy::disallowed_methods,
+    reason = "it only names the months of a result"
+)]
+fn current_month() -> Option<Month> {
+    use chrono::Datelike;
+    let seconds = std::time::UNIX_EPOCH.elapsed().ok()?.as_secs();
+    let now = chrono::DateTime::from_timestamp(seconds.try_into().ok()?, 0)?;
+    format!("{}-{}", now.year(), now.month()).parse().ok()
+}

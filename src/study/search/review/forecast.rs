@@ -1,0 +1,86 @@
+//! The demand of each month, as a multiple of the model's peak.
+
+use super::{Growth, ReviewPlan};
+
+/// The months ahead that a review looks, unless a forecast or a peak says otherwise.
+const HORIZON: usize = 12;
+/// Without any forecast, it looks at this multiple of the peak.
+const MORE: f64 = 1.5;
+/// The usual reserve. Short runs tell a capacity only to about so much.
+const MARGIN: f64 = 0.05;
+
+/// What is known of the demand besides a growth rate. Months count from the review's start.
+#[derive(Clone, Debug, Default)]
+pub struct Forecast {
+    /// The name of a file, and the multiples of the model's peak that it has for each month.
+    pub file: Option<(String, Vec<f64>)>,
+    /// Months whose demand is multiplied by a factor.
+    pub peaks: Vec<(usize, f64)>,
+    /// The reserve, as a share of the demand.
+    pub margin: Option<f64>,
+}
+
+impl Forecast {
+    /// Makes it a part of the settings of a review. Returns the highest demand.
+    pub fn add_to(self, plan: &mut ReviewPlan) -> f64 {
+        plan.forecast = self;
+        plan.demand().into_iter().fold(0.0, f64::max)
+    }
+
+    pub(super) fn margin(&self) -> f64 {
+        self.margin.unwrap_or(MARGIN)
+    }
+
+    pub(super) fn peak(&self, month: usize) -> Option<f64> {
+        self.peaks
+            .iter()
+            .find(|(own, _)| *own == month)
+            .map(|(_, factor)| *factor)
+    }
+}
+
+impl ReviewPlan {
+    fn rate(&self) -> Option<Growth> {
+        self.growth.as_ref().map(|(growth, _)| *growth)
+    }
+
+    pub(super) fn is_dated(&self) -> bool {
+        self.growth.is_some() || self.forecast.file.is_some() || !self.forecast.peaks.is_empty()
+    }
+
+    /// From the start to the horizon, which lies after the last peak unless a file ends with it.
+    pub(super) fn demand(&self) -> Vec<f64> {
+        let Forecast { file, peaks, .. } = &self.forecast;
+        let horizon = peaks
+            .iter()
+            .map(|(month, _)| month + 1)
+            .fold(HORIZON, usize::max);
+        let usual = match file {
+            _ if !self.is_dated() => vec![1.0, MORE],
+            Some((_, factors)) => factors.clone(),
+            None => (0..=horizon)
+                .map(|month| self.rate().map_or(1.0, |growth| growth.after(month as f64)))
+                .collect(),
+        };
+        usual
+            .into_iter()
+            .enumerate()
+            .map(|(month, factor)| factor * self.forecast.peak(month).unwrap_or(1.0))
+            .collect()
+    }
+
+    /// The months until the demand exceeds a multiple of the peak; `None` if it never does. Growth goes on after the horizon.
+    pub(super) fn months_until(&self, factor: f64) -> Option<f64> {
+        let first = self
+            .demand()
+            .iter()
+            .position(|own| *own > factor)
+            .filter(|_| self.is_dated());
+        let by_growth = self.rate().map(|growth| growth.months_until(factor));
+        first
+            .map(|month| month as f64)
+            .into_iter()
+            .chain(by_growth)
+            .reduce(f64::min)
+    }
+}

@@ -1,0 +1,379 @@
+//! Walks through the demands of all months, from the lowest to the highest, and has the search of `size` add what each needs.
+//!
+//! Each demand is tested on the system as it is planned so far, so nothing is bought twice, or before a month needs it.
+
+use super::proposal::Proposal;
+use super::ramp::Rise;
+use super::setup::Setup;
+use super::{Ramp, Review, ReviewPlan, Saving};
+use crate::StudyError;
+use crate::measure::exhausted::{NEARLY_ALL, QUEUEING, SATURATED};
+use crate::search::advice::latest;
+use crate::search::size::{
+    Demand, Rigor, Running, Search, SizedKnob, Survive, Tester, Trial, instances, other_change,
+    redundancy,
+};
+use crate::search::{is_within, price};
+use itertools::Itertools;
+use model::{Discovery, ServiceId, Set};
+use std::sync::Arc;
+
+/// A search for a size runs a quarter of these replications before it judges an unclear case by its means.
+const MAX_REPLICATIONS: u32 = 64;
+/// The most searches for a fix where no amount is enough. Each takes as long as several months.
+const MAX_FIX_SEARCHES: u32 = 2;
+/// The most minimums that are raised for a ramp.
+const MAX_RAISES: u32 = 8;
+
+/// What is needed from some demand on.
+pub(super) struct Addition {
+    /// That demand, as a multiple of the peak.
+    pub(super) factor: f64,
+    pub(super) sets: Vec<Set>,
+    /// `None` for amounts of resources.
+    pub(super) fix: Option<Proposal>,
+    pub(super) is_for_ramp: bool,
+}
+
+/// Sizes a system for a series of demands, which are multiples of its peak.
+pub(super) struct Planner<'a> {
+    pub(super) setup: &'a Setup<'a>,
+    /// What the peak keeps busy.
+    pub(super) usage: &'a Demand,
+    /// By month.
+    pub(super) demand: Vec<f64>,
+    margin: f64,
+    pub(super) loss: Option<Survive>,
+    pub(super) spared: Vec<ServiceId>,
+    /// By rising demand.
+    pub(super) additions: Vec<Addition>,
+    /// The demands that nothing was found to carry, each with what still fails.
+    obstacles: Vec<(f64, Trial)>,
+    /// The steepest ramp at the horizon.
+    pub(super) ramp: Option<Ramp>,
+}
+
+impl<'a> Planner<'a> {
+    /// Plans for the loss that was asked for. Without one, it plans for that of an instance where spare ones help.
+    pub(super) fn new(
+        setup: &'a Setup<'a>,
+        usage: &'a Demand,
+        plan: &ReviewPlan,
+        record: &Review,
+    ) -> Result<Self, StudyError> {
+        let planned = |loss, spared| {
+            let (demand, margin) = (plan.demand(), plan.forecast.margin());
+            let mut planner = Self {
+                setup,
+                usage,
+                demand,
+                margin,
+                loss,
+                spared,
+                additions: Vec::new(),
+                obstacles: Vec::new(),
+                ramp: None,
+            };
+            planner.plan(record.lags()).map(|()| planner)
+        };
+        let services = &setup.model.services;
+        let spared = Vec::from_iter(services.iter().positions(|service| {
+            let is_blind =
+                service.discovery == Discovery::Static && service.outlier_ejection.is_none();
+            service.max_instances() == 1 || service.has_leader() || is_blind
+        }));
+        let helps = record
+            .headroom
+            .iter()
+            .any(|headroom| headroom.without_instance().is_some())
+            && spared.len() < services.len();
+        if plan.survive.is_some() || !helps {
+            return planned(plan.survive, Vec::new());
+        }
+        let with_loss = planned(Some(Survive::Instance), spared)?;
+        let without = (!with_loss.obstacles.is_empty())
+            .then(|| planned(None, Vec::new()))
+            .transpose()?;
+        Ok(without
+            .filter(|without| without.obstacles.is_empty())
+            .unwrap_or(with_loss))
+    }
+
+    /// The changes of today's system for a demand.
+    pub(super) fn sets(&self, factor: f64) -> Vec<Set> {
+        latest(
+            self.additions
+                .iter()
+                .filter(|addition| addition.factor <= factor)
+                .flat_map(|addition| &addition.sets),
+        )
+    }
+
+    pub(super) fn obstacle(&self, factor: f64) -> Option<&Trial> {
+        self.obstacles
+            .iter()
+            .find(|(own, _)| *own == factor)
+            .map(|(_, trial)| trial)
+    }
+
+    pub(super) fn horizon(&self) -> f64 {
+        self.demand[self.demand.len() - 1]
+    }
+
+    fn highest(&self) -> f64 {
+        self.demand.iter().copied().fold(0.0, f64::max)
+    }
+
+    /// Runs of a ramp are long, so each month has one only if the autoscalers lag today or at the highest demand.
+    fn plan(&mut self, lags: bool) -> Result<(), StudyError> {
+        let rise = Rise::steepest(self.setup)?;
+        (self.additions, self.obstacles) = Default::default();
+        let mut searches = MAX_FIX_SEARCHES;
+        for factor in self
+            .demand
+            .clone()
+            .into_iter()
+            .sorted_by(f64::total_cmp)
+            .dedup()
+        {
+            self.carry(factor, &mut searches)?;
+            if let Some(rise) = rise.as_ref().filter(|_| lags) {
+                self.keep_up(rise, factor)?;
+            }
+        }
+        for (rise, factor) in rise
+            .iter()
+            .cartesian_product([self.highest(), self.horizon()].into_iter().dedup())
+        {
+            let ramp = self
+                .ramp
+                .insert(rise.run(self.setup, factor, &self.sets(factor))?);
+            if ramp.keeps_up == Some(false) && !lags {
+                return self.plan(true);
+            }
+        }
+        Ok(())
+    }
+
+    /// Tests the instances that run at a demand, under that demand and the reserve.
+    pub(super) fn tester(&self, factor: f64, changes: &[Set]) -> Tester<'a> {
+        let setup = self.setup;
+        let sets = [
+            changes,
+            &setup.timed(factor),
+            &setup.load(factor * (1.0 + self.margin)),
+        ]
+        .concat();
+        let mut tester = setup.tester(&sets, self.loss, MAX_REPLICATIONS);
+        tester.spared.clone_from(&self.spared);
+        tester.settle = Some(Arc::new(move |model| setup.settled(model, factor)));
+        tester
+    }
+
+    fn knobs(
+        &self,
+        tester: &Tester<'_>,
+        factor: f64,
+        of: impl Fn(Running<'_>) -> Vec<SizedKnob>,
+    ) -> Vec<SizedKnob> {
+        let Some((written, model)) = &tester.bench.loaded(&[]).zip(tester.model(&[])) else {
+            return Vec::new();
+        };
+        let wanted = model
+            .services
+            .iter()
+            .enumerate()
+            .map(|(id, service)| self.setup.work.wanted(id, service, factor));
+        of(Running {
+            written,
+            model,
+            wanted: wanted.collect(),
+        })
+    }
+
+    /// Adds what a demand needs. If nothing is enough, it adds what the utilization law asks for, and notes what still fails.
+    fn carry(&mut self, factor: f64, searches: &mut u32) -> Result<(), StudyError> {
+        loop {
+            let planned = self.sets(factor);
+            let tester = self.tester(factor, &planned);
+            let knobs = self.knobs(&tester, factor, |running| running.additions(&tester.bench));
+            let mut search = Search::knowing(
+                &tester,
+                &knobs,
+                self.usage.times(factor * (1.0 + self.margin)),
+            );
+            let start = search.by_utilization(NEARLY_ALL, self.loss);
+            if let Some(enough) = search.ascend(start.clone())? {
+                let cheapest = search.improve(enough)?;
+                self.add(factor, search.sets(&cheapest), None);
+                return Ok(());
+            }
+            let closest = search.sets(search.closest().map_or(&start, |(point, _)| point));
+            let model = self.setup.settled(
+                self.setup
+                    .valid(&[&tester.bench.sets[..], &closest].concat())?,
+                factor,
+            );
+            let tested = tester.test_model(model, Rigor::Thorough, &self.usage.instances)?;
+            if tested.trial.holds {
+                self.add(factor, closest, None);
+                return Ok(());
+            }
+            let mut changes = redundancy(&self.setup.bench.with(&planned), &tested.trial);
+            if changes.is_empty() && *searches > 0 {
+                *searches -= 1;
+                let running = [
+                    closest.clone(),
+                    self.setup
+                        .scaled(factor, &[&planned[..], &closest].concat()),
+                ]
+                .concat();
+                changes.extend(other_change(&tester, [&closest, &running], &tested)?);
+            }
+            let known = self.additions.len();
+            for fix in changes
+                .iter()
+                .filter_map(|change| Proposal::of(self.setup, change))
+            {
+                let sets = self.sets(factor);
+                if fix.sets.iter().any(|set| !sets.contains(set))
+                    && self.setup.model(&fix.after(&sets)).is_some()
+                {
+                    self.add(factor, fix.sets.clone(), Some(fix));
+                }
+            }
+            if self.additions.len() == known {
+                self.add(factor, search.sets(&start), None);
+                self.obstacles.push((factor, tested.trial));
+                *searches = 0;
+                return Ok(());
+            }
+        }
+    }
+
+    fn add(&mut self, factor: f64, sets: Vec<Set>, fix: Option<Proposal>) {
+        self.additions.push(Addition {
+            factor,
+            sets,
+            fix,
+            is_for_ramp: false,
+        });
+    }
+
+    /// Raises the minimums of the autoscalers that lag behind a rise, if that is enough.
+    fn keep_up(&mut self, rise: &Rise, factor: f64) -> Result<(), StudyError> {
+        let mut sets = Vec::new();
+        for _ in 0..=MAX_RAISES {
+            let all = [self.sets(factor), sets.clone()].concat();
+            let ramp = rise.run(self.setup, factor, &all)?;
+            if ramp.keeps_up == Some(true) {
+                self.additions.push(Addition {
+                    factor,
+                    sets,
+                    fix: None,
+                    is_for_ramp: true,
+                });
+                break;
+            }
+            let raised = ramp.lagging.and_then(|name| {
+                let model = self.setup.model(&all)?;
+                let (id, service) = model
+                    .services
+                    .iter()
+                    .find_position(|service| service.name == name)?;
+                let scale = service.autoscale.as_ref()?;
+                let unaided = (factor * self.usage.instances.get(id)? / SATURATED).ceil() as u32;
+                let count = scale.min.midpoint(unaided + 1).max(scale.min + 1);
+                (count <= scale.max).then(|| instances(service, count, 0))
+            });
+            let Some(raised) = raised else { break };
+            sets.extend(raised);
+        }
+        Ok(())
+    }
+
+    /// Whether the horizon is missed with these changes, although its purchases alone are enough.
+    pub(super) fn is_undone_by(&self, changes: &[Set]) -> Result<bool, StudyError> {
+        let tester = Tester {
+            max_losses: 1,
+            ..self.tester(self.horizon(), changes)
+        };
+        let tested = self
+            .obstacle(self.horizon())
+            .is_none()
+            .then(|| tester.test(&[], Rigor::Quick, &self.usage.instances));
+        Ok(tested
+            .transpose()?
+            .flatten()
+            .is_some_and(|tested| !tested.trial.holds))
+    }
+
+    /// What not even the highest demand needs. It leaves nothing so busy that requests queue after the model's largest loss, so
+    /// that no saving gives up what the plan was not asked for.
+    pub(super) fn savings(&self) -> Result<Vec<Saving>, StudyError> {
+        let (factor, model) = (self.highest(), &self.setup.model);
+        let planned = self.sets(factor);
+        let tester = self.tester(factor, &planned);
+        let mut knobs = self.knobs(&tester, factor, |running| running.removals());
+        let spared = Vec::from_iter(
+            self.spared
+                .iter()
+                .map(|id| format!("services.{}", model.services[*id].name)),
+        );
+        // A node that one zone gives up would not be saved while another buys one.
+        let buys_nodes = planned.iter().any(|set| is_within(&set.path, "zones"));
+        knobs.retain(|knob| {
+            let owner = knob.path.rsplit_once('.').map_or("", |(owner, _)| owner);
+            !(spared.iter().any(|own| own == owner)
+                || planned.iter().any(|set| is_within(&set.path, owner))
+                || buys_nodes && is_within(owner, "zones"))
+        });
+        let mut search = Search::knowing(&tester, &knobs, self.usage.times(factor));
+        let largest = if model.zones.len() > 1 {
+            Survive::Zone
+        } else {
+            Survive::Node
+        };
+        let start = search.by_utilization(QUEUEING, Some(largest));
+        if search.sets(&start).is_empty() || !self.obstacles.is_empty() {
+            return Ok(Vec::new());
+        }
+        let fewer = search
+            .ascend(start)?
+            .map_or(Vec::new(), |enough| search.sets(&enough));
+        let saving = |set: &Set| {
+            let (section, name, key) = set.path.splitn(3, '.').collect_tuple()?;
+            let (is_zone, to) = (section == "zones", set.value.parse::<u32>().ok()?);
+            let (from, each) = if is_zone {
+                let id = model.zones.iter().position(|zone| zone.name == name)?;
+                (model.zones[id].nodes?, model.node_size(id).price)
+            } else {
+                let service = model.services.iter().find(|service| {
+                    service.name == name && service.autoscale.is_none() == (key == "instances")
+                })?;
+                (
+                    service
+                        .autoscale
+                        .as_ref()
+                        .map_or(service.instances, |scale| scale.min),
+                    price(self.setup.own, service),
+                )
+            };
+            let cost = each.map(|each| each * f64::from(from - to));
+            Some(Saving {
+                name: name.to_owned(),
+                is_zone,
+                from,
+                to,
+                cost,
+                setting: set.to_string(),
+            })
+        };
+        let cost = |saving: &Saving| saving.cost.unwrap_or(0.0);
+        Ok(fewer
+            .iter()
+            .filter_map(saving)
+            .sorted_by(|a, b| cost(b).total_cmp(&cost(a)))
+            .collect())
+    }
+}

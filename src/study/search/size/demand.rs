@@ -1,0 +1,100 @@
+//! What the work of a model keeps busy. By the utilization law, that grows in proportion to the load.
+
+use super::Survive;
+use super::containers::node_cores;
+use super::supply::{Supply, Unit};
+use crate::measure::key::{Figure, Kind};
+use crate::search::bottleneck::resources;
+use crate::trials::variant::Variant;
+use model::Model;
+
+/// What the work of a model needs.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Demand {
+    /// By service: the instances that it keeps busy, the cores of nodes that it uses, and the share of the time in which a
+    /// quota stops it.
+    pub(crate) instances: Vec<f64>,
+    pub(super) cores: Vec<f64>,
+    pub(super) throttled: Vec<f64>,
+    /// By zone: the nodes that are kept busy.
+    pub(super) nodes: Vec<f64>,
+    /// The amount of each supply that is kept busy.
+    pub(crate) busy: Vec<(Supply, f64)>,
+}
+
+impl Demand {
+    pub(crate) fn of(variant: &Variant<'_>) -> Self {
+        let (model, mut demand) = (&*variant.model, Self::default());
+        for (at, service) in model.services.iter().enumerate() {
+            let mean = |figure: Figure| variant.mean(figure.of(service));
+            // Without a quota nothing is throttled, and without limited nodes none of their cores is used.
+            let [busy, waits, cores] = [Figure::Utilization, Figure::CpuWait, Figure::CpuUsed]
+                .map(|figure| mean(figure).unwrap_or(0.0));
+            let throttled = mean(Figure::ThrottledTime).unwrap_or(0.0);
+            let instances = mean(Figure::MeanInstances).unwrap_or(service.instances.into());
+            // An instance uses no more than one node.
+            let nodes = node_cores(model, at).map_or(0.0, |node| cores / node);
+            // With a quota, the utilization has only a part of the wait for cores.
+            let used = match service.quota {
+                Some(_) if waits > 0.0 => cores / model.cpu_share(at) / service.cores(),
+                _ => busy * (1.0 - waits) * instances,
+            };
+            demand.instances.push(used.max(nodes));
+            demand.cores.push(cores);
+            demand.throttled.push(throttled);
+        }
+        demand.nodes = vec![0.0; model.zones.len()];
+        for node in model.limited_nodes() {
+            let busy = variant.mean(Kind::Node.key(&model.node_name(node), Figure::Utilization));
+            demand.nodes[node.0] += busy.unwrap_or(0.0);
+        }
+        // The depth of a queue does not grow in proportion.
+        for used in resources(variant)
+            .iter()
+            .filter(|used| used.queue.is_none())
+        {
+            let Some(supply) = Supply::of(model, used) else {
+                continue;
+            };
+            let busy = match supply.unit {
+                Unit::Nodes => supply
+                    .zones(model)
+                    .iter()
+                    .map(|zone| demand.nodes[*zone] * model.node_size(*zone).cores.unwrap_or(1.0))
+                    .sum(),
+                Unit::Instances if used.limit.is_none() => demand.instances[supply.service],
+                _ => used.busy * supply.amount(model, None),
+            };
+            demand.busy.push((supply, busy));
+        }
+        demand
+    }
+
+    /// At a multiple of the load.
+    pub(crate) fn times(&self, factor: f64) -> Self {
+        let mut scaled = self.clone();
+        let busy = scaled.busy.iter_mut().map(|(_, busy)| busy);
+        busy.chain(&mut scaled.instances)
+            .chain(&mut scaled.cores)
+            .chain(&mut scaled.nodes)
+            .for_each(|amount| *amount *= factor);
+        scaled
+    }
+
+    /// The utilization of a supply after the worst loss of a kind; `None` if it was not measured.
+    pub(crate) fn utilization(
+        &self,
+        model: &Model,
+        supply: Supply,
+        loss: Option<Survive>,
+    ) -> Option<f64> {
+        let is_same = |own: Supply| {
+            own == supply
+                || [own.unit, supply.unit] == [Unit::Nodes; 2]
+                    && own.zones(model) == supply.zones(model)
+        };
+        let own = self.busy.iter().filter(|(own, _)| is_same(*own));
+        own.map(|(_, busy)| busy / supply.amount(model, loss))
+            .reduce(f64::max)
+    }
+}
