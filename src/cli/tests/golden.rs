@@ -15,6 +15,7 @@ use study::{Options, Progress};
 const DURATIONS: [(&str, &str); 31] = [
     ("bad_config", "6m"),
     ("bad_tenant", "20s"),
+    ("bookshop", "30s"),
     ("checkout", "330s"),
     ("cold_cache", "7m"),
     ("cold_jvms", "6m"),

@@ -36,6 +36,7 @@ mod nodes;
 #[cfg(unix)]
 mod packages;
 mod places;
+mod plan;
 #[cfg(target_os = "linux")]
 mod plugins;
 mod policies;

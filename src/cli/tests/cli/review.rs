@@ -90,7 +90,7 @@ fn the_parts_have_the_figures_that_follow_from_the_model() {
 
     // It survives the loss of any instance, so the guessed downtime is no concern.
     assert_eq!(found["concerns"], json!([]));
-    assert!(page.lines().count() <= 40, "{page}");
+    assert!(page.lines().count() <= 35, "{page}");
 
     stormglass(dir.path(), "report out", 0);
     assert!(read("report.html").starts_with(&read("review.html")));
@@ -383,8 +383,5 @@ workloads: {u: {target: web.get, arrivals: {deterministic: {rate: 15/s}}}}
     let found = crate::harms::ask(model, "review", "--effort  0.02  --survive  zone", 0);
     let now = &found["plan"]["now"];
     assert_eq!(now["holds"], true);
-    assert_eq!(
-        now["settings"],
-        json!({"zones.a.nodes": 2, "zones.b.nodes": 2})
-    );
+    assert_eq!(now["settings"], json!({"zones.a.nodes": 2}));
 }
