@@ -1,7 +1,8 @@
-//! What runs at a peak, and what it costs. All costs are sums over the `needs` and are not rounded, so that they agree.
+//! What runs at a peak, what it costs, and money in words.
 
-use super::words;
-use crate::units::{count, only_if};
+use super::dates;
+use super::plan::Plan;
+use crate::units::{count, only_if, three_digits};
 use study::review::{Footprint, Need, Review};
 
 pub(super) type Stage = fn(&Need) -> &Footprint;
@@ -15,7 +16,7 @@ pub(crate) fn running(size: &Footprint) -> u32 {
     size.running.unwrap_or(size.count)
 }
 
-fn cost(size: &Footprint) -> Option<f64> {
+pub(super) fn cost(size: &Footprint) -> Option<f64> {
     size.running_cost.or(size.cost)
 }
 
@@ -26,71 +27,92 @@ pub(super) fn total(needs: &[&Need], stage: Stage) -> Option<f64> {
     (sum > 0.0).then_some(sum)
 }
 
-/// `None` if one that changes has no price.
-pub(super) fn added(needs: &[&Need], from: Stage, to: Stage) -> Option<f64> {
-    let changed = needs.iter().filter(|need| from(need) != to(need));
-    changed
-        .map(|need| Some(cost(to(need))? - cost(from(need))?))
-        .sum()
-}
-
-/// `+400 EUR`, or the hardware if that has no price; `None` if nothing is added.
-pub(super) fn purchase(record: &Review, from: Stage, to: Stage) -> Option<String> {
-    let all = Vec::from_iter(&record.needs);
-    if let Some(cost) = added(&all, from, to).filter(|_| total(&all, TODAY).is_some()) {
-        return (cost != 0.0).then(|| difference(record, cost));
-    }
-    let [instances, nodes] = [false, true].map(|is_zone| {
-        let own = all.iter().filter(|need| need.is_zone == is_zone);
-        own.map(|need| running(to(need)).saturating_sub(running(from(need))))
-            .sum::<u32>()
-    });
-    let more = (instances + nodes > 0).then(|| words::hardware(instances, nodes, 0.0));
-    let is_larger = all.iter().any(|need| to(need).cores > from(need).cores);
-    let larger = is_larger.then(|| "larger machines".to_owned());
-    crate::units::listed(more.into_iter().chain(larger), usize::MAX, " and ")
-}
-
 /// `3,925`, `12.50`, `0.096`.
 pub(super) fn digits(cost: f64) -> String {
     let parts = (cost.abs() * 1e4).round() as u64;
     let fraction = format!("{:04}", parts % 10_000);
     let fraction = fraction.trim_end_matches('0');
-    count(parts / 10_000) + &only_if(!fraction.is_empty(), format!(".{fraction:0<2}"))
+    only_if(cost < 0.0 && parts > 0, "-".to_owned())
+        + &count(parts / 10_000)
+        + &only_if(!fraction.is_empty(), format!(".{fraction:0<2}"))
 }
 
-/// `3,925 EUR`.
-pub(super) fn money(record: &Review, cost: f64) -> String {
-    match &record.currency {
-        Some(currency) => format!("{} {currency}", digits(cost)),
-        None => digits(cost),
+/// The model's `currency` as money and, if it names one, the period that a price is for.
+fn currency(record: &Review) -> (&str, Option<&str>) {
+    let text = record.currency.as_deref().unwrap_or_default();
+    let parts = ["/", " per ", " a ", " an "]
+        .into_iter()
+        .find_map(|separator| text.split_once(separator));
+    parts.map_or((text, None), |(money, period)| {
+        (money.trim(), Some(period.trim()))
+    })
+}
+
+/// How often a price is paid in a month; `None` for an unknown period.
+pub(super) fn periods_per_month(record: &Review) -> Option<f64> {
+    /// A twelfth of a year, as cloud providers count it.
+    const HOURS_PER_MONTH: f64 = 730.0;
+    match &*currency(record).1.unwrap_or("month").to_lowercase() {
+        "h" | "hr" | "hour" => Some(HOURS_PER_MONTH),
+        "d" | "day" => Some(HOURS_PER_MONTH / 24.0),
+        "wk" | "week" => Some(HOURS_PER_MONTH / 168.0),
+        "mo" | "month" => Some(1.0),
+        "y" | "yr" | "year" => Some(1.0 / 12.0),
+        _ => None,
     }
 }
 
-/// `+400 EUR`.
-pub(super) fn difference(record: &Review, cost: f64) -> String {
-    format!(
-        "{}{}",
-        if cost < 0.0 { "-" } else { "+" },
-        money(record, cost)
-    )
+fn name(record: &Review) -> &str {
+    Some(currency(record).0)
+        .filter(|name| !name.is_empty())
+        .unwrap_or("price units")
 }
 
-/// `costs in EUR`.
+/// `EUR/month`.
 pub(super) fn unit(record: &Review) -> String {
-    format!(
-        "costs in {}",
-        record
-            .currency
-            .as_deref()
-            .unwrap_or("the unit of the model's prices")
-    )
+    format!("{}/{}", name(record), currency(record).1.unwrap_or("month"))
 }
 
-/// The heading of a column of purchases.
-pub(super) fn heading(record: &Review) -> &'static str {
-    match total(&Vec::from_iter(&record.needs), TODAY) {
-        Some(_) if record.currency.is_none() => "extra cost, in the model's prices",
-        _ => "added cost",
+/// `3,925 EUR/month`.
+pub(super) fn money(record: &Review, cost: f64) -> String {
+    format!("{} {}", digits(cost), unit(record))
+}
+
+/// `+400 EUR/month`.
+pub(super) fn difference(record: &Review, cost: f64) -> String {
+    format!("{}{}", only_if(cost >= 0.0, "+"), money(record, cost))
+}
+
+/// `47,100 EUR`, for the spend of some months.
+pub(super) fn sum(record: &Review, spend: f64) -> String {
+    format!("{} {}", digits(spend), name(record))
+}
+
+/// How prices become the spend of a month.
+pub(super) fn basis(record: &Review) -> String {
+    let name = name(record);
+    match currency(record).1.zip(periods_per_month(record)) {
+        None => format!("in {name}, with prices taken as monthly"),
+        Some((_, 1.0)) => format!("in {name}"),
+        Some((period, times)) => format!(
+            "in {name}, at {} times the price per {period}",
+            three_digits(times)
+        ),
     }
+}
+
+/// The cost today and at the horizon, with the part that no purchase explains.
+pub(super) fn trend(plan: &Plan<'_>) -> Option<String> {
+    let (record, last) = (plan.record, plan.months().end - 1);
+    let (today, later) = (plan.ends.cost_today?, plan.timeline.months[last].cost?);
+    let (from, to, when) = (digits(today), money(record, later), dates::horizon(record));
+    let bought = plan.bought_for(last).weight();
+    Some(match digits(later - today - bought).as_str() {
+        "0" if bought == 0.0 => format!("The system costs {to} today, and the same {when}."),
+        "0" => format!("The cost goes from {from} today to {to} {when}."),
+        scaled => format!(
+            "The cost goes from {from} today to {to} {when}: {} for purchases and {scaled} from autoscaling.",
+            digits(bought)
+        ),
+    })
 }

@@ -1,80 +1,123 @@
-//! When things happen: in a month of the calendar, or so many months from now if the review has no start.
+//! The demand by month, and the names of months: by the calendar, or by their number if the review has no start.
 
-use super::words::{self, load};
-use crate::units::plural;
-use study::review::{Headroom, Level, LoadRow, Review};
+use super::words::{load, times};
+use crate::units::{listed, three_digits};
+use itertools::{Itertools, chain};
+use std::ops::Range;
+use study::internal::timeline_of;
+use study::review::{Level, LoadRow, Review};
 
-/// The months ahead that a review looks.
-pub(crate) const HORIZON: f64 = 12.0;
+pub(super) const YEAR: usize = 12;
 /// No growth is steady for more months.
-const FAR: f64 = 60.0;
+const MAX_MONTHS: f64 = 60.0;
 
-/// `Mar 2027`, or `14 months`.
-pub(crate) fn date(record: &Review, months: f64) -> String {
-    match (months, record.start) {
-        (..=0.0, _) => "now".to_owned(),
-        (..FAR, Some(start)) => start.after(months).name(),
-        (..1.0, None) => "under a month".to_owned(),
-        (..FAR, None) => plural(months as u64, "month"),
-        _ => "over 5 years".to_owned(),
-    }
-}
-
-/// `in Mar 2027`, or `now`.
-pub(crate) fn when(record: &Review, months: f64) -> String {
-    match months {
-        ..=0.0 => date(record, months),
-        _ => format!("in {}", date(record, months)),
-    }
-}
-
-/// When the capacity runs out. If no limit was found, the highest load that was tried is only a lower bound.
-pub(crate) fn runs_out(record: &Review, headroom: &Headroom, left: f64) -> String {
-    match when(record, left) {
-        text if headroom.is_open() && left < FAR => format!("{text} or later"),
-        text => text,
-    }
-}
-
-/// When it runs out after the loss that matters; `None` if it has run out even without a loss.
-pub(crate) fn after_loss(record: &Review, headroom: &Headroom) -> Option<String> {
-    headroom.months.filter(|left| *left > 0.0)?;
-    let loss = words::main_loss(record)?;
-    let lost = words::any_lost(loss.case.name());
-    Some(match loss.months? {
-        ..=0.0 => format!("with {lost}, it is too low already"),
-        left => format!("with {lost}, {}", when(record, left)),
+/// `Mar 2027`, or `month 14`.
+pub(super) fn month(record: &Review, month: usize) -> String {
+    record.start.map_or(format!("month {month}"), |start| {
+        start.after(month as f64).name()
     })
 }
 
-/// The factor by which the load grows in a month.
-pub(crate) fn monthly_growth(record: &Review) -> Option<f64> {
-    let grown = record.loads.iter().find(|row| row.level == Level::Grown)?;
-    Some((grown.load? / record.peak()?.load?).powf(1.0 / HORIZON))
+/// `Jan 2027 to Dec 2027`.
+pub(super) fn span(record: &Review, months: Range<usize>) -> String {
+    [months.start, months.end - 1]
+        .into_iter()
+        .dedup()
+        .map(|end| month(record, end))
+        .join(" to ")
 }
 
-/// The months until the growth reaches a load.
-pub(crate) fn months_until(record: &Review, rate: f64) -> Option<f64> {
-    let monthly = monthly_growth(record).filter(|factor| *factor > 1.0)?;
-    Some((rate / record.peak()?.load?).max(1.0).log(monthly))
-}
-
-/// When the last load of a review applies: `in Jan 2028`.
-pub(crate) fn horizon(record: &Review) -> String {
-    match record.loads.last().map(|row| row.level) {
-        Some(Level::Grown) => when(record, HORIZON),
-        Some(Level::More) => "at +50 % load".to_owned(),
-        _ => "later".to_owned(),
+/// `in Mar 2027`: the first month whose demand is beyond a load that is reached after so many months.
+pub(super) fn when(record: &Review, months: f64) -> String {
+    match months {
+        ..=0.0 => "now".to_owned(),
+        ..=MAX_MONTHS => format!("in {}", month(record, months.ceil() as usize)),
+        _ => "in over 5 years".to_owned(),
     }
 }
 
+/// The load of each month up to the horizon; `None` without a forecast.
+pub(super) fn demand(record: &Review) -> Option<Vec<f64>> {
+    if let Some(timeline) = timeline_of(record) {
+        let loads = Vec::from_iter(timeline.months.iter().map(|month| month.load));
+        return (timeline.is_dated && !loads.is_empty()).then_some(loads);
+    }
+    record.growth.as_ref()?;
+    let grown = record
+        .loads
+        .iter()
+        .find(|row| row.level == Level::Grown)?
+        .load?;
+    let peak = record.peak()?.load?;
+    Some(
+        (0..=YEAR)
+            .map(|month| peak * (grown / peak).powf(month as f64 / YEAR as f64))
+            .collect(),
+    )
+}
+
+/// When the last load of a review applies: `in Jan 2028`.
+pub(super) fn horizon(record: &Review) -> String {
+    match (demand(record), record.loads.last().map(|row| row.level)) {
+        (Some(loads), _) => format!("in {}", month(record, loads.len() - 1)),
+        (None, Some(Level::More)) => "at +50 % load".to_owned(),
+        _ => "at the end of the forecast".to_owned(),
+    }
+}
+
+/// The highest load that is planned for, and when it comes.
+pub(super) fn busiest(record: &Review) -> Option<(f64, String)> {
+    let Some(loads) = demand(record) else {
+        return Some((record.loads.last()?.load?, horizon(record)));
+    };
+    let at = loads.iter().position_min_by(|a, b| b.total_cmp(a))?;
+    Some((loads[at], format!("in {}", month(record, at))))
+}
+
+/// What the review assumes of the demand.
+pub(super) fn forecast(record: &Review) -> Option<String> {
+    let (highest, when) = busiest(record)?;
+    let Some(loads) = demand(record) else {
+        return (record.loads.last()?.level == Level::More).then(|| {
+            format!(
+                "without a forecast, it looks at today's peak and at 50 % more ({})",
+                load(highest)
+            )
+        });
+    };
+    let months = timeline_of(record)
+        .into_iter()
+        .flat_map(|timeline| &timeline.months)
+        .enumerate();
+    let peaks = months.filter_map(|(at, planned)| {
+        Some(format!("{} in {}", times(planned.peak?), month(record, at)))
+    });
+    let growth = record
+        .growth
+        .as_ref()
+        .map(|growth| format!("growth of {growth}"));
+    let basis = listed(chain(growth, peaks), 3, ", ").unwrap_or("by the forecast".to_owned());
+    Some(if highest > loads[0] {
+        format!(
+            "peak demand rises from {} to {} {when} ({basis})",
+            three_digits(loads[0]),
+            load(highest)
+        )
+    } else {
+        format!(
+            "peak demand does not rise above {} ({basis})",
+            load(highest)
+        )
+    })
+}
+
 /// `peak today, 36 req/s`.
-pub(crate) fn level(record: &Review, row: &LoadRow) -> String {
+pub(super) fn level(record: &Review, row: &LoadRow) -> String {
     let name = match row.level {
         Level::Today => "today",
         Level::Mean => "mean",
         Level::Peak => "peak today",
-        Level::Grown => &when(record, HORIZON),
+        Level::Grown => &horizon(record),
         Level::More => "50 % more",
     };
     row.load

@@ -1,12 +1,9 @@
 //! The sections of a review's report on what was found, and on what was assumed.
 
-use super::dates;
 use super::slides::{self, demand};
 use super::words::{self, load, whole_percent};
 
 use crate::media::document::{Cell, Document, Table};
-use crate::size::what;
-use crate::style::verdict_mark;
 use crate::units::{figure, listed, seconds, three_digits};
 use crate::weakest::rates;
 use crate::words::capital;
@@ -21,7 +18,7 @@ pub(super) fn capacity(record: &Review, doc: &mut Document) {
         return missing(record, "No workload has a rate that could grow.", doc);
     };
     let all = [
-        demand::by_month(record).or_else(|| demand::against_capacity(record)),
+        demand::slide(record),
         slides::day::slide(record),
         slides::capacity::utilization(record, usize::MAX),
     ];
@@ -131,24 +128,13 @@ fn measurements(found: &Measurements, doc: &mut Document) {
 
 fn objectives(record: &Review, doc: &mut Document) {
     doc.section("objectives", "Losses and deployments");
-    let Some(slide) = slides::objectives::verdicts(record) else {
+    let Some(slide) = slides::objectives::losses(record) else {
         return missing(record, "", doc);
     };
     slide.write(doc);
-    let rows = record.loads.iter();
-    let cells = rows.flat_map(|row| row.cells.iter().map(move |cell| (row, cell)));
-    // Each case where it first fails; if it never does, at the highest load.
-    let cases = record.loads[0].cells.iter().filter_map(|first| {
-        let own = cells.clone().filter(|(_, it)| it.case == first.case);
-        own.find_or_last(|(_, it)| !it.trial.holds)
-    });
-    Table::of(cases)
-        .id("cases")
-        .column("case", |(_, it)| words::case(it.case))
-        .column("load", |(row, _)| dates::level(record, row))
-        .column("SLOs", |(_, it)| verdict_mark(Some(it.trial.verdict)))
-        .column("closest SLO, and cause", |(_, it)| what(&it.trial))
-        .write(doc);
+    if let Some(slide) = slides::objectives::deployments(record) {
+        slide.write(doc);
+    }
     if let Some(own) = &record.own_faults {
         let missed = listed(&own.missed, 4, ", ").unwrap_or("no SLO".into());
         let mut text = format!("As the model is written, with its own faults, it misses {missed}.");
@@ -213,22 +199,22 @@ fn overload(record: &Review, doc: &mut Document) {
     let Some(last) = record.overloads.last() else {
         return missing(record, "No workload has a rate that could surge.", doc);
     };
-    let starts = ["the peak", "near the capacity"];
-    Table::of(record.overloads.iter().zip(starts))
+
+    Table::of(&record.overloads)
         .id("surges")
-        .column("from", |(it, from)| format!("{from}, {}", load(it.load)))
-        .column("surge", |(surge, _)| {
+        .column("from", |surge| load(surge.load))
+        .column("surge", |surge| {
             let (rate, time) = (load(SURGE * surge.load), seconds(surge.lasts_s));
             Cell::from(format!("{rate} for {time}")).sorted_by(Some(surge.load))
         })
-        .column("goodput in the surge", |(surge, _)| {
+        .column("goodput in the surge", |surge| {
             Cell::number(load, surge.goodput)
         })
         .about("successful and within the latency SLO, in the second half of the surge")
-        .column("failed or slow", |(surge, _)| {
+        .column("failed or slow", |surge| {
             Cell::number(whole_percent, words::lost_in_surge(surge))
         })
-        .column("afterwards, it", |(it, _)| words::recovery(it))
+        .column("afterwards, it", words::recovery)
         .write(doc);
     list(&causes(last), doc);
     if let Some(slide) = slides::overload::slide(record) {

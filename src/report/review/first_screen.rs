@@ -1,7 +1,7 @@
 //! The first screen of a review's report, for those who decide.
 
-use super::actions::{self, MAX_ACTIONS};
-use super::{summary, words};
+use super::{slides, summary, words};
+use crate::media::document::Document;
 use crate::media::html::{notes, prose};
 use crate::words::capital;
 use maud::{Markup, html};
@@ -10,7 +10,7 @@ use study::review::Review;
 pub(super) fn draw(record: &Review) -> Markup {
     let (tone, headline) = summary::headline(record);
     let lacks = summary::lacks(record).map(|line| format!("{}: see Assumptions.", capital(&line)));
-    let actions = actions::all(record);
+
     html! { div.review {
         div.verdict.(tone.class()) {
             strong { (prose(&headline)) }
@@ -25,11 +25,7 @@ pub(super) fn draw(record: &Review) -> Markup {
             }
         } }
         h3 { "What to do" }
-        ol { @for action in actions.iter().take(MAX_ACTIONS) { li {
-            b { (prose(&action.line())) }
-            div.soft { "Cost: " (action.cost) ". " (prose(&capital(&action.effect))) "." }
-        } } }
-        p { (prose(&actions::totals(record, MAX_ACTIONS).join(" "))) }
+        @if let Some(slide) = slides::decision::decision(record) { (Document::write(|doc| slide.write_body(doc)).markup()) }
         p.about { (capital(&words::facts(record))) ". " (lacks.unwrap_or_default()) }
     } }
 }

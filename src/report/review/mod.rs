@@ -1,13 +1,15 @@
 //! A capacity review as a document, and as files. `summary` has its answer, `slides` its tables and charts, and `words` its figures.
 
-mod actions;
 pub(crate) mod costs;
 mod dates;
 pub(crate) mod deck;
 mod findings;
 mod first_screen;
+mod fixes;
+mod plan;
 mod recommendations;
 pub(crate) mod slides;
+mod steps;
 pub(crate) mod summary;
 #[cfg(test)]
 mod tests;
@@ -15,22 +17,29 @@ pub(crate) mod words;
 
 use crate::media::chart::Chart;
 use crate::media::data::DataTable;
-use crate::media::document::{Document, Media, Role, Table};
+use crate::media::document::{Document, Media, Table};
 use crate::media::html::About;
 use crate::media::{Error, File};
-use crate::style::{Style, Tone, verdict_mark};
+use crate::sections::advice::{PATCH, patches};
+use crate::style::{Style, Tone};
+use crate::units::only_if;
 use crate::words::capital;
+use itertools::{Itertools, chain};
+use plan::Plan;
+use study::internal::is_optional;
 use study::review::{Concern, Review};
 
-/// With the list of its files, a review then takes at most 40 lines.
-const TERMINAL_LINES: usize = 32;
+/// With the list of its files, a review then takes at most 35 lines.
+const TERMINAL_LINES: usize = 30;
 
-/// [`review_document`] for the terminal, with as many findings and actions as fit on one screen.
+/// [`review_document`] for the terminal, with as many findings and steps as fit on one screen.
 pub fn review_page(record: &Review, style: &Style) -> String {
-    let page = |(findings, actions)| document(record, findings, actions).page(style);
-    let mut pages = [(3, 3), (1, 3), (1, 2)].into_iter().map(page);
-    let fitting = pages.find(|page| page.lines().count() <= TERMINAL_LINES);
-    fitting.unwrap_or_else(|| page((0, 1)))
+    let limits = chain([(3, 13)], (4..=13).rev().map(|steps| (1, steps)))
+        .chain((1..=4).rev().map(|steps| (0, steps)));
+    let pages = limits.map(|(findings, steps)| document(record, findings, steps).page(style));
+    pages
+        .find_or_last(|page| page.lines().count() <= TERMINAL_LINES)
+        .unwrap_or_default()
 }
 
 /// The report about a review: one screen for those who decide, then what was simulated, then what was estimated.
@@ -45,70 +54,141 @@ pub fn review_html(record: &Review, about: &About) -> String {
     report.html(about)
 }
 
-/// The answer, the SLOs by load and case, and the first actions.
+/// The answer, the SLOs by load and case, the plan, and the other fixes.
 pub fn review_document(record: &Review) -> Document {
-    document(record, usize::MAX, actions::MAX_ACTIONS)
+    document(record, usize::MAX, usize::MAX)
 }
 
-/// With at most so many findings below the headline, and so many actions.
-fn document(record: &Review, findings: usize, actions: usize) -> Document {
+/// With at most so many findings, warnings and fixes each, and so many steps of the plan.
+fn document(record: &Review, findings: usize, steps: usize) -> Document {
     Document::write(|doc| {
         doc.title(&summary::title(record));
-        let concerns = summary::concerns(record);
-        let (first, others) = concerns.split_at(concerns.len().min(findings));
-        doc.verdict(summary::headline(record), first);
-        doc.more(others.len(), 0, "in the report");
-        doc.warnings(&record.warnings);
-        doc.gap();
-        // The table below says what the first tile does.
-        for tile in summary::tiles(record).iter().skip(1) {
-            doc.entry(
-                tile.name,
+        let (concerns, warnings, fixes) = (
+            summary::concerns(record),
+            &record.warnings,
+            fixes::all(record),
+        );
+        doc.verdict(
+            summary::headline(record),
+            &concerns[..concerns.len().min(findings)],
+        );
+        warnings
+            .iter()
+            .take(findings)
+            .for_each(|text| doc.warning(text));
+        if let Some(tile) = summary::capacity(record) {
+            doc.item(
                 Tone::Plain,
-                &format!("{} ({})", tile.value, tile.notes.join("; ")),
+                4,
+                &format!("Capacity: {} {}.", tile.value, tile.notes.join("; ")),
             );
         }
-        let mut table = Table::of(&record.loads).column("SLOs at", |row| dates::level(record, row));
-        let cases = record.loads.iter().take(1).flat_map(|row| &row.cells);
-        for (at, cell) in cases.enumerate() {
-            table = table.column(cell.case.name().replace('_', " ").as_str(), |row| {
-                verdict_mark(row.cells.get(at).map(|cell| cell.trial.verdict))
-            });
-        }
-        if !record.loads.is_empty() {
+        if let Some(peak) = record.peak() {
+            let mut table = Table::of(slides::objectives::telling_rows(record))
+                .column("SLOs without the plan", |row| dates::level(record, row));
+            for case in peak.cells.iter().map(|cell| cell.case) {
+                table = table.column(&case.name().replace('_', " "), |row| {
+                    let cell = row
+                        .cells
+                        .iter()
+                        .find(|cell| cell.case == case)
+                        .map(words::verdict);
+                    cell.map_or(
+                        (crate::units::NOTHING.to_owned(), Tone::Faint),
+                        |(text, tone)| (format!("{} {text}", tone.sign()), tone),
+                    )
+                });
+            }
             doc.gap();
             table.write(doc);
         }
-        doc.heading("What to do");
-        for (number, action) in (1..=actions).zip(actions::all(record)) {
-            doc.text(Role::Numbered(number), Tone::Plain, 2, &action.line());
-            doc.item(
-                Tone::Faint,
-                5,
-                &format!("Cost: {}. {}.", action.cost, capital(&action.effect)),
-            );
+        doc.gap();
+        if let Some(plan) = Plan::of(record).filter(|plan| !plan.timeline.purchases.is_empty()) {
+            Table::of(&plan.steps(steps))
+                .column("The plan", |step| {
+                    words::plain(&format!("{}: {}", capital(&step.when()), step.what(steps)))
+                })
+                .column("why", |step| step.reasons())
+                .column("added cost", |step| step.cost())
+                .with_wrapped_names()
+                .write(doc);
         }
-        doc.say(&actions::totals(record, actions).join(" "));
+        doc.say(&summary::conclusions(record).join(" "));
+        for fix in fixes.iter().take(findings) {
+            let lead = if is_optional(fix) { "Optional" } else { "Fix" };
+            doc.item(
+                Tone::Plain,
+                2,
+                &format!(
+                    "{lead}: {} ({}).",
+                    fixes::change(record, fix),
+                    fixes::cost(record, fix)
+                ),
+            );
+            doc.only(Media::MARKDOWN, |doc| {
+                doc.item(Tone::Faint, 4, &capital(&fixes::effect(record, fix)))
+            });
+        }
+        let hidden = [concerns.len(), warnings.len(), fixes.len()]
+            .map(|count| count.saturating_sub(findings));
+        doc.more(
+            hidden.iter().sum(),
+            0,
+            &format!("in the report{}", only_if(hidden[1] > 0, ", with warnings")),
+        );
         doc.only(Media::MARKDOWN, |doc| {
             crate::sections::advice::section(&record.advice, doc)
         });
-        doc.gap();
-        if let Some(downtime) = slides::downtime::slide(record) {
-            doc.paragraph(Tone::Plain, 0, &downtime.title);
-        }
-        let facts = [words::facts(record)]
-            .into_iter()
-            .chain(summary::lacks(record));
-        doc.text(
-            Role::Facts,
-            Tone::Faint,
-            0,
-            &Vec::from_iter(facts).join(" · "),
-        );
+        doc.facts(&chain([words::facts(record)], summary::lacks(record)).join(" · "));
     })
 }
 
-/// The review as one HTML file and as a PowerPoint deck, the patch, the table of recommendations, and each slide as pictures.
+/// `plan.csv` with a row for each purchase, and the patches that lead from today's model to each step.
+fn plan_files(plan: &Plan<'_>) -> Result<Vec<File>, Error> {
+    let timeline = &plan.timeline;
+    let months = Vec::from_iter(plan.months().map(|at| match timeline.months[at].month {
+        _ if !timeline.is_dated => if at == 0 { "now" } else { "later" }.to_owned(),
+        Some(month) => month.to_string(),
+        None => format!("month-{at:02}"),
+    }));
+    let table = DataTable::of(&timeline.purchases)
+        .text("first_month", |purchase| &months[purchase.first])
+        .text("last_month", |purchase| {
+            purchase.last.map_or("", |last| &months[last])
+        })
+        .text("change", |purchase| &purchase.change)
+        .text("name", |purchase| {
+            purchase.amount.as_ref().map_or("", |amount| &amount.name)
+        })
+        .text("unit", |purchase| {
+            purchase
+                .amount
+                .as_ref()
+                .map_or("", |amount| amount.unit.name())
+        })
+        .number("from", |purchase| Some(purchase.amount.as_ref()?.from))
+        .number("to", |purchase| Some(purchase.amount.as_ref()?.to))
+        .number("cost", |purchase| purchase.cost)
+        .text("reason", |purchase| purchase.reason.name())
+        .number("load", |purchase| {
+            Some(timeline.months[purchase.first].load)
+        })
+        .number("utilization", |purchase| purchase.utilization);
+    let mut files = vec![table.csv("plan")?];
+    for step in &timeline.steps {
+        files.extend(patches(&step.advice, 1).into_iter().map(|file| {
+            let ending = if file.name == PATCH {
+                "patch"
+            } else {
+                &file.name
+            };
+            File::new(&format!("plan-{}.{ending}", months[step.first]), file.bytes)
+        }));
+    }
+    Ok(files)
+}
+
+/// The review as one HTML file and as a PowerPoint deck, the patches, the tables of the plan and the recommendations, and each slide as pictures.
 ///
 /// # Errors
 /// When one cannot be formed, which is a defect of this crate.
@@ -117,7 +197,10 @@ pub fn review_files(record: &Review) -> Result<Vec<File>, Error> {
     let mut files = vec![File::new("review.html", report.into_bytes())];
     let deck = deck::deck(record, &slides::all(record))?;
     files.push(File::new("review.pptx", deck));
-    files.extend(crate::sections::advice::patches(&record.advice, 1));
+    files.extend(patches(&record.advice, 1));
+    if let Some(plan) = Plan::of(record) {
+        files.extend(plan_files(&plan)?);
+    }
     let table = DataTable::of(&record.recommendations)
         .text("against", |it| it.against.name())
         .text("change", |it| &it.change)

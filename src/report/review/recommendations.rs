@@ -1,35 +1,46 @@
 //! The section of a review's report on the recommendations: what they need, achieve and cost.
 
-use super::actions::{self, Action};
-use super::costs::{self, HORIZON, TODAY};
 use super::findings::list;
-use super::slides::needs;
+use super::fixes;
+use super::plan::Plan;
+use super::slides::{decision, needs, spend};
 use crate::media::document::{Cell, Document, Table};
 use crate::media::html::{command, prose, source};
 use crate::review::words::{self, load, minutes};
 use crate::sections::advice::{DIFF, PATCH};
-use crate::style::{Tone, verdict_mark};
+
 use crate::units::listed;
 use crate::words::capital;
 use maud::{Markup, html};
 use study::advice::Advice;
-use study::objectives::Verdict;
+use study::internal::is_optional;
 use study::review::{Concern, Recommendation, Review, Together};
 
 pub(super) fn write(record: &Review, doc: &mut Document) {
     doc.section("recommendations", "Recommendations");
-    for slide in [needs::needs(record, usize::MAX), needs::savings(record)]
-        .into_iter()
-        .flatten()
+    let plan = Plan::of(record);
+    for slide in [
+        plan.as_ref().and_then(decision::purchases),
+        plan.as_ref().and_then(|plan| spend::slide(plan, true)),
+        needs::needs(record, usize::MAX),
+        needs::savings(record),
+    ]
+    .into_iter()
+    .flatten()
     {
         slide.write(doc);
     }
     doc.heading("The changes");
     if record.recommendations.is_empty() {
-        doc.say(actions::none(record));
+        doc.say(match plan {
+            Some(plan) if !plan.timeline.purchases.is_empty() => {
+                "No change is recommended beyond the plan."
+            }
+            _ => fixes::none(record),
+        });
     } else {
         doc.say("Each change was tried alone, and confirmed in further runs. Its effect is that without the others.");
-        doc.embed(html! { ol.changes { @for one in actions::ranked(record) { (recommendation(record, one)) } } });
+        doc.embed(html! { ol.changes { @for one in &record.recommendations { (recommendation(record, one)) } } });
     }
     if let Some(all) = &record.together {
         together(record, all, doc);
@@ -45,7 +56,7 @@ pub(super) fn write(record: &Review, doc: &mut Document) {
 fn recommendation(record: &Review, it: &Recommendation) -> Markup {
     let not_if = it.not_if.iter().map(|sets| format!("`{sets}`"));
     let not_if = listed(not_if, usize::MAX, ", or ");
-    let action = Action::of(record, it);
+
     let plan = record
         .plan
         .as_ref()
@@ -54,8 +65,8 @@ fn recommendation(record: &Review, it: &Recommendation) -> Markup {
     html! { li {
         b { (prose(&capital(unabridged.as_ref().unwrap_or(&it.change)))) }
         dl.why {
-            dt { "effect" } dd { (prose(&action.effect)) @if let Some(interval) = words::interval(it) { " " small.soft { "(" (interval) ")" } } }
-            dt { "cost" } dd { @if record.plan.is_some() && actions::is_purchase(it) { "included in the table above" } @else { (action.cost) } }
+            dt { "effect" } dd { (prose(&fixes::effect(record, it))) @if let Some(interval) = words::interval(it) { " " small.soft { "(" (interval) ")" } } }
+            dt { "cost" } dd { (fixes::cost(record, it)) @if is_optional(it) { "; optional, and not part of the plan or the patch" } }
             @if let Some(values) = not_if { dt { "unless" } dd { (prose(&values)) ": with that instead of the assumed value, it helps less than half as much" } }
         }
         (advice(&it.advice))
@@ -79,26 +90,19 @@ fn advice(advice: &Advice) -> Markup {
 fn together(record: &Review, all: &Together, doc: &mut Document) {
     let mut rows: Vec<(String, [Cell; 2])> = Vec::new();
     for today in record.peak().into_iter().flat_map(|row| &row.cells) {
-        let after = all.peak.cells.iter().find(|it| it.case == today.case);
-        let (mark, tone) = match after.map(|cell| &cell.trial) {
-            Some(trial) if trial.holds && trial.verdict == Verdict::Unclear => {
-                ("met on average", Tone::Plain)
-            }
-            trial => verdict_mark(trial.map(|trial| trial.verdict)),
-        };
-        let after = match after.filter(|it| !it.trial.holds) {
-            Some(missed) => format!("{mark}: {}", crate::size::what(&missed.trial)),
-            None => mark.to_owned(),
-        };
-        let name = format!("SLOs at today's peak, {}", words::case(today.case));
-        let today = verdict_mark(Some(today.trial.verdict));
-        rows.push((name, [today.into(), (after, tone).into()]));
+        if let Some(after) = all.peak.cells.iter().find(|cell| cell.case == today.case) {
+            let name = format!("SLOs at today's peak, {}", words::case(today.case));
+            rows.push((name, [today, after].map(|cell| words::verdict(cell).into())));
+        }
     }
     let mut add =
         |name: &str, both: [Option<String>; 2]| rows.push((name.into(), both.map(Cell::from)));
     if let Some(headroom) = &record.headroom {
         let both = [headroom.limit(), all.capacity];
-        add("capacity", both.map(|it| it.map(load)));
+        add(
+            "capacity with everything up and fully scaled out, ±5 %",
+            both.map(|it| it.map(load)),
+        );
     }
     if let Some(risks) = &record.risks {
         let both = [Some(risks.bad_minutes_per_year), all.bad_minutes_per_year];
@@ -113,11 +117,11 @@ fn together(record: &Review, all: &Together, doc: &mut Document) {
         let both = [Some(surge), all.overload.as_ref()].map(|it| it.map(words::recovery));
         add(&format!("after a surge from {}", load(surge.load)), both);
     }
-    add("cost", [None, costs::purchase(record, TODAY, HORIZON)]);
+
     Table::of(&rows)
         .id("together")
         .column("", |(name, _)| name.clone())
         .column("today", |(_, [today, _])| today.clone())
-        .column("with all changes", |(_, [_, after])| after.clone())
-        .section("All of them together", doc);
+        .column("with the patch", |(_, [_, after])| after.clone())
+        .section("The final plan and the recommended changes together", doc);
 }

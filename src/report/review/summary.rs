@@ -1,12 +1,14 @@
 //! The answer of a review: its headline, its findings, and a few large numbers. All media show these same texts.
 
-use super::dates;
+use super::plan::Plan;
 use super::words::{self, amplified, load, resource, times, whole_percent};
+use super::{costs, dates, fixes};
 use crate::style::Tone;
-use crate::units::{joined, listed, only_if, quoted, significant};
+use crate::units::{joined, listed, only_if, plural, quoted, significant};
+use crate::words::capital;
 use itertools::{Itertools, chain};
-use study::objectives::Verdict;
-use study::review::{Case, Cell, Concern, Headroom, Level, LoadRow, Review, ReviewOutcome};
+use study::internal::studied_at;
+use study::review::{Case, Concern, Headroom, LoadRow, Review, ReviewOutcome};
 
 /// A large number, and what it means.
 pub(crate) struct Tile {
@@ -20,171 +22,177 @@ pub(crate) fn title(record: &Review) -> String {
     format!("Capacity review of {}", record.model)
 }
 
-/// Whether the SLOs are met, and the most urgent finding beside that.
+/// Whether the SLOs are met, for how long, and what the plan costs.
 pub(crate) fn headline(record: &Review) -> (Tone, String) {
     let at = record.peak().and_then(|row| row.load);
     let at = at.map_or(String::new(), |peak| format!(" at {}", load(peak)));
-    let (meets, misses) = if record.has_objectives {
-        ("meets its SLOs", "misses its SLOs")
-    } else {
-        ("keeps up", "does not keep up")
-    };
-    let baseline = record
-        .peak()
-        .and_then(|row| row.cells.first())
-        .map(|cell| &cell.trial);
-    let (tone, verdict) = match record.outcome {
-        ReviewOutcome::Holds | ReviewOutcome::AtRisk
-            if baseline.is_some_and(|trial| trial.verdict == Verdict::Unclear) =>
-        {
-            (Tone::Warning, format!("likely {meets}{at}"))
-        }
-        ReviewOutcome::Misses if baseline.is_some_and(crate::size::misses_only_limits) => (
-            Tone::Bad,
-            format!("{meets}{at} only by failing or degrading requests"),
-        ),
-        ReviewOutcome::Holds if record.calm_loss().is_none() => {
-            (Tone::Good, format!("{meets}{at}"))
-        }
-        ReviewOutcome::Holds | ReviewOutcome::AtRisk => (Tone::Warning, format!("{meets}{at}")),
-        ReviewOutcome::Misses => (Tone::Bad, format!("{misses}{at}")),
-        ReviewOutcome::Unclear => (
-            Tone::Warning,
-            format!("it is unclear whether it {meets}{at}"),
-        ),
+    let slos = format!("{}SLOs", only_if(!record.has_objectives, "default "));
+    let baseline = record.peak().and_then(|row| row.cells.first());
+    let state = match record.outcome {
         ReviewOutcome::Unfinished => {
-            let text = "The review was stopped: it has only the parts that were finished";
-            return (Tone::Warning, text.to_owned());
+            "the review was stopped: it has only the parts that were finished".to_owned()
         }
-    };
-    let first = findings(record)
-        .into_iter()
-        .next()
-        .or_else(|| lasts(record));
-    let but =
-        missed_goal(record).map(|case| format!(", but not with {}", words::any_lost(case.name())));
-    let text = chain([verdict + &but.unwrap_or_default()], first).join("; ");
-    (tone, crate::words::capital(&text))
-}
-
-/// The loss that was asked for, or else the smallest one, if the peak meets the SLOs only without it.
-fn missed_goal(record: &Review) -> Option<Case> {
-    let cells = &record.peak()?.cells;
-    let cell = cells.iter().find(|cell| match record.survive {
-        Some(asked) => cell.case.name() == asked.name(),
-        None => cell.trial.without.is_some() && cell.trial.verdict == Verdict::Missed,
-    })?;
-    (cells[0].trial.holds && !cell.trial.holds && record.outcome != ReviewOutcome::Unclear)
-        .then_some(cell.case)
-}
-
-/// What is wrong, apart from what the headline says.
-pub(crate) fn concerns(record: &Review) -> Vec<String> {
-    let in_headline = usize::from(record.outcome != ReviewOutcome::Unfinished);
-    let others = findings(record).into_iter().skip(in_headline);
-    others
-        .map(|text| format!("{}.", crate::words::capital(&text)))
-        .collect()
-}
-
-/// What was simulated to be wrong, the most urgent first.
-fn findings(record: &Review) -> Vec<String> {
-    let has = |concern| record.concerns.contains(&concern);
-    let assumed = record.assumptions.iter().flat_map(|ranges| &ranges.depends);
-    let assumed = assumed
-        .flat_map(|verdict| &verdict.depends_on)
-        .map(|value| &value.path);
-    let assumed =
-        quoted(assumed.unique(), 2).map(|paths| format!("that depends on the assumed {paths}"));
-    let own_faults = has(Concern::OwnFaults)
-        .then(|| "it misses its SLOs under the model's own faults".to_owned());
-    let deployments =
-        has(Concern::Deployments).then(|| "it misses its SLOs during deployments".to_owned());
-    let ramp = record.day.as_ref().and_then(|day| day.ramp.as_ref());
-    let lagging = ramp.filter(|ramp| ramp.keeps_up == Some(false));
-    let all = [
-        assumed,
-        shortage(record).filter(|_| has(Concern::Capacity)),
-        fails_without_faults(record),
-        single_points(record).or_else(|| fatal_loss(record)),
-        lagging.map(|ramp| format!("{} with the steepest ramp", words::keeps_up(ramp))),
-        stays_down(record),
-        own_faults,
-        deployments,
-        record.risks.as_ref().and_then(crate::weakest::loss),
-        over_budget(record).filter(|_| has(Concern::Outages)),
-    ];
-    all.into_iter().flatten().collect()
-}
-
-fn shortage(record: &Review) -> Option<String> {
-    let baseline = &record.peak()?.cells.first()?.trial;
-    let headroom = record.headroom.as_ref();
-    match headroom.and_then(Headroom::limit) {
-        Some(limit)
-            if record
-                .loads
-                .iter()
-                .any(|row| !row.cells[0].trial.holds && row.load < Some(limit)) =>
+        _ if studied_at(record).is_some() => format!("the system is overloaded{at}"),
+        ReviewOutcome::Unclear => format!("it is unclear whether the {slos} are met{at}"),
+        ReviewOutcome::Misses
+            if baseline.is_some_and(|cell| crate::size::misses_only_limits(&cell.trial)) =>
         {
-            Some("its autoscalers keep too few instances".to_owned())
+            format!("{slos} are met{at} only by failing or degrading requests")
         }
-        Some(_) if baseline.holds => lasts(record),
-        Some(limit) => Some(format!("its capacity is only {}", load(limit))),
-        None => baseline
-            .objectives
-            .first()
-            .map(crate::words::search::measured),
+        ReviewOutcome::Misses => format!("{slos} are missed{at}"),
+        _ if let Some(case) = missed_goal(record) => format!(
+            "{slos} are met today, but not with {}",
+            words::any_lost(case.name())
+        ),
+        _ if let Some(headroom) = &record.headroom => {
+            let and = if runs_out(record, headroom) {
+                "but"
+            } else {
+                "and"
+            };
+            format!("{slos} are met today, {and} {}", lasts(record, headroom))
+        }
+        _ => format!("{slos} are met today"),
+    };
+    let tone = match record.outcome {
+        ReviewOutcome::Holds if record.calm_loss().is_none() => Tone::Good,
+        ReviewOutcome::Misses => Tone::Bad,
+        _ => Tone::Warning,
+    };
+    (
+        tone,
+        capital(&chain([state], Plan::of(record).map(|plan| expense(&plan))).join("; ")),
+    )
+}
+
+/// The loss that was asked for, or that the plan buys for at once, if today's peak misses the SLOs with it.
+fn missed_goal(record: &Review) -> Option<Case> {
+    let urgent = Plan::of(record).filter(|plan| !plan.active(0).is_empty());
+    let goal = record
+        .survive
+        .or(urgent.and_then(|plan| plan.ends.survives))?;
+    let cell = record
+        .peak()?
+        .cells
+        .iter()
+        .find(|cell| cell.case.name() == goal.name())?;
+    (!cell.trial.holds).then_some(cell.case)
+}
+
+/// `the plan adds 5,900 USD over 12 months`.
+pub(super) fn expense(plan: &Plan<'_>) -> String {
+    let subject = if plan.holds() {
+        "the plan"
+    } else {
+        "a partial plan"
+    };
+    let each = plan.months().map(|month| (month, plan.bought_for(month)));
+    let most = each
+        .filter(|(_, bought)| !bought.purchases.is_empty())
+        .min_by(|a, b| b.1.weight().total_cmp(&a.1.weight()));
+    match (most, plan.spend(plan.budgeted())) {
+        (None, _) if plan.holds() => "nothing needs to be bought".to_owned(),
+        (None, _) => "no purchase was found that is enough".to_owned(),
+        (_, Some(spend)) if spend.added() > 0.0 => {
+            let months = plural(plan.budgeted().len() as u64, "month");
+            format!(
+                "{subject} adds {} over {months}",
+                costs::sum(plan.record, spend.added())
+            )
+        }
+        (_, Some(_)) => format!("{subject} fits into today's budget"),
+        (Some((month, bought)), None) => {
+            let by = only_if(month > 0 && plan.timeline.is_dated, "by ");
+            format!("{subject} needs {} {by}{}", bought.cost(), plan.date(month))
+        }
     }
 }
 
+/// What the plan achieves and costs, and what it leaves open.
+pub(super) fn conclusions(record: &Review) -> Vec<String> {
+    let plan = Plan::of(record);
+    let outcome = plan.as_ref().map(Plan::outcome).or(record
+        .recommendations
+        .is_empty()
+        .then(|| fixes::none(record).to_owned()));
+    let left = words::single_points(&Vec::from_iter(words::single_points_left(record)));
+    let risks = listed(
+        chain!(left, fails_without_faults(record), assumed(record)),
+        usize::MAX,
+        "; ",
+    );
+    chain!(
+        outcome,
+        plan.as_ref().and_then(costs::trend),
+        risks.map(|risks| format!("Open risk: {risks}.")),
+        super::slides::capacity::default_limit(record)
+    )
+    .collect()
+}
+
+fn assumed(record: &Review) -> Option<String> {
+    let verdicts = record.assumptions.iter().flat_map(|ranges| &ranges.depends);
+    verdicts
+        .flat_map(|verdict| &verdict.depends_on)
+        .next()
+        .map(|_| "the verdict depends on values that were assumed, not measured".to_owned())
+}
+
+/// What else was simulated to be wrong, the most urgent first. The slide of the decision leaves these out.
+pub(crate) fn concerns(record: &Review) -> Vec<String> {
+    let has = |concern| record.concerns.contains(&concern);
+    let verdicts = record.assumptions.iter().flat_map(|ranges| &ranges.depends);
+    let paths = verdicts
+        .flat_map(|verdict| &verdict.depends_on)
+        .map(|value| &value.path);
+    let ramp = record.day.as_ref().and_then(|day| day.ramp.as_ref());
+    let lagging = ramp.filter(|ramp| ramp.keeps_up == Some(false));
+    let all = chain!(
+        quoted(paths.unique(), 2).map(|paths| format!("that depends on the assumed {paths}")),
+        lagging.map(|ramp| format!("{} with the steepest ramp", words::keeps_up(ramp))),
+        stays_down(record),
+        has(Concern::OwnFaults)
+            .then(|| "it misses its SLOs under the model's own faults".to_owned()),
+        has(Concern::Deployments).then(|| "it misses its SLOs during deployments".to_owned()),
+        record.risks.as_ref().and_then(crate::weakest::loss),
+        over_budget(record).filter(|_| has(Concern::Outages)),
+    );
+    all.map(|text| capital(&text) + ".").collect()
+}
+
+/// Whether the demand exceeds the capacity before the forecast ends.
+fn runs_out(record: &Review, headroom: &Headroom) -> bool {
+    let loads = dates::demand(record).unwrap_or(vec![headroom.capacity.own_load]);
+    !headroom.is_open() && loads.iter().any(|rate| Some(*rate) > headroom.limit())
+}
+
 /// How far the capacity reaches.
-fn lasts(record: &Review) -> Option<String> {
-    let headroom = record.headroom.as_ref()?;
-    let factor = times(headroom.limit()? / headroom.capacity.own_load);
-    Some(match headroom.months {
-        _ if headroom.is_open() => format!("no limit was found up to {factor} that load"),
-        Some(left) => format!("capacity runs out {}", dates::when(record, left)),
-        None => format!("its capacity is {factor} that load"),
-    })
+pub(super) fn lasts(record: &Review, headroom: &Headroom) -> String {
+    let Some(limit) = headroom.limit() else {
+        return "no load meets the SLOs".to_owned();
+    };
+    let factor = times(limit / headroom.capacity.own_load);
+    match (headroom.months, dates::demand(record)) {
+        _ if headroom.is_open() => format!("capacity is over {factor} today's peak"),
+        (Some(..=0.0), _) => "demand already exceeds the capacity".to_owned(),
+        (_, Some(loads)) if !runs_out(record, headroom) => format!(
+            "capacity lasts through {}",
+            dates::month(record, loads.len() - 1)
+        ),
+        (Some(left), _) => format!("capacity runs out {}", dates::when(record, left)),
+        (None, _) => format!("capacity is {factor} today's peak"),
+    }
 }
 
 /// No fault costs as much as what fails all year.
 fn fails_without_faults(record: &Review) -> Option<String> {
-    let (workload, share) = record.calm_loss()?;
+    let (workload, share) = record
+        .calm_loss()
+        .filter(|_| studied_at(record).is_none())?;
     Some(format!(
-        "{} of the requests of `{workload}` fail without any fault",
+        "{} of the requests of `{workload}` fail today without any fault",
         whole_percent(share)
     ))
-}
-
-/// `` `db` is a single point of failure ``.
-pub(crate) fn single_points(record: &Review) -> Option<String> {
-    match &record.single_points_of_failure[..] {
-        [] => None,
-        [one] => Some(format!("`{one}` is a single point of failure")),
-        [one, other] => Some(format!(
-            "`{one}` and `{other}` are single points of failure"
-        )),
-        many => Some(format!(
-            "{} services are single points of failure",
-            many.len()
-        )),
-    }
-}
-
-/// The smallest loss with which the SLOs are missed.
-fn fatal_loss(record: &Review) -> Option<String> {
-    let (baseline, others) = record.peak()?.cells.split_first()?;
-    let mut missed = others
-        .iter()
-        .filter(|cell| baseline.trial.holds && cell.trial.verdict == Verdict::Missed);
-    let Cell { case, trial, .. } = missed.find(|cell| cell.trial.without.is_some())?;
-    if trial.would_dilute() && trial.lost.is_empty() {
-        return Some(format!("callers do not notice a lost {}", case.name()));
-    }
-    (missed_goal(record) != Some(*case))
-        .then(|| format!("it misses its SLOs with {}", words::any_lost(case.name())))
 }
 
 /// Also if that takes more load than is expected.
@@ -214,144 +222,128 @@ fn over_budget(record: &Review) -> Option<String> {
         .then(|| "faults exceed its error budget".to_owned())
 }
 
-/// Whether it holds, up to which load, until when, and what runs out first; as far as the review has got.
+/// Whether it holds, up to which load, and what that takes; as far as the review has got.
 pub(crate) fn tiles(record: &Review) -> Vec<Tile> {
-    let parts = [baseline, capacity, runway, bottleneck];
-    parts.iter().filter_map(|tile| tile(record)).collect()
+    let plan = Plan::of(record);
+    let money = plan
+        .iter()
+        .flat_map(|plan| chain(spend(plan), largest(plan)));
+    chain!(baseline(record), capacity(record), money).collect()
 }
 
-/// `with one node or zone lost, and in deployments`: the cases of a row in which the SLOs hold, or do not.
-pub(crate) fn cases(row: &LoadRow, holds: bool) -> Option<String> {
-    let has = |case: &Case| {
-        row.cells
-            .iter()
-            .any(|cell| cell.case == *case && cell.trial.holds == holds)
-    };
-    let places = Vec::from_iter(
-        [Case::Instance, Case::Node, Case::Zone]
-            .into_iter()
-            .filter(has)
-            .map(Case::name),
-    );
-    let losses = places.split_last().map(|(last, others)| {
-        format!(
-            "with one {} lost",
-            joined(&[&*others.join(", "), last], " or ")
-        )
+/// `with one node or zone lost`: the losses of a row with which the SLOs hold, or do not.
+pub(crate) fn losses(row: &LoadRow, holds: bool) -> Option<String> {
+    let cells = row.cells.iter().filter(|cell| {
+        !matches!(cell.case, Case::AllUp | Case::Deployment) && cell.trial.holds == holds
     });
-    let deployments = has(&Case::Deployment).then(|| "in deployments".to_owned());
-    listed(chain(losses, deployments), usize::MAX, ", and ")
+    let places = Vec::from_iter(cells.map(|cell| cell.case.name()));
+    let (last, others) = places.split_last()?;
+    Some(format!(
+        "with one {} lost",
+        joined(&[&*others.join(", "), last], " or ")
+    ))
 }
 
 fn baseline(record: &Review) -> Option<Tile> {
     let row = record.peak()?;
-    let trial = &row.cells.first()?.trial;
+    let cell = row.cells.first()?;
     let (value, tone) = match record.outcome {
         ReviewOutcome::Unclear => ("unclear", Tone::Warning),
-        _ => words::verdict(trial),
+        _ => words::verdict(cell),
     };
-    let detail = if trial.holds {
-        let missed = cases(row, false).map(|cases| format!("missed {cases}"));
-        missed.or(cases(row, true).map(|cases| format!("also {cases}")))
+    let detail = if cell.trial.holds {
+        let missed = losses(row, false).map(|cases| format!("missed {cases}"));
+        missed.or(losses(row, true).map(|cases| format!("also {cases}")))
     } else {
-        trial.objectives.first().map(crate::words::search::measured)
-    };
-    let name = match row.level {
-        _ if !record.has_objectives => "Default SLOs",
-        Level::Peak => "SLOs at peak",
-        _ => "SLOs today",
+        Some(words::cause(&cell.trial))
     };
     Some(Tile {
-        name,
+        name: "SLOs at today's peak",
         value: value.to_owned(),
-        notes: chain(row.load.map(|peak| format!("at {}", load(peak))), detail).collect(),
+        notes: chain(
+            row.load
+                .map(|peak| format!("at {} with everything up", load(peak))),
+            detail,
+        )
+        .collect(),
         tone,
     })
 }
 
-fn capacity_tone(record: &Review) -> Tone {
-    if record.concerns.contains(&Concern::Capacity) {
-        Tone::Bad
-    } else {
-        Tone::Plain
-    }
+pub(super) fn capacity(record: &Review) -> Option<Tile> {
+    let headroom = record.headroom.as_ref()?;
+    let mut ranges = record.assumptions.iter().flat_map(|ranges| &ranges.figures);
+    let range = ranges.find(|range| range.matters).and_then(|range| {
+        Some(format!(
+            "{} to {} with other assumed values",
+            significant(range.low?, 3),
+            load(range.high?)
+        ))
+    });
+    let case = format!(
+        "with everything up{}",
+        only_if(words::has_autoscalers(record), " and fully scaled out")
+    );
+    let is_found = headroom.limit().is_some() && !headroom.is_open();
+    let first = headroom
+        .fills
+        .first()
+        .filter(|_| is_found)
+        .map(|fill| resource(&fill.used));
+    let date = headroom
+        .months
+        .filter(|_| is_found)
+        .map(|left| format!("exceeded {}", dates::when(record, left)));
+    Some(Tile {
+        name: "Capacity today",
+        value: headroom.limit().map_or("none".to_owned(), |limit| {
+            format!("{}{}", only_if(headroom.is_open(), "over "), load(limit))
+        }),
+        notes: chain!(
+            [case],
+            first.map(|(owner, kind)| format!("limited by `{owner}` {kind}")),
+            date,
+            range
+        )
+        .collect(),
+        tone: if runs_out(record, headroom) {
+            Tone::Bad
+        } else {
+            Tone::Plain
+        },
+    })
 }
 
-fn capacity(record: &Review) -> Option<Tile> {
-    let headroom = record.headroom.as_ref()?;
-    let Some(limit) = headroom.limit() else {
-        return Some(Tile {
-            name: "Capacity",
-            value: "none".to_owned(),
-            notes: vec!["no load meets the SLOs".to_owned()],
-            tone: Tone::Bad,
-        });
-    };
-    let mut ranges = record.assumptions.iter().flat_map(|ranges| &ranges.figures);
-    let range = ranges
-        .find(|range| range.matters)
-        .and_then(|range| range.low.zip(range.high));
-    let range = range.map(|(low, high)| {
+fn spend(plan: &Plan<'_>) -> Option<Tile> {
+    let (record, spend) = (plan.record, plan.spend(plan.budgeted())?);
+    let period = format!(
+        "{}, on top of {}",
+        dates::span(record, plan.budgeted()),
+        costs::sum(record, spend.today)
+    );
+    let scaled = (spend.autoscaling != 0.0).then(|| {
         format!(
-            "{} to {} with other assumed values",
-            significant(low, 3),
-            load(high)
+            "includes {} from autoscaling",
+            costs::digits(spend.autoscaling)
         )
     });
-    let reduced = words::main_loss(record).map(|loss| {
-        let capacity = if loss.capacity > 0.0 {
-            load(loss.capacity)
-        } else {
-            "none".to_owned()
-        };
-        format!("{capacity} with {}", words::any_lost(loss.case.name()))
-    });
-    let factor = format!("{} today's peak", times(limit / headroom.capacity.own_load));
     Some(Tile {
-        name: "Capacity",
-        value: format!("{}{}", only_if(headroom.is_open(), "over "), load(limit)),
-        notes: chain!([factor], reduced, range).collect(),
-        tone: capacity_tone(record),
+        name: "Added spend",
+        value: costs::sum(record, spend.added()),
+        notes: chain([period], scaled).collect(),
+        tone: Tone::Plain,
     })
 }
 
-fn runway(record: &Review) -> Option<Tile> {
-    let headroom = record.headroom.as_ref()?;
-    let factor = headroom.limit()? / headroom.capacity.own_load;
-    let over = only_if(headroom.is_open(), "over ");
-    let Some((left, growth)) = headroom.months.zip(record.growth.as_ref()) else {
-        return Some(Tile {
-            name: "Headroom",
-            value: match factor {
-                ..1.0 => "none".to_owned(),
-                _ => format!("{over}+{} load", whole_percent(factor - 1.0)),
-            },
-            notes: vec![match factor {
-                ..1.0 => "the load exceeds the capacity".to_owned(),
-                _ => "no date, as no growth rate was given".to_owned(),
-            }],
-            tone: capacity_tone(record),
-        });
-    };
-    let reduced = dates::after_loss(record, headroom);
+fn largest(plan: &Plan<'_>) -> Option<Tile> {
+    let step = plan.largest()?;
+    let is_later =
+        step.purchases[0].first >= plan.budgeted().end && plan.spend(plan.budgeted()).is_some();
+    let when = step.when() + only_if(is_later, ", so not in the spend of the first 12 months");
     Some(Tile {
-        name: "Runs out",
-        value: dates::runs_out(record, headroom, left),
-        notes: chain([format!("at {growth} growth")], reduced).collect(),
-        tone: capacity_tone(record),
-    })
-}
-
-fn bottleneck(record: &Review) -> Option<Tile> {
-    let first = record.headroom.as_ref()?.fills.first()?;
-    let (owner, kind) = resource(&first.used);
-    Some(Tile {
-        name: "Bottleneck",
-        value: owner,
-        notes: vec![format!(
-            "{kind} {} utilized at today's peak",
-            whole_percent(first.used.busy)
-        )],
+        name: "Largest purchase",
+        value: step.cost(),
+        notes: vec![step.what(3), when],
         tone: Tone::Plain,
     })
 }

@@ -4,10 +4,11 @@ use crate::style::Tone;
 use crate::units::{amount, plural, seconds, significant, three_digits};
 use itertools::Itertools;
 use study::capacity::{Bottleneck, Limit, Resource};
-use study::objectives::Verdict;
+use study::internal::{is_short, studied_at};
+use study::objectives::{Harm, Objective, Verdict};
 use study::review::{
-    CapacityAfterLoss, Case, Concern, Effect, Footprint, Measurements, NodesAtPeak, NotRecommended,
-    Overload, Recommendation, Rejection, Retries, Review, SURGE,
+    CapacityAfterLoss, Case, Cell, Concern, Effect, Footprint, Measurements, NodesAtPeak,
+    NotRecommended, Overload, Recommendation, Rejection, Retries, Review, SURGE,
 };
 use study::size::Trial;
 
@@ -19,6 +20,11 @@ const AMPLIFIED: f64 = 1.1;
 
 /// A capacity that changes by less than this share is the same, within the noise.
 const SAME_CAPACITY: f64 = 0.05;
+
+/// An uncertain verdict is borderline within this share of what its SLO allows. Further away, its mean decides.
+const CLOSE_MARGIN: f64 = 0.1;
+/// From this utilization on, a resource is called overloaded.
+const FULL_UTILIZATION: f64 = 0.95;
 
 /// A slide has one font, so names lose their backquotes. What XML cannot contain becomes a space.
 pub(crate) fn plain(text: &str) -> String {
@@ -90,22 +96,38 @@ pub(crate) fn any_lost(kind: &str) -> String {
     format!("one {kind} lost")
 }
 
-/// The loss that the plan is for. Unless it was asked for, the plan leaves out services that more instances do not protect.
-fn survived(record: &Review) -> Option<String> {
-    let kind = record.plan.as_ref()?.survives?.name();
-    let mut cells = record.together.iter().flat_map(|all| &all.peak.cells);
-    let is_partial =
-        record.survive.is_none() && cells.any(|cell| cell.case.name() == kind && !cell.trial.holds);
-    Some(any_lost(if is_partial {
-        "redundant instance"
-    } else {
-        kind
-    }))
-}
-
 /// ` with one zone lost`, if the plan is for a loss.
 pub(crate) fn planned_loss(record: &Review) -> String {
-    survived(record).map_or(String::new(), |loss| format!(" with {loss}"))
+    let loss = record.plan.as_ref().and_then(|plan| plan.survives);
+    loss.map_or(String::new(), |loss| {
+        format!(" with {}", any_lost(loss.name()))
+    })
+}
+
+/// The single points of failure that still have one instance at the horizon.
+pub(super) fn single_points_left(record: &Review) -> impl Iterator<Item = &String> {
+    record.single_points_of_failure.iter().filter(|name| {
+        !record
+            .needs
+            .iter()
+            .any(|need| need.name == **name && need.horizon.count > need.today.count)
+    })
+}
+
+pub(super) fn has_autoscalers(record: &Review) -> bool {
+    record.needs.iter().any(|need| need.today.min.is_some())
+}
+
+/// The load at which faults and fixes were studied.
+pub(super) fn studied(record: &Review) -> String {
+    studied_at(record).map_or("at its peak".to_owned(), |rate| {
+        format!("at {}, since the peak overloads it", load(rate))
+    })
+}
+
+/// A share as [`whole_percent`] shows it, so that equal figures get equal colours.
+pub(super) fn rounded(share: f64) -> f64 {
+    (100.0 * share).round() / 100.0
 }
 
 /// The worst loss of the kind that was asked for, or else of an instance.
@@ -116,22 +138,6 @@ pub(crate) fn main_loss(record: &Review) -> Option<&CapacityAfterLoss> {
             .survive
             .is_none_or(|asked| asked.name() == loss.case.name())
     })
-}
-
-/// The capacity with the plan, and its case: with everything up, then after the loss that the plan is for.
-pub(crate) fn planned_capacities(record: &Review) -> Vec<(f64, String)> {
-    let all_up = record.together.as_ref().and_then(|all| all.capacity);
-    // It was measured with the sizes alone, and does not apply if other changes leave less even without a loss.
-    let sized = record.plan.as_ref().and_then(|plan| plan.horizon.capacity);
-    let after_loss = sized
-        .filter(|sized| all_up.is_none_or(|all_up| *sized <= all_up))
-        .zip(survived(record));
-    let all_up = all_up.map(|capacity| (capacity, "everything up".to_owned()));
-    all_up
-        .into_iter()
-        .chain(after_loss)
-        .filter(|(capacity, _)| *capacity > 0.0)
-        .collect()
 }
 
 /// The size of a service as the model is.
@@ -163,25 +169,69 @@ pub(crate) fn rough_percent(share: f64) -> String {
     }
 }
 
-pub(crate) fn verdict(trial: &Trial) -> (&'static str, Tone) {
-    match trial.verdict {
-        Verdict::Met => ("met", Tone::Good),
-        Verdict::Unclear if trial.holds => ("likely met", Tone::Good),
-        Verdict::Unclear => ("likely missed", Tone::Warning),
-        Verdict::Missed => ("missed", Tone::Bad),
+pub(crate) fn verdict(cell: &Cell) -> (&'static str, Tone) {
+    match cell.trial.verdict {
+        Verdict::Unclear if cell.margin.abs() < CLOSE_MARGIN => ("borderline", Tone::Warning),
+        _ if cell.trial.holds => ("met", Tone::Good),
+        _ => ("missed", Tone::Bad),
     }
 }
 
-/// Why a trial misses its SLOs. Only what limits the capacity is called the bottleneck in a review.
-pub(crate) fn cause(trial: &Trial) -> Option<String> {
-    let mut trial = trial.clone();
-    let full = trial
-        .bottleneck
-        .take()
-        .filter(study::internal::is_short)
-        .map(|used| resource(&used));
-    crate::size::cause(&trial)
-        .or(full.map(|(owner, kind)| format!("`{owner}` runs short of {kind}")))
+/// The workload or queue that an SLO is about.
+pub(super) fn subject(slo: &Objective) -> String {
+    slo.workload
+        .strip_prefix("queues.")
+        .map_or(format!("`{}`", slo.workload), |queue| {
+            format!("queue `{queue}`")
+        })
+}
+
+pub(super) fn metric(slo: &Objective) -> String {
+    format!(
+        "{} {}",
+        subject(slo),
+        crate::units::objective_name(&slo.objective)
+    )
+}
+
+/// Why a trial misses its SLOs. It has no figure, since those of a failing system depend on the length of the run.
+pub(crate) fn cause(trial: &Trial) -> String {
+    let short = trial.bottleneck.as_ref().filter(|used| is_short(used));
+    let full = short.filter(|used| used.is_full || used.busy >= FULL_UTILIZATION);
+    let named = |all: &[String]| crate::units::quoted(all, 2);
+    match trial.objectives.first().map(|slo| &slo.objective) {
+        _ if let Some(names) = named(&trial.no_room) => {
+            format!("the nodes have no room for {names}")
+        }
+        _ if let Some(text) = single_points(&Vec::from_iter(&trial.lost)) => text,
+        _ if let Some(names) = named(&trial.no_majority) => format!("{names} loses its majority"),
+        _ if let Some(used) = full => format!("`{}` is overloaded", resource(used).0),
+        _ if let Some(names) = named(&trial.unaware) => {
+            format!("callers do not notice lost instances of {names}")
+        }
+        _ if let Some((owner, kind)) = short.map(resource) => {
+            format!("`{owner}` runs short of {kind}")
+        }
+        Some(slo) if slo.harm() == Some(Harm::Growth) => {
+            format!("the backlog of {} keeps growing", subject(slo))
+        }
+        Some(slo) if trial.cut.is_none() => {
+            format!("{} misses its target", metric(slo))
+        }
+        _ => "the simulation reached a limit".to_owned(),
+    }
+}
+
+/// `` `db` is a single point of failure ``.
+pub(crate) fn single_points(services: &[&String]) -> Option<String> {
+    match services {
+        [] => None,
+        [one] => Some(format!("`{one}` is a single point of failure")),
+        many => Some(format!(
+            "{} are single points of failure",
+            names_or_count(many, "service")
+        )),
+    }
 }
 
 /// `autoscaling keeps up`.
@@ -227,9 +277,11 @@ pub(crate) fn footer(record: &Review) -> String {
 pub(crate) fn fatal_losses(record: &Review) -> Vec<String> {
     let reason = |loss: &CapacityAfterLoss| {
         let cells = record.loads.iter().flat_map(|row| &row.cells);
-        let mut missed = cells.map(|cell| &cell.trial).filter(|trial| !trial.holds);
+        let mut missed = cells
+            .map(|cell| &cell.trial)
+            .filter(|trial| !trial.lost.is_empty() || !trial.no_majority.is_empty());
         match missed.find(|trial| trial.without.as_ref() == Some(&loss.without)) {
-            Some(trial) => cause(trial),
+            Some(trial) => Some(cause(trial)),
             None => {
                 (!loss.unaware.is_empty()).then(|| "callers keep sending requests to it".to_owned())
             }
@@ -252,7 +304,7 @@ pub(crate) fn fatal_losses(record: &Review) -> Vec<String> {
 
 pub(crate) fn case(case: Case) -> &'static str {
     match case {
-        Case::AllUp => "no faults",
+        Case::AllUp => "everything up",
         Case::Instance => "instance loss",
         Case::Node => "node loss",
         Case::Zone => "zone loss",
@@ -387,7 +439,7 @@ pub(crate) fn benefit(record: &Review, fix: &Recommendation) -> String {
         .count();
     let text = match fix.overload.as_ref().zip(record.overloads.last()) {
         Some((after, before)) if after.goodput > before.goodput => format!(
-            "alone, it cuts failed or slow requests in a surge to {} from {} to {}",
+            "cuts failed or slow requests in a surge to {} from {} to {}",
             load(SURGE * before.load),
             whole_percent(lost_in_surge(before)),
             whole_percent(lost_in_surge(after))

@@ -16,7 +16,7 @@ use crate::media::chart::slide::files;
 use crate::media::chart::slide::labels::{Area, fit};
 use crate::media::chart::slide::theme::{HEIGHT, LABEL, MARGIN, STRIPE, SUBTITLE, TITLE, WIDTH};
 use crate::style::Tone;
-use crate::units::only_if;
+use crate::units::{joined, only_if};
 use crate::words::capital;
 use itertools::{Itertools, chain};
 use paint::canvas::Canvas;
@@ -67,8 +67,16 @@ pub(crate) fn canvases(record: &Review, slide: &Slide) -> Vec<Canvas> {
 /// The PowerPoint file of the slides that have something to say.
 pub(crate) fn deck(record: &Review, slides: &[Slide]) -> Result<Vec<u8>, Error> {
     let shown = slides.iter().filter(|slide| slide.has_news);
-    let pages = Vec::from_iter(shown.flat_map(|slide| pages(record, slide)));
+    let pages = Vec::from_iter(shown.flat_map(|slide| {
+        pages(record, slide)
+            .into_iter()
+            .map(|page| (page, slide.method))
+    }));
     pptx::write(&plain(&summary::title(record)), &pages)
+}
+
+pub(super) fn fits(record: &Review, slide: &Slide) -> bool {
+    pages(record, slide).len() == 1
 }
 
 /// A table that is too long for one page continues on further ones.
@@ -87,7 +95,15 @@ fn pages<'a>(record: &Review, slide: &'a Slide) -> Vec<Vec<Shape<'a>>> {
     let (tiles, top) = tiles(&slide.tiles);
     let area = across(top, notes_area.top - GAP);
     let bodies = match &slide.content {
-        Content::Table(rows) => table::pages(rows, area),
+        Content::Table(rows) => {
+            let headings = Vec::from_iter(rows.columns.iter().map(|column| &column.heading));
+            let description = plain(&format!(
+                "{}. Table with the columns: {}.",
+                slide.title,
+                joined(&headings, ", ")
+            ));
+            table::pages(rows, area, &description)
+        }
         Content::System => vec![system::shapes(record, area)],
         Content::Plots(plots) => {
             let each = plots.iter().map(|plot| {
@@ -108,7 +124,9 @@ fn pages<'a>(record: &Review, slide: &'a Slide) -> Vec<Vec<Shape<'a>>> {
         FOOTER_AREA.right - MARGIN,
     );
     let page = |(number, body): (usize, Vec<Shape<'a>>)| {
-        let title = slide.title.clone() + &only_if(count > 1, format!(" ({number} of {count})"));
+        let title = only_if(slide.is_appendix, "Appendix · ".to_owned())
+            + &slide.title
+            + &only_if(count > 1, format!(" ({number} of {count})"));
         let [title, about, footer] = [
             (
                 Role::Title,
@@ -130,7 +148,7 @@ fn pages<'a>(record: &Review, slide: &'a Slide) -> Vec<Vec<Shape<'a>>> {
         let has_notes = number == count && !notes.paragraphs.is_empty();
         // The notes follow a short table.
         let end = match body.first() {
-            Some(Shape::Table(rows)) => rows[rows.len() - 1][0].0.bottom,
+            Some(Shape::Table(rows, _)) => rows[rows.len() - 1][0].0.bottom,
             Some(_) => area.bottom,
             None => area.top,
         };

@@ -12,6 +12,8 @@ use unicode_width::UnicodeWidthChar;
 
 /// The height of a line in relation to the size of its text, as in PowerPoint.
 pub(super) const LINE_SPACING: f64 = 1.2;
+/// The size of text that is as high as a bar.
+pub(super) const BAR_SIZE: f64 = 18.0;
 /// Bold text is up to this much wider than it is measured.
 const BOLD: f64 = 1.06;
 /// Text that does not fit is made smaller, down to this size: 9 pt.
@@ -20,8 +22,8 @@ const MIN_SIZE: f64 = 15.0;
 #[derive(Clone)]
 pub(super) enum Shape<'a> {
     Text(Role, Area, Text),
-    /// Rows of cells, each with its place.
-    Table(Vec<Vec<(Area, Text)>>),
+    /// Rows of cells, each with its place, and the alt text.
+    Table(Vec<Vec<(Area, Text)>>, String),
     /// A line through points, with a tip at the last one.
     Arrow(Vec<Pixel>),
     Chart {
@@ -48,7 +50,7 @@ pub(super) enum Align {
     Right,
 }
 
-/// A box or a cell. It may be only a colour.
+/// A box or a cell.
 #[derive(Clone, Default)]
 pub(super) struct Text {
     pub(super) paragraphs: Vec<Paragraph>,
@@ -60,6 +62,8 @@ pub(super) struct Text {
     pub(super) fill: Option<Rgb>,
     /// The colour and width of its edge.
     pub(super) border: Option<(Rgb, f64)>,
+    /// The parts of a bar in a cell: the colour of each, and where it begins and ends as shares of the width.
+    pub(super) bar: Vec<(Rgb, [f64; 2])>,
 }
 
 impl Text {
@@ -67,13 +71,6 @@ impl Text {
         let all = paragraphs.into_iter();
         Self {
             paragraphs: all.filter(|paragraph| !paragraph.text.is_empty()).collect(),
-            ..Self::default()
-        }
-    }
-
-    pub(super) fn filled(color: Rgb) -> Self {
-        Self {
-            fill: Some(color),
             ..Self::default()
         }
     }

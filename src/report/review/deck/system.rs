@@ -26,9 +26,9 @@ const MAX_WORKLOADS: usize = 3;
 /// The colour of a service from each utilization on; light, so that black text can be read on it.
 const COLORS: [(f64, Rgb, &str); 4] = [
     (0.0, Rgb(0xE3, 0xEE, 0xF8), "under 20 %"),
-    (0.2, Rgb(0xB3, 0xD2, 0xEE), "20 to 40 %"),
-    (0.4, Rgb(0xFD, 0xE3, 0x9A), "40 to 70 %"),
-    (0.7, Rgb(0xF5, 0xA0, 0x78), "over 70 %"),
+    (0.2, Rgb(0xB3, 0xD2, 0xEE), "20 to 39 %"),
+    (0.4, Rgb(0xFD, 0xE3, 0x9A), "40 to 69 %"),
+    (0.7, Rgb(0xF5, 0xA0, 0x78), "70 % or more"),
 ];
 /// The height of the legend below the graph.
 const LEGEND: f64 = 34.0;
@@ -178,9 +178,16 @@ fn part_of(record: &Review, node: &Node) -> Text {
     });
     let kind = match (
         node.kind,
-        size.and_then(|size| Some((size.min?, size.count))),
+        size.and_then(|size| size.min.and(Some(size.count))),
     ) {
-        (NodeKind::Service, Some((min, max))) => format!("{min}–{max} instances"),
+        (NodeKind::Service, Some(max)) => {
+            let mut fills = record.headroom.iter().flat_map(|headroom| &headroom.fills);
+            let own = fills.find(|fill| words::resource(&fill.used).0 == node.name);
+            format!(
+                "scaled out to {}",
+                own.and_then(|fill| fill.instances).unwrap_or(max)
+            )
+        }
         (NodeKind::Service, None) if size.is_none() && !record.needs.is_empty() => {
             "external".to_owned()
         }
@@ -196,7 +203,9 @@ fn part_of(record: &Review, node: &Node) -> Text {
         &[busy.map(words::rough_percent).unwrap_or_default(), kind],
         " · ",
     );
-    let color = COLORS.iter().rfind(|(from, ..)| busy >= Some(*from));
+    let color = COLORS
+        .iter()
+        .rfind(|(from, ..)| busy.map(words::rounded) >= Some(*from));
     part(
         &node.name,
         &note,

@@ -1,10 +1,10 @@
 //! Lays out a table in the largest letters that fit, with a bar after the first cell of each row that has one.
 
-use super::shapes::{Align, Paragraph, Role, Shape, Text};
+use super::shapes::{Align, Paragraph, Shape, Text};
 use crate::media::chart::plot::Color;
 use crate::media::chart::slide::labels::Area;
 use crate::media::chart::slide::theme::STRIPE;
-use crate::review::slides::{Cell, Column, Row, Rows};
+use crate::review::slides::{Cell, Column, Rows};
 use crate::style::Tone;
 use crate::words::capital;
 use itertools::{Itertools, chain};
@@ -17,7 +17,7 @@ const SMALL: f64 = 20.0;
 const INSET: (f64, f64) = (12.0, 6.0);
 /// The most that a row grows to fill the page.
 const MAX_PADDING: f64 = 56.0;
-const BAR: (f64, f64) = (260.0, 22.0);
+const BAR_WIDTH: f64 = 240.0;
 
 /// The cells in one size of text. The first row has the headings.
 struct Grid {
@@ -27,7 +27,7 @@ struct Grid {
     is_wrapped: bool,
 }
 
-pub(super) fn pages<'a>(table: &Rows, area: Area) -> Vec<Vec<Shape<'a>>> {
+pub(super) fn pages<'a>(table: &Rows, area: Area, description: &str) -> Vec<Vec<Shape<'a>>> {
     if table.rows.is_empty() {
         return vec![Vec::new()];
     }
@@ -43,20 +43,17 @@ pub(super) fn pages<'a>(table: &Rows, area: Area) -> Vec<Vec<Shape<'a>>> {
     let length = lengths.find(|length| rows.chunks(*length).all(|page| height(page) <= room));
     let page = |rows: &[usize]| {
         let padding = ((room - height(rows)) / rows.len() as f64).clamp(0.0, MAX_PADDING);
-        let (mut placed, mut bars, mut top) = (Vec::new(), Vec::new(), area.top);
+        let (mut placed, mut top) = (Vec::new(), area.top);
         for &row in chain(&[0], rows) {
             let bottom = top + grid.heights[row] + if row > 0 { padding } else { 0.0 };
             let places = Vec::from_iter(grid.widths.iter().scan(area.left, |right, width| {
                 *right += width;
                 Some(Area::new((*right - width, *right), (top, bottom)))
             }));
-            if row > 0 {
-                bars.extend(bar(&table.rows[row - 1], places[1]));
-            }
             placed.push(places.into_iter().zip(grid.cells[row].clone()).collect());
             top = bottom;
         }
-        chain([Shape::Table(placed)], bars).collect()
+        vec![Shape::Table(placed, description.to_owned())]
     };
     rows.chunks(length.unwrap_or(1)).map(page).collect()
 }
@@ -84,9 +81,12 @@ impl Grid {
             widths.fold(heading.min(heading / 2.0 + 3.0 * SMALL), f64::max)
         }));
         if table.rows.iter().any(|row| row.bar.is_some()) {
-            widths.insert(1, BAR.0);
-            for row in &mut cells {
-                row.insert(1, Text::default());
+            widths.insert(1, BAR_WIDTH);
+            for (row, lengths) in cells
+                .iter_mut()
+                .zip(chain([None], table.rows.iter().map(|row| row.bar)))
+            {
+                row.insert(1, lengths.map(bar).unwrap_or_default());
             }
         }
         let spare = (room - widths.iter().sum::<f64>()) / widths.len() as f64;
@@ -145,20 +145,17 @@ fn text(cell: &Cell, column: &Column, size: f64) -> Text {
     }
 }
 
-fn bar<'a>(row: &Row, cell: Area) -> Vec<Shape<'a>> {
-    let Some([dark, light]) = row.bar else {
-        return Vec::new();
-    };
-    let (left, top) = (cell.left + INSET.0, (cell.top + cell.bottom - BAR.1) / 2.0);
-    let layers = [
-        (1.0, STRIPE),
-        (light, Rgb(0xB3, 0xD2, 0xEE)),
-        (dark, Color::Blue.rgb()),
+fn bar([dark, light]: [f64; 2]) -> Text {
+    let (dark, light) = (dark.min(1.0), light.max(dark).min(1.0));
+    let mut bar = vec![
+        (Color::Blue.rgb(), [0.0, dark]),
+        (Rgb(0xB3, 0xD2, 0xEE), [dark, light]),
+        (STRIPE, [light, 1.0]),
     ];
-    let layers = layers.into_iter().filter(|(share, _)| *share > 0.0);
-    let shapes = layers.map(|(share, color)| {
-        let right = left + share.min(1.0) * (cell.right - INSET.0 - left);
-        Text::filled(color).within(Role::Other, Area::new((left, right), (top, top + BAR.1)))
-    });
-    shapes.collect()
+    bar.retain(|(_, [from, to])| from < to);
+    Text {
+        bar,
+        inset: INSET,
+        ..Text::default()
+    }
 }

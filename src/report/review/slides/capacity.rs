@@ -3,8 +3,8 @@
 use super::{Cell, Column, Content, Row, Slide};
 use crate::media::chart::picture::Body;
 use crate::media::chart::plot::{Band, Color, Shade, ValueFormat};
+use crate::review::dates;
 use crate::review::words::{self, load, resource, whole_percent};
-use crate::review::{dates, summary};
 use crate::style::Tone;
 use crate::units::{objective_name, only_if, target};
 use crate::words::capital;
@@ -18,7 +18,7 @@ use study::review::{Case, Headroom, Review};
 const HIGH_UTILIZATION: f64 = 0.7;
 
 fn utilized(share: f64) -> Cell {
-    let tone = match share {
+    let tone = match words::rounded(share) {
         1.0.. => Tone::Bad,
         HIGH_UTILIZATION.. => Tone::Warning,
         _ => Tone::Plain,
@@ -28,7 +28,8 @@ fn utilized(share: f64) -> Cell {
 
 /// The fullest resource of the `most` utilized services and nodes.
 pub(crate) fn utilization(record: &Review, most: usize) -> Option<Slide> {
-    let (headroom, later) = (record.headroom.as_ref()?, record.loads.last()?.load?);
+    let (headroom, (later, horizon)) = (record.headroom.as_ref()?, dates::busiest(record)?);
+    let never = only_if(dates::demand(record).is_some(), "not in the forecast");
     let (peak, first) = (headroom.capacity.own_load, headroom.fills.first()?);
     let fullest = Vec::from_iter(
         headroom
@@ -39,16 +40,12 @@ pub(crate) fn utilization(record: &Review, most: usize) -> Option<Slide> {
     let rows = fullest.iter().take(most).map(|fill| {
         let (owner, mut kind) = resource(&fill.used);
         let scaled = words::today(record, &owner).filter(|size| size.min.is_some());
-        kind.extend(scaled.map(|size| {
-            if record.nodes.is_empty() {
-                format!(", at max. {} instances", size.count)
-            } else {
-                ", scaled out".to_owned()
-            }
-        }));
+        kind.extend(
+            scaled.map(|size| format!(", scaled out to {}", fill.instances.unwrap_or(size.count))),
+        );
         let shares = [fill.used.busy, fill.used.busy * later / peak];
-        let date = fill.months.map(|left| dates::date(record, left));
-        let full = [load(fill.full_at), date.unwrap_or_default()];
+        let date = fill.months.map(|left| dates::when(record, left));
+        let full = [load(fill.full_at), date.unwrap_or(never.to_owned())];
         Row::of(chain!(
             [owner, kind].map(Cell::plain),
             shares.map(utilized),
@@ -56,24 +53,26 @@ pub(crate) fn utilization(record: &Review, most: usize) -> Option<Slide> {
         ))
         .with_bar(shares)
     });
-    let horizon = dates::horizon(record);
-    let numbers = ["today", &horizon, "full at total load", "full in"].map(Column::number);
+
+    let numbers = ["today", &horizon, "full at total load", "full"].map(Column::number);
     let table = Content::table(
         chain(["service", "resource"].map(Column::text), numbers),
         rows,
     );
     let (owner, kind) = resource(&first.used);
-    let part = only_if(owner == first.used.service, "the service ");
+    let is_scaled = words::today(record, &owner).is_some_and(|size| size.min.is_some());
     let title = format!(
-        "The bottleneck is {part}`{owner}`: today's peak needs {} of its {kind}",
-        whole_percent(first.used.busy)
+        "The bottleneck is `{owner}`: today's peak needs {} of its {kind}{}",
+        whole_percent(first.used.busy),
+        only_if(is_scaled, " when scaled out")
     );
     let about = format!(
-        "utilization of today's system at {} (dark), and extrapolated to {} {horizon} (light) · coloured from {}",
+        "utilization of today's system with everything up, at {} (dark) and extrapolated to {} {horizon} (light)",
         load(peak),
-        load(later),
-        whole_percent(HIGH_UTILIZATION)
+        load(later)
     );
+    let method = "Each row is the fullest resource of a service. Its utilization was measured at one load and is extrapolated in \
+        proportion. Cells are yellow from 70 %, where queueing delay rises steeply, and red from 100 %.";
     let earlier = headroom
         .limit()
         .filter(|limit| *limit < first.full_at && !headroom.is_open());
@@ -101,11 +100,13 @@ pub(crate) fn utilization(record: &Review, most: usize) -> Option<Slide> {
         )
     });
     Some(
-        Slide::new("headroom", title, about, table).with_notes(chain!(
-            earlier,
-            sooner.or(passed),
-            [chain(hidden, scaled_out(record)).join(" ")]
-        )),
+        Slide::new("headroom", title, about, table)
+            .with_method(method)
+            .with_notes(chain!(
+                earlier,
+                sooner.or(passed),
+                [chain(hidden, scaled_out(record)).join(" ")]
+            )),
     )
 }
 
@@ -196,9 +197,9 @@ pub(crate) fn curve(record: &Review, unit: Unit) -> Option<Slide> {
                 "default limit"
             };
             format!(
-                "Above {}, `{}` misses its {name} {kind} of {}",
+                "Above {}, {} misses its {name} {kind} of {}",
                 load(*limit),
-                slo.workload,
+                words::subject(slo),
                 target(slo.target, unit)
             )
         }
@@ -207,7 +208,7 @@ pub(crate) fn curve(record: &Review, unit: Unit) -> Option<Slide> {
     let about = "today's system without faults, with any autoscalers at their maximum · each point is the mean of the runs at one load";
     Some(
         Slide::new(picture.name, title, about, Content::Plots(plots))
-            .with_notes(certainty(headroom))
+            .with_notes(certainty(headroom)).with_method("Each load was simulated at a steady rate. Beyond the capacity a backlog can grow, so those points depend on the length of the run.")
             .shown_if(limiting.is_some()),
     )
 }
@@ -220,7 +221,7 @@ fn is_stated(record: &Review, limit: &Objective) -> bool {
 }
 
 /// A warning if the capacity is set by a limit that the model does not state.
-pub(super) fn default_limit(record: &Review) -> Option<String> {
+pub(crate) fn default_limit(record: &Review) -> Option<String> {
     let limit = record
         .headroom
         .as_ref()?
@@ -231,9 +232,8 @@ pub(super) fn default_limit(record: &Review) -> Option<String> {
         .first()?;
     (limit.harm().is_none() && !is_stated(record, limit)).then(|| {
         format!(
-            "The capacity rests on a default limit, and not on an SLO: `{}` {} {}.",
-            limit.workload,
-            limit.objective,
+            "The capacity rests on a default limit, and not on an SLO: {} {}.",
+            words::metric(limit),
             target(limit.target, limit.unit)
         )
     })
@@ -275,16 +275,20 @@ pub(super) fn system(record: &Review) -> Option<Slide> {
     let mut cells = record.peak().into_iter().flat_map(|row| &row.cells);
     let survives = cells.any(|cell| cell.case == Case::Instance && cell.trial.holds);
     let none = survives.then(|| "no instance is a single point of failure".to_owned());
-    let findings = chain(bottleneck, summary::single_points(record).or(none)).join("; ");
+    let findings = chain(
+        bottleneck,
+        words::single_points(&Vec::from_iter(&record.single_points_of_failure)).or(none),
+    )
+    .join("; ");
     let title = capital(if findings.is_empty() {
         "the system"
     } else {
         &findings
     });
-    let about = "who calls whom, with utilization at today's peak, and the instances or the autoscaler's range";
+    let about = "who calls whom, with each service's utilization at today's peak and its instances";
     Some(
         Slide::new("system", title, about, Content::System)
-            .with_notes(scaled_out(record))
+            .with_notes(scaled_out(record)).with_method("Arrows follow the calls and messages of the model. A service is coloured by the utilization of its fullest resource, with everything up.")
             .shown_if(record.system.links.len() > 1),
     )
 }

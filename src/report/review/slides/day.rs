@@ -8,11 +8,13 @@ use crate::media::chart::plot::{
 use crate::review::dates;
 use crate::review::words::{self, load, whole_percent};
 use crate::units::{clock, only_if, seconds, three_digits};
-use crate::words::search::measured;
+
 use itertools::{Itertools, chain};
 use study::review::{Day, Hour, Ramp, Review};
 
 const HOUR_S: f64 = 3600.0;
+const METHOD: &str = "The load is the profile of the model. Instances and headroom are calculated from it. Only the steepest ramp \
+    was simulated, with the autoscalers acting.";
 
 pub(crate) fn slide(record: &Review) -> Option<Slide> {
     let day = record.day.as_ref()?;
@@ -26,11 +28,10 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
     let (fewest, most) = extent(day.hours.iter().map(scaled));
     let fullest = day.hours.iter().filter_map(used).reduce(f64::max);
 
-    let label = format!("up to {}", load(highest));
     let mut plots = vec![plot(
         day,
-        "load, in requests per second",
-        (label, Color::Black),
+        &format!("requests per second: up to {}", three_digits(highest)),
+        ("load", Color::Black),
         ValueFormat::Count,
         |hour| hour.load,
     )];
@@ -39,23 +40,28 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
         Band::new("steepest ramp", span, Shade::Fault)
     }));
     if most > 0.0 {
-        let label = format!("{} instances", [fewest, most].iter().dedup().join(" to "));
+        let name = format!(
+            "instances that the autoscalers aim for: {}",
+            [fewest, most].iter().dedup().join(" to ")
+        );
         plots.push(plot(
             day,
-            "instances that the autoscalers aim for",
-            (label, Color::Blue),
+            &name,
+            ("instances", Color::Blue),
             ValueFormat::Count,
             scaled,
         ));
     }
     let unused = |used: f64| (1.0 - used).max(0.0);
     plots.extend(fullest.map(|fullest| {
-        let label = format!("down to {}", whole_percent(unused(fullest)));
-        let name = "estimated headroom, as the share of the capacity that is unused";
+        let name = format!(
+            "share of the capacity that is unused: down to {}",
+            whole_percent(unused(fullest))
+        );
         plot(
             day,
-            name,
-            (label, Color::Green),
+            &name,
+            ("headroom", Color::Green),
             ValueFormat::Share,
             |hour| used(hour).map_or(f64::NAN, unused),
         )
@@ -107,11 +113,9 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
     let ramp = day.ramp.as_ref().map(|ramp| steepest(day, ramp));
     let instances = chain([instances(day)], planned).join(" ");
     Some(
-        Slide::new("day", title, about, Content::Plots(plots)).with_notes(chain!(
-            ramp,
-            [instances],
-            all_peaks
-        )),
+        Slide::new("day", title, about, Content::Plots(plots))
+            .with_method(METHOD)
+            .with_notes(chain!(ramp, [instances], all_peaks)),
     )
 }
 
@@ -134,7 +138,7 @@ fn time(day: &Day, seconds: f64) -> String {
 fn plot(
     day: &Day,
     name: &str,
-    (label, color): (String, Color),
+    (label, color): (&str, Color),
     format: ValueFormat,
     value: impl Fn(&Hour) -> f64,
 ) -> Plot {
@@ -181,16 +185,11 @@ fn steepest(day: &Day, ramp: &Ramp) -> String {
             words::times(ramp.lasts_s / ramp.simulated_s)
         ),
     );
-    let slo = ramp
-        .objective
-        .as_ref()
-        .map(|slo| format!(". Tightest SLO: {}", measured(slo)));
     format!(
-        "At {}, the load rises from {} to {} {length}{faster}{}.{}",
+        "At {}, the load rises from {} to {} {length}{faster}.{}",
         time(day, ramp.from_s),
         three_digits(ramp.from_load),
         load(ramp.to_load),
-        slo.unwrap_or_default(),
         only_if(
             ramp.keeps_up.is_none(),
             " That does not tell whether autoscaling keeps up."

@@ -1,87 +1,181 @@
-//! The slide for those who decide, and the list of all changes.
+//! The slide for those who decide, the plan behind it, and the fixes beside the plan.
 
 use super::{Cell, Column, Content, Row, Slide};
-use crate::review::actions::{self, Action, MAX_ACTIONS};
-use crate::review::{costs, summary};
+use crate::review::plan::Plan;
+use crate::review::steps::Step;
+use crate::review::{costs, dates, fixes, summary, words};
 use crate::style::Tone;
 use crate::units::{only_if, plural};
 use crate::words::capital;
-use itertools::Itertools;
+use itertools::{Itertools, chain};
+use study::internal::{PurchasedUnit, is_optional};
 use study::review::Review;
 
-/// The letters that fit into the line below the title.
-const LINE_LENGTH: usize = 140;
-/// A row cannot continue on the next slide.
-const CHANGES_PER_ROW: usize = 12;
+/// The most steps of the decision and of the plan, and the most purchases that a step names.
+const DECISION_ROWS: usize = 5;
+const PLAN_ROWS: usize = 14;
+const NAMED_PURCHASES: usize = 6;
 
-pub(super) fn decision(record: &Review) -> Slide {
-    let rows = actions::all(record)
-        .into_iter()
-        .take(MAX_ACTIONS)
-        .sorted_by_key(|action| action.when != actions::AT_ONCE)
-        .map(|action| {
-            Row::of([
-                Cell::plain(capital(&action.when)),
-                Cell::new(capital(&action.change), Tone::Heading)
-                    .with_detail(capital(&action.effect)),
-                Cell::plain(action.cost),
-            ])
-        });
-    let columns = [
-        Column::text("when"),
-        Column::text("what to do"),
-        Column::number(costs::heading(record)),
-    ];
-    let mut about = format!("{}.", summary::title(record));
-    for concern in summary::concerns(record) {
-        if about.len() + concern.len() < LINE_LENGTH {
-            about = format!("{about} {concern}");
-        }
-    }
-    let slide = Slide::new(
-        "decision",
-        summary::headline(record).1,
-        about,
-        Content::table(columns, rows),
-    );
-    Slide {
-        tiles: summary::tiles(record),
-        ..slide
-    }
-    .with_notes(itertools::chain(
-        actions::totals(record, MAX_ACTIONS),
-        super::capacity::default_limit(record),
-    ))
+const METHOD: &str = "Each month's peak demand plus the reserve was simulated on the system as planned so far, after the \
+    stated loss and before autoscalers add instances. A purchase is dated to the first month that misses the SLOs without \
+    it, and must be in place when that month begins. Delivery times are not included. Costs come from the model's prices.";
+
+fn table(steps: &[Step<'_>], named: usize, has_utilization: bool) -> Content {
+    let rows = steps.iter().map(|step| {
+        let utilization = step.purchases[0]
+            .utilization
+            .filter(|_| has_utilization)
+            .map(words::whole_percent);
+        let cells = [
+            capital(&step.what(named)),
+            capital(&step.why()),
+            utilization.unwrap_or_default(),
+            step.cost(),
+        ];
+        Row::of(chain(
+            [Cell::new(capital(&step.when()), Tone::Heading)],
+            cells.map(Cell::plain),
+        ))
+    });
+    let numbers = ["utilization without it", "added cost"].map(Column::number);
+    Content::table(
+        chain(["when", "what", "why"].map(Column::text), numbers),
+        rows,
+    )
 }
 
-/// It has news if the decision leaves out an action or its steps.
-pub(super) fn changes(record: &Review) -> Option<Slide> {
-    let mut all = actions::all(record);
-    all.first()?;
-    all.sort_by_key(|action| action.when != actions::AT_ONCE);
-    let rows = all.iter().flat_map(|action| {
-        let groups = action
-            .steps
-            .chunk_by(|a, b| a.1 == b.1)
-            .flat_map(|group| group.chunks(CHANGES_PER_ROW));
-        groups.map(|steps| {
-            let changes = steps.iter().map(|(change, _)| capital(change)).join("\n");
-            Row::of([capital(&action.when), changes, capital(&steps[0].1)].map(Cell::plain))
-        })
+pub(in crate::review) fn decision(record: &Review) -> Option<Slide> {
+    let plan = Plan::of(record);
+    let about = chain([summary::title(record)], dates::forecast(record)).join(" · ");
+    let layouts = (1..=DECISION_ROWS).rev().map(|rows| {
+        let steps = Vec::from_iter(plan.iter().flat_map(|plan| plan.steps(rows)));
+        let slide = Slide::new(
+            "decision",
+            summary::headline(record).1,
+            &about,
+            table(&steps, rows, false),
+        );
+        Slide {
+            tiles: summary::tiles(record),
+            ..slide
+        }
+        .with_notes(summary::conclusions(record))
+        .with_method(METHOD)
     });
-    let mut counts =
-        crate::words::by_key(all.iter().map(|action| (&action.when, action.steps.len())))
-            .into_iter()
-            .map(|(when, steps)| {
-                let count = plural(steps.iter().sum::<usize>() as u64, "change");
-                format!(
-                    "{count} {}{when}",
-                    only_if(when == actions::ANY_TIME, "at ")
-                )
+    super::first_that_fits(record, layouts)
+}
+
+/// The plan on one page, and with a row for each purchase if that is more.
+pub(super) fn plan(plan: &Plan<'_>) -> (Option<Slide>, Option<Slide>) {
+    match purchases(plan) {
+        Some(all) if !crate::review::deck::fits(plan.record, &all) => {
+            let layouts = (1..=PLAN_ROWS).rev().map(|rows| Slide {
+                about: "each cost comes on top of those still running · the appendix lists every purchase".to_owned(),
+                ..timeline(plan, table(&plan.steps(rows), NAMED_PURCHASES.min(rows), false))
             });
-    let title = format!("The plan has {}", counts.join(", "));
-    let table = Content::table(["when", "change", "why"].map(Column::text), rows);
-    let about = "each change is stated against today's system";
-    let has_news = all.len() > MAX_ACTIONS || all.iter().any(Action::is_abridged);
-    Some(Slide::new("changes", title, about, table).shown_if(has_news))
+            let title = format!(
+                "The plan's {} one by one",
+                plural(plan.timeline.purchases.len() as u64, "purchase")
+            );
+            (
+                super::first_that_fits(plan.record, layouts),
+                Some(Slide {
+                    name: "purchases",
+                    title,
+                    ..all
+                }),
+            )
+        }
+        all => (all, None),
+    }
+}
+
+pub(in crate::review) fn purchases(plan: &Plan<'_>) -> Option<Slide> {
+    let each = plan.grouped(|purchase| purchase);
+    (!each.is_empty()).then(|| timeline(plan, table(&each, 1, true)))
+}
+
+fn timeline(plan: &Plan<'_>, content: Content) -> Slide {
+    let all = &plan.timeline.purchases;
+    let count = |count: usize| plural(count as u64, "purchase");
+    let title = match plan.active(0).len() {
+        0 if plan.timeline.is_dated => format!(
+            "Nothing is needed before {}; the plan has {}",
+            plan.date(all[0].first),
+            count(all.len())
+        ),
+        0 => format!(
+            "The plan has {} {}, and none now",
+            count(all.len()),
+            plan.date(1)
+        ),
+        now if now == all.len() => format!("The plan has {} now, and none later", count(now)),
+        now => format!(
+            "The plan has {} now, and {} later",
+            count(now),
+            all.len() - now
+        ),
+    };
+    let utilization = format!(
+        " · utilization is extrapolated to that demand{}",
+        words::planned_loss(plan.record)
+    );
+    let about = "each cost comes on top of those still running".to_owned()
+        + &only_if(
+            all.iter().any(|purchase| purchase.utilization.is_some()),
+            utilization,
+        );
+    let amounts = all.iter().filter_map(|purchase| purchase.amount.as_ref());
+    let scaled = amounts.filter(|amount| amount.unit == PurchasedUnit::AutoscaledInstances);
+    let scaled = Vec::from_iter(scaled.map(|amount| &amount.name).unique());
+    let scaled = scaled.first().map(|_| {
+        format!("For {}, the plan raises the autoscaler's limits; the counts are those at the daily peak.", words::names_or_count(&scaled, "service"))
+    });
+    Slide::new("plan", title, about, content)
+        .with_notes(chain!([plan.outcome()], costs::trend(plan), scaled))
+        .with_method(METHOD)
+}
+
+pub(super) fn changes(record: &Review) -> Option<Slide> {
+    record.recommendations.first()?;
+    let all = fixes::all(record);
+    let rows = all.iter().map(|fix| {
+        let status = if is_optional(fix) {
+            "Optional"
+        } else {
+            "Recommended"
+        };
+        let texts =
+            [fixes::change(record, fix), fixes::effect(record, fix)].map(|text| capital(&text));
+        Row::of(chain!([status.to_owned()], texts, [fixes::cost(record, fix)]).map(Cell::plain))
+    });
+    let title = match all.len() {
+        0 => "No change is recommended beyond the plan".to_owned(),
+        count => format!(
+            "{} would make the system more resilient",
+            plural(count as u64, "change")
+        ),
+    };
+    let columns = chain(
+        ["", "change", "effect"].map(Column::text),
+        [Column::number("added cost")],
+    );
+    let about = format!(
+        "each change was tried alone on today's system {}",
+        only_if(
+            study::internal::studied_at(record).is_some(),
+            words::studied(record)
+        )
+    );
+    let optional = all
+        .iter()
+        .any(|fix| is_optional(fix))
+        .then(|| "Optional changes are not part of the plan or of its cost.".to_owned());
+    let method = "Each change was simulated against the system without it, and its gain was confirmed on fresh random numbers. The gains do not add up.";
+    Some(
+        Slide::new("changes", title, about, Content::table(columns, rows))
+            .with_notes(optional)
+            .with_method(method)
+            .shown_if(!all.is_empty()),
+    )
 }

@@ -1,178 +1,152 @@
-//! The demand against the capacity: with everything up, after a loss, and with the plan.
+//! The demand against the capacity: with everything up, and after a loss.
 
 use super::{Cell, Column, Content, Row, Slide};
 use crate::media::chart::plot::{
     Axis, Band, Color, Curve, CurveKind, Plot, Shade, ValueFormat, values,
 };
-use crate::media::chart::round::round_log_range;
-use crate::review::dates::{self, HORIZON};
+use crate::review::plan::Plan;
 use crate::review::words::{self, load, times};
+use crate::review::{dates, summary};
 use crate::style::Tone;
-use crate::units::{joined, only_if};
+use crate::units::only_if;
 use crate::words::capital;
 use itertools::{Itertools, chain};
+use study::internal::timeline_of;
 use study::review::{Headroom, Review};
 
-/// The most months that the demand is drawn for.
-const MAX_MONTHS: f64 = 60.0;
-/// The demand gets a log scale if it rises to this multiple of the capacity, so that the crossing stays visible.
-const LOG_SCALE_RATIO: f64 = 8.0;
-const DEFINITION: &str = "capacity is the highest load that meets the SLOs";
+/// The most months that are named on the axis.
+const MAX_TICKS: usize = 7;
+const METHOD: &str = "Capacity is the highest steady load that meets all SLOs. It was found by simulating today's system at \
+    several loads. Demand is the daily peak of each month, and all workloads grow in proportion.";
 
+/// A capacity of today's system.
 struct Limit {
-    name: String,
+    case: String,
     capacity: f64,
     /// `over ` if it is only the highest load that was tried.
     over: &'static str,
-    months: Option<f64>,
     color: Color,
 }
 
-fn limits(record: &Review, headroom: &Headroom) -> Vec<Limit> {
-    let all_up = headroom.limit().map(|capacity| Limit {
-        name: "capacity today".to_owned(),
-        capacity,
-        over: only_if(headroom.is_open(), "over "),
-        months: headroom.months.filter(|_| !headroom.is_open()),
-        color: Color::Blue,
-    });
-    // The first of each kind is the worst.
-    let losses = headroom
-        .after_loss
-        .iter()
-        .unique_by(|loss| loss.case.name());
-    let losses = losses
-        .filter(|loss| {
-            loss.capacity > 0.0
-                && record
-                    .survive
-                    .is_none_or(|asked| asked.name() == loss.case.name())
-        })
-        .zip([Color::Ochre, Color::Vermilion, Color::Pink]);
-    let losses = losses.map(|(loss, color)| Limit {
-        name: format!("today, {}", words::any_lost(loss.case.name())),
-        capacity: loss.capacity,
-        over: "",
-        months: loss.months,
-        color,
-    });
-    let planned = words::planned_capacities(record)
-        .pop()
-        .map(|(capacity, case)| Limit {
-            name: format!("plan, {case}"),
+/// A chart by month, or a table if there is no forecast.
+pub(crate) fn slide(record: &Review) -> Option<Slide> {
+    let headroom = record.headroom.as_ref()?;
+    let loss = words::main_loss(record).filter(|loss| loss.capacity > 0.0);
+    let limits = Vec::from_iter(chain(
+        headroom.limit().map(|capacity| Limit {
+            case: "everything up".to_owned(),
             capacity,
+            over: only_if(headroom.is_open(), "over "),
+            color: Color::Blue,
+        }),
+        loss.map(|loss| Limit {
+            case: words::any_lost(loss.case.name()),
+            capacity: loss.capacity,
             over: "",
-            months: None,
-            color: Color::Green,
-        });
-    chain!(all_up, losses, planned).collect()
-}
-
-/// `None` without a growth.
-pub(crate) fn by_month(record: &Review) -> Option<Slide> {
-    let (headroom, monthly) = (record.headroom.as_ref()?, dates::monthly_growth(record)?);
-    let (peak, limit, left) = (
-        headroom.capacity.own_load,
-        headroom.limit()?,
-        headroom.months?,
-    );
-    let end = (left.floor() + 1.0).clamp(HORIZON, MAX_MONTHS);
-    let months = Vec::from_iter((0..=4 * end as u32).map(|quarter| f64::from(quarter) / 4.0));
-    let rates = std::iter::successors(Some(peak), |rate| Some(rate * monthly.sqrt().sqrt()));
-    let rates = Vec::from_iter(rates.take(months.len()));
-    let (last, later) = (*rates.last()?, record.loads.last()?.load?);
-    let mark = format!("demand {}: {}", dates::horizon(record), load(later));
-    let name = if end > HORIZON { "demand" } else { &mark };
-    let mut curves =
-        vec![Curve::new(name, Color::Black, CurveKind::Strong, rates).at(months.clone())];
-    if end > HORIZON {
-        curves
-            .push(Curve::new(mark, Color::Black, CurveKind::Cross, vec![later]).at(vec![HORIZON]));
-    }
-    let mut bands = Vec::<Band>::new();
-    for one in limits(record, headroom) {
-        let name = format!("{}: {}{}", one.name, one.over, load(one.capacity));
-        curves.push(
-            Curve::new(
-                name,
-                one.color,
-                CurveKind::Line,
-                vec![one.capacity; months.len()],
-            )
-            .at(months.clone()),
-        );
-        // The whole month is shaded: a line near its end would seem to be in the next one.
-        if let Some(month) = one.months.filter(|month| *month > 0.0 && *month < end)
-            && bands.iter().all(|band| band.from != month.floor())
-        {
-            let span = [month.floor(), month.floor() + 1.0];
-            bands.push(Band::new(
-                &dates::date(record, month),
-                span,
-                Shade::Interval(one.color),
-            ));
-        }
-    }
-    let ticks = (0..=end as u32)
-        .step_by((end / 7.0).ceil() as usize)
-        .map(f64::from);
-    let ticks = ticks.map(|month| match record.start {
-        Some(start) => (month, format!("1 {}", start.after(month).name())),
-        None => (month, month.to_string()),
-    });
-    let x = Axis::linear(ValueFormat::Count, 0.0, end).marked(ticks.collect());
-    let x = x.named(joined(
-        &[
-            only_if(record.start.is_none(), "months from now"),
-            only_if(
-                !bands.is_empty(),
-                "shaded: the month in which demand reaches the line of that colour",
-            ),
-        ],
-        " · ",
+            color: Color::Ochre,
+        }),
     ));
-    let y = if last > LOG_SCALE_RATIO * limit.max(peak) {
-        let (low, high) = round_log_range(
-            values(&curves).fold(peak, f64::min),
-            values(&curves).fold(last, f64::max),
-        );
-        Axis::log(ValueFormat::Count, low, high).named("requests per second, log scale")
-    } else {
-        Axis::from_zero(ValueFormat::Count, values(&curves)).named("requests per second")
+    let after_loss = loss
+        .filter(|_| headroom.months != Some(0.0))
+        .and_then(|loss| {
+            let lost = words::any_lost(loss.case.name());
+            Some(match loss.months? {
+                ..=0.0 => format!("with {lost}, it is too low already"),
+                left => format!("with {lost}, it runs out {}", dates::when(record, left)),
+            })
+        });
+    let title = capital(&chain([summary::lasts(record, headroom)], after_loss).join("; "));
+    let loads = dates::demand(record);
+    let content = match &loads {
+        Some(loads) => Content::Plots(vec![by_month(record, loads, &limits)]),
+        None => against_peak(headroom, &limits),
     };
-    let title = match left {
-        ..=0.0 => format!(
-            "Demand of {} already exceeds the capacity of {}",
-            load(peak),
-            load(limit)
-        ),
-        _ => {
-            let date = format!(
-                "Capacity runs out {}",
-                dates::runs_out(record, headroom, left)
-            );
-            chain([date], dates::after_loss(record, headroom)).join("; ")
-        }
+    // Older versions measured the capacity after a loss before autoscalers act.
+    let scaled = match timeline_of(record) {
+        _ if !words::has_autoscalers(record) => "",
+        Some(_) => ", once autoscalers are at their maximum",
+        None => "; with everything up, autoscalers are at their maximum",
     };
-    let about = format!(
-        "peak demand is {} today and grows by {} · {DEFINITION}",
-        load(peak),
-        record.growth.as_ref()?
+    let about =
+        format!("capacity is the highest load at which today's system meets the SLOs{scaled}");
+    let sooner = loss.filter(|_| words::has_autoscalers(record)).and_then(|loss| {
+        let peak = record.peak()?;
+        let cell = peak.cells.iter().find(|cell| cell.case == loss.case)?;
+        (!cell.trial.holds && peak.load? < loss.capacity).then(|| {
+            format!("Right after the loss, fewer instances run than that maximum, so even today's {} miss the SLOs.", load(headroom.capacity.own_load))
+        })
+    });
+    let forecast = loads
+        .and(dates::forecast(record))
+        .map(|text| capital(&text) + ".");
+    let notes = chain!(
+        forecast,
+        sooner,
+        words::fatal_losses(record).into_iter().take(1),
+        Plan::of(record).map(|plan| plan.outcome())
     );
-    let plot = Plot {
-        bands,
-        ..Plot::new("Demand and capacity", x, y, curves)
-    };
     Some(
-        Slide::new("demand", title, about, Content::Plots(vec![plot]))
-            .with_notes(words::fatal_losses(record)),
+        Slide::new("demand", title, about, content)
+            .with_notes(notes)
+            .with_method(METHOD)
+            .shown_if(!limits.is_empty()),
     )
 }
 
-/// The same capacities as multiples of today's peak.
-pub(crate) fn against_capacity(record: &Review) -> Option<Slide> {
-    let headroom = record.headroom.as_ref()?;
-    let (peak, limits) = (headroom.capacity.own_load, limits(record, headroom));
+fn by_month(record: &Review, loads: &[f64], limits: &[Limit]) -> Plot {
+    let months = Vec::from_iter((0..loads.len()).map(|month| month as f64));
+    let ends = [-0.5, loads.len() as f64 - 0.5];
+    let name = format!(
+        "demand {}: {}",
+        dates::horizon(record),
+        load(loads[loads.len() - 1])
+    );
+    let mut curves =
+        vec![Curve::new(name, Color::Black, CurveKind::Strong, loads.to_vec()).at(months)];
+    let mut bands = Vec::<Band>::new();
+    for limit in limits {
+        let name = format!(
+            "capacity, {}: {}{}",
+            limit.case,
+            limit.over,
+            load(limit.capacity)
+        );
+        curves.push(
+            Curve::new(name, limit.color, CurveKind::Line, vec![limit.capacity; 2]).at(ends.into()),
+        );
+        if let Some(month) = loads
+            .iter()
+            .position(|rate| *rate > limit.capacity && limit.over.is_empty())
+        {
+            let label = format!("{}: {}", dates::month(record, month), load(loads[month]));
+            bands.push(Band::new(
+                &label,
+                [month as f64 - 0.5, month as f64 + 0.5],
+                Shade::Interval(limit.color),
+            ));
+        }
+    }
+    bands.dedup_by_key(|band| band.from);
+    let ticks = (0..loads.len()).step_by(loads.len().div_ceil(MAX_TICKS));
+    let x = Axis::linear(ValueFormat::Count, ends[0], ends[1])
+        .marked(
+            ticks
+                .map(|month| (month as f64, dates::month(record, month)))
+                .collect(),
+        )
+        .named(only_if(
+            !bands.is_empty(),
+            "shaded: the first month in which demand is above the line of that colour",
+        ));
+    let y = Axis::from_zero(ValueFormat::Count, values(&curves)).named("requests per second");
+    Plot {
+        bands,
+        ..Plot::new("Demand and capacity", x, y, curves)
+    }
+}
+
+fn against_peak(headroom: &Headroom, limits: &[Limit]) -> Content {
+    let peak = headroom.capacity.own_load;
     let highest = limits
         .iter()
         .map(|limit| limit.capacity)
@@ -181,32 +155,21 @@ pub(crate) fn against_capacity(record: &Review) -> Option<Slide> {
         let tone = if rate < peak { Tone::Bad } else { Tone::Plain };
         let values =
             [load(rate), times(rate / peak)].map(|value| Cell::new(format!("{over}{value}"), tone));
-        Row::of(chain([Cell::plain(capital(name))], values)).with_bar([rate / highest; 2])
+        Row::of(chain([Cell::plain(name)], values)).with_bar([rate / highest; 2])
     };
-    let capacities = limits
-        .iter()
-        .map(|limit| row(&limit.name, limit.over, limit.capacity));
-    let columns = [
-        Column::text(""),
-        Column::number("load"),
-        Column::number("against today's peak"),
-    ];
-    let table = Content::table(
-        columns,
-        chain([row("peak demand today", "", peak)], capacities),
+    let capacities = limits.iter().map(|limit| {
+        row(
+            &format!("Capacity with {}", limit.case),
+            limit.over,
+            limit.capacity,
+        )
+    });
+    let columns = chain(
+        [Column::text("")],
+        ["load", "against today's peak"].map(Column::number),
     );
-    let over = only_if(headroom.is_open(), "over ");
-    let title = match headroom.limit() {
-        Some(limit) => format!(
-            "Capacity is {over}{}, {} today's peak",
-            load(limit),
-            times(limit / peak)
-        ),
-        None => "No load meets the SLOs".to_owned(),
-    };
-    Some(
-        Slide::new("demand", title, DEFINITION, table)
-            .with_notes(words::fatal_losses(record))
-            .shown_if(!limits.is_empty()),
+    Content::table(
+        columns,
+        chain([row("Peak demand today", "", peak)], capacities),
     )
 }

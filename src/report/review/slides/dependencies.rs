@@ -125,11 +125,16 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
         )),
         ["Services that only users call, and delayed messages, are not counted.".to_owned()],
     );
-    let about = "outage: all instances are down or unresponsive, at today's peak · critical: most requests of a workload fail";
+    let about = format!(
+        "today's system {} · critical: most requests of a workload fail without it",
+        words::studied(record)
+    );
+    let method = "Each service was simulated with all its instances down, and with all unresponsive. The worse result is shown.";
     let slide = Slide::new("dependencies", title, about, Content::table(columns, rows));
     Some(
         slide
             .with_notes(notes)
+            .with_method(method)
             .shown_if(!harmful.is_empty() && all.len() > 1),
     )
 }

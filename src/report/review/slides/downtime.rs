@@ -100,7 +100,10 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
             .budget_minutes_per_year
             .is_some_and(|budget| total > budget);
     let (lead, rates) = if words::is_estimate(record) {
-        ("Estimate:", "default failure rates, which are guesses")
+        (
+            "Rough estimate:",
+            "default failure rates, which are guesses",
+        )
     } else {
         ("Faults cause", "the model's failure rates")
     };
@@ -114,28 +117,19 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
         budget.unwrap_or_default()
     );
     let about = format!(
-        "today's system, for the workload `{}`, which fares worst · at {rates} · rounded",
+        "today's system {} · for `{}`, which fares worst · at {rates}",
+        words::studied(record),
         risks.workload
     );
     let untried = untried.map(|faults| format!("The {} most likely of {} possible faults were simulated; the others would add to the total.", faults.tried, faults.sets));
     let [low, high] = risks.uncertainty.rates.map(minutes);
-    let planned = record
-        .together
-        .as_ref()
-        .and_then(|all| all.bad_minutes_per_year);
-    let planned = planned.map(|left| {
-        format!(
-            "With the plan, these faults would cause {} minutes at today's load.",
-            minutes(left)
-        )
-    });
     let notes = [
         format!("Today's total would be {low} to {high} minutes if faults were a third or three times as frequent."),
         "A minute in which a tenth of the requests fail or are too slow counts as a tenth of a minute.".to_owned(),
     ];
     Some(
         Slide::new("weakest", title, about, Content::table(columns, rows))
-            .with_notes(chain!(planned, untried, notes))
+            .with_notes(chain(untried, notes)).with_method("Each fault was simulated alone, and the requests that it costs were multiplied by how often it occurs in a year. The rows are rounded.")
             .shown_if(total > 0.0 && is_telling),
     )
 }

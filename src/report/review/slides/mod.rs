@@ -9,7 +9,9 @@ pub(super) mod downtime;
 pub(super) mod needs;
 pub(super) mod objectives;
 pub(super) mod overload;
+pub(super) mod spend;
 
+use super::plan::Plan;
 use super::summary::Tile;
 use super::words::plain;
 use crate::media::chart::picture::{Body, Picture};
@@ -17,32 +19,57 @@ use crate::media::chart::plot::Plot;
 use crate::media::document::{Document, Table};
 use crate::style::Tone;
 use crate::units::joined;
+use itertools::{Itertools, chain};
 use study::Unit;
 use study::review::Review;
 
 /// The most services that a slide lists if nothing is to be done about them.
 const MAX_ROWS: usize = 10;
 
-/// The decision, its reasons and the plan; then the backup, in which estimates come last.
+/// The main deck, whose slides take one page each; then the appendix, in which estimates come last.
 pub(crate) fn all(record: &Review) -> Vec<Slide> {
-    let slides = [
-        Some(decision::decision(record)),
-        demand::by_month(record).or_else(|| demand::against_capacity(record)),
+    let plan = Plan::of(record);
+    let (steps, purchases) = plan.as_ref().map(decision::plan).unwrap_or_default();
+    let main = [
+        decision::decision(record),
+        demand::slide(record),
+        first_that_fits(
+            record,
+            (1..=MAX_ROWS)
+                .rev()
+                .filter_map(|rows| capacity::utilization(record, rows)),
+        ),
+        steps,
+        plan.as_ref().and_then(|plan| spend::slide(plan, false)),
+        objectives::losses(record),
         day::slide(record),
-        capacity::utilization(record, MAX_ROWS),
-        objectives::verdicts(record),
+    ];
+    let long = plan.filter(|plan| plan.months().len() > plan.year().len() + 1);
+    let appendix = [
+        purchases,
+        long.and_then(|plan| spend::slide(&plan, true)),
         needs::needs(record, MAX_ROWS),
         needs::savings(record),
         decision::changes(record),
         capacity::curve(record, Unit::Milliseconds),
         capacity::curve(record, Unit::Ratio),
         capacity::system(record),
+        objectives::deployments(record),
         dependencies::slide(record),
         overload::slide(record),
         downtime::slide(record),
         objectives::workloads(record),
     ];
-    slides.into_iter().flatten().collect()
+    let appendix = appendix.into_iter().flatten().map(|slide| Slide {
+        is_appendix: true,
+        ..slide
+    });
+    chain(main.into_iter().flatten(), appendix).collect()
+}
+
+/// The first of ever shorter layouts that takes one page.
+fn first_that_fits(record: &Review, layouts: impl Iterator<Item = Slide>) -> Option<Slide> {
+    layouts.find_or_last(|slide| super::deck::fits(record, slide))
 }
 
 pub(crate) struct Slide {
@@ -58,6 +85,9 @@ pub(crate) struct Slide {
     pub(crate) notes: Vec<String>,
     /// Without any, it is left out of the deck. Its pictures are still written.
     pub(crate) has_news: bool,
+    pub(crate) is_appendix: bool,
+    /// How its figures were found, for the speaker's notes.
+    pub(crate) method: &'static str,
 }
 
 pub(crate) enum Content {
@@ -102,6 +132,8 @@ impl Slide {
             content,
             notes: Vec::new(),
             has_news: true,
+            is_appendix: false,
+            method: "",
         }
     }
 
@@ -110,25 +142,38 @@ impl Slide {
         self
     }
 
+    fn with_method(self, method: &'static str) -> Self {
+        Self { method, ..self }
+    }
+
     fn shown_if(self, has_news: bool) -> Self {
         Self { has_news, ..self }
     }
 
     /// Adds it to the report.
     pub(super) fn write(self, doc: &mut Document) {
+        if let Content::Table(_) = self.content {
+            doc.heading(&plain(&self.title));
+            doc.note(&self.about);
+        }
+        self.write_body(doc);
+    }
+
+    pub(super) fn write_body(self, doc: &mut Document) {
         let (title, about) = (plain(&self.title), plain(&self.about));
         match self.content {
             Content::Plots(plots) => {
                 doc.pictures([Picture::new(self.name, &title, &about, Body::Column(plots))])
             }
             Content::Table(Rows { columns, rows }) => {
-                doc.heading(&title);
-                doc.note(&self.about);
                 let mut table = Table::of(&rows).id(&format!("{}-table", self.name));
                 for (at, column) in columns.iter().enumerate() {
                     table = table.column(&column.heading, |row| {
                         let cell = &row.cells[at];
-                        (joined(&[&cell.text, &cell.detail], " · "), cell.tone)
+                        (
+                            plain(&joined(&[&cell.text, &cell.detail], " · ")),
+                            cell.tone,
+                        )
                     });
                 }
                 table.write(doc);

@@ -1,9 +1,10 @@
 //! The instances and cost that are needed, now and later, and those that can be saved.
 
 use super::{Cell, Column, Content, Row, Slide};
-use crate::review::costs::{self, HORIZON, NOW, STAGES, TODAY, running};
-use crate::review::words::{self, load};
-use crate::review::{actions, dates};
+use crate::review::costs::{self, HORIZON, STAGES, TODAY, running};
+use crate::review::dates;
+use crate::review::plan::Plan;
+use crate::review::words;
 use crate::style::Tone;
 use crate::units::{joined, only_if, plural};
 use itertools::{Itertools, chain};
@@ -21,7 +22,7 @@ fn footprint(need: &Need, size: &Footprint) -> String {
     joined(&[running(size).to_string(), each], " × ") + &range.unwrap_or_default()
 }
 
-/// `12 instances, 3 nodes`.
+/// `12 instances and 3 nodes`.
 fn counts(all: impl Iterator<Item = (bool, u32)> + Clone) -> String {
     let kinds = [(false, "instance"), (true, "node")].into_iter();
     let mut counts = kinds.filter_map(|(is_zone, noun)| {
@@ -32,7 +33,7 @@ fn counts(all: impl Iterator<Item = (bool, u32)> + Clone) -> String {
             .sum();
         (count > 0).then(|| plural(count.into(), noun))
     });
-    counts.join(", ")
+    counts.join(" and ")
 }
 
 fn name(name: &str, is_zone: bool) -> String {
@@ -42,7 +43,9 @@ fn name(name: &str, is_zone: bool) -> String {
 /// Each service that changes. The others get one row, unless all fit into `most` rows.
 pub(crate) fn needs(record: &Review, most: usize) -> Option<Slide> {
     record.needs.first()?;
-    let added = |need: &Need| costs::added(&[need], TODAY, HORIZON).unwrap_or(0.0);
+    let added = |need: &Need| {
+        costs::cost(&need.horizon).unwrap_or(0.0) - costs::cost(&need.today).unwrap_or(0.0)
+    };
     let is_changed = |need: &&Need| need.horizon != need.today || need.now != need.today;
     let all = Vec::from_iter(
         record
@@ -113,12 +116,9 @@ pub(crate) fn needs(record: &Review, most: usize) -> Option<Slide> {
             shown.iter().any(|need| need.today.min.is_some()),
             "in brackets: the autoscaler's range",
         ),
-        &only_if(has_prices, costs::unit(record)),
+        &only_if(has_prices, format!("costs in {}", costs::unit(record))),
     ];
-    let single = all.iter().filter(|need| {
-        need.horizon.count == 1 && record.single_points_of_failure.contains(&need.name)
-    });
-    let single = Vec::from_iter(single.map(|need| &need.name));
+    let single = Vec::from_iter(words::single_points_left(record));
     let single = (!single.is_empty()).then(|| {
         format!(
             "Not included: a standby or second instance of {}.",
@@ -141,49 +141,25 @@ pub(crate) fn needs(record: &Review, most: usize) -> Option<Slide> {
         && all.iter().any(|need| need.today.cost == Some(0.0));
     let on_nodes = is_on_nodes
         .then(|| "Services without a cost of their own are paid for through the nodes.".to_owned());
-    let slide = Slide::new(
-        "needs",
-        title(record, &all),
-        joined(&about, " · "),
-        Content::table(columns, rows),
-    );
-    Some(
-        slide
-            .with_notes(chain!(actions::outcome(record), single, unpriced, on_nodes))
-            .shown_if(has_news),
-    )
+    let [today, later] = [TODAY, HORIZON]
+        .map(|stage| counts(all.iter().map(|need| (need.is_zone, running(stage(need))))));
+    let title = format!("The system has {today} today, and {later} {horizon}");
+    let is_temporary = Plan::of(record).is_some_and(|plan| {
+        plan.timeline
+            .purchases
+            .iter()
+            .any(|purchase| purchase.first > 0 && purchase.last.is_some())
+    });
+    let temporary =
+        is_temporary.then(|| "Temporary purchases between these dates are not shown.".to_owned());
+    Some(Slide::new("needs", title, joined(&about, " · "), Content::table(columns, rows))
+.with_notes(chain!(temporary, single, unpriced, on_nodes))
+.with_method("These are the first and the last month of the plan. The counts include what autoscalers add by themselves at the daily peak.")
+.shown_if(has_news))
 }
 
-fn title(record: &Review, all: &[&Need]) -> String {
-    let [now, later] = [NOW, HORIZON].map(|stage| costs::purchase(record, TODAY, stage));
-    let plan = if actions::reaches_goal(record) || record.plan.is_none() {
-        "The plan"
-    } else {
-        "The partial plan"
-    };
-    let horizon = dates::horizon(record);
-    let verb = if costs::added(all, TODAY, HORIZON) > Some(0.0) {
-        "costs"
-    } else {
-        "needs"
-    };
-    match (now, later) {
-        (None, None) if !record.nodes.is_empty() => {
-            format!("{plan} runs on today's nodes, at no extra cost")
-        }
-        (None, None) => format!("{plan} needs no more hardware"),
-        (None, Some(later)) => {
-            format!("{plan} {verb} nothing now, and {later} for the peak {horizon}")
-        }
-        (Some(now), Some(later)) if now != later => {
-            format!("{plan} {verb} {now} now, and {later} in total for the peak {horizon}")
-        }
-        (Some(now), _) => format!("{plan} {verb} {now} now, and no more {horizon}"),
-    }
-}
-
-/// `4 instances can be removed, which saves 140 EUR`.
-pub(crate) fn saved(record: &Review) -> Option<String> {
+/// `4 instances can be removed, which saves 140 EUR/month`.
+fn saved(record: &Review) -> Option<String> {
     let savings = &record
         .plan
         .as_ref()
@@ -207,34 +183,26 @@ pub(crate) fn saved(record: &Review) -> Option<String> {
 }
 
 pub(crate) fn savings(record: &Review) -> Option<Slide> {
-    let (title, plan) = (saved(record)?, record.plan.as_ref()?);
-    let rows = plan.savings.iter().map(|saving| {
+    let (title, plan) = (saved(record)?, Plan::of(record)?);
+    let rows = plan.ends.savings.iter().map(|saving| {
         let cost = saving
             .cost
             .filter(|cost| *cost > 0.0)
             .map(|cost| costs::money(record, cost));
-        let busy = words::utilization(record, &saving.name).filter(|_| !saving.is_zone);
+        let is_scaled = !saving.is_zone
+            && words::today(record, &saving.name).is_some_and(|size| size.min.is_some());
         let cells = [
-            name(&saving.name, saving.is_zone),
+            name(&saving.name, saving.is_zone) + only_if(is_scaled, " (the autoscaler's minimum)"),
             saving.from.to_string(),
-            busy.map(words::rough_percent).unwrap_or_default(),
             saving.to.to_string(),
             cost.unwrap_or_default(),
         ];
         Row::of(cells.map(Cell::plain))
     });
-    let numbers = [
-        "running today",
-        "utilization at today's peak",
-        "enough",
-        "saves",
-    ]
-    .map(Column::number);
+    let numbers = ["today", "enough", "saves"].map(Column::number);
     let about = format!(
-        "with the plan and all of these removed, the SLOs are still met at {} {}{}",
-        load(plan.horizon.load),
-        dates::horizon(record),
-        words::planned_loss(record)
+        "without these, the plan still meets the SLOs {}",
+        plan.conditions()
     );
     let note =
         "These savings are optional, and are not deducted from the cost of the plan.".to_owned();
@@ -245,6 +213,7 @@ pub(crate) fn savings(record: &Review) -> Option<Slide> {
             about,
             Content::table(chain([Column::text("service")], numbers), rows),
         )
-        .with_notes([note]),
+        .with_notes([note])
+        .with_method("The planned system was simulated with all of these removed together."),
     )
 }

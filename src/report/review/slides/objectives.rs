@@ -2,142 +2,160 @@
 
 use super::{Cell, Column, Content, Row, Slide};
 use crate::media::chart::plot::ValueFormat::Share;
-use crate::review::words::{self, load};
-use crate::review::{dates, summary};
+use crate::review::plan::Plan;
+use crate::review::words::{self, load, metric};
+use crate::review::{dates, fixes, summary};
 use crate::style::Tone;
 use crate::units::{
-    NOTHING, figure, listed, milliseconds, objective_name, only_if, plural, required,
+    NOTHING, listed, milliseconds, objective_name, only_if, plural, required, seconds,
 };
 use crate::words::capital;
-use crate::words::search::metric;
-use itertools::{Itertools, chain};
-use study::review::{Case, Concern, Level, LoadRow, Review, ReviewOutcome};
-use study::size::Trial;
 
-pub(crate) fn verdicts(record: &Review) -> Option<Slide> {
-    let peak = record.peak()?;
-    let (baseline, faults) = peak.cells.split_first()?;
+use itertools::{Itertools, chain};
+use study::internal::{outages_of, studied_at};
+use study::review::{Case, Concern, Level, LoadRow, Review, ReviewOutcome};
+
+/// The mean load tells something only if even it is too much.
+pub(crate) fn telling_rows(record: &Review) -> impl Iterator<Item = &LoadRow> {
+    record.loads.iter().filter(|row| {
+        row.level != Level::Mean || row.cells.first().is_some_and(|cell| !cell.trial.holds)
+    })
+}
+
+pub(crate) fn losses(record: &Review) -> Option<Slide> {
+    let (peak, plan) = (record.peak()?, Plan::of(record));
+    let cases = peak
+        .cells
+        .iter()
+        .map(|cell| cell.case)
+        .filter(|case| *case != Case::Deployment);
     let row = |system: &str, row: &LoadRow| {
-        let cells = peak.cells.iter().map(|column| {
-            let cell = row.cells.iter().find(|cell| cell.case == column.case);
-            cell.map_or(Cell::new("not simulated", Tone::Faint), |cell| {
-                if std::ptr::eq(cell, baseline) && record.outcome == ReviewOutcome::Unclear {
-                    Cell::new("unclear", Tone::Warning)
-                } else {
-                    verdict(&cell.trial)
-                }
-            })
-        });
+        let name = Cell::new(system, Tone::Heading).with_detail(dates::level(record, row));
         Row::of(chain(
-            [Cell::new(system, Tone::Heading).with_detail(dates::level(record, row))],
-            cells,
+            [name],
+            cases.clone().map(|case| verdict(record, row, case)),
         ))
     };
-    let today = record
-        .loads
-        .iter()
-        .filter(|row| row.level != Level::Mean || !row.cells[0].trial.holds)
-        .map(|one| row("Today's system", one));
-    let checked = record.plan.as_ref().and_then(|plan| plan.check.as_ref());
-    let planned = chain(record.together.as_ref().map(|all| &all.peak), checked)
-        .map(|one| row("With the plan", one));
-    let headings = chain([""], peak.cells.iter().map(|cell| words::case(cell.case)));
-    let table = Content::table(headings.map(Column::text), chain(today, planned));
+    let checked = plan.as_ref().and_then(|plan| plan.ends.check.as_ref());
+    let planned = checked.or(record.together.as_ref().map(|all| &all.peak));
+    let rows = chain(
+        telling_rows(record).map(|load| row("Today's system", load)),
+        planned.map(|load| row("With the plan", load)),
+    );
+    let table = Content::table(
+        chain([""], cases.clone().map(words::case)).map(Column::text),
+        rows,
+    );
     let at = peak
         .load
         .map_or(String::new(), |rate| format!(" at {}", load(rate)));
-    let title = match summary::cases(peak, false) {
-        _ if !baseline.trial.holds => format!("Today, the SLOs are missed{at} even without faults"),
+    let title = match summary::losses(peak, false) {
+        _ if !peak.cells.first()?.trial.holds => {
+            format!("Today, the SLOs are missed{at} even with everything up")
+        }
         Some(cases) => format!("Today, the SLOs are missed{at} {cases}"),
-        None => format!("Today, the SLOs are met{at} in every case that was simulated"),
+        None => format!(
+            "Today, the SLOs are met{at} {}",
+            summary::losses(peak, true).unwrap_or_default()
+        ),
     };
-    let mut cells = chain!(
-        &record.loads,
-        record.together.as_ref().map(|all| &all.peak),
-        checked
-    )
-    .filter(|row| row.level != Level::Mean || !row.cells[0].trial.holds)
-    .flat_map(|row| &row.cells);
-    let is_unsure = cells.any(|cell| cell.trial.verdict == study::objectives::Verdict::Unclear);
     let about = format!(
-        "the worst loss of each kind, once callers have noticed it{}",
+        "the SLOs after the worst loss of each kind{}",
         only_if(
-            is_unsure,
-            " · likely: on average, but not with 95 % confidence"
+            words::has_autoscalers(record),
+            ", with the instances that run at that load, before autoscalers add any"
         )
     );
-    let missed = if baseline.trial.holds {
-        faults
-    } else {
-        std::slice::from_ref(baseline)
-    };
-    let (deployed, losses): (Vec<_>, Vec<_>) = missed
-        .iter()
-        .filter(|cell| !cell.trial.holds)
-        .partition(|cell| cell.case == Case::Deployment);
-    let causes = crate::words::by_key(losses.iter().filter_map(|cell| {
-        let case = cell
-            .trial
-            .without
-            .as_deref()
-            .map_or("everything up".to_owned(), words::lost);
-        Some((words::cause(&cell.trial)?, case))
-    }));
-    let causes = causes
-        .iter()
-        .map(|(cause, cases)| format!("Today, with {}, {cause}.", cases.join(" or ")));
-    let causes = chain(causes, deployed.first().map(|_| deployments(record)));
-    Some(Slide::new("objectives", title, about, table).with_notes(causes))
+    let single = &record.single_points_of_failure;
+    let notes = chain!(
+plan.as_ref().map(Plan::outcome),
+listed(single, 8, ", ").map(|names| format!("Single points of failure today: {names}.")),
+outages_of(record).first().map(|_| "Recovery was timed in one run in which the lost part stays down and nobody steps in.".to_owned()),
+);
+    let method = "Each cell is simulated at a steady load, once callers have had time to notice the loss. A borderline result is \
+    too close to its target to call. For the time to recover, autoscalers act and instances move to other nodes, if the model has that.";
+    Some(
+        Slide::new("objectives", title, about, table)
+            .with_notes(notes)
+            .with_method(method),
+    )
 }
 
-fn verdict(trial: &Trial) -> Cell {
-    let (text, tone) = words::verdict(trial);
-    let missed = trial
-        .objectives
-        .first()
-        .filter(|_| !trial.holds)
-        .map(|slo| match slo.value.mean {
-            Some(mean) if slo.objective.is_met_by(mean) => {
-                format!("{} worsens over time", metric(&slo.objective))
-            }
-            Some(mean) if slo.objective.harm().is_none() => {
-                format!(
-                    "{} {}",
-                    metric(&slo.objective),
-                    figure(mean, slo.objective.unit, Some(slo.objective.target))
-                        .replace(' ', "\u{a0}")
-                )
-            }
-            _ => crate::words::search::measured(slo),
-        });
-    Cell::new(text, tone).with_detail(missed.unwrap_or_default())
+fn verdict(record: &Review, row: &LoadRow, case: Case) -> Cell {
+    let is_today = record.peak().is_some_and(|peak| std::ptr::eq(peak, row));
+    let Some(cell) = row.cells.iter().find(|cell| cell.case == case) else {
+        return Cell::new("not simulated", Tone::Faint);
+    };
+    if is_today && case == Case::AllUp && record.outcome == ReviewOutcome::Unclear {
+        return Cell::new("unclear", Tone::Warning);
+    }
+    let outage = outages_of(record)
+        .iter()
+        .find(|outage| is_today && outage.case == case);
+    let duration = outage.and_then(|outage| match outage.lasts_s {
+        Some(..=0.0) => None,
+        Some(short @ ..120.0) => Some(format!("recovers in about {}", seconds(short.ceil()))),
+        Some(long) => Some(format!("recovers in about {:.0} min", long / 60.0)),
+        None => Some(format!("no recovery within {}", seconds(outage.watched_s))),
+    });
+    let (text, tone) = words::verdict(cell);
+    Cell::new(text, tone).with_detail(only_if(
+        !cell.trial.holds,
+        chain([words::cause(&cell.trial)], duration).join("; "),
+    ))
 }
 
 /// Whose deployment misses the SLOs, why, and what helps.
-fn deployments(record: &Review) -> String {
-    let causes = crate::words::by_key(
-        record
-            .deployment_causes
+pub(crate) fn deployments(record: &Review) -> Option<Slide> {
+    let result = |row: &LoadRow| {
+        row.cells
             .iter()
-            .map(|found| (&found.cause, &found.service)),
-    );
-    let causes = causes
-        .into_iter()
-        .take(2)
-        .map(|(cause, services)| format!("Deploying {}: {cause}.", words::names(services)));
-    let fixes = record
+            .find(|cell| cell.case == Case::Deployment)
+            .map(words::verdict)
+    };
+    let peak = record.peak().filter(|_| studied_at(record).is_none())?;
+    let today = result(peak)?;
+    let causes = record
+        .deployment_causes
+        .iter()
+        .map(|found| &found.cause)
+        .unique();
+    let changes = record
         .recommendations
         .iter()
         .filter(|fix| fix.against == Concern::Deployments);
-    let mut planned = record.together.iter().flat_map(|all| &all.peak.cells);
-    let is_solved = planned.any(|cell| cell.case == Case::Deployment && cell.trial.holds);
-    let fix = match listed(fixes.map(|fix| &fix.change), usize::MAX, "; ") {
-        Some(changes) if is_solved => format!("Fix: {changes}."),
-        Some(changes) => format!("This helps, but is not enough: {changes}."),
-        None if is_solved => "With the plan, deployments meet the SLOs.".to_owned(),
-        None => "No fix for deployments was found.".to_owned(),
+    let changes = listed(changes.map(|fix| fixes::change(record, fix)), 3, "; ");
+    let row = |system, (text, tone), why: Option<String>| {
+        Row::of([
+            Cell::new(system, Tone::Heading),
+            Cell::new(text, tone),
+            Cell::plain(capital(&why.unwrap_or_default())),
+        ])
     };
-    chain(causes, [fix]).join(" ")
+    let planned = record.together.as_ref().and_then(|all| result(&all.peak));
+    let rows = chain(
+        [row("Today's system", today, listed(causes, 3, "; "))],
+        planned.map(|planned| {
+            row(
+                "With all recommended changes",
+                planned,
+                changes.or((planned.1 == Tone::Bad).then(|| "no fix was found".to_owned())),
+            )
+        }),
+    );
+    let table = Content::table(["", "SLOs", "cause or fix"].map(Column::text), rows);
+    let title = format!("During deployments, the SLOs are {} today", today.0);
+    let method = "Each service is restarted once under load. A stateful one is restarted only if the model deploys it.";
+    Some(
+        Slide::new(
+            "deployments",
+            title,
+            "each service is deployed once, at today's peak",
+            table,
+        )
+        .with_method(method)
+        .shown_if(today.1 == Tone::Bad),
+    )
 }
 
 /// The loads and SLOs on which everything rests.
@@ -154,7 +172,12 @@ pub(crate) fn workloads(record: &Review) -> Option<Slide> {
             workload.p50.map(milliseconds),
             workload.p99.map(milliseconds),
         ];
-        let found = found.map(|text| text.unwrap_or(NOTHING.to_owned()));
+        let found = found.map(|text| {
+            only_if(
+                studied_at(record).is_none(),
+                text.unwrap_or(NOTHING.to_owned()),
+            )
+        });
         Row::of(
             chain(
                 [
@@ -208,12 +231,16 @@ pub(crate) fn workloads(record: &Review) -> Option<Slide> {
             plural(record.warnings.len() as u64, "warning")
         )
     });
-    let about = "availability and latency of today's system at its peak, without faults";
+    let about = match studied_at(record) {
+        Some(_) => {
+            "today's system is overloaded at this peak, so it has no steady availability or latency"
+        }
+        None => "availability and latency of today's system at its peak, without faults",
+    };
+    let method = "The loads and SLOs are those of the model, with every workload at its highest rate at once.";
     Some(
-        Slide::new("workloads", title, about, Content::table(columns, rows)).with_notes(chain!(
-            others,
-            [basis],
-            warnings
-        )),
+        Slide::new("workloads", title, about, Content::table(columns, rows))
+            .with_method(method)
+            .with_notes(chain!(others, [basis], warnings)),
     )
 }

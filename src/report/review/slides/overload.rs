@@ -30,12 +30,19 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
         load(surge.load),
         if is_peak {
             "today's peak"
+        } else if study::internal::studied_at(record).is_some() {
+            "a load that it carries"
         } else {
             "a load near the capacity"
         }
     );
     let notes = chain(
-        planned.map(|surge| format!("With the plan, {}.", outcome(surge))),
+        planned.map(|surge| {
+            format!(
+                "With the final plan and the recommended changes, {}.",
+                outcome(surge)
+            )
+        }),
         milder.iter().map(|surge| {
             format!(
                 "Today, in a surge from {} to twice that, {}.",
@@ -50,7 +57,17 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
         about,
         Content::Plots(vec![plot(surge, planned)]),
     );
-    Some(slide.with_notes(notes).shown_if(is_harmful(surge)))
+    let lag = words::has_autoscalers(record).then(|| {
+        "Autoscalers need time to add instances, so a sudden surge can hurt below the capacity."
+            .to_owned()
+    });
+    let method = "The load doubles at once and then returns. The run goes on, to see whether the system recovers by itself.";
+    Some(
+        slide
+            .with_notes(chain(notes, lag))
+            .with_method(method)
+            .shown_if(is_harmful(surge)),
+    )
 }
 
 fn is_harmful(surge: &Overload) -> bool {

@@ -11,8 +11,8 @@ use std::sync::LazyLock;
 use study::review::Review;
 
 /// Two workers of 200 ms carry 10 requests a second. The load doubles from 6 in a year, so it is there after
-/// 12 × log2(10 / 6) = 8.8 months, and then needs a third instance.
-static SHOP: LazyLock<Review> = LazyLock::new(|| {
+/// 12 × log2(10 / 6) = 8.8 months. The ninth, Aug 2031, is the first beyond it, and needs a third instance.
+pub(super) static SHOP: LazyLock<Review> = LazyLock::new(|| {
     let text = "run: {duration: 30s, warmup: 5s}
 currency: EUR
 slo: {latency: {p99: 1s}}
@@ -86,7 +86,7 @@ fn every_part_that_is_named_exists_and_the_bytes_repeat() {
                 "{path}: {node:?}"
             );
             assert!(
-                !node.has_tag_name("pic")
+                !["pic", "graphicFrame"].contains(&node.tag_name().name())
                     || node.descendants().any(|inner| inner.has_attribute("descr"))
             );
         }
@@ -96,15 +96,27 @@ fn every_part_that_is_named_exists_and_the_bytes_repeat() {
 }
 
 #[test]
-fn titles_have_dates_and_the_currency_and_costs_are_not_rounded() {
-    let titles = texts(&SHOP, is_title).join("\n");
-    assert!(
-        titles.contains("+617 EUR for the peak in Nov 2031"),
-        "{titles}"
-    );
+fn every_slide_has_notes_and_the_deck_a_title() {
+    let parts = parts(&SHOP);
+    let has_text = |path: &str| {
+        Document::parse(&parts[path])
+            .unwrap()
+            .descendants()
+            .any(|node| node.is_text())
+    };
+    assert!(has_text("docProps/core.xml"));
+    for number in 1..=texts(&SHOP, is_title).len() {
+        assert!(has_text(&format!("ppt/notesSlides/notesSlide{number}.xml")));
+    }
+}
+
+#[test]
+fn tables_have_dates_and_costs_are_not_rounded() {
     let rows = texts(&SHOP, |node| node.has_tag_name("tr")).join("\n");
     assert!(
-        rows.contains("|1,234|1,234|1,851") && rows.contains("|10 req/s|Jul 2031"),
+        rows.contains("|1,234|1,234|1,851")
+            && rows.contains("|10 req/s|in Aug 2031")
+            && rows.contains("+617 EUR"),
         "{rows}"
     );
     assert_eq!(
@@ -119,7 +131,9 @@ fn a_slide_with_nothing_to_say_is_only_a_picture() {
     let (all, titles) = (slides::all(&SHOP), texts(&SHOP, is_title));
     let is_in_deck = |name| {
         let slide = all.iter().find(|slide| slide.name == name).unwrap();
-        titles.contains(&slide.title.replace('`', ""))
+        titles
+            .iter()
+            .any(|title| title.ends_with(&slide.title.replace('`', "")))
     };
     assert_eq!(
         ["system", "availability_load", "needs"].map(is_in_deck),

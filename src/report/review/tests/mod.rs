@@ -1,12 +1,13 @@
 //! On random models, the headline, the tables, the slides and the record of a review agree.
 
 mod deck;
+mod plan;
 
-use super::costs::{self, HORIZON, TODAY};
 use super::deck::canvases;
+use super::plan::Plan;
 use super::slides::{self, Content};
 use super::words::{self, load};
-use super::{actions, dates, review_html, review_page};
+use super::{costs, dates, review_html, review_page};
 use crate::media::chart::slide::tests::apart;
 use crate::media::html::About;
 use crate::style::Style;
@@ -96,28 +97,30 @@ fn check_loads(record: &Review, headroom: &Headroom) {
     assert!(is_missed || !record.concerns.contains(&Concern::Deployments));
 }
 
-/// The actions, the services and the total have the same cost, and the downtime of the events is that of the year.
+/// Without autoscalers, the purchases explain the cost of each month. The downtime of the events is that of the year.
 fn check_sums(record: &Review) {
-    let total = record
+    let plan = Plan::of(record).unwrap();
+    for (at, month) in plan.timeline.months.iter().enumerate() {
+        let sum = plan.ends.cost_today.unwrap() + plan.bought_for(at).weight();
+        assert!(
+            (sum - month.cost.unwrap()).abs() < 1e-6,
+            "{sum} for {month:?}"
+        );
+    }
+    let by_service = costs::total(&Vec::from_iter(&record.needs), costs::HORIZON).unwrap();
+    assert!((by_service - plan.timeline.months.last().unwrap().cost.unwrap()).abs() < 1e-6);
+    let added = by_service - plan.ends.cost_today.unwrap();
+    let patched = record
+        .recommendations
+        .iter()
+        .filter(|fix| !study::internal::is_optional(fix));
+    let together = record
         .together
         .as_ref()
         .map_or(0.0, |all| all.cost.unwrap());
-    let by_action: f64 = record
-        .recommendations
-        .iter()
-        .map(|fix| fix.added_cost.unwrap())
-        .sum();
-    let by_service = record
-        .needs
-        .iter()
-        .map(|need| need.horizon.cost.unwrap() - need.today.cost.unwrap());
-    for sum in [by_action, by_service.sum()] {
-        assert!((sum - total).abs() < 1e-6, "{sum} for {total}");
+    for sum in [patched.map(|fix| fix.added_cost.unwrap()).sum(), together] {
+        assert!((sum - added).abs() < 1e-6, "{sum} for {added}");
     }
-    let shown = actions::all(record)
-        .into_iter()
-        .map(|action| action.cost.replace(',', "").parse().unwrap_or(0.0));
-    assert_eq!(shown.sum::<f64>(), total);
     let downtime = slides::downtime::slide(record).map(|slide| slide.content);
     if let Some((Content::Table(table), risks)) = downtime.zip(record.risks.as_ref()) {
         let minutes = |row: &slides::Row| row.cells[1].text.replace(',', "").parse().unwrap_or(0.0);
@@ -128,13 +131,6 @@ fn check_sums(record: &Review) {
         // Each row is rounded to two digits.
         assert!((sum - year).abs() <= 0.05 * year + 0.1, "{sum} for {year}");
     }
-}
-
-/// No free action, apart from one that adds capacity, comes before a purchase.
-fn check_order(record: &Review) {
-    let mut from_first_free = actions::ranked(record)
-        .skip_while(|fix| fix.added_cost > Some(0.0) || fix.against == Concern::Capacity);
-    assert!(from_first_free.all(|fix| fix.added_cost <= Some(0.0)));
 }
 
 /// The values of the record stand in every place that speaks of them.
@@ -171,7 +167,7 @@ fn check_media(record: &Review, headroom: &Headroom) {
         .months
         .filter(|left| *left > 0.0 && !headroom.is_open())
     {
-        shows(&dates::when(record, left), &["decision", "demand"]);
+        shows(&dates::when(record, left), &["decision"]);
     }
     let (first, named) = (
         &headroom.fills[0],
@@ -181,24 +177,26 @@ fn check_media(record: &Review, headroom: &Headroom) {
         words::resource(&first.used),
         words::resource(named.unwrap())
     );
-    shows(
-        &words::whole_percent(first.used.busy),
-        &["decision", "headroom", "system"],
-    );
+    for place in ["html", "headroom", "system"] {
+        assert!(
+            media[place].contains(&words::whole_percent(first.used.busy)),
+            "{place}"
+        );
+    }
     assert!(media["headroom"].contains(&load(first.full_at)));
     let needs = Vec::from_iter(&record.needs);
-    if costs::added(&needs, TODAY, HORIZON) > Some(0.0) {
+    if costs::total(&needs, costs::HORIZON) > costs::total(&needs, costs::TODAY) {
         shows(
-            &costs::digits(costs::total(&needs, HORIZON).unwrap()),
+            &costs::digits(costs::total(&needs, costs::HORIZON).unwrap()),
             &["decision", "needs"],
         );
     }
-    for sentence in words::fatal_losses(record) {
+    if let Some(sentence) = words::fatal_losses(record).first() {
         let start = sentence.replace('`', "");
         let start = start.split(',').next().unwrap();
         assert!(media["demand"].contains(start), "{}", media["demand"]);
     }
-    for fix in &record.recommendations {
+    for fix in super::fixes::all(record) {
         assert!(
             fix.lowers_capacity_to
                 .is_none_or(|lower| media["changes"].contains(&load(lower)))
@@ -221,7 +219,7 @@ proptest! {
         let headroom = record.headroom.as_ref().unwrap();
         check_loads(&record, headroom);
         check_sums(&record);
-        check_order(&record);
+
         check_media(&record, headroom);
     }
 }

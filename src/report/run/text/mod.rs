@@ -84,12 +84,18 @@ fn layout(record: &RunRecord, folder: Option<&str>, style: &Style) -> Document {
 }
 
 /// The list of a run's files: the folder as it is to be shown, and their names. Names that differ only in their
-/// ending are shown as one: `latency.{svg,png}`.
+/// ending are shown as one: `latency.{svg,png}`. Beside a deck, its slides and the steps of its plan are shown as patterns.
 pub fn files(folder: &str, names: &[String], style: &Style) -> String {
     let parts = names
         .iter()
         .map(|it| it.rsplit_once('.').unwrap_or((it, "")));
-    let stems = by_key(parts).into_iter();
+    let has_deck = parts.clone().any(|(_, ending)| ending == "pptx");
+    let parts = parts.map(|(stem, ending)| match ending {
+        "svg" | "png" if has_deck => ("*", ending),
+        _ if has_deck && stem.starts_with("plan-") => ("plan-*", ending),
+        _ => (stem, ending),
+    });
+    let stems = by_key(parts.unique()).into_iter();
     let mut shown = stems.map(|(stem, endings)| match &endings[..] {
         [""] => stem.to_owned(),
         [ending] => format!("{stem}.{ending}"),

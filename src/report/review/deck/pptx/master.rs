@@ -97,11 +97,43 @@ pub(super) fn master(footer: &str) -> Markup {
             p:bg { p:bgRef idx="1001" { a:schemeClr val="bg1" {} } }
             (placeholders(footer))
         }
-        p:clrMap bg1="lt1" tx1="dk1" bg2="lt2" tx2="dk2" accent1="accent1" accent2="accent2" accent3="accent3"
-            accent4="accent4" accent5="accent5" accent6="accent6" hlink="hlink" folHlink="folHlink" {}
+        (color_map())
         p:sldLayoutIdLst { p:sldLayoutId id=(MASTER_ID + 1) r:id="rId1" {} }
         p:txStyles { p:titleStyle { (TITLE_PLACE.style()) } p:bodyStyle { (SUBTITLE_PLACE.style()) } p:otherStyle {} }
     } }
+}
+
+fn color_map() -> Markup {
+    html! { p:clrMap bg1="lt1" tx1="dk1" bg2="lt2" tx2="dk2" accent1="accent1" accent2="accent2" accent3="accent3"
+    accent4="accent4" accent5="accent5" accent6="accent6" hlink="hlink" folHlink="folHlink" {} }
+}
+
+/// An upright page with the slide above the speaker's notes.
+fn notes_page(text: &str) -> Markup {
+    let place = |kind, index, name| {
+        placeholder(
+            &Placeholder {
+                kind,
+                index,
+                name,
+                ..SUBTITLE_PLACE
+            },
+            index + 1,
+        )
+    };
+    let frame = |down| html! { p:spPr { (rectangle(Area::new((50.0, 850.0), down))) } };
+    html! { p:cSld { (tree(html! {
+        p:sp { (place("sldImg", 2, "Slide")) (frame((100.0, 550.0))) }
+        p:sp { (place("body", 1, "Notes")) (frame((600.0, 1500.0))) p:txBody { a:bodyPr {} a:p { a:r { a:t { (text) } } } } }
+    })) } }
+}
+
+pub(super) fn notes_master() -> Markup {
+    html! { p:notesMaster xmlns:a=(DRAWING) xmlns:p=(PRESENTATION) { (notes_page("The method")) (color_map()) } }
+}
+
+pub(super) fn notes(text: &str) -> Markup {
+    html! { p:notes xmlns:a=(DRAWING) xmlns:p=(PRESENTATION) { (notes_page(text)) } }
 }
 
 pub(super) fn layout(footer: &str) -> Markup {

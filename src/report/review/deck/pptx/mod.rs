@@ -24,6 +24,9 @@ const MAIN: &str = "ppt/presentation.xml";
 const MASTER: &str = "ppt/slideMasters/slideMaster1.xml";
 const LAYOUT: &str = "ppt/slideLayouts/slideLayout1.xml";
 const THEME: &str = "ppt/theme/theme1.xml";
+const NOTES_MASTER: &str = "ppt/notesMasters/notesMaster1.xml";
+const NOTES_THEME: &str = "ppt/theme/theme2.xml";
+const PROPERTIES: &str = "docProps/core.xml";
 const SETTINGS: &str = "ppt/presProps.xml";
 
 /// 1 January 1980, the earliest date in a zip archive.
@@ -38,12 +41,22 @@ fn emu(pixels: f64) -> i64 {
     (pixels * 12_192_000.0 / WIDTH).round() as i64
 }
 
-pub(super) fn write(title: &str, pages: &[Vec<Shape<'_>>]) -> Result<Vec<u8>, Error> {
+/// Each page comes with its speaker's notes.
+pub(super) fn write(title: &str, pages: &[(Vec<Shape<'_>>, &str)]) -> Result<Vec<u8>, Error> {
     let mut package = Package::default();
     let paths =
         Vec::from_iter((1..=pages.len()).map(|number| format!("ppt/slides/slide{number}.xml")));
     let slides = paths.iter().map(|path| ("slide", path.as_str()));
-    package.relate("", [("officeDocument", MAIN)]);
+    package.relate(
+        "",
+        [
+            ("officeDocument", MAIN),
+            ("metadata/core-properties", PROPERTIES),
+        ],
+    );
+    package
+        .files
+        .push((PROPERTIES.to_owned(), xml(properties(title))));
     package.add(
         MAIN,
         "presentationml.presentation.main",
@@ -54,7 +67,11 @@ pub(super) fn write(title: &str, pages: &[Vec<Shape<'_>>]) -> Result<Vec<u8>, Er
         chain!(
             [("slideMaster", MASTER)],
             slides,
-            [("theme", THEME), ("presProps", SETTINGS)]
+            [
+                ("notesMaster", NOTES_MASTER),
+                ("theme", THEME),
+                ("presProps", SETTINGS)
+            ]
         ),
     );
     package.add(
@@ -67,7 +84,17 @@ pub(super) fn write(title: &str, pages: &[Vec<Shape<'_>>]) -> Result<Vec<u8>, Er
     package.relate(MASTER, [("slideLayout", LAYOUT), ("theme", THEME)]);
     package.add(LAYOUT, "presentationml.slideLayout", master::layout(title));
     package.relate(LAYOUT, [("slideMaster", MASTER)]);
-    for (number, (page, path)) in (1..).zip(pages.iter().zip(&paths)) {
+    package.add(NOTES_THEME, "theme", master::theme());
+    package.add(
+        NOTES_MASTER,
+        "presentationml.notesMaster",
+        master::notes_master(),
+    );
+    package.relate(NOTES_MASTER, [("theme", NOTES_THEME)]);
+    for (number, ((page, method), path)) in (1..).zip(pages.iter().zip(&paths)) {
+        let notes = format!("ppt/notesSlides/notesSlide{number}.xml");
+        package.add(&notes, "presentationml.notesSlide", master::notes(method));
+        package.relate(&notes, [("notesMaster", NOTES_MASTER), ("slide", path)]);
         let image = format!("ppt/media/image{number}.png");
         let chart = page
             .iter()
@@ -75,9 +102,10 @@ pub(super) fn write(title: &str, pages: &[Vec<Shape<'_>>]) -> Result<Vec<u8>, Er
         package.add(path, "presentationml.slide", slide::slide(page, number));
         package.relate(
             path,
-            chain(
+            chain!(
                 [("slideLayout", LAYOUT)],
                 chart.map(|_| ("image", image.as_str())),
+                [("notesSlide", notes.as_str())]
             ),
         );
         if let Some(chart) = chart {
@@ -90,9 +118,16 @@ pub(super) fn write(title: &str, pages: &[Vec<Shape<'_>>]) -> Result<Vec<u8>, Er
         .map_err(|error| Error::Chart(error.to_string()))
 }
 
+fn properties(title: &str) -> Markup {
+    html! { cp:coreProperties xmlns:cp={ (PACKAGE) "/metadata/core-properties" } xmlns:dc="http://purl.org/dc/elements/1.1/" {
+        dc:title { (title) }
+    } }
+}
+
 fn presentation(slides: usize) -> Markup {
     html! { p:presentation xmlns:p=(PRESENTATION) xmlns:r=(RELATIONS) {
         p:sldMasterIdLst { p:sldMasterId id=(MASTER_ID) r:id="rId1" {} }
+        p:notesMasterIdLst { p:notesMasterId r:id={ "rId" (slides + 2) } {} }
         p:sldIdLst { @for at in 0..slides { p:sldId id=(FIRST_SLIDE_ID + at) r:id={ "rId" (at + 2) } {} } }
         p:sldSz cx=(emu(WIDTH)) cy=(emu(HEIGHT)) {}
         p:notesSz cx=(emu(HEIGHT)) cy=(emu(WIDTH)) {}
@@ -122,7 +157,8 @@ impl Package {
         };
         let list = html! { Relationships xmlns={ (PACKAGE) "/relationships" } {
             @for (at, (kind, target)) in others.into_iter().enumerate() {
-                Relationship Id={ "rId" (at + 1) } Type={ (RELATIONS) "/" (kind) } Target=(relative(target)) {}
+                @let family = if target == PROPERTIES { &format!("{PACKAGE}/relationships") } else { RELATIONS };
+                Relationship Id={ "rId" (at + 1) } Type={ (family) "/" (kind) } Target=(relative(target)) {}
             }
         } };
         self.files
@@ -134,6 +170,7 @@ impl Package {
             Default Extension="rels" ContentType="application/vnd.openxmlformats-package.relationships+xml" {}
             Default Extension="xml" ContentType="application/xml" {}
             Default Extension="png" ContentType="image/png" {}
+            Override PartName={ "/" (PROPERTIES) } ContentType="application/vnd.openxmlformats-package.core-properties+xml" {}
             @for part in &self.content_types { (part) }
         } };
         let mut archive = ZipArchiveWriter::new(Vec::new());

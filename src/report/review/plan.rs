@@ -1,0 +1,285 @@
+//! The plan as a timeline: its months, what is spent in them, and what it achieves.
+
+use super::costs::{self, HORIZON, NOW, TODAY, running};
+use super::{dates, words};
+use crate::units::{only_if, plural};
+use itertools::{Itertools, chain};
+use std::borrow::Cow;
+use std::ops::Range;
+use study::internal::{
+    PlanTimeline, PlannedMonth, Purchase, PurchaseReason, PurchasedAmount, PurchasedUnit,
+    timeline_of,
+};
+use study::review::{self, Case, Footprint, Need, Review};
+
+pub(super) struct Plan<'a> {
+    pub(super) record: &'a Review,
+    pub(super) ends: &'a review::Plan,
+    pub(super) timeline: Cow<'a, PlanTimeline>,
+}
+
+/// The money of some months.
+#[derive(Clone, Copy, Default, PartialEq, Debug)]
+pub(super) struct Spend {
+    /// What today's system costs at today's peak.
+    pub(super) today: f64,
+    pub(super) purchases: f64,
+    /// What autoscalers add or give up by themselves.
+    pub(super) autoscaling: f64,
+}
+
+impl Spend {
+    pub(super) fn added(self) -> f64 {
+        self.purchases + self.autoscaling
+    }
+}
+
+pub(super) fn is_active(purchase: &Purchase, month: usize) -> bool {
+    (purchase.first..=purchase.last.unwrap_or(usize::MAX)).contains(&month)
+}
+
+impl<'a> Plan<'a> {
+    pub(super) fn of(record: &'a Review) -> Option<Self> {
+        let ends = record.plan.as_ref()?;
+        let timeline =
+            timeline_of(record).map_or_else(|| Cow::Owned(two_steps(record, ends)), Cow::Borrowed);
+        (!timeline.months.is_empty()).then_some(Self {
+            record,
+            ends,
+            timeline,
+        })
+    }
+
+    pub(super) fn months(&self) -> Range<usize> {
+        0..self.timeline.months.len()
+    }
+
+    /// The first twelve months, or as many as there are.
+    pub(super) fn year(&self) -> Range<usize> {
+        0..self.months().end.min(dates::YEAR)
+    }
+
+    /// The months that the decision is about: the year, unless the forecast goes beyond it or nothing is bought in it.
+    pub(super) fn budgeted(&self) -> Range<usize> {
+        let first = self
+            .timeline
+            .purchases
+            .first()
+            .map(|purchase| purchase.first);
+        if self.months().end > dates::YEAR + 1 || first >= Some(dates::YEAR) {
+            self.months()
+        } else {
+            self.year()
+        }
+    }
+
+    pub(super) fn active(&self, month: usize) -> Vec<&Purchase> {
+        self.timeline
+            .purchases
+            .iter()
+            .filter(|purchase| is_active(purchase, month))
+            .collect()
+    }
+
+    /// `None` without dates or prices. Each month is rounded to cents, so that the figures shown add up.
+    pub(super) fn spend(&self, mut months: Range<usize>) -> Option<Spend> {
+        let periods = costs::periods_per_month(self.record).filter(|_| self.timeline.is_dated)?;
+        let money = |cost: f64| (cost * periods * 100.0).round() / 100.0;
+        let today = self.ends.cost_today?;
+        months.try_fold(Spend::default(), |sum, month| {
+            let bought: f64 = self
+                .active(month)
+                .iter()
+                .filter_map(|purchase| purchase.cost)
+                .sum();
+            Some(Spend {
+                today: sum.today + money(today),
+                purchases: sum.purchases + money(bought),
+                autoscaling: sum.autoscaling
+                    + money(self.timeline.months[month].cost? - today - bought),
+            })
+        })
+    }
+
+    /// `now`, `Apr 2027`, `at +50 % load`.
+    pub(super) fn date(&self, month: usize) -> String {
+        match month {
+            0 => "now".to_owned(),
+            _ if self.timeline.is_dated => dates::month(self.record, month),
+            _ if self.record.growth.is_some() => {
+                format!("by {}", dates::month(self.record, dates::YEAR))
+            }
+            _ => dates::horizon(self.record),
+        }
+    }
+
+    pub(super) fn holds(&self) -> bool {
+        self.timeline.months.iter().all(|month| month.holds)
+    }
+
+    /// `with one zone lost and 5 % in reserve`.
+    pub(super) fn conditions(&self) -> String {
+        let loss = self
+            .ends
+            .survives
+            .map_or("everything up".to_owned(), |loss| {
+                words::any_lost(loss.name())
+            });
+        let spared = Vec::from_iter(&self.timeline.spared);
+        let except = format!(" (except of {})", words::names_or_count(&spared, "service"));
+        let reserve = format!(
+            " and a {} reserve",
+            words::whole_percent(self.timeline.margin)
+        );
+        format!(
+            "with {loss}{}{}",
+            only_if(!spared.is_empty() && self.ends.survives.is_some(), except),
+            only_if(self.timeline.margin > 0.0, reserve)
+        )
+    }
+
+    /// Whether the SLOs are met with it, or else when and why not.
+    pub(super) fn outcome(&self) -> String {
+        let (months, conditions) = (&self.timeline.months, self.conditions());
+        if let Some((at, month)) = months.iter().find_position(|month| !month.holds) {
+            let why = month
+                .obstacle
+                .as_ref()
+                .map(|trial| format!(": {}", words::cause(trial)));
+            let others = months[at + 1..].iter().filter(|month| !month.holds).count();
+            let others = only_if(
+                others > 0 && self.timeline.is_dated,
+                format!(" and in {}", plural(others as u64, "later month")),
+            );
+            return format!(
+                "No plan was found for {} ({}{others}) {conditions}{}.",
+                words::load(month.load),
+                self.date(at),
+                why.unwrap_or_default()
+            );
+        }
+        let subject = if self.timeline.purchases.is_empty() {
+            "Today's system"
+        } else {
+            "The plan"
+        };
+        let reach = if self.timeline.is_dated {
+            format!(
+                "in every month through {}",
+                dates::month(self.record, months.len() - 1)
+            )
+        } else {
+            format!("up to {}", words::load(self.ends.horizon.load))
+        };
+        let covered = self
+            .ends
+            .survives
+            .filter(|_| self.timeline.spared.is_empty());
+        let is_covered = |case: Case| {
+            case == Case::AllUp || covered.is_some_and(|loss| loss.name() == case.name())
+        };
+        let mut checked = self.ends.check.iter().flat_map(|row| &row.cells);
+        let doubt = checked.find(|cell| is_covered(cell.case) && !cell.trial.holds);
+        let doubt = doubt.map(|cell| {
+            format!(
+                " A second test of the final system missed them: {}.",
+                words::cause(&cell.trial)
+            )
+        });
+        format!(
+            "{subject} meets the SLOs {reach}, {conditions}.{}",
+            doubt.unwrap_or_default()
+        )
+    }
+}
+
+/// Folders of older versions have only the sizes for now and for the horizon.
+fn two_steps(record: &Review, ends: &review::Plan) -> PlanTimeline {
+    let months = [&ends.now, &ends.horizon].map(|end| PlannedMonth {
+        month: None,
+        load: end.load,
+        peak: None,
+        cost: end.cost,
+        holds: end.holds,
+        obstacle: end.obstacle.clone(),
+    });
+    let step = |first, from: costs::Stage, to: costs::Stage, reason| {
+        let changes = record
+            .needs
+            .iter()
+            .flat_map(move |need| differences(need, from(need), to(need)));
+        changes
+            .sorted_by(|a, b| b.1.unwrap_or(0.0).total_cmp(&a.1.unwrap_or(0.0)))
+            .map(move |(amount, cost)| Purchase {
+                first,
+                last: None,
+                change: super::steps::resized(&amount).join(" "),
+                amount: Some(amount),
+                cost,
+                reason,
+                utilization: None,
+            })
+    };
+    let reason = if ends.survives.is_some() {
+        PurchaseReason::Loss
+    } else {
+        PurchaseReason::Load
+    };
+    PlanTimeline {
+        margin: 0.0,
+        is_dated: false,
+        demand_file: None,
+        spared: only_if(
+            record.survive.is_none(),
+            Vec::from_iter(words::single_points_left(record).cloned()),
+        ),
+        months: months.into(),
+        purchases: chain(
+            step(0, TODAY, NOW, reason),
+            step(1, NOW, HORIZON, PurchaseReason::Growth),
+        )
+        .collect(),
+        steps: Vec::new(),
+    }
+}
+
+/// More machines at their old price, then larger ones for the rest of the cost.
+fn differences(
+    need: &Need,
+    old: &Footprint,
+    new: &Footprint,
+) -> Vec<(PurchasedAmount, Option<f64>)> {
+    use PurchasedUnit::{Cores, Instances, NodeCores, Nodes, Workers};
+    let (machines, cores) = if need.is_zone {
+        (Nodes, NodeCores)
+    } else {
+        (Instances, Cores)
+    };
+    let counts = [old, new].map(|size| f64::from(running(size)));
+    let more = costs::cost(old).map(|cost| cost / counts[0].max(1.0) * (counts[1] - counts[0]));
+    let larger = more.and_then(|more| Some(costs::cost(new)? - costs::cost(old)? - more));
+    let size = match old.cores.zip(new.cores).filter(|(from, to)| from != to) {
+        Some(sizes) => (cores, sizes.into(), larger),
+        None => (
+            Workers,
+            [old, new].map(|size| size.workers.unwrap_or(0).into()),
+            larger,
+        ),
+    };
+    let changed = [(machines, counts, more), size]
+        .into_iter()
+        .filter(|(_, [from, to], _)| from != to);
+    changed
+        .map(|(unit, [from, to], cost)| {
+            (
+                PurchasedAmount {
+                    name: need.name.clone(),
+                    unit,
+                    from,
+                    to,
+                },
+                cost,
+            )
+        })
+        .collect()
+}

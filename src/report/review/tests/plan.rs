@@ -1,0 +1,125 @@
+//! The sums, pages and files of timelines that are written by hand.
+
+use super::deck::SHOP;
+use crate::review::plan::{Plan, Spend};
+use crate::review::{TERMINAL_LINES, deck, plan_files, review_page, slides};
+use crate::style::Style;
+use serde_json::{Value, json};
+use study::review::Review;
+
+/// It starts in Nov 2030 at a cost of 1,234. A purchase is its first month, its last, and its cost.
+fn planned(costs: &[u32], purchases: &[(usize, Option<usize>, u32)]) -> Review {
+    let months = (0..).zip(costs).map(|(at, cost)| {
+        json!({"month": SHOP.start.unwrap().after(at.into()), "load": 6, "cost": cost, "holds": true})
+    });
+    let steps = purchases
+        .iter()
+        .map(|(first, ..)| json!({"first": first, "settings": {}, "patch": format!("{first}")}));
+    let purchases = purchases.iter().map(|(first, last, cost)| {
+        let amount = json!({"name": format!("a-long-name-{cost}"), "unit": "instances", "from": 2, "to": 3});
+        json!({"first": first, "last": last, "cost": cost, "amount": amount, "change": "", "reason": "growth"})
+    });
+    let mut record = json!(*SHOP);
+    record["timeline"] = json!({
+        "margin": 0.05, "is_dated": true, "spared": [],
+        "months": Value::from_iter(months), "purchases": Value::from_iter(purchases), "steps": Value::from_iter(steps),
+    });
+    serde_json::from_value(record).unwrap()
+}
+
+/// An autoscaler adds 10 from month 6 on.
+fn seasonal() -> Review {
+    let costs = [
+        1334, 1334, 1334, 1634, 1634, 1334, 1344, 1344, 1344, 1344, 1344, 1344, 2244,
+    ];
+    planned(
+        &costs,
+        &[(0, None, 100), (3, Some(4), 300), (12, None, 900)],
+    )
+}
+
+#[test]
+fn the_year_sums_twelve_months_in_the_period_of_the_prices() {
+    let mut record = seasonal();
+    for (currency, periods) in [
+        ("EUR", Some(1.0)),
+        ("USD/hour", Some(730.0)),
+        ("EUR/sprint", None),
+    ] {
+        record.currency = Some(currency.to_owned());
+        let plan = Plan::of(&record).unwrap();
+        let expected = periods.map(|periods| Spend {
+            today: periods * 12.0 * 1234.0,
+            purchases: periods * (12.0 * 100.0 + 2.0 * 300.0),
+            autoscaling: periods * 6.0 * 10.0,
+        });
+        assert_eq!(plan.spend(plan.budgeted()), expected);
+        assert_eq!(plan.largest().unwrap().purchases[0].first, 12);
+    }
+}
+
+#[test]
+fn each_step_is_a_patch_and_each_purchase_a_row() {
+    let files = plan_files(&Plan::of(&seasonal()).unwrap()).unwrap();
+    let patches = Vec::from_iter(files[1..].iter().map(|file| (&*file.name, &*file.bytes)));
+    assert_eq!(
+        patches,
+        [
+            ("plan-2030-11.patch", &b"0"[..]),
+            ("plan-2031-02.patch", b"3"),
+            ("plan-2031-11.patch", b"12")
+        ]
+    );
+    let row = csv::Reader::from_reader(&*files[0].bytes)
+        .records()
+        .nth(1)
+        .unwrap()
+        .unwrap();
+    assert_eq!([&row[0], &row[1], &row[7]], ["2031-02", "2031-03", "300"]);
+}
+
+#[test]
+fn a_long_plan_keeps_to_seven_slides_and_one_screen_and_loses_no_cost() {
+    let purchases = Vec::from_iter((1..=120).map(|cost| (cost as usize / 4 * 2, None, cost)));
+    let record = planned(&[9000; 61], &purchases);
+    let main = Vec::from_iter(
+        slides::all(&record)
+            .into_iter()
+            .filter(|slide| !slide.is_appendix),
+    );
+    assert!(main.len() <= 7 && main.iter().all(|slide| deck::fits(&record, slide)));
+    let style = Style {
+        color: false,
+        width: 80,
+        unicode: true,
+    };
+    assert!(review_page(&record, &style).lines().count() <= TERMINAL_LINES);
+    let plan = Plan::of(&record).unwrap();
+    for rows in [1, 4, 14] {
+        assert_eq!(
+            plan.steps(rows)
+                .iter()
+                .map(|step| step.weight())
+                .sum::<f64>(),
+            120.0 * 121.0 / 2.0
+        );
+    }
+}
+
+#[test]
+fn a_record_without_a_timeline_has_two_steps_and_a_stopped_one_has_none() {
+    let mut stored = json!(*SHOP);
+    stored.as_object_mut().unwrap().remove("timeline");
+    let mut record: Review = serde_json::from_value(stored).unwrap();
+    let plan = Plan::of(&record).unwrap();
+    assert_eq!(
+        Vec::from_iter(plan.months().map(|month| plan.bought_for(month).weight())),
+        [0.0, 617.0]
+    );
+    (record.plan, record.together) = (None, None);
+    for stopped in [record, Review::default()] {
+        let all = slides::all(&stopped);
+        assert!(all[0].name == "decision" && all.iter().all(|slide| slide.name != "plan"));
+        assert!(deck::deck(&stopped, &all).is_ok());
+    }
+}
