@@ -1,15 +1,15 @@
 //! The sections of a review's report on what was found, and on what was assumed.
 
 use super::slides::{self, demand};
-use super::words::{self, load, whole_percent};
+use super::words::{self, load};
 
 use crate::media::document::{Cell, Document, Table};
-use crate::units::{figure, listed, seconds, three_digits};
+use crate::units::{figure, listed, three_digits};
 use crate::weakest::rates;
 use crate::words::capital;
 use itertools::Itertools;
 use study::Unit;
-use study::review::{Measurements, Overload, Review, ReviewOutcome, SLOWER, SURGE, Trouble};
+use study::review::{Measurements, Overload, Review, ReviewOutcome, SLOWER, Trouble};
 
 /// Everything that rests on the capacity.
 pub(super) fn capacity(record: &Review, doc: &mut Document) {
@@ -200,26 +200,10 @@ fn overload(record: &Review, doc: &mut Document) {
         return missing(record, "No workload has a rate that could surge.", doc);
     };
 
-    Table::of(&record.overloads)
-        .id("surges")
-        .column("from", |surge| load(surge.load))
-        .column("surge", |surge| {
-            let (rate, time) = (load(SURGE * surge.load), seconds(surge.lasts_s));
-            Cell::from(format!("{rate} for {time}")).sorted_by(Some(surge.load))
-        })
-        .column("goodput in the surge", |surge| {
-            Cell::number(load, surge.goodput)
-        })
-        .about("successful and within the latency SLO, in the second half of the surge")
-        .column("failed or slow", |surge| {
-            Cell::number(whole_percent, words::lost_in_surge(surge))
-        })
-        .column("afterwards, it", words::recovery)
-        .write(doc);
-    list(&causes(last), doc);
     if let Some(slide) = slides::overload::slide(record) {
         slide.write(doc);
     }
+    list(&causes(last), doc);
     doc.fold_under("The command of the last surge");
     doc.command(&last.command);
 }
