@@ -29,8 +29,15 @@ pub(super) fn span(record: &Review, months: Range<usize>) -> String {
 
 /// `in Mar 2027`: the first month whose demand is beyond a load that is reached after so many months.
 pub(super) fn when(record: &Review, months: f64) -> String {
+    // A peak may come again, so the growth alone gives no date beyond the horizon.
+    let seasonal = timeline_of(record)
+        .filter(|timeline| timeline.months.iter().any(|month| month.peak.is_some()));
+    let horizon = seasonal.map(|timeline| timeline.months.len() - 1);
     match months {
         ..=0.0 => "now".to_owned(),
+        _ if let Some(last) = horizon.filter(|last| months > *last as f64) => {
+            format!("after {}", month(record, last))
+        }
         ..=MAX_MONTHS => format!("in {}", month(record, months.ceil() as usize)),
         _ => "in over 5 years".to_owned(),
     }

@@ -76,11 +76,15 @@ fn document(record: &Review, findings: usize, steps: usize) -> Document {
             .iter()
             .take(findings)
             .for_each(|text| doc.warning(text));
-        if let Some(tile) = summary::capacity(record) {
+        let plan = Plan::of(record).filter(|plan| !plan.timeline.purchases.is_empty());
+        for tile in chain(
+            summary::capacity(record),
+            plan.as_ref().and_then(summary::spend),
+        ) {
             doc.item(
                 Tone::Plain,
                 4,
-                &format!("Capacity: {} {}.", tile.value, tile.notes.join("; ")),
+                &format!("{}: {} {}.", tile.name, tile.value, tile.notes.join("; ")),
             );
         }
         if let Some(peak) = record.peak() {
@@ -103,7 +107,7 @@ fn document(record: &Review, findings: usize, steps: usize) -> Document {
             table.write(doc);
         }
         doc.gap();
-        if let Some(plan) = Plan::of(record).filter(|plan| !plan.timeline.purchases.is_empty()) {
+        if let Some(plan) = &plan {
             Table::of(&plan.steps(steps))
                 .column("The plan", |step| {
                     words::plain(&format!("{}: {}", capital(&step.when()), step.what(steps)))

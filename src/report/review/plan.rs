@@ -126,7 +126,10 @@ impl<'a> Plan<'a> {
                 words::any_lost(loss.name())
             });
         let spared = Vec::from_iter(&self.timeline.spared);
-        let except = format!(" (except of {})", words::names_or_count(&spared, "service"));
+        let except = format!(
+            " (other than {})",
+            words::names_or_count(&spared, "service")
+        );
         let reserve = format!(
             " and a {} reserve",
             words::whole_percent(self.timeline.margin)

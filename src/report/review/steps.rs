@@ -123,15 +123,12 @@ impl Step<'_> {
         }
     }
 
-    /// `from Apr 2027`, `Nov 2027 only`.
+    /// `Apr 2027`, `Nov 2027 only`.
     pub(super) fn when(&self) -> String {
         match self.months() {
             None => "other months".to_owned(),
             Some((first, Some(last))) => {
                 format!("{} only", dates::span(self.plan.record, first..last + 1))
-            }
-            Some((first @ 1.., None)) if self.plan.timeline.is_dated => {
-                format!("from {}", self.plan.date(first))
             }
             Some((first, None)) => self.plan.date(first),
         }

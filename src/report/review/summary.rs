@@ -176,7 +176,7 @@ pub(super) fn lasts(record: &Review, headroom: &Headroom) -> String {
         _ if headroom.is_open() => format!("capacity is over {factor} today's peak"),
         (Some(..=0.0), _) => "demand already exceeds the capacity".to_owned(),
         (_, Some(loads)) if !runs_out(record, headroom) => format!(
-            "capacity lasts through {}",
+            "capacity lasts at least to {}",
             dates::month(record, loads.len() - 1)
         ),
         (Some(left), _) => format!("capacity runs out {}", dates::when(record, left)),
@@ -314,10 +314,10 @@ pub(super) fn capacity(record: &Review) -> Option<Tile> {
     })
 }
 
-fn spend(plan: &Plan<'_>) -> Option<Tile> {
+pub(super) fn spend(plan: &Plan<'_>) -> Option<Tile> {
     let (record, spend) = (plan.record, plan.spend(plan.budgeted())?);
     let period = format!(
-        "{}, on top of {}",
+        "for {}, on top of {}",
         dates::span(record, plan.budgeted()),
         costs::sum(record, spend.today)
     );
@@ -339,11 +339,18 @@ fn largest(plan: &Plan<'_>) -> Option<Tile> {
     let step = plan.largest()?;
     let is_later =
         step.purchases[0].first >= plan.budgeted().end && plan.spend(plan.budgeted()).is_some();
-    let when = step.when() + only_if(is_later, ", so not in the spend of the first 12 months");
+    let is_lasting = plan.timeline.is_dated
+        && matches!(
+            (step.purchases[0].first, step.purchases[0].last),
+            (1.., None)
+        );
+    let when = only_if(is_lasting, "from ".to_owned())
+        + &step.when()
+        + only_if(is_later, ", after the 12 months that are summed");
     Some(Tile {
         name: "Largest purchase",
         value: step.cost(),
-        notes: vec![step.what(3), when],
+        notes: vec![format!("{}, {when}", step.what(3))],
         tone: Tone::Plain,
     })
 }

@@ -130,14 +130,23 @@ pub(super) fn rounded(share: f64) -> f64 {
     (100.0 * share).round() / 100.0
 }
 
-/// The worst loss of the kind that was asked for, or else of an instance.
-pub(crate) fn main_loss(record: &Review) -> Option<&CapacityAfterLoss> {
-    let mut losses = record.headroom.as_ref()?.after_loss.iter();
-    losses.find(|loss| {
-        record
-            .survive
-            .is_none_or(|asked| asked.name() == loss.case.name())
-    })
+/// The worst loss that leaves some capacity, of the kind that was asked for or else of an instance; and its name.
+pub(crate) fn main_loss(record: &Review) -> Option<(&CapacityAfterLoss, String)> {
+    let kind = record
+        .survive
+        .map_or(Case::Instance.name(), |asked| asked.name());
+    let losses = record.headroom.as_ref()?.after_loss.iter();
+    let (worse, loss) = losses
+        .filter(|loss| loss.case.name() == kind)
+        .find_position(|loss| loss.capacity > 0.0)?;
+    Some((
+        loss,
+        if worse == 0 {
+            any_lost(kind)
+        } else {
+            plain(&lost(&loss.without))
+        },
+    ))
 }
 
 /// The size of a service as the model is.

@@ -162,7 +162,7 @@ fn pages<'a>(record: &Review, slide: &'a Slide) -> Vec<Vec<Shape<'a>>> {
 
 /// Large numbers side by side, and where the space below them begins.
 fn tiles<'a>(tiles: &[Tile]) -> (Vec<Shape<'a>>, f64) {
-    const NUMBER: f64 = 44.0;
+    const NUMBER: f64 = 36.0;
     const NOTE: f64 = 20.0;
     let step = (WIDTH - 2.0 * MARGIN + GAP) / tiles.len().max(2) as f64;
     let texts = Vec::from_iter(tiles.iter().map(|tile| {

@@ -25,7 +25,7 @@ fn table(steps: &[Step<'_>], named: usize, has_utilization: bool) -> Content {
         let utilization = step.purchases[0]
             .utilization
             .filter(|_| has_utilization)
-            .map(words::whole_percent);
+            .map(|share| words::whole_percent(words::rounded(share)));
         let cells = [
             capital(&step.what(named)),
             capital(&step.why()),
@@ -48,7 +48,13 @@ pub(in crate::review) fn decision(record: &Review) -> Option<Slide> {
     let plan = Plan::of(record);
     let about = chain([summary::title(record)], dates::forecast(record)).join(" · ");
     let layouts = (1..=DECISION_ROWS).rev().map(|rows| {
-        let steps = Vec::from_iter(plan.iter().flat_map(|plan| plan.steps(rows)));
+        let steps = Vec::from_iter(plan.iter().flat_map(|plan| {
+            if plan.timeline.purchases.len() <= rows {
+                plan.grouped(|purchase| purchase)
+            } else {
+                plan.steps(rows)
+            }
+        }));
         let slide = Slide::new(
             "decision",
             summary::headline(record).1,
@@ -70,8 +76,12 @@ pub(super) fn plan(plan: &Plan<'_>) -> (Option<Slide>, Option<Slide>) {
     match purchases(plan) {
         Some(all) if !crate::review::deck::fits(plan.record, &all) => {
             let layouts = (1..=PLAN_ROWS).rev().map(|rows| Slide {
-                about: "each cost comes on top of those still running · the appendix lists every purchase".to_owned(),
-                ..timeline(plan, table(&plan.steps(rows), NAMED_PURCHASES.min(rows), false))
+                about: "purchases are permanent unless marked “only” · the appendix lists every purchase"
+                    .to_owned(),
+                ..timeline(
+                    plan,
+                    table(&plan.steps(rows), NAMED_PURCHASES.min(rows), false),
+                )
             });
             let title = format!(
                 "The plan's {} one by one",
@@ -120,7 +130,7 @@ fn timeline(plan: &Plan<'_>, content: Content) -> Slide {
         " · utilization is extrapolated to that demand{}",
         words::planned_loss(plan.record)
     );
-    let about = "each cost comes on top of those still running".to_owned()
+    let about = "purchases are permanent unless marked “only”".to_owned()
         + &only_if(
             all.iter().any(|purchase| purchase.utilization.is_some()),
             utilization,
@@ -129,7 +139,7 @@ fn timeline(plan: &Plan<'_>, content: Content) -> Slide {
     let scaled = amounts.filter(|amount| amount.unit == PurchasedUnit::AutoscaledInstances);
     let scaled = Vec::from_iter(scaled.map(|amount| &amount.name).unique());
     let scaled = scaled.first().map(|_| {
-        format!("For {}, the plan raises the autoscaler's limits; the counts are those at the daily peak.", words::names_or_count(&scaled, "service"))
+        format!("For {}, the plan raises the autoscaler's limits. Counts and costs compare the daily peaks; a higher minimum also keeps more instances running off-peak.", words::names_or_count(&scaled, "service"))
     });
     Slide::new("plan", title, about, content)
         .with_notes(chain!([plan.outcome()], costs::trend(plan), scaled))

@@ -31,7 +31,15 @@ struct Limit {
 /// A chart by month, or a table if there is no forecast.
 pub(crate) fn slide(record: &Review) -> Option<Slide> {
     let headroom = record.headroom.as_ref()?;
-    let loss = words::main_loss(record).filter(|loss| loss.capacity > 0.0);
+    let loss = words::main_loss(record);
+    let loss = loss.as_ref();
+    let is_short_at_first = loss.zip(record.peak()).is_some_and(|((loss, _), peak)| {
+        let is_missed = peak
+            .cells
+            .iter()
+            .any(|cell| cell.case == loss.case && !cell.trial.holds && cell.trial.lost.is_empty());
+        words::has_autoscalers(record) && is_missed && peak.load < Some(loss.capacity)
+    });
     let limits = Vec::from_iter(chain(
         headroom.limit().map(|capacity| Limit {
             case: "everything up".to_owned(),
@@ -39,8 +47,8 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
             over: only_if(headroom.is_open(), "over "),
             color: Color::Blue,
         }),
-        loss.map(|loss| Limit {
-            case: words::any_lost(loss.case.name()),
+        loss.map(|(loss, lost)| Limit {
+            case: lost.clone(),
             capacity: loss.capacity,
             over: "",
             color: Color::Ochre,
@@ -48,12 +56,14 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
     ));
     let after_loss = loss
         .filter(|_| headroom.months != Some(0.0))
-        .and_then(|loss| {
-            let lost = words::any_lost(loss.case.name());
-            Some(match loss.months? {
-                ..=0.0 => format!("with {lost}, it is too low already"),
-                left => format!("with {lost}, it runs out {}", dates::when(record, left)),
-            })
+        .and_then(|(loss, lost)| match loss.months {
+            _ if is_short_at_first => Some(format!("with {lost}, too few instances run today")),
+            Some(..=0.0) => Some(format!("with {lost}, it is too low already")),
+            left if left.map(f64::ceil) == headroom.months.map(f64::ceil) => None,
+            left => Some(format!(
+                "with {lost}, it runs out {}",
+                dates::when(record, left?)
+            )),
         });
     let title = capital(&chain([summary::lasts(record, headroom)], after_loss).join("; "));
     let loads = dates::demand(record);
@@ -69,13 +79,9 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
     };
     let about =
         format!("capacity is the highest load at which today's system meets the SLOs{scaled}");
-    let sooner = loss.filter(|_| words::has_autoscalers(record)).and_then(|loss| {
-        let peak = record.peak()?;
-        let cell = peak.cells.iter().find(|cell| cell.case == loss.case)?;
-        (!cell.trial.holds && peak.load? < loss.capacity).then(|| {
-            format!("Right after the loss, fewer instances run than that maximum, so even today's {} miss the SLOs.", load(headroom.capacity.own_load))
-        })
-    });
+    let sooner = loss.filter(|_| is_short_at_first).map(|(loss, _)| {
+format!("The {} need autoscalers at their maximum. With the instances that run today, the loss breaks the SLOs at today's peak.", load(loss.capacity))
+});
     let forecast = loads
         .and(dates::forecast(record))
         .map(|text| capital(&text) + ".");

@@ -67,7 +67,13 @@ pub(crate) fn losses(record: &Review) -> Option<Slide> {
         )
     );
     let single = &record.single_points_of_failure;
-    let notes = chain!(
+    let season = dates::busiest(record).filter(|(rate, _)| {
+        record
+            .loads
+            .iter()
+            .all(|row| row.load < Some(*rate) && row.load.map(load) != Some(load(*rate)))
+    });
+    let notes = chain!(season.filter(|_| plan.is_some()).map(|(rate, when)| format!("The peak of {} {when} is not in this table; the plan was tested for it separately.", load(rate))),
 plan.as_ref().map(Plan::outcome),
 listed(single, 8, ", ").map(|names| format!("Single points of failure today: {names}.")),
 outages_of(record).first().map(|_| "Recovery was timed in one run in which the lost part stays down and nobody steps in.".to_owned()),
@@ -94,15 +100,23 @@ fn verdict(record: &Review, row: &LoadRow, case: Case) -> Cell {
         .find(|outage| is_today && outage.case == case);
     let duration = outage.and_then(|outage| match outage.lasts_s {
         Some(..=0.0) => None,
-        Some(short @ ..120.0) => Some(format!("recovers in about {}", seconds(short.ceil()))),
-        Some(long) => Some(format!("recovers in about {:.0} min", long / 60.0)),
-        None => Some(format!("no recovery within {}", seconds(outage.watched_s))),
+        Some(time) => Some(format!("recovers in about {}", rough_time(time, f64::ceil))),
+        None => Some(format!(
+            "no recovery within {}",
+            rough_time(outage.watched_s, f64::floor)
+        )),
     });
     let (text, tone) = words::verdict(cell);
     Cell::new(text, tone).with_detail(only_if(
         !cell.trial.holds,
         chain([words::cause(&cell.trial)], duration).join("; "),
     ))
+}
+
+/// Whole seconds, or whole minutes from two on.
+fn rough_time(time_s: f64, round: fn(f64) -> f64) -> String {
+    let unit_s = if time_s < 120.0 { 1.0 } else { 60.0 };
+    seconds(unit_s * round(time_s / unit_s))
 }
 
 /// Whose deployment misses the SLOs, why, and what helps.

@@ -55,7 +55,10 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
         "overload",
         title,
         about,
-        Content::Plots(vec![plot(surge, planned)]),
+        Content::Plots(vec![plot(
+            surge,
+            planned.filter(|planned| outcome(planned) != outcome(surge)),
+        )]),
     );
     let lag = words::has_autoscalers(record).then(|| {
         "Autoscalers need time to add instances, so a sudden surge can hurt below the capacity."

@@ -124,7 +124,7 @@ pub(in crate::review) fn slide(plan: &Plan<'_>, has_all: bool) -> Option<Slide> 
         &only_if(
             is_priced && plan.budgeted() != all,
             format!(
-                "{} and its purchases fall outside the sum.",
+                "{} is the 13th month, so it is not in the sum, nor is anything bought in it.",
                 capital(&dates::month(record, year.end))
             ),
         ),
