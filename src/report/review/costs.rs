@@ -107,12 +107,18 @@ pub(super) fn trend(plan: &Plan<'_>) -> Option<String> {
     let (today, later) = (plan.ends.cost_today?, plan.timeline.months[last].cost?);
     let (from, to, when) = (digits(today), money(record, later), dates::horizon(record));
     let bought = plan.bought_for(last).weight();
-    Some(match digits(later - today - bought).as_str() {
+    let are_nodes_priced = record.nodes.iter().any(|nodes| nodes.price.is_some());
+    let nodes = only_if(
+        are_nodes_priced,
+        " Instances on nodes are paid for through the nodes.",
+    );
+    let text = match digits(later - today - bought).as_str() {
         "0" if bought == 0.0 => format!("The system costs {to} today, and the same {when}."),
         "0" => format!("The cost goes from {from} today to {to} {when}."),
         scaled => format!(
             "The cost goes from {from} today to {to} {when}: {} for purchases and {scaled} from autoscaling.",
             digits(bought)
         ),
-    })
+    };
+    Some(text + nodes)
 }

@@ -22,7 +22,7 @@ use crate::media::html::About;
 use crate::media::{Error, File};
 use crate::sections::advice::{PATCH, patches};
 use crate::style::{Style, Tone};
-use crate::units::only_if;
+
 use crate::words::capital;
 use itertools::{Itertools, chain};
 use plan::Plan;
@@ -34,8 +34,7 @@ const TERMINAL_LINES: usize = 30;
 
 /// [`review_document`] for the terminal, with as many findings and steps as fit on one screen.
 pub fn review_page(record: &Review, style: &Style) -> String {
-    let limits = chain([(3, 13)], (4..=13).rev().map(|steps| (1, steps)))
-        .chain((1..=4).rev().map(|steps| (0, steps)));
+    let limits = chain([(3, 13), (1, 13)], (1..=13).rev().map(|steps| (0, steps)));
     let pages = limits.map(|(findings, steps)| document(record, findings, steps).page(style));
     pages
         .find_or_last(|page| page.lines().count() <= TERMINAL_LINES)
@@ -59,7 +58,7 @@ pub fn review_document(record: &Review) -> Document {
     document(record, usize::MAX, usize::MAX)
 }
 
-/// With at most so many findings, warnings and fixes each, and so many steps of the plan.
+/// With at most so many findings and fixes, and so many steps of the plan and warnings.
 fn document(record: &Review, findings: usize, steps: usize) -> Document {
     Document::write(|doc| {
         doc.title(&summary::title(record));
@@ -74,7 +73,7 @@ fn document(record: &Review, findings: usize, steps: usize) -> Document {
         );
         warnings
             .iter()
-            .take(findings)
+            .take(steps)
             .for_each(|text| doc.warning(text));
         let plan = Plan::of(record).filter(|plan| !plan.timeline.purchases.is_empty());
         for tile in chain(
@@ -133,12 +132,18 @@ fn document(record: &Review, findings: usize, steps: usize) -> Document {
                 doc.item(Tone::Faint, 4, &capital(&fixes::effect(record, fix)))
             });
         }
-        let hidden = [concerns.len(), warnings.len(), fixes.len()]
-            .map(|count| count.saturating_sub(findings));
+        let hidden = [
+            (concerns.len(), findings),
+            (fixes.len(), findings),
+            (warnings.len(), steps),
+        ];
         doc.more(
-            hidden.iter().sum(),
+            hidden
+                .iter()
+                .map(|(all, most)| all.saturating_sub(*most))
+                .sum(),
             0,
-            &format!("in the report{}", only_if(hidden[1] > 0, ", with warnings")),
+            "in the report, among its findings and fixes",
         );
         doc.only(Media::MARKDOWN, |doc| {
             crate::sections::advice::section(&record.advice, doc)

@@ -128,7 +128,7 @@ impl<'a> Plan<'a> {
         let spared = Vec::from_iter(&self.timeline.spared);
         let except = format!(
             " (other than {})",
-            words::names_or_count(&spared, "service")
+            words::names_or_count(&spared, "unprotected service")
         );
         let reserve = format!(
             " and a {} reserve",

@@ -6,6 +6,7 @@ use super::{costs, dates, fixes};
 use crate::units::{amount, joined, only_if, plural, quoted};
 use crate::words::by_key;
 use itertools::{Itertools, chain};
+use std::cmp::Reverse;
 use study::internal::{Purchase, PurchaseReason, PurchasedAmount, PurchasedUnit};
 
 /// Purchases that share a row.
@@ -23,6 +24,7 @@ impl Plan<'_> {
             .timeline
             .purchases
             .iter()
+            .sorted_by_key(|purchase| order(purchase))
             .map(|purchase| ((purchase.first, purchase.last, key(purchase)), purchase));
         by_key(keyed)
             .into_iter()
@@ -42,7 +44,7 @@ impl Plan<'_> {
                 .drain(most - 1..)
                 .flat_map(|step| step.purchases)
                 .collect();
-            steps.sort_by_key(|step| step.purchases[0].first);
+            steps.sort_by_key(|step| order(step.purchases[0]));
             steps.push(Step {
                 plan: self,
                 purchases,
@@ -73,6 +75,11 @@ impl Plan<'_> {
             purchases: self.active(month),
         }
     }
+}
+
+/// Within a month, what stays longest comes first, since shorter purchases build on it.
+fn order(purchase: &Purchase) -> (usize, Reverse<usize>) {
+    (purchase.first, Reverse(purchase.last.unwrap_or(usize::MAX)))
 }
 
 impl Step<'_> {
@@ -199,7 +206,9 @@ impl Step<'_> {
                 (PurchaseReason::Load, _) => format!("to carry {rate}"),
                 (PurchaseReason::Loss, Some(loss)) => format!("to survive a lost {}", loss.name()),
                 (PurchaseReason::Loss, None) => "to keep the reserve".to_owned(),
-                (PurchaseReason::Growth, _) => format!("demand reaches {rate}"),
+                (PurchaseReason::Growth, _) => {
+                    format!("growth to {rate}{}", words::planned_loss(self.plan.record))
+                }
                 (PurchaseReason::Peak, _) => format!("demand peaks at {}", load(highest)),
                 (PurchaseReason::Ramp, _) => "to keep up with the daily ramp".to_owned(),
             }
@@ -236,9 +245,7 @@ impl Step<'_> {
                 .any(|purchase| purchase.last.is_some());
         match joined(&parts, " and ") {
             text if !text.is_empty() => format!("{}{text}", only_if(varies, "up to ")),
-            _ if self.counts()[0] > 0.0 && !self.plan.record.nodes.is_empty() => {
-                "none, runs on the nodes".to_owned()
-            }
+            _ if self.counts()[0] > 0.0 => "no extra cost".to_owned(),
             _ => "no hardware".to_owned(),
         }
     }
@@ -262,7 +269,12 @@ pub(super) fn resized(
         PurchasedUnit::NodeCores => ("zone ", "cores per node"),
     };
     [
-        format!("{kind}`{name}` {} → {}", amount(*from), amount(*to)),
+        format!(
+            "{kind}`{name}`{} {} → {}",
+            only_if(!kind.is_empty(), ":"),
+            amount(*from),
+            amount(*to)
+        ),
         noun.to_owned(),
     ]
 }

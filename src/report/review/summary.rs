@@ -348,7 +348,11 @@ fn largest(plan: &Plan<'_>) -> Option<Tile> {
         + &step.when()
         + only_if(is_later, ", after the 12 months that are summed");
     Some(Tile {
-        name: "Largest purchase",
+        name: if plan.ends.cost_today.is_some() {
+            "Highest-priced purchase"
+        } else {
+            "Largest purchase"
+        },
         value: step.cost(),
         notes: vec![format!("{}, {when}", step.what(3))],
         tone: Tone::Plain,

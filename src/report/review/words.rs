@@ -144,7 +144,7 @@ pub(crate) fn main_loss(record: &Review) -> Option<(&CapacityAfterLoss, String)>
         if worse == 0 {
             any_lost(kind)
         } else {
-            plain(&lost(&loss.without))
+            format!("a redundant {kind} lost")
         },
     ))
 }

@@ -30,6 +30,8 @@ const FOOTER_AREA: Area = Area {
     right: WIDTH - 3.0 * MARGIN,
     ..across(862.0, HEIGHT - 10.0)
 };
+/// A title shrinks to this size before it takes a second line.
+const MIN_TITLE_SIZE: f64 = 26.0;
 const FOOTER_SIZE: f64 = 17.0;
 /// The space between the parts of a page.
 const GAP: f64 = 16.0;
@@ -131,7 +133,7 @@ fn pages<'a>(record: &Review, slide: &'a Slide) -> Vec<Vec<Shape<'a>>> {
             (
                 Role::Title,
                 TITLE_AREA,
-                Paragraph::new(&title, TITLE, Tone::Heading),
+                Paragraph::new(&title, TITLE, Tone::Heading).on_one_line(room, MIN_TITLE_SIZE),
             ),
             (
                 Role::Subtitle,

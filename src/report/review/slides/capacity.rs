@@ -26,7 +26,7 @@ fn utilized(share: f64) -> Cell {
     Cell::new(whole_percent(share), tone)
 }
 
-/// The fullest resource of the `most` utilized services and nodes.
+/// The fullest resource of the `most` utilized services. The first node stands for all.
 pub(crate) fn utilization(record: &Review, most: usize) -> Option<Slide> {
     let (headroom, (later, horizon)) = (record.headroom.as_ref()?, dates::busiest(record)?);
     let never = only_if(dates::demand(record).is_some(), "not in the forecast");
@@ -35,10 +35,11 @@ pub(crate) fn utilization(record: &Review, most: usize) -> Option<Slide> {
         headroom
             .fills
             .iter()
-            .unique_by(|fill| resource(&fill.used).0),
+            .unique_by(|fill| fill.used.node.is_none().then(|| resource(&fill.used).0)),
     );
     let rows = fullest.iter().take(most).map(|fill| {
         let (owner, mut kind) = resource(&fill.used);
+        kind += only_if(fill.used.node.is_some(), " of the busiest node");
         let scaled = words::today(record, &owner).filter(|size| size.min.is_some());
         kind.extend(
             scaled.map(|size| format!(", scaled out to {}", fill.instances.unwrap_or(size.count))),

@@ -37,7 +37,7 @@ fn table(steps: &[Step<'_>], named: usize, has_utilization: bool) -> Content {
             cells.map(Cell::plain),
         ))
     });
-    let numbers = ["utilization without it", "added cost"].map(Column::number);
+    let numbers = ["utilization if not bought", "added cost"].map(Column::number);
     Content::table(
         chain(["when", "what", "why"].map(Column::text), numbers),
         rows,

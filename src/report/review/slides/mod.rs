@@ -30,6 +30,7 @@ const MAX_ROWS: usize = 10;
 pub(crate) fn all(record: &Review) -> Vec<Slide> {
     let plan = Plan::of(record);
     let (steps, purchases) = plan.as_ref().map(decision::plan).unwrap_or_default();
+    let (spend, months) = plan.as_ref().map(spend::slides).unwrap_or_default();
     let main = [
         decision::decision(record),
         demand::slide(record),
@@ -40,14 +41,13 @@ pub(crate) fn all(record: &Review) -> Vec<Slide> {
                 .filter_map(|rows| capacity::utilization(record, rows)),
         ),
         steps,
-        plan.as_ref().and_then(|plan| spend::slide(plan, false)),
+        spend,
         objectives::losses(record),
         day::slide(record),
     ];
-    let long = plan.filter(|plan| plan.months().len() > plan.year().len() + 1);
     let appendix = [
         purchases,
-        long.and_then(|plan| spend::slide(&plan, true)),
+        months,
         needs::needs(record, MAX_ROWS),
         needs::savings(record),
         decision::changes(record),

@@ -129,11 +129,20 @@ pub(crate) fn deployments(record: &Review) -> Option<Slide> {
     };
     let peak = record.peak().filter(|_| studied_at(record).is_none())?;
     let today = result(peak)?;
-    let causes = record
+    let affected = record
         .deployment_causes
         .iter()
-        .map(|found| &found.cause)
-        .unique();
+        .map(|found| &found.service)
+        .unique()
+        .count();
+    let others = only_if(
+        affected > 1,
+        format!(". That is the largest cause; {affected} services are affected"),
+    );
+    let cause = record
+        .deployment_causes
+        .first()
+        .map(|found| format!("{}{others}", found.cause));
     let changes = record
         .recommendations
         .iter()
@@ -148,7 +157,7 @@ pub(crate) fn deployments(record: &Review) -> Option<Slide> {
     };
     let planned = record.together.as_ref().and_then(|all| result(&all.peak));
     let rows = chain(
-        [row("Today's system", today, listed(causes, 3, "; "))],
+        [row("Today's system", today, cause)],
         planned.map(|planned| {
             row(
                 "With all recommended changes",

@@ -5,10 +5,31 @@ use crate::review::plan::{Plan, Spend};
 use crate::review::words::load;
 use crate::review::{costs, dates, summary};
 use crate::style::Tone;
-use crate::units::{amount, joined, only_if};
+use crate::units::{amount, only_if};
 use crate::words::capital;
 use itertools::chain;
 use std::ops::Range;
+
+/// The spend on one page, and with a row for each month if that is more.
+pub(super) fn slides(plan: &Plan<'_>) -> (Option<Slide>, Option<Slide>) {
+    match slide(plan, true) {
+        Some(all) if !crate::review::deck::fits(plan.record, &all) => {
+            let title = format!(
+                "Every month from {}",
+                dates::span(plan.record, plan.months())
+            );
+            (
+                slide(plan, false),
+                Some(Slide {
+                    name: "months",
+                    title,
+                    ..all
+                }),
+            )
+        }
+        all => (all, None),
+    }
+}
 
 /// Unless it `has_all` months, those after the first year share a row.
 pub(in crate::review) fn slide(plan: &Plan<'_>, has_all: bool) -> Option<Slide> {
@@ -117,6 +138,7 @@ pub(in crate::review) fn slide(plan: &Plan<'_>, has_all: bool) -> Option<Slide> 
         ),
     };
     let notes = [
+        only_if(is_abridged, "The appendix has every month."),
         only_if(
             has_autoscaling,
             "Autoscaling is what autoscalers add or give up by themselves as demand changes.",
@@ -133,10 +155,10 @@ pub(in crate::review) fn slide(plan: &Plan<'_>, has_all: bool) -> Option<Slide> 
         night make the real bill lower. The dark part of a bar is today's cost, and the light part is what is added.";
     let has_news = each.iter().any(|spend| spend.added() != 0.0)
         || !is_priced && most(all.clone(), 0) + most(all, 1) > 0.0;
-    let name = if has_all { "months" } else { "spend" };
+
     Some(
-        Slide::new(name, capital(&title), about, table)
-            .with_notes([joined(&notes, " ")])
+        Slide::new("spend", capital(&title), about, table)
+            .with_notes(notes.map(str::to_owned))
             .with_method(method)
             .shown_if(has_news),
     )
