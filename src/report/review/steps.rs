@@ -245,7 +245,7 @@ impl Step<'_> {
                 .any(|purchase| purchase.last.is_some());
         match joined(&parts, " and ") {
             text if !text.is_empty() => format!("{}{text}", only_if(varies, "up to ")),
-            _ if self.counts()[0] > 0.0 => "no extra cost".to_owned(),
+            _ if has_prices => "no extra cost".to_owned(),
             _ => "no hardware".to_owned(),
         }
     }

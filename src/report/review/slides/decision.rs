@@ -71,10 +71,13 @@ pub(in crate::review) fn decision(record: &Review) -> Option<Slide> {
     super::first_that_fits(record, layouts)
 }
 
-/// The plan on one page, and with a row for each purchase if that is more.
+/// The plan on one page, and with a row for each purchase if they are many.
 pub(super) fn plan(plan: &Plan<'_>) -> (Option<Slide>, Option<Slide>) {
     match purchases(plan) {
-        Some(all) if !crate::review::deck::fits(plan.record, &all) => {
+        Some(all)
+            if plan.timeline.purchases.len() > super::MAX_ROWS
+                || !crate::review::deck::fits(plan.record, &all) =>
+        {
             let layouts = (1..=PLAN_ROWS).rev().map(|rows| Slide {
                 about: "purchases are permanent unless marked “only” · the appendix lists every purchase"
                     .to_owned(),

@@ -23,7 +23,7 @@ use itertools::{Itertools, chain};
 use study::Unit;
 use study::review::Review;
 
-/// The most services that a slide lists if nothing is to be done about them.
+/// The most services or purchases that a slide lists one by one, where it can sum up the others.
 const MAX_ROWS: usize = 10;
 
 /// The main deck, whose slides take one page each; then the appendix, in which estimates come last.
