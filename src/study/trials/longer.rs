@@ -81,6 +81,11 @@ impl<'a> Bench<'a> {
     }
 }
 
+/// Whether a `share` of the usual events pays for longer runs.
+pub(crate) fn is_cheap_to_lengthen(outcome: &Outcome<'_>, share: f64) -> bool {
+    TIMES.0 * f64::from(LONGER.least.min) * outcome.events_per_run() as f64 <= share * EVENTS.1
+}
+
 /// When the last scheduled change (a fault, load step, batch or rollout) begins, and when all are over. `None` if the
 /// arrivals run out.
 fn last_change(model: &Model) -> Option<(Instant, Instant)> {

@@ -17,7 +17,7 @@ pub(crate) mod follow;
 pub(crate) mod incident;
 pub(crate) mod knob;
 pub(crate) mod load;
-mod longer;
+pub(crate) mod longer;
 pub(crate) mod loss;
 #[cfg(feature = "files")]
 pub(crate) mod machine;

@@ -3,19 +3,20 @@
 use crate::Error;
 use model::{CsvColumns, csv_rows};
 
+/// In English, German, French, Spanish, Italian, Portuguese and Dutch, unless a name is the beginning of another.
 const NAMES: [&str; 12] = [
-    "january",
-    "february",
-    "march",
-    "april",
-    "may",
-    "june",
-    "july",
-    "august",
-    "september",
-    "october",
-    "november",
-    "december",
+    "january januari jänner janvier enero gennaio janeiro",
+    "february februari février febrero febbraio fevereiro",
+    "march märz mrz mars marzo março maart mrt",
+    "aprile avril abril",
+    "mayo maio maggio mei",
+    "june junio juin giugno junho",
+    "july julio juillet luglio julho",
+    "augustus août agosto",
+    "september septembre septiembre settembre setembro",
+    "october oktober octobre octubre ottobre outubro",
+    "november novembre noviembre novembro",
+    "december dezember décembre diciembre dicembre dezembro",
 ];
 /// The units of a demand, which also tell its column from others. If several have them, the words after them decide.
 const UNITS: [&str; 6] = ["/s", "req/s", "rps", "qps", "per second", "per_second"];
@@ -24,7 +25,7 @@ const HEADINGS: [&[&str]; 3] = [
     &["peak"],
     &["demand", "load", "forecast", "requests"],
 ];
-const SUMMARIES: [&str; 6] = ["total", "sum", "average", "avg", "mean", "max"];
+const SUMMARIES: [&str; 7] = ["gesamt", "total", "sum", "average", "avg", "mean", "max"];
 const EXAMPLE: &str =
     "write a line for each month with its peak in requests per second, such as `2027-03,650`";
 
@@ -196,9 +197,9 @@ pub(super) fn month(text: &str, is_day_first: bool) -> Option<u32> {
             .filter(|word| !word.is_empty()),
     );
     let name = words.iter().find_map(|word| {
-        NAMES
-            .iter()
-            .position(|name| word.len() >= 3 && name.starts_with(word))
+        NAMES.iter().position(|names| {
+            word.len() >= 3 && names.split(' ').any(|name| name.starts_with(word))
+        })
     });
     let numbers = Vec::from_iter(
         words
@@ -229,6 +230,7 @@ mod tests {
     fn spreadsheets_give_the_same_forecast() {
         for text in [
             "2027-03,980\n2027-04,1050",
+            "Mrz 27;980\navr.-27;1 050",
             "\u{feff}sep=;\r\nMonat;Spitze\r\n01.03.2027;980,0\r\n01.04.2027;1.050,0\r\n;\r\n",
             "Forecast 2027,,\n\nMonth,Orders,Peak req/s\n3/1/2027,12,980\n4/1/2027,13,\"1,050\"\nTotal,25,2030\nSource: sales",
             "month\tgrowth\tvalue\nApr-27\t7%\t1050/s\nMar-27\t2%\t980/s",

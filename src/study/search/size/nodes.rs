@@ -27,7 +27,7 @@ impl Search<'_> {
     }
 
     /// Whether the model is valid there, and all its instances find room.
-    fn fits(&self, point: &Point) -> bool {
+    pub(super) fn fits(&self, point: &Point) -> bool {
         (self.model(point)).is_some_and(|model| model.placed().waiting.is_empty())
     }
 

@@ -270,7 +270,13 @@ impl<'a> Search<'a> {
         best = self.shed_nodes(best)?;
         loop {
             best = self.lower(best, &priced)?;
-            for knobs in [&priced, &nodes] {
+            // A node is the large expense that instances can put off.
+            let groups = if self.tester.depth.has_details {
+                vec![priced.clone(), nodes.clone()]
+            } else {
+                vec![[&priced[..], &nodes].concat()]
+            };
+            for knobs in &groups {
                 while let Some(better) = self.trade(&best, knobs)? {
                     best = better;
                 }
@@ -341,7 +347,7 @@ impl<'a> Search<'a> {
                 let most = if self.tester.depth.has_details {
                     u32::MAX
                 } else {
-                    best[taker].min(ratio as u32)
+                    best[taker].div_ceil(2).min(ratio as u32)
                 };
                 for more in
                     BTreeSet::from([ratio, twice].map(|steps| (steps as u32).min(most).max(1)))
@@ -351,7 +357,7 @@ impl<'a> Search<'a> {
                         _ if at == giver => best[at] - 1,
                         _ => best[at],
                     });
-                    if !self.holds(&traded)? {
+                    if !self.fits(&traded) || !self.holds(&traded)? {
                         continue;
                     }
                     let traded = self.lower(traded, &[&[giver], &givers[..], &[taker]].concat())?;

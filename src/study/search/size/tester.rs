@@ -2,7 +2,7 @@
 
 use super::{Demand, Supply, Survive, Trial};
 use crate::StudyError;
-use crate::measure::exhausted::NEARLY_ALL;
+use crate::measure::exhausted::{NEARLY_ALL, QUEUEING};
 use crate::measure::key::{Figure, Kind};
 use crate::measure::objectives::{Judged, Judgement, Verdict};
 use crate::search::bottleneck::{bottleneck, fullest, resources};
@@ -10,6 +10,7 @@ use crate::search::losses::{gone, no_room, unaware};
 use crate::trials::bench::Bench;
 use crate::trials::conditions::{Conditions, Lost};
 use crate::trials::effort::{Depth, Effort};
+use crate::trials::longer::is_cheap_to_lengthen;
 use crate::trials::loss::Loss;
 use crate::trials::outcome::Outcome;
 use crate::trials::variant::Variant;
@@ -286,9 +287,14 @@ impl Tester<'_> {
             }
         }
         cases.truncate(at);
-        // A short run may end before a slight overload shows.
+        // A short run may end before a slight overload shows, or a collapse. Only the first is worth any cost.
         let may_fall_behind = |case: &Outcome<'_>| {
-            only_worst && case.judgement.holds() && busiest(&case.variant) >= NEARLY_ALL
+            let least = if is_cheap_to_lengthen(case, self.effort) {
+                QUEUEING
+            } else {
+                NEARLY_ALL
+            };
+            only_worst && case.judgement.holds() && busiest(&case.variant) >= least
         };
         let order = |at: &usize| {
             let found = &cases[*at].judgement;
