@@ -116,7 +116,19 @@ fn document(record: &Review, findings: usize, steps: usize) -> Document {
                 .with_wrapped_names()
                 .write(doc);
         }
-        doc.say(&summary::conclusions(record).join(" "));
+        let grown = record.together.as_ref().filter(|_| {
+            record
+                .plan
+                .iter()
+                .any(|plan| !plan.horizon.settings.is_empty())
+        });
+        let capacity = grown.and_then(|all| {
+            Some(format!(
+                "The final system carries about {} with everything up.",
+                words::load(all.capacity?)
+            ))
+        });
+        doc.say(&chain(summary::conclusions(record), capacity).join(" "));
         for fix in fixes.iter().take(findings) {
             let lead = if is_optional(fix) { "Optional" } else { "Fix" };
             doc.item(

@@ -44,6 +44,10 @@ pub(crate) fn headline(record: &Review) -> (Tone, String) {
             "{slos} are met today, but not with {}",
             words::any_lost(case.name())
         ),
+        _ if let Some((lost, left)) = runs_out_after_loss(record) => format!(
+            "{slos} are met today, but with {lost} capacity runs out {}",
+            dates::when(record, left)
+        ),
         _ if let Some(headroom) = &record.headroom => {
             let and = if runs_out(record, headroom) {
                 "but"
@@ -77,6 +81,14 @@ fn missed_goal(record: &Review) -> Option<Case> {
         .iter()
         .find(|cell| cell.case.name() == goal.name())?;
     (!cell.trial.holds).then_some(cell.case)
+}
+
+/// The loss for which the plan buys, and the months that are left with it, if these are fewer than with everything up.
+fn runs_out_after_loss(record: &Review) -> Option<(String, f64)> {
+    let ((loss, lost), plan) = (words::main_loss(record)?, Plan::of(record)?);
+    let (left, all_up) = (loss.months?, record.headroom.as_ref()?.months);
+    let buys = plan.ends.survives.is_some() && !plan.timeline.purchases.is_empty();
+    (buys && all_up.is_none_or(|all_up| left.ceil() < all_up.ceil())).then_some((lost, left))
 }
 
 /// `the plan adds 5,900 USD over 12 months`.

@@ -104,8 +104,12 @@ impl Question for ReviewRequest {
             let file = ModelFile::new(&name, &loaded, &sets);
             let mut record = study::review::review(&input.template, &loaded, file, &plan, progress)
                 .map_err(located)?;
-            let each = record.recommendations.iter_mut().map(|it| &mut it.advice);
-            super::export::add_to(each.chain([&mut record.advice]), &project, &input, &sets);
+            super::export::add_to(
+                study::internal::all_advice(&mut record),
+                &project,
+                &input,
+                &sets,
+            );
             record.measurements = agreement.map(|it| Measurements::new(&it.figures, it.undecided));
             record
                 .warnings

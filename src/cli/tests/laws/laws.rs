@@ -340,6 +340,13 @@ fn quantities_have_one_value(subject: &Subject, findings: &mut Findings) {
     }
     let [run, capacity, review] = ["run", "capacity", "review"].map(|command| subject.ask(command));
     let reviewed = &review.json["headroom"]["capacity"]["cases"][0];
+    // Without a purchase, the capacity with the patch is not shown.
+    let buys = !list(&review.json["plan"]["horizon"]["changes"]).is_empty();
+    let planned = if buys {
+        &review.json["together"]["capacity"]
+    } else {
+        &Value::Null
+    };
     let mut quantities = vec![
         (
             "capacity",
@@ -347,7 +354,7 @@ fn quantities_have_one_value(subject: &Subject, findings: &mut Findings) {
             "/s",
         ),
         ("review", number(&reviewed["capacity"]), "/s"),
-        ("review", number(&review.json["together"]["capacity"]), "/s"),
+        ("review", number(planned), "/s"),
     ];
     for slo in list(&run.json["slo"]) {
         if slo["objective"] == "availability" {

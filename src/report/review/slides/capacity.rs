@@ -126,9 +126,8 @@ pub(crate) fn curve(record: &Review, unit: Unit) -> Option<Slide> {
         .iter_mut()
         .filter(|point| point.verdict == Verdict::Unclear)
     {
-        let slos = capacity.objectives.iter().zip(&point.objectives);
-        let mut stated = slos.filter(|(slo, _)| slo.harm().is_none());
-        if stated.any(|(slo, found)| found.value.mean.is_some_and(|mean| !slo.is_met_by(mean))) {
+        let mut slos = capacity.objectives.iter().zip(&point.objectives);
+        if slos.any(|(slo, found)| found.value.mean.is_some_and(|mean| !slo.is_met_by(mean))) {
             point.verdict = Verdict::Missed;
         }
     }

@@ -144,8 +144,19 @@ fn timeline(plan: &Plan<'_>, content: Content) -> Slide {
     let scaled = scaled.first().map(|_| {
         format!("For {}, the plan raises the autoscaler's limits. Counts and costs compare the daily peaks; a higher minimum also keeps more instances running off-peak.", words::names_or_count(&scaled, "service"))
     });
+    let is_crowded = plan.ends.survives.is_some()
+        && all
+            .iter()
+            .flat_map(|purchase| &purchase.amount)
+            .any(|amount| amount.unit == PurchasedUnit::Nodes);
+    let crowded = is_crowded.then(|| "On nearly full nodes, instances are spread unevenly, so one loss can take most of a service.".to_owned());
     Slide::new("plan", title, about, content)
-        .with_notes(chain!([plan.outcome()], costs::trend(plan), scaled))
+        .with_notes(chain!(
+            [plan.outcome()],
+            costs::trend(plan),
+            scaled,
+            crowded
+        ))
         .with_method(METHOD)
 }
 

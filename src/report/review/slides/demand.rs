@@ -85,8 +85,13 @@ format!("The {} need autoscalers at their maximum. With the instances that run t
     let forecast = loads
         .and(dates::forecast(record))
         .map(|text| capital(&text) + ".");
+    let is_reversed = matches!(&limits[..], [all_up, lost] if lost.capacity > all_up.capacity);
     let notes = chain!(
         forecast,
+        is_reversed.then(|| {
+            "The two capacities were measured separately, and the runs cannot tell them apart."
+                .to_owned()
+        }),
         sooner,
         words::fatal_losses(record).into_iter().take(1),
         Plan::of(record).map(|plan| plan.outcome())

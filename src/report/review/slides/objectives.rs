@@ -143,6 +143,8 @@ pub(crate) fn deployments(record: &Review) -> Option<Slide> {
         .deployment_causes
         .first()
         .map(|found| format!("{}{others}", found.cause));
+    let missed = peak.cells.iter().find(|cell| cell.case == Case::Deployment);
+    let cause = cause.or(missed.map(|cell| words::cause(&cell.trial)));
     let changes = record
         .recommendations
         .iter()

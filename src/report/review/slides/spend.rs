@@ -146,7 +146,7 @@ pub(in crate::review) fn slide(plan: &Plan<'_>, has_all: bool) -> Option<Slide> 
         &only_if(
             is_priced && plan.budgeted() != all,
             format!(
-                "{} is the 13th month, so it is not in the sum, nor is anything bought in it.",
+                "{} is the 13th month, so the sum leaves out its cost.",
                 capital(&dates::month(record, year.end))
             ),
         ),

@@ -69,7 +69,7 @@ pub(crate) fn bottleneck(
 }
 
 /// Those who publish a message do not wait for such a service.
-fn is_consumer(model: &Model, service: &str) -> bool {
+pub(crate) fn is_consumer(model: &Model, service: &str) -> bool {
     let mut consumers = model.queues.iter().flat_map(|queue| &queue.consumers);
     consumers.any(|target| model.services[target.service].name == service)
 }

@@ -158,7 +158,7 @@ pub(super) fn capacity_without(
     };
     let judge_at = |load: f64| {
         let (runs, judgement) =
-            setup.on_average(lost.apply(setup.scaled_out(load / peak, changes)?)?)?;
+            setup.near_capacity(lost.apply(setup.scaled_out(load / peak, changes)?)?)?;
         still_called = unaware(&runs);
         Ok(judgement)
     };

@@ -16,7 +16,9 @@ use model::{Assumption, Set};
 
 /// A change must improve a figure by this share of it.
 const MIN_GAIN: f64 = 0.05;
-/// And by this share of what the best change gains.
+/// With less, a surge is as much of an outage as before, and only ends a little sooner.
+const MIN_GAIN_IN_SURGE: f64 = 0.2;
+/// A change must also reach this share of what the best change gains.
 const OF_BEST: f64 = 0.15;
 /// Among changes of one kind, the one that was proposed first is chosen if it has this share of the best gain.
 const NEARLY: f64 = 0.75;
@@ -157,7 +159,12 @@ impl<'a> Chooser<'a> {
         let (first, others): (Vec<_>, Vec<_>) = looked.iter().partition(is_good);
         let (start, mut taken) = (self.chosen.len(), Vec::new());
         for (change, gain, seen) in first.into_iter().chain(others) {
-            let least = MIN_GAIN * (seen.before - gauge.beyond_reach());
+            let share = if against == Concern::Overload {
+                MIN_GAIN_IN_SURGE
+            } else {
+                MIN_GAIN
+            };
+            let least = share * (seen.before - gauge.beyond_reach());
             let why = if *gain <= least.max(OF_BEST * largest) {
                 Rejection::NoGain
             } else if self.chosen.iter().any(|one| one.repeats(change, against)) {

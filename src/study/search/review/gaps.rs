@@ -58,7 +58,7 @@ pub(super) fn lacks(own: &Loaded, record: &Review, plan: &ReviewPlan) -> Vec<Str
             "a request rate: there is no headroom, growth or overload. Give a workload `arrivals` with a rate",
         ),
         (
-            has_rate && is_steady,
+            has_rate && is_steady && plan.forecast.file.is_none(),
             "a peak load: the load is steady, and counts as the peak. If the real one is higher, set it with `--load`",
         ),
         (

@@ -110,7 +110,7 @@ impl<'a> OfCapacity<'a> {
     /// The SLOs at a load with these changes, on average.
     pub(super) fn judge(&self, load: f64, changes: &[Set]) -> Result<Judgement, StudyError> {
         let model = self.setup.scaled_out(load / self.peak, changes)?;
-        Ok(self.setup.on_average(model)?.1)
+        Ok(self.setup.near_capacity(model)?.1)
     }
 
     /// The capacity with these changes, if it is lower than `today`'s beyond chance.
@@ -277,10 +277,26 @@ impl Gauge for OfOutages<'_> {
         let gain = on.gain(MAX_PAIRS.0, |number| {
             Ok(minutes(given, number)?.zip(minutes(&change.after(given), number)?))
         })?;
-        Ok(gain.map(|gain| Gain {
-            before: self.today,
-            after: (self.today - (gain.before - gain.after)).max(0.0),
-            ..gain
+        // The ranking has measured these faults on other seeds, so the gain counts as a share of its minutes.
+        let ranked: f64 = self
+            .classes
+            .0
+            .iter()
+            .filter(|(class, _)| classes.contains(class))
+            .map(|(_, minutes)| minutes)
+            .sum();
+        Ok(gain.map(|gain| {
+            let scale = if gain.before > 0.0 {
+                ranked / gain.before
+            } else {
+                1.0
+            };
+            Gain {
+                before: self.today,
+                after: self.today - scale * (gain.before - gain.after),
+                low: scale * gain.low,
+                high: scale * gain.high,
+            }
         }))
     }
 }

@@ -4,11 +4,13 @@
 use super::ReviewPlan;
 use super::autoscaling::Work;
 use crate::StudyError;
+use crate::measure::exhausted::NEARLY_ALL;
 use crate::measure::key::Kind;
 use crate::measure::objectives::{Judgement, Objective, objectives_of};
 use crate::record::RunRecord;
 use crate::record::unit::Unit;
 use crate::search::advice::ModelFile;
+use crate::search::bottleneck::{is_consumer, resources};
 use crate::search::catalogue::{DEPLOYMENTS, Stage};
 use crate::search::saturation::derived_set;
 use crate::search::shell::run_command;
@@ -33,6 +35,8 @@ use std::sync::atomic::Ordering::Relaxed;
 const SHORT_DELAY: f64 = 12.0;
 /// The longer runs of a review get at most this share of the events of those of `size`, which tests one load only.
 const LONGER_RUNS: f64 = 0.5;
+/// A run that is so many times as long shows a backlog that grows by a few percent of the load.
+const FOR_BACKLOG: f64 = 10.0;
 /// A changed model may take so many times the events of today, or of serving all requests.
 const EXPLODES: u64 = 3;
 
@@ -173,6 +177,23 @@ impl<'a> Setup<'a> {
         let outcome = self
             .bench
             .test_model(model, &Conditions::default(), Effort::ESTIMATE)?;
+        Ok((outcome.variant, outcome.judgement))
+    }
+
+    /// The same for a steady load near the capacity. Nobody waits for a consumer, so its overload takes longer to show.
+    pub(super) fn near_capacity(
+        &self,
+        model: Model,
+    ) -> Result<(Variant<'a>, Judgement), StudyError> {
+        let (runs, judgement) = self.on_average(model.clone())?;
+        let is_full = resources(&runs)
+            .iter()
+            .any(|used| used.busy >= NEARLY_ALL && is_consumer(&model, &used.service));
+        if !is_full || !judgement.holds() {
+            return Ok((runs, judgement));
+        }
+        let longer = Conditions::default().lasting(Times::of(&model).longer(FOR_BACKLOG));
+        let outcome = self.bench.test_model(model, &longer, Effort::ONCE)?;
         Ok((outcome.variant, outcome.judgement))
     }
 

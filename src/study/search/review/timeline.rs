@@ -157,3 +157,18 @@ pub fn studied_at(record: &Review) -> Option<f64> {
 pub fn is_optional(fix: &Recommendation) -> bool {
     fix.is_optional
 }
+
+/// The advice of the recommendations and of the plan's steps, and then that of the whole review.
+pub fn all_advice(record: &mut Review) -> impl Iterator<Item = &mut Advice> {
+    let steps = record
+        .timeline
+        .iter_mut()
+        .flat_map(|plan| &mut plan.steps)
+        .map(|step| &mut step.advice);
+    record
+        .recommendations
+        .iter_mut()
+        .map(|fix| &mut fix.advice)
+        .chain(steps)
+        .chain([&mut record.advice])
+}

@@ -4,6 +4,7 @@ use super::Survive;
 use super::containers::node_cores;
 use super::supply::{Supply, Unit};
 use crate::measure::key::{Figure, Kind};
+use crate::record::bottleneck::Resource;
 use crate::search::bottleneck::resources;
 use crate::trials::variant::Variant;
 use model::Model;
@@ -62,7 +63,12 @@ impl Demand {
                     .iter()
                     .map(|zone| demand.nodes[*zone] * model.node_size(*zone).cores.unwrap_or(1.0))
                     .sum(),
-                Unit::Instances if used.limit.is_none() => demand.instances[supply.service],
+                Unit::Instances
+                    if used.limit.is_none()
+                        && (used.resource == Resource::Cores || used.busy_of_all.is_some()) =>
+                {
+                    demand.instances[supply.service]
+                }
                 _ => used.busy * supply.amount(model, None),
             };
             demand.busy.push((supply, busy));

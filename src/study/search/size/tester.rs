@@ -31,6 +31,8 @@ const MANY_FAILURES: f64 = 5.0;
 const HARDEST: usize = 3;
 /// So many cases get their first look at the same time, whatever the number of threads.
 const WAVE: usize = 4;
+/// Consumers that are 80 % utilized have caught up after so many times the length of an outage.
+const DRAINING: u64 = 5;
 /// The runs that the progress expects after the current ones.
 const RUNS_AHEAD: u64 = 30;
 
@@ -224,6 +226,28 @@ impl Tester<'_> {
         self.bench.prepare(model.clone(), &conditions, effort)
     }
 
+    /// The messages that pile up during a failover may fill all of a short run. If only their delay is missed, the case is
+    /// measured again later.
+    fn after_draining(
+        &self,
+        model: &Model,
+        case: &Outcome<'_>,
+        most: u32,
+    ) -> Result<Option<Outcome<'_>>, StudyError> {
+        let others = case.judgement.only(|judged| {
+            judged.one.objective.key().kind != Kind::Queue || judged.one.objective.harm().is_some()
+        });
+        let mut later = case.conditions.clone();
+        let reaction = later.loss.as_mut().and_then(|lost| lost.reaction.as_mut());
+        let Some(reaction) = reaction.filter(|_| !case.judgement.holds() && others.holds()) else {
+            return Ok(None);
+        };
+        *reaction = reaction.saturating_mul(DRAINING);
+        self.bench
+            .test_model(model.clone(), &later, Effort::ESTIMATE.up_to(most))
+            .map(Some)
+    }
+
     /// Decides case after case, until one fails. Returns the worst.
     pub(crate) fn test_model(
         &self,
@@ -277,6 +301,9 @@ impl Tester<'_> {
                     || is_unclear && done >= few && judgement.holds()
                     || is_quick && is_far(case)
             })?;
+            if only_worst && let Some(later) = self.after_draining(&model, case, most)? {
+                *case = later;
+            }
             let found = &case.judgement;
             let is_close = !found.is_met() && !is_clear(case) && found.margin() < WELL_MET;
             if is_close && let Some(halves) = without(case).and_then(Loss::halves) {
