@@ -29,6 +29,8 @@ use plan::Plan;
 use study::internal::is_optional;
 use study::review::{Concern, Review};
 
+/// Two capacities are each accurate to about 5 %.
+const CLEARLY_MORE: f64 = 1.1;
 /// With the list of its files, a review then takes at most 35 lines.
 const TERMINAL_LINES: usize = 30;
 
@@ -116,17 +118,21 @@ fn document(record: &Review, findings: usize, steps: usize) -> Document {
                 .with_wrapped_names()
                 .write(doc);
         }
-        let grown = record.together.as_ref().filter(|_| {
-            record
-                .plan
-                .iter()
-                .any(|plan| !plan.horizon.settings.is_empty())
-        });
-        let capacity = grown.and_then(|all| {
-            Some(format!(
+        let today = record
+            .headroom
+            .as_ref()
+            .and_then(|today| today.limit())
+            .unwrap_or(0.0);
+        let grown = record
+            .together
+            .as_ref()
+            .and_then(|all| all.capacity)
+            .filter(|capacity| *capacity > CLEARLY_MORE * today);
+        let capacity = grown.map(|rate| {
+            format!(
                 "The final system carries about {} with everything up.",
-                words::load(all.capacity?)
-            ))
+                words::load(rate)
+            )
         });
         doc.say(&chain(summary::conclusions(record), capacity).join(" "));
         for fix in fixes.iter().take(findings) {

@@ -163,6 +163,15 @@ impl Step<'_> {
             .iter()
             .take(most)
             .map(|purchase| match &purchase.amount {
+                Some(amount)
+                    if amount.unit == PurchasedUnit::AutoscaledInstances
+                        && self.purchases.len() == 1 =>
+                {
+                    (
+                        purchase.change.clone(),
+                        format!("({} → {} at the peak)", amount.from, amount.to),
+                    )
+                }
                 Some(amount) => resized(amount).into(),
                 None => (
                     fixes::without_keys(self.plan.record, &purchase.change),
@@ -208,6 +217,9 @@ impl Step<'_> {
                 (PurchaseReason::Loss, None) => "to keep the reserve".to_owned(),
                 (PurchaseReason::Growth, _) => {
                     format!("growth to {rate}{}", words::planned_loss(self.plan.record))
+                }
+                (PurchaseReason::Peak, _) if months[0].load < highest => {
+                    format!("demand reaches {rate} on its way to a peak")
                 }
                 (PurchaseReason::Peak, _) => format!("demand peaks at {}", load(highest)),
                 (PurchaseReason::Ramp, _) => "to keep up with the daily ramp".to_owned(),
@@ -261,7 +273,8 @@ pub(super) fn resized(
     }: &PurchasedAmount,
 ) -> [String; 2] {
     let (kind, noun) = match unit {
-        PurchasedUnit::Instances | PurchasedUnit::AutoscaledInstances => ("", "instances"),
+        PurchasedUnit::Instances => ("", "instances"),
+        PurchasedUnit::AutoscaledInstances => ("", "autoscaled instances"),
         PurchasedUnit::Cores => ("", "cores"),
         PurchasedUnit::Workers => ("", "workers"),
         PurchasedUnit::Connections => ("pool ", "connections"),

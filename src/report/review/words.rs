@@ -447,13 +447,12 @@ pub(crate) fn benefit(record: &Review, fix: &Recommendation) -> String {
         .filter(is_doubled)
         .count();
     let text = match fix.overload.as_ref().zip(record.overloads.last()) {
-        Some((after, before)) if after.goodput > before.goodput => format!(
-            "cuts failed or slow requests in a surge to {} from {} to {}",
-            load(SURGE * before.load),
-            whole_percent(lost_in_surge(before)),
-            whole_percent(lost_in_surge(after))
+        Some((_, surge)) => format!(
+            "cuts the work that fails or is late during and after a surge to {} from {} to {}",
+            load(SURGE * surge.load),
+            whole_percent(fix.before),
+            whole_percent(fix.after)
         ),
-        Some(_) => "fewer requests fail or are slow around a surge".to_owned(),
         None => change(record, fix.against, fix.before, fix.after),
     };
     let was_stuck = record

@@ -340,13 +340,10 @@ fn quantities_have_one_value(subject: &Subject, findings: &mut Findings) {
     }
     let [run, capacity, review] = ["run", "capacity", "review"].map(|command| subject.ask(command));
     let reviewed = &review.json["headroom"]["capacity"]["cases"][0];
-    // Without a purchase, the capacity with the patch is not shown.
-    let buys = !list(&review.json["plan"]["horizon"]["changes"]).is_empty();
-    let planned = if buys {
-        &review.json["together"]["capacity"]
-    } else {
-        &Value::Null
-    };
+    // The capacity with the patch is shown only if it is clearly higher.
+    let planned = Some(&review.json["together"]["capacity"])
+        .filter(|planned| number(planned) > 1.1 * number(&reviewed["capacity"]))
+        .unwrap_or(&Value::Null);
     let mut quantities = vec![
         (
             "capacity",

@@ -40,6 +40,7 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
             .any(|cell| cell.case == loss.case && !cell.trial.holds && cell.trial.lost.is_empty());
         words::has_autoscalers(record) && is_missed && peak.load < Some(loss.capacity)
     });
+    let is_reversed = loss.is_some_and(|(loss, _)| Some(loss.capacity) >= headroom.limit());
     let limits = Vec::from_iter(chain(
         headroom.limit().map(|capacity| Limit {
             case: "everything up".to_owned(),
@@ -47,7 +48,7 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
             over: only_if(headroom.is_open(), "over "),
             color: Color::Blue,
         }),
-        loss.map(|(loss, lost)| Limit {
+        loss.filter(|_| !is_reversed).map(|(loss, lost)| Limit {
             case: lost.clone(),
             capacity: loss.capacity,
             over: "",
@@ -59,7 +60,7 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
         .and_then(|(loss, lost)| match loss.months {
             _ if is_short_at_first => Some(format!("with {lost}, too few instances run today")),
             Some(..=0.0) => Some(format!("with {lost}, it is too low already")),
-            left if left.map(f64::ceil) == headroom.months.map(f64::ceil) => None,
+            left if is_reversed || left.map(f64::ceil) == headroom.months.map(f64::ceil) => None,
             left => Some(format!(
                 "with {lost}, it runs out {}",
                 dates::when(record, left?)
@@ -85,13 +86,11 @@ format!("The {} need autoscalers at their maximum. With the instances that run t
     let forecast = loads
         .and(dates::forecast(record))
         .map(|text| capital(&text) + ".");
-    let is_reversed = matches!(&limits[..], [all_up, lost] if lost.capacity > all_up.capacity);
+
     let notes = chain!(
         forecast,
-        is_reversed.then(|| {
-            "The two capacities were measured separately, and the runs cannot tell them apart."
-                .to_owned()
-        }),
+        loss.filter(|_| is_reversed)
+            .map(|(_, lost)| format!("With {lost}, the runs show no lower capacity.")),
         sooner,
         words::fatal_losses(record).into_iter().take(1),
         Plan::of(record).map(|plan| plan.outcome())

@@ -26,6 +26,7 @@ mod proposal;
 mod purchases;
 mod ramp;
 mod recommend;
+mod recommendation;
 mod record;
 mod risks;
 mod safeguards;
@@ -43,6 +44,7 @@ pub use needs::{Footprint, Need};
 pub use overload::SURGE;
 pub use plan::{Milestone, Plan, Saving};
 pub use ramp::Ramp;
+pub use recommendation::*;
 pub use record::*;
 
 use crate::StudyError;

@@ -9,6 +9,7 @@ use super::{Ramp, Review, ReviewPlan, Saving};
 use crate::StudyError;
 use crate::measure::exhausted::{NEARLY_ALL, QUEUEING, SATURATED};
 use crate::search::advice::latest;
+use crate::search::bottleneck::is_consumer;
 use crate::search::size::{
     Demand, Rigor, Running, Search, SizedKnob, Survive, Tester, Trial, instances, other_change,
     redundancy,
@@ -78,8 +79,9 @@ impl<'a> Planner<'a> {
         };
         let services = &setup.model.services;
         let spared = Vec::from_iter(services.iter().positions(|service| {
-            let is_blind =
-                service.discovery == Discovery::Static && service.outlier_ejection.is_none();
+            let is_blind = service.discovery == Discovery::Static
+                && service.outlier_ejection.is_none()
+                && !is_consumer(&setup.model, &service.name);
             service.max_instances() == 1 || service.has_leader() || is_blind
         }));
         let helps = record
