@@ -98,11 +98,11 @@ fn a_forecast_gives_the_months_and_a_wrong_one_names_its_line() {
     );
     for (args, named) in [
         ("--demand wrong.csv", "wrong.csv:3"),
-        ("--demand f.csv --growth 1%/month", "--demand"),
+        ("--demand f.csv --growth 1%/month", "demand:"),
         ("--demand f.csv --peak 2030-07=2x", "2030-06"),
-        ("--start 2030-01 --peak 2030-02=3", "--peak"),
-        ("--start 2030-01 --peak 2030-02=1000x", "--peak"),
-        ("--margin 20", "--margin"),
+        ("--start 2030-01 --peak 2030-02=3", "peak:"),
+        ("--start 2030-01 --peak 2030-02=1000x", "peak:"),
+        ("--margin 20", "margin:"),
     ] {
         let (_, error) = stormglass(dir.path(), &format!("review m.yaml {args}"), 2);
         assert!(error.contains(named), "{error}");
