@@ -4,7 +4,7 @@ use super::concurrency::UNLIMITED;
 use super::flow::Flow;
 use super::holding::Holder;
 use crate::notation::{duration, guess};
-use crate::system::{Origin, Pool, Service, Step, System};
+use crate::system::{CallLimit, Origin, Pool, Service, Step, System};
 
 /// The size of a pool that no file states: the default of HikariCP and of node-postgres.
 const SIZE: u32 = 10;
@@ -39,6 +39,14 @@ pub(super) fn add(flow: &Flow, system: &mut System) {
                 .then(|| holder(store).assume(service));
             pools.push(pool(service, store, held_per.flatten()));
         }
+        let limits = service.load.call_limits.iter().filter(|(pool, _)| {
+            let mut steps = service
+                .endpoints
+                .iter()
+                .flat_map(|endpoint| &endpoint.steps);
+            steps.any(|step| step.holds(pool))
+        });
+        pools.extend(limits.map(|(pool, limit)| call_pool(service, pool, *limit)));
         if let Some((_, origin)) = pools.first() {
             let texts: Vec<&str> = pools.iter().map(|(text, _)| &**text).collect();
             service.set("pools", format!("{{{}}}", texts.join(", ")), origin.clone());
@@ -66,6 +74,7 @@ fn held_stores(service: &mut Service) -> Vec<String> {
             _ => {}
         });
     }
+    held.retain(|pool| !service.load.call_limits.contains_key(pool));
     held
 }
 
@@ -185,4 +194,24 @@ fn pool(service: &Service, store: &str, held_per: Option<String>) -> (String, Or
     });
     let held_per = held_per.map_or(String::new(), |scope| format!(", held_per: {scope}"));
     (format!("{store}: {{size: {size}{wait}{held_per}}}"), origin)
+}
+
+/// The entry of `pools` for a limit of calls.
+fn call_pool(service: &Service, name: &str, limit: CallLimit) -> (String, Origin) {
+    let of_instance = |size: u32| size.saturating_mul(service.runtime.process_count());
+    let (size, origin) = match limit {
+        CallLimit::Shared(size) => (
+            of_instance(size).to_string(),
+            Origin::Recorded("requests wait for each other's calls".into()),
+        ),
+        CallLimit::MaybeShared(size) => (
+            guess::one_of(
+                of_instance(size),
+                UNLIMITED,
+                "whether all requests share the workers that make these calls",
+            ),
+            Origin::assumed("never more calls at a time, but that may be a limit of each request"),
+        ),
+    };
+    (format!("{name}: {{size: {size}}}"), origin)
 }

@@ -4,7 +4,7 @@ use super::log::{Log, Outcome, Request};
 use crate::system::{LoadStep, System};
 
 /// Traces are of several loads if two steps with so many requests differ by this factor.
-const REQUESTS: f64 = 200.0;
+const REQUESTS: f64 = 100.0;
 const FACTOR: f64 = 2.0;
 
 /// Adds the steps of the traces, if their load varies or there are other steps.

@@ -83,7 +83,7 @@ pub(super) const OF_HTTP_STATUS: Words = Words(
     "http_response_status_code http_status_code response_code status_code status code envoy_response_code",
 );
 pub(super) const OF_GRPC_STATUS: Words = Words(
-    "grpc_response_status grpc_status grpc_code rpc_grpc_status_code rpc_response_status_code",
+    "grpc_response_status grpc_status grpc_code rpc_grpc_status_code rpc_response_status_code rpc_status_code",
 );
 /// Labels, each with the values that stand for a failure.
 pub(super) const OF_FAILURE: [(&str, Words); 5] = [

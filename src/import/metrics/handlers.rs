@@ -14,7 +14,9 @@ use super::timeline::{Timeline, merged};
 use super::traffic::Traffic;
 use crate::notation::{Distribution, digits};
 use crate::system::machines::Kind;
-use crate::system::{CpuShare, Endpoint, GapKind, Origin, Pool, Queue, Sourced, Step, System};
+use crate::system::{
+    CpuShare, Endpoint, GapKind, Need, Origin, Pool, Queue, Sourced, Step, System,
+};
 use std::collections::BTreeMap;
 
 /// The nanoseconds of CPU time that a request may need outside of its duration, if that is shorter. More is idle work.
@@ -217,7 +219,11 @@ impl Evidence<'_> {
                 step: Step::Call {
                     service,
                     endpoint,
-                    optional: self.is_handled(operation, call),
+                    need: if self.is_handled(operation, call) {
+                        Need::Optional
+                    } else {
+                        Need::Required
+                    },
                 },
                 each: call.each,
                 is_statement: system
@@ -246,7 +252,8 @@ impl Evidence<'_> {
     /// Whether an operation fails much less often than a call of it does.
     fn is_handled(&self, operation: &Operation<'_>, call: &Call) -> bool {
         let expected = call.each.min(1.0) * self.operations.all[call.to].failing;
-        expected * operation.count >= 5.0 && operation.failing < expected / 2.0
+        expected * operation.count >= f64::from(Need::MIN_FAILURES)
+            && operation.failing < expected / 2.0
     }
 
     /// Divides the CPU time of a service among its operations. The busy windows give its amount, since idle work weighs

@@ -14,6 +14,16 @@ pub(super) const EXPORTED: Words = Words("instance pod container namespace endpo
 /// Further labels that show a probe.
 pub(super) const OF_PROBES: Words = Words("target_port route_name rpc_service grpc_service");
 
+const METHODS: Words = Words("GET HEAD POST PUT PATCH DELETE OPTIONS");
+
+/// The path in a route such as `GET /page` or `GET_/page`.
+fn without_method(route: &str) -> &str {
+    let parts = route
+        .split_once([' ', '_'])
+        .filter(|(method, _)| METHODS.has(method));
+    parts.map_or(route, |(_, path)| path)
+}
+
 /// Gives labels the names that the lists of `families` have, and removes those that describe only the scrape.
 pub(super) fn normalize(labels: &mut Labels) {
     labels.retain(|_, value| !value.is_empty());
@@ -74,7 +84,6 @@ impl Shape {
     ];
 
     pub(super) fn of(labels: &Labels) -> Self {
-        const METHODS: Words = Words("GET HEAD POST PUT PATCH DELETE OPTIONS");
         let values = |names: Words| names.iter().filter_map(|name| labels.get(name));
         let is_code = |code: &String| {
             code.replace("xx", "00")
@@ -84,7 +93,7 @@ impl Shape {
         let has_status =
             values(OF_HTTP_STATUS).any(is_code) || values(OF_GRPC_STATUS).next().is_some();
         let has_method = values(OF_METHOD).any(|method| METHODS.has(&method.to_ascii_uppercase()));
-        let has_path = values(OF_ROUTE).any(|route| route.starts_with('/'))
+        let has_path = values(OF_ROUTE).any(|route| without_method(route).starts_with('/'))
             || labels.contains_key("grpc_method");
         Self {
             is_of_requests: has_status || has_method || has_path,
@@ -146,7 +155,7 @@ pub(super) fn is_probe(series: &Series, family: &Family) -> bool {
     // Linkerd's own port and its route for probes, and gRPC's service for them.
     const OTHERS: Words = Words("4191 probe grpc.health.v1.Health");
     let is_probe = |route: &str| {
-        let path = route.rsplit(' ').next().unwrap_or_default();
+        let path = without_method(route).rsplit(' ').next().unwrap_or_default();
         let path = path.split('?').next().unwrap_or_default();
         let words = || path.split(['/', '-', '_']).filter(|word| !word.is_empty());
         words().all(|word| CHECKS.has(word) || AROUND.has(word))

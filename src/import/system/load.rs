@@ -28,7 +28,30 @@ pub(crate) struct Load {
     pub(crate) peak: u32,
     /// By store: the most connections that one process held.
     pub(crate) connections: BTreeMap<String, u32>,
+    /// By the name of the pool that stands for each.
+    pub(crate) call_limits: BTreeMap<String, CallLimit>,
     pub(crate) in_use: InUse,
+}
+
+/// The most calls to a service that a process makes at a time.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum CallLimit {
+    /// Requests have waited for each other's calls. A lock has the size 1.
+    Shared(u32),
+    /// Single requests have reached it, but too few have met to show whether each has its own.
+    MaybeShared(u32),
+}
+
+impl CallLimit {
+    /// The name of the pool that stands for it.
+    pub(crate) fn pool(self, callee: &str) -> String {
+        let kind = if self == Self::Shared(1) {
+            "lock"
+        } else {
+            "calls"
+        };
+        format!("{callee}-{kind}")
+    }
 }
 
 /// How much of a service's own time needs a core.

@@ -25,7 +25,7 @@ pub use account::{Gap, GapKind, MetricUse, MetricsAccount};
 pub(crate) use autoscaler::{Autoscaler, Backlog, Zero};
 pub(crate) use client::{Calls, Client};
 pub(crate) use code_names::{CodeNames, Unmatched, telling_words};
-pub(crate) use load::{CALLERS_LIMIT, CpuShare, Load};
+pub(crate) use load::{CALLERS_LIMIT, CallLimit, CpuShare, Load};
 pub(crate) use load_step::TracedArrivals;
 pub use load_step::{LoadStep, LoadSteps, Pace, StepRequests};
 pub(crate) use notes::ParseError;
@@ -37,7 +37,7 @@ pub(crate) use routes::{Paths, Route, Split};
 pub(crate) use runtime::{Holding, Pool, Runtime};
 pub(crate) use settings::{CallSettings, Slot};
 pub(crate) use sites::{Addition, Site, Sites};
-pub(crate) use step::{Endpoint, Step};
+pub(crate) use step::{Endpoint, Need, Step};
 
 use crate::notation::{Distribution, FlowMap, Words};
 use machines::{Machine, Placement, Zone};

@@ -41,8 +41,7 @@ pub(crate) enum Step {
     Call {
         service: String,
         endpoint: String,
-        /// Whether the handler continues if it fails.
-        optional: bool,
+        need: Need,
     },
     Publish(String),
     Parallel(Vec<Vec<Step>>),
@@ -52,13 +51,27 @@ pub(crate) enum Step {
     Fail(Sourced<f64>),
 }
 
+/// Whether a handler fails if a call does.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Need {
+    Required,
+    /// It has survived failures of the call, but too few to be sure.
+    MaybeOptional,
+    Optional,
+}
+
+impl Need {
+    /// Fewer failures may all be of one kind that the handler expects.
+    pub(crate) const MIN_FAILURES: u32 = 5;
+}
+
 impl Step {
     /// A call whose failure ends the handler.
     pub(crate) fn call(service: &str, endpoint: &str) -> Self {
         Self::Call {
             service: service.to_owned(),
             endpoint: endpoint.to_owned(),
-            optional: false,
+            need: Need::Required,
         }
     }
 
@@ -93,6 +106,16 @@ impl Step {
             step.inner_mut()
                 .into_iter()
                 .for_each(|inner| Self::walk(inner, visit));
+        }
+    }
+
+    /// Replaces each of these steps, and of those within them, by some others.
+    pub(crate) fn replace(steps: &mut Vec<Self>, by: &dyn Fn(Self) -> Vec<Self>) {
+        for mut step in std::mem::take(steps) {
+            step.inner_mut()
+                .into_iter()
+                .for_each(|inner| Self::replace(inner, by));
+            steps.extend(by(step));
         }
     }
 

@@ -19,6 +19,7 @@ const KNOWN: &[&str] = &[
     "db.type",
     "error",
     "grpc.path",
+    "grpc.status_code",
     "host.name",
     "hostname",
     "http.host",
@@ -33,6 +34,7 @@ const KNOWN: &[&str] = &[
     "http.url",
     "http.user_agent",
     "ip",
+    "jaeger.version",
     "k6",
     "k8s.daemonset.name",
     "k8s.deployment.name",
@@ -60,6 +62,9 @@ const KNOWN: &[&str] = &[
     "peer.service",
     "process.pid",
     "rabbit.queue",
+    "rpc.grpc.status_code",
+    "rpc.response.status_code",
+    "rpc.status_code",
     "rpc.system",
     "rpc.system.name",
     "sampler.param",
@@ -94,7 +99,7 @@ struct AttributeName {
 
 /// Whether attributes with this name differ between a call and its retry.
 fn is_of_attempt(name: &str) -> bool {
-    const PREFIXES: [&str; 18] = [
+    const PREFIXES: [&str; 19] = [
         "db.response",
         "error",
         "exception",
@@ -110,6 +115,7 @@ fn is_of_attempt(name: &str) -> bool {
         "outcome",
         "rpc.grpc.status",
         "rpc.response",
+        "rpc.status",
         "sampler.",
         "status",
         "thread.",

@@ -6,7 +6,7 @@ use super::requests::{EndpointId, Target};
 use super::span::Name;
 use super::statistics::median;
 use crate::notation::{digits, duration, guess};
-use crate::system::{CallSettings, Origin, Slot, Sourced, System};
+use crate::system::{CallSettings, Origin, Slot, Sourced, Step, System};
 use std::collections::BTreeMap;
 
 /// The attempts of one service's calls to an endpoint.
@@ -30,7 +30,8 @@ impl Traces {
             }
         }
         for (call, seen) in retries.iter().filter(|(_, seen)| seen.attempts > 1) {
-            self.add_layer(*call, &[Slot::Retry], retry(seen), system);
+            let is_independent = !self.add_transient_failures(*call, seen, system);
+            self.add_layer(*call, &[Slot::Retry], retry(seen, is_independent), system);
         }
         for (call, attempts) in self.attempts().iter() {
             if let Some(layer) = attempts.timeout() {
@@ -43,6 +44,66 @@ impl Traces {
                 self.add_layer(*call, &slots, layer, system);
             }
         }
+    }
+
+    /// In the model, each attempt fails alike. If retries succeeded far more often than that, the callee only keeps the
+    /// error rate that explains the lost calls, and the other retries become second calls. Returns whether that is so.
+    fn add_transient_failures(
+        &self,
+        (from, id): (Name, EndpointId),
+        seen: &Retries,
+        system: &mut System,
+    ) -> bool {
+        /// If so many lost calls are expected, chance seldom leaves less than half of them.
+        const MIN_EXPECTED: f64 = 10.0;
+        let (caller, (callee, name)) = (
+            &self.naming.services[&from],
+            self.naming.of(&self.requests, id),
+        );
+        let [calls, failed, lost, attempts] =
+            [seen.calls, seen.failed, seen.lost, seen.attempts].map(f64::from);
+        let expected = calls * libm::pow(failed / calls, attempts);
+        let callers =
+            system.names_of(|service| service.calls().any(|call| call == (&*callee, &*name)));
+        if expected < MIN_EXPECTED.max(2.0 * lost) || callers != [&**caller] {
+            return false;
+        }
+        let mut endpoints = system.service(&callee).endpoints.iter_mut();
+        let last = endpoints
+            .find(|endpoint| endpoint.name == name)
+            .and_then(|endpoint| endpoint.steps.last_mut());
+        let Some(Step::Fail(rate)) = last else {
+            return false;
+        };
+        *rate = Sourced::recorded(
+            libm::pow(lost / calls, 1.0 / attempts),
+            "the calls that failed in spite of their retries",
+        );
+        let retries = seen.pauses.iter().map(Vec::len).sum::<usize>() as f64;
+        let attempts_per_call = (1.0 - lost / calls) / (1.0 - rate.value);
+        let twice = (((calls + retries) / attempts_per_call - calls) as u32).min(seen.calls);
+        for own in &mut system.service(caller).endpoints {
+            Step::replace(&mut own.steps, &|step| match &step {
+                Step::Call {
+                    service, endpoint, ..
+                } if *service == callee && *endpoint == name => {
+                    let ways = [
+                        (seen.calls - twice, vec![step.clone()]),
+                        (twice, vec![step; 2]),
+                    ];
+                    vec![Step::Choose(
+                        ways.into_iter().filter(|(weight, _)| *weight > 0).collect(),
+                    )]
+                }
+                _ => vec![step],
+            });
+        }
+        let text = format!(
+            "its failures are not independent: {failed} first attempts failed, but only {lost} calls in the end. The model \
+             has the successful retries as second calls, so it does not show what fewer attempts would lose"
+        );
+        system.doubt(format!("{callee}.{name}"), text);
+        true
     }
 
     /// Adds a layer in the first of the slots, unless a file has set one of them.
@@ -140,7 +201,7 @@ impl Attempts {
 }
 
 /// The layer for these retries. Only a call that has failed for good shows how many attempts there are.
-fn retry(seen: &Retries) -> Sourced<String> {
+fn retry(seen: &Retries, is_independent: bool) -> Sourced<String> {
     let pauses: Vec<f64> = seen
         .pauses
         .iter()
@@ -167,7 +228,7 @@ fn retry(seen: &Retries) -> Sourced<String> {
     let least = seen.attempts.min(100);
     let enough = (least..=10)
         .find(|attempts| failing(attempts) < if *attempts == least { 0.5 } else { 0.02 });
-    let attempts = if seen.calls < 8 {
+    let attempts = if seen.calls < 8 || !is_independent {
         least
     } else {
         enough.unwrap_or(10).max(least)

@@ -130,7 +130,7 @@ impl SpanFields {
             peer: spans.names.number(&peer),
             queue: spans.names.number(operation::queue(tags)),
             kind,
-            failed: self.failed || operation::failed(tags),
+            failed: (self.failed || operation::failed(tags)) && !operation::is_client_error(tags),
             answered: operation::status(tags).is_some(),
             store: operation::is_store(name, tags),
             effect: operation::effect(name, tags),
@@ -164,7 +164,9 @@ impl SpanOwner {
             }
             _ => spans.names.number(text.unwrap_or_default()),
         };
-        let language = tags.any(&["telemetry.sdk.language"]);
+        let language = tags
+            .any(&["telemetry.sdk.language"])
+            .or_else(|| jaeger_language(tags));
         if let Some(language) = language {
             let language = spans.names.number(language);
             spans.languages.insert(service, language);
@@ -191,6 +193,19 @@ impl SpanOwner {
             process: spans.names.number(&process.concat()),
         };
         (service, place)
+    }
+}
+
+/// The language in the version of a Jaeger client, such as `Go-2.30.0`, as OpenTelemetry names it.
+fn jaeger_language(tags: &Attributes) -> Option<&'static str> {
+    match tags.any(&["jaeger.version"])?.split('-').next()? {
+        "Go" => Some("go"),
+        "Java" => Some("java"),
+        "Node" => Some("nodejs"),
+        "Python" => Some("python"),
+        "Ruby" => Some("ruby"),
+        "CSharp" => Some("dotnet"),
+        _ => None,
     }
 }
 

@@ -4,6 +4,7 @@
 use super::requests::{Call, Requests, Target};
 use super::span::{CLOCK, is_whole_tick};
 use super::variant::{Group, Variant};
+use crate::system::Need;
 use std::collections::BTreeMap;
 
 /// How often calls were repeated after a failure.
@@ -12,6 +13,8 @@ pub(crate) struct Retries {
     pub(crate) calls: u32,
     /// The calls whose first attempt failed.
     pub(crate) failed: u32,
+    /// The calls whose last attempt failed.
+    pub(crate) lost: u32,
     /// The maximum number of attempts of one call, including the first.
     pub(crate) attempts: u32,
     /// The most attempts of a call that failed in the end.
@@ -23,6 +26,7 @@ pub(crate) struct Retries {
 impl Retries {
     pub(crate) fn add(&mut self, other: &Self) {
         (self.calls, self.failed) = (self.calls + other.calls, self.failed + other.failed);
+        self.lost += other.lost;
         self.attempts = self.attempts.max(other.attempts);
         self.exhausted = self.exhausted.max(other.exhausted);
         self.pauses
@@ -138,10 +142,13 @@ impl Handler {
         }
     }
 
-    /// Whether most requests succeeded after this call had failed.
-    pub(crate) fn is_optional(&self, target: Target) -> bool {
-        let counts = self.failures.get(&target);
-        counts.is_some_and(|[failed, tolerated]| tolerated * 2 > *failed)
+    /// A call is optional if most requests succeeded after it had failed.
+    pub(crate) fn need(&self, target: Target) -> Need {
+        match self.failures.get(&target).copied().unwrap_or_default() {
+            [failed, tolerated] if tolerated * 2 <= failed => Need::Required,
+            [_, tolerated] if tolerated >= Need::MIN_FAILURES => Need::Optional,
+            _ => Need::MaybeOptional,
+        }
     }
 
     /// How often each of the branches calls the target that together make so many calls.
@@ -194,6 +201,7 @@ impl Handler {
         }
         for (call, attempts) in calls.iter().zip(attempts) {
             let retries = self.retries.entry(call.target).or_default();
+            retries.lost += u32::from(call.failed);
             retries.attempts = retries.attempts.max(attempts);
             retries.exhausted = retries
                 .exhausted
@@ -369,6 +377,7 @@ mod tests {
             transit: None,
             callee: None,
             connect: None,
+            queued: 0,
         }
     }
 

@@ -5,6 +5,7 @@
 
 mod attributes;
 mod balancing;
+mod broken;
 mod clean;
 mod contention;
 mod crowd;

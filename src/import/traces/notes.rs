@@ -13,6 +13,21 @@ const FEW: usize = 8;
 impl Traces {
     pub(super) fn add_notes(&self, system: &mut System) {
         add(self, system);
+        for pair in &self.requests.joined {
+            let [Some(caller), Some(callee)] = pair.map(|name| self.naming.services.get(&name))
+            else {
+                continue;
+            };
+            let text = format!(
+                "its traces have no caller, but lie within requests of {caller}, which is assumed to call it"
+            );
+            system.doubt(callee, text);
+            let how = format!(
+                "The times of their traces suggest it, so the model has that call. Let {caller} pass the trace context on, \
+                 and record again. If users call {callee}, replace the call with a workload."
+            );
+            system.ask(&format!("Does {caller} call {callee}?"), &how);
+        }
         left_out(&self.requests, &self.spans.names, system);
     }
 }

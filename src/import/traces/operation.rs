@@ -63,13 +63,18 @@ fn without_ids(path: &str) -> Cow<'_, str> {
     Cow::Owned(parts.join("/"))
 }
 
-/// Whether a part of a path is a number, a UUID or a hash, which differs in each request.
+/// Whether a part of a path is a number, a UUID, a hash or a product code, which differs between requests.
 fn is_id(part: &str) -> bool {
     let digits = part.bytes().filter(u8::is_ascii_digit).count();
     let hexadecimal = part.bytes().all(|b| b.is_ascii_hexdigit() || b == b'-');
     let lengths = part.split('-').map(str::len);
     lengths.eq([8, 4, 4, 4, 12])
         || digits == part.len() && digits > 0
+        || part.len() >= 8
+            && digits > 0
+            && part
+                .bytes()
+                .all(|b| b.is_ascii_digit() || b.is_ascii_uppercase())
         || part.len() >= 12 && hexadecimal && digits > 0
         || part.len() >= 20 && digits >= 3 && part.bytes().all(|b| b.is_ascii_alphanumeric())
 }
@@ -281,6 +286,27 @@ pub(super) fn failed(tags: &Attributes) -> bool {
     let said = tags.any(&["otel.status_code"]) == Some("ERROR")
         || tags.any(&["outcome"]) == Some("SERVER_ERROR");
     error || said || status(tags).is_some_and(|status| status >= 500)
+}
+
+/// Whether the response says that the request was wrong. Clients mark that as an error, but the callee has worked.
+pub(super) fn is_client_error(tags: &Attributes) -> bool {
+    const KEYS: [&str; 4] = [
+        "rpc.status_code",
+        "rpc.response.status_code",
+        "rpc.grpc.status_code",
+        "grpc.status_code",
+    ];
+    // `CANCELLED` and `RESOURCE_EXHAUSTED` are not among them: like 408 and 429, they come of timeouts and overload.
+    const GRPC: Words = Words(
+        "3 5 6 7 9 10 11 16 invalidargument notfound alreadyexists permissiondenied failedprecondition aborted \
+         outofrange unauthenticated",
+    );
+    match tags.any(&KEYS) {
+        Some(code) => GRPC.has(&code.replace('_', "").to_ascii_lowercase()),
+        None => {
+            status(tags).is_some_and(|status| status / 100 == 4 && !matches!(status, 408 | 429))
+        }
+    }
 }
 
 /// The status of HTTP. Proxies write 0 if there was none.

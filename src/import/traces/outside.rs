@@ -143,17 +143,15 @@ impl Traces {
                 .iter_mut()
                 .filter(|one| one.name == *service);
             for endpoint in services.flat_map(|service| &mut service.endpoints) {
-                insert_before(&mut endpoint.steps, &publish, &step);
+                Step::replace(&mut endpoint.steps, &|old| {
+                    if old == publish {
+                        vec![step.clone(), old]
+                    } else {
+                        vec![old]
+                    }
+                });
             }
         }
-    }
-}
-
-fn insert_before(steps: &mut Vec<Step>, wanted: &Step, new: &Step) {
-    for mut step in std::mem::take(steps) {
-        (step.inner_mut().into_iter()).for_each(|inner| insert_before(inner, wanted, new));
-        steps.extend((step == *wanted).then(|| new.clone()));
-        steps.push(step);
     }
 }
 

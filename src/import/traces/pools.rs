@@ -4,7 +4,7 @@ use super::Traces;
 use super::occupancy::{AtLevel, Integral, Occupancy, Stay};
 use super::requests::Call;
 use super::span::{Name, Place};
-use crate::system::{Origin, Pool, Sourced, System};
+use crate::system::{CallLimit, Origin, Pool, Sourced, System};
 use std::collections::BTreeMap;
 
 /// By service, store and process: the time in which the pool had no free connection.
@@ -13,6 +13,21 @@ pub(super) type Exhausted = BTreeMap<(Name, Name, Place), Integral>;
 impl Traces {
     /// Adds the sizes of pools where files leave them open.
     pub(super) fn add_pools(&self, system: &mut System) -> Exhausted {
+        for ((from, to), limit) in &self.requests.limits {
+            let [caller, callee] = [from, to].map(|name| &self.naming.services[name]);
+            if let (Some(processes), Some(_)) = (self.processes.get(from), system.find(caller)) {
+                let service = system.service(caller);
+                let hidden = processes.hidden(service.instance_count(), &service.runtime);
+                let of_process = match *limit {
+                    CallLimit::Shared(size) => CallLimit::Shared(size.div_ceil(hidden)),
+                    of_request => of_request,
+                };
+                service
+                    .load
+                    .call_limits
+                    .insert(limit.pool(callee), of_process);
+            }
+        }
         let mut exhausted = Exhausted::default();
         for ((from, to), stays) in self.connections() {
             let (Some(processes), store) = (self.processes.get(&from), &self.naming.services[&to])

@@ -24,7 +24,7 @@ pub(super) struct Statistics {
 fn recorded(mut starts: Vec<u64>) -> u64 {
     const PAUSE: u64 = 120_000_000_000;
     /// Fewer requests are a burst.
-    const RECORDING: usize = 200;
+    const RECORDING: usize = 100;
     starts.sort_unstable();
     let length = |starts: &[u64]| starts.last().map_or(0, |last| last - starts[0]);
     let parts = starts.chunk_by(|a, b| b - a < PAUSE);

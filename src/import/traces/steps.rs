@@ -9,7 +9,7 @@ use super::span::Name;
 use super::statistics::Statistics;
 use super::variant::{Interval, Stage, Variant};
 use crate::notation::names::{self, UsedNames};
-use crate::system::{Endpoint, Origin, Sourced, Step};
+use crate::system::{CallLimit, Endpoint, Origin, Sourced, Step};
 use std::collections::BTreeMap;
 
 /// Makes the steps of one endpoint.
@@ -202,9 +202,7 @@ impl StepBuilder<'_> {
         });
         let mut branches: Vec<Vec<Step>> = Vec::new();
         for (target, times) in &stage.group {
-            for calls in handler.branches(*target, *times) {
-                branches.push(rounds_of(calls, vec![self.call(handler, *target)]));
-            }
+            branches.extend(self.branches(handler, *target, *times));
         }
         if branches.len() > 1 {
             if let Some((store, wait)) = &connect {
@@ -225,6 +223,25 @@ impl StepBuilder<'_> {
             steps.push(self.time(Spent::Held, stage.held.clone()));
         }
         body.append(&mut branches[0]);
+    }
+
+    /// The parallel branches that together make so many calls to a target.
+    fn branches(&self, handler: &Handler, target: Target, calls: u32) -> Vec<Vec<Step>> {
+        let mut call = self.call(handler, target);
+        if let Target::Endpoint(id) = target
+            && let [caller, callee] = [self.id, id].map(|id| self.requests.service_of(id))
+            && let Some(limit) = self.requests.limits.get(&(caller, callee))
+        {
+            call = Step::Hold(limit.pool(&self.naming.services[&callee]), vec![call]);
+            // Only the pool has kept the calls from running all at once.
+            if *limit == CallLimit::Shared(handler.branches(target, calls).len() as u32) {
+                return vec![vec![call]; calls as usize];
+            }
+        }
+        let lanes = handler.branches(target, calls).into_iter();
+        lanes
+            .map(|calls| rounds_of(calls, vec![call.clone()]))
+            .collect()
     }
 
     /// Lets a branch get a connection of its own, if it calls the store.
@@ -299,11 +316,11 @@ impl StepBuilder<'_> {
             Target::Queue(queue) => Step::Publish(self.naming.queues[&queue].clone()),
             Target::Endpoint(id) => {
                 let (service, endpoint) = self.naming.of(self.requests, id);
-                let optional = handler.is_optional(target);
+                let need = handler.need(target);
                 Step::Call {
                     service,
                     endpoint,
-                    optional,
+                    need,
                 }
             }
         }

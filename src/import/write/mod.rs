@@ -6,7 +6,7 @@ use crate::complete::{self, SEE_CPU};
 use crate::notation::{Distribution, FlowMap, digits, duration, guess, names};
 use crate::system::data::EndpointKind;
 use crate::system::{
-    Endpoint, Note, Origin, Queue, QueueKeys, Rate, Service, Sourced, Step, System, Workload,
+    Endpoint, Need, Note, Origin, Queue, QueueKeys, Rate, Service, Sourced, Step, System, Workload,
 };
 use policies::{Policies, Policy};
 use std::collections::BTreeSet;
@@ -344,6 +344,14 @@ impl Writer<'_> {
                 Step::Fail(Sourced { value, origin }) => {
                     self.known(depth, format!("- fail: {}%", digits(value * 100.0)), origin);
                 }
+                Step::Parallel(branches)
+                    if let [first, _, _, _, ..] = &**branches
+                        && branches.iter().all(|branch| branch == first) =>
+                {
+                    self.line(depth, "- parallel:");
+                    self.line(depth + 2, format!("times: {}", branches.len()));
+                    self.branch(caller, "steps:", first, depth + 2);
+                }
                 Step::Parallel(branches) => {
                     self.line(depth, "- parallel:");
                     for branch in branches {
@@ -422,10 +430,21 @@ impl Writer<'_> {
             Step::Call {
                 service,
                 endpoint,
-                optional,
+                need,
             } => FlowMap::new("call", format!("{service}.{endpoint}"))
                 .with_some("policy", self.policies.of_call(caller, service, endpoint))
-                .with_some("optional", optional.then_some(true)),
+                .with_some(
+                    "optional",
+                    match need {
+                        Need::Required => None,
+                        Need::Optional => Some("true".into()),
+                        Need::MaybeOptional => Some(guess::one_of(
+                            true,
+                            false,
+                            "what its code does if this call fails",
+                        )),
+                    },
+                ),
             _ => return None,
         };
         Some(keys.to_string())

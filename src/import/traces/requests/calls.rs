@@ -77,6 +77,7 @@ impl Requests {
                 transit: served.and_then(|served| span.duration.checked_sub(served.duration)),
                 callee,
                 connect: None,
+                queued: 0,
             };
             found.push((call, span));
         };

@@ -1,12 +1,13 @@
 //! What services did for each request: how long they worked themselves, and which services they called when.
 
 mod calls;
-mod unseen_pools;
+mod limits;
 
 use super::clean::{LeftOut, shorten_names, users_only};
 use super::irregular::{Irregularities, background, only_clients, without_fragments};
 use super::span::{Name, Names, Place, Role, Span, SpanKind, Spans};
 use super::tree::Tree;
+use crate::system::CallLimit;
 use crate::system::data::{self, EndpointKind};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -51,13 +52,15 @@ pub(crate) struct Call {
     pub(crate) callee: Option<u32>,
     /// When the handler asked for a connection for it, and when it got one.
     pub(crate) connect: Option<[u64; 2]>,
+    /// How long it waited for a [`CallLimit`] before its start.
+    pub(crate) queued: u64,
 }
 
 impl Call {
     /// When the handler began to wait for it.
     pub(crate) fn begin(&self) -> u64 {
         self.connect
-            .map_or(self.start, |[asked, _]| asked.min(self.start))
+            .map_or(self.start - self.queued, |[asked, _]| asked.min(self.start))
     }
 }
 
@@ -131,6 +134,10 @@ pub(crate) struct Requests {
     /// Requests whose caller is not in the file, and with which their traces begin.
     remote: Vec<u32>,
     pub(crate) left_out: LeftOut,
+    /// Callers and callees whose traces were broken, and are joined by their times.
+    pub(crate) joined: BTreeSet<[Name; 2]>,
+    /// By caller and callee: what limits the calls of each process.
+    pub(crate) limits: BTreeMap<(Name, Name), CallLimit>,
     /// Messages that came from outside, by queue.
     pub(crate) delivered: BTreeMap<Name, u64>,
     /// Messages that a consumer has fetched itself, by queue: their producer may be in another trace.
@@ -157,10 +164,12 @@ impl Requests {
             .dedup_by_key(|span| (span.trace, span.start, span.id, span.service, span.kind));
         without_fragments(&mut spans.all);
         let left_out = users_only(&mut spans.all, &spans.names);
+        let joined = super::broken::join(&mut spans.all);
         let all = std::mem::take(&mut spans.all);
         let clients = only_clients(&all, &spans.names);
         let mut requests = Self {
             background: background(&all, &spans.names),
+            joined,
             left_out,
             ..Self::default()
         };
@@ -197,6 +206,7 @@ impl Requests {
         requests.join_unanswered();
         requests.adopt_remote();
         requests.find_unseen_pools();
+        requests.find_call_limits();
         for (queue, messages) in std::mem::take(&mut requests.fetched) {
             if requests
                 .calls
