@@ -15,6 +15,7 @@ mod measured;
 mod project;
 mod question;
 mod questions;
+mod range;
 mod render;
 mod request;
 mod values;

@@ -3,13 +3,13 @@
 use crate::args::{Format, number, with_stdin};
 use crate::exit::Exit;
 use crate::prometheus::{PrometheusArgs, is_address};
-use crate::{terminal, work};
-use api::{ImportRequest, Project, Rate, Render, Written, limits};
+use crate::{interrupt, terminal, work};
+use api::{ImportRequest, Project, Rate, Render, Set, Written, limits};
 use import::internal::NamedMetric;
 use std::fs;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
-use study::shell_line;
+use study::{TimeLimit, shell_line};
 
 /// Options of `import`.
 #[derive(clap::Args, Debug)]
@@ -55,6 +55,14 @@ pub(crate) struct ImportArgs {
     #[arg(long, value_name = "NAME=SERVICE")]
     alias: Vec<String>,
 
+    /// A value of the model that you know, such as `zones.vm.cores=1`; it applies before anything is derived.
+    #[arg(long, value_name = "PATH=VALUE")]
+    set: Vec<Written<Set>>,
+
+    /// Stop checking the model after this time, such as `30s`; the range of its capacity is found in any case.
+    #[arg(long, value_name = "TIME")]
+    time: Option<Written<TimeLimit>>,
+
     /// List all questions, and all that was left out or guessed.
     #[arg(long, alias = "notes")]
     verbose: bool,
@@ -84,7 +92,8 @@ pub(crate) fn import(args: ImportArgs) -> Result<Exit, Exit> {
     let mut request = ImportRequest::default();
     request.metrics = metrics;
     request.aliases = args.alias;
-    request.verbose = args.verbose;
+    request.verbose = args.verbose || args.format == Format::Json;
+    (request.set, request.time) = (args.set, args.time);
     request.name = out
         .map(Path::to_owned)
         .or(is_address(&args.files[0]).then(|| "imported".into()));
@@ -126,14 +135,14 @@ pub(crate) fn import(args: ImportArgs) -> Result<Exit, Exit> {
         Some(out) if answer.stopped || fs::read(out).is_ok_and(|it| it == checked.as_bytes()) => {}
         Some(out) => return Err(exists(out)),
     }
-    if answer.stopped {
+    if answer.stopped && interrupt::has_come() {
         return Ok(Exit::Interrupted(None));
     }
     if args.format != Format::Text {
         args.format.print(&answer.result);
-        return Ok(Exit::Done);
+        return Ok(Exit::after(&answer));
     }
-    let (lines, notes) = (answer.result.page(&style), answer.result.notes);
+    let (lines, notes) = (answer.result.page(&style), &answer.result.notes);
     match out.map(|out| out.display().to_string()) {
         None => terminal::eprint(&lines),
         Some(out) => {
@@ -145,7 +154,7 @@ pub(crate) fn import(args: ImportArgs) -> Result<Exit, Exit> {
     for note in notes.iter().filter(|_| args.verbose) {
         terminal::eprint(&format!("note: {}: {}\n", note.about, note.text));
     }
-    Ok(Exit::Done)
+    Ok(Exit::after(&answer))
 }
 
 /// Brings a file with the `old` model up to date.

@@ -10,6 +10,7 @@
 //!
 //! Nothing is simulated here but single servers that a CPU limit throttles (`traces::quota`).
 
+mod answers;
 mod complete;
 mod config;
 mod export;
@@ -61,13 +62,15 @@ pub mod internal {
         pub questions: Vec<Question>,
     }
 
-    /// What the user has said about the names in the files.
+    /// What the user has said about the system, and about the names in its files.
     #[derive(Default, Debug)]
     pub struct Hints {
         /// The metrics of requests.
         pub metrics: Vec<NamedMetric>,
         /// By `NAME` or `CALLER/NAME` in code: the service that is called.
         pub aliases: std::collections::BTreeMap<String, String>,
+        /// Values of the model, which win over the files.
+        pub sets: Vec<model::Set>,
     }
 
     /// An import with hints.
@@ -275,10 +278,15 @@ fn model_of(
     findings.formats = input::formats(&made_of);
     let made_of = input::listed(&made_of);
     let hosts = configuration.finish(&mut system);
+    // Each reader may find further services and machines, and may guess what the user knows.
+    answers::declare(&hints.sets, &mut system);
     metrics.measure(&hosts, options.rate, &mut system);
     if let Some(traces) = traces {
+        traces.add_placement(&mut system);
+        answers::declare(&hints.sets, &mut system);
         traces.measure(&mut system);
     }
+    answers::declare(&hints.sets, &mut system);
     let has_tests = !tests.is_empty();
     steps.notes = tests.finish(&mut system);
     if system.is_empty() {
@@ -307,6 +315,7 @@ fn model_of(
         .map(|workload| &workload.rate.origin);
     let is_rate_guessed = options.rate.is_none() && origins.any(|it| it.is_assumed());
     let model = write::write(&options.name, &made_of, &system, is_rate_guessed);
+    let model = answers::written(&hints.sets, &system, model)?;
     let model = match model::read(&model, "imported.yaml", &(), &[]) {
         Ok(loaded) => {
             metrics::add_guessed_limits(loaded.sources.assumptions(), &mut system);

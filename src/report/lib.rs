@@ -130,6 +130,16 @@ pub mod internal {
         crate::review::words::resource(used)
     }
 
+    /// The range of a capacity if it is wide, with some lines below it.
+    pub fn wide_capacity(
+        ranges: Option<&study::assumptions::Ranges>,
+        lines: &[String],
+        style: &Style,
+    ) -> Option<String> {
+        let range = crate::sections::assumptions::wide_capacity(ranges)?;
+        Some(unjudged_summary(&range, &[], lines, style))
+    }
+
     /// A rate as reports write it.
     pub fn rate(per_second: f64) -> String {
         crate::units::rate(per_second)

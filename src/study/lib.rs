@@ -64,10 +64,11 @@ pub mod internal {
     pub use crate::measure::key::{Figure, Kind, MetricKey};
     pub use crate::measure::objectives::{compliance::holds, doubt::limit_note};
     pub use crate::measure::sample::latency_ceiling;
+    pub use crate::record::assumptions::{BOTTLENECK, CAPACITY, WIDE_RANGE};
     pub use crate::record::limits::Origin;
     pub use crate::record::mechanism::Mechanism;
     pub use crate::record::profile::Population;
-    pub use crate::search::assumptions::limit::{FirstLimit, first_limit};
+    pub use crate::search::assumptions::limit::{FirstLimit, Limits, first_limit};
     pub use crate::search::bottleneck::is_short;
     pub use crate::search::capacity::question::CapacityQuestion;
     pub use crate::search::compare::{
@@ -88,6 +89,26 @@ pub mod internal {
         AsWritten, BlamedSetting, TippingDetail, TippingRelief, detail, unmeasured,
     };
     pub use crate::trials::ranking::{Criterion, Lead, Rationale};
+
+    /// Tells the host what is being done, in work whose number of runs is not known in advance.
+    pub fn begin_open_part(progress: &crate::Progress, what: &str) {
+        progress.begin_open_part(what);
+    }
+
+    /// What the record of a stopped search says.
+    pub fn why_stopped(progress: &crate::Progress) -> String {
+        progress.why_stopped()
+    }
+
+    /// The range of the capacity of an imported model, before it is sized.
+    pub fn ranges_of(record: &crate::size::Size) -> Option<&crate::assumptions::Ranges> {
+        record.assumptions.as_ref()
+    }
+
+    /// Sets that range.
+    pub fn set_ranges(record: &mut crate::size::Size, ranges: Option<crate::assumptions::Ranges>) {
+        record.assumptions = ranges;
+    }
 
     /// Why the answer of `tune` is first. Each setting is given by its labels.
     pub fn decision_of(record: &crate::tune::Tune) -> Option<&Rationale<Vec<Option<String>>>> {

@@ -1,6 +1,7 @@
 //! The highest load at which a model meets its objectives.
 
 use crate::project::{Input, ranges};
+use crate::range::{self, CapacityRange};
 use crate::request::request;
 use crate::values::values;
 use crate::{Answer, Destination, Error, Job, Project, Question, Set, Share, Written, limits};
@@ -87,21 +88,39 @@ impl Question for CapacityRequest {
         let destination = Destination::new(format!("{}-capacity", loaded.model.name), &input.file);
         let time = self.time.as_deref().copied();
         Ok(Job::new(input.warnings(), destination, move |progress| {
+            let range = (!self.as_assumed)
+                .then(|| CapacityRange::of(&input, &sets, &loaded, progress))
+                .flatten();
             let located = |error| Error::located(error, &input.file, &loaded);
             let question = CapacityQuestion::new(&loaded.model, &plan, !self.whole_run, progress)
                 .map_err(located)?;
             let mut record = question.search().map_err(located)?;
-            question
-                .relieve(&mut record, &input.template, &sets)
-                .map_err(located)?;
+            if !range
+                .as_ref()
+                .is_some_and(CapacityRange::has_open_bottleneck)
+            {
+                question
+                    .relieve(&mut record, &input.template, &sets)
+                    .map_err(located)?;
+            }
             let assumed = [Assumed::new(&input.template, &sets, &loaded)];
             let search = || question.ranges(&assumed[0], &record);
             record.assumptions = ranges(&assumed, self.as_assumed, progress, search);
+            // The range is that of all workloads together.
+            if let Some(range) = &range
+                && (plan.workload.is_none() || loaded.model.workloads.len() == 1)
+            {
+                let mut ranges = record.assumptions.take();
+                range.add_to(&mut ranges, Some(&record), &loaded);
+                record.assumptions = ranges;
+            }
             if model::internal::has_faults(&loaded.model) {
                 record.warnings.push(OWN_FAULTS.to_owned());
             }
             let is_precise = record.precise || !needs_precision;
-            record.warnings.splice(..0, model::doubts([&loaded]));
+            record
+                .warnings
+                .splice(..0, range::warnings(range.as_ref(), &input, &loaded));
             Ok(Answer::new(record.violations, is_precise, record))
         })
         .within(time))

@@ -69,7 +69,7 @@ impl Question for ChangeRequest {
                 Version::new(&one.name, &files[input], template, &one.sets, &loaded[side])
             });
             let mut record = study::change::change(versions, &scenarios, &plan, progress)?;
-            record.warnings.splice(..0, model::doubts(&loaded));
+            record.warnings.splice(..0, crate::range::doubts(&loaded));
             Ok(Answer::new(record.violations, true, record))
         })
         .within(time))

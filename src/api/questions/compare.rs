@@ -110,7 +110,7 @@ impl CompareRequest {
         let loaded = Error::collect(wanted.iter().map(|one| inputs[one.input].model(&one.sets)))?;
         let (plan, may_add) = self.plan(&loaded[0].model)?;
         check_names(&wanted)?;
-        let (destination, doubts) = (destination(&inputs, &wanted), model::doubts(&loaded));
+        let (destination, doubts) = (destination(&inputs, &wanted), crate::range::doubts(&loaded));
         let warnings = inputs.iter().flat_map(Input::warnings).collect();
         let time = self.time.as_deref().copied();
         Ok(Job::new(warnings, destination, move |progress| {

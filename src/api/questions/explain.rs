@@ -1,6 +1,7 @@
 //! What went wrong in a run and why, and the changes that help.
 
 use crate::project::Input;
+use crate::range::CapacityRange;
 use crate::request::request;
 use crate::{
     Answer, Destination, Error, File, Job, Progress, Project, Question, Render, RunRequest,
@@ -12,7 +13,7 @@ use study::StudyError;
 use study::TimeLimit;
 use study::advice::ModelFile;
 use study::cure::CurePlan;
-use study::explain::{CureSearch, Explanation};
+use study::explain::{CureSearch, Explanation, Price};
 use study::internal::Decision;
 use study::internal::{Diagnosis, confirm_triggers, diagnose, diagnose_and_cure, with_profile};
 
@@ -239,6 +240,16 @@ impl ExplainRequest {
                 &plan,
                 progress,
             )?;
+            if CapacityRange::as_imported(&loaded).is_some_and(|range| range.has_open_bottleneck())
+            {
+                let buys = |price: &Price| price.instances + price.nodes > 0 || price.cores > 0.0;
+                for cure in cures.iter_mut().filter(|cure| buys(&cure.price)) {
+                    cure.drawbacks.insert(
+                        0,
+                        "do not buy this yet: no recording confirms the bottleneck".to_owned(),
+                    );
+                }
+            }
             let advice = cures.iter_mut().map(|cure| &mut cure.advice);
             super::export::add_to(advice, project, &input, &sets);
             violations = search.violations;

@@ -165,7 +165,7 @@ impl Question for RunRequest {
             whole,
         } = self.choose(project)?;
         let warnings = [input.warnings(), diagnostics(&model::lint_effects(&loaded))].concat();
-        let doubts = model::doubts([&loaded]);
+        let doubts = crate::range::doubts([&loaded]);
         let Loaded { mut model, sources } = loaded;
         let text = sources.text().to_owned();
         let (file, program) = (project.file.clone(), project.program.clone());

@@ -106,7 +106,9 @@ impl CompareRequest {
                     of_comparison(&assumed, &row.comparison, progress)
                 });
                 row.comparison.set_assumptions(ranges);
-                row.comparison.warnings.splice(..0, model::doubts(loaded));
+                row.comparison
+                    .warnings
+                    .splice(..0, crate::range::doubts(loaded));
             }
             let all = || table.scenarios.iter().map(|row| &row.comparison);
             let (violations, is_precise) = (

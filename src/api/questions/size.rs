@@ -1,10 +1,12 @@
 //! The fewest instances with which a model meets its objectives.
 
+use crate::range::{self, CapacityRange};
 use crate::request::request;
 use crate::values::values;
 use crate::{Answer, Destination, Error, Job, Project, Question, Set, Written, limits};
 use study::TimeLimit;
 use study::advice::ModelFile;
+use study::assumptions::{Assumed, Ranges};
 use study::size::{Size, SizePlan, Survive, Varied};
 
 request! {
@@ -65,16 +67,26 @@ impl Question for SizeRequest {
         let project = project.clone();
         let time = self.time.as_deref().copied();
         Ok(Job::new(input.warnings(), destination, move |progress| {
+            let range = (!plan.as_assumed)
+                .then(|| CapacityRange::of(&input, &sets, &loaded, progress))
+                .flatten();
             let name = input.file.display().to_string();
             let file = ModelFile::new(&name, &loaded, &sets);
             let mut record = study::size::size(&input.template, &loaded, file, &plan, progress)
                 .map_err(|error| Error::located(error, &input.file, &loaded))?;
             let remedy = record.remedy.iter_mut().map(|it| &mut it.advice);
             super::export::add_to(remedy.chain([&mut record.advice]), &project, &input, &sets);
+            if let Some(range) = &range {
+                let mut ranges = Ranges::untried(&[Assumed::new(&input.template, &sets, &loaded)]);
+                range.add_to(&mut ranges, None, &loaded);
+                study::internal::set_ranges(&mut record, ranges);
+            }
             if model::internal::has_faults(&loaded.model) {
                 record.warnings.push(super::capacity::OWN_FAULTS.to_owned());
             }
-            record.warnings.splice(..0, model::doubts([&loaded]));
+            record
+                .warnings
+                .splice(..0, range::warnings(range.as_ref(), &input, &loaded));
             Ok(Answer::new(record.violations, true, record))
         })
         .within(time))

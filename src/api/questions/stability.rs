@@ -80,7 +80,7 @@ impl Question for StabilityRequest {
             };
             let mut record =
                 study::stability::stability(&settings, &plan, progress).map_err(located)?;
-            record.warnings.splice(..0, model::doubts([&first]));
+            record.warnings.splice(..0, crate::range::doubts([&first]));
             Ok(Answer::new(record.violations, true, record))
         })
         .within(time))

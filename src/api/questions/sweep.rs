@@ -97,7 +97,7 @@ impl PlannedSweep {
             .into_iter()
             .chain(outline.cells.last());
         let ends = ends.flat_map(|cell| template.loaded(&outline.sets(cell)));
-        let doubts = model::doubts(&Vec::from_iter(ends));
+        let doubts = crate::range::doubts(&Vec::from_iter(ends));
         let warnings = diagnostics(&unscaled);
         let design = SweepDesign::new(&experiment);
         let mut files = vec![experiment.model];

@@ -87,7 +87,7 @@ impl Question for TuneRequest {
             })?;
             let advice = record.nearest.iter_mut().chain([&mut record.advice]);
             super::export::add_to(advice, &project, &input, &sets);
-            record.warnings.splice(..0, model::doubts([&loaded]));
+            record.warnings.splice(..0, crate::range::doubts([&loaded]));
             Ok(Answer::new(record.violations, true, record))
         })
         .within(time))

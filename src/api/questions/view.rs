@@ -51,7 +51,7 @@ impl Question for ViewRequest {
         Ok(Job::unsaved(input.warnings(), move |progress| {
             let mut record = study::run(&loaded.model, &options, progress)?;
             record.set_assumptions(assumed);
-            record.warnings.splice(..0, model::doubts([&loaded]));
+            record.warnings.splice(..0, crate::range::doubts([&loaded]));
             let (view, violations) = (View::new(&record, &before), record.violations.len() as u64);
             Ok(Answer::new(violations, true, ViewResult { view, record }))
         }))

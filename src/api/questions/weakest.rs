@@ -73,7 +73,7 @@ impl Question for WeakestRequest {
             let mut record =
                 study::weakest::weakest(&input.template, &loaded, file, &plan, progress)
                     .map_err(|error| Error::located(error, &input.file, &loaded))?;
-            record.warnings.splice(..0, model::doubts([&loaded]));
+            record.warnings.splice(..0, crate::range::doubts([&loaded]));
             Ok(Answer::new(record.violations, true, record))
         })
         .within(time))

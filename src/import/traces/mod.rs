@@ -110,7 +110,6 @@ impl Traces {
 
     /// Adds times, limits, timeouts and retries, as far as the configuration leaves them open.
     pub(crate) fn measure(self, system: &mut System) {
-        self.add_placement(system);
         let work = self.work(system);
         let quotas = self.add_network(&work, system);
         let waits = self.add_pools(system);

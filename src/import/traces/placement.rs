@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 impl Traces {
     /// Puts services on the nodes that their spans name, and on the hosts that several of them name. If neither
     /// spans nor files show a machine, all may be on one.
-    pub(super) fn add_placement(&self, system: &mut System) {
+    pub(crate) fn add_placement(&self, system: &mut System) {
         let mut hosts: BTreeMap<Name, BTreeSet<Name>> = BTreeMap::new();
         for (service, processes) in &self.processes {
             for place in processes.all.keys().filter(|place| place.machine.is_some()) {

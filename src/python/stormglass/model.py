@@ -95,6 +95,8 @@ class Model(Searches):
         namespaces: Texts = (),
         metrics: Texts = (),
         aliases: Texts = (),
+        set: Texts = (),
+        time: str | None = None,
         verbose: bool = False,
         threads: int | None = None,
         progress: Progress = None,
@@ -109,6 +111,8 @@ class Model(Searches):
             namespaces: The namespaces of Kubernetes that are read; by default all.
             metrics: Histograms of requests, such as `"shop_latency,route=action,unit=ms"`.
             aliases: The services that names in code stand for, such as `"paymentCB=payment"`.
+            set: Known values, such as `"zones.vm.cores=1"`; they apply before anything is derived.
+            time: Stop checking the model after this time, such as `"30s"`.
             verbose: Whether its `origin` prints all details, and not only one screen.
         """
         files = texts(files)
@@ -123,6 +127,8 @@ class Model(Searches):
             namespaces=texts(namespaces),
             metrics=texts(metrics),
             aliases=texts(aliases),
+            set=texts(set),
+            time=optional(time),
             verbose=verbose,
         )
         origin = Import(Project((File("", b""),)).ask(asked, threads, progress))

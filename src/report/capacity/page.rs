@@ -44,6 +44,7 @@ pub fn capacity_document(record: &Capacity) -> Document {
             record.model,
             record.grown()
         ));
+        crate::sections::assumptions::lead(record.assumptions.as_ref(), doc);
         for case in &record.cases {
             let media = Media::in_summary_if(!case.without.is_empty());
             doc.only(media, |doc| doc.heading(&capital(&name(case))));
@@ -201,7 +202,7 @@ fn headline(record: &Capacity, case: &Case) -> (Tone, String) {
             let found = load_between(capacity, low, high);
             let own = load(record.own_load);
             match crate::sections::assumptions::of_capacity(record, case) {
-                Some(range) => (Tone::Warning, format!("{found} as assumed; {range}")),
+                Some(range) => (Tone::Warning, format!("{found} {range}")),
                 None if is_overloaded(record, case) => (
                     Tone::Bad,
                     format!("{found}: less than the baseline of {own}"),

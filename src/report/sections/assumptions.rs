@@ -9,6 +9,7 @@ use maud::Markup;
 use study::assumptions::{AssumedValue, Dependence, FigureRange, Ranges, Subject, Threshold};
 use study::capacity::{Capacity, Case};
 use study::compare::{Comparison, Difference};
+use study::internal::{BOTTLENECK, CAPACITY, WIDE_RANGE};
 
 /// So many verdicts, figures and values are shown; the JSON has all.
 const MAX_VERDICTS: usize = 6;
@@ -42,16 +43,56 @@ pub(crate) fn depends(record: &Comparison, of: &Difference) -> bool {
     })
 }
 
-/// The range of a capacity, if it matters.
+/// The range of the capacity with everything up, if it is so wide that a result leads with it.
+pub(crate) fn wide_capacity(ranges: Option<&Ranges>) -> Option<String> {
+    let mut all = ranges?.figures.iter();
+    let range =
+        all.find(|range| range.subject.metric == CAPACITY && range.subject.setting.is_none())?;
+    let (low, high) = range.low.zip(range.high)?;
+    (high > WIDE_RANGE * low).then(|| {
+        format!(
+            "the capacity is anywhere from {} to {}",
+            load(low),
+            load(high)
+        )
+    })
+}
+
+/// Why no hardware is advised, if the bottleneck changes over that range.
+pub(crate) fn open_bottleneck(ranges: Option<&Ranges>) -> Option<String> {
+    let mut all = ranges?.depends.iter();
+    let Dependence {
+        as_assumed,
+        otherwise,
+        ..
+    } = all.find(|verdict| verdict.subject.metric == BOTTLENECK)?;
+    Some(format!(
+        "buy no hardware yet: the bottleneck is {as_assumed} as assumed, but may be {otherwise}"
+    ))
+}
+
+/// What follows a capacity whose range matters: that range, unless the result leads with it.
 pub(crate) fn of_capacity(record: &Capacity, case: &Case) -> Option<String> {
     let mut all = record.assumptions.iter().flat_map(|ranges| &ranges.figures);
     let own = all
         .find(|one| one.matters && one.subject.setting.as_deref().unwrap_or("") == case.without)?;
+    if case.without.is_empty() && wide_capacity(record.assumptions.as_ref()).is_some() {
+        return Some("as assumed".to_owned());
+    }
     Some(format!(
-        "{} to {} over the assumptions",
+        "as assumed; {} to {} over the assumptions",
         load(own.low?),
         load(own.high?)
     ))
+}
+
+/// Leads a result with a wide range of its capacity. Returns whether it has one.
+pub(crate) fn lead(ranges: Option<&Ranges>, doc: &mut Document) -> bool {
+    let Some(range) = wide_capacity(ranges) else {
+        return false;
+    };
+    doc.verdict((Tone::Warning, range), open_bottleneck(ranges).as_slice());
+    true
 }
 
 /// The section on assumptions; a single line if none matters.
@@ -119,7 +160,11 @@ fn lines(ranges: &Ranges) -> Vec<Line> {
     let more = |all: usize, most: usize, what: &str| {
         (all > most).then(|| (Tone::Faint, 1, format!("… and {} more {what}", all - most)))
     };
-    for one in ranges.depends.iter().take(MAX_VERDICTS) {
+    let verdicts = ranges
+        .depends
+        .iter()
+        .filter(|verdict| verdict.subject.metric != BOTTLENECK);
+    for one in verdicts.clone().take(MAX_VERDICTS) {
         lines.push((Tone::Warning, 0, format!("? {}", verdict(one))));
         for on in &one.depends_on {
             let see = see(&on.path, on.see.as_deref(), &mut told);
@@ -128,7 +173,7 @@ fn lines(ranges: &Ranges) -> Vec<Line> {
         lines.extend(more(one.more as usize, 0, "values"));
     }
     lines.extend(more(
-        ranges.depends.len(),
+        verdicts.count(),
         MAX_VERDICTS,
         "verdicts that depend on assumed values",
     ));
@@ -198,7 +243,7 @@ fn is_same_effect(a: &AssumedValue, b: &AssumedValue) -> bool {
 fn verdict(one: &Dependence) -> String {
     let (name, is) = (name(&one.subject), &one.as_assumed);
     let what = only_if(one.is_objective(), "the SLO for ");
-    let is_capacity = one.subject.metric == "capacity";
+    let is_capacity = one.subject.metric == CAPACITY;
     let load = only_if(is_capacity, " for the model's own load");
     format!("{what}{name} is {is}{load} as assumed, but depends on")
 }
@@ -244,7 +289,7 @@ fn name(subject: &Subject) -> String {
     let name = metric(&subject.metric, true);
     match &subject.setting {
         None => name,
-        Some(loss) if subject.metric == "capacity" => format!("capacity without {loss}"),
+        Some(loss) if subject.metric == CAPACITY => format!("capacity without {loss}"),
         Some(setting) if subject.is_difference => format!("the change in {name} with {setting}"),
         Some(setting) => format!("{name} in {setting}"),
     }
@@ -254,7 +299,7 @@ fn amount(subject: &Subject, value: Option<f64>) -> String {
     match value {
         None => NOTHING.to_owned(),
         Some(value) if subject.is_difference => Amount::of(subject.unit, value, None).signed(),
-        Some(value) if subject.metric == "capacity" => load(value),
+        Some(value) if subject.metric == CAPACITY => load(value),
         Some(value) => figure(value, subject.unit, None),
     }
 }

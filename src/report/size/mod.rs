@@ -8,13 +8,14 @@ use crate::media::document::{Document, Table};
 use crate::media::html::About;
 use crate::media::{Error, File};
 use crate::sections::advice::{missing_patch, to_try};
-use crate::sections::assumptions::side;
+use crate::sections::assumptions::{lead, open_bottleneck, side};
 use crate::style::{Style, Tone};
 use crate::units::{NOTHING, amount, listed, load, only_if, plural, quoted, seconds, three_digits};
 use crate::words::bottleneck;
 use crate::words::search::{assumed_stateless, is_default_limit, measured, other_answer, setting};
 use itertools::Itertools;
 use study::advice::Advice;
+use study::internal::ranges_of;
 use study::objectives::{ObjectiveVerdict, Verdict};
 use study::size::{Cores, Dependence, Remedy, Size, SizeOutcome, SizedValue, Trial};
 
@@ -32,7 +33,11 @@ pub fn size_html(record: &Size, about: &About) -> String {
 pub fn size_document(record: &Size) -> Document {
     Document::write(|doc| {
         doc.title(&title(record));
-        doc.verdict(headline(record), &details(record));
+        let mut answer = headline(record);
+        if lead(ranges_of(record), doc) {
+            answer = (Tone::Warning, format!("as assumed: {}", answer.1));
+        }
+        doc.verdict(answer, &details(record));
         doc.html_section("objectives", "SLOs");
         doc.pictures(vec![chart::picture(record)]);
         doc.html_section("numbers", "Numbers");
@@ -59,7 +64,9 @@ pub fn size_document(record: &Size) -> Document {
                 .column("limit", |it| changed(it.limit))
                 .write(doc);
         }
-        to_try(advice(record), doc);
+        if open_bottleneck(ranges_of(record)).is_none() {
+            to_try(advice(record), doc);
+        }
         doc.facts(&facts(record));
         doc.violations(record.violations);
         doc.warnings(&warnings(record));

@@ -4,6 +4,13 @@ use super::unit::Unit;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+/// The [`Subject`] of a capacity.
+pub const CAPACITY: &str = "capacity";
+/// The [`Subject`] of a bottleneck that is another one with other values.
+pub const BOTTLENECK: &str = "bottleneck";
+/// If the ends of a capacity's range differ by a larger factor, no usual headroom covers it, and results lead with it.
+pub const WIDE_RANGE: f64 = 1.5;
+
 /// What a result owes to the values that its model assumes. All its other figures are those of the assumed values.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct Ranges {

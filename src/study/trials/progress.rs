@@ -127,6 +127,21 @@ impl Progress {
         Some(result)
     }
 
+    /// Does work that a result needs however short its time is. Only a [stop](Self::stop) ends it.
+    pub(crate) fn without_limit<T>(&self, work: impl FnOnce() -> T) -> T {
+        let steps = || self.steps.write().unwrap_or_else(PoisonError::into_inner);
+        let limit = steps().take();
+        let result = work();
+        *steps() = limit;
+        result
+    }
+
+    /// Says what is being done, in work whose number of runs is not known in advance.
+    pub(crate) fn begin_open_part(&self, what: &str) {
+        self.is_open.store(true, Relaxed);
+        self.tell("now", what.to_owned());
+    }
+
     pub(crate) fn has_limit(&self) -> bool {
         self.steps().is_some()
     }

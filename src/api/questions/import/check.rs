@@ -2,8 +2,9 @@
 
 use super::occupancy::{self, CapacityEstimate, Occupancy};
 use super::rivals::Rival;
-use super::{Calibration, account, questions};
+use super::{Calibration, account};
 use crate::measured::{self, ENOUGH, Steps, Traced};
+use crate::range::{CapacityRange, Evidence};
 use crate::{Agreement, Style};
 use clock::Duration;
 use import::internal::RecordedUse;
@@ -12,8 +13,8 @@ use model::{Loaded, Model, Template, Warmup};
 use schemars::JsonSchema;
 use serde::Serialize;
 use study::assumptions::{Assumed, Ranges, ranked};
-use study::internal::{FirstLimit, first_limit};
-use study::{Options, Progress, StudyError};
+use study::internal::first_limit;
+use study::{Load, Options, Progress, StudyError, Unit};
 
 /// Assumptions are ranked at this multiple of the load: at the traced one, few of them show.
 const LOAD: f64 = 3.0;
@@ -26,6 +27,9 @@ const MAX_ASSUMPTIONS: usize = 200;
 const MAX_EVENTS: u64 = 3_000_000;
 /// That part is one of so many.
 const PARTS: u64 = 16;
+
+/// A model that is not known to agree with its recordings is off by at least this factor, which makes its range wide.
+const MIN_MISFIT: f64 = 1.25;
 
 /// What runs of an imported model show.
 #[derive(Clone, Debug, Default, Serialize, JsonSchema)]
@@ -41,7 +45,7 @@ pub struct SelfCheck {
     pub changed: Option<String>,
     /// The number of values that it assumes.
     pub assumed: usize,
-    /// These, by how much they matter at three times the load; `None` if they were not tried.
+    /// These, by how much they matter at three times the load; `None` if they were not tried, as without `verbose`.
     pub ranking: Option<Ranges>,
     /// What steps of load have shown, if the files have any.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -57,6 +61,8 @@ pub struct SelfCheck {
     pub capacity: Option<CapacityEstimate>,
     #[serde(skip)]
     has_steps: bool,
+    #[serde(skip)]
+    is_small: bool,
 }
 
 impl SelfCheck {
@@ -70,11 +76,11 @@ impl SelfCheck {
         progress: &Progress,
     ) -> Self {
         let traced = measured::of_workloads(&loaded.model, measured);
-        let mut assumed = Assumed::new(template, &[], loaded);
+
         let mut check = Self {
             has_traces: !traced.is_empty(),
             has_steps: steps.can_calibrate(),
-            assumed: assumed.assumptions().len(),
+            assumed: loaded.sources.assumptions().len(),
             ..Self::default()
         };
         if check.has_steps {
@@ -91,20 +97,16 @@ impl SelfCheck {
         }
         match agreement(&loaded.model, &traced, progress) {
             Ok((agreement, is_small)) => {
-                check.agreement = agreement;
+                (check.agreement, check.is_small) = (agreement, is_small);
                 let own = check.agreement.as_ref();
                 let own = own.filter(|own| is_small && own.disagreeing() > 0);
                 if let Some((rival, found)) =
                     own.and_then(|own| Rival::find(template, loaded, &traced, own, progress))
-                    && let Ok(changed) = template.loaded(&rival.sets())
+                    && template.loaded(&rival.sets()).is_ok()
                     && let Some(new) = model::edited(text, &rival.sets())
                 {
                     *text = new;
-                    assumed = Assumed::new(template, &rival.sets(), &changed);
                     (check.agreement, check.changed) = (Some(found), Some(rival.described()));
-                }
-                if is_small && check.assumed <= MAX_ASSUMPTIONS {
-                    check.ranking = ranked(&assumed, LOAD, progress);
                 }
             }
             Err(error) => check.failure = Some(error.to_string()),
@@ -112,33 +114,92 @@ impl SelfCheck {
         check
     }
 
-    /// Checks what the model has in use, once its `template` has the final values. Returns the run that shows it.
+    /// Ranks the assumptions by their effect on latency, unless that takes too long.
+    pub(super) fn add_ranking(&mut self, assumed: &Assumed<'_>, progress: &Progress) {
+        if self.is_small && self.assumed <= MAX_ASSUMPTIONS {
+            self.ranking = ranked(assumed, LOAD, progress);
+        }
+    }
+
+    /// Checks what the model has in use, once it has its final values.
     pub(super) fn add_occupancy(
         &mut self,
-        template: &Template,
+        model: &Model,
         in_use: &[RecordedUse],
         progress: &Progress,
-    ) -> Option<FirstLimit> {
+    ) {
         let is_timed = self.has_traces || self.has_steps || !in_use.is_empty();
-        let loaded = template
-            .loaded(&[])
-            .ok()
-            .filter(|_| is_timed && self.failure.is_none())?;
-        let limit = first_limit(&Assumed::new(template, &[], &loaded), progress)?;
+        let Some(limit) = is_timed.then(|| first_limit(model, progress)).flatten() else {
+            return;
+        };
         self.occupancy = in_use
             .iter()
-            .filter_map(|used| Occupancy::of(used, &loaded.model, &limit))
+            .filter_map(|used| Occupancy::of(used, model, &limit))
             .collect();
         self.capacity = Some(CapacityEstimate {
             load: limit.load,
-            bottleneck: limit.bottleneck.clone(),
-            is_checked: questions::leave_capacity(&limit)
-                && self
-                    .occupancy
-                    .iter()
-                    .any(|one| one.confirms(&limit.bottleneck)),
+            is_checked: self
+                .occupancy
+                .iter()
+                .any(|used| used.confirms(&limit.bottleneck)),
+            bottleneck: limit.bottleneck,
         });
-        Some(limit)
+    }
+
+    /// What the recordings show of the capacity; `None` if nothing has timed the model.
+    pub(super) fn evidence(&self, model: &Model, steps: &Steps) -> Option<Evidence> {
+        // `--rate` may be a load that the system has never had.
+        let own = Load::of(model, None)
+            .ok()?
+            .own()
+            .min(self.capacity.as_ref()?.load);
+        let rates = |is_overload| {
+            let alike = steps
+                .all
+                .iter()
+                .filter(move |step| step.is_overload == is_overload);
+            alike.map(|step| step.measured.rate())
+        };
+        let carried = rates(false).reduce(f64::max).unwrap_or(own);
+        Some(Evidence {
+            carried,
+            overload: rates(true).filter(|rate| *rate > carried).reduce(f64::min),
+            misfit: self.misfit(),
+        })
+    }
+
+    /// The median factor by which the times and the resources in use are off, of those that disagree.
+    fn misfit(&self) -> f64 {
+        let off = Vec::from_iter(self.occupancy.iter().filter(|used| !used.agrees));
+        if off.is_empty() && self.failure.is_none() && self.doubt_of_runs(false).is_none() {
+            return 1.0;
+        }
+        // Near saturation, a small error of the capacity is a large one of the times. So those of load steps do not count.
+        let figures = self
+            .agreement
+            .iter()
+            .filter(|_| !self.has_steps)
+            .flat_map(|all| &all.figures);
+        let times = figures.filter(|figure| figure.unit == Unit::Milliseconds && !figure.agrees());
+        let ratios = times
+            .filter_map(|time| Some(1.0 + time.error()?))
+            .chain(off.iter().map(|used| used.simulated / used.recorded));
+        let mut factors = Vec::from_iter(
+            ratios
+                .filter(|ratio| ratio.is_normal())
+                .map(|ratio| ratio.max(1.0 / ratio)),
+        );
+        factors.sort_by(f64::total_cmp);
+        factors
+            .get(factors.len() / 2)
+            .map_or(MIN_MISFIT, |median| median.max(MIN_MISFIT))
+    }
+
+    /// A capacity with a wide range is not checked, whatever agrees.
+    pub(super) fn add_range(&mut self, range: Option<&CapacityRange>) {
+        if let Some(capacity) = &mut self.capacity {
+            capacity.is_checked &= range.is_some_and(|range| !range.is_wide());
+        }
     }
 
     /// Adds the account of the metrics. An overload that the model repeats has shown its capacity.

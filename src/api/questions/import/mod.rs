@@ -14,15 +14,23 @@ pub use questions::OpenQuestion;
 
 use crate::measured::Steps;
 use crate::project::unreadable;
+use crate::range::CapacityRange;
 use crate::request::request;
+use crate::values::values;
 use crate::{Answer, Destination, Error, ErrorKind, Job, Project, Question};
-use crate::{Rate, Render, Style, Written, limits};
+use crate::{Rate, Render, Set, Style, Written, limits};
 use import::internal::{Findings, Hints};
 use import::{Imported, Importer, Options, Source, Unreadable};
 use schemars::JsonSchema;
 use serde::Serialize;
 use std::io::{self, BufRead};
 use std::path::{Path, PathBuf};
+use study::assumptions::{Assumed, Ranges};
+use study::internal::{Limits, begin_open_part, why_stopped};
+use study::{TimeLimit, shell_line};
+
+/// In the commands that are suggested, `…` stands for longer arguments, which would not fit the screen.
+const MAX_ARGUMENTS_WIDTH: usize = 60;
 
 request! {
     /// Builds a model from files of the project, checks it against their traces, and calibrates it by their load tests.
@@ -41,6 +49,10 @@ request! {
         metrics: Vec<String>,
         /// The services that names in code stand for, such as `paymentCB=payment`, or `order/paymentCB=payment` for one caller.
         aliases: Vec<String>,
+        /// Values of the model that are known, such as `zones.vm.cores=1`. They apply before anything is derived from the files.
+        set: Vec<Written<Set>>,
+        /// Stop checking the model after this time, such as `30s`. The range of its capacity is found in any case.
+        time: Option<Written<TimeLimit>>,
         /// Its page has all details, and not only one screen.
         verbose: bool,
     }
@@ -58,6 +70,14 @@ pub struct ImportResult {
     pub check: SelfCheck,
     /// What the files leave open, ordered by the effect on the results.
     pub questions: Vec<OpenQuestion>,
+    /// The range of its capacity; null without recordings.
+    assumptions: Option<Ranges>,
+    /// The recording that would narrow a wide range most, with its command.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    next_recording: Option<String>,
+    /// Why the check or the questions are incomplete.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    stopped: Option<String>,
     /// What was read, in one sentence.
     #[serde(skip)]
     read: String,
@@ -77,17 +97,28 @@ pub struct Note {
     pub text: String,
 }
 
+impl ImportResult {
+    /// A wide range of the capacity, what was read, and how well the model fits it.
+    fn summary(&self, style: &Style) -> String {
+        let range = report::internal::wide_capacity(
+            self.assumptions.as_ref(),
+            self.next_recording.as_slice(),
+            style,
+        );
+        let read =
+            report::internal::unjudged_summary(&self.read, &[], self.stopped.as_slice(), style);
+        range.unwrap_or_default() + &read + &self.check.page(style)
+    }
+}
+
 impl Render for ImportResult {
     fn markdown(&self) -> Option<String> {
         let unwrapped = Style {
             width: usize::MAX,
             ..Style::default()
         };
-        let fit = self.check.page(&unwrapped);
-        let fit = [&*self.read]
-            .into_iter()
-            .chain(fit.lines())
-            .map(|line| line.trim().to_owned());
+        let fit = self.summary(&unwrapped);
+        let fit = fit.lines().map(|line| line.trim().to_owned());
         let sections = [
             ("Import", Vec::from_iter(fit)),
             (
@@ -110,8 +141,7 @@ impl Render for ImportResult {
     }
 
     fn page(&self, style: &Style) -> String {
-        let read = report::internal::unjudged_summary(&self.read, &[], &[], style);
-        let page = read + &self.check.page(style);
+        let page = self.summary(style);
         if self.verbose {
             return page + &questions::page(&self.questions, style) + &self.check.details(style);
         }
@@ -162,6 +192,32 @@ fn alias(text: &str) -> Result<(String, String), Error> {
     Ok((name.to_owned(), service.to_owned()))
 }
 
+impl ImportRequest {
+    /// The command that repeats this import, and prints the model.
+    fn command(&self, project: &Project) -> String {
+        let mut words = Vec::from_iter(self.files.iter().map(|file| file.display().to_string()));
+        words.extend(self.rate.iter().map(|rate| format!("--rate={rate}")));
+        words.extend(self.workers.map(|count| format!("--workers={count}")));
+        for (flag, values) in [
+            ("namespace", &self.namespaces),
+            ("metric", &self.metrics),
+            ("alias", &self.aliases),
+        ] {
+            words.extend(values.iter().map(|value| format!("--{flag}={value}")));
+        }
+        words.extend(self.set.iter().map(|set| format!("--set={set}")));
+        let arguments = shell_line(words.iter().map(String::as_str));
+        // A shell cannot name what was given in memory, such as the responses of Prometheus.
+        let is_given =
+            self.files.is_empty() || project.names().any(|name| self.files.contains(name));
+        let is_shown = !is_given && (self.verbose || arguments.len() <= MAX_ARGUMENTS_WIDTH);
+        format!(
+            "stormglass import {}",
+            if is_shown { &arguments } else { "…" }
+        )
+    }
+}
+
 impl Question for ImportRequest {
     type Result = ImportResult;
 
@@ -171,7 +227,7 @@ impl Question for ImportRequest {
         limits::check("workers", self.workers, limits::WORKERS)?;
         let options = Options {
             name: name(self.name.as_ref().or(self.files.first())),
-            rate: self.rate.map(|rate| rate.0),
+            rate: self.rate.as_ref().map(|rate| rate.0),
             workers: self.workers,
         };
         let named = self.metrics.iter().map(|text| {
@@ -179,6 +235,7 @@ impl Question for ImportRequest {
                 .map_err(|why| Error::input(format!("`metrics`: {why}")))
         });
         let hints = Hints {
+            sets: values(&self.set),
             metrics: named.collect::<Result<_, _>>()?,
             aliases: self
                 .aliases
@@ -204,6 +261,11 @@ impl Question for ImportRequest {
             let why = "the generated model cannot be read; please report this, with the files if you may share them";
             Error::new(ErrorKind::Bug, why).followed_by(&report)
         };
+        let (command, time) = (self.command(project), self.time.as_deref().copied());
+        let file = self
+            .name
+            .as_ref()
+            .map_or("MODEL.yaml".into(), |file| file.display().to_string());
         let project = project.clone();
         let template_of =
             move |text: &str| project.template_of(text.to_owned(), Path::new("the imported model"));
@@ -226,6 +288,10 @@ impl Question for ImportRequest {
                 .map(|(about, text)| Note { about, text }),
         );
         Ok(Job::new(Vec::new(), destination, move |progress| {
+            begin_open_part(
+                progress,
+                "comparing the model with its recordings (step 1 of 3)",
+            );
             let mut check = SelfCheck::of(
                 &mut model,
                 &template,
@@ -233,16 +299,39 @@ impl Question for ImportRequest {
                 (&measured, &mut steps),
                 progress,
             );
-            let checked = template_of(&model).ok();
-            let limit =
-                checked.and_then(|checked| check.add_occupancy(&checked, &in_use, progress));
+            let is_unchecked = progress.is_stopped();
+
+            begin_open_part(progress, "finding the range of its capacity (step 2 of 3)");
+            let template = template_of(&model).map_err(invalid)?;
+            let loaded = template.loaded(&[]).map_err(invalid)?;
+            let assumed = Assumed::new(&template, &[], &loaded);
+            check.add_occupancy(&loaded.model, &in_use, progress);
+            let evidence = check.evidence(&loaded.model, &steps);
+            let limits = evidence.and_then(|_| Limits::find(assumed.clone(), progress));
+            let range = limits
+                .as_ref()
+                .zip(evidence)
+                .map(|(limits, evidence)| CapacityRange::new(limits, evidence));
             check.add_account(account, &steps);
+            check.add_range(range.as_ref());
+            let mut assumptions = None;
+            if let Some(range) = &range {
+                model = range.written(&model);
+                assumptions = Ranges::untried(std::slice::from_ref(&assumed));
+                range.add_to(&mut assumptions, None, &loaded);
+            }
+
+            begin_open_part(progress, "ranking the questions (step 3 of 3)");
+            let effects = limits.as_ref().map(Limits::effects).unwrap_or_default();
+            if self.verbose {
+                check.add_ranking(&assumed, progress);
+            }
             let gaps = check
                 .metrics
                 .as_ref()
                 .map_or(&[][..], |metrics| &metrics.gaps);
-            let questions = questions::all(asked, gaps, limit.as_ref());
-            let doubts = check.doubts(progress.is_stopped());
+            let questions = questions::all(asked, gaps, (range.as_ref(), &effects), &command);
+            let doubts = check.doubts(is_unchecked);
             if !doubts.is_empty() && loaded.sources.value("doubts").is_none() {
                 model += "\ndoubts:\n";
             }
@@ -266,12 +355,18 @@ impl Question for ImportRequest {
                     .split_once("\ndoubts:\n")
                     .map_or(0, |(_, list)| list.lines().count()),
                 verbose: self.verbose,
+                assumptions,
+                next_recording: range.and_then(|range| range.next_recording(&command, &file)),
+                stopped: progress
+                    .is_stopped()
+                    .then(|| format!("the check was {}", why_stopped(progress))),
                 questions,
                 model,
                 notes,
                 check,
             }))
-        }))
+        })
+        .within(time))
     }
 }
 

@@ -1,12 +1,12 @@
 //! What the user can say to make an imported model right, ordered by the effect on its results.
 
 use crate::Style;
+use crate::range::CapacityRange;
 use import::{Gap, GapKind};
 use model::Assumption;
 use report::internal::{rate, short_list};
 use schemars::JsonSchema;
 use serde::Serialize;
-use study::internal::FirstLimit;
 
 /// More do not fit the screen.
 pub(super) const SHOWN: usize = 3;
@@ -34,7 +34,8 @@ pub struct OpenQuestion {
 pub(super) fn all(
     asked: Vec<import::internal::Question>,
     gaps: &[Gap],
-    limit: Option<&FirstLimit>,
+    (range, effects): (Option<&CapacityRange>, &[(&Assumption, [f64; 2])]),
+    import: &str,
 ) -> Vec<OpenQuestion> {
     let plain = |text, how| OpenQuestion {
         text,
@@ -60,11 +61,18 @@ pub(super) fn all(
     // The ranges say which of the guessed limits matter.
     let uncertain = uncertain
         .iter()
-        .filter(|gap| gap.kind != GapKind::Capacity || limit.is_none());
-    let ranges = limit.iter().flat_map(|limit| &limit.ranges);
-    let assumed = ranges
-        .filter(|(_, [low, high])| *high >= MIN_RANGE * low)
-        .filter_map(of_assumption);
+        .filter(|gap| gap.kind != GapKind::Capacity || effects.is_empty());
+    let possible = |load: f64| range.map_or(load, |range| load.max(range.low).min(range.high));
+    let mut effects = Vec::from_iter(
+        effects
+            .iter()
+            .map(|(assumption, loads)| (*assumption, loads.map(possible))),
+    );
+    effects.retain(|(_, [low, high])| *high >= MIN_RANGE * low);
+    effects.sort_by(|(_, a), (_, b)| (b[1] / b[0]).total_cmp(&(a[1] / a[0])));
+    let assumed = effects
+        .iter()
+        .filter_map(|effect| of_assumption(effect, import));
     (serious.iter().map(of_gap))
         .chain(
             asked
@@ -76,16 +84,11 @@ pub(super) fn all(
         .collect()
 }
 
-/// Whether the assumed values leave the capacity of the recorded instances as it is.
-pub(super) fn leave_capacity(limit: &FirstLimit) -> bool {
-    limit.ranges.iter().all(|(assumption, [low, high])| {
-        let may_be_more = assumption.path().ends_with(".instances");
-        MIN_RANGE * low > limit.load && (may_be_more || *high < MIN_RANGE * limit.load)
-    })
-}
-
 /// `None` for the drift of a processor's speed, which nobody can look up.
-fn of_assumption((assumption, range): &(Assumption, [f64; 2])) -> Option<OpenQuestion> {
+fn of_assumption(
+    (assumption, range): &(&Assumption, [f64; 2]),
+    import: &str,
+) -> Option<OpenQuestion> {
     let path = assumption.path();
     let text = match *Vec::from_iter(path.split('.')) {
         ["run", "work"] => return None,
@@ -100,6 +103,7 @@ fn of_assumption((assumption, range): &(Assumption, [f64; 2])) -> Option<OpenQue
         ["services", service, "cpu_share"] => {
             format!("How much of the self time of {service} is CPU time?")
         }
+        ["services", service, "zone"] => format!("On which machine does {service} run?"),
         ["services", service, "threading"] => {
             format!("Does {service} block a thread while it waits?")
         }
@@ -112,9 +116,10 @@ fn of_assumption((assumption, range): &(Assumption, [f64; 2])) -> Option<OpenQue
         }
         _ => format!("What is {path}?"),
     };
+    let command = format!("`{import} --set {path}=VALUE`");
     let how = match &assumption.see {
-        Some(see) => format!("See {see}; the model has it in {path}."),
-        None => format!("The model has it in {path}."),
+        Some(see) => format!("See {see}, and run {command}."),
+        None => format!("Run {command}."),
     };
     Some(OpenQuestion {
         text,
@@ -126,8 +131,13 @@ fn of_assumption((assumption, range): &(Assumption, [f64; 2])) -> Option<OpenQue
 
 impl OpenQuestion {
     pub(super) fn described(&self) -> String {
-        let effect =
-            |[low, high]: [f64; 2]| format!(" The capacity is {} to {}.", rate(low), rate(high));
+        let effect = |[low, high]: [f64; 2]| {
+            format!(
+                " It moves the capacity from {} to {}.",
+                rate(low),
+                rate(high)
+            )
+        };
         format!(
             "{}{} {}",
             self.text,

@@ -8,6 +8,8 @@ use study::internal::Figure;
 
 /// Each takes as long as the check of the model.
 const MAX_RIVALS: usize = 8;
+/// That time grows with the services, so all rivals together have at most so many.
+const MAX_SERVICES: usize = 160;
 /// The keys whose values explain a model that is too slow, and those for one that is too fast; the likely ones first.
 const IF_SLOW: [&str; 3] = ["workers", "threading", "cores"];
 /// Fewer cores are no rival: they make any model slower, and then promise a collapse that no trace shows.
@@ -38,7 +40,9 @@ impl Rival {
             agrees.then_some((rival, found))
         };
         let all = all(loaded.sources.assumptions(), is_fast).into_iter();
-        let mut tried = all.take(MAX_RIVALS).take_while(|_| !progress.is_stopped());
+        let mut tried = all
+            .take(MAX_RIVALS.min(MAX_SERVICES / loaded.model.services.len().max(1)))
+            .take_while(|_| !progress.is_stopped());
         tried
             .find_map(if_it_agrees)
             .filter(|_| !progress.is_stopped())

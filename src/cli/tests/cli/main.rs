@@ -46,6 +46,7 @@ mod printed;
 mod prometheus;
 mod proxies;
 mod quantities;
+mod range;
 mod ranking;
 mod replay;
 mod report;

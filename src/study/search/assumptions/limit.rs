@@ -1,35 +1,50 @@
-//! The load at which a model first runs out of a resource, and how its assumptions move that.
+//! The load at which a model first runs out of a resource, and how far its assumptions move that.
 //!
-//! One run at the model's own load is enough for each value, as every resource fills in proportion to the load (the
-//! utilization law). A value that changes the latency at that load contradicts the recording, and does not count.
+//! One short run is enough for each combination of values, as every resource fills in proportion to the load (the
+//! utilization law). The values go to their ends together, because few cores are harmless until much of the work needs one.
 
-use super::ends::narrow;
+use super::tried::joined;
 use super::{Assumed, Point};
-use crate::measure::key;
+use crate::measure::key::Figure;
 use crate::measure::wanted::Wanted;
 use crate::record::bottleneck::Bottleneck;
 use crate::search::bottleneck::resources;
 use crate::trials::bench::ModelBench;
-use crate::trials::conditions::Conditions;
+use crate::trials::conditions::{Conditions, LoadLevel};
 use crate::trials::effort::Effort;
-use crate::trials::outcome::Outcome;
+use crate::trials::evaluate::fill;
+use crate::trials::load::Load;
+use crate::trials::peak::{at_peak, scaled_out};
 use crate::trials::progress::Progress;
 use crate::trials::times::Times;
-use model::{Assumption, Model};
+use itertools::{Itertools, chain};
+use model::{Assumption, Model, parse_quantity};
 use std::collections::BTreeMap;
 
-/// The events of all runs together, which take a few seconds.
-const BUDGET: f64 = 8e6;
-/// An assumption takes about so many runs: its two ends, and some values between.
-const RUNS_PER_ASSUMPTION: f64 = 4.0;
-/// The first run, which shows the events per second, is this share of the model's.
-const PILOT: f64 = 1.0 / 16.0;
-/// With fewer requests in a run, a utilization is too noisy.
+/// The requests of a run. The most give a utilization to about 2 %, and the fewest to about 7 %.
 const MIN_REQUESTS: f64 = 200.0;
-/// Recorded latencies allow a model to differ by this share, as in `validate --against`.
-const TOLERANCE: f64 = 0.1;
+const MAX_REQUESTS: f64 = 3_000.0;
+/// Within these bounds, a run has about so many events.
+const EVENTS_PER_RUN: f64 = 150_000.0;
+/// Reading and measuring a service takes about as long as so many events.
+const EVENTS_PER_SERVICE: u64 = 2_000;
+/// The events for the effects of single values, which take a few seconds.
+const EVENTS_OF_EFFECTS: u64 = 10_000_000;
+/// Above this utilization a resource may be overloaded, which hides its demand. The next of these loads is then tried.
+const MAX_UTILIZATION: f64 = 0.9;
+const LOAD_FACTORS: [f64; 3] = [1.0, 0.25, 0.05];
+/// The keys whose higher values carry more load, and those whose higher values carry less. Others are tried both ways.
+const SUPPLIES: [&str; 6] = [
+    "cores",
+    "workers",
+    "instances",
+    "nodes",
+    "size",
+    "max_concurrent",
+];
+const DEMANDS: [&str; 5] = ["work", "cpu_share", "compute", "wait", "latency"];
 
-/// A run of a model at its own load.
+/// A short run of a model without its faults.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct FirstLimit {
@@ -41,81 +56,261 @@ pub struct FirstLimit {
     pub means: BTreeMap<String, f64>,
     /// The seconds in which they were measured.
     pub seconds: f64,
-    /// Each assumption with the lowest and the highest `load` that it allows, the widest range first.
-    pub ranges: Vec<(Assumption, [f64; 2])>,
+    /// The services, by falling utilization.
+    busiest: Vec<String>,
+    events: u64,
 }
 
-/// `None` if that takes too long, or if the model uses nothing.
-pub fn first_limit(assumed: &Assumed<'_>, progress: &Progress) -> Option<FirstLimit> {
-    let all = assumed.assumptions();
-    let model = assumed.at(all, &Point::new())?;
-    let (_, events) = measure(model.clone(), PILOT, progress);
-    let runs = 1.0 + RUNS_PER_ASSUMPTION * all.len() as f64;
-    let share = (BUDGET / runs / (events as f64 / PILOT)).min(1.0);
-    let mut base = measure(model.clone(), share, progress).0?;
-    let latencies = Vec::from_iter(model.workloads.iter().flat_map(|workload| {
-        ["p50", "p95"].map(|quantile| format!("{}.latency.{quantile}", workload.name))
-    }));
-    if base.load * base.bottleneck.busy * base.seconds < MIN_REQUESTS {
-        return None;
-    }
-    for (at, assumption) in all.iter().enumerate() {
-        let mut range = [base.load; 2];
-        // Whether the recording contradicts a value.
-        let mut contradicts = |value: &str| {
-            let model = assumed.at(all, &vec![(at, value.to_owned())])?;
-            let other = measure(model, share, progress).0?;
-            let differs = |metric: &String| {
-                let both = base.means.get(metric).zip(other.means.get(metric));
-                both.is_some_and(|(own, other)| (other / own - 1.0).abs() > TOLERANCE)
+/// The first limit at the model's own load, with all metrics and whatever the time limit; `None` if it uses nothing.
+pub fn first_limit(model: &Model, progress: &Progress) -> Option<FirstLimit> {
+    progress.without_limit(|| {
+        measure(
+            model,
+            (1.0, requests(model, progress)?),
+            Wanted::ALL,
+            progress,
+        )
+    })
+}
+
+/// The first limits of a model over its assumptions, with autoscalers at their maximum.
+pub struct Limits<'a> {
+    runner: Runner<'a>,
+    as_assumed: FirstLimit,
+    /// The pessimistic values and the optimistic ones.
+    corners: [(Point, FirstLimit); 2],
+}
+
+impl<'a> Limits<'a> {
+    /// Takes a few runs, which no time limit ends. `None` if the model has no rate or uses nothing, and after an interrupt.
+    pub fn find(assumed: Assumed<'a>, progress: &'a Progress) -> Option<Self> {
+        progress.without_limit(|| {
+            let requests = requests(&assumed.at(&[], &Point::new())?, progress)?;
+            let runner = Runner {
+                assumed,
+                requests,
+                progress,
             };
-            let is_contradicted = latencies.iter().any(differs);
-            if !is_contradicted {
-                range = [range[0].min(other.load), range[1].max(other.load)];
-            }
-            Some(is_contradicted)
+            let as_assumed = runner.run(&Point::new())?;
+            let corners = [-1.0, 1.0].map(|direction| runner.corner(direction, &as_assumed));
+            (!progress.is_stopped()).then_some(Self {
+                runner,
+                as_assumed,
+                corners,
+            })
+        })
+    }
+
+    /// With the pessimistic values, the assumed ones, and the optimistic ones.
+    pub fn all(&self) -> [&FirstLimit; 3] {
+        [&self.corners[0].1, &self.as_assumed, &self.corners[1].1]
+    }
+
+    /// The lowest and the highest load that remain if the values of a key turn out as assumed.
+    pub fn knowing(&self, known: &str) -> [f64; 2] {
+        let Runner {
+            assumed, progress, ..
+        } = &self.runner;
+        self.corners.each_ref().map(|(corner, limit)| {
+            let mut rest = corner.clone();
+            rest.retain(|(at, _)| key(&assumed.assumptions[*at]) != known);
+            let other =
+                (rest != *corner).then(|| progress.without_limit(|| self.runner.run(&rest)));
+            other.flatten().map_or(limit.load, |other| other.load)
+        })
+    }
+
+    /// The loads between which each value moves the limit. The other values are as assumed, or
+    /// pessimistic if it matters more then. The values of the busiest services are tried first, as far as work and time last.
+    pub fn effects(&self) -> Vec<(&Assumption, [f64; 2])> {
+        let (runner, (corner, lowest)) = (&self.runner, &self.corners[0]);
+        let rank = |assumption: &Assumption| {
+            let service = assumption
+                .path()
+                .strip_prefix("services.")?
+                .split('.')
+                .next()?;
+            let place = |limit: &FirstLimit| limit.busiest.iter().position(|name| name == service);
+            place(lowest).min(place(&self.as_assumed))
         };
-        for end in assumption.ends() {
-            if contradicts(end) == Some(true) {
-                narrow(
-                    [assumption.assumed.clone(), end.to_string()],
-                    &mut contradicts,
-                );
+        let cost = lowest.events + EVENTS_PER_SERVICE * lowest.busiest.len() as u64;
+        let (mut done, mut effects) = (BTreeMap::new(), Vec::new());
+        for (at, assumption) in runner
+            .varied()
+            .sorted_by_cached_key(|(_, assumption)| rank(assumption))
+        {
+            let ends = assumption.ends().into_iter();
+            let alone = Vec::from_iter(ends.map(|end| vec![(at, end.to_owned())]));
+            let released = [Point::from_iter(
+                corner.iter().filter(|(other, _)| *other != at).cloned(),
+            )];
+            let points = [&alone[..], &released].concat();
+            let load = |point: &Point| Ok(runner.run(point).map(|limit| limit.load));
+            if done.len() as u64 * cost > EVENTS_OF_EFFECTS
+                || fill(&mut done, &points, runner.progress, load).is_err()
+            {
+                break;
+            }
+            let span = |points: &[Point], from: f64| {
+                let loads = points.iter().filter_map(|point| done[point]);
+                loads.fold([from; 2], |[low, high], load| {
+                    [low.min(load), high.max(load)]
+                })
+            };
+            let (alone, together) = (
+                span(&alone, self.as_assumed.load),
+                span(&released, lowest.load),
+            );
+            effects.push((
+                assumption,
+                if width(together) > width(alone) {
+                    together
+                } else {
+                    alone
+                },
+            ));
+        }
+        effects
+    }
+}
+
+fn width([low, high]: [f64; 2]) -> f64 {
+    high / low
+}
+
+fn key(assumption: &Assumption) -> &str {
+    assumption.path().rsplit('.').next().unwrap_or_default()
+}
+
+/// Runs a model with other values, always with the same random numbers.
+struct Runner<'a> {
+    assumed: Assumed<'a>,
+    requests: f64,
+    progress: &'a Progress,
+}
+
+impl Runner<'_> {
+    /// The assumptions about the system, as opposed to its load.
+    fn varied(&self) -> impl Iterator<Item = (usize, &Assumption)> {
+        let all = self.assumed.assumptions.iter().enumerate();
+        all.filter(|(_, assumption)| !assumption.path().starts_with("workloads."))
+    }
+
+    fn run(&self, point: &Point) -> Option<FirstLimit> {
+        let model = scaled_out(self.assumed.at(&self.assumed.assumptions, point)?);
+        let at = |factor: &f64| {
+            measure(
+                &model,
+                (*factor, self.requests),
+                Wanted::RESOURCES,
+                self.progress,
+            )
+        };
+        LOAD_FACTORS
+            .iter()
+            .map_while(at)
+            .find_or_last(|limit| limit.bottleneck.busy < MAX_UTILIZATION)
+    }
+
+    /// The values that together move the limit furthest down (-1) or up (1).
+    fn corner(&self, direction: f64, as_assumed: &FirstLimit) -> (Point, FirstLimit) {
+        let (mut directed, mut open) = (BTreeMap::<_, Point>::new(), BTreeMap::<_, Point>::new());
+        for (at, assumption) in self.varied() {
+            let key = key(assumption);
+            if let Some(end) = furthest(assumption, direction) {
+                directed.entry(key).or_default().push((at, end.to_owned()));
+                continue;
+            }
+            // The same word, or else the same end, is tried for all values of a key at once.
+            for (place, end) in assumption.ends().into_iter().enumerate() {
+                let is_word = end.chars().all(char::is_alphabetic);
+                let choice = if is_word { (end, 0) } else { ("", place) };
+                open.entry((key, choice))
+                    .or_default()
+                    .push((at, end.to_owned()));
             }
         }
-        base.ranges.push((assumption.clone(), range));
+        let mut best = (Point::new(), as_assumed.clone());
+        let mut add = |values: &Point| {
+            let point = joined(values, &best.0);
+            let limit = self
+                .run(&point)
+                .filter(|limit| direction * (limit.load - best.1.load) >= 0.0);
+            limit.map(|limit| best = (point, limit)).is_some()
+        };
+        // If some values exclude each other, the keys are added one by one.
+        if add(&directed.values().flatten().cloned().collect()) {
+            directed.clear();
+        }
+        for values in chain(directed.values(), open.values()) {
+            add(values);
+        }
+        best
     }
-    let width = |(_, [low, high]): &(Assumption, [f64; 2])| high / low;
-    base.ranges.sort_by(|a, b| width(b).total_cmp(&width(a)));
-    (!progress.is_stopped()).then_some(base)
 }
 
-/// Runs this share of a model's duration. Returns the number of events, too.
-fn measure(model: Model, share: f64, progress: &Progress) -> (Option<FirstLimit>, u64) {
-    let bench = ModelBench::for_models(None, progress).measuring(Wanted::ALL);
-    let conditions = Conditions::default().lasting(Times::share(&model, share));
-    let Ok(Outcome { variant, .. }) = bench.test_model(model, &conditions, Effort::ONCE) else {
-        return (None, 0);
+/// The value that moves the limit furthest in a direction, if its key tells that.
+fn furthest(assumption: &Assumption, direction: f64) -> Option<&str> {
+    let sign = match key(assumption) {
+        key if SUPPLIES.contains(&key) => direction,
+        key if DEMANDS.contains(&key) => -direction,
+        _ => return None,
     };
-    let (model, seconds) = (&variant.model, variant.measured_seconds());
+    let values = chain([&*assumption.assumed], assumption.ends());
+    let gains: Option<Vec<_>> = values
+        .map(|value| Some((value, sign * parse_quantity(value)?.1)))
+        .collect();
+    Some(gains?.into_iter().max_by(|a, b| a.1.total_cmp(&b.1))?.0)
+}
+
+/// The number of requests that a run of this model can afford.
+fn requests(model: &Model, progress: &Progress) -> Option<f64> {
+    let pilot = measure(model, (1.0, MIN_REQUESTS), Wanted::RESOURCES, progress)?;
+    Some((MIN_REQUESTS * EVENTS_PER_RUN / pilot.events as f64).clamp(MIN_REQUESTS, MAX_REQUESTS))
+}
+
+/// Runs so many requests at this multiple of the model's peak load.
+fn measure(
+    model: &Model,
+    (factor, requests): (f64, f64),
+    wanted: Wanted,
+    progress: &Progress,
+) -> Option<FirstLimit> {
+    let mut model = model.clone();
+    model.faults.clear();
+    let model = at_peak(&model).unwrap_or(model);
+    let offered = factor * Load::of(&model, None).ok()?.own() * model.run.duration.as_secs_f64();
+    let times = Times::share(&model, requests / offered.max(1.0));
+    let conditions = Conditions::default()
+        .at(LoadLevel::Factor(factor))
+        .lasting(times);
+    // The seed is fixed, so that every command finds the same range.
+    let bench = ModelBench::for_models(Some(1), progress).measuring(wanted);
+    let variant = bench
+        .test_model(model, &conditions, Effort::ONCE)
+        .ok()?
+        .variant;
     let values = variant.metrics().iter().zip(&variant.runs[0].values);
     let means = values.filter_map(|(metric, value)| Some((metric.name.clone(), (*value)?)));
-    let rates = model
-        .workloads
+    let workloads = variant.model.workloads.iter();
+    let issued: f64 = workloads
+        .filter_map(|workload| variant.mean(Figure::Issued.of(workload)))
+        .sum();
+    let (mut used, seconds) = (resources(&variant), variant.measured_seconds());
+    used.sort_by(|a, b| a.busy.total_cmp(&b.busy));
+    let busiest = used
         .iter()
-        .filter_map(|workload| variant.mean(key::Figure::Throughput.of(workload)));
-    let rate: f64 = rates.sum();
-    let fullest = resources(&variant)
-        .into_iter()
-        .max_by(|a, b| a.busy.total_cmp(&b.busy));
-    let limit = fullest
-        .filter(|used| used.busy > 0.0 && rate > 0.0)
-        .map(|bottleneck| FirstLimit {
-            load: rate / bottleneck.busy,
-            bottleneck,
-            means: means.collect(),
-            seconds,
-            ranges: Vec::new(),
-        });
-    (limit, variant.events())
+        .rev()
+        .map(|used| used.service.clone())
+        .unique()
+        .collect();
+    let bottleneck = used.pop().filter(|used| used.busy > 0.0 && issued > 0.0)?;
+    Some(FirstLimit {
+        load: issued / seconds / bottleneck.busy,
+        bottleneck,
+        means: means.collect(),
+        seconds,
+        busiest,
+        events: variant.events(),
+    })
 }

@@ -154,6 +154,7 @@ impl<'a> Asked<'a> {
         if assumptions.is_empty() {
             return None;
         }
+        progress.begin_open_part("trying other values than the assumed ones");
         let work = WORK.max(events.saturating_mul(TIMES));
         let once = (events / u64::from(replications.max(1))).max(1);
         let replications = (work / once / USUAL).clamp(1, MAX_REPLICATIONS) as u32;

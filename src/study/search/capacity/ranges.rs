@@ -7,6 +7,7 @@ use super::question::CapacityQuestion;
 use super::runner::FULL_RUNS;
 use super::{Capacity, CapacityPlan, Case, estimate};
 use crate::measure::metrics::Unit;
+use crate::record::assumptions::CAPACITY;
 use crate::search::assumptions::{
     Assumed, Claim, Figure, Measured, Point, Question, Ranges, Reading, WORK,
 };
@@ -76,7 +77,7 @@ impl CapacityQuestion<'_> {
             let value = case.capacity.or(case.low);
             Figure {
                 noise: NOISE,
-                ..Figure::new("capacity", loss, Unit::PerSecond, value)
+                ..Figure::new(CAPACITY, loss, Unit::PerSecond, value)
             }
         };
         let claim = |(figure, case): (usize, &Case)| {

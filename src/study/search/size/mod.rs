@@ -146,6 +146,7 @@ pub fn size(
         stateful: knobs::stateful(model, &knobs),
         assumed_stateless: Vec::new(),
         depends: Vec::new(),
+        assumptions: None,
         seed: plan.seed.unwrap_or(model.run.seed),
         runs: 0,
         simulated_s: duration.as_secs_f64(),

@@ -1,6 +1,7 @@
 //! What a search for the fewest instances has found.
 
 use crate::measure::objectives::{ObjectiveVerdict, Verdict};
+use crate::record::assumptions::Ranges;
 use crate::record::bottleneck::Bottleneck;
 use crate::record::keywords::keywords;
 use crate::search::advice::{Advice, OtherAnswer};
@@ -64,6 +65,9 @@ pub struct Size {
     pub assumed_stateless: Vec<String>,
     /// The assumed values on which the answer depends.
     pub depends: Vec<Turn>,
+    /// For a model that was imported from recordings: the range of its capacity as it is.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) assumptions: Option<Ranges>,
     /// The random seed.
     pub seed: u64,
     /// The number of replications in all.
