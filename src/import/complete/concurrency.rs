@@ -3,7 +3,7 @@
 
 use super::machines;
 use crate::notation::{digits, guess};
-use crate::system::{CALLERS_LIMIT, CpuShare, Origin, Service, Sourced, Step, System};
+use crate::system::{CALLERS_LIMIT, CpuShare, Origin, Service, Sourced, System};
 
 /// The workers of a server that has no limit.
 pub(super) const UNLIMITED: u32 = 10_000;
@@ -23,7 +23,7 @@ pub(crate) fn add(workers: Option<u32>, system: &mut System) {
         let instances = service.instance_count();
         let rate = rate / f64::from(instances);
         let configured = std::mem::take(&mut service.keys);
-        add_unseen_work(service, rate);
+
         add_cores(service, rate);
         add_workers(service, rate, workers);
         add_threading(service);
@@ -33,26 +33,6 @@ pub(crate) fn add(workers: Option<u32>, system: &mut System) {
         for (key, Sourced { value, origin }) in configured {
             service.set(key, value, origin);
         }
-    }
-}
-
-/// If metrics show more CPU time than the spans have, each request gets its part of the rest.
-fn add_unseen_work(service: &mut Service, rate: f64) {
-    let (Some(used), rate) = (
-        &service.cpu_used,
-        rate * f64::from(service.instance_count()),
-    ) else {
-        return;
-    };
-    let rest = used.value / rate - service.load.working;
-    let time = 1e9 * rest / service.load.requests;
-    if rest > 0.05 * service.load.working && time.is_finite() {
-        let step = Step::work(time, used.origin.clone());
-        for endpoint in &mut service.endpoints {
-            endpoint.steps.insert(0, step.clone());
-        }
-        service.load.working += rest;
-        service.load.serving += rest;
     }
 }
 
@@ -168,7 +148,7 @@ fn add_share(service: &mut Service, cores: f64, working: f64) {
             return service.set("cpu_share", percent(share.value), share.origin);
         }
         (_, CpuShare::InTurn(_) | CpuShare::All) => return,
-        (_, CpuShare::Likely(_)) => 1.0,
+        (_, CpuShare::Likely { .. }) => 1.0,
         (_, CpuShare::Shared(_)) => {
             likely = CpuShare::default().likely(service.is_store).min(harmless);
             1.0
@@ -180,9 +160,13 @@ fn add_share(service: &mut Service, cores: f64, working: f64) {
     };
     let high = high.min(possible);
     let share = likely.min(high);
+    let low = match service.cpu {
+        CpuShare::Likely { low, .. } => low,
+        _ => 0.0,
+    };
     let text = guess::between(
         percent(share),
-        percent(share.min(0.01)),
+        percent(share.min(low.max(0.01))),
         percent(high),
         SEE_CPU,
     );

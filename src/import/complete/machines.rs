@@ -10,6 +10,10 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(crate) const LARGE: f64 = 64.0;
 /// Those of a usual host.
 const USUAL: f64 = 8.0;
+/// Above this utilization, requests meet so often that twice the cores would have shown.
+const BUSY: f64 = 0.6;
+/// A core with two hardware threads looks much like one without, and does about so many times its work.
+const WITH_HYPERTHREADS: f64 = 1.25;
 /// The most nodes that a zone of a model may have.
 const MAX_NODES: u32 = 10_000;
 /// The zone of the services that run on none of the known machines.
@@ -19,11 +23,6 @@ const SEE_CORES: &str = "nproc on the machine, or its Node object";
 /// A node counts as unreachable after 50 s (`--node-monitor-grace-period`), which pods tolerate for another 300 s
 /// (`--default-unreachable-toleration-seconds`).
 const EVICTION: &str = "350s";
-
-/// How far the speed of a processor drifts within an hour.
-const DRIFT: f64 = 0.2;
-/// The most by which a crowd that the traces do not show is taken to stretch their times.
-const STRETCH: f64 = 3.0;
 
 /// Makes zones of the machines, and puts each service into its own.
 pub(crate) fn add(system: &mut System) {
@@ -61,7 +60,9 @@ pub(crate) fn add(system: &mut System) {
     }
     add_zones(system);
     let mut elsewhere = 0;
-    let is_off = |one: &Service| one.placement.machines.is_none() && !one.is_third_party;
+    let is_off = |one: &Service| {
+        one.placement.may_be_elsewhere || one.placement.machines.is_none() && !one.is_third_party
+    };
     let zones = system.zones.len() + usize::from(system.services.iter().any(is_off));
     let mut taken = system
         .zones
@@ -97,6 +98,27 @@ pub(crate) fn add(system: &mut System) {
             service.set("reschedule", "any_zone", Origin::Default(ANY_NODE.into()));
         }
         match &*Vec::from_iter(own.map(|(_, zone)| &*zone.name)) {
+            [host] if service.placement.may_be_elsewhere && origin.is_assumed() => {
+                elsewhere = service
+                    .instance_count()
+                    .saturating_add(elsewhere)
+                    .min(MAX_NODES);
+                // It most likely shares the host if requests are known to compete there.
+                let is_crowded = system
+                    .machines
+                    .iter()
+                    .any(|machine| machine.cores.is_some());
+                let [likely, possible] = if is_crowded {
+                    [*host, &other]
+                } else {
+                    [&other, *host]
+                };
+                service.set(
+                    "zone",
+                    guess::one_of(likely, possible, "the machine that it runs on"),
+                    origin,
+                );
+            }
             own if own.len() == zones => {}
             [only] => service.set("zone", only, origin),
             own => service.set("zones", format!("[{}]", own.join(", ")), origin),
@@ -239,47 +261,35 @@ fn write_requests(service: &mut Service) {
     }
 }
 
-/// `run.work` of a traced system. On one core, `n` requests at a time stretch each other `1 + n` times. A sample does not
-/// show whether they did.
-pub(crate) fn work(system: &System) -> Sourced<String> {
-    let is_open = system.is_sampled && system.machines.iter().any(|it| it.cores.is_none());
-    let own = system.services.iter().filter(|it| !it.is_third_party);
-    let at_a_time = own.map(|it| it.load.working).sum::<f64>() * system.rate();
-    let unstretched = 1.0 / (1.0 + at_a_time).min(STRETCH);
-    let (low, why) = if is_open && unstretched < 1.0 - DRIFT {
-        (
-            unstretched,
-            "shared cores may have stretched the traced times, which a sample does not show",
-        )
-    } else {
-        (
-            1.0 - DRIFT,
-            "a processor's speed drifts, and the recording shows only one time",
-        )
+/// The cores that the services on a machine have used, by their metrics or else by their spans.
+fn used_cores(machine: &Machine, system: &System) -> f64 {
+    let rate = system.rate();
+    let used = |(service, share): (&Service, f64)| {
+        let traced = service.load.working * rate * service.cpu.likely(service.is_store);
+        share * service.cpu_used.as_ref().map_or(traced, |used| used.value)
     };
-    let text = format!(
-        "{{assumed: 1, between: [{}, {}]}}",
-        digits(low),
-        digits(1.0 + DRIFT)
-    );
-    Sourced::assumed(text, why)
+    guests(&machine.name, system).map(used).sum()
+}
+
+/// The recorded CPU utilization of the busiest machine whose cores are known.
+pub(super) fn utilization(system: &System) -> f64 {
+    let of = |machine: &Machine| {
+        Some(used_cores(machine, system) / machine.cores.as_ref()?.value / f64::from(machine.nodes))
+    };
+    system.machines.iter().filter_map(of).fold(0.0, f64::max)
 }
 
 /// The fewest cores with which a machine does what the traces show, and runs what the files ask for.
 fn least_cores(machine: &Machine, system: &System) -> f64 {
-    let rate = system.rate();
-    let (mut working, mut limit) = (0.0, 0.0_f64);
-    for (service, share) in guests(&machine.name, system) {
-        working += service.load.working * rate * service.cpu.likely(service.is_store) * share;
-        let stated = service.cores.iter();
-        let stated = stated.filter(|cores| cores.origin.is_declared());
-        limit = stated.fold(limit, |most, cores| most.max(cores.value));
-    }
-    let all = [working / 0.95, limit, requested(&machine.name, system)];
-    let least = all
-        .into_iter()
-        .fold(f64::from(machine.too_few_cores + 1), f64::max);
-    least.ceil()
+    let limits = guests(&machine.name, system).filter_map(|(service, _)| service.cores.as_ref());
+    let stated = limits
+        .filter(|cores| cores.origin.is_declared())
+        .map(|cores| cores.value);
+    let needed = [
+        used_cores(machine, system) / 0.95,
+        requested(&machine.name, system),
+    ];
+    stated.chain(needed).fold(1.0, f64::max).ceil()
 }
 
 /// Adds a zone for each machine, in their order. Those whose cores nothing shows have one assumption in common.
@@ -319,7 +329,9 @@ fn add_zones(system: &mut System) {
                 origin: origin @ Origin::Assumed(_),
             }) => {
                 let low = least_cores(&machine, system).max((value / 2.0).ceil());
-                (value, range(value, low.min(value), 2.0 * value), origin)
+                let is_busy = used_cores(&machine, system) >= BUSY * value;
+                let high = value * if is_busy { WITH_HYPERTHREADS } else { 2.0 };
+                (value, range(value, low.min(value), high), origin)
             }
             Some(Sourced { value, origin }) => (value, digits(value), origin),
             None => {

@@ -6,6 +6,7 @@ mod brokers;
 mod clients;
 mod concurrency;
 mod contradictions;
+mod cpu_time;
 mod cycles;
 mod eureka;
 mod flow;
@@ -21,7 +22,7 @@ mod splits;
 mod unmatched;
 
 pub(crate) use concurrency::SEE_CPU;
-pub(crate) use machines::work;
+pub(crate) use cpu_time::work;
 
 use crate::notation::names::{self, UsedNames};
 use crate::system::roles::is_called_at_startup;
@@ -83,6 +84,7 @@ pub(crate) fn complete(rate: Option<f64>, workers: Option<u32>, system: &mut Sys
         system.note("policies", text);
     }
     pools::add(&flow, system);
+    cpu_time::add(system);
     machines::add(system);
     concurrency::add(workers, system);
     machines::add_requests(system);

@@ -85,6 +85,11 @@ fn hold_stated(
     databases: &[String],
     notes: &mut Vec<(String, String)>,
 ) -> Vec<String> {
+    let limits = &service.load.call_limits;
+    service
+        .runtime
+        .pools
+        .retain(|pool| pool.to.as_ref().is_none_or(|to| !limits.contains_key(to)));
     let held = held_stores(service);
     let callees = service
         .calls()

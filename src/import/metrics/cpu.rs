@@ -18,9 +18,6 @@ pub(super) struct Usage<'a> {
     span: Period,
 }
 
-/// The cores that an instance is taken to use without requests: for timers, collecting garbage, and reporting.
-pub(super) const IDLE: f64 = 0.01;
-
 /// A rollout, and scrapes at different times, explain a usage of up to this multiple of the limit.
 const MAX_EXCESS: f64 = 1.1;
 

@@ -15,7 +15,7 @@ use super::traffic::Traffic;
 use crate::notation::{Distribution, digits};
 use crate::system::machines::Kind;
 use crate::system::{
-    CpuShare, Endpoint, GapKind, Need, Origin, Pool, Queue, Sourced, Step, System,
+    CpuShare, Endpoint, GapKind, IDLE, Need, Origin, Pool, Queue, Sourced, Step, System,
 };
 use std::collections::BTreeMap;
 
@@ -293,11 +293,9 @@ impl Evidence<'_> {
         );
         let used = 1e9 * usage.cores(windows) * seconds(windows) / self.sampling;
         let unstretched = Vec::from_iter(times.iter().map(|time| time * (1.0 - crowding)));
-        let idle = 1e9
-            * cpu::IDLE
-            * f64::from(system.service(service).instance_count())
-            * seconds(windows)
-            / self.sampling;
+        let idle =
+            1e9 * IDLE * f64::from(system.service(service).instance_count()) * seconds(windows)
+                / self.sampling;
         let work = (used - idle)
             .max(used.min(total(windows, &unstretched)))
             .min(possible);

@@ -1,7 +1,6 @@
 //! Services that the files name, and of which metrics have at most the CPU usage: stores, and workers behind a queue.
 
 use super::calls::producers;
-use super::cpu::IDLE;
 use super::handlers::{Evidence, publish};
 use super::labels;
 use super::operations::Operation;
@@ -9,7 +8,7 @@ use super::series::seconds;
 use super::timeline::merged;
 use crate::notation::{Distribution, names};
 use crate::system::data::EndpointKind;
-use crate::system::{CpuShare, Endpoint, Origin, Service, Sourced, Step, System};
+use crate::system::{CpuShare, Endpoint, IDLE, Origin, Service, Sourced, Step, System};
 use std::collections::BTreeMap;
 
 /// The nanoseconds of a call of which nothing is known, and the most CPU time that one is taken to need.

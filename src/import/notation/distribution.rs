@@ -81,6 +81,19 @@ impl Distribution {
         Self::Lognormal(Lognormal::with_mean(mean, sigma))
     }
 
+    /// The same with all times multiplied by a factor.
+    pub(crate) fn scaled(&self, factor: f64) -> Self {
+        let mean = self.mean() * factor;
+        let scaled = |part: Lognormal| Lognormal::with_mean(part.mean() * factor, part.sigma);
+        match *self {
+            _ if mean < MIN_NS as f64 => Self::Constant(0.0),
+            Self::Constant(_) => Self::Constant(mean),
+            Self::Exponential { .. } => Self::Exponential { mean },
+            Self::Lognormal(only) => Self::Lognormal(scaled(only)),
+            Self::Mixture(share, parts) => Self::Mixture(share, parts.map(scaled)),
+        }
+    }
+
     /// For a part of something that usually takes `whole`. Its shape does not matter if even its long times are short
     /// beside that.
     pub(crate) fn of_part(samples: &mut [u64], whole: u64) -> Self {

@@ -8,6 +8,9 @@ use std::collections::BTreeMap;
 pub(crate) const CALLERS_LIMIT: &str =
     "never more at a time, but that may be the limit of its callers' connections";
 
+/// The cores that an instance is taken to use without requests: for timers, collecting garbage, and reporting.
+pub(crate) const IDLE: f64 = 0.01;
+
 /// How busy a service was in the traces.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Load {
@@ -16,6 +19,9 @@ pub(crate) struct Load {
     pub(crate) working: f64,
     /// The requests that came to it for each one from outside.
     pub(crate) requests: f64,
+    /// By callee: its calls for each request from outside.
+    pub(crate) calls: BTreeMap<String, f64>,
+
     /// The nanoseconds that 99 % of the stretches of own time stay below.
     pub(crate) long_work: f64,
     /// On so many cores, requests would have slowed each other down more, if all own time were CPU time.
@@ -60,7 +66,11 @@ pub(crate) enum CpuShare {
     /// The traces may make a share likely, and refute those above `high`.
     Unknown { likely: Option<f64>, high: f64 },
     /// The traces do not show it. The stretch of a shared machine was taken out of their times with this one.
-    Likely(f64),
+    Likely {
+        share: f64,
+        /// The share that is in steps too short to be waiting.
+        low: f64,
+    },
     /// Requests slowed each other down as with this share.
     Shared(Sourced<f64>),
     /// All of it, for one request after the other, as in an event loop.
@@ -85,7 +95,7 @@ impl CpuShare {
             Self::Unknown { likely, high } => likely
                 .unwrap_or(if is_store { 0.5 } else { 1.0 })
                 .min(*high),
-            Self::Likely(share) | Self::Shared(Sourced { value: share, .. }) => *share,
+            Self::Likely { share, .. } | Self::Shared(Sourced { value: share, .. }) => *share,
             Self::InTurn(_) | Self::All => 1.0,
         }
     }

@@ -21,8 +21,6 @@ pub(crate) struct Machine {
     pub(crate) max_pods: Option<Sourced<u32>>,
     /// What the pods that are left out take of all its nodes together.
     pub(crate) reserved: Room,
-    /// On so many cores, requests would have slowed each other down more.
-    pub(crate) too_few_cores: u32,
 }
 
 /// What pods take of nodes.
@@ -57,6 +55,8 @@ pub(crate) enum Kind {
 pub(crate) struct Placement {
     /// The names of its machines.
     pub(crate) machines: Option<Sourced<Vec<String>>>,
+    /// Whether nothing shows that it shares the host of the others.
+    pub(crate) may_be_elsewhere: bool,
     /// Whether Kubernetes may put it on any node.
     pub(crate) is_scheduled: bool,
     /// The cores that each instance requests, and its memory as the model language writes it.
@@ -114,7 +114,6 @@ impl System {
                 memory: None,
                 max_pods: None,
                 reserved: Room::default(),
-                too_few_cores: 0,
             }),
         }
     }

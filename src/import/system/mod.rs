@@ -25,7 +25,7 @@ pub use account::{Gap, GapKind, MetricUse, MetricsAccount};
 pub(crate) use autoscaler::{Autoscaler, Backlog, Zero};
 pub(crate) use client::{Calls, Client};
 pub(crate) use code_names::{CodeNames, Unmatched, telling_words};
-pub(crate) use load::{CALLERS_LIMIT, CallLimit, CpuShare, Load};
+pub(crate) use load::{CALLERS_LIMIT, CallLimit, CpuShare, IDLE, Load};
 pub(crate) use load_step::TracedArrivals;
 pub use load_step::{LoadStep, LoadSteps, Pace, StepRequests};
 pub(crate) use notes::ParseError;

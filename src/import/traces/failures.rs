@@ -179,8 +179,13 @@ impl Attempts {
         let is_certain = alike.iter().any(|(_, worked_on)| *worked_on);
         let stands_out =
             !self.answered.is_empty() && usual / 2 > median(self.answered.iter().copied());
-        let is_timeout =
-            2 * alike.len() > late.count() && (is_certain || alike.len() > 1 && stands_out);
+        // The slowest of many slow errors are alike, too.
+        let slow = self
+            .unanswered
+            .iter()
+            .filter(|(time, _)| *time >= usual / 2);
+        let is_timeout = 2 * alike.len() > late.count().max(slow.count())
+            && (is_certain || alike.len() > 1 && stands_out);
         let earliest = alike
             .iter()
             .map(|(time, _)| *time as f64)

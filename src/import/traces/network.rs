@@ -59,10 +59,13 @@ impl Traces {
                 };
                 note_long(&times, &caller, &callee, system);
                 // Steps of the model have these.
-                let in_steps = sides.0.turn + sides.1.turn + sides.1.around;
-                times
-                    .iter_mut()
-                    .for_each(|time| *time = time.saturating_sub(in_steps).max(*time / 10));
+                let receiving = sides.0.receiving.get(&to);
+                let in_steps =
+                    sides.0.turn + sides.1.turn + sides.1.around + receiving.unwrap_or(&0);
+                for time in &mut times {
+                    let of_network = if receiving.is_some() { 0 } else { *time / 10 };
+                    *time = time.saturating_sub(in_steps).max(of_network);
+                }
                 Sourced::new(
                     Distribution::of_part(&mut times, median(transits.calls.into_iter())),
                     Origin::Measured(times.len()),

@@ -2,11 +2,13 @@
 //! no network, so the time from one span to the next is such work.
 
 use super::Traces;
+use super::contention::{Dependence, SURE};
 use super::occupancy::{Integral, Occupancy, Stay};
 use super::requests::{Request, Target};
 use super::span::{Name, Place};
 use super::statistics::{median, quantile};
 use super::work::AllWork;
+use crate::system::machines::{Kind, Machine};
 use crate::system::{Origin, Step, System};
 use std::collections::BTreeMap;
 
@@ -18,6 +20,8 @@ const LONGEST: u64 = 10_000_000;
 /// The CPU time of a request outside of its span, where no caller's span shows it. A server that does little in its
 /// spans is taken to need a fifth of that.
 const UNSEEN: u64 = 1_000_000;
+/// With more cores, one more trace stretches the gaps no more than shared caches do.
+const MAX_CORES: u32 = 2;
 
 /// Times between spans, each with whether no other trace was on the machine meanwhile.
 #[derive(Default)]
@@ -41,18 +45,101 @@ impl Gaps {
 }
 
 impl Traces {
-    /// Turns the gaps on these machines into work: before a request or a message is handled, and for publishing one.
-    pub(super) fn add_outside_work(
-        &self,
-        machines: &[String],
-        work: &mut AllWork,
-        system: &mut System,
-    ) {
+    /// The cores of the machine with these processes, if its gaps show them: they grow as soon as each core has a trace.
+    /// Steps that are shorter than a time slice show nothing else.
+    pub(super) fn cores_by_gaps(&self, places: &[(Name, Place)], system: &System) -> Option<f64> {
+        let requests = &self.requests;
+        let place = |request: &Request| (requests.service_of(request.endpoint), request.place);
+        // A gap at any other process may be a wait for that process alone.
+        let unlimited = Vec::from_iter(places.iter().copied().filter(|(name, _)| {
+            system
+                .find(&self.naming.services[name])
+                .is_some_and(|service| {
+                    service
+                        .runtime
+                        .one_core
+                        .as_ref()
+                        .is_some_and(|one_core| !one_core.value)
+                        && service
+                            .runtime
+                            .threads
+                            .as_ref()
+                            .is_none_or(|threads| threads.value > MAX_CORES)
+                        && service
+                            .cores
+                            .as_ref()
+                            .is_none_or(|cores| cores.origin.is_assumed())
+                })
+        }));
+        let is_unlimited = |request: &&Request| unlimited.binary_search(&place(request)).is_ok();
+        let traces = traces_in(
+            requests
+                .all
+                .iter()
+                .filter(|request| places.binary_search(&place(request)).is_ok()),
+        );
+        // Each with the traces that were in progress when its call began, and its endpoint.
+        let mut gaps = Vec::new();
+        for call in requests
+            .all
+            .iter()
+            .filter(is_unlimited)
+            .flat_map(|caller| requests.calls(caller))
+        {
+            let callee = call
+                .callee
+                .map(|at| &requests.all[at as usize])
+                .filter(is_unlimited);
+            if let Some((callee, gap)) = callee.zip(call.transit) {
+                gaps.push((
+                    traces.before(call.start + 1),
+                    callee.endpoint as usize,
+                    gap.min(LONGEST) as f64,
+                ));
+            }
+        }
+        let is_shared = |cores: &u32| {
+            let at = |level: u32| gaps.iter().filter(move |(traces, ..)| *traces == level);
+            let mean =
+                |level| at(level).map(|(.., gap)| gap).sum::<f64>() / at(level).count() as f64;
+            let both = at(*cores).chain(at(cores + 1));
+            let points = both.map(|(traces, endpoint, gap)| {
+                Dependence::point(*endpoint, f64::from(*traces), *gap, *gap)
+            });
+
+            // One trace more stretches all by `1 / cores`; more than half of that is nearer to it than to none.
+            mean(cores + 1) > mean(*cores) * (1.0 + 0.5 / f64::from(*cores))
+                && Dependence::of(points.collect()).sureness() > SURE
+        };
+        (1..=MAX_CORES)
+            .find(is_shared)
+            .map(f64::from)
+            .filter(|_| self.seen >= 1.0)
+    }
+
+    /// Turns the gaps on each machine into work: the callee's before its span, the caller's after it, and that of
+    /// publishing and receiving a message.
+    pub(super) fn add_outside_work(&self, work: &mut AllWork, system: &mut System) {
+        let is_one = |machine: &&Machine| machine.kind != Kind::Unknown || machine.cores.is_some();
+        let machines = Vec::from_iter(
+            system
+                .machines
+                .iter()
+                .filter(is_one)
+                .map(|machine| machine.name.clone()),
+        );
         if machines.is_empty() {
             return;
         }
         let requests = &self.requests;
         let service_of = |request: &Request| requests.service_of(request.endpoint);
+        let has_cores = Vec::from_iter(
+            system
+                .machines
+                .iter()
+                .filter(is_one)
+                .map(|machine| machine.cores.is_some()),
+        );
         let mut places = BTreeMap::new();
         for (service, processes) in &self.processes {
             for place in processes.all.keys() {
@@ -64,9 +151,12 @@ impl Traces {
             }
         }
         let machine_of = |request: &Request| places[&(service_of(request), request.place)];
+        let on_known_cores =
+            |request: &Request| machine_of(request).is_some_and(|at| has_cores[at]);
         work.crowded = Crowded::new(&requests.all, &machine_of, machines.len(), places.clone());
         let (mut before, mut publishing) =
             (BTreeMap::<Name, Gaps>::new(), BTreeMap::<_, Gaps>::new());
+        let mut whole = BTreeMap::<[Name; 2], Gaps>::new();
         for trace in requests.all.chunk_by(|a, b| a.trace == b.trace) {
             for caller in trace.iter().filter(|caller| machine_of(caller).is_some()) {
                 let is_quiet = |start, end| {
@@ -80,7 +170,15 @@ impl Traces {
                         .map(|at| &requests.all[at as usize])
                         .filter(is_beside);
                     if let (Some(callee), Some(transit)) = (callee, call.transit) {
-                        let gap = (transit, is_quiet(call.start, call.end));
+                        let mut gap = (transit, is_quiet(call.start, call.end));
+                        let sides = [caller, callee].map(service_of);
+                        // A coarse clock does not show which process has spent the time. On known cores, only the sum matters.
+                        if sides.iter().all(|side| self.processes[side].slack == 0) {
+                            whole.entry(sides).or_default().0.push(gap);
+                            gap.0 = transit.min(callee.start.saturating_sub(call.start));
+                        } else if !on_known_cores(caller) {
+                            continue;
+                        }
                         before.entry(service_of(callee)).or_default().0.push(gap);
                     }
                     let Target::Queue(queue) = call.target else {
@@ -114,12 +212,22 @@ impl Traces {
                 work.around = work.around.max(time.saturating_sub(work.turn));
             }
         }
+        for ([caller, callee], gaps) in whole {
+            let at_callee = work
+                .services
+                .get(&callee)
+                .map_or(0, |work| work.around + work.turn);
+            if let (Some(time), Some(work)) = (gaps.work(), work.services.get_mut(&caller)) {
+                work.receiving
+                    .insert(callee, time.saturating_sub(at_callee + work.turn));
+            }
+        }
         // By service: its own time, and its requests.
         let mut own: BTreeMap<Name, (u64, u64)> = BTreeMap::new();
         for request in requests
             .all
             .iter()
-            .filter(|one| one.root && machine_of(one).is_some())
+            .filter(|one| one.root && on_known_cores(one))
         {
             let (time, count) = own.entry(service_of(request)).or_default();
             (*time, *count) = (time.saturating_add(request.compute), *count + 1);
@@ -155,7 +263,20 @@ impl Traces {
     }
 }
 
-/// When the machines whose cores are known had several traces in progress.
+/// When the traces of these requests were in progress. Those of one trace follow each other.
+fn traces_in<'a>(requests: impl IntoIterator<Item = &'a Request>) -> Occupancy {
+    let mut stays: Vec<Stay> = Vec::new();
+    for request in requests {
+        let (start, end, trace) = (request.start, request.end(), request.trace);
+        match stays.last_mut().filter(|last| last.trace == trace) {
+            Some(last) => (last.start, last.end) = (last.start.min(start), last.end.max(end)),
+            None => stays.push(Stay::new(start, end, trace)),
+        }
+    }
+    Occupancy::new(stays, 0)
+}
+
+/// When the machines had several traces in progress.
 #[derive(Default)]
 pub(super) struct Crowded {
     /// By service and process: the position of its machine.
@@ -170,20 +291,15 @@ impl Crowded {
         machines: usize,
         places: BTreeMap<(Name, Place), Option<usize>>,
     ) -> Self {
-        let mut stays = vec![Vec::<Stay>::new(); machines];
+        let mut guests = vec![Vec::new(); machines];
         for request in requests {
-            let Some(stays) = machine_of(request).map(|at| &mut stays[at]) else {
-                continue;
-            };
-            let (start, end, trace) = (request.start, request.end(), request.trace);
-            match stays.last_mut().filter(|last| last.trace == trace) {
-                Some(last) => (last.start, last.end) = (last.start.min(start), last.end.max(end)),
-                None => stays.push(Stay::new(start, end, trace)),
+            if let Some(at) = machine_of(request) {
+                guests[at].push(request);
             }
         }
-        let times = stays
+        let times = guests
             .into_iter()
-            .map(|stays| Occupancy::new(stays, 0).time_at(2));
+            .map(|requests| traces_in(requests).time_at(2));
         Self {
             places,
             times: times.collect(),

@@ -10,6 +10,8 @@ use crate::system::{Origin, Sourced, Step};
 
 /// A shorter wait for a connection is not worth a step.
 const SHORT: f64 = 200e3;
+/// A shorter step seldom loses its core, so that its times say nothing. It is taken to compute.
+const SLICE: u64 = 3_000_000;
 
 /// What a time was spent on.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -38,6 +40,15 @@ pub(super) struct Part {
 }
 
 impl Part {
+    /// Whether it usually takes long enough to be waiting, or to lose its core.
+    pub(super) fn is_long(&self) -> bool {
+        median(
+            self.intervals
+                .iter()
+                .map(|interval| interval.end - interval.start),
+        ) >= SLICE
+    }
+
     pub(super) fn total(&self) -> f64 {
         self.intervals
             .iter()

@@ -64,6 +64,28 @@ impl Traces {
                         .add(&only.name, Origin::assumed("no other node is known"));
                 }
             }
+            [only]
+                if only.kind == Kind::Host
+                    && hosts
+                        .keys()
+                        .any(|host| self.spans.names.text(*host) == only.name) =>
+            {
+                let names_a_host = |service: &str| {
+                    self.traced(service)
+                        .is_some_and(|name| hosts.values().any(|all| all.contains(&name)))
+                };
+                for service in &mut system.services {
+                    if service.placement.machines.is_none()
+                        && !service.is_third_party
+                        && !names_a_host(&service.name)
+                    {
+                        service
+                            .placement
+                            .add(&only.name, Origin::assumed("nothing shows its machine"));
+                        service.placement.may_be_elsewhere = true;
+                    }
+                }
+            }
             _ => {}
         }
     }

@@ -6,15 +6,14 @@ use super::contention::{Dependence, Piece, REFUTED, SURE};
 use super::crowd::{Crowd, Group, Guess};
 use super::parts::Part;
 use super::span::{Name, Place};
-use super::statistics::median;
+
 use super::work::{AllWork, Pieces, Work};
 use crate::system::{CpuShare, Origin, Sourced, System};
 use std::collections::BTreeMap;
 
 /// The numbers of cores that are tried. With more, traces seldom show a crowd.
 const CORES: [f64; 6] = [1.0, 2.0, 3.0, 4.0, 6.0, 8.0];
-/// A shorter step seldom loses its core, so that its times say nothing. It is taken to compute.
-const SLICE: u64 = 3_000_000;
+
 /// A share with a larger standard error is not measured.
 const EXACT: f64 = 0.2;
 /// More pieces take longer, and do not make the result better.
@@ -66,13 +65,13 @@ struct Fit {
 
 impl Traces {
     /// Replaces what each service lost by itself with what it lost on its machine, where the cores are known or show.
-    /// Returns the names of these machines, and those on which that made a difference.
+    /// Returns the machines on which that made a difference.
     pub(super) fn share_machines(
         &self,
         pieces: &BTreeMap<Name, Pieces>,
         work: &mut AllWork,
         system: &mut System,
-    ) -> (Vec<String>, Vec<Shared>) {
+    ) -> Vec<Shared> {
         let mut machines: BTreeMap<String, Vec<(Name, Place)>> = BTreeMap::new();
         for (service, places) in pieces {
             for place in places.keys() {
@@ -84,9 +83,8 @@ impl Traces {
                 }
             }
         }
-        let usual = |part: &Part| median(part.intervals.iter().map(|it| it.end - it.start));
-        let is_long = Vec::from_iter(self.parts.iter().map(|part| usual(part) >= SLICE));
-        let (mut known, mut shared) = (Vec::new(), Vec::new());
+        let is_long = Vec::from_iter(self.parts.iter().map(Part::is_long));
+        let mut shared = Vec::new();
         for at in 0..system.machines.len() {
             let Some(places) = machines.get(&system.machines[at].name) else {
                 continue;
@@ -96,6 +94,7 @@ impl Traces {
             let present = sample.present(guests.services.len());
             let peak = present.iter().map(|[.., all]| all + 1).max();
             let is_crowded = |cores: &f64| f64::from(peak.unwrap_or(0)) > *cores;
+            let by_gaps = self.cores_by_gaps(places, system);
             let machine = &mut system.machines[at];
             let fit = match &machine.cores {
                 Some(cores) => Some(cores.value)
@@ -114,20 +113,22 @@ impl Traces {
                     } else {
                         None
                     };
+                    let fit =
+                        fit.or_else(|| by_gaps.map(|cores| guests.fit(&sample, cores, self.seen)));
                     let why = "no file states them, but services slow each other down as if they shared this many";
                     machine.cores =
                         (fit.as_ref()).map(|fit| Sourced::assumed(fit.guess.cores, why));
                     fit
                 }
             };
-            known.extend(machine.cores.as_ref().map(|_| machine.name.clone()));
+
             if let Some(fit) = fit {
                 guests.set_lost(&fit.guess, work);
                 self.add_shares(&guests, &fit, system);
                 shared.push(Shared(guests, fit.guess));
             }
         }
-        (known, shared)
+        shared
     }
 
     /// Work outside of spans has stretched the spans, too, and would count twice. So the times are replayed once more,
@@ -242,7 +243,14 @@ impl Traces {
                 _ if *error <= EXACT => {
                     CpuShare::Shared(Sourced::new(*share, Origin::Measured(guest.pieces)))
                 }
-                _ => CpuShare::Likely(*share),
+                _ => CpuShare::Likely {
+                    share: *share,
+                    low: if self.processes.contains_key(&guest.name) {
+                        guest.least
+                    } else {
+                        0.0
+                    },
+                },
             };
         }
     }

@@ -38,11 +38,26 @@ impl Traces {
                 Some(quota) => (quota.around, Origin::Throttled(quota.calls)),
                 None => (work.around, Origin::Outside),
             };
+            let receiving = work
+                .receiving
+                .iter()
+                .filter(|(callee, time)| **time > 0 && !quotas.contains_key(callee));
+            let receiving = BTreeMap::from_iter(
+                receiving.map(|(callee, time)| (&self.naming.services[callee], *time as f64)),
+            );
             let step = Step::Compute(Sourced::new(Distribution::Constant(around as f64), origin));
             for endpoint in system.service(service).endpoints.iter_mut() {
                 let unseen = (work.unseen > 0).then_some(Step::Unseen(work.unseen as f64));
                 let first = unseen.into_iter().chain((around > 0).then(|| step.clone()));
                 endpoint.steps.splice(..0, first);
+                Step::replace(&mut endpoint.steps, &|step| {
+                    let time = match &step {
+                        Step::Call { service, .. } => receiving.get(service),
+                        _ => None,
+                    };
+                    let work = time.map(|time| Step::work(*time, Origin::Outside));
+                    [step].into_iter().chain(work).collect()
+                });
             }
             // Users wait for that, too.
             let is_here = |target: &str| {

@@ -8,6 +8,7 @@ use super::outside::Crowded;
 use super::parts::{Part, Spent};
 use super::processes::{Instance, Processes};
 use super::requests::Request;
+
 use super::software::add_software;
 use super::span::{CLOCK, Name, Place};
 use super::statistics::quantile;
@@ -27,6 +28,8 @@ pub(super) struct Work {
     pub(super) has_spans: bool,
     /// The work of a request outside of its span.
     pub(super) around: u64,
+    /// By callee on its machine: the work for a call after the callee's span has ended.
+    pub(super) receiving: BTreeMap<Name, u64>,
     /// A guess of the CPU time for each request that the traces do not show.
     pub(super) unseen: u64,
     /// The work between two stretches of own time in an event loop, such as for sending and receiving.
@@ -104,9 +107,9 @@ impl Traces {
                 all_pieces.insert(*name, pieces);
             }
         }
-        let (machines, shared) = self.share_machines(&all_pieces, &mut all, system);
+        let shared = self.share_machines(&all_pieces, &mut all, system);
         self.shorten_handovers(&mut all);
-        self.add_outside_work(&machines, &mut all, system);
+        self.add_outside_work(&mut all, system);
         for machine in shared {
             self.share_with_outside_work(machine, &mut all);
         }
@@ -232,11 +235,14 @@ impl Traces {
         let instances = service.instance_count();
         let weight = |at: u32| f64::from(self.requests.all[at as usize].weight) / self.weight / 1e9;
         let (load, mut times) = (&mut service.load, Vec::new());
+        let mut in_long_steps = 0.0;
         for part in parts.iter().map(|at| &self.parts[*at]) {
+            let is_long = part.is_long();
             for interval in &part.intervals {
                 let time = work.alone(self.place_of(part, interval), interval)
                     + work.turn * u64::from(part.spent == Spent::Own);
                 load.working += time as f64 * weight(interval.request);
+                in_long_steps += f64::from(is_long) * time as f64 * weight(interval.request);
                 times.push(time);
             }
         }
@@ -247,6 +253,22 @@ impl Traces {
                 .flat_map(|(_, requests)| requests);
             load.requests = own.clone().map(|at| 1e9 * weight(*at)).sum();
             load.working += load.requests * (work.around + work.unseen) as f64 / 1e9;
+            for at in own.clone() {
+                for callee in self.requests.callees(&self.requests.all[*at as usize]) {
+                    let callee = self.requests.service_of(callee);
+                    *load
+                        .calls
+                        .entry(self.naming.services[&callee].clone())
+                        .or_default() += 1e9 * weight(*at);
+                    load.working += work
+                        .receiving
+                        .get(&callee)
+                        .map_or(0.0, |time| *time as f64 * weight(*at));
+                }
+            }
+
+            load.may_hide_limit |=
+                2.0 * in_long_steps > load.working && service.runtime.own_cores().is_none();
             load.serving = own
                 .map(|at| self.requests.all[*at as usize].duration as f64 * weight(*at))
                 .sum();

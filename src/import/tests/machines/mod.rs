@@ -1,6 +1,8 @@
 //! Who shares a machine, by files and by traces. The systems are made up here, so their true settings are known.
 
+mod calls;
 mod files;
+mod gaps;
 mod jobs;
 mod sharing;
 mod timeouts;
@@ -34,4 +36,42 @@ fn has(text: &str, parts: &[&str]) {
     for part in parts {
         assert!(text.contains(part), "{part} is missing:\n{text}");
     }
+}
+
+/// The assumption with this path, if the value is one.
+fn assumption(model: &str, path: &str) -> Option<model::Assumption> {
+    let loaded = model::read(model, "imported.yaml", &(), &[]).unwrap();
+    loaded
+        .sources
+        .assumptions()
+        .iter()
+        .find(|one| one.path() == path)
+        .cloned()
+}
+
+/// The ends of an assumed number.
+fn range(model: &str, path: &str) -> [f64; 2] {
+    let Some(model::Alternatives::Between(low, high)) =
+        assumption(model, path).map(|one| one.range)
+    else {
+        panic!("{path} has no range:\n{model}")
+    };
+    [low, high].map(|end| end.parse().unwrap())
+}
+
+/// The numbers of 300 requests that come at random, `rate` a second, each with its time in milliseconds.
+fn arrivals(rate: f64, seed: u64) -> impl Iterator<Item = (usize, f64)> {
+    let (mut random, mut now) = (fastrand::Rng::with_seed(seed), 0.0);
+    (1..=300).map(move |trace| {
+        now -= (1.0 - random.f64()).ln() * 1e3 / rate;
+        (trace, now)
+    })
+}
+
+/// Takes the server that is free first for some time. Returns when that time begins and ends.
+fn serve(free_at: &mut [f64], now: f64, time: f64) -> [f64; 2] {
+    let server = free_at.iter_mut().min_by(|a, b| a.total_cmp(b)).unwrap();
+    let start = now.max(*server);
+    *server = start + time;
+    [start, *server]
 }

@@ -1,6 +1,6 @@
 //! Traces of services that compute on the same cores.
 
-use super::{CLIENT, SERVER, has, part, span};
+use super::{CLIENT, SERVER, has, part, range, span};
 use crate::common::imported;
 
 /// The milliseconds of each stage of a request: in `web`, for sending, in `render`, and in `web` again.
@@ -83,7 +83,7 @@ fn model(traces: &str, keys: &str) -> String {
 }
 
 /// The mean milliseconds that the only endpoint of a service computes.
-fn work(model: &str, service: &str) -> f64 {
+pub(super) fn work(model: &str, service: &str) -> f64 {
     let model = model::read(model, "imported.yaml", &(), &[]).unwrap().model;
     let service = model
         .services
@@ -114,7 +114,12 @@ fn the_work_is_the_same_in_calm_and_in_busy_traces() {
         let work = work(&model, "render");
         assert!((work / (WORK[1] + WORK[2]) - 1.0).abs() < 0.1, "{model}");
         has(&part(&model, "web"), &["&web-unseen {assumed: 1ms"]);
-        has(&model, &["work: {assumed: 1, between: [0.8, 1.2]}"]);
+        // CPU time per request may fall to half from a calm machine, and less from a busy one.
+        let [low, high] = range(&model, "run.work");
+        assert!(
+            (low - (rate * 0.025_f64).max(0.5)).abs() < 0.06 && high == 1.2,
+            "{model}"
+        );
     }
 }
 
