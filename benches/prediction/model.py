@@ -55,7 +55,7 @@ class Model:
     def __init__(self, binary: str, file: Path, requests: Json) -> None:
         self.binary = binary
         self.file = file
-        first = self.ask("run", [], "--duration", "20s", "--warmup", "0s")
+        first = self.ask("run", [], "--as-assumed", "--duration", "20s", "--warmup", "0s")
         self.services = first["services"]
         self.workloads = {name: workload_of(name, first["workloads"]) for name in requests}
         self.shares = {name: request["share"] for name, request in requests.items()}
@@ -101,7 +101,7 @@ class Model:
 
     def takes(self, settings: list[str], duration_s: int) -> bool:
         try:
-            self.ask("run", settings, "--duration", f"{duration_s}s", "--warmup", "0s")
+            self.ask("run", settings, "--as-assumed", f"--duration={duration_s}s", "--warmup=0s")
         except Refused:
             return False
         return True
@@ -124,7 +124,7 @@ class Model:
     def predict(self, scenario: Json) -> dict[str, list[float | None]]:
         """The p50, p95 and availability of each type of request."""
         options = ["--duration", f"{scenario['duration_s']}s", "--warmup", f"{scenario['skip_s']}s"]
-        answer = self.ask("run", self.settings(scenario), "--replications", 20, *options)
+        answer = self.ask("run", self.settings(scenario), "--as-assumed", "--replications=20", *options)
         keys = ("latency.p50", "latency.p95", "availability")
         return {
             name: [answer["metrics"].get(f"{workload}.{key}", {}).get("mean") for key in keys]
