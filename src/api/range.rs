@@ -52,10 +52,8 @@ impl CapacityRange {
         } = evidence;
         let [lowest, as_assumed, highest] = limits.all().map(|limit| limit.load);
         let bounded = |[low, high]: [f64; 2]| {
-            let (low, high) = (
-                low.min(as_assumed / misfit),
-                high.max(as_assumed.max(carried) * misfit),
-            );
+            let near = (as_assumed / misfit).max(carried);
+            let (low, high) = (low.min(near), high.max(near * misfit * misfit));
             let [low, high] = match overload {
                 Some(overload) if misfit > 1.0 || low >= overload || high <= carried => {
                     [carried, overload]
@@ -67,9 +65,12 @@ impl CapacityRange {
         let [low, high] = bounded([lowest, highest]);
         let is_wide = high > WIDE_RANGE * low;
         let [first, assumed, last] = limits.all().map(|limit| named(&limit.bottleneck));
-        let other = [first, last]
-            .into_iter()
-            .find(|other| is_wide && *other != assumed);
+        let mixed =
+            std::iter::once_with(|| Some(named(&limits.beside_cpu()?.bottleneck))).flatten();
+        let mut others = [first, last].into_iter().chain(mixed);
+        let other = is_wide
+            .then(|| others.find(|other| *other != assumed))
+            .flatten();
         let is_halved = |[from, to]: [f64; 2]| to / from < (high / low).sqrt();
         Self {
             low: rounded(low),
@@ -193,11 +194,10 @@ impl CapacityRange {
             if self.needs_cpu_metrics {
                 return format!("to narrow the range, add CPU metrics: `{import} http://PROMETHEUS:9090`");
             }
-            // Whether the system carries this load or not, half of the range is ruled out.
-            let middle = (self.low * self.high).sqrt();
-            let load = if self.as_assumed > WIDE_RANGE * self.low { middle.min(self.as_assumed) } else { middle };
-            let export = shell_line(["stormglass", "export", model, "--k6", "--load", &format!("{}/s", rounded(load))]);
-            format!("to narrow the range, import a load test, too: `{export} | k6 run --out csv=load.csv -`")
+            // A test that starts far above the capacity would only do harm.
+let load = (self.low * self.high).sqrt().min(WIDE_RANGE * self.low);
+let export = shell_line(["stormglass", "export", model, "--k6", "--load", &format!("{}/s", rounded(load))]);
+            format!("to narrow the range, import load tests up to overload, starting with `{export} | k6 run --out csv=load.csv -`")
         })
     }
 

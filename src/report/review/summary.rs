@@ -3,6 +3,7 @@
 use super::plan::Plan;
 use super::words::{self, amplified, load, resource, times, whole_percent};
 use super::{costs, dates, fixes};
+use crate::sections::assumptions::{open_bottleneck, wide_capacity};
 use crate::style::Tone;
 use crate::units::{joined, listed, only_if, plural, quoted, significant};
 use crate::words::capital;
@@ -28,6 +29,7 @@ pub(crate) fn headline(record: &Review) -> (Tone, String) {
     let at = at.map_or(String::new(), |peak| format!(" at {}", load(peak)));
     let slos = format!("{}SLOs", only_if(!record.has_objectives, "default "));
     let baseline = record.peak().and_then(|row| row.cells.first());
+    let range = wide_capacity(record.assumptions.as_ref());
     let state = match record.outcome {
         ReviewOutcome::Unfinished => {
             "the review was stopped: it has only the parts that were finished".to_owned()
@@ -48,7 +50,7 @@ pub(crate) fn headline(record: &Review) -> (Tone, String) {
             "{slos} are met today, but with {lost} capacity runs out {}",
             dates::when(record, left)
         ),
-        _ if let Some(headroom) = &record.headroom => {
+        _ if let (Some(headroom), None) = (&record.headroom, &range) => {
             let and = if runs_out(record, headroom) {
                 "but"
             } else {
@@ -58,15 +60,17 @@ pub(crate) fn headline(record: &Review) -> (Tone, String) {
         }
         _ => format!("{slos} are met today"),
     };
+    let purchases =
+        Plan::of(record).map(|plan| match open_bottleneck(record.assumptions.as_ref()) {
+            Some(_) => "measure it before you buy hardware".to_owned(),
+            None => expense(&plan) + only_if(range.is_some(), " as assumed"),
+        });
     let tone = match record.outcome {
         ReviewOutcome::Holds if record.calm_loss().is_none() => Tone::Good,
         ReviewOutcome::Misses => Tone::Bad,
         _ => Tone::Warning,
     };
-    (
-        tone,
-        capital(&chain([state], Plan::of(record).map(|plan| expense(&plan))).join("; ")),
-    )
+    (tone, capital(&chain!(range, [state], purchases).join("; ")))
 }
 
 /// The loss that was asked for, or that the plan buys for at once, if today's peak misses the SLOs with it.
@@ -160,6 +164,7 @@ pub(crate) fn concerns(record: &Review) -> Vec<String> {
     let ramp = record.day.as_ref().and_then(|day| day.ramp.as_ref());
     let lagging = ramp.filter(|ramp| ramp.keeps_up == Some(false));
     let all = chain!(
+        open_bottleneck(record.assumptions.as_ref()),
         quoted(paths.unique(), 2).map(|paths| format!("that depends on the assumed {paths}")),
         lagging.map(|ramp| format!("{} with the steepest ramp", words::keeps_up(ramp))),
         stays_down(record),

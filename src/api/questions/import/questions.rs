@@ -103,6 +103,9 @@ fn of_assumption(
         ["services", service, "cpu_share"] => {
             format!("How much of the self time of {service} is CPU time?")
         }
+        ["services", service, "endpoints", endpoint, .., "compute"] => {
+            format!("How much CPU time does {service}.{endpoint} take?")
+        }
         ["services", service, "zone"] => format!("On which machine does {service} run?"),
         ["services", service, "threading"] => {
             format!("Does {service} block a thread while it waits?")

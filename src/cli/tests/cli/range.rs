@@ -9,7 +9,7 @@ use std::fs;
 use tempfile::TempDir;
 
 const ON_ONE_CORE: f64 = 50.0;
-const IMPORT: &str = "import spans.json --rate 2/s --out shop.yaml";
+const IMPORT: &str = "import spans.json --rate 0.5/s --out shop.yaml";
 
 fn recording() -> TempDir {
     let process = |name| {
@@ -22,7 +22,7 @@ fn recording() -> TempDir {
         let span = |span: &str, process: &str, after: u64, duration: u64, references: Value| {
             json!({
                 "traceID": id, "spanID": span, "operationName": "get", "processID": process, "references": references,
-                "startTime": 1_800_000_000_000_000 + 500_000 * number + after, "duration": duration,
+                "startTime": 1_800_000_000_000_000 + 2_000_000 * number + after, "duration": duration,
                 "tags": [{"key": "span.kind", "value": "server"}],
             })
         };
@@ -44,7 +44,7 @@ fn ask(dir: &TempDir, line: &str, code: i32) -> Value {
         .unwrap()
 }
 
-fn range(result: &Value) -> [f64; 2] {
+pub(crate) fn range(result: &Value) -> [f64; 2] {
     let figure = &result["assumptions"]["figures"][0];
     assert_eq!(figure["metric"], "capacity", "{result}");
     ["low", "high"].map(|end| figure[end].as_f64().unwrap())
@@ -72,8 +72,20 @@ fn every_command_has_the_range_however_short_its_time() {
             4,
         );
         assert_eq!(range(&result), [low, high], "{command}");
-        assert!(has_open_bottleneck(&result), "{command}");
     }
+}
+
+#[test]
+fn no_hardware_is_advised_if_workers_may_be_the_limit() {
+    // One worker carries 100 requests per second. That is more than one core does, but less than the assumed cores.
+    let dir = recording();
+    stormglass(dir.path(), IMPORT, 0);
+    let workers = r#" --set services.stock.workers={"assumed":10000,"between":[1,10000]}"#;
+    let are_open = ["", workers].map(|set| {
+        let line = format!("size shop.yaml --load 80/s --set run.duration=30s --time 8steps{set}");
+        has_open_bottleneck(&ask(&dir, &line, 4))
+    });
+    assert_eq!(are_open, [false, true]);
 }
 
 #[test]

@@ -92,7 +92,10 @@ fn metrics_or_datasource_spans_give_the_capacity_the_bottleneck_and_the_cascade(
         );
         let bottleneck = ["service", "pool"].map(|key| &capacity["bottleneck"][key]);
         assert_eq!(bottleneck, ["order-service", "postgres"], "{recordings:?}");
-        assert_eq!(capacity["is_checked"], recordings.contains(&METRICS));
+        // No recording shows the cores, so that the range stays wide.
+        assert_eq!(capacity["is_checked"], false);
+        let [low, high] = crate::range::range(&imported);
+        assert!(low < CAPACITY && CAPACITY < high, "{low} to {high}");
         let failed = failed_lookups(&imported);
         assert!(
             (0.36 / 1.5..0.36 * 1.5).contains(&failed),
@@ -102,15 +105,13 @@ fn metrics_or_datasource_spans_give_the_capacity_the_bottleneck_and_the_cascade(
 }
 
 #[test]
-fn with_plain_traces_the_connection_is_the_first_question() {
+fn with_plain_traces_the_connection_is_among_the_shown_questions() {
     let imported = import(&[TRACES], None, &[]);
-    let first = &imported["questions"][0];
-    assert_eq!(
-        first["path"],
-        "services.order-service.pools.postgres.held_per"
-    );
-    let [low, high] = [0, 1].map(|end| first["capacity"][end].as_f64().unwrap());
-    assert!(low < CAPACITY && 1.5 * CAPACITY < high, "{first}");
+    let mut shown = imported["questions"].as_array().unwrap().iter().take(3);
+    let path = "services.order-service.pools.postgres.held_per";
+    let held = shown.find(|question| question["path"] == path).unwrap();
+    let [low, high] = [0, 1].map(|end| held["capacity"][end].as_f64().unwrap());
+    assert!(low < CAPACITY && 1.5 * CAPACITY < high, "{held}");
     assert_eq!(imported["check"]["capacity"]["is_checked"], false);
 }
 

@@ -43,6 +43,8 @@ const SUPPLIES: [&str; 6] = [
     "max_concurrent",
 ];
 const DEMANDS: [&str; 5] = ["work", "cpu_share", "compute", "wait", "latency"];
+/// The keys that decide whether the CPU is scarce.
+const CPU_KEYS: [&str; 3] = ["cores", "nodes", "cpu_share"];
 
 /// A short run of a model without its faults.
 #[derive(Clone, Debug)]
@@ -104,6 +106,16 @@ impl<'a> Limits<'a> {
     /// With the pessimistic values, the assumed ones, and the optimistic ones.
     pub fn all(&self) -> [&FirstLimit; 3] {
         [&self.corners[0].1, &self.as_assumed, &self.corners[1].1]
+    }
+
+    /// The first limit if the CPU is plentiful and all else is scarce, which neither corner shows.
+    pub fn beside_cpu(&self) -> Option<FirstLimit> {
+        let (runner, [(pessimistic, _), (optimistic, _)]) = (&self.runner, &self.corners);
+        let mut cpu = optimistic.clone();
+        cpu.retain(|(at, _)| CPU_KEYS.contains(&key(&runner.assumed.assumptions[*at])));
+        runner
+            .progress
+            .without_limit(|| runner.run(&joined(&cpu, pessimistic)))
     }
 
     /// The lowest and the highest load that remain if the values of a key turn out as assumed.
