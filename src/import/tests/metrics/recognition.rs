@@ -224,3 +224,37 @@ fn no_secret_in_a_path_is_shown_or_kept() {
         recording.imported().0
     );
 }
+
+#[test]
+fn a_route_may_begin_with_its_method() {
+    let mut recording = Recording::default();
+    for labels in [
+        "job=web endpoint=GET_/page",
+        "job=web endpoint=GET_/metrics",
+    ] {
+        recording.histogram("app_latency_seconds", labels, &steady(10.0), 20.0);
+    }
+    assert_eq!(
+        workloads(&recording.imported().0),
+        [("web.GET_page".to_owned(), 10.0)]
+    );
+}
+
+#[test]
+fn a_missing_item_is_no_failure_of_an_rpc() {
+    let mut recording = Recording::default();
+    for (code, rate) in [
+        ("OK", 6.0),
+        ("NOT_FOUND error_type=a", 3.0),
+        ("INTERNAL error_type=b", 1.0),
+    ] {
+        let labels = format!("job=web rpc_method=a.Web/Get rpc_status_code={code}");
+        recording.histogram(
+            "rpc_server_call_duration_seconds",
+            &labels,
+            &steady(rate),
+            20.0,
+        );
+    }
+    has(&recording.imported().0, &["fail: 10%"]);
+}
