@@ -149,7 +149,7 @@ def score_scenarios(model: Model, measured: Json) -> None:
 def capacity_ends(answer: Json) -> list[float]:
     """The ends of the confidence interval, and of what the assumed values allow."""
     figures = (answer.get("assumptions") or {}).get("figures", [])
-    ranges = [answer["cases"][0], *(each for each in figures if each["metric"] == "capacity")]
+    ranges = [*answer.get("cases", [])[:1], *(each for each in figures if each["metric"] == "capacity")]
     return [each[end] for each in ranges for end in ("low", "high") if each.get(end)]
 
 

@@ -45,11 +45,11 @@ def latency_cells(system: str, model: Model, measured: Json) -> list[str]:
     return [f"{100 * statistics.median(errors):.0f} %", agreeing]
 
 
-def capacity_cells(model: Model, real: float) -> list[str]:
-    answer = model.ask("capacity", [])
+def capacity_cells(model: Model, imported: Json, real: float) -> list[str]:
+    answer = model.ask("capacity", [], "--as-assumed", "--points=0")
     share = model.of_users(answer) if model.workloads else 1
     capacity = share * (answer["cases"][0]["capacity"] or 0)
-    ends = [capacity, *(share * end for end in capacity_ends(answer))]
+    ends = [capacity, *(share * end for end in capacity_ends(imported))]
     low, high = min(ends), max(ends)
     width, inside = f"{high / low:.1f}" if low else "", "yes" if low <= real <= high else "no"
     return [f"{capacity:.1f}/s", f"{real:.1f}/s", f"{low:.1f} to {high:.1f}", width, inside]
@@ -63,10 +63,10 @@ def row(binary: str, system: str, names: list[str], file: Path) -> list[str]:
     rates = measured["traced_rate"]
     files = [folder / (f"traces/{name}.json.gz" if name in rates else name) for name in names]
     options = [f"--rate={rates[name]}/s" for name in names if name in rates]
-    call(binary, "import", *files, *options, "--out", file)
+    imported = json.loads(call(binary, "import", *files, *options, "--format=json", "--out", file))
     model = Model(binary, file, measured["scenarios"][0].get("requests", {}))
     real = measured.get("sustained") or measured["capacity"]
-    cells = latency_cells(system, model, measured) + capacity_cells(model, real)
+    cells = latency_cells(system, model, measured) + capacity_cells(model, imported, real)
     return [system, ", ".join(names), *cells]
 
 

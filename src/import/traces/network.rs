@@ -59,11 +59,10 @@ impl Traces {
                 };
                 note_long(&times, &caller, &callee, system);
                 // Steps of the model have these.
-                let receiving = sides.0.receiving.get(&to);
-                let in_steps =
-                    sides.0.turn + sides.1.turn + sides.1.around + receiving.unwrap_or(&0);
+                let receiving = sides.0.receiving.get(&to).copied().unwrap_or(0);
+                let in_steps = sides.0.turn + sides.1.turn + sides.1.around + receiving;
                 for time in &mut times {
-                    let of_network = if receiving.is_some() { 0 } else { *time / 10 };
+                    let of_network = if receiving > 0 { 0 } else { *time / 10 };
                     *time = time.saturating_sub(in_steps).max(of_network);
                 }
                 Sourced::new(

@@ -207,6 +207,10 @@ impl Traces {
                 }
             }
         }
+        // Only on known cores does the simulation add the waits again, so other links keep them.
+        work.crowded
+            .places
+            .retain(|_, machine| machine.is_some_and(|at| has_cores[at]));
         for (service, gaps) in before {
             if let (Some(time), Some(work)) = (gaps.work(), work.services.get_mut(&service)) {
                 work.around = work.around.max(time.saturating_sub(work.turn));
