@@ -146,20 +146,16 @@ def score_scenarios(model: Model, measured: Json) -> None:
     )
 
 
-def capacity_ends(answer: Json) -> list[float]:
-    """The ends of the confidence interval, and of what the assumed values allow."""
-    figures = (answer.get("assumptions") or {}).get("figures", [])
-    ranges = [*answer.get("cases", [])[:1], *(each for each in figures if each["metric"] == "capacity")]
-    return [each[end] for each in ranges for end in ("low", "high") if each.get(end)]
-
-
 def score_capacity(model: Model, measured: Json) -> None:
+    """The range spans the confidence interval, and what the assumed values allow."""
     answer = model.ask("capacity", [])
     case, share = answer["cases"][0], model.of_users(answer)
     if case["capacity"] is None:
         print(f"capacity: none found ({case['outcome']}); measured {measured['capacity']}/s")
         return
-    ends = [share * end for end in capacity_ends(answer)]
+    figures = (answer.get("assumptions") or {}).get("figures", [])
+    ranges = [case, *(figure for figure in figures if figure["metric"] == "capacity")]
+    ends = [share * each[end] for each in ranges for end in ("low", "high") if each.get(end)]
     capacity, has_range = share * case["capacity"], len(set(ends)) > 1
     line = f"capacity: {capacity:.1f}/s"
     if has_range:

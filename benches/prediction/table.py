@@ -12,7 +12,7 @@ if not __package__:  # It runs as a script.
     sys.path[0] = str(Path(__file__).resolve().parent.parent)
 
 from prediction import public
-from prediction.accuracy import capacity_ends, is_plain, judge
+from prediction.accuracy import is_plain, judge
 from prediction.model import Json, Model, Refused, call
 
 COMPOSE = "app/docker-compose.yml"
@@ -45,12 +45,11 @@ def latency_cells(system: str, model: Model, measured: Json) -> list[str]:
     return [f"{100 * statistics.median(errors):.0f} %", agreeing]
 
 
-def capacity_cells(model: Model, imported: Json, real: float) -> list[str]:
-    answer = model.ask("capacity", [], "--as-assumed", "--points=0")
-    share = model.of_users(answer) if model.workloads else 1
-    capacity = share * (answer["cases"][0]["capacity"] or 0)
-    ends = [capacity, *(share * end for end in capacity_ends(imported))]
-    low, high = min(ends), max(ends)
+def capacity_cells(imported: Json, real: float) -> list[str]:
+    """The load at which the model saturates, beside the highest throughput of the real system."""
+    figures = imported["assumptions"]["figures"]
+    figure = next(each for each in figures if each["metric"] == "capacity")
+    capacity, low, high = figure["value"], figure["low"], figure["high"]
     width, inside = f"{high / low:.1f}" if low else "", "yes" if low <= real <= high else "no"
     return [f"{capacity:.1f}/s", f"{real:.1f}/s", f"{low:.1f} to {high:.1f}", width, inside]
 
@@ -65,8 +64,7 @@ def row(binary: str, system: str, names: list[str], file: Path) -> list[str]:
     options = [f"--rate={rates[name]}/s" for name in names if name in rates]
     imported = json.loads(call(binary, "import", *files, *options, "--format=json", "--out", file))
     model = Model(binary, file, measured["scenarios"][0].get("requests", {}))
-    real = measured.get("sustained") or measured["capacity"]
-    cells = latency_cells(system, model, measured) + capacity_cells(model, imported, real)
+    cells = latency_cells(system, model, measured) + capacity_cells(imported, measured["capacity"])
     return [system, ", ".join(names), *cells]
 
 
