@@ -31,6 +31,8 @@ use study::{TimeLimit, shell_line};
 
 /// In the commands that are suggested, `…` stands for longer arguments, which would not fit the screen.
 const MAX_ARGUMENTS_WIDTH: usize = 60;
+/// The lines of a screen of 24 that are left for the summary and the questions.
+const MAX_LINES: usize = 19;
 
 request! {
     /// Builds a model from files of the project, checks it against their traces, and calibrates it by their load tests.
@@ -145,9 +147,17 @@ impl Render for ImportResult {
         if self.verbose {
             return page + &questions::page(&self.questions, style) + &self.check.details(style);
         }
+        let fits = |count: &usize| {
+            page.lines().count()
+                + questions::page(&self.questions[..*count], style)
+                    .lines()
+                    .count()
+                <= MAX_LINES
+        };
+        let most = self.questions.len().min(questions::SHOWN);
         let (shown, others) = self
             .questions
-            .split_at(self.questions.len().min(questions::SHOWN));
+            .split_at((1..=most).rfind(fits).unwrap_or(most.min(1)));
         let hidden = [
             (others.len(), "more question"),
             (self.doubts, "doubt"),

@@ -91,6 +91,27 @@ fn the_workers_are_fitted_and_judged_by_another_step() {
 }
 
 #[test]
+fn an_overload_narrows_the_range_around_the_capacity() {
+    let capacity = 2e3 / WORK_MS;
+    let dir = folder(&[
+        ("spans.json", &traces()),
+        ("test.jtl", &test_at(&[10.0, 42.0, 56.0])),
+    ]);
+    let (json, _) = stormglass(
+        dir.path(),
+        "import spans.json test.jtl --rate 5/s --format json",
+        0,
+    );
+    let imported = serde_json::from_str(&json).unwrap();
+    let [low, high] = crate::range::range(&imported);
+    assert!(
+        low < capacity && capacity < high && high < 1.5 * low,
+        "{low} to {high}"
+    );
+    assert_eq!(imported["check"]["capacity"]["is_checked"], true);
+}
+
+#[test]
 fn an_overload_is_compared_with_the_patience_of_its_clients() {
     // At 70/s the queue grows by 20 requests a second, so that most wait for more than two seconds.
     let test = results(&requests(&[10.0, 70.0], 30.0), "users", 2_000.0);

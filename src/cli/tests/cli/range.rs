@@ -11,6 +11,10 @@ use tempfile::TempDir;
 const ON_ONE_CORE: f64 = 50.0;
 const IMPORT: &str = "import spans.json --rate 0.5/s --out shop.yaml";
 
+/// All that the traces leave open about the CPU, except its speed.
+const ANSWERS: &str = "--set zones.box.cores=1 --set services.web.cpu_share=100% --set services.stock.cpu_share=100% \
+                       --set services.web.endpoints.get.0.compute=0ms";
+
 fn recording() -> TempDir {
     let process = |name| {
         let tags = [("hostname", "box"), ("telemetry.sdk.language", "go")]
@@ -80,8 +84,8 @@ fn no_hardware_is_advised_if_workers_may_be_the_limit() {
     // One worker carries 100 requests per second. That is more than one core does, but less than the assumed cores.
     let dir = recording();
     stormglass(dir.path(), IMPORT, 0);
-    let workers = r#" --set services.stock.workers={"assumed":10000,"between":[1,10000]}"#;
-    let are_open = ["", workers].map(|set| {
+    let known = " --set services.web.workers=10000 --set services.stock.workers=10000";
+    let are_open = [known, ""].map(|set| {
         let line = format!("size shop.yaml --load 80/s --set run.duration=30s --time 8steps{set}");
         has_open_bottleneck(&ask(&dir, &line, 4))
     });
@@ -105,8 +109,7 @@ fn only_a_load_inside_the_range_is_doubted() {
 #[test]
 fn answers_narrow_the_range_to_one_bottleneck() {
     let dir = recording();
-    let answers = "--set zones.box.cores=1 --set services.web.cpu_share=100% --set services.stock.cpu_share=100% --set run.work=1";
-    let imported = ask(&dir, &format!("{IMPORT} {answers}"), 0);
+    let imported = ask(&dir, &format!("{IMPORT} {ANSWERS} --set run.work=1"), 0);
     for end in range(&imported) {
         assert!((end / ON_ONE_CORE - 1.0).abs() < 0.05, "{end}");
     }
@@ -116,8 +119,11 @@ fn answers_narrow_the_range_to_one_bottleneck() {
 #[test]
 fn a_model_that_misses_its_traces_has_no_narrow_range() {
     // With twice the work, the model carries half as much.
-    let answers = "--set zones.box.cores=1 --set services.web.cpu_share=100% --set services.stock.cpu_share=100% --set run.work=2";
-    let [low, high] = range(&ask(&recording(), &format!("{IMPORT} {answers}"), 0));
+    let [low, high] = range(&ask(
+        &recording(),
+        &format!("{IMPORT} {ANSWERS} --set run.work=2"),
+        0,
+    ));
     assert!(
         low < 0.5 * ON_ONE_CORE && high > 0.95 * ON_ONE_CORE,
         "{low} to {high}"
