@@ -45,7 +45,7 @@ pub struct SelfCheck {
     pub changed: Option<String>,
     /// The number of values that it assumes.
     pub assumed: usize,
-    /// These, by how much they matter at three times the load; `None` if they were not tried, as without `verbose`.
+    /// These, by how much they matter at three times the load; `None` if they were not tried.
     pub ranking: Option<Ranges>,
     /// What steps of load have shown, if the files have any.
     #[serde(skip_serializing_if = "Option::is_none")]

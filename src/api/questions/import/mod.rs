@@ -333,9 +333,7 @@ impl Question for ImportRequest {
 
             begin_open_part(progress, "ranking the questions (step 3 of 3)");
             let effects = limits.as_ref().map(Limits::effects).unwrap_or_default();
-            if self.verbose {
-                check.add_ranking(&assumed, progress);
-            }
+            check.add_ranking(&assumed, progress);
             let gaps = check
                 .metrics
                 .as_ref()

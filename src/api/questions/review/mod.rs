@@ -4,12 +4,13 @@ mod demand;
 mod sheet;
 
 use crate::measured::measurements;
+use crate::range::{self, CapacityRange};
 use crate::request::request;
 use crate::{Agreement, Answer, Destination, Error, Job, Project, Question, Set, Written};
 use std::path::PathBuf;
 use study::TimeLimit;
 use study::advice::ModelFile;
-use study::review::{Growth, Measurements, Month, Review, ReviewPlan};
+use study::review::{Growth, Measurements, Month, Review, ReviewOutcome, ReviewPlan};
 use study::size::Survive;
 
 const MAX_EFFORT: f64 = 100.0;
@@ -91,6 +92,9 @@ impl Question for ReviewRequest {
         let project = project.clone();
         let time = self.time.as_deref().copied();
         Ok(Job::new(input.warnings(), destination, move |progress| {
+            let range = (!plan.as_assumed)
+                .then(|| CapacityRange::of(&input, &sets, &loaded, progress))
+                .flatten();
             let located = |error| Error::located(error, &input.file, &loaded);
             let agreement = measured.map(|(traced, model, unused)| {
                 let mut found = Agreement::of(model, &traced, progress)?;
@@ -110,10 +114,22 @@ impl Question for ReviewRequest {
                 &input,
                 &sets,
             );
+            if let Some(range) = &range {
+                let found = record.headroom.as_ref().map(|headroom| &headroom.capacity);
+                range.add_to(&mut record.assumptions, found, &loaded);
+                let peak = record.peak().and_then(|row| row.load);
+                let is_met = matches!(record.outcome, ReviewOutcome::Holds | ReviewOutcome::AtRisk);
+                if is_met && peak.is_some_and(|peak| range.contains(peak)) {
+                    record.outcome = ReviewOutcome::Unclear;
+                }
+            }
             record.measurements = agreement.map(|it| Measurements::new(&it.figures, it.undecided));
-            record
-                .warnings
-                .splice(..0, warnings.into_iter().chain(model::doubts([&loaded])));
+            record.warnings.splice(
+                ..0,
+                warnings
+                    .into_iter()
+                    .chain(range::warnings(range.as_ref(), &input, &loaded)),
+            );
             Ok(Answer::new(record.violations, true, record))
         })
         .within(time))

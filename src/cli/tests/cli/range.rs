@@ -69,7 +69,7 @@ fn every_command_has_the_range_however_short_its_time() {
         "{low} to {high}"
     );
     assert!(imported["next_recording"].is_string());
-    for command in ["capacity", "size --load 80/s"] {
+    for command in ["capacity", "size --load 80/s", "review --load 80/s"] {
         let result = ask(
             &dir,
             &format!("{command} shop.yaml --set run.duration=30s --time 8steps"),
