@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 use study::{Options, Progress};
 
 /// How much of a model is run: its main fault is in it, and less than 100 000 requests.
-const DURATIONS: [(&str, &str); 31] = [
+const DURATIONS: [(&str, &str); 32] = [
     ("bad_config", "6m"),
     ("bad_tenant", "20s"),
     ("bookshop", "30s"),

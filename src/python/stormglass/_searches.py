@@ -207,6 +207,9 @@ class Searches:
         self,
         *,
         growth: str | None = None,
+        peak: Texts = (),
+        demand: AnyPath | None = None,
+        margin: str | None = None,
         survive: Literal["instance", "node", "zone"] | None = None,
         start: str | None = None,
         against: AnyPath | Iterable[AnyPath] = (),
@@ -224,9 +227,12 @@ class Searches:
         Args:
             growth: How fast the load grows: a share per `week`, `month`, `quarter` or `year`, such
                 as `5%/month`.
+            peak: A month whose demand is multiplied, such as `2028-02=3x`. Can be repeated.
+            demand: Your own forecast: a CSV file with the peak requests per second of each month.
+            margin: The reserve that the plan keeps above the demand; by default `5%`.
             survive: Plan for the SLOs to be met while any one `instance`, `node` or `zone` is down.
             start: The month from which the load grows, such as `2027-03`; by default the current
-                one.
+                one, or the first of a forecast.
             against: Traces of the real system, to show how well the model agrees with it.
             effort: Multiplies the length of the runs; by default 1.
             seed: Random seed; by default the model's.
@@ -236,6 +242,9 @@ class Searches:
         asked = request(
             "review",
             growth=optional(growth),
+            peak=texts(peak),
+            demand=demand,
+            margin=margin,
             survive=survive,
             start=optional(start),
             against=texts(against),
