@@ -16,16 +16,13 @@ policies:
   browser: [timeout: 5s]
   upstream: [retry: {attempts: 2, retry_on: [unavailable]}, timeout: 3s]
 
-x-machine: &machine
-  cores: 2
-  workers: 64
-  balancer: round_robin
-  discovery: {health_check: {interval: 2s}}
-  shutdown: {pre_stop: 10s}
-
 services:
   web:
-    <<: *machine
+    cores: 2
+    workers: 64
+    balancer: round_robin
+    discovery: {health_check: {interval: 2s}}
+    shutdown: {pre_stop: 10s}
     instances: 3
     price: 70
     endpoints:
@@ -34,7 +31,11 @@ services:
         - {call: search.query, policy: upstream}
         - {call: db.select, policy: upstream}
   search:
-    <<: *machine
+    cores: 2
+    workers: 64
+    balancer: round_robin
+    discovery: {health_check: {interval: 2s}}
+    shutdown: {pre_stop: 10s}
     instances: 2
     price: 110
     endpoints:

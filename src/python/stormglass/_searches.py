@@ -227,7 +227,7 @@ class Searches:
         Args:
             growth: How fast the load grows: a share per `week`, `month`, `quarter` or `year`, such
                 as `5%/month`.
-            peak: A month whose demand is multiplied, such as `2028-02=3x`. Can be repeated.
+            peak: A month whose demand is multiplied, such as `2028-02=3x`.
             demand: Your own forecast: a CSV file with the peak requests per second of each month.
             margin: The reserve that the plan keeps above the demand; by default `5%`.
             survive: Plan for the SLOs to be met while any one `instance`, `node` or `zone` is down.

@@ -21,7 +21,7 @@ request! {
         /// How fast the load grows: a share per `week`, `month`, `quarter` or `year`, such as `5%/month`.
         #[arg(value_name = "SHARE/PERIOD", allow_hyphen_values = true)]
         growth: Option<Written<Growth>>,
-        /// A month whose demand is multiplied, such as `2028-02=3x`. Can be repeated.
+        /// A month whose demand is multiplied, such as `2028-02=3x`.
         #[arg(value_name = "MONTH=FACTOR")]
         peak: Vec<String>,
         /// Your own forecast: a CSV file with the peak requests per second of each month.

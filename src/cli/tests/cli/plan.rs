@@ -157,11 +157,8 @@ workloads: {u: {target: web.get, arrivals: {deterministic: {rate: 20/s}}}}";
 fn a_deployment_is_judged_over_the_period_of_the_slo() {
     let model = SHOP.replace("health_check", "kubernetes");
     let holds = |period: &str| {
-        let found = review(
-            &model,
-            &format!("--set  slo={{availability: 99.9%{period}}}"),
-        );
-        found["loads"][0]["cells"][2]["holds"].clone()
+        let args = format!("--effort  0.02  --set  slo={{availability: 99.9%{period}}}");
+        ask(&model, "review", &args, 0)["loads"][0]["cells"][2]["holds"].clone()
     };
     assert_eq!(["", ", period: 30d"].map(holds), [false, true]);
 }

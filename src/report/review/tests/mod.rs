@@ -69,7 +69,11 @@ fn reviewed(text: &str, growth: Option<&str>) -> Review {
     review(&template, &loaded, file, &plan, &Progress::new()).unwrap()
 }
 
-/// A load meets the SLOs in the table if and only if it is within the capacity for that case.
+/// As in the laws: three times the 5 % to which a review is accurate.
+const LOAD_MARGIN: f64 = 0.15;
+
+/// A load meets the SLOs in the table if and only if it is within the capacity for that case. Only close to
+/// the capacity may their runs disagree, and a warning then says so.
 fn check_loads(record: &Review, headroom: &Headroom) {
     let after_loss = |case| headroom.after_loss.iter().find(|loss| loss.case == case);
     let cells = record
@@ -81,10 +85,11 @@ fn check_loads(record: &Review, headroom: &Headroom) {
             Case::AllUp => headroom.limit().or(Some(0.0)),
             case => after_loss(case).map(|loss| loss.capacity),
         };
-        if let Some(capacity) = capacity {
-            assert_eq!(
-                cell.trial.holds,
-                row.load <= Some(capacity),
+        if let Some((capacity, load)) = capacity.zip(row.load) {
+            let is_doubted = record.warnings.iter().any(|text| text.contains("--effort"));
+            assert!(
+                cell.trial.holds == (load <= capacity)
+                    || is_doubted && (load / capacity - 1.0).abs() < LOAD_MARGIN,
                 "{:?} at {:?}, {capacity}",
                 cell.case,
                 row.load

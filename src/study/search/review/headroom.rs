@@ -1,7 +1,7 @@
 //! How far the load can grow: the capacity, and the order in which resources fill.
 
 use super::setup::Setup;
-use super::{Fill, Headroom, LoadRow, ReviewPlan};
+use super::{Case, Fill, Headroom, LoadRow, ReviewPlan};
 use crate::StudyError;
 use crate::record::Verdict;
 use crate::search::assumptions::{Assumed, Ranges};
@@ -173,6 +173,28 @@ fn missed_below(capacity: &Capacity, rows: &[LoadRow], model: &Model) -> Option<
     };
     (load < met)
         .then(|| format!("the SLOs are missed at {load} req/s; {met} req/s meet them {why}"))
+}
+
+/// The capacities and the table have runs of their own. If a verdict contradicts a capacity, this says so.
+pub(super) fn contradiction(
+    headroom: &Headroom,
+    rows: &[LoadRow],
+    model: &Model,
+) -> Option<String> {
+    let mut cells = rows
+        .iter()
+        .flat_map(|row| row.cells.iter().map(|cell| (row.load, cell)));
+    cells.find_map(|(load, cell)| {
+  let (capacity, case) = match cell.case {
+    Case::AllUp => (headroom.limit().filter(|_| !headroom.is_open())?, "everything up".to_owned()),
+    case => (headroom.after_loss.iter().find(|loss| loss.case == case)?.capacity, format!("one {} lost", case.name())),
+  };
+  // Autoscalers that are below their maximum explain a miss.
+  let is_explained = !cell.trial.holds && scaling(model).next().is_some();
+  let verdict = if cell.trial.holds { "meet" } else { "miss" };
+  let [rate, limit] = [load?, capacity].map(|rate| significant(rate, 3));
+  (cell.trial.holds != (load? <= capacity) && !is_explained).then(|| format!("with {case}, {rate} req/s {verdict} the SLOs, but other runs gave a capacity of {limit} req/s; a higher `--effort` may settle that"))
+})
 }
 
 /// Measures all resources at a multiple of the peak. Each fills in proportion to the load (the utilization law).

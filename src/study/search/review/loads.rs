@@ -100,7 +100,12 @@ pub(super) fn row(
         if survives_more && survive != setup.survive {
             tester.max_losses = 1;
         }
-        let tested = tester.test_model(model.clone(), rigor, &setup.demand.instances)?;
+        let mut tested = tester.test_model(model.clone(), rigor, &setup.demand.instances)?;
+        // A miss is a finding, so it must not be one of chance.
+        if !decides && !tested.trial.holds && tested.trial.verdict == Verdict::Unclear {
+            tester.max_replications = MAX_REPLICATIONS;
+            tested = tester.test_model(model.clone(), rigor, &setup.demand.instances)?;
+        }
         survives_more = survive.is_some() && tested.trial.holds;
         cells.insert(0, Cell::of(case, tested));
     }

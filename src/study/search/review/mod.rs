@@ -187,6 +187,9 @@ fn fill(
             found.after_loss = after_loss::capacities(setup, row, (found, &usage), plan)?;
             record.outages = after_loss::outages(setup, row)?;
         }
+        record
+            .warnings
+            .extend(headroom::contradiction(found, &record.loads, &setup.model));
         record.day = day::day(setup, found)?;
         measured = Some((usage, OfCapacity::new(setup, found)));
     } else if record.assumptions.is_some() && !plan.as_assumed {
