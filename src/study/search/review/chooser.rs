@@ -114,7 +114,7 @@ pub(super) struct Chooser<'a> {
     /// The runs at the peak, with everything up.
     calm: &'a Variant<'a>,
     doubts: Vec<Doubt<'a>>,
-    /// Its horizon must also be met with the other changes.
+    /// Its highest demand must also be met with the other changes.
     planner: Option<&'a Planner<'a>>,
     pub(super) chosen: Vec<Chosen>,
     pub(super) rejected: Vec<NotRecommended>,

@@ -294,14 +294,15 @@ impl<'a> Planner<'a> {
         Ok(())
     }
 
-    /// Whether the horizon is missed with these changes, although its purchases alone are enough.
+    /// Whether the highest demand is missed with these changes, although its purchases alone are enough.
     pub(super) fn is_undone_by(&self, changes: &[Set]) -> Result<bool, StudyError> {
+        let highest = self.highest();
         let tester = Tester {
             max_losses: 1,
-            ..self.tester(self.horizon(), changes)
+            ..self.tester(highest, &latest(changes.iter().chain(&self.sets(highest))))
         };
         let tested = self
-            .obstacle(self.horizon())
+            .obstacle(highest)
             .is_none()
             .then(|| tester.test(&[], Rigor::Quick, &self.usage.instances));
         Ok(tested
