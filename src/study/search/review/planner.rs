@@ -198,12 +198,11 @@ impl<'a> Planner<'a> {
         loop {
             let planned = self.sets(factor);
             let tester = self.tester(factor, &planned);
-            let knobs = self.knobs(&tester, factor, |running| running.additions(&tester.bench));
-            let mut search = Search::knowing(
-                &tester,
-                &knobs,
-                self.usage.times(factor * (1.0 + self.margin)),
-            );
+            let demand = self.usage.times(factor * (1.0 + self.margin));
+            let knobs = self.knobs(&tester, factor, |running| {
+                running.additions(&tester.bench, &demand)
+            });
+            let mut search = Search::knowing(&tester, &knobs, demand);
             let start = search.by_utilization(NEARLY_ALL, self.loss);
             if let Some(enough) = search.ascend(start.clone())? {
                 let cheapest = search.improve(enough)?;

@@ -2,6 +2,7 @@
 //!
 //! At the count that the system has, such a knob changes nothing.
 
+use super::Demand;
 use super::knobs::{Kind, MAX_NODES, SizedKnob, weigh};
 use super::supply::{Supply, Unit, scales_out};
 use crate::search::cure::Hardware;
@@ -20,6 +21,8 @@ const MACHINES: [f64; 13] = [
 const POOL_STEP: f64 = 1.5;
 /// A machine or a pool has at most so many larger sizes.
 const MAX_SIZES: usize = 12;
+/// A service whose resources are all less utilized needs no larger ones, and pricing them takes long in a large model.
+const UNUSED: f64 = 0.1;
 /// What costs nothing weighs so little, and is still not added without need.
 const FREE: f64 = 1e-9;
 /// With fewer, a service or a cluster would become a single point of failure.
@@ -36,7 +39,12 @@ pub(crate) struct Running<'a> {
 
 impl Running<'_> {
     /// More instances and nodes, larger pools, and larger machines for the services that do not scale out.
-    pub(crate) fn additions(&self, bench: &Bench<'_>) -> Vec<SizedKnob> {
+    pub(crate) fn additions(&self, bench: &Bench<'_>, demand: &Demand) -> Vec<SizedKnob> {
+        let is_used = |id| {
+            demand.busy.iter().any(|(supply, busy)| {
+                supply.service == id && *busy > UNUSED * supply.amount(self.model, None)
+            })
+        };
         let mut knobs = self.counts();
         let dearest = knobs.iter().map(|knob| knob.weight).fold(1.0, f64::max);
         for (id, service) in self
@@ -44,7 +52,7 @@ impl Running<'_> {
             .services
             .iter()
             .enumerate()
-            .filter(|(id, _)| !self.model.is_external(*id))
+            .filter(|(id, _)| !self.model.is_external(*id) && is_used(*id))
         {
             let machine = [Unit::Cores, Unit::Workers]
                 .into_iter()

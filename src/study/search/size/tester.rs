@@ -29,6 +29,8 @@ const FAR_MISSED: f64 = -1.0;
 const MANY_FAILURES: f64 = 5.0;
 /// Of many instances, so many are lost alone, and all others together. Those are split only if they come close to an SLO.
 const HARDEST: usize = 3;
+/// Of the losses that take a service away, so many are compared. Any of them decides the verdict.
+const MAX_OUTAGES: usize = 8;
 /// So many cases get their first look at the same time, whatever the number of threads.
 const WAVE: usize = 4;
 /// Consumers that are 80 % utilized have caught up after so many times the length of an outage.
@@ -149,6 +151,7 @@ impl Tester<'_> {
             // Those of single instances come first, and each takes a service away.
             let single = losses
                 .iter()
+                .take(MAX_OUTAGES)
                 .take_while(|loss| self.only_losses && is_outage(model, loss))
                 .count();
             let others = losses.split_off(HARDEST.max(single));
@@ -165,6 +168,7 @@ impl Tester<'_> {
     ) -> Result<(), StudyError> {
         let count = cases
             .iter()
+            .take(MAX_OUTAGES)
             .take_while(|case| without(case).is_some_and(|loss| is_outage(model, loss)))
             .count();
         self.bench.extend(&mut cases[..count], 1)?;
