@@ -117,7 +117,7 @@ impl CapacityRange {
         evidence
             .overload
             .take_if(|_| (change - 1.0).abs() > ROUNDING);
-        // Whoever corrects a model removes its doubts.
+        // If the user has deleted the doubts, the model is taken to agree with its recordings now.
         if model::doubts([loaded]).is_empty() {
             evidence.misfit = 1.0;
         }

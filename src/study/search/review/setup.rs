@@ -180,7 +180,7 @@ impl<'a> Setup<'a> {
         Ok((outcome.variant, outcome.judgement))
     }
 
-    /// The same for a steady load near the capacity. Nobody waits for a consumer, so its overload takes longer to show.
+    /// Judges a steady load near the capacity. A saturated consumer gets a longer run, because its backlog grows slowly.
     pub(super) fn near_capacity(
         &self,
         model: Model,
