@@ -133,6 +133,11 @@ impl CapacityRange {
         load > (1.0 + ROUNDING) * self.low && load <= self.high
     }
 
+    /// Whether the load of this model is inside the range.
+    pub(crate) fn contains_load_of(&self, loaded: &Loaded) -> bool {
+        Load::of(&loaded.model, None).is_ok_and(|load| self.contains(load.own()))
+    }
+
     /// Whether hardware for the model's bottleneck may be of no use.
     pub(crate) fn has_open_bottleneck(&self) -> bool {
         self.bottlenecks.is_some()
@@ -195,15 +200,19 @@ impl CapacityRange {
                 return format!("to narrow the range, add CPU metrics: `{import} http://PROMETHEUS:9090`");
             }
             // A test that starts far above the capacity would only do harm.
-let load = (self.low * self.high).sqrt().min(WIDE_RANGE * self.low);
-let export = shell_line(["stormglass", "export", model, "--k6", "--load", &format!("{}/s", rounded(load))]);
+            let load = (self.low * self.high).sqrt().min(WIDE_RANGE * self.low);
+            let load = format!("{}/s", rounded(load));
+            let export = shell_line(["stormglass", "export", model, "--k6", "--load", &load]);
             format!("to narrow the range, import load tests up to overload, starting with `{export} | k6 run --out csv=load.csv -`")
         })
     }
 
     /// The doubt about a model whose load is inside the range.
     fn doubt(&self, loaded: &Loaded, condition: &str) -> Option<String> {
-        let load = Load::of(&loaded.model, None).ok()?.own();
+        self.doubt_at(Load::of(&loaded.model, None).ok()?.own(), loaded, condition)
+    }
+
+    fn doubt_at(&self, load: f64, loaded: &Loaded, condition: &str) -> Option<String> {
         self.contains(load).then(|| {
             let (name, [load, low, high]) = (&loaded.model.name, [load, self.low, self.high].map(rate));
             format!("{DOUBT}{name}: the real system may be overloaded at {load}. Its capacity{condition} is anywhere from {low} to {high}")
@@ -232,6 +241,13 @@ pub(crate) fn doubts<'a>(models: impl IntoIterator<Item = &'a Loaded>) -> Vec<St
         .iter()
         .find_map(|loaded| CapacityRange::as_imported(loaded)?.doubt(loaded, " as imported"));
     inside.into_iter().chain(model::doubts(models)).collect()
+}
+
+/// The doubts about a model that was run at these total loads.
+pub(crate) fn doubts_at(loaded: &Loaded, mut loads: impl Iterator<Item = f64>) -> Vec<String> {
+    let inside = CapacityRange::as_imported(loaded)
+        .and_then(|range| loads.find_map(|load| range.doubt_at(load, loaded, " as imported")));
+    inside.into_iter().chain(model::doubts([loaded])).collect()
 }
 
 /// Such as `the CPU of catalog`.

@@ -38,6 +38,7 @@ use traces::Traces;
 /// What only the other crates of stormglass need. It may change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::complete::least_work;
     pub use crate::export::library::{
         LibraryChange, eureka_change, kafka_change, library_changes, native_name,
     };

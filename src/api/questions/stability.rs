@@ -80,7 +80,11 @@ impl Question for StabilityRequest {
             };
             let mut record =
                 study::stability::stability(&settings, &plan, progress).map_err(located)?;
-            record.warnings.splice(..0, crate::range::doubts([&first]));
+            let others = Load::of(&first.model, None).map_or(0.0, |all| all.own() - load.own());
+            let totals = record.loads.iter().map(|varied| varied + others);
+            record
+                .warnings
+                .splice(..0, crate::range::doubts_at(&first, totals));
             Ok(Answer::new(record.violations, true, record))
         })
         .within(time))

@@ -1,6 +1,7 @@
 //! Every combination of an experiment.
 
 use crate::error::diagnostics;
+use crate::range::CapacityRange;
 use crate::render::html;
 use crate::request::request;
 use crate::{Answer, Destination, Diagnostic, Error, ErrorKind, File, Job};
@@ -89,15 +90,20 @@ impl PlannedSweep {
         })?;
         let named_metrics = study::internal::check_metrics(&plan);
         named_metrics.map_err(|error| Error::from(error).in_file(&project.file))?;
-        // Reading the model of every cell again would take too long.
+        // Reading the model of every cell again takes long, so only the range of a capacity is worth it.
         let (outline, template) = (&plan.outline, template?);
         let ends = outline
             .cells
             .first()
             .into_iter()
             .chain(outline.cells.last());
-        let ends = ends.flat_map(|cell| template.loaded(&outline.sets(cell)));
-        let doubts = crate::range::doubts(&Vec::from_iter(ends));
+        let model_of = |cell| template.loaded(&outline.sets(cell));
+        let mut models = Vec::from_iter(ends.flat_map(model_of));
+        if let Some(range) = models.first().and_then(CapacityRange::as_imported) {
+            let mut all = outline.cells.iter().flat_map(model_of);
+            models.extend(all.find(|loaded| range.contains_load_of(loaded)));
+        }
+        let doubts = crate::range::doubts(&models);
         let warnings = diagnostics(&unscaled);
         let design = SweepDesign::new(&experiment);
         let mut files = vec![experiment.model];

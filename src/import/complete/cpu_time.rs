@@ -89,6 +89,12 @@ fn take_from_callee(callee: &mut Service, seconds: f64, rate: f64) -> f64 {
     seconds - taken
 }
 
+/// The share of its recorded work that a request may still need at full load. The busier the recording, the less is left
+/// to fall: the steepest measured application kept 60 % from a utilization of 68 %, and 80 % from one of 91 %.
+pub fn least_work(utilization: f64) -> f64 {
+    (utilization * utilization).clamp(MIN_WORK_AT_FULL_LOAD, 1.0 - DRIFT)
+}
+
 /// `run.work` of a recorded system.
 pub(crate) fn work(system: &System) -> Sourced<String> {
     let own = system
@@ -96,8 +102,7 @@ pub(crate) fn work(system: &System) -> Sourced<String> {
         .iter()
         .filter(|service| !service.is_third_party);
     let working: f64 = own.map(|service| service.load.working).sum();
-    // The busier the recording, the less is left to fall.
-    let mut low = super::machines::utilization(system).clamp(MIN_WORK_AT_FULL_LOAD, 1.0 - DRIFT);
+    let mut low = least_work(super::machines::utilization(system));
     let mut why = "a processor's speed drifts, and CPU time per request may fall with load";
     // On one core, `n` requests at a time stretch each other `1 + n` times.
     let unstretched = 1.0 / (1.0 + working * system.rate()).min(MAX_STRETCH);

@@ -22,6 +22,7 @@ mod splits;
 mod unmatched;
 
 pub(crate) use concurrency::SEE_CPU;
+pub use cpu_time::least_work;
 pub(crate) use cpu_time::work;
 
 use crate::notation::names::{self, UsedNames};

@@ -61,7 +61,11 @@ pub(crate) fn more(count: usize, what: &str) -> String {
 /// What is not separated from the number before it.
 const UNITS: [&str; 8] = ["%", "ns", "µs", "us", "ms", "s", "min", "h"];
 
-/// Wraps a text to lines of at most `width` columns, but not between a number and its unit.
+/// How a command begins in a sentence.
+const COMMAND: &str = "`stormglass ";
+
+/// Wraps a text to lines of at most `width` columns, but not between a number and its unit. A command stays on one line,
+/// however long, so that it can be copied.
 pub(crate) fn wrap(text: &str, width: usize) -> Vec<String> {
     let mut lines = Vec::new();
     let mut current = String::new();
@@ -73,7 +77,7 @@ pub(crate) fn wrap(text: &str, width: usize) -> Vec<String> {
             current.push(' ');
         }
         for letter in word.chars() {
-            if current.width() + letter.width().unwrap_or(0) > width {
+            if current.width() + letter.width().unwrap_or(0) > width && !word.starts_with(COMMAND) {
                 lines.push(std::mem::take(&mut current));
             }
             current.push(letter);
@@ -85,14 +89,16 @@ pub(crate) fn wrap(text: &str, width: usize) -> Vec<String> {
     lines
 }
 
-/// The words of a text, each number with its unit, and with `≥` or `≤` before it.
+/// The words of a text, each number with its unit, and with `≥` or `≤` before it. A command is one word.
 fn words(text: &str) -> Vec<String> {
     let mut words: Vec<String> = Vec::new();
     for word in text.split(' ').filter(|word| !word.is_empty()) {
         let unit = word.trim_end_matches(|letter: char| letter != '%' && !letter.is_alphanumeric());
         let belongs_to = |last: &String| {
             let is_number = last.ends_with(|letter: char| letter.is_ascii_digit());
-            is_number && UNITS.contains(&unit) || last.ends_with(['≥', '≤', '='])
+            let is_in_command =
+                last.starts_with(COMMAND.trim_end()) && last.matches('`').count() == 1;
+            is_in_command || is_number && UNITS.contains(&unit) || last.ends_with(['≥', '≤', '='])
         };
         match words.last_mut() {
             Some(last) if belongs_to(last) => {

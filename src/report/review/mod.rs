@@ -77,7 +77,7 @@ fn document(record: &Review, findings: usize, steps: usize) -> Document {
             .iter()
             .take(steps)
             .for_each(|text| doc.warning(text));
-        let plan = Plan::of(record).filter(|plan| !plan.timeline.purchases.is_empty());
+        let plan = Plan::advised(record).filter(|plan| !plan.timeline.purchases.is_empty());
         for tile in chain(
             summary::capacity(record),
             plan.as_ref().and_then(summary::spend),
@@ -127,7 +127,10 @@ fn document(record: &Review, findings: usize, steps: usize) -> Document {
             .together
             .as_ref()
             .and_then(|all| all.capacity)
-            .filter(|capacity| *capacity > CLEARLY_MORE * today);
+            .filter(|capacity| {
+                *capacity > CLEARLY_MORE * today
+                    && Plan::of(record).is_none_or(|plan| plan.is_advised())
+            });
         let capacity = grown.map(|rate| {
             format!(
                 "The final system carries about {} with everything up.",

@@ -2,6 +2,7 @@
 
 use super::costs::{self, HORIZON, NOW, TODAY, running};
 use super::{dates, words};
+use crate::sections::assumptions::open_bottleneck;
 use crate::units::{only_if, plural};
 use itertools::{Itertools, chain};
 use std::borrow::Cow;
@@ -48,6 +49,15 @@ impl<'a> Plan<'a> {
             ends,
             timeline,
         })
+    }
+
+    /// The plan, unless it buys for a bottleneck that the real system may not have.
+    pub(super) fn advised(record: &'a Review) -> Option<Self> {
+        Self::of(record).filter(Self::is_advised)
+    }
+
+    pub(super) fn is_advised(&self) -> bool {
+        open_bottleneck(self.record.assumptions.as_ref()).is_none()
     }
 
     pub(super) fn months(&self) -> Range<usize> {

@@ -126,11 +126,15 @@ pub(super) fn expense(plan: &Plan<'_>) -> String {
 
 /// What the plan achieves and costs, and what it leaves open.
 pub(super) fn conclusions(record: &Review) -> Vec<String> {
-    let plan = Plan::of(record);
-    let outcome = plan.as_ref().map(Plan::outcome).or(record
-        .recommendations
-        .is_empty()
-        .then(|| fixes::none(record).to_owned()));
+    let plan = Plan::advised(record);
+    let outcome = plan
+        .as_ref()
+        .map(Plan::outcome)
+        .or(open_bottleneck(record.assumptions.as_ref()).map(|why| capital(&why) + "."))
+        .or(record
+            .recommendations
+            .is_empty()
+            .then(|| fixes::none(record).to_owned()));
     let left = words::single_points(&Vec::from_iter(words::single_points_left(record)));
     let risks = listed(
         chain!(left, fails_without_faults(record), assumed(record)),
@@ -164,7 +168,6 @@ pub(crate) fn concerns(record: &Review) -> Vec<String> {
     let ramp = record.day.as_ref().and_then(|day| day.ramp.as_ref());
     let lagging = ramp.filter(|ramp| ramp.keeps_up == Some(false));
     let all = chain!(
-        open_bottleneck(record.assumptions.as_ref()),
         quoted(paths.unique(), 2).map(|paths| format!("that depends on the assumed {paths}")),
         lagging.map(|ramp| format!("{} with the steepest ramp", words::keeps_up(ramp))),
         stays_down(record),
@@ -241,7 +244,7 @@ fn over_budget(record: &Review) -> Option<String> {
 
 /// Whether it holds, up to which load, and what that takes; as far as the review has got.
 pub(crate) fn tiles(record: &Review) -> Vec<Tile> {
-    let plan = Plan::of(record);
+    let plan = Plan::advised(record);
     let money = plan
         .iter()
         .flat_map(|plan| chain(spend(plan), largest(plan)));

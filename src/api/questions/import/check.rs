@@ -7,9 +7,9 @@ use crate::measured::{self, ENOUGH, Steps, Traced};
 use crate::range::{CapacityRange, Evidence};
 use crate::{Agreement, Style};
 use clock::Duration;
-use import::internal::RecordedUse;
+use import::internal::{RecordedUse, least_work};
 use import::{GapKind, Measured, MetricsAccount};
-use model::{Loaded, Model, Template, Warmup};
+use model::{Alternatives, Loaded, Model, Set, Template, Warmup};
 use schemars::JsonSchema;
 use serde::Serialize;
 use study::assumptions::{Assumed, Ranges, ranked};
@@ -165,6 +165,31 @@ impl SelfCheck {
             carried,
             overload: rates(true).filter(|rate| *rate > carried).reduce(f64::min),
             misfit: self.misfit(),
+        })
+    }
+
+    /// `run.work` with a narrower range, if the model agrees with steps of load that came close to its limit.
+    pub(super) fn tested_work(&self, loaded: &Loaded, evidence: Evidence) -> Option<Set> {
+        let work = loaded
+            .sources
+            .assumptions()
+            .iter()
+            .find(|value| value.path() == "run.work")?;
+        let Alternatives::Between(low, high) = &work.range else {
+            return None;
+        };
+        let share = least_work(evidence.carried / self.capacity.as_ref()?.load);
+        let least = share * work.assumed.parse::<f64>().ok()?;
+        let is_tested =
+            self.calibration.is_some() && evidence.misfit == 1.0 && share > least_work(0.0);
+        (is_tested && least > low.parse().ok()?).then(|| {
+            Set::new(
+                work.path(),
+                format!(
+                    "{{assumed: {}, between: [{least:.2}, {high}]}}",
+                    work.assumed
+                ),
+            )
         })
     }
 

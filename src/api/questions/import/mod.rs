@@ -30,7 +30,7 @@ use study::internal::{Limits, begin_open_part, why_stopped};
 use study::{TimeLimit, shell_line};
 
 /// In the commands that are suggested, `…` stands for longer arguments, which would not fit the screen.
-const MAX_ARGUMENTS_WIDTH: usize = 60;
+const MAX_ARGUMENTS_WIDTH: usize = 100;
 /// The lines of a screen of 24 that are left for the summary and the questions.
 const MAX_LINES: usize = 19;
 
@@ -312,11 +312,17 @@ impl Question for ImportRequest {
             let is_unchecked = progress.is_stopped();
 
             begin_open_part(progress, "finding the range of its capacity (step 2 of 3)");
-            let template = template_of(&model).map_err(invalid)?;
-            let loaded = template.loaded(&[]).map_err(invalid)?;
-            let assumed = Assumed::new(&template, &[], &loaded);
+            let mut template = template_of(&model).map_err(invalid)?;
+            let mut loaded = template.loaded(&[]).map_err(invalid)?;
             check.add_occupancy(&loaded.model, &in_use, progress);
             let evidence = check.evidence(&loaded.model, &steps);
+            let work = evidence.and_then(|evidence| check.tested_work(&loaded, evidence));
+            if let Some(narrowed) = work.and_then(|work| model::edited(&model, &[work])) {
+                model = narrowed;
+                template = template_of(&model).map_err(invalid)?;
+                loaded = template.loaded(&[]).map_err(invalid)?;
+            }
+            let assumed = Assumed::new(&template, &[], &loaded);
             let limits = evidence.and_then(|_| Limits::find(assumed.clone(), progress));
             let range = limits
                 .as_ref()

@@ -112,6 +112,24 @@ fn an_overload_narrows_the_range_around_the_capacity() {
 }
 
 #[test]
+fn a_test_close_to_the_capacity_narrows_the_range_without_an_overload() {
+    let capacity = 2e3 / WORK_MS;
+    let [calm, busy] = [25.0, 42.0].map(|highest| {
+        let dir = folder(&[
+            ("spans.json", &traces()),
+            ("test.jtl", &test_at(&[10.0, highest])),
+        ]);
+        let line =
+            "import spans.json test.jtl --rate 5/s --set services.web.workers=2 --format json";
+        crate::range::range(&serde_json::from_str(&stormglass(dir.path(), line, 0).0).unwrap())[1]
+    });
+    assert!(
+        capacity < busy && busy < 0.8 * calm,
+        "{busy} against {calm}"
+    );
+}
+
+#[test]
 fn an_overload_is_compared_with_the_patience_of_its_clients() {
     // At 70/s the queue grows by 20 requests a second, so that most wait for more than two seconds.
     let test = results(&requests(&[10.0, 70.0], 30.0), "users", 2_000.0);

@@ -107,6 +107,32 @@ fn only_a_load_inside_the_range_is_doubted() {
 }
 
 #[test]
+fn a_study_of_several_loads_is_doubted_if_any_is_inside_the_range() {
+    let dir = recording();
+    stormglass(dir.path(), IMPORT, 0);
+    let file = dir.path().join("shop.yaml");
+    let fault = "faults: [{at: 5s, for: 1s, pause: {service: stock}}]\n";
+    fs::write(&file, fs::read_to_string(&file).unwrap() + fault).unwrap();
+    for (loads, is_inside) in [("5/s,8/s,10/s", false), ("5/s,80/s,10/s", true)] {
+        for command in [
+            format!("sweep shop.yaml --vary run.load={loads}"),
+            format!("stability shop.yaml --load {loads}"),
+        ] {
+            let result = ask(
+                &dir,
+                &format!("{command} --set run.duration=30s --set run.warmup=1s --replications 2"),
+                0,
+            );
+            assert_eq!(
+                result.to_string().contains(model::DOUBT),
+                is_inside,
+                "{command}"
+            );
+        }
+    }
+}
+
+#[test]
 fn answers_narrow_the_range_to_one_bottleneck() {
     let dir = recording();
     let imported = ask(&dir, &format!("{IMPORT} {ANSWERS} --set run.work=1"), 0);

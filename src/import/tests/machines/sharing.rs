@@ -117,7 +117,7 @@ fn the_work_is_the_same_in_calm_and_in_busy_traces() {
         // CPU time per request may fall to half from a calm machine, and less from a busy one.
         let [low, high] = range(&model, "run.work");
         assert!(
-            (low - (rate * 0.025_f64).max(0.5)).abs() < 0.06 && high == 1.2,
+            (low - (rate * 0.025_f64).powi(2).max(0.5)).abs() < 0.06 && high == 1.2,
             "{model}"
         );
     }

@@ -45,7 +45,7 @@ fn table(steps: &[Step<'_>], named: usize, has_utilization: bool) -> Content {
 }
 
 pub(in crate::review) fn decision(record: &Review) -> Option<Slide> {
-    let plan = Plan::of(record);
+    let plan = Plan::advised(record);
     let about = chain([summary::title(record)], dates::forecast(record)).join(" · ");
     let layouts = (1..=DECISION_ROWS).rev().map(|rows| {
         let steps = Vec::from_iter(plan.iter().flat_map(|plan| {
@@ -112,6 +112,10 @@ fn timeline(plan: &Plan<'_>, content: Content) -> Slide {
     let all = &plan.timeline.purchases;
     let count = |count: usize| plural(count as u64, "purchase");
     let title = match plan.active(0).len() {
+        _ if !plan.is_advised() => format!(
+            "Not advised yet: as assumed, the plan has {}",
+            count(all.len())
+        ),
         0 if plan.timeline.is_dated => format!(
             "Nothing is needed before {}; the plan has {}",
             plan.date(all[0].first),

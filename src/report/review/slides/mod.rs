@@ -30,7 +30,11 @@ const MAX_ROWS: usize = 10;
 pub(crate) fn all(record: &Review) -> Vec<Slide> {
     let plan = Plan::of(record);
     let (steps, purchases) = plan.as_ref().map(decision::plan).unwrap_or_default();
-    let (spend, months) = plan.as_ref().map(spend::slides).unwrap_or_default();
+    let (spend, months) = plan
+        .filter(Plan::is_advised)
+        .as_ref()
+        .map(spend::slides)
+        .unwrap_or_default();
     let main = [
         decision::decision(record),
         demand::slide(record),
