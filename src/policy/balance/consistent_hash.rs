@@ -13,7 +13,8 @@ pub struct ConsistentHash {
 }
 
 /// Places of each instance on the ring: shares are even to about one part in eleven (the standard
-/// deviation falls with the root of this number).
+/// deviation falls with the root of this number). Envoy's default ring has 1024 places in total, which
+/// is coarser from nine instances up.
 const PLACES: u64 = 128;
 
 impl ConsistentHash {

@@ -19,6 +19,9 @@
 //! # Reads
 //! There is no lease: [`may_read`](Replica::may_read) always returns `false`, and reads go through
 //! the log as entries of their own.
+//!
+//! # Snapshots
+//! None are taken, because version 0.2.4 of the crate can include undecided entries in them.
 
 mod link;
 mod store;

@@ -20,6 +20,7 @@
 //! [`GroupConfig::least_election_timeout`] from when that heartbeat was *sent*. Until then, no replica of that
 //! majority votes: the crate ignores vote requests for this time after a heartbeat, and a
 //! replica that has crashed ignores them for this time after its start, as it cannot know when it last answered.
+//! The crate's own lease is not used, because it can outlast the election of another leader.
 
 mod store;
 
