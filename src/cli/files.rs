@@ -3,7 +3,7 @@
 
 use crate::args::{Format, Output};
 use crate::exit::Exit;
-use crate::{interrupt, terminal, work};
+use crate::{terminal, work};
 use api::disk::Saved;
 use api::{Answer, Destination, File, Job, Project, Question, Render};
 use std::fs;
@@ -112,7 +112,6 @@ pub(crate) fn save(
 
 /// Writes the whole text or nothing, and replaces no file.
 pub(crate) fn write_new(out: &Path, text: &str) -> io::Result<()> {
-    interrupt::survive_file_size_limit()?;
     let part = out.with_file_name(format!(".stormglass-{}.part", std::process::id()));
     let written = fs::File::create_new(&part).and_then(|mut file| {
         file.write_all(text.as_bytes())?;

@@ -29,6 +29,7 @@ pub(crate) fn stop_on_signal(progress: &Arc<Progress>) -> Result<(), Exit> {
             crate::plugins::stop();
             std::process::exit(code().into());
         }
+        adapters::plugin::internal::stop_waiting();
         if progress.is_stopped() {
             return;
         }
@@ -41,10 +42,10 @@ pub(crate) fn stop_on_signal(progress: &Arc<Progress>) -> Result<(), Exit> {
 }
 
 /// Makes a write beyond the limit on file sizes fail, instead of ending the program before it can clean up.
-pub(crate) fn survive_file_size_limit() -> io::Result<()> {
+pub(crate) fn survive_file_size_limit() {
+    // If this fails, the signal keeps its usual effect.
     #[cfg(unix)]
-    signal_hook::flag::register(signal_hook::consts::SIGXFSZ, Arc::default())?;
-    Ok(())
+    let _ = signal_hook::flag::register(signal_hook::consts::SIGXFSZ, Arc::default());
 }
 
 /// Whether there has been a signal.

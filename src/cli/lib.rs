@@ -53,6 +53,7 @@ pub fn main(words: Vec<OsString>) -> u8 {
     let matches = help::command().try_get_matches_from(words);
     let args = matches.and_then(|matches| Args::from_arg_matches(&matches));
     let args = args.unwrap_or_else(|error| with_hint(error).exit());
+    interrupt::survive_file_size_limit();
     plugins::around(|| args.command.run().unwrap_or_else(|exit| exit)).report()
 }
 

@@ -106,6 +106,9 @@ pub(crate) fn around(command: impl FnOnce() -> Exit) -> Exit {
     let ended = catch_unwind(AssertUnwindSafe(command));
     stop();
     let exit = ended.unwrap_or_else(|payload| match payload.downcast::<Failure>() {
+        Ok(_) if crate::interrupt::has_come() => {
+            Exit::Interrupted(Some("stopped while waiting for a plugin".to_owned()))
+        }
         Ok(failure) => Exit::Failed(failure.to_string()),
         Err(panic) => resume_unwind(panic),
     });

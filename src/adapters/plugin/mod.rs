@@ -17,6 +17,12 @@ use std::fmt;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
+/// For the other crates of stormglass; it may change in any version.
+#[doc(hidden)]
+pub mod internal {
+    pub use super::process::stop_waiting;
+}
+
 /// A program, and its running processes.
 #[derive(Debug)]
 pub struct Plugin {

@@ -15,10 +15,19 @@ const TICK: Duration = Duration::from_millis(50);
 const TIMEOUTS_TO_START: u32 = 30;
 /// How long a process has to end by itself after its input is closed.
 const GRACE_MS: u32 = 500;
+/// How long a response may take once the user has asked to stop.
+const TIMEOUT_WHEN_STOPPING: Duration = Duration::from_millis(500);
 /// A longer line is no response, and may never end.
 const MAX_LINE: u64 = 4096;
 /// As much of a line as an error shows.
 const SHOWN: usize = 200;
+
+static IS_STOPPING: AtomicBool = AtomicBool::new(false);
+
+/// From now on, a plugin fails unless it responds at once.
+pub fn stop_waiting() {
+    IS_STOPPING.store(true, Relaxed);
+}
 
 #[derive(Debug)]
 pub(super) struct Process {
@@ -41,6 +50,7 @@ struct Pipes {
 #[derive(Debug)]
 struct Life {
     child: Mutex<Option<Child>>,
+    guard: Mutex<Option<Child>>,
     /// Counts each start and each end of a wait, so that it is odd during one.
     waits: AtomicU64,
     has_hung: AtomicBool,
@@ -61,6 +71,7 @@ impl Process {
             response: Vec::new(),
         };
         let life = Arc::new(Life {
+            guard: Mutex::new(guard(&child)),
             child: Mutex::new(Some(child)),
             waits: AtomicU64::new(0),
             has_hung: AtomicBool::new(false),
@@ -203,7 +214,7 @@ impl Life {
             } else {
                 timeout
             };
-            if waited >= limit {
+            if waited >= limit || waited >= TIMEOUT_WHEN_STOPPING && IS_STOPPING.load(Relaxed) {
                 self.has_hung.store(true, Relaxed);
                 self.end(0);
             }
@@ -221,6 +232,9 @@ impl Life {
             thread::sleep(Duration::from_millis(1));
         }
         kill_children(&child);
+        if let Some(mut guard) = locked(&self.guard).take() {
+            let _ = guard.wait();
+        }
         let _ = child.kill();
         child.wait().ok()
     }
@@ -233,6 +247,26 @@ fn shell(command: &str) -> Command {
     let mut shell = Command::new("/bin/sh");
     shell.args(["-c", command]).process_group(0);
     shell
+}
+
+/// A member of the plugin's process group, which kills that group when its input closes. The system closes it even if
+/// stormglass is killed.
+#[cfg(unix)]
+fn guard(child: &Child) -> Option<Child> {
+    use std::os::unix::process::CommandExt;
+    let mut guard = shell("read -r line; kill -s KILL 0");
+    guard.process_group(child.id().try_into().ok()?);
+    guard
+        .stdin(Stdio::piped())
+        .stdout(Stdio::null())
+        .stderr(Stdio::null())
+        .spawn()
+        .ok()
+}
+
+#[cfg(not(unix))]
+fn guard(_: &Child) -> Option<Child> {
+    None
 }
 
 #[cfg(unix)]

@@ -91,23 +91,19 @@ fn two_runs_at_once_leave_one_of_them() {
     }
 }
 
-/// A limit on the size of files stands for a full disk. It kills the process, or fails the write where the signal
-/// is ignored.
+/// A limit on the size of files stands for a full disk. The write fails, whether or not its signal is ignored.
 #[test]
 fn a_full_disk_leaves_the_first_run() {
     let dir = two_models();
     stormglass(dir.path(), "run shop.yaml --out out", 0);
-    for (trap, code) in [("", None), ("trap '' XFSZ;", Some(1))] {
+    for trap in ["", "trap '' XFSZ;"] {
         let line = format!(
             "({trap} ulimit -f 16; exec \"$stormglass\" run calm.yaml --out out | cat; exit ${{PIPESTATUS[0]}})"
         );
         let output = shell(dir.path(), &line);
-        assert!(!output.status.success());
-        if let Some(code) = code {
-            assert_eq!(output.status.code(), Some(code));
-            let error = text(output.stderr);
-            assert!(error.contains("--out"), "{error}");
-        }
+        assert_eq!(output.status.code(), Some(1));
+        let error = text(output.stderr);
+        assert!(error.contains("--out"), "{error}");
         stormglass(dir.path(), "explain out --no-cures", 0);
         assert!(comparable(&dir.path().join("out")) == RESULTS[0]);
         assert!(!dir.path().join("out/.stormglass").exists());

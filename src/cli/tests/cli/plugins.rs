@@ -4,6 +4,7 @@ use crate::support::{command, files_below, finish, folder, stormglass};
 use serde_json::Value;
 use std::fs;
 use std::path::Path;
+use std::process::{Command, Stdio};
 use tempfile::TempDir;
 
 /// A bulkhead with the setting `limit`. It logs its start, and `FAULT` runs at its 20th request.
@@ -134,6 +135,30 @@ fn a_plugin_that_fails_leaves_no_process_and_no_result() {
             let out = dir.path().join("out");
             assert!(!out.exists() || files_below(&out).is_empty(), "{fault}");
         }
+    }
+}
+
+#[test]
+fn a_signal_ends_a_plugin_that_hangs() {
+    for (signal, code) in [("-INT", Some(130)), ("-KILL", None)] {
+        let dir = project();
+        let mut run = command(dir.path(), &["run", "m.yaml", GATE, "--plugin-timeout=1h"]);
+        run.env(
+            "FAULT",
+            "/bin/sleep 90 & echo $! >>started; : >hangs; wait; : >woke",
+        );
+        let mut child = run.stderr(Stdio::null()).spawn().unwrap();
+        while !dir.path().join("hangs").exists() {
+            assert_eq!(child.try_wait().unwrap(), None);
+            std::thread::sleep(std::time::Duration::from_millis(10));
+        }
+        Command::new("kill")
+            .args([signal, &child.id().to_string()])
+            .status()
+            .unwrap();
+        assert_eq!(child.wait().unwrap().code(), code);
+        assert!(!any_runs(&dir.path().join("started")), "{signal}");
+        assert!(!dir.path().join("woke").exists(), "{signal}");
     }
 }
 
