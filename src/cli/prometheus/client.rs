@@ -18,6 +18,8 @@ const ATTEMPTS: u32 = 4;
 const FIRST_PAUSE: Duration = Duration::from_millis(250);
 const LONGEST_PAUSE: u64 = 30;
 const MAX_BYTES: u64 = 256 << 20;
+/// In an error, a longer text in quotes is a query rather than a name.
+const MAX_QUOTATION: usize = 60;
 
 pub(super) struct Client {
     agent: ureq::Agent,
@@ -236,13 +238,15 @@ impl Client {
                 ..Refusal::default()
             }
         });
-        let error = self.without_secrets(error).replace(char::is_control, " ");
+        let error = self
+            .without_secrets(without_quotations(&error))
+            .replace(char::is_control, " ");
         let said = format!(
-            "it responds with status {status}{}{error:.300}",
+            "it responds with status {status}{}{error:.600}",
             if error.is_empty() { "" } else { ": " }
         );
         let is_too_large = error_type == "timeout"
-            || ["too many", "exceed", "limit"]
+            || ["too many", "exceed", "limit", "-search.max"]
                 .iter()
                 .any(|it| error.contains(it));
         Err(match status {
@@ -280,6 +284,19 @@ impl Client {
             .iter()
             .fold(text, |text, secret| text.replace(secret, "…"))
     }
+}
+
+/// VictoriaMetrics quotes the query, and parts of it, before its reason. Their words say nothing about that reason.
+fn without_quotations(error: &str) -> String {
+    let error = error.replace("\\\"", "'");
+    let parts = error.split('"').enumerate().map(|(at, part)| {
+        if at % 2 == 1 && part.len() > MAX_QUOTATION {
+            "…"
+        } else {
+            part
+        }
+    });
+    Vec::from_iter(parts).join("\"")
 }
 
 fn unanswered(error: ureq::Error) -> Failure {

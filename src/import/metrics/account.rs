@@ -119,6 +119,30 @@ pub(super) fn add(traffic: &Traffic<'_>, system: &mut System) {
             .unused
             .extend((unused.rate > 0.0).then_some(unused));
     }
+    if read.is_empty() {
+        add_unmatched(system);
+    }
+}
+
+/// If no rate was used at all, those of unknown services are most likely meant for this system.
+fn add_unmatched(system: &mut System) {
+    let services = system
+        .account
+        .unused
+        .iter()
+        .map(|unused| unused.service.clone());
+    let unknown =
+        BTreeSet::from_iter(services.filter(|name| {
+            !name.is_empty() && system.find(name).is_none() && !members::is_tool(name)
+        }));
+    if !unknown.is_empty() {
+        let text = "no service has such a name, so these requests are left out: name each column or series after its service, or give their sum with `--rate`";
+        system.gap(
+            GapKind::Unexplained,
+            &names::listed(&Vec::from_iter(unknown)),
+            text,
+        );
+    }
 }
 
 /// Names the services of which the metrics lack the requests, the CPU usage or the instances.

@@ -49,6 +49,7 @@ pub(super) fn all(
         let question = match kind {
             GapKind::NoCalls => format!("Who calls {about}?"),
             GapKind::NoData => format!("What does {about} do?"),
+            GapKind::Unexplained => format!("Where do the requests of {about} belong?"),
             GapKind::Capacity => format!("What limits {about}?"),
             _ => format!("Was {about} read correctly?"),
         };

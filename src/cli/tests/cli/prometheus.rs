@@ -145,6 +145,42 @@ fn a_server_is_only_read_and_its_answers_give_the_same_model_again() {
     assert!(error.contains("`kept` already exists"), "{error}");
 }
 
+/// As VictoriaMetrics 1.79.5 refuses.
+#[test]
+fn a_limit_that_is_named_after_the_query_is_recognised_and_shown() {
+    const LIMIT: &str = "-search.maxSamplesPerQuery=8000";
+    for (longest, code) in [(900, 0), (0, 2)] {
+        let (address, _) = serve(move |head, _| {
+            if !head.contains("query_range")
+                || parameter(head, "end") - parameter(head, "start") < longest
+            {
+                return api(head);
+            }
+            let query = r#"rate(a{job="web"}[1m]) or "#.repeat(40);
+            let error = format!(
+                "error when executing query={query:?}: cannot select more than {LIMIT} samples"
+            );
+            (
+                "422 Unprocessable".into(),
+                json!({"errorType": "422", "error": error}).to_string(),
+            )
+        });
+        let (model, error) = stormglass(
+            folder(&[]).path(),
+            &format!("import {address} {RANGE}"),
+            code,
+        );
+        assert!(
+            if code == 0 {
+                model.contains("rate: 50/s")
+            } else {
+                error.contains(LIMIT)
+            },
+            "{model}{error}"
+        );
+    }
+}
+
 #[test]
 fn a_server_that_has_scraped_for_two_minutes_gives_its_rate() {
     const FIRST: u64 = 1_700_003_480;

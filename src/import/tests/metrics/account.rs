@@ -100,3 +100,17 @@ fn a_partial_response_is_a_gap() {
         GapKind::Partial
     );
 }
+
+#[test]
+fn rates_that_match_no_service_are_the_first_gap() {
+    let compose = b"services: {web: {image: a, ports: ['80:80']}}";
+    for (columns, gap) in [("site,app", Some(GapKind::Unexplained)), ("web,app", None)] {
+        let table =
+            format!("Time,{columns}\n2026-03-14 12:00:00,90,30\n2026-03-14 12:01:00,95,31\n");
+        let (_, account) = with_account(
+            &[("rates.csv", table.as_bytes()), ("compose.yaml", compose)],
+            &[],
+        );
+        assert_eq!(account.gaps.first().map(|gap| gap.kind), gap);
+    }
+}
