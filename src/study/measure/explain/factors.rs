@@ -499,12 +499,12 @@ pub(super) fn made_worse(
         record,
         windows: core_windows(witnesses.iter().copied(), FIGURES_MARGIN),
     };
-    let service = edge::callee(&root.at);
+    let upstream = view.upstream(edge::callee(&root.at));
     let calls = record
         .series
         .edges
         .keys()
-        .filter(|call| view.reached_from(edge::callee(call)).contains(&service));
+        .filter(|call| upstream.contains(edge::callee(call)));
     let retried = calls.filter_map(|call| Some((call, view.attempts(call)?)));
     if let Some((call, attempts)) = retried.max_by(|a, b| a.1.total_cmp(&b.1))
         && attempts >= MIN_LOAD_FACTOR

@@ -9,6 +9,7 @@ use crate::record::{
     Topology, edge,
 };
 use itertools::Itertools;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 /// The load of a surge is still felt for so many windows after its end.
@@ -466,26 +467,25 @@ impl<'a> View<'a> {
         reached
             .into_iter()
             .any(|at| is(at, NodeKind::Service, service))
-            || self.reached_from(workload).contains(&service)
+            || self.upstream(service).contains(workload)
     }
 
-    /// A workload or a service, and the services that it calls, directly or not; the nearer ones first.
-    pub(super) fn reached_from<'s>(&'s self, start: &'s str) -> Vec<&'s str> {
-        let ends = |call: &'s String| (edge::caller(call), edge::callee(call));
-        reachable(vec![start], self.record.series.edges.keys().map(ends))
+    /// A service, and the services and workloads that call it, directly or not.
+    pub(super) fn upstream<'s>(&'s self, service: &'s str) -> BTreeSet<&'s str> {
+        let ends = |call: &'s String| (edge::callee(call), edge::caller(call));
+        reachable(vec![service], self.record.series.edges.keys().map(ends))
     }
 }
 
-/// Some places, and all to which links lead from there; the nearer ones first.
-fn reachable<T: Copy + Eq>(mut reached: Vec<T>, links: impl Iterator<Item = (T, T)>) -> Vec<T> {
-    let (links, mut next) = (Vec::from_iter(links), 0);
-    while let Some(&place) = reached.get(next) {
-        next += 1;
-        for &(from, to) in &links {
-            if from == place && !reached.contains(&to) {
-                reached.push(to);
-            }
-        }
+/// Some places, and all to which links lead from there.
+fn reachable<T: Copy + Ord>(mut open: Vec<T>, links: impl Iterator<Item = (T, T)>) -> BTreeSet<T> {
+    let (mut next, mut reached) = (BTreeMap::<T, Vec<T>>::new(), BTreeSet::new());
+    for (from, to) in links {
+        next.entry(from).or_default().push(to);
+    }
+    while let Some(place) = open.pop() {
+        reached.insert(place);
+        open.extend(next.remove(&place).into_iter().flatten());
     }
     reached
 }
