@@ -102,6 +102,7 @@ record! {
         #[limit(absent: high delay)]
         optional reschedule_after: clock::Duration,
         /// The share of `compute` time in which a request needs one of the `cores`; all of it when absent.
+        #[role(World)]
         #[limit(cores: low bound)]
         optional cpu_share: PositiveRatio,
         /// Limits the core time of each period, as for a container with a CPU limit; no limit when absent.
