@@ -446,7 +446,12 @@ impl<'a> View<'a> {
 
     /// The edge of the requests of a workload. The edges of its fallbacks have fewer calls in flight.
     pub(super) fn edge_of(&self, workload: &str) -> Option<&'a str> {
-        let edges = self.record.series.edges.iter();
+        let edges = self
+            .record
+            .series
+            .edges
+            .range(workload.to_owned()..)
+            .take_while(|(edge, _)| edge.starts_with(workload));
         let own = edges.filter(|(edge, _)| edge::caller(edge) == workload);
         let own = own.map(|(edge, it)| (edge, it.calls.iter().chain(&it.in_flight).sum::<f64>()));
         Some(own.max_by(|a, b| a.1.total_cmp(&b.1))?.0)
