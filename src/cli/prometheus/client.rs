@@ -238,9 +238,7 @@ impl Client {
                 ..Refusal::default()
             }
         });
-        let error = self
-            .without_secrets(without_quotations(&error))
-            .replace(char::is_control, " ");
+        let error = without_quotations(&self.without_secrets(error)).replace(char::is_control, " ");
         let said = format!(
             "it responds with status {status}{}{error:.600}",
             if error.is_empty() { "" } else { ": " }
@@ -289,8 +287,9 @@ impl Client {
 /// VictoriaMetrics quotes the query, and parts of it, before its reason. Their words say nothing about that reason.
 fn without_quotations(error: &str) -> String {
     let error = error.replace("\\\"", "'");
+    let quotes = error.matches('"').count();
     let parts = error.split('"').enumerate().map(|(at, part)| {
-        if at % 2 == 1 && part.len() > MAX_QUOTATION {
+        if at % 2 == 1 && at < quotes && part.len() > MAX_QUOTATION {
             "…"
         } else {
             part
