@@ -53,7 +53,8 @@ impl CapacityRange {
         let [lowest, as_assumed, highest] = limits.all().map(|limit| limit.load);
         let bounded = |[low, high]: [f64; 2]| {
             let near = (as_assumed / misfit).max(carried);
-            let (low, high) = (low.min(near), high.max(near * misfit * misfit));
+            // The pessimistic values stem from the same model, and so share its error.
+            let (low, high) = (low / misfit, high.max(near * misfit * misfit));
             let [low, high] = match overload {
                 Some(overload) if misfit > 1.0 || low >= overload || high <= carried => {
                     [carried, overload]
@@ -198,6 +199,9 @@ impl CapacityRange {
         self.is_wide().then(|| {
             if self.needs_cpu_metrics {
                 return format!("to narrow the range, add CPU metrics: `{import} http://PROMETHEUS:9090`");
+            }
+            if let Some(overload) = self.evidence.overload.filter(|overload| *overload < self.as_assumed) {
+                return format!("the model does not explain the overload at {}: import CPU metrics of that test, and state the cores with `--set`", rate(overload));
             }
             // A test that starts far above the capacity would only do harm.
             let load = (self.low * self.high).sqrt().min(WIDE_RANGE * self.low);

@@ -34,7 +34,10 @@ pub(crate) fn headline(record: &Review) -> (Tone, String) {
         ReviewOutcome::Unfinished => {
             "the review was stopped: it has only the parts that were finished".to_owned()
         }
-        _ if studied_at(record).is_some() => format!("the system is overloaded{at}"),
+        _ if studied_at(record).is_some() => format!(
+            "{}the system is overloaded{at}",
+            only_if(range.is_some(), "as assumed, ")
+        ),
         ReviewOutcome::Unclear => format!("it is unclear whether the {slos} are met{at}"),
         ReviewOutcome::Misses
             if baseline.is_some_and(|cell| crate::size::misses_only_limits(&cell.trial)) =>

@@ -114,13 +114,16 @@ fn a_study_of_several_loads_is_doubted_if_any_is_inside_the_range() {
     let fault = "faults: [{at: 5s, for: 1s, pause: {service: stock}}]\n";
     fs::write(&file, fs::read_to_string(&file).unwrap() + fault).unwrap();
     for (loads, is_inside) in [("5/s,8/s,10/s", false), ("5/s,80/s,10/s", true)] {
+        let experiment =
+            format!("model: shop.yaml\nreplications: 2\nvary: {{run.load: [{loads}]}}");
+        fs::write(dir.path().join("loads.yaml"), experiment).unwrap();
         for command in [
-            format!("sweep shop.yaml --vary run.load={loads}"),
-            format!("stability shop.yaml --load {loads}"),
+            format!("sweep loads.yaml --out {is_inside}"),
+            format!("stability shop.yaml --load {loads} --replications 2"),
         ] {
             let result = ask(
                 &dir,
-                &format!("{command} --set run.duration=30s --set run.warmup=1s --replications 2"),
+                &format!("{command} --set run.duration=30s --set run.warmup=1s"),
                 0,
             );
             assert_eq!(

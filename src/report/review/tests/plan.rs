@@ -123,3 +123,28 @@ fn a_record_without_a_timeline_has_two_steps_and_a_stopped_one_has_none() {
         assert!(deck::deck(&stopped, &all).is_ok());
     }
 }
+
+#[test]
+fn the_decision_has_no_purchase_for_a_bottleneck_that_may_be_another() {
+    let mut record = json!(seasonal());
+    let shows_purchases = |record: &Value| {
+        let record: Review = serde_json::from_value(record.clone()).unwrap();
+        let slides::Content::Table(table) = slides::decision::decision(&record).unwrap().content
+        else {
+            panic!()
+        };
+        [
+            !table.rows.is_empty(),
+            review_page(&record, &Style::default()).contains("a-long-name"),
+        ]
+    };
+    assert_eq!(shows_purchases(&record), [true; 2]);
+    record["assumptions"] = json!({
+        "values": [], "figures": [], "models": 0, "replications": 0,
+        "depends": [{
+            "metric": "bottleneck", "unit": "per_s",
+            "as_assumed": "a", "otherwise": "b", "depends_on": [], "more": 0,
+        }],
+    });
+    assert_eq!(shows_purchases(&record), [false; 2]);
+}
