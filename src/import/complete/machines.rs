@@ -249,10 +249,15 @@ pub(crate) fn add_requests(system: &mut System) {
     system.note_list(&lowered, text);
 }
 
+/// A model takes requests in whole thousandths of a core.
+fn millicores(cores: f64) -> String {
+    digits((cores * 1e3).round().max(1.0) / 1e3)
+}
+
 fn write_requests(service: &mut Service) {
     let Placement { cpu, memory, .. } = service.placement.clone();
     let keys = [
-        cpu.map(|cpu| (format!("cpu: {}", digits(cpu.value.max(0.001))), cpu.origin)),
+        cpu.map(|cpu| (format!("cpu: {}", millicores(cpu.value)), cpu.origin)),
         memory.map(|memory| (format!("memory: {}", memory.value), memory.origin)),
     ];
     let (texts, origins): (Vec<_>, Vec<_>) = keys.into_iter().flatten().unzip();
@@ -373,7 +378,7 @@ fn room_keys(machine: &Machine) -> Vec<(&'static str, Sourced<String>)> {
         .cores
         .min(machine.cores.as_ref().map_or(0.0, |cores| cores.value));
     let amounts = [
-        (cores >= 0.001).then(|| format!("cpu: {}", digits(cores))),
+        (cores >= 0.001).then(|| format!("cpu: {}", millicores(cores))),
         (each.bytes >= MIB).then(|| format!("memory: {:.0}MiB", each.bytes / MIB)),
     ];
     let amounts = Vec::from_iter(amounts.into_iter().flatten()).join(", ");

@@ -8,6 +8,7 @@ mod concurrency;
 mod contradictions;
 mod cpu_time;
 mod cycles;
+mod entries;
 mod eureka;
 mod flow;
 mod hedges;
@@ -38,6 +39,7 @@ const RATE: f64 = 10.0;
 
 /// Completes a system so that it can run, and notes what contradicts itself. `rate` and `workers` are the user's.
 pub(crate) fn complete(rate: Option<f64>, workers: Option<u32>, system: &mut System) {
+    entries::remove_unused_third_parties(system);
     hedges::add(system);
     proxied::insert(system);
     for at in 0..system.settings.len() {
@@ -62,6 +64,7 @@ pub(crate) fn complete(rate: Option<f64>, workers: Option<u32>, system: &mut Sys
         let how = "No file shows it, so each service is assumed to work for 10 ms. Import traces or metrics, too.";
         system.ask("How long do requests take?", how);
     }
+    entries::ask_about_calls(system);
     let cluster = kafka::find_cluster(system);
     let producers = brokers::add_queues(system);
     configured_services(system);
@@ -102,6 +105,13 @@ fn configured_services(system: &mut System) {
     for at in &silent {
         let service = &mut system.services[*at];
         let cores = (service.cores.as_ref()).map_or(1.0, |cores| cores.value.min(1.0));
+        let assumed = service
+            .callees
+            .iter()
+            .filter(|callee| callee.origin.is_assumed());
+        service.assumed_calls = assumed
+            .map(|callee| (callee.value.clone(), callee.origin.clone()))
+            .collect();
         let is_proxy = !service.routes.is_empty();
         let work = if is_proxy { proxied::WORK_NS } else { WORK_NS };
         let endpoints = &mut service.endpoints;
@@ -177,29 +187,25 @@ fn workloads(rate: Option<f64>, system: &mut System) {
     let mut called: BTreeSet<String> = BTreeSet::new();
     for service in &system.services {
         // A service that only calls itself is called from outside.
-        for (other, _) in service.calls().filter(|(other, _)| *other != service.name) {
+        for (other, _) in service.calls().filter(|(other, _)| {
+            *other != service.name && !entries::plays_user(service, other, system)
+        }) {
             called.insert(other.to_owned());
         }
     }
     for (service, _) in system.queues.iter().flat_map(|queue| &queue.consumers) {
         called.insert(service.clone());
     }
-    // If some services are open to the outside, the workloads are for those. A service that calls others and is
-    // never called works by itself.
-    let (mut asked, mut idle) = (Vec::new(), Vec::new());
-    for service in &system.services {
-        if !called.contains(&service.name) && !service.endpoints.is_empty() && !service.is_broker {
-            if service.entry || !service.callees.is_empty() {
-                asked.push(service)
-            } else {
-                idle.push(service)
-            }
-        }
-    }
+    let uncalled = system.services.iter().filter(|service| {
+        !called.contains(&service.name) && !service.endpoints.is_empty() && !service.is_broker
+    });
+    let (mut asked, idle) = entries::divide(uncalled.collect(), system);
     let users = std::mem::take(&mut system.users);
-    if asked.is_empty() {
-        std::mem::swap(&mut asked, &mut idle);
-    }
+    // One service without a caller is the entry; of several, some may be called by the others.
+    let guessed = asked
+        .iter()
+        .filter(|service| asked.len() > 1 && !service.entry);
+    let guessed = Vec::from_iter(guessed.map(|service| service.name.clone()));
     if asked.is_empty() {
         // All call each other.
         let mut services = system.services.iter();
@@ -256,4 +262,5 @@ fn workloads(rate: Option<f64>, system: &mut System) {
     system.note_list(&at_start, text);
     let text = "no file shows their callers: import traces to find them";
     system.note_list(&idle, text);
+    entries::ask_for_callers([idle, guessed].concat(), system);
 }

@@ -8,6 +8,7 @@ mod document;
 mod dotnet;
 mod embedded;
 mod envoy;
+mod evidence;
 mod files;
 mod formats;
 mod grpc;
@@ -18,6 +19,7 @@ mod kubernetes;
 mod memory;
 mod mesh;
 mod nginx;
+mod parts;
 
 mod proxies;
 mod recognition;
@@ -88,14 +90,7 @@ impl Configuration {
         open: compose::Open<'_>,
         system: &mut System,
     ) -> Result<Vec<String>, Unreadable> {
-        // The last one of a folder is more likely to be an overlay than a base.
-        for kustomization in self.kustomizations.iter().rev() {
-            let message = templates::render(kustomization);
-            if templates::changes_resources(kustomization) || self.manifests.is_empty() {
-                return Err(Unreadable::of(kustomization.file(), message));
-            }
-            system.note(kustomization.file(), message);
-        }
+        self.check_kustomizations(system)?;
         let all = Vec::from_iter(self.namespaces.iter().map(String::as_str));
         let mut chosen = self.files.namespaces.iter();
         if let Some(missing) =
@@ -118,6 +113,7 @@ impl Configuration {
         let dot_envs = compose.load(open, &mut add_file, system);
         self.files.variables.extend(dot_envs);
         self.compose = compose;
+        self.choose_files(system);
         Ok(std::mem::take(&mut self.compose.opened))
     }
 
@@ -141,10 +137,19 @@ impl Configuration {
         let objects = self.manifests.finish(&mut self.files, system);
         self.compose.finish(&mut self.files, system);
         self.files.find_readers();
+        let is_found = |file: &str| self.compose.is_found(file);
+        let applications = evidence::applications(&self.callers, &self.files, is_found);
+        let unused = parts::place_applications(applications, &mut self.files, system);
+        self.callers.retain(|caller| !unused.contains(&caller.file));
         // What a proxy calls is in its own configuration; what others call may be known from Compose only.
         let (proxies, mut others): (Vec<Caller>, Vec<Caller>) =
             (self.callers.into_iter()).partition(|caller| caller.format.proxy.is_some());
-        read_all(nginx::join(proxies, &self.files), &self.files, system);
+        let mut proxies = nginx::join(proxies, &self.files);
+        proxies.retain(|proxy| {
+            !is_found(proxy.document.file())
+                || parts::runs_proxy(proxy.file, &mut self.files, system)
+        });
+        read_all(proxies, &self.files, system);
         self.compose.add_dependencies(&self.files, system);
         let is_dotnet = |caller: &&mut Caller| caller.format.name == formats::DOTNET.name;
         for caller in others.iter_mut().filter(is_dotnet) {

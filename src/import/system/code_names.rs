@@ -51,6 +51,7 @@ impl Service {
     /// Whether others send it requests, and not statements or messages.
     pub(crate) fn takes_requests(&self) -> bool {
         !self.is_store
+            && self.role != roles::Role::Store
             && !self.is_broker
             && !self.is_database()
             && roles::store(&self.name).is_none()

@@ -88,6 +88,8 @@ pub(crate) struct System {
     /// What only the user can say, the most important first.
     pub(crate) questions: Vec<Question>,
     pub(crate) code_names: CodeNames,
+    /// Caller and callee, where the evidence is too weak for a call.
+    pub(crate) possible_calls: BTreeSet<(String, String)>,
     /// Settings that no reader has asked for: the file and the key, with the lines.
     pub(crate) unread: BTreeMap<(String, String), Vec<usize>>,
     /// What services are called in the files, where a model cannot have that name.
@@ -147,8 +149,13 @@ pub(crate) struct Service {
     pub(crate) endpoints: Vec<Endpoint>,
     /// Whether requests reach it from outside.
     pub(crate) entry: bool,
+    /// Whether nothing but a port on its machine shows that.
+    pub(crate) has_only_port: bool,
+    pub(crate) role: roles::Role,
     /// Services that it calls according to configuration; used if no trace shows its handlers.
     pub(crate) callees: Vec<Sourced<String>>,
+    /// Those of the callees that are in its steps only by a guess.
+    pub(crate) assumed_calls: BTreeMap<String, Origin>,
     /// Those of the callees to which it passes requests on, as a proxy: each request takes one. With the share of the
     /// requests if a file says it.
     pub(crate) routes: Vec<(String, Option<u32>)>,
@@ -383,6 +390,11 @@ impl System {
         let new = from != to && !service.names(to);
         if new {
             service.callees.push(Sourced::new(to.to_owned(), origin));
+        } else if let Some(known) = service.callees.iter_mut().find(|known| known.value == to)
+            && known.origin.is_assumed()
+            && origin.is_declared()
+        {
+            known.origin = origin;
         }
         new
     }

@@ -1,6 +1,6 @@
 //! Recognises the role of a container by its name and its image: monitoring, load generators, brokers, data stores.
 
-use super::{Origin, System};
+use super::{Origin, Service, System};
 use crate::notation::Words;
 
 /// Words in names and images of monitoring tools, and of those that show operators what is in a store or a queue.
@@ -17,7 +17,8 @@ const OBSERVED: Words = Words(
     "node postgres mysql redis mongo kafka nginx haproxy rabbitmq elasticsearch blackbox statsd process jmx pgbouncer \
      prom/",
 );
-const BROKERS: Words = Words("rabbitmq kafka nats activemq artemis pulsar redpanda mosquitto emqx");
+const BROKERS: Words =
+    Words("rabbitmq kafka nats activemq artemis pulsar redpanda mosquitto emqx rocketmq nsq nsqd");
 /// Programs in the names of images, each with what traces call it.
 const STORES: [(&str, &[&str]); 13] = [
     ("postgres", &["postgresql", "postgres"]),
@@ -35,6 +36,174 @@ const STORES: [(&str, &[&str]); 13] = [
     ("clickhouse", &["clickhouse"]),
 ];
 
+/// Consoles, log servers, agents and launchers. These words count only at the end of a name or an image, as an
+/// application may have them elsewhere.
+const TOOLS: Words = Words(
+    "seq elk kowl graylog splunk telegraf chronograf metricbeat apm-server pyroscope victoria-metrics thanos netdata \
+     node-exporter kube-state-metrics metrics-server control-center kafka-gui kafka-console topics-ui registry-ui \
+     kafka-map kafka-eagle kafkaui cmak kouncil conduktor-console zoonavigator rocketmq-console rocketmq-console-ng \
+     rocketmq-dashboard nsqadmin asynqmon pgweb pghero cloudbeaver dbgate cerebro dejavu elasticsearch-head \
+     opensearch-dashboards sentinel-dashboard hystrix-dashboard turbine boot-admin admin-server aspire-dashboard apphost \
+     kubernetes-dashboard swagger-ui webstatus healthchecksui sonarqube jenkins watchtower autoheal certbot ngrok \
+     daprd dapr istiod istio-ingressgateway istio-egressgateway cert-manager ingress-nginx-controller \
+     nginx-ingress-controller default-backend web-status kapacitor operator nats-box kcat kafkacat",
+);
+
+/// Stock software that applications may call, but that users do not.
+const SUPPORT: Words = Words(
+    "keycloak vault mailhog maildev mailpit mailcatcher smtp4dev papercut fake-smtp-server localstack azurite wiremock \
+     schema-registry kafka-connect kafka-rest ksqldb-server debezium-connect canal-server xxl-job-admin cdc-service \
+     ollama fabio",
+);
+
+/// Registries and coordinators, by their images.
+const REGISTRIES: Words =
+    Words("zookeeper consul nacos-server seata-server etcd jhipster-registry");
+
+/// What a container is for.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(crate) enum Role {
+    #[default]
+    Application,
+    Store,
+    Broker,
+    /// A registry, a coordinator or a configuration server, which is not asked for each request.
+    Registry,
+    /// Other stock software, such as a mail server.
+    Support,
+    /// It serves operators or developers.
+    Tool,
+    LoadGenerator,
+    /// It prepares or tests others, and ends.
+    Job,
+    /// A version of an application that gets no requests.
+    Spare,
+}
+
+impl Role {
+    /// The role of what keeps running with this name and image, either of which may be empty.
+    pub(crate) fn of(name: &str, image: &str) -> Self {
+        const CONSOLES: Words = Words("ui gui console dashboard admin manager exporter cli");
+        let is_among = |text: &str, words: Words| {
+            let text = text.to_ascii_lowercase().replace(['_', '.', '/'], "-");
+            let mut rests = words.iter().filter_map(|word| text.strip_suffix(word));
+            rests.any(|rest| rest.is_empty() || rest.ends_with('-'))
+        };
+        // What is built in place has only its name.
+        let software = if image.is_empty() {
+            name
+        } else {
+            without_tag(image)
+        };
+        let is_console = |text: &str| is_among(text, CONSOLES) && is_backing_service(text);
+        if is_load_generator(name) || is_load_generator(program(image)) {
+            Self::LoadGenerator
+        } else if is_monitoring(name, Some(image))
+            || [name, software]
+                .iter()
+                .any(|text| is_among(text, TOOLS) || is_console(text))
+        {
+            Self::Tool
+        } else if is_among(software, REGISTRIES)
+            || is_discovery(name, "", "") && !is_store_server(software)
+        {
+            Self::Registry
+        } else if is_among(software, SUPPORT) {
+            Self::Support
+        } else if is_store_server(software) {
+            Self::Store
+        } else if BROKERS.has(program(software).trim_start_matches("cp-")) {
+            Self::Broker
+        } else {
+            Self::Application
+        }
+    }
+
+    pub(crate) fn is_service(self) -> bool {
+        !matches!(
+            self,
+            Self::Tool | Self::LoadGenerator | Self::Job | Self::Spare
+        )
+    }
+}
+
+impl Service {
+    /// Whether it runs the system's own code.
+    pub(crate) fn is_application(&self) -> bool {
+        self.role == Role::Application && self.takes_requests() && !is_called_at_startup(&self.name)
+    }
+
+    pub(crate) fn is_registry(&self) -> bool {
+        self.role == Role::Registry || is_discovery(&self.name, "", "")
+    }
+
+    /// Whether it answers requests without calling others.
+    pub(crate) fn is_passive(&self) -> bool {
+        self.is_broker || self.role == Role::Store || self.is_registry()
+    }
+}
+
+fn without_tag(image: &str) -> &str {
+    let name = image.rsplit('/').next().unwrap_or_default();
+    let tag = name.find([':', '@']).map_or(0, |at| name.len() - at);
+    &image[..image.len() - tag]
+}
+
+/// The name of an image without its registry, its owner and its tag.
+pub(crate) fn program(image: &str) -> &str {
+    without_tag(image).rsplit('/').next().unwrap_or_default()
+}
+
+/// Whether a name is that of a service that passes the requests of users on. A payment gateway does not.
+pub(crate) fn is_gateway(name: &str) -> bool {
+    const WORDS: Words =
+        Words("gw bff edge proxy ingress nginx envoy traefik haproxy kong caddy zuul");
+    let name = name.to_ascii_lowercase();
+    (Words("gateway apigw").occur_in(&name) || has_word(&name, WORDS))
+        && !Words("pay sms mail sql").occur_in(&name)
+}
+
+/// Whether a name is that of a gateway or a user interface.
+pub(crate) fn is_front(name: &str) -> bool {
+    const WORDS: Words = Words(
+        "front frontend storefront web webapp webui webmvc webspa website ui spa portal client",
+    );
+    is_gateway(name) || name.ends_with("admin") || has_word(name, WORDS)
+}
+
+/// The store or broker at an address, by its scheme, its port or the name of its setting. `sql` is any SQL database.
+pub(crate) fn software_at(key: &str, address: &str, port: &str) -> Option<&'static str> {
+    const SIGNS: [(&str, Words, &str); 8] = [
+        ("postgres", Words("postgres"), "5432"),
+        ("mysql", Words("mysql mariadb"), "3306"),
+        ("mssql", Words("sqlserver mssql"), "1433"),
+        ("mongo", Words("mongo"), "27017"),
+        ("redis", Words("redis"), "6379"),
+        ("rabbitmq", Words("amqp rabbit"), "5672"),
+        ("kafka", Words("kafka"), "9092"),
+        ("nats", Words("nats"), "4222"),
+    ];
+    let (key, address) = (key.to_ascii_lowercase(), address.to_ascii_lowercase());
+    let scheme = address.split_once("://").map(|(scheme, _)| scheme);
+    let scheme = scheme.filter(|scheme| !scheme.contains('\n'));
+    let found = SIGNS
+        .iter()
+        .find(|(_, words, usual)| words.occur_in(scheme.unwrap_or(&key)) || port == *usual);
+    let is_sql = Words("jdbc: r2dbc:").begin(&address)
+        || !address.contains('\n') && Words("database= catalog=").occur_in(&address);
+    found
+        .map(|(software, ..)| *software)
+        .or(is_sql.then_some("sql"))
+}
+
+/// Whether a container runs what [`software_at`] has found.
+pub(crate) fn runs(name: &str, image: &str, software: &str) -> bool {
+    let text = if image.is_empty() { name } else { image };
+    let mut kinds = store(text).into_iter().flatten().chain([&text]);
+    matches!(Role::of(name, image), Role::Store | Role::Broker)
+        && kinds.any(|kind| kind.contains(software))
+}
+
 pub(crate) fn is_monitoring(name: &str, image: Option<&str>) -> bool {
     // The makers of these tools also publish applications to try them on.
     const SAMPLES: Words = Words("demo example hotrod quickpizza");
@@ -51,27 +220,26 @@ pub(crate) fn is_monitoring(name: &str, image: Option<&str>) -> bool {
             || text.contains("exporter") && OBSERVED.occur_in(&text)
     };
     // The tag says how an image was built: `shop:1.2-otel`.
-    let image = image.map(|image| match image.rsplit_once(':') {
-        Some((name, tag)) if !tag.contains('/') => name,
-        _ => image,
-    });
-    is_tool(name) || image.is_some_and(is_tool)
+    is_tool(name) || image.map(without_tag).is_some_and(is_tool)
 }
 
 pub(crate) fn is_load_generator(name: &str) -> bool {
-    const NAMES: Words = Words("load traffic-generator load-generator load-test");
+    const NAMES: Words = Words("traffic-gen load-gen load-test user-simulator");
     const WORDS: Words =
         Words("loadtest loadgenerator loadgen locust k6 jmeter gatling artillery fortio vegeta");
-    NAMES.has(&name.to_ascii_lowercase()) || has_word(name, WORDS)
+    let name = &name.to_ascii_lowercase();
+    name == "load" || NAMES.occur_in(&name.replace('_', "-")) || has_word(name, WORDS)
 }
 
 /// Whether a container with this name prepares others, and ends: no requests come to it.
-pub(crate) fn runs_once(name: &str) -> bool {
+pub(crate) fn runs_once(name: &str, image: &str) -> bool {
+    const CLIENTS: Words =
+        Words("flyway liquibase migrate mc curl mssql-tools aws-cli wait-for-dependencies");
     const WORDS: Words = Words(
         "migrate migration migrations migrator setup init initdb initializer seed seeder bootstrap warmup createbuckets \
-         provisioner",
+         provisioner dbmigrator flyway liquibase cli sut test tests e2e",
     );
-    has_word(name, WORDS)
+    has_word(name, WORDS) || CLIENTS.has(program(image))
 }
 
 fn has_word(name: &str, words: Words) -> bool {
@@ -88,7 +256,8 @@ pub(crate) fn add_role(service: &str, image: &str, place: &str, system: &mut Sys
         || tag.ends_with("kafka")
         || Words("cp-server confluent-local kafka-native").has(name);
     system.service(service).is_kafka |= is_kafka;
-    let is_broker = is_kafka || BROKERS.end(name) || BROKERS.end(tag) || BROKERS.iter().any(begins);
+    let is_broker = Role::of(service, image) != Role::Support
+        && (is_kafka || BROKERS.end(name) || BROKERS.end(tag) || BROKERS.iter().any(begins));
     system.service(service).is_broker |= is_broker;
     if is_broker || is_store_server(image) {
         let what = if is_broker { "broker" } else { "data store" };
@@ -103,14 +272,14 @@ pub(crate) fn add_role(service: &str, image: &str, place: &str, system: &mut Sys
 
 /// Whether an image is a data store itself, unlike `postgrest` and `redis-worker`.
 fn is_store_server(image: &str) -> bool {
-    const EDITIONS: Words =
-        Words("server stack community enterprise oss alpine ha repmgr cluster galera");
-    const OTHERS: Words = Words(
-        "postgresql mongodb timescaledb pgvector cockroach couchdb influxdb neo4j scylla etcd minio",
+    const EDITIONS: Words = Words(
+        "server stack community enterprise oss alpine ha repmgr cluster galera local edge linux",
     );
-    let name = image.rsplit('/').next().unwrap_or_default();
-    let tag = name.find([':', '@']).map_or(0, |at| name.len() - at);
-    let mut words = image[..image.len() - tag].rsplit(['/', '-', '_']);
+    const OTHERS: Words = Words(
+        "postgresql mongodb timescaledb pgvector cockroach couchdb influxdb neo4j scylla etcd minio \
+         sql sqlserver dynamodb documentdb eventstore couchbase qdrant solr",
+    );
+    let mut words = without_tag(image).rsplit(['/', '-', '_']);
     let program = words.find(|word| !EDITIONS.has(word)).unwrap_or_default();
     OTHERS.has(program) || STORES.iter().any(|(known, _)| *known == program)
 }
@@ -118,7 +287,8 @@ fn is_store_server(image: &str) -> bool {
 /// Whether a variable with this name tells where traces, metrics or logs go.
 pub(crate) fn is_for_monitoring(variable: &str) -> bool {
     const STARTS: Words = Words("OTEL_ JAEGER_ ZIPKIN_ SENTRY_ DD_");
-    STARTS.begin(variable)
+    const WORDS: Words = Words("healthcheck serilog otlp zipkin jaeger tracing telemetry logstash");
+    STARTS.begin(variable) || WORDS.occur_in(&variable.to_ascii_lowercase())
 }
 
 /// Whether others are likely to ask this service when they start, and not for each request: a registry of services, or
@@ -129,14 +299,17 @@ pub(crate) fn is_called_at_startup(name: &str) -> bool {
 
 /// The same if a setting with this key and value has its address. There are registries of images, schemas and much else.
 pub(crate) fn is_discovery(name: &str, key: &str, value: &str) -> bool {
-    const WORDS: Words = Words("eureka consul nacos zookeeper");
-    const PAIRS: Words = Words("configserver discoveryserver serviceregistry jhipsterregistry");
+    const WORDS: Words = Words("consul nacos zookeeper");
+    const PAIRS: Words = Words(
+        "eureka configserver configservice cloudconfig discoveryserver discoveryservice servicediscovery serviceregistry \
+         registryserver namingserver jhipsterregistry",
+    );
     let says_so = |text: &str| {
         let text = text.to_ascii_lowercase();
         let words: Vec<&str> = text.split(|c: char| !c.is_ascii_alphabetic()).collect();
         words.iter().any(|word| WORDS.has(word)) || PAIRS.occur_in(&words.concat())
     };
-    name == "config"
+    matches!(name, "config" | "discovery")
         || says_so(name)
         || says_so(key)
         || value.trim_end_matches('/').ends_with("/eureka")

@@ -21,7 +21,7 @@ const LAYERS: [(&[&str], &[&str]); 2] = [
         &[
             "document",
             "files",
-            "illegal memory templates traced",
+            "illegal memory parts templates traced",
             "grpc kafka proxies resilience4j servers",
             "compose dotnet envoy haproxy kubernetes nginx spring",
             "mesh",

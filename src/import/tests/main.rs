@@ -13,6 +13,7 @@ mod oddities;
 mod parts;
 mod platforms;
 mod proxies;
+mod repositories;
 mod settings;
 mod state;
 mod traces;

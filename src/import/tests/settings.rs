@@ -241,9 +241,12 @@ spec:
       containers: [{name: web, image: web}]
       volumes: [{name: s, configMap: {name: script}}]
 ";
-    let (model, _) = imported(&[("k8s.yaml", text)]);
-    assert!(model.contains("stock-example-org"), "{model}");
-    assert!(!model.contains("www"), "{model}");
+    let (model, notes) = imported(&[("k8s.yaml", text)]);
+    assert!(
+        notes.contains("stock.example.org") && !notes.contains("www"),
+        "{notes}"
+    );
+    assert!(!model.contains("example-org"), "{model}");
 }
 
 #[test]

@@ -336,9 +336,16 @@ impl Writer<'_> {
                     }
                     self.branch(caller, "steps:", steps, depth + 1);
                 }
-                Step::Call { .. } => {
+                Step::Call { service, .. } => {
                     let call = self.one_line(caller, step).unwrap_or_default();
-                    self.line(depth, format!("- {call}"));
+                    match self
+                        .system
+                        .find(caller)
+                        .and_then(|caller| caller.assumed_calls.get(service))
+                    {
+                        Some(origin) => self.known(depth, format!("- {call}"), origin),
+                        None => self.line(depth, format!("- {call}")),
+                    }
                 }
                 Step::Publish(queue) => self.line(depth, format!("- publish: {queue}")),
                 Step::Fail(Sourced { value, origin }) => {

@@ -3,8 +3,8 @@
 use super::{ComposeServices, Service, hosts};
 use crate::config::document::Value;
 use crate::config::files::Files;
+use crate::config::parts::{self, Mention, Source};
 use crate::system::System;
-use crate::system::roles::is_called_at_startup;
 use std::collections::BTreeMap;
 
 impl ComposeServices {
@@ -48,10 +48,7 @@ impl ComposeServices {
 impl Service {
     fn add_dependencies(&self, model_name: &str, files: &Files, system: &mut System) {
         let node = &self.node;
-        for (key, what) in [
-            ("links", "which services a service can reach"),
-            ("depends_on", "what starts first"),
-        ] {
+        for key in ["links", "depends_on"] {
             let depends = node.get(key);
             let mut names: Vec<&str> = Vec::new();
             match &depends.value {
@@ -61,16 +58,14 @@ impl Service {
             for other in names {
                 // In `db:database`, the second name is an alias.
                 let other = other.split(':').next().unwrap_or_default();
-                let Some(to) = files.hosts.get(other) else {
-                    continue;
+                let mention = Mention {
+                    from: model_name,
+                    source: Source::StartOrder,
+                    key,
+                    value: other,
+                    place: depends,
                 };
-                if to == model_name || is_called_at_startup(to) {
-                    continue;
-                }
-                if system.add_call(model_name, to, depends.origin()) {
-                    let text = format!("`{key}` says only {what}; it is treated as calls");
-                    system.note_at(depends, text);
-                }
+                parts::report(&mention, files, system);
             }
         }
     }

@@ -16,9 +16,10 @@ pub(super) use load::Open;
 use super::document::Node;
 use super::document::unread::note_unread;
 use super::files::{Container, Files, Program, file_name};
+use super::parts::{self, Mention, Running, Source};
 use super::traced::{Identity, Traced, reported_name};
 use crate::system::System;
-use crate::system::roles::{is_load_generator, is_monitoring, runs_once};
+use crate::system::roles::Role;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A service in a file.
@@ -45,7 +46,11 @@ pub(crate) struct ComposeServices {
     found: BTreeSet<String>,
     /// The paths of the files that were read because others refer to them.
     pub(super) opened: Vec<String>,
+    /// The main file and the services of each project, until they are joined.
+    projects: Vec<(String, Vec<Service>)>,
     services: Vec<Service>,
+    /// The role of each service.
+    roles: Vec<Role>,
     /// The paths of the files in `configs` and `secrets`: the number of the Compose file, their name, and the path.
     configs: Vec<(usize, String, String)>,
     /// The names of the services in the model.
@@ -58,7 +63,33 @@ pub(super) fn recognises(document: &Node) -> bool {
         ["include", "name", "version", "networks", "volumes"].contains(&&**key)
             || key.starts_with("x-")
     });
-    !document.get("services").entries().is_empty()
+    // Other tools, and applications themselves, have a section with this name, too.
+    const KEYS: [&str; 11] = [
+        "image",
+        "build",
+        "extends",
+        "environment",
+        "ports",
+        "deploy",
+        "volumes",
+        "depends_on",
+        "command",
+        "scale",
+        "cpus",
+    ];
+    let is_container = |service: &Node| {
+        service
+            .entries()
+            .iter()
+            .any(|(key, _)| KEYS.contains(&&**key))
+            && service.get("image").entries().is_empty()
+    };
+    let is_called_so = file_name(document.file()).contains("compose");
+    document
+        .get("services")
+        .entries()
+        .iter()
+        .any(|(_, service)| is_called_so || is_container(service))
         || only_includes && document.get("include").exists()
 }
 
@@ -66,6 +97,10 @@ impl ComposeServices {
     pub(crate) fn add(&mut self, file: usize, document: &Node) {
         let node = document.clone();
         self.documents.push(Document { file, node });
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.documents.is_empty()
     }
 
     /// Keeps a file of variables.
@@ -114,6 +149,7 @@ impl ComposeServices {
             let names: Vec<&str> = off.iter().map(|service| &*service.name).collect();
             let text = "need a profile, and none is active (`COMPOSE_PROFILES`): they are left out";
             system.note_list(&names, text);
+            files.left_out.extend(off.iter().flat_map(hosts::names));
         }
         let all = if all.is_empty() { off } else { all };
         let conditions = all
@@ -131,23 +167,24 @@ impl ComposeServices {
                 reported: reported_name(&environment(&service.node, files)).as_deref(),
                 image: image.unwrap_or_default(),
             });
-            let is_once =
-                (runs_once(name) || ends.contains(name)) && !service.node.get("ports").exists();
-            if found.is_some()
-                || !(is_once || is_monitoring(name, image) || is_load_generator(name))
-            {
-                names.push(found.map(str::to_owned));
-                self.services.push(service);
-                continue;
-            }
-            let text = if is_once {
-                "runs only at startup: left out"
-            } else {
-                "monitoring or load generation: left out"
+            let container = Running {
+                name,
+                image: image.unwrap_or_default(),
+                hosts: &hosts::names(&service),
+                is_traced: found.is_some(),
+                may_end: !service.node.get("ports").exists(),
+                is_spare: false,
+                is_awaited: ends.contains(name),
             };
-            system.note(name, text);
-            files.left_out.extend(hosts::names(&service));
-            generators.extend(is_load_generator(name).then_some(service));
+            match parts::admit(&container, files, system) {
+                Role::LoadGenerator => generators.push(service),
+                role if role.is_service() => {
+                    names.push(found.map(str::to_owned));
+                    self.roles.push(role);
+                    self.services.push(service);
+                }
+                _ => {}
+            }
         }
         (names, generators)
     }
@@ -167,8 +204,8 @@ impl ComposeServices {
         self.model_names = instances::names(&self.services, &traced, &reader, files, system);
         self.add_hosts(files);
         self.add_resources(files, system);
+        self.report(files, system);
         for (service, model_name) in self.services.iter().zip(&self.model_names) {
-            service.add_links(model_name, files, system);
             let node = &service.node;
             let program = Program::new(model_name, node.get("image").str())
                 .with_command(node.get("entrypoint"), node.get("command"))
@@ -178,6 +215,47 @@ impl ComposeServices {
         dependencies::note_shared_resources(&self.services, system);
         for service in &generators {
             files.users(&environment(&service.node, files), system);
+        }
+    }
+
+    /// Reports the role of each service, and the addresses in its variables and arguments.
+    fn report(&self, files: &Files, system: &mut System) {
+        let services = || {
+            self.services
+                .iter()
+                .map(|service| &service.node)
+                .zip(&self.model_names)
+        };
+        let mut variables = Vec::new();
+        for ((node, name), role) in services().zip(&self.roles) {
+            let service = system.service(name);
+            service.role = *role;
+            service.has_only_port = service.entry;
+            variables.extend(
+                environment(node, files)
+                    .into_iter()
+                    .map(|variable| (&**name, variable)),
+            );
+        }
+        parts::report_variables(&variables, files, system);
+        for (node, from) in services() {
+            for place in ["command", "entrypoint"]
+                .iter()
+                .flat_map(|key| node.get(key).items())
+            {
+                let (source, value) = (Source::Argument, place.str());
+                parts::report(
+                    &Mention {
+                        from,
+                        source,
+                        key: "",
+                        value,
+                        place,
+                    },
+                    files,
+                    system,
+                );
+            }
         }
     }
 
@@ -239,6 +317,7 @@ impl ComposeServices {
             return *path == files.names[service.file] && named(name, service.file);
         }
         let base = &files.names[service.file];
+        let path = &paths::resolved(path, "");
         // A server of settings is built with files that are for others.
         let name = file_name(path).split('.').next();
         let is_of_another = || {
@@ -271,21 +350,6 @@ impl ComposeServices {
             let named = words.any(|word| ["stack", "swarm"].contains(&word));
             named || KEYS.iter().any(|key| deploy.get(key).exists())
         })
-    }
-}
-
-impl Service {
-    /// Adds a call to each service that variables, arguments or dependencies name.
-    fn add_links(&self, model_name: &str, files: &Files, system: &mut System) {
-        let node = &self.node;
-        for (key, value, variable) in environment(node, files) {
-            files.add_calls_in(model_name, &key, &value, variable, system);
-        }
-        for key in ["command", "entrypoint"] {
-            for argument in node.get(key).items() {
-                files.add_calls_in(model_name, "", argument.str(), argument, system);
-            }
-        }
     }
 }
 

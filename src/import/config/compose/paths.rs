@@ -1,6 +1,7 @@
 //! Which files a Compose service mounts, or is built from.
 
 use crate::config::document::{Node, Value};
+pub(super) use crate::config::files::folder as parent;
 
 /// Whether a part of a service names this file, or a folder that it is in.
 pub(super) fn mentions(node: &Node, file: &str, base: &str) -> bool {
@@ -38,7 +39,7 @@ pub(super) fn is_built_of(node: &Node, file: &str, base: &str) -> bool {
         .then(|| resolved(&format!("{context}/{inside}"), base));
     folder.is_some_and(|folder| {
         let inside = file.strip_prefix(&*folder);
-        !parent(base).starts_with(&folder) && inside.is_some_and(|rest| rest.starts_with('/'))
+        !resolved("", base).starts_with(&folder) && inside.is_some_and(|rest| rest.starts_with('/'))
     })
 }
 
@@ -49,17 +50,11 @@ pub(super) fn is_path(path: &str, file: &str, base: &str) -> bool {
     let end = path.trim_start_matches("./");
     let moved = |rest: &str| rest.is_empty() || rest.ends_with('/');
     let is_folder = || {
-        let below = !full.is_empty() && !parent(base).starts_with(&*full);
+        let below = !full.is_empty() && !resolved("", base).starts_with(&*full);
         let rest = file.strip_prefix(&*full);
         path.contains('/') && below && rest.is_some_and(|rest| rest.starts_with('/'))
     };
     end.contains('.') && file.strip_suffix(end).is_some_and(moved) || is_folder()
-}
-
-/// The folder of a file.
-pub(super) fn parent(file: &str) -> &str {
-    file.rsplit_once(['/', '\\'])
-        .map_or("", |(folder, _)| folder)
 }
 
 /// A path from the folder of the file `base`, without `.` and `..`.

@@ -6,6 +6,7 @@ use super::paths::{parent, resolved};
 use crate::config::document::Node;
 use crate::config::document::variables::{self, Variables, interpolated, known};
 use crate::config::files::file_name;
+use crate::config::parts::{Description, Platform};
 use crate::system::System;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -49,30 +50,74 @@ impl ComposeServices {
         }
         let parts = loader.parts(&projects);
         let is_circle = paths.iter().all(|path| parts.contains(path));
-        let mut services = Services::default();
         for (mut own, variables) in projects {
             own.retain(|path| is_circle || !parts.contains(path));
             loader.choose(&mut own, &variables);
-            for service in loader.load(&own, variables, 0) {
-                let is_whole = ["image", "build"]
-                    .iter()
-                    .any(|key| service.node.get(key).exists());
-                match services.get(&service.name) {
-                    Some(known) if is_whole => {
-                        let text = "is overridden by a file in another folder: import one application at a time";
-                        loader.system.note_at(&known.node, text);
-                        services.replace(service);
-                    }
-                    _ => services.merge(service),
-                }
+            let together = if own.iter().all(|path| loader.stands_alone(path)) {
+                1
+            } else {
+                own.len()
+            };
+            for paths in own.chunks(together) {
+                let file = loader.documents[&paths[0]].node.file().to_owned();
+                let services = loader.load(paths, variables.clone(), 0);
+                loader.compose.projects.push((file, services));
             }
         }
-        loader.compose.services = services.all;
         loader.dot_envs
+    }
+
+    /// What each project runs.
+    pub(crate) fn descriptions(&self) -> impl Iterator<Item = Description> {
+        self.projects.iter().map(|(file, services)| {
+            let containers = services
+                .iter()
+                .map(|one| (one.name.clone(), one.node.get("image").peek().to_owned()));
+            Description {
+                platform: Platform::Compose,
+                file: file.clone(),
+                is_named: !self.is_found(file),
+                containers: containers.collect(),
+                objects: Vec::new(),
+            }
+        })
+    }
+
+    /// Makes one system of the projects, without those of the `unused` files.
+    pub(crate) fn join_projects(&mut self, unused: &BTreeSet<String>, system: &mut System) {
+        let mut services = Services::default();
+        let used = self
+            .projects
+            .drain(..)
+            .filter(|(file, _)| !unused.contains(file));
+        for service in used.flat_map(|(_, services)| services) {
+            match services.get(&service.name) {
+                Some(known) if is_whole(&service.node) => {
+                    let text = "is overridden by a file in another folder: import one application at a time";
+                    system.note_at(&known.node, text);
+                    services.replace(service);
+                }
+                _ => services.merge(service),
+            }
+        }
+        self.services = services.all;
     }
 }
 
+/// Whether a service is defined here, and not just changed.
+fn is_whole(service: &Node) -> bool {
+    ["image", "build", "extends"]
+        .iter()
+        .any(|key| service.get(key).exists())
+}
+
 impl Loader<'_> {
+    /// Whether a file in a folder is a project of its own, as `compose.dev.yaml` is beside `compose.prod.yaml`.
+    fn stands_alone(&self, path: &str) -> bool {
+        let mut services = self.documents[path].node.get("services").children();
+        self.compose.found.contains(path) && default_place(path).is_none() && services.all(is_whole)
+    }
+
     /// The variables of files that were named, and that no service has as its `env_file`: they are as `--env-file`.
     fn given_variables(&self) -> Variables {
         let lists = self

@@ -7,12 +7,14 @@ mod policies;
 mod yarp;
 
 use super::document::Node;
-use super::files::Files;
-use super::files::addresses::{addresses, is_own_address, names_address, with_port};
+use super::files::addresses::{is_own_address, names_address, with_port};
+use super::files::{Files, file_name};
+use super::parts::{self, Mention, Source};
 use crate::notation::{Words, names};
-use crate::system::roles::is_monitoring;
+
 use crate::system::{CallSettings, Origin, Route, Slot, System};
 use policies::{add_layers, is_policy, span};
+use std::collections::BTreeMap;
 
 /// Sections about logs, sign-in and the server itself.
 const OTHERS: Words = Words(
@@ -28,14 +30,24 @@ pub(crate) fn recognises(document: &Node) -> bool {
     let has = |key: &str| document.get(key).exists();
     has("ConnectionStrings")
         || has("Logging") && has("AllowedHosts")
-        || yarp::section(document).is_some()
-        || !ocelot::list(document).is_empty()
+        || has_routes(document)
         || has_policy(document)
 }
 
+/// Whether a document has the settings of a whole program, and not just a policy.
+pub(crate) fn is_of_program(document: &Node) -> bool {
+    file_name(document.file()).starts_with("appsettings") || has_routes(document)
+}
+
+fn has_routes(document: &Node) -> bool {
+    yarp::section(document).is_some() || !ocelot::list(document).is_empty()
+}
+
+/// Programs in any language have keys such as `max_retries`, but .NET writes its sections with a capital.
 fn has_policy(section: &Node) -> bool {
-    let mut inside = section.entries().iter().map(|(_, value)| value);
-    inside.any(|value| is_policy(value) || has_policy(value))
+    section.entries().iter().any(|(key, value)| {
+        key.starts_with(char::is_uppercase) && (is_policy(value) || has_policy(value))
+    })
 }
 
 /// A section about calls to one service.
@@ -65,7 +77,8 @@ impl<'a> Calls<'a> {
         let logs = lower.starts_with("log") && !lower.starts_with("login");
         let is_gateway = matches!(&*lower, "routes" | "reroutes" | "globalconfiguration")
             || section.named("Clusters").exists();
-        if observes || logs || OTHERS.has(&lower) || is_gateway {
+        if observes || lower.starts_with("healthchecks") || logs || OTHERS.has(&lower) || is_gateway
+        {
             return;
         }
         // `Rates: {Resilience: {…}}` is about `Rates`, as is `Resilience: {Rates: {…}}`.
@@ -94,7 +107,10 @@ impl<'a> Calls<'a> {
             if !value.entries().is_empty() && !is_part {
                 self.add(key, value);
             }
-            let is_address = name == "ConnectionStrings" || names_address(key);
+            let is_address = name == "ConnectionStrings"
+                || names_address(key)
+                || key.ends_with("ConnectionString")
+                || has_port(value.peek());
             if is_address && value.text().is_some() && !is_own_address(key) {
                 self.addresses.push((name, key, value));
             }
@@ -124,6 +140,39 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
     }
     let mut calls = Calls::default();
     calls.add("", document);
+    // By section: the service at its address. Without other files, a client is named after its section.
+    let mut callees = BTreeMap::new();
+    for (section, key, place) in &calls.addresses {
+        if files.hosts.is_empty() && calls.clients.iter().any(|client| client.name == *section) {
+            continue;
+        }
+        let (label, value) = (
+            named_after(section, key),
+            &with_port(&files.expanded(place.str())),
+        );
+        // A connection string may be a bare host.
+        let key = &if *section == "ConnectionStrings" {
+            format!("{key}.Host")
+        } else {
+            format!("{section}.{key}")
+        };
+        let source = Source::Settings {
+            label: Some(&label),
+        };
+        let to = parts::report(
+            &Mention {
+                from: &from,
+                source,
+                key,
+                value,
+                place,
+            },
+            files,
+            system,
+        );
+        super::servers::add_connection(&from, to.as_deref(), value, place, files, system);
+        callees.extend(to.map(|to| (*section, to)));
+    }
     for Client { name, section, own } in &calls.clients {
         let Some(policy) = own.or(calls.default) else {
             continue;
@@ -132,8 +181,10 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
             let text = format!("applies only to {name}, instead of the default policies");
             system.note_at(policy, text);
         }
-        let to = client(name);
-        let to = files.similar(&to).unwrap_or(to);
+        let by_name = || parts::client(&from, &client(name), section, files, system);
+        let Some(to) = callees.remove(name).or_else(by_name) else {
+            continue;
+        };
         let mut settings = CallSettings::between(&from, &to);
         if let Some((span, node)) = span(section, "timeout")
             && !own.is_some_and(|own| std::ptr::eq(own, *section))
@@ -141,75 +192,23 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
             settings.timeout(Slot::Timeout, Some(span), node.origin());
         }
         add_layers(policy, &mut settings, system);
-        if files.service(&to).is_none() {
-            system.set(&to, "external", "true", section.origin());
-        }
-        system.add_call(&from, &to, section.origin());
+
         system.settings.push(settings);
     }
-    let named: Vec<&str> = calls.clients.iter().map(|client| client.name).collect();
-    for (section, key, value) in &calls.addresses {
-        if !named.contains(section) {
-            let text = with_port(&files.expanded(value.str()));
-            address(section, key, &text, value, &from, files, system);
-            super::servers::add_connection(&from, &text, value, files, system);
-        }
-    }
+
     if let (true, Some(policy)) = (calls.clients.is_empty(), calls.default) {
-        for_all(policy, &from, system);
+        for_all(policy, &from, files, system);
     }
     // An application without calls still serves requests.
     system.service(&from);
 }
 
-/// Adds a call to the service with the address in a setting. One that no file describes is called after the host or, if
-/// that is this machine, after the setting.
-fn address(
-    section: &str,
-    key: &str,
-    text: &str,
-    value: &Node,
-    from: &str,
-    files: &Files,
-    system: &mut System,
-) {
-    let hosts = addresses(text);
-    let local = |host: &str| {
-        let host = host.split(':').next().unwrap_or_default();
-        matches!(host, "localhost" | "127.0.0.1" | "." | "(local)")
-    };
-    let Some((host, is_url)) = (hosts.iter()).find(|(host, is_url)| {
-        *is_url || local(host) || host.contains(':') || files.service(host).is_some()
-    }) else {
-        return;
-    };
-    let port = host.rsplit_once(':').map_or("", |(_, port)| port);
-    let published = files.published.get(port).filter(|_| local(host));
-
-    if files.service(host).is_some() || (*is_url && !local(host) && published.is_none()) {
-        files.add_calls_in(from, key, text, value, system);
-        return;
-    }
-    if !files.hosts.is_empty() && published.is_none() {
-        // These are for work on the application itself; other files have the real ones.
-        return;
-    }
-    let to = match published {
-        Some(service) => service.clone(),
-        None if local(host) => {
-            let name = named_after(section, key);
-            let links = system.service(from).callees.iter();
-            let mut known = links.map(|link| &link.value);
-            let same = known
-                .find(|known| known.eq_ignore_ascii_case(&name))
-                .cloned();
-            same.or_else(|| files.similar(&name)).unwrap_or(name)
-        }
-        None => names::service(host.split(':').next().unwrap_or_default()),
-    };
-    if !is_monitoring(&to, None) && to != from {
-        system.add_call(from, &to, value.origin());
-    }
+/// Whether a value is a host with a port, or a URL with both.
+fn has_port(value: &str) -> bool {
+    let parts = super::files::authority(value).split_once(':');
+    parts.is_some_and(|(host, port)| {
+        host.starts_with(char::is_alphabetic) && port.parse::<u16>().is_ok()
+    })
 }
 
 /// What a service is called by the setting with its address: `Discount` for `DiscountUrl`, `Stock` for `Stock: {Url: …}`.
@@ -229,16 +228,25 @@ fn named_after(section: &str, key: &str) -> String {
 }
 
 /// Policies for all clients, in a file that names no client: they apply to the services that other files say are called.
-fn for_all(policy: &Node, from: &str, system: &mut System) {
+fn for_all(policy: &Node, from: &str, files: &Files, system: &mut System) {
     const OTHERS: &str = "backend";
     let links = system.service(from).callees.iter();
     let mut called: Vec<String> = links.map(|link| link.value.clone()).collect();
-    if called.is_empty() {
+    if called.is_empty() && files.hosts.values().any(|service| service != from) {
+        system.doubt_if_set(
+            policy,
+            format!("is left out, because no file shows whom {from} calls"),
+        );
+    } else if called.is_empty() {
         let text = format!(
             "applies to all calls of {from}, whose targets are unknown: `{OTHERS}` is a placeholder"
         );
         system.note_at(policy, text);
-        system.add_call(from, OTHERS, policy.origin());
+        system.add_call(
+            from,
+            OTHERS,
+            Origin::assumed("a placeholder for its callees"),
+        );
         called.push(OTHERS.to_owned());
     }
     for to in called {

@@ -3,6 +3,7 @@
 use super::Routes;
 use crate::config::document::Node;
 use crate::config::files::Files;
+use crate::config::parts::upstream;
 use crate::notation::guess::one_of;
 use crate::notation::{self, FlowMap};
 use crate::system::routes::prefix_of;
@@ -24,11 +25,11 @@ pub(super) fn list(document: &Node) -> &[Node] {
 pub(super) fn routes(document: &Node, from: &str, files: &Files, system: &mut System) -> Routes {
     let routes = list(document).iter();
     routes
-        .map(|route| {
-            (
-                read(Options { route, document }, from, files, system),
+        .filter_map(|route| {
+            Some((
+                read(Options { route, document }, from, files, system)?,
                 route.origin(),
-            )
+            ))
         })
         .collect()
 }
@@ -63,7 +64,7 @@ impl<'a> Options<'a> {
     }
 }
 
-fn read(options: Options, from: &str, files: &Files, system: &mut System) -> Route {
+fn read(options: Options, from: &str, files: &Files, system: &mut System) -> Option<Route> {
     let route = options.route;
     let mut servers = Vec::new();
     for server in route.named("DownstreamHostAndPorts").items() {
@@ -78,10 +79,7 @@ fn read(options: Options, from: &str, files: &Files, system: &mut System) -> Rou
         .split('/')
         .filter(|part| !matches!(*part, "" | "api") && !part.contains('{'));
     let group = named.or(parts.next()).unwrap_or("backend");
-    let to = match files.similar(group).filter(|_| servers.is_empty()) {
-        Some(service) => service,
-        None => files.of_servers(&servers, group),
-    };
+    let to = upstream(from, group, &servers, route, files, system)?;
     let balancer = options.get("LoadBalancerOptions", &["Type"]);
     let picks = match balancer.str() {
         "RoundRobin" | "CookieStickySessions" => Some("round_robin"),
@@ -122,7 +120,7 @@ fn read(options: Options, from: &str, files: &Files, system: &mut System) -> Rou
         let text = "limits each client: the number of clients is unknown, so it is left out";
         system.note_if_set(rate_limit, text);
     }
-    Route::new(Paths::Prefix(prefix_of(path)), settings)
+    Some(Route::new(Paths::Prefix(prefix_of(path)), settings))
 }
 
 /// A breaker that needs so many calls.

@@ -3,6 +3,7 @@
 use super::Routes;
 use crate::config::document::Node;
 use crate::config::files::{Files, authority};
+use crate::config::parts;
 use crate::notation;
 use crate::system::routes::prefix_of;
 use crate::system::{CallSettings, Origin, Paths, Route, Service, Slot, System};
@@ -34,7 +35,9 @@ pub(super) fn routes(document: &Node, from: &str, files: &Files, system: &mut Sy
         let group = name
             .trim_end_matches("-cluster")
             .trim_end_matches("Cluster");
-        let to = files.of_servers(&servers, group);
+        let Some(to) = parts::upstream(from, group, &servers, cluster, files, system) else {
+            continue;
+        };
         let service = system.service(&to);
         service.infer_instances(servers.len(), destinations.origin());
         add_balancing(cluster, service);

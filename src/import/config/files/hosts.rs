@@ -91,7 +91,7 @@ impl Files {
     /// `api` of another namespace.
     pub(crate) fn called_by(&self, from: &str, address: &str) -> Option<&str> {
         const DOMAINS: [&str; 8] = ["com", "org", "net", "io", "co", "ai", "app", "cloud"];
-        const INSIDE: [&str; 5] = ["local", "localhost", "internal", "consul", "svc"];
+        const INSIDE: [&str; 6] = ["global", "local", "localhost", "internal", "consul", "svc"];
         let own = self.described.get(from).and_then(Option::as_deref);
         let service = self.service_in(own, address)?;
         let keys = Self::keys_of(address);

@@ -48,6 +48,7 @@ pub(crate) struct Files {
     pub(super) readers: BTreeMap<usize, String>,
     /// Files of variables, with their names.
     pub(super) variables: Vec<(String, Variables)>,
+
     pub(super) proxies: Vec<Proxy>,
     pub(super) containers: Vec<Container>,
     /// What the main container of each service runs.
@@ -100,6 +101,15 @@ impl Files {
         }
     }
 
+    /// A path without the folder in which all files are.
+    pub(super) fn relative<'a>(&self, path: &'a str) -> &'a str {
+        let common = self
+            .names
+            .first()
+            .map_or("", |first| &first[..self.common_folder]);
+        path.strip_prefix(common).unwrap_or(path)
+    }
+
     /// Whether some file has the settings of a service under that service's name, as a config server keeps them.
     pub(super) fn has_shared_settings(&self) -> bool {
         let stem = |file: &usize| {
@@ -132,8 +142,7 @@ impl Files {
             return Some(service);
         }
         // `frontend-proxy/envoy.yaml` is read by `frontend-proxy`; the folder of all files may have any name.
-        let inside = path.get(self.common_folder..).unwrap_or(path);
-        let folders = inside.rsplit(['/', '\\']).skip(1);
+        let folders = self.relative(path).rsplit(['/', '\\']).skip(1);
         let mut found = folders.filter_map(|folder| self.hosts.get(folder));
         found.next().map(|service| &**service)
     }
@@ -147,12 +156,10 @@ impl Files {
         let path = self.inside.get(&file).unwrap_or(&self.names[file]);
         // `stock/src/main/resources/application.yml` is about `stock`.
         const ANY: [&str; 3] = ["application", "appsettings", "bootstrap"];
-        const INSIDE: [&str; 6] = ["src", "main", "resources", "config", "conf", "wwwroot"];
-        let mut parts = path.rsplit(['/', '\\']);
-        let name = parts.next().unwrap_or(path);
+        let name = file_name(path);
         let mut stem = name.split('.').next().unwrap_or(name);
         if ANY.iter().any(|any| stem.starts_with(any)) {
-            stem = parts.find(|part| !INSIDE.contains(part)).unwrap_or(stem);
+            stem = project_name(path).unwrap_or(stem);
         }
         let letters = |text: &str| text.replace(['-', '_'], "").to_ascii_lowercase();
         // `service-red-abort.yaml` is about `service_red`.
@@ -191,6 +198,22 @@ impl Files {
 /// Whether an address is a file, as `/run/app.sock`, `unix:/run/app.sock` or HAProxy's `unix@/run/app.sock`.
 pub(super) fn is_socket(address: &str) -> bool {
     Words("/ unix: unix@ http://unix:").begin(address)
+}
+
+/// The folder of a file.
+pub(super) fn folder(path: &str) -> &str {
+    path.rsplit_once(['/', '\\'])
+        .map_or("", |(folder, _)| folder)
+}
+
+/// The project that a file is in: `stock` for `stock/src/main/resources/application.yml`.
+pub(super) fn project_name(path: &str) -> Option<&str> {
+    const INSIDE: Words = Words("src main resources config conf wwwroot . ..");
+    let (project, is_root) = path
+        .split_once("src/main/")
+        .map_or((path, false), |(project, _)| (project, true));
+    let mut folders = project.rsplit(['/', '\\']).skip(1);
+    folders.find(|part| !INSIDE.has(part) || is_root && !part.starts_with('.'))
 }
 
 /// The last part of a path.

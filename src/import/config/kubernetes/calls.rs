@@ -4,49 +4,75 @@ use super::objects::Objects;
 use super::pods::{containers, is_sidecar, keeps_running, spec};
 use super::variables::arguments;
 use super::{Manifests, Workload};
-use crate::config::document::Node;
+use crate::config::document::{Node, yaml};
 use crate::config::files::Files;
+use crate::config::parts::{self, Mention, Source};
+use crate::config::servers::is_about_load;
 use crate::system::System;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 impl Manifests {
-    /// Adds a call to each service whose address is in the settings of a workload.
-    pub(super) fn add_links(
+    /// Reports where the settings of workloads may name other services.
+    pub(super) fn report_mentions(
         &self,
-        workload: &Workload<'_>,
+        workloads: &[Workload<'_>],
         objects: &Objects,
         files: &Files,
         system: &mut System,
     ) {
-        let name = &workload.service;
-        for container in containers(workload) {
-            let variables = objects.variables(workload, container);
-            for (key, value, place) in &variables {
-                files.add_calls_in(name, key, value, place, system);
-            }
-            for argument in arguments(container, &variables) {
-                files.add_calls_in(name, "", argument.str(), &argument, system);
-            }
-            for mounted in mounted(workload, container, objects) {
-                if self.files_of(mounted.map, mounted.key).is_empty() {
-                    files.add_calls_in(name, "", mounted.text, mounted.volume, system);
+        let mut variables = Vec::new();
+        for workload in workloads {
+            let own =
+                containers(workload).flat_map(|container| objects.variables(workload, container));
+            variables.extend(own.map(|variable| (&*workload.service, variable)));
+        }
+        parts::report_variables(&variables, files, system);
+        for workload in workloads {
+            let from = &workload.service;
+            let report = |source, key, value: &str, place: &Node, system: &mut System| {
+                parts::report(
+                    &Mention {
+                        from,
+                        source,
+                        key,
+                        value,
+                        place,
+                    },
+                    files,
+                    system,
+                );
+            };
+            let arguments =
+                |container| arguments(container, &objects.variables(workload, container));
+            for container in containers(workload) {
+                for place in &arguments(container) {
+                    report(Source::Argument, "", place.str(), place, system);
+                }
+                for file in mounted(workload, container, objects) {
+                    if self.files_of(file.map, file.key).is_empty() {
+                        report(
+                            Source::Mounted(file.key),
+                            "",
+                            file.text,
+                            file.volume,
+                            system,
+                        );
+                        file.doubt_settings(system);
+                    }
                 }
             }
-        }
-        let first = spec(workload).get("initContainers").items().iter();
-        for container in first.filter(|container| !keeps_running(container)) {
-            for place in &arguments(container, &objects.variables(workload, container)) {
+            let first = spec(workload).get("initContainers").items().iter();
+            for place in first
+                .filter(|container| !keeps_running(container))
+                .flat_map(arguments)
+            {
                 let apart = |c: char| !c.is_ascii_alphanumeric() && !matches!(c, '-' | '.');
                 // `db.yaml` is no host.
                 let words = place.str().split(apart);
-                let hosts =
-                    words.filter(|word| word.contains(".svc") || files.hosts.contains_key(*word));
-                for to in hosts.filter_map(|host| files.called_by(name, host)) {
-                    if system.add_call(name, to, place.origin()) {
-                        let text =
-                            "an init container waits for this service: it is treated as a call";
-                        system.note_at(place, text);
-                    }
+                for host in
+                    words.filter(|word| word.contains(".svc") || files.hosts.contains_key(*word))
+                {
+                    report(Source::StartOrder, "initContainers", host, &place, system);
                 }
             }
         }
@@ -89,6 +115,28 @@ struct Mounted<'a> {
     map: &'a Node,
     key: &'a str,
     text: &'a str,
+}
+
+impl Mounted<'_> {
+    /// Adds a doubt for the keys about load and failures in a file that no reader knows.
+    fn doubt_settings(&self, system: &mut System) {
+        let mut keys = BTreeSet::new();
+        for document in yaml::parse(self.text).unwrap_or_default() {
+            document.walk_entries(&mut |key, _| {
+                let is_name = key
+                    .chars()
+                    .all(|c| c.is_ascii_alphanumeric() || "_-.".contains(c));
+                keys.extend((is_name && is_about_load(key)).then(|| format!("`{key}`")));
+            });
+        }
+        if !keys.is_empty() {
+            let text = format!(
+                "the format of this file is unknown, so these keys are not read: {}",
+                Vec::from_iter(keys).join(", ")
+            );
+            system.doubt_at(self.map.get("data").get(self.key), text);
+        }
+    }
 }
 
 /// The values that a container has as files. Where a manifest has no mounts, all containers have all volumes.

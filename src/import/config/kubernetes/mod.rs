@@ -20,7 +20,7 @@ pub(super) use objects::{Objects, ROUTES};
 use super::document::Node;
 use super::files::Files;
 use crate::system::System;
-use crate::system::roles::is_load_generator;
+use crate::system::roles::Role;
 use std::collections::BTreeMap;
 use std::ops::Range;
 use workload::{WORKLOADS, Workload};
@@ -31,7 +31,7 @@ const DEFAULTS: &str = "Kubernetes 1.34";
 /// The content of manifests, kept until all of them are read, as they refer to each other across files.
 #[derive(Default)]
 pub(crate) struct Manifests {
-    objects: Vec<Node>,
+    pub(super) objects: Vec<Node>,
     /// Those of namespaces that are not imported. Their pods only take room on nodes.
     pub(super) others: Vec<Node>,
     /// The files that values of ConfigMaps are read as, by namespace, name and key.
@@ -78,14 +78,12 @@ impl Manifests {
         nodes::reserve(&others, &[], system);
         naming::add_others(&objects, files, system);
         self.add_readers(&workloads, &objects, files);
-        for workload in &workloads {
-            self.add_links(workload, &objects, files, system);
-        }
+        self.report_mentions(&workloads, &objects, files, system);
         for workload in &left_out {
             workload.object.node.dismiss_all();
-            system.note(workload.name(), "monitoring or load generation: left out");
+
             for container in
-                pods::containers(workload).filter(|_| is_load_generator(workload.name()))
+                pods::containers(workload).filter(|_| workload.role == Role::LoadGenerator)
             {
                 files.users(&objects.variables(workload, container), system);
             }

@@ -4,10 +4,11 @@ use super::objects::Objects;
 use super::pods::{image, main_container, pod};
 use super::{Workload, labels};
 use crate::config::files::Files;
+use crate::config::parts::{self, Running};
 use crate::config::traced::{Identity, Traced, reported_name};
 use crate::notation::names;
 use crate::system::System;
-use crate::system::roles::{is_load_generator, is_monitoring};
+use crate::system::roles::Role;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Gives each workload the names of the Services that select it.
@@ -59,6 +60,18 @@ pub(super) fn name<'a>(
     system: &mut System,
 ) -> Vec<Workload<'a>> {
     let traced = Traced::new(system, workloads.iter().filter_map(image));
+    let stem = |workload: &Workload<'a>| {
+        (
+            workload.namespace(),
+            parts::without_version(workload.name()),
+        )
+    };
+    let selected = BTreeSet::from_iter(
+        workloads
+            .iter()
+            .filter(|workload| workload.hosts.len() > 1)
+            .map(stem),
+    );
     let mut left_out = Vec::new();
     for mut workload in std::mem::take(workloads) {
         let annotations = pod(workload.template).at("metadata.annotations");
@@ -78,12 +91,22 @@ pub(super) fn name<'a>(
             || names::service(own.map_or("", String::as_str)),
             str::to_owned,
         );
-        let name = workload.name();
-        if found.is_none() && (is_monitoring(name, image(&workload)) || is_load_generator(name)) {
-            files.left_out.extend(workload.hosts.iter().cloned());
-            left_out.push(workload);
-        } else {
+        let container = Running {
+            name: workload.name(),
+            image: image(&workload).unwrap_or_default(),
+            hosts: &workload.hosts,
+            is_traced: found.is_some(),
+            may_end: workload.controller() == "Pod" && workload.hosts.len() == 1,
+            is_spare: workload.hosts.len() == 1
+                && workload.controller() != "Pod"
+                && selected.contains(&stem(&workload)),
+            is_awaited: false,
+        };
+        workload.role = parts::admit(&container, files, system);
+        if workload.role.is_service() {
             workloads.push(workload);
+        } else {
+            left_out.push(workload);
         }
     }
     keep_namespaces_apart(workloads, system);
@@ -162,7 +185,7 @@ pub(super) fn add_others(objects: &Objects, files: &mut Files, system: &mut Syst
                 Some(known) => known.clone_into(&mut service),
                 None => system.set(&service, "external", "true", object.node.origin()),
             }
-        } else if files.is_left_out(name) || is_monitoring(name, None) {
+        } else if files.is_left_out(name) || !Role::of(name, "").is_service() {
             object.node.dismiss_all();
             continue;
         }

@@ -96,6 +96,7 @@ fn add_service(
     let service = system.service(name);
     service.instances = Some(instances);
     service.autoscaler = autoscaler;
+    service.role = first.role;
     service.entry |= versions.iter().any(|workload| workload.is_open);
     if running
         .iter()

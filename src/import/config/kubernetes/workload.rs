@@ -7,6 +7,7 @@ use super::pods::pod;
 use crate::config::document::Node;
 use crate::config::files::Files;
 use crate::system::System;
+use crate::system::roles::Role;
 use std::collections::BTreeSet;
 
 /// The kinds that keep pods running.
@@ -35,6 +36,7 @@ pub(super) struct Workload<'a> {
     pub(super) reported: Option<String>,
     /// Whether it is reachable from outside.
     pub(super) is_open: bool,
+    pub(super) role: Role,
     /// Its name in the model.
     pub(super) service: String,
     pub(super) scaler: Option<Scaler<'a>>,
@@ -69,6 +71,7 @@ impl<'a> Workload<'a> {
             shared: None,
             reported: None,
             is_open: false,
+            role: Role::default(),
             service: String::new(),
             scaler: None,
         }

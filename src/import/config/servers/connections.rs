@@ -73,7 +73,7 @@ const JDBC_MYSQL: Driver = Driver {
 pub(super) fn add_all(settings: &Settings, system: &mut System) {
     let own = &settings.program.service;
     for (_, value) in settings.named() {
-        add(own, value.peek(), value, settings.files, system);
+        add(own, None, value.peek(), value, settings.files, system);
     }
     if (settings.has_format(texts::POSTGRESQL) || settings.is_image(Words("postgres")))
         && let Some((_, value)) = settings.find("POSTGRESQL_", Words("statement_timeout"))
@@ -85,10 +85,17 @@ pub(super) fn add_all(settings: &Settings, system: &mut System) {
     }
 }
 
-/// Adds what a text in the settings of a service says, if it is a connection string.
-pub(crate) fn add(from: &str, text: &str, place: &Node, files: &Files, system: &mut System) {
+/// Adds what a text in the settings of a service says, if it is a connection string. `to` is its store, if that is known.
+pub(crate) fn add(
+    from: &str,
+    to: Option<&str>,
+    text: &str,
+    place: &Node,
+    files: &Files,
+    system: &mut System,
+) {
     let mut hosts = addresses(text).into_iter();
-    let named = hosts.find_map(|(host, _)| files.service(host));
+    let named = hosts.find_map(|(host, _)| files.service(host)).or(to);
     if named.is_some() {
         place.mark_read();
     }

@@ -66,7 +66,7 @@ fn add_program(
 ) {
     // Timeouts for all calls need to know them.
     for file in own.iter().filter(|file| file.format.has_profiles) {
-        application::add_addresses(&program.service, "", &file.document, files, system);
+        super::parts::report_spring(&program.service, "", &file.document, files, system);
     }
     let built = texts::with_dockerfile(program, &own);
     let settings = Settings::new(&built, own, files);

@@ -352,10 +352,13 @@ fn files_that_must_be_rendered_are_refused_with_the_command() {
         &folder(&[("base/web.yaml", &base), plain]).unwrap().0,
         &["  web:"],
     );
-    let error = folder(&[("base/web.yaml", &base), plain, overlay]).unwrap_err();
+    let files = [("base/web.yaml", &*base), plain, overlay];
+    let command = ["`kubectl kustomize prod | stormglass import -`"];
+    has(&refused(&files), &command);
+    let (model, _) = folder(&files).unwrap();
     has(
-        &error.to_string(),
-        &["`kubectl kustomize prod | stormglass import -`"],
+        model.split_once("\ndoubts:").unwrap().1,
+        &["prod/kustomization.yaml"],
     );
     has(&refused(&[plain]), &["kubectl kustomize base"]);
     for name in ["values-prod.yaml", "prod.yaml"] {

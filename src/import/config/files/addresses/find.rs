@@ -4,13 +4,24 @@ use crate::notation::Words;
 
 /// A host, with its port if it has one.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(super) struct Address<'a> {
-    pub(super) text: &'a str,
+pub(crate) struct Address<'a> {
+    pub(crate) text: &'a str,
     /// Whether a URL or a connection string marks it as a host. Otherwise it is just a word.
-    pub(super) is_marked: bool,
+    pub(crate) is_marked: bool,
     /// Whether it is no part of a secret, however the text is read. Others may only be compared with known hosts, and
     /// never be shown.
-    pub(super) is_safe: bool,
+    pub(crate) is_safe: bool,
+}
+
+impl<'a> Address<'a> {
+    pub(crate) fn host(self) -> &'a str {
+        self.text.split(':').next().unwrap_or_default()
+    }
+
+    /// Empty if it has none.
+    pub(crate) fn port(self) -> &'a str {
+        self.text.split_once(':').map_or("", |(_, port)| port)
+    }
 }
 
 /// Words in the names of settings that hold secrets.

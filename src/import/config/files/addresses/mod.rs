@@ -4,128 +4,12 @@ mod find;
 
 use super::Files;
 use crate::config::document::Node;
-use crate::notation::{Words, names};
-use crate::system::{System, roles};
-use find::{Address, SECRETS, find};
+use crate::notation::Words;
+use crate::system::System;
+pub(crate) use find::Address;
+use find::{SECRETS, find};
 
 impl Files {
-    /// Records that a service gets the address of another one, in a setting with this name.
-    pub(crate) fn add_calls_in(
-        &self,
-        from: &str,
-        key: &str,
-        value: &str,
-        node: &Node,
-        system: &mut System,
-    ) {
-        // These name queues, not services that are called.
-        const MESSAGES: Words = Words("QUEUE TOPIC CHANNELNAME EXCHANGE");
-
-        if is_own_address(key) || roles::is_for_monitoring(key) {
-            return;
-        }
-        let value = &*with_port(value);
-        let names_one = names_address(key);
-        if value.trim().is_empty() {
-            if names_one {
-                system.note_at(node, empty_address(key));
-            }
-            return;
-        }
-        if has_word(key, MESSAGES) && !value.contains("://") {
-            let text =
-                "names a queue or a channel: import traces to find its producers and consumers";
-            system.note_at(node, text);
-        }
-        let is_list = names_host(key) && is_list_of_hosts(value);
-        for line in value.lines().filter(|line| !is_comment(line)) {
-            let mut found = find(line);
-            for address in &mut found {
-                address.is_safe &= !is_secret(key) && (address.is_marked || is_list);
-            }
-            found.retain(|one| one.is_marked || names_one || one.text.contains(':'));
-            let mut is_clear = !found.iter().any(|one| one.is_marked && !one.is_safe);
-            for address in found {
-                let host = address.text.split(':').next().unwrap_or_default();
-                let to = match self.called_by(from, address.text) {
-                    Some(to) if roles::is_discovery(to, key, value) => {
-                        let text = "names a registry or a server of settings, which is not asked for each request";
-                        system.note_at(node, text);
-                        None
-                    }
-                    Some(to) => Some(to.to_owned()),
-                    None if self.is_left_out(host) => None,
-                    None if address.is_safe => self.unknown(from, key, address, node, system),
-                    None => continue,
-                };
-                is_clear = true;
-                if let Some(to) = to {
-                    system.add_call(from, &to, node.origin());
-                }
-            }
-            if !is_clear {
-                let text = "the host of this address cannot be told apart from a secret, so the call is left out; \
-                            write `@`, `/`, `#` and `?` in passwords as `%40`, `%2F`, `%23` and `%3F`";
-                system.note_at(node, text);
-            }
-        }
-    }
-
-    /// Adds the service at an address that no file describes, if it is likely to be called.
-    fn unknown(
-        &self,
-        from: &str,
-        key: &str,
-        address: Address<'_>,
-        node: &Node,
-        system: &mut System,
-    ) -> Option<String> {
-        let host = address.text.split(':').next().unwrap_or_default();
-        if !is_other_machine(host) || roles::is_monitoring(host, None) {
-            return None;
-        }
-        // Unlike traces, metrics seldom show a database.
-        let is_unseen_database =
-            Words("jdbc: r2dbc:").begin(node.peek()) && system.workloads.is_empty();
-        let why_not = if is_link(key) || self.public_hosts.contains(host) {
-            Some(format!(
-                "`{host}` looks like a link or the system's own address"
-            ))
-        } else if system.service(from).is_traced() && !is_unseen_database {
-            Some(format!("names `{host}`, which no trace shows"))
-        } else if !address.is_marked && !host.contains('.') {
-            Some(format!("names `{host}`, which no file describes"))
-        } else {
-            None
-        };
-        if let Some(why) = why_not {
-            system.note_at(node, format!("{why}: the call is left out"));
-            return None;
-        }
-        let labels: Vec<&str> = host.split('.').collect();
-        let (name, is_inside) = match *labels {
-            [name, namespace, "svc", ..] if self.hosts.contains_key(name) => {
-                (format!("{name}-{namespace}"), true)
-            }
-            [name] | [name, _, "svc", ..] => (name.to_owned(), true),
-            _ => (host.to_owned(), false),
-        };
-        let name = names::service(&name);
-        if is_unseen_database {
-            system.service(&name).is_store = true;
-            system.service(&name).set_stateful(node.origin());
-        }
-        let role = if is_inside {
-            "a service of the system"
-        } else {
-            system.set(&name, "external", "true", node.origin());
-            "a third-party service"
-        };
-        let text = format!("no file describes `{host}`: it is treated as {role}");
-        system.note_at(node, text);
-        Some(name)
-    }
-
     /// Reads the number of users of a load generator, and the service that they call, from its variables.
     pub(crate) fn users(&self, variables: &[(String, String, &Node)], system: &mut System) {
         const USERS: [&str; 5] = ["USERS", "LOCUST_USERS", "VUS", "K6_VUS", "NUM_USERS"];
@@ -157,13 +41,18 @@ pub(crate) fn is_own_address(key: &str) -> bool {
 }
 
 /// Whether a setting with this name has an address for people: that of the system itself, or of some page.
-fn is_link(key: &str) -> bool {
+pub(crate) fn is_link(key: &str) -> bool {
     const WORDS: Words = Words(
-        "PUBLIC SITE LINK DOCS HELP LOGO TERMS PRIVACY FRONTEND CDN ASSET ASSETS CANONICAL HOMEPAGE",
+        "PUBLIC SITE LINK DOCS HELP LOGO TERMS PRIVACY FRONTEND CDN ASSET ASSETS CANONICAL HOMEPAGE \
+         LICENSE CONTACT AVATAR ICON DOWNLOAD RETURN SUCCESS CANCEL LOGOUT",
     );
-    const OWN: Words =
-        Words("HOST HOSTNAME URL APP_HOST APP_URL BASE_URL ROOT_URL EXTERNAL_URL NEXTAUTH_URL");
-    has_word(key, WORDS) || OWN.has(key)
+    const OWN: Words = Words(
+        "HOST HOSTNAME URL APP_HOST APP_URL BASE_URL ROOT_URL EXTERNAL_URL NEXTAUTH_URL CLIENT_URL",
+    );
+    has_word(key, WORDS)
+        || OWN.has(key)
+        || Words("_APP_URL _ROOT_URL _EXTERNAL_URL _WEB_URL _UI_URL").end(key)
+        || ends_with_word(key, Words("EXTERNAL CLIENT"))
 }
 
 /// Whether a line of a file has addresses that nothing calls: licences in comments, and the names of schemas.
@@ -194,7 +83,7 @@ fn ends_with_word(key: &str, words: Words) -> bool {
 
 /// Words in the names of settings with the address of a service.
 const ADDRESSES: Words =
-    Words("HOST HOSTS ADDR ADDRESS URL URI ENDPOINT SERVICE SERVER BROKERS SERVERS");
+    Words("HOST HOSTS ADDR ADDRESS ADDRESSES URL URI ENDPOINT SERVICE SERVER BROKERS SERVERS");
 
 /// Whether a setting with this name has the address of a service.
 pub(crate) fn names_address(key: &str) -> bool {
@@ -212,8 +101,51 @@ pub(crate) fn empty_address(key: &str) -> String {
     format!("`{key}` is empty: its address is not in these files")
 }
 
+/// The addresses in each line of a setting.
+pub(crate) fn by_line<'a>(key: &str, value: &'a str) -> Vec<Vec<Address<'a>>> {
+    let is_list = names_host(key) && is_list_of_hosts(value);
+    // `SERVICE_NAME` and `SERVER_USER` have the word of an address, but hold none.
+    let names_one = names_host(key)
+        || names_address(key) && !ends_with_word(key, Words("NAME ID USER TYPE DB DATABASE"));
+    let of_line = |line| {
+        let mut found = find(line);
+        for address in &mut found {
+            address.is_safe &= !is_secret(key) && (address.is_marked || is_list);
+        }
+        found.retain(|one| one.is_marked || names_one || one.text.contains(':'));
+        found
+    };
+    value
+        .lines()
+        .filter(|line| !is_comment(line))
+        .map(of_line)
+        .collect()
+}
+
+/// Whether a setting names a queue, and not a service that is called.
+pub(crate) fn names_queue(key: &str, value: &str) -> bool {
+    has_word(key, Words("QUEUE TOPIC CHANNELNAME EXCHANGE"))
+        && !value.trim().is_empty()
+        && !value.contains("://")
+}
+
+/// Whether a setting with this name says from where packages or sources are downloaded, or through which proxy.
+pub(crate) fn is_for_builds(key: &str) -> bool {
+    const WORDS: Words = Words(
+        "GOPROXY GOSUMDB PIP PYPI UV NPM YARN MAVEN GRADLE NUGET CARGO COMPOSER MIRROR GIT REPO",
+    );
+    let key = key.to_ascii_uppercase();
+    key.split(['_', '.', '-']).any(|word| WORDS.has(word))
+        || Words("HTTP_PROXY HTTPS_PROXY ALL_PROXY").has(&key)
+}
+
+/// Whether a host is the machine on which a program or its container runs.
+pub(crate) fn is_local(host: &str) -> bool {
+    Words("localhost 127.0.0.1 . host.docker.internal").has(host)
+}
+
 /// Whether a host that no file describes is the name or the address of another machine.
-fn is_other_machine(host: &str) -> bool {
+pub(crate) fn is_other_machine(host: &str) -> bool {
     const NO_HOSTS: [&str; 6] = ["localhost", "true", "false", "none", "null", "default"];
     match host.parse::<std::net::Ipv4Addr>() {
         Ok(address) => {
@@ -222,6 +154,7 @@ fn is_other_machine(host: &str) -> bool {
         Err(_) => {
             host.contains(|c: char| c.is_ascii_alphabetic())
                 && host.len() > 1
+                && !is_local(host)
                 && !NO_HOSTS.contains(&&*host.to_ascii_lowercase())
         }
     }

@@ -1,0 +1,141 @@
+//! Which services get requests from users, where no recording shows it, and what to ask about the others.
+
+use crate::notation::names;
+use crate::system::roles::is_front;
+use crate::system::{Service, Step, System};
+
+/// The evidence that users call a service that no other service calls, from the weakest to the strongest.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Exposure {
+    /// It is stock software, such as a store.
+    Stock,
+    /// Its name is that of a worker.
+    Background,
+    Unknown,
+    CallsOthers,
+    /// Developers also publish the ports of inner services.
+    PublishedPort,
+    /// A file routes requests to it, or it is a gateway or a front end.
+    Entry,
+}
+
+fn exposure(service: &Service, has_entries: bool) -> Exposure {
+    let is_front = !service.routes.is_empty() || is_front(&service.name);
+    let mut steps = service
+        .endpoints
+        .iter()
+        .flat_map(|endpoint| &endpoint.steps);
+    let is_active =
+        !service.callees.is_empty() || steps.any(|step| matches!(step, Step::Publish(_)));
+    if service.get("external").is_some() || !service.is_application() && service.routes.is_empty() {
+        Exposure::Stock
+    } else if service.entry && !service.has_only_port || is_front && (service.entry || is_active) {
+        Exposure::Entry
+    } else if super::brokers::is_worker(service) {
+        Exposure::Background
+    } else if service.entry {
+        Exposure::PublishedPort
+    } else if is_active || is_front && !has_entries {
+        Exposure::CallsOthers
+    } else {
+        Exposure::Unknown
+    }
+}
+
+/// Whether a call comes from a robot that plays a user: it goes to a front, from a service that has no sign of users.
+pub(super) fn plays_user(caller: &Service, callee: &str, system: &System) -> bool {
+    is_front(callee)
+        && exposure(caller, true) <= Exposure::CallsOthers
+        && !system.is_named(&caller.name)
+}
+
+/// Leaves out the third parties that a mesh allows, but that nothing is known to call.
+pub(super) fn remove_unused_third_parties(system: &mut System) {
+    let is_used = |name: &String| {
+        system.is_named(name)
+            || system.faults.iter().any(|fault| fault.value.contains(name))
+            || system.settings.iter().any(|calls| {
+                calls.to == *name
+                    && calls
+                        .layers
+                        .iter()
+                        .any(|(_, layer)| layer.origin.is_declared())
+            })
+    };
+    let unused = system.names_of(|service| {
+        service.get("external").is_some()
+            && service.endpoints.is_empty()
+            && !service.entry
+            && !is_used(&service.name)
+    });
+    if unused.len() < system.services.len() {
+        system
+            .services
+            .retain(|service| !unused.contains(&service.name));
+        system.settings.retain(|calls| !unused.contains(&calls.to));
+        system.note_list(
+            &unused,
+            "no file shows a call of this third party: it is left out",
+        );
+    }
+}
+
+/// Divides the services without a caller into those with the strongest evidence of users, and the others.
+pub(super) fn divide<'a>(
+    uncalled: Vec<&'a Service>,
+    system: &System,
+) -> (Vec<&'a Service>, Vec<&'a Service>) {
+    let has_entries = uncalled.iter().any(|service| service.entry);
+    let of = |service: &Service| {
+        let has_load = system
+            .users
+            .iter()
+            .any(|(target, _)| *target == service.name)
+            || system
+                .recorded
+                .iter()
+                .any(|rate| rate.service.as_ref() == Some(&service.name));
+        if has_load {
+            Exposure::Entry
+        } else {
+            exposure(service, has_entries)
+        }
+    };
+    let strongest = uncalled.iter().map(|service| of(service)).max();
+    uncalled
+        .into_iter()
+        .partition(|service| Some(of(service)) == strongest)
+}
+
+/// Asks for the callers of these services before all else, as a service without requests has no effect on any result.
+pub(super) fn ask_for_callers(mut services: Vec<String>, system: &mut System) {
+    services.retain(|name| {
+        system.find(name).is_some_and(|service| {
+            service.is_application() || service.keeps_data() && !service.is_registry()
+        })
+    });
+    services.sort_by_key(|name| !system.find(name).is_some_and(Service::is_application));
+    if !services.is_empty() {
+        let how = "No file shows it. Import traces or metrics, too, or add the calls to the model.";
+        system.ask(&format!("Who calls {}?", names::listed(&services)), how);
+        system.questions.rotate_right(1);
+    }
+}
+
+/// Asks about the calls whose evidence was too weak, and that nothing else has shown since.
+pub(super) fn ask_about_calls(system: &mut System) {
+    let mut open = Vec::from_iter(std::mem::take(&mut system.possible_calls));
+    open.retain(|(from, to)| {
+        system
+            .find(from)
+            .is_some_and(|from| !from.is_traced() && !from.names(to))
+    });
+    for calls in open.chunk_by(|one, other| one.0 == other.0) {
+        let callees = Vec::from_iter(calls.iter().map(|(_, to)| &**to));
+        let how = "Its files only hint at it, so the model has no such call. Import traces, too, or add the call.";
+        system.ask(
+            &format!("Does {} call {}?", calls[0].0, names::listed(&callees)),
+            how,
+        );
+    }
+}

@@ -1,0 +1,120 @@
+//! The services that the sections of an application's settings stand for.
+
+use super::calls::{Mention, Source, report};
+use super::likeness::most_like;
+use crate::config::document::Node;
+use crate::config::files::Files;
+use crate::config::files::addresses::{is_local, names_address};
+use crate::notation::Words;
+use crate::system::{Origin, System};
+
+/// Reports the addresses in a section of Spring's settings, such as `spring.datasource.url` or an application's own.
+pub(crate) fn report_spring(
+    from: &str,
+    name: &str,
+    section: &Node,
+    files: &Files,
+    system: &mut System,
+) {
+    // These are read elsewhere, asked when the application starts, or about itself.
+    const OTHERS: Words = Words(
+        "resilience4j gateway openfeign feign eureka config discovery consul management logging \
+         server security zipkin springdoc swagger knife4j openapi info contact license nacos sentinel seata boot",
+    );
+    if OTHERS.has(name) {
+        return;
+    }
+    for (key, value) in section.entries() {
+        report_spring(from, key, value, files, system);
+    }
+    for (key, place) in section
+        .entries()
+        .iter()
+        .filter(|(key, _)| names_address(key))
+    {
+        // A placeholder that is left has no value in these files.
+        let Some(text) = place.text().filter(|text| !text.starts_with("${")) else {
+            continue;
+        };
+        // A host may have its port beside it.
+        let text = match (&**key, section.get("port").text()) {
+            ("host", Some(port)) if !text.contains(':') => format!("{text}:{port}"),
+            _ => text.to_owned(),
+        };
+        let (key, value) = (&format!("{name}.{key}"), &files.expanded(&text));
+        let source = Source::Settings { label: None };
+        report(
+            &Mention {
+                from,
+                source,
+                key,
+                value,
+                place,
+            },
+            files,
+            system,
+        );
+    }
+}
+
+/// The service that a section with a policy is for, if it has no known address. Only where nothing else is described
+/// does its name make a service, so that the policy can be simulated.
+pub(crate) fn client(
+    from: &str,
+    name: &str,
+    section: &Node,
+    files: &Files,
+    system: &mut System,
+) -> Option<String> {
+    let origin = Origin::Assumed(format!("a section has this name ({})", section.location()));
+    let known = system.alias(from, name).or_else(|| files.similar(name));
+    let to = match known.or_else(|| most_like(name, from, files, system)) {
+        Some(to) => to,
+        None if files.hosts.values().all(|service| service == from) => {
+            system.set(name, "external", "true", origin.clone());
+            name.to_owned()
+        }
+        None => return ask(from, name, section, system),
+    };
+    system.add_call(from, &to, origin);
+    Some(to)
+}
+
+/// The service behind a gateway's route to these servers, which it calls `name`.
+pub(crate) fn upstream(
+    from: &str,
+    name: &str,
+    servers: &[&str],
+    route: &Node,
+    files: &Files,
+    system: &mut System,
+) -> Option<String> {
+    let to = files.of_servers(servers, name);
+    if files.hosts.values().all(|service| service == from) || system.find(&to).is_some() {
+        return Some(to);
+    }
+    let is_remote = servers
+        .iter()
+        .any(|server| !is_local(server.split(':').next().unwrap_or_default()));
+    system
+        .alias(from, name)
+        .or_else(|| most_like(&to, from, files, system))
+        .or_else(|| most_like(name, from, files, system))
+        .or_else(|| (is_remote && files.described.is_empty()).then_some(to))
+        .or_else(|| ask(from, name, route, system))
+}
+
+fn ask(from: &str, name: &str, section: &Node, system: &mut System) -> Option<String> {
+    let text = format!(
+        "the settings of `{name}` are left out, because no service is known to have this name"
+    );
+    system.doubt_if_set(section, text);
+    let question = format!("Which service does {from} call as `{name}`?");
+    if system.questions.iter().all(|asked| asked.text != question) {
+        system.ask(
+            &question,
+            &format!("Import again with `--alias {name}=SERVICE`."),
+        );
+    }
+    None
+}

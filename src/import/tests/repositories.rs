@@ -1,0 +1,326 @@
+//! The import of a whole repository invents no service, call or workload, and counts none twice. The files are invented.
+
+use std::collections::BTreeSet;
+use stormglass_import::{Importer, Options, Source, internal};
+
+/// The parts of an imported model.
+struct Parts {
+    model: String,
+
+    questions: Vec<String>,
+}
+
+/// Imports a folder with these files, and checks that the model has exactly these parts: `SERVICE`,
+/// `CALLER>CALLEE`, `PRODUCER>QUEUE` and `users>SERVICE`.
+#[track_caller]
+fn check(files: &[(&str, &str)], expected: &str) -> Parts {
+    let mut contents = Vec::from_iter(files.iter().map(|(_, text)| text.as_bytes()));
+    let sources = files
+        .iter()
+        .zip(&mut contents)
+        .map(|((name, _), content)| Source {
+            name: format!("./{name}"),
+            content,
+            found: true,
+        });
+    let options = Options {
+        name: "test".into(),
+        ..Options::default()
+    };
+    let (imported, findings) = internal::import(
+        &Importer::new(&options),
+        &Default::default(),
+        sources.collect(),
+    );
+    let model = imported.unwrap().model;
+    assert!(
+        model::read(&model, "imported.yaml", &(), &[]).is_ok(),
+        "{model}"
+    );
+    let step = regex_lite::Regex::new(r"(?:call|publish|target): ([\w-]+)").unwrap();
+    let (mut all, mut from) = (BTreeSet::new(), "");
+    for line in section(&model, "services:") {
+        if !line.starts_with("   ") {
+            from = line.trim().trim_end_matches(':');
+            all.insert(from.to_owned());
+        }
+        all.extend(
+            step.captures_iter(line)
+                .map(|to| format!("{from}>{}", &to[1])),
+        );
+    }
+    let targets = section(&model, "workloads:").filter_map(|line| step.captures(line));
+    all.extend(targets.map(|to| format!("users>{}", &to[1])));
+    assert_eq!(
+        all,
+        expected.split_whitespace().map(str::to_owned).collect(),
+        "{model}"
+    );
+    let questions = findings
+        .questions
+        .into_iter()
+        .map(|question| question.text)
+        .collect();
+    Parts { model, questions }
+}
+
+/// The lines below a key, which is given with its indentation.
+fn section<'a>(model: &'a str, key: &'a str) -> impl Iterator<Item = &'a str> {
+    let depth = |line: &str| line.len() - line.trim_start().len();
+    let lines = model
+        .lines()
+        .filter(|line| !line.is_empty())
+        .skip_while(move |line| *line != key);
+    lines
+        .skip(1)
+        .take_while(move |line| depth(line) > depth(key))
+}
+
+impl Parts {
+    #[track_caller]
+    fn has(&self, key: &str, text: &str) {
+        assert!(
+            section(&self.model, key).any(|line| line.contains(text)),
+            "{key} lacks {text}:\n{}",
+            self.model
+        );
+    }
+
+    fn asks_about(&self, name: &str) -> bool {
+        self.questions
+            .iter()
+            .any(|question| question.contains(name))
+    }
+}
+
+/// A Deployment with one variable, which mounts the ConfigMap of its name.
+fn deployment(name: &str, image: &str, url: &str) -> String {
+    format!(
+        "---\n{{apiVersion: apps/v1, kind: Deployment, metadata: {{name: {name}}}, spec: {{template: {{spec: {{\
+         containers: [{{image: '{image}', env: [{{name: BACKEND_URL, value: '{url}'}}]}}], \
+         volumes: [{{name: v, configMap: {{name: {name}}}}}]}}}}}}}}\n"
+    )
+}
+
+fn config_map(name: &str, file: &str, text: &str) -> String {
+    format!(
+        "---\n{{apiVersion: v1, kind: ConfigMap, metadata: {{name: {name}}}, data: {{{file}: {text:?}}}}}\n"
+    )
+}
+
+fn spring(name: &str, port: u16) -> String {
+    format!(
+        "server: {{port: {port}, tomcat: {{threads: {{max: 30}}}}}}\nspring: {{application: {{name: {name}}}}}"
+    )
+}
+
+#[test]
+fn compose_and_manifests_are_not_added_up() {
+    let compose = "services: {orders: {image: a, environment: {DB_URL: 'mysql://mysql/o'}}, mysql: {image: mysql}, kafka: {image: kafka}}";
+    let manifests = deployment("orders", "a", "mysql://shop-mysql/o")
+        + &deployment("shop-mysql", "mysql", "")
+        + &deployment("shop-kafka", "kafka", "");
+    let parts = check(
+        &[("compose.yaml", compose), ("k8s/all.yaml", &manifests)],
+        "orders shop-mysql shop-kafka orders>shop-mysql users>orders",
+    );
+    parts.has("  shop-kafka:", "instances: 1 ");
+    parts.has("doubts:", "compose.yaml");
+}
+
+#[test]
+fn manifests_for_a_small_part_give_way_to_compose() {
+    let compose = "services: {web: {image: a, depends_on: [cart, stock]}, cart: {image: b}, stock: {image: c}}";
+    let parts = check(
+        &[
+            ("compose.yaml", compose),
+            ("k8s/cart.yaml", &deployment("shop-cart", "b", "")),
+        ],
+        "web cart stock web>cart web>stock users>web",
+    );
+    parts.has("  web:", "call: cart.request}  # assumed");
+}
+
+#[test]
+fn alternatives_and_tests_are_left_out_and_complements_are_kept() {
+    check(
+        &[
+            (
+                "compose.dev.yaml",
+                "services: {web: {build: ., depends_on: [pg]}, pg: {image: postgres}}",
+            ),
+            (
+                "compose.prod.yaml",
+                "services: {web: {image: a, depends_on: [db]}}",
+            ),
+            ("compose.stores.yaml", "services: {db: {image: postgres}}"),
+            (
+                "e2e/compose.yaml",
+                "services: {browser: {image: b}, driver: {image: c}}",
+            ),
+        ],
+        "web db web>db users>web",
+    );
+    check(
+        &[
+            ("dev/web.yaml", &deployment("web, namespace: dev", "a", "")),
+            (
+                "dev/db.yaml",
+                &deployment("db, namespace: dev", "postgres", ""),
+            ),
+            (
+                "prod/web.yaml",
+                &deployment("web, namespace: prod", "a", ""),
+            ),
+        ],
+        "web users>web",
+    );
+}
+
+#[test]
+fn connection_strings_tell_brokers_from_stores() {
+    let settings = |name| {
+        format!(
+            r#"{{"ConnectionStrings": {{"Bus": "amqp://localhost", "{name}": "Host=localhost;Database=a;Maximum Pool Size=7"}}}}"#
+        )
+    };
+    let parts = check(
+        &[
+            ("Orders.API/appsettings.json", &settings("Sales")),
+            ("Shop.AppHost/appsettings.json", r#"{"Logging": {}}"#),
+            ("Stock.API/appsettings.json", &settings("Shelves")),
+        ],
+        "Orders-API Stock-API Bus Sales Shelves Orders-API>Sales Stock-API>Shelves Orders-API>Bus-messages users>Orders-API",
+    );
+    parts.has("  Sales:", "stateful: true");
+    parts.has("  Orders-API:", "Sales: {size: 7,");
+    assert!(parts.asks_about("Bus"));
+}
+
+#[test]
+fn a_known_host_with_a_port_is_a_call_under_any_key() {
+    check(
+        &[
+            (
+                "compose.yaml",
+                "services: {web: {image: a, ports: ['80:80']}, stockapi: {image: b}}",
+            ),
+            (
+                "web/appsettings.json",
+                r#"{"Locations": {"Stock": "stockapi:5100"}, "Batch": {"RetryCount": 2}}"#,
+            ),
+        ],
+        "web stockapi web>stockapi users>web",
+    );
+}
+
+#[test]
+fn retries_in_an_unknown_format_are_a_doubt() {
+    let manifests = deployment("indexer", "a", "")
+        + &config_map("indexer", "config.yaml", "batching:\n  max_retries: 5\n");
+    check(&[("k8s.yaml", &manifests)], "indexer users>indexer").has("doubts:", "max_retries");
+}
+
+#[test]
+fn package_mirrors_are_not_called() {
+    let compose = "services: {api: {image: a, environment: {GOPROXY: 'https://goproxy.io,direct', \
+        PIP_INDEX_URL: 'https://pypi.org/simple', NPM_CONFIG_REGISTRY: 'https://registry.npmjs.org', \
+        THEME: 'https://themes.io/dark', RATES_URL: 'https://rates.io'}}}";
+    let parts = check(
+        &[("compose.yaml", compose)],
+        "api rates-io api>rates-io users>api",
+    );
+    parts.has("  rates-io:", "external: true  # assumed");
+    assert!(parts.asks_about("themes.io") && !parts.asks_about("pypi"));
+}
+
+#[test]
+fn infrastructure_gets_no_users() {
+    let compose = "services:
+  shop: {image: a, ports: ['80:80'], environment: {ROCKETMQ_NAME_SERVER: 'namesrv:9876'}}
+  worker: {image: b, environment: {ROCKETMQ_NAME_SERVER: 'namesrv:9876'}}
+  topics: {image: quay.io/cloudhut/kowl, ports: ['81:80']}
+  logs: {image: datalust/seq, ports: ['82:80']}
+  seata: {image: seataio/seata-server, ports: ['83:80']}
+  namesrv: {image: apache/rocketmq, ports: ['9876:9876']}
+  mq: {image: apache/rocketmq, ports: ['84:80'], environment: {NAMESRV_ADDR: 'namesrv:9876'}}";
+    check(
+        &[("compose.yaml", compose)],
+        "shop worker seata namesrv mq shop>namesrv-messages users>shop",
+    );
+}
+
+#[test]
+fn an_application_is_its_container_by_name_or_port() {
+    let compose = "services: {shop-modules-billing: {build: a, ports: ['80:80']}, pdf: {build: b, ports: ['81:9202']}}";
+    let parts = check(
+        &[
+            ("compose.yaml", compose),
+            (
+                "one/src/main/resources/application.yml",
+                &spring("shop-billing", 9201),
+            ),
+            (
+                "two/src/main/resources/application.yml",
+                &spring("shop-report", 9202),
+            ),
+            (
+                "common/src/main/resources/application.yml",
+                "spring: {jackson: {locale: en}}",
+            ),
+        ],
+        "shop-modules-billing pdf users>shop-modules-billing users>pdf",
+    );
+    parts.has("  shop-modules-billing:", "workers: 30 ");
+    parts.has("  pdf:", "workers: 30 ");
+}
+
+#[test]
+fn data_holds_no_addresses_and_a_store_calls_nothing() {
+    let rows = "INSERT INTO photos VALUES ('From https://photos.org/lake', 'http://web/a');\n";
+    let manifests = deployment("db", "postgres:17", "https://backups.io")
+        + &config_map("db", "init.sql", rows)
+        + &deployment("web", "a", "postgres://db/shop")
+        + &config_map("web", "seed.sql", rows);
+    let parts = check(&[("k8s.yaml", &manifests)], "db web web>db users>web");
+    assert!(!parts.asks_about("photos"));
+}
+
+#[test]
+fn a_shared_list_of_addresses_does_not_connect_all_services() {
+    let compose = "services:
+  gateway: {image: a, environment: &all {CART_URL: 'http://cart', STOCK_URL: 'http://stock'}}
+  cart: {image: b, environment: *all}
+  stock: {image: c, environment: *all}";
+    let parts = check(
+        &[("compose.yaml", compose)],
+        "gateway cart stock gateway>cart gateway>stock users>gateway",
+    );
+    assert!(parts.asks_about("stock"));
+}
+
+#[test]
+fn the_first_question_is_about_a_service_without_a_caller() {
+    let compose =
+        "services: {gateway: {image: a, ports: ['80:80']}, fraud: {image: b, ports: ['81:80']}}";
+    let parts = check(&[("compose.yaml", compose)], "gateway fraud users>gateway");
+    assert!(parts.questions[0].contains("fraud"));
+}
+
+#[test]
+fn settings_belong_to_the_container_that_is_built_from_them() {
+    check(&[("compose.yaml", "services: {one: {build: {context: ., dockerfile: src/billing/Dockerfile}}, two: {build: b}}"),
+("src/billing/application.yml", &spring("invoices", 80))], "one two users>one users>two").has("  one:", "workers: 30 ");
+}
+
+#[test]
+fn cpu_shares_become_whole_millicores() {
+    check(
+        &[(
+            "compose.yaml",
+            "services: {web: {image: a, cpu_shares: 100}}",
+        )],
+        "web users>web",
+    )
+    .has("  web:", "cpu: 0.098}");
+}
