@@ -142,7 +142,9 @@ pub(crate) fn read(
                 return added.map(Content::Other);
             }
         }
-        let text = text(name, &mut (&*start).chain(content)).map_err(ParseError::of_file)?;
+        let text = text(name, &mut (&*start).chain(content))
+            .inspect_err(|why| configuration.add_undecodable(name, why))
+            .map_err(ParseError::of_file)?;
         if text.trim().is_empty() {
             return Err(ParseError::of_file("it is empty"));
         }

@@ -14,6 +14,7 @@ mod answers;
 mod complete;
 mod config;
 mod export;
+mod impossible;
 mod input;
 mod load_tests;
 mod metrics;
@@ -224,6 +225,8 @@ fn model_of(
     let mut system = System::default();
     system.code_names.aliases.clone_from(&hints.aliases);
     let mut unknown = None;
+    let found_files = sources.iter().filter(|source| source.found);
+    let found_files = Vec::from_iter(found_files.map(|source| source.name.clone()));
     for source in sources {
         let (name, found) = (source.name, source.found);
         if found {
@@ -315,14 +318,18 @@ fn model_of(
         .iter()
         .map(|workload| &workload.rate.origin);
     let is_rate_guessed = options.rate.is_none() && origins.any(|it| it.is_assumed());
-    let model = write::write(&options.name, &made_of, &system, is_rate_guessed);
-    let model = answers::written(&hints.sets, &system, model)?;
-    let model = match model::read(&model, "imported.yaml", &(), &[]) {
-        Ok(loaded) => {
-            metrics::add_guessed_limits(loaded.sources.assumptions(), &mut system);
-            record.written(&system, &loaded.sources)
+    write::doubt_unreached(&mut system);
+    let model = loop {
+        let model = write::write(&options.name, &made_of, &system, is_rate_guessed);
+        let model = answers::written(&hints.sets, &system, model)?;
+        match model::read(&model, "imported.yaml", &(), &[]) {
+            Ok(loaded) => {
+                metrics::add_guessed_limits(loaded.sources.assumptions(), &mut system);
+                break record.written(&system, &loaded.sources);
+            }
+            Err(report) if impossible::withdraw(&model, &report, &found_files, &mut system) => {}
+            Err(report) => break impossible::refusal(&model, &report).map_or(Ok(model), Err)?,
         }
-        Err(report) => out_of_range(&model, &report).map_or(Ok(model), Err)?,
     };
     system.note_gaps();
     findings.account = std::mem::take(&mut system.account);
@@ -348,36 +355,4 @@ fn no_service(made_of: &[String], system: &System) -> Unreadable {
         line: 0,
         message: format!("no service is described{}", notes.collect::<String>()),
     }
-}
-
-/// A value that the model language does not allow. One that a file declares comes first, as others may follow from it.
-fn out_of_range(model: &str, report: &model::Report) -> Option<Unreadable> {
-    // Other mistakes are those of the importer.
-    let invalid =
-        (report.diagnostics().iter()).filter(|it| it.kind() == model::DiagnosticKind::InvalidValue);
-    let mut with_origins = invalid.filter_map(|mistake| {
-        let line = model.lines().nth(mistake.location().line.checked_sub(1)?)?;
-        Some((mistake.key(), mistake.message(), line.split_once("  # ")?.1))
-    });
-    let declared = with_origins.clone().find_map(|(key, why, origin)| {
-        let place = origin.strip_prefix("declared: ")?.split("; ").next()?;
-        let (name, line) = place.rsplit_once(':')?;
-        let key = key.rsplit('.').next()?;
-        Some(Unreadable {
-            name: name.to_owned(),
-            line: line.parse().ok()?,
-            message: format!("this becomes `{key}` in the model: {why}; correct it"),
-        })
-    });
-    declared.or_else(|| {
-        let (key, why, origin) = with_origins.next()?;
-        Some(Unreadable {
-            name: "these files".into(),
-            line: 0,
-            message: format!(
-                "`{key}` of the model follows from them ({origin}): {why}; look for a wrong number or unit, and \
-                 please report this if there is none"
-            ),
-        })
-    })
 }

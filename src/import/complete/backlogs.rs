@@ -37,6 +37,6 @@ pub(crate) fn find_queues(system: &mut System) {
     }
     for place in left_out {
         let text = "scales by a queue that no file shows: this target is left out; import traces with its messages";
-        system.note(place, text);
+        system.doubt(place, text);
     }
 }

@@ -1,6 +1,6 @@
 //! Gives the queues on Kafka their preset, their brokers, and the settings of their producers and consumers.
 
-use crate::notation::{guess, units};
+use crate::notation::{guess, names, units};
 use crate::system::kafka::{HEARTBEAT, INITIAL_DELAY, KafkaPart, KafkaSettings, PROTOCOL, SESSION};
 use crate::system::{Origin, Queue, QueueKeys, Service, Site, Sourced, Step, System};
 
@@ -93,6 +93,7 @@ fn merge(brokers: &[String], system: &mut System) -> String {
         return brokers.first().map_or("kafka", String::as_str).to_owned();
     };
     let stem = first.trim_end_matches(|c: char| c.is_ascii_digit() || c == '-' || c == '_');
+    let stem = &names::unreserved(stem);
     let name = if stem.is_empty() || system.find(stem).is_some() {
         first
     } else {

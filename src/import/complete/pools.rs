@@ -195,7 +195,12 @@ fn pool(service: &Service, store: &str, held_per: Option<String>) -> (String, Or
     };
     let wait = pools().find_map(|pool| pool.max_wait.as_ref());
     let wait = wait.map_or(String::new(), |wait| {
-        format!(", max_wait: {}", duration(wait.value))
+        let mut time = duration(wait.value);
+        if service.runtime.has_unknown_pool_wait && wait.origin.is_assumed() {
+            // HikariCP accepts no less, and few raise the default.
+            time = guess::between(&time, "250ms", &time, "the timeout of the pool");
+        }
+        format!(", max_wait: {time}")
     });
     let held_per = held_per.map_or(String::new(), |scope| format!(", held_per: {scope}"));
     (format!("{store}: {{size: {size}{wait}{held_per}}}"), origin)

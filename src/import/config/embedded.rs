@@ -46,6 +46,7 @@ impl Configuration {
         if found.is_empty() {
             return;
         }
+        value.dismiss_all();
         let first = first_line(value.line, content, text);
         for (mut document, format) in found {
             let line = |line: usize| first.map_or(value.line, |first| first + line.max(1) - 1);

@@ -65,7 +65,12 @@ pub(super) fn of_lines(text: &str) -> Option<(Node, &'static Format)> {
         !key.contains(':') && STARTS.begin(key)
     };
     if has(is_setting) {
-        return Some((spring::properties(text), &RESILIENCE4J));
+        let format = if has(|line| line.starts_with("resilience4j.")) {
+            &RESILIENCE4J
+        } else {
+            &SPRING
+        };
+        return Some((spring::properties(text), format));
     }
     if has(kafka::is_typical) {
         return Some(of_kafka(text));

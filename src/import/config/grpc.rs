@@ -187,7 +187,7 @@ fn balancing(document: &Node, system: &mut System) -> Balancing {
             "least_request" => Balancer::least_of(choices),
             "ring_hash" => Balancer::plain("consistent_hash"),
             _ => {
-                system.note_at(
+                system.doubt_at(
                     node,
                     "this balancing policy is not supported: the next one applies",
                 );

@@ -1,6 +1,7 @@
 //! The memory limit of a service. No file says how much of it a request takes.
 
 use super::document::Node;
+use crate::notation::units;
 use crate::system::System;
 
 /// Gives a service the limit that `node` states, unless it has one.
@@ -30,4 +31,23 @@ pub(super) fn written(bytes: u64) -> String {
         .find(|(_, size)| bytes.is_multiple_of(*size));
     let (unit, size) = found.unwrap_or(("B", 1));
     format!("{}{unit}", bytes / size)
+}
+
+/// Lowers each request to its limit. A pod requests the memory of all its containers, but has the limit of the main one.
+pub(super) fn fit_requests(system: &mut System) {
+    let bytes = |text: &str| units::bytes(text.trim_end_matches('B'));
+    let mut lowered = Vec::new();
+    for service in &mut system.services {
+        let limit = service
+            .get("memory")
+            .and_then(|memory| bytes(memory.value.strip_prefix("{limit: ")?.split(',').next()?));
+        if let (Some(request), Some(limit)) = (&mut service.placement.memory, limit)
+            && bytes(&request.value) > Some(limit)
+        {
+            request.value = written(limit as u64);
+            lowered.push(service.name.clone());
+        }
+    }
+    let text = "request more memory than their main container can use: in the model, they request their `memory.limit`";
+    system.note_list(&lowered, text);
 }

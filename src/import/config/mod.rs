@@ -14,6 +14,7 @@ mod formats;
 mod grpc;
 mod haproxy;
 mod illegal;
+mod inventory;
 mod kafka;
 mod kubernetes;
 mod memory;
@@ -50,6 +51,7 @@ use std::collections::BTreeSet;
 #[derive(Default)]
 pub(crate) struct Configuration {
     files: Files,
+    inventory: inventory::Inventory,
     manifests: kubernetes::Manifests,
     compose: compose::ComposeServices,
     /// The settings of callers and proxies.
@@ -104,6 +106,9 @@ impl Configuration {
             .into_iter()
             .filter(|name| !self.files.is_chosen(Some(name)));
         system.note_list(&Vec::from_iter(others), "other namespaces: left out");
+        for object in &self.manifests.others {
+            unread::settle(object, system);
+        }
         let mut compose = std::mem::take(&mut self.compose);
         let mut add_file = |document: &Node, text: &str| {
             let file = self.files.add(document.file());
@@ -164,7 +169,8 @@ impl Configuration {
         self.compose.note_unread(system);
         mesh::add(&objects, &mut self.files, system);
         objects.note_left_out(system);
-        unread::note_all(system);
+        memory::fit_requests(system);
+        self.inventory.close(&self.files, system);
         for text in &self.foreign {
             system.original(&names::service(text), text);
         }
@@ -204,6 +210,10 @@ fn read_all(callers: Vec<Caller>, files: &Files, system: &mut System) {
             }
         }
         caller.document.dismiss(caller.format.harmless);
-        unread::note_unread(&caller.document, system);
+        if caller.format.name == formats::DOTNET.name {
+            unread::note_unread_by_name(&caller.document, system);
+        } else {
+            unread::note_unread(&caller.document, system);
+        }
     }
 }

@@ -2,7 +2,7 @@
 
 use super::document::{Node, ParseError, variables, yaml};
 use super::files::{Caller, Format, file_name};
-use super::{Configuration, compose, formats, kafka, mesh, templates};
+use super::{Configuration, compose, formats, inventory, kafka, mesh, templates};
 use crate::notation::Words;
 
 /// Why a file without any known content is refused.
@@ -23,6 +23,23 @@ pub(crate) fn is_settings_file(name: &str) -> bool {
 impl Configuration {
     /// Adds a file; returns its format.
     pub(crate) fn add(&mut self, name: &str, text: &str) -> Result<&'static str, ParseError> {
+        let format = self.recognise(name, &templates::without_maven_placeholders(name, text));
+        match &format {
+            Ok(_) => self.inventory.add(name, text),
+            Err(ParseError { message, .. }) => {
+                self.inventory
+                    .add_refused(name, text, message, message == NOTHING_KNOWN)
+            }
+        }
+        format
+    }
+
+    /// Accounts for a file whose bytes are no text.
+    pub(crate) fn add_undecodable(&mut self, name: &str, why: &str) {
+        self.inventory.add_refused(name, "", why, false);
+    }
+
+    fn recognise(&mut self, name: &str, text: &str) -> Result<&'static str, ParseError> {
         let file = self.files.add(name);
         for text in [name, text].into_iter().filter(|text| !text.is_ascii()) {
             let ends =
@@ -37,7 +54,10 @@ impl Configuration {
             return Ok("variables");
         }
         let by_name = || kafka::part_by_name(name).map(|_| formats::of_kafka(text));
-        if let Some((document, format)) = formats::of_lines(text).or_else(by_name) {
+        // In YAML, the lines of another format are only a value.
+        if !templates::is_yaml(name)
+            && let Some((document, format)) = formats::of_lines(text).or_else(by_name)
+        {
             self.add_caller(file, document, format);
             return Ok(format.name);
         }
@@ -95,9 +115,10 @@ impl Configuration {
         if templates::is_manifest(document) {
             return Some(self.add_object(document));
         }
-        // What looks like settings of .NET in YAML is more likely to be the values of a chart.
-        let is_yaml = templates::is_yaml(document.file());
-        let is_possible = |format: &Format| !is_yaml || !std::ptr::eq(format, &formats::DOTNET);
+        // What looks like settings of .NET in YAML is more likely to be the values of a chart. A package may be called `retry`.
+        let is_other = templates::is_yaml(document.file())
+            || inventory::is_of_tool(file_name(document.file()), "");
+        let is_possible = |format: &Format| !is_other || !std::ptr::eq(format, &formats::DOTNET);
         let caller = formats::of_document(document).filter(|(_, format)| is_possible(format));
         if caller.is_none() && compose::recognises(document) {
             self.compose.add(file, document);

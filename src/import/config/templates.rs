@@ -1,8 +1,11 @@
-//! Files of Helm and Kustomize, from which manifests are made. They are refused with the command that renders them.
+//! Files that Helm, Kustomize or Maven must fill in before they apply.
 
 use super::document::{Node, ParseError};
 use super::files::file_name;
 use crate::notation::Words;
+use regex_lite::Regex;
+use std::borrow::Cow;
+use std::sync::LazyLock;
 
 /// Refuses a template of Helm. `documents` are those of its text, if that is YAML: in rendered manifests, the files in
 /// ConfigMaps may be templates of other programs.
@@ -88,4 +91,17 @@ pub(super) fn render(kustomization: &Node) -> String {
     format!(
         "a kustomization is not applied: use `kubectl kustomize {folder} | stormglass import -`"
     )
+}
+
+/// Turns each `@name@` in Spring's settings, which Maven fills in and YAML forbids, into a variable that nothing sets.
+pub(super) fn without_maven_placeholders<'a>(name: &str, text: &'a str) -> Cow<'a, str> {
+    static PLACEHOLDER: LazyLock<Regex> =
+        LazyLock::new(|| Regex::new(r#"([\s=\[,"'])@([\w.-]+)@"#).expect("the pattern is valid"));
+    let is_spring = Words("application bootstrap").begin(file_name(name))
+        || text.lines().any(|line| line.starts_with("spring"));
+    if is_spring {
+        PLACEHOLDER.replace_all(text, "${1}$$(${2})")
+    } else {
+        text.into()
+    }
 }

@@ -91,6 +91,15 @@ fn clock(text: &str) -> Option<f64> {
     Some((((days? * 24.0 + hours?) * 60.0 + minutes?) * 60.0 + seconds?) * 1e9)
 }
 
+/// A boolean of YAML 1.1.
+pub(crate) fn flag(text: &str) -> Option<bool> {
+    match &*text.to_ascii_lowercase() {
+        "true" | "yes" | "on" => Some(true),
+        "false" | "no" | "off" => Some(false),
+        _ => None,
+    }
+}
+
 /// A name in lower case and without punctuation, so that all its spellings are the same.
 pub(crate) fn letters(name: &str) -> String {
     let letters = name.chars().filter(|c| c.is_alphanumeric());

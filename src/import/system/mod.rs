@@ -8,6 +8,7 @@ mod code_names;
 pub(crate) mod data;
 pub(crate) mod eureka;
 pub(crate) mod kafka;
+mod ledger;
 mod load;
 mod load_step;
 pub(crate) mod machines;
@@ -25,6 +26,7 @@ pub use account::{Gap, GapKind, MetricUse, MetricsAccount};
 pub(crate) use autoscaler::{Autoscaler, Backlog, Zero};
 pub(crate) use client::{Calls, Client};
 pub(crate) use code_names::{CodeNames, Unmatched, telling_words};
+pub(crate) use ledger::Weight;
 pub(crate) use load::{CALLERS_LIMIT, CallLimit, CpuShare, IDLE, Load};
 pub(crate) use load_step::TracedArrivals;
 pub use load_step::{LoadStep, LoadSteps, Pace, StepRequests};
@@ -90,8 +92,7 @@ pub(crate) struct System {
     pub(crate) code_names: CodeNames,
     /// Caller and callee, where the evidence is too weak for a call.
     pub(crate) possible_calls: BTreeSet<(String, String)>,
-    /// Settings that no reader has asked for: the file and the key, with the lines.
-    pub(crate) unread: BTreeMap<(String, String), Vec<usize>>,
+    pub(crate) ledger: ledger::Ledger,
     /// What services are called in the files, where a model cannot have that name.
     pub(crate) originals: BTreeMap<String, String>,
     /// Where values can be added to the files; only an export collects that.

@@ -1,6 +1,6 @@
 //! What the user is told: notes about the model, and why a file is refused.
 
-use super::System;
+use super::{System, Weight};
 use crate::notation::names::shown;
 use std::borrow::Borrow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -87,8 +87,16 @@ impl System {
         Self::joined(&self.notes)
     }
 
+    /// The doubts, with those about failure handling first.
     pub(crate) fn joined_doubts(&self) -> Vec<Note> {
-        Self::joined(&self.doubts)
+        let all = [
+            self.ledger.doubts(Weight::FailureHandling),
+            self.ledger.doubts(Weight::FailureHandlingElsewhere),
+            self.doubts.clone(),
+            self.ledger.doubts(Weight::Container),
+            self.ledger.doubts(Weight::Unknown),
+        ];
+        Self::joined(&all.concat())
     }
 
     fn joined(notes: &[Note]) -> Vec<Note> {

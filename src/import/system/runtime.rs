@@ -35,6 +35,8 @@ pub(crate) struct Runtime {
     /// Where an owner finds the number of workers, such as `gunicorn --workers and --threads`.
     pub(crate) see: Option<&'static str>,
     pub(crate) pools: Vec<Pool>,
+    /// Whether a file sets the wait for a connection to a value that is not known.
+    pub(crate) has_unknown_pool_wait: bool,
     pub(crate) holding: Holding,
 }
 

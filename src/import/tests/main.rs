@@ -5,6 +5,7 @@ mod common;
 mod configuration;
 mod export;
 mod layers;
+mod ledger;
 mod libraries;
 mod machines;
 mod mesh;

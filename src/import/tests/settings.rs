@@ -214,10 +214,7 @@ metadata: {name: x}
         model.contains("call: cache.request") && !model.contains("external"),
         "{model}"
     );
-    assert!(
-        notes.contains("1 Waterfall: are of unsupported kinds"),
-        "{notes}"
-    );
+    assert!(model.contains("`Waterfall`"), "{notes}");
     assert!(model.contains("rollout: {strategy: all_at_once"), "{model}");
 }
 

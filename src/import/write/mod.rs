@@ -1,6 +1,9 @@
 //! Writes the text of the model, as a person would write it, with a comment behind each number.
 
 mod policies;
+mod unreached;
+
+pub(crate) use unreached::{doubt_unreached, place};
 
 use crate::complete::{self, SEE_CPU};
 use crate::notation::{Distribution, FlowMap, digits, duration, guess, names};

@@ -205,7 +205,7 @@ impl Loader<'_> {
         let base = other.node.get("services").get(name);
         if !base.exists() || depth == MAX_DEPTH {
             let text = "extends a service that does not exist, or itself, which Compose refuses: it is left out";
-            self.system.note_at(extends, text);
+            self.system.doubt_at(extends, text);
             return own;
         }
         join::merged(&self.extended(base, &other, project, depth + 1), &own, "")
@@ -258,7 +258,7 @@ impl Loader<'_> {
         let path = if folder.is_empty() { ".env" } else { &path };
         let text = self.text(path).unwrap_or_else(|why| {
             if let Some(why) = why {
-                self.system.note(path, format!("left out: {why}"));
+                self.system.doubt(path, format!("left out: {why}"));
             }
             String::new()
         });
@@ -287,7 +287,7 @@ impl Loader<'_> {
             }),
         };
         let text = format!("this file {why}: the services and settings in it are missing");
-        self.system.note_at(path, text);
+        self.system.doubt_at(path, text);
         None
     }
 
@@ -302,7 +302,7 @@ impl Loader<'_> {
             Ok(documents) => documents.into_iter().next().unwrap_or_default(),
             Err(error) => {
                 let text = format!("left out: {}", error.message);
-                self.system.note(format!("{full}:{}", error.line), text);
+                self.system.doubt(format!("{full}:{}", error.line), text);
                 return None;
             }
         };

@@ -2,6 +2,7 @@
 
 use super::{ComposeServices, Service, hosts, machines};
 use crate::config::document::Node;
+use crate::config::document::unread::{add_unread, is_failure_handling};
 use crate::config::files::Files;
 use crate::notation::{guess, units};
 use crate::system::roles::{add_role, is_backing_service, is_called_at_startup};
@@ -43,6 +44,7 @@ impl ComposeServices {
                 crate::config::memory::add_limit(name, bytes, memory, system);
             }
             service.add_health(name, is_swarm, system);
+            service.note_labels(system);
             service.add_sites(name, is_swarm, system);
             service.add_addresses(own.value, is_swarm, files);
             let origin = if *before == 0 {
@@ -119,6 +121,20 @@ impl ComposeServices {
 impl Service {
     fn replicas(&self) -> &Node {
         self.node.at("deploy.replicas").or(self.node.get("scale"))
+    }
+
+    /// Traefik takes its retries, circuit breakers and limits from labels.
+    fn note_labels(&self, system: &mut System) {
+        for labels in [self.node.get("labels"), self.node.at("deploy.labels")] {
+            let labels = super::join::as_map(labels);
+            for (key, value) in labels
+                .entries()
+                .iter()
+                .filter(|(key, _)| is_failure_handling(key))
+            {
+                add_unread(key, value, system);
+            }
+        }
     }
 
     fn instances(&self, system: &mut System) -> Sourced<u32> {

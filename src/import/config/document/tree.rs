@@ -1,5 +1,6 @@
 //! The content of a configuration file as a tree, in which every value has its file and line.
 
+use super::unread::is_failure_handling;
 use crate::notation::{MAX_COUNT, digits, units};
 pub(crate) use crate::system::ParseError;
 use crate::system::{Origin, Sourced, System};
@@ -27,6 +28,8 @@ const TRIED: u8 = 2;
 const UNDERSTOOD: u8 = 4;
 /// A reader knows that it has no effect, or has said itself what became of it.
 const DISMISSED: u8 = 8;
+/// A reader has said in a note, and not in a doubt, that it is left out.
+const NOTED: u8 = 16;
 
 impl Clone for Usage {
     fn clone(&self) -> Self {
@@ -203,7 +206,7 @@ impl Node {
     }
 
     /// Dismisses the keys at any depth whose paths end like one of these, which spaces separate: `image ports.name
-    /// x-*`. Lists are no part of a path; case, `-` and `_` do not count; `*` ends a key that may go on.
+    /// x-*`. Lists are no part of a path; case, `-` and `_` do not count; `*` ends a key that may go on, but not as failure handling.
     pub(crate) fn dismiss(&self, paths: &str) {
         let paths = paths
             .split_whitespace()
@@ -213,9 +216,10 @@ impl Node {
 
     fn dismiss_below<'a>(&'a self, path: &mut Vec<&'a str>, ends: &[Vec<&str>]) {
         let fits = |(wanted, key): (&&str, &&str)| match wanted.strip_suffix('*') {
-            Some(start) => key
-                .get(..start.len())
-                .is_some_and(|own| own.eq_ignore_ascii_case(start)),
+            Some(start) => key.get(..start.len()).is_some_and(|own| {
+                own.eq_ignore_ascii_case(start)
+                    && (is_failure_handling(start) || !is_failure_handling(key))
+            }),
             None => units::is_same_name(wanted, key),
         };
         let is_end = |end: &Vec<&str>| {
@@ -230,6 +234,10 @@ impl Node {
             child.dismiss_below(path, ends);
             path.truncate(depth);
         }
+    }
+
+    pub(super) fn is_only_noted(&self) -> bool {
+        self.used.0.load(Ordering::Relaxed) & NOTED != 0
     }
 
     pub(crate) fn is_dismissed(&self) -> bool {
@@ -301,9 +309,9 @@ impl Node {
         }
     }
 
+    /// Spring, Kubernetes and Compose also take the words of YAML 1.1.
     pub(crate) fn is_true(&self) -> bool {
-        self.text()
-            .is_some_and(|text| text.eq_ignore_ascii_case("true"))
+        self.parsed(units::flag) == Some(true)
     }
 
     pub(crate) fn entries(&self) -> &[(String, Self)] {
@@ -365,10 +373,10 @@ impl System {
         self.note(node.location(), text);
     }
 
-    /// Says what became of a setting, if the file has it. Nothing in it is then listed as left out.
+    /// Says what became of a setting, if the file has it. It is then a doubt only if it is about failure handling.
     pub(crate) fn note_if_set(&mut self, node: &Node, text: impl Into<String>) {
         if node.exists() {
-            node.dismiss_all();
+            node.used.0.fetch_or(DISMISSED | NOTED, Ordering::Relaxed);
             self.note_at(node, text);
         }
     }

@@ -118,7 +118,7 @@ fn read(options: Options, from: &str, files: &Files, system: &mut System) -> Opt
     let rate_limit = route.named("RateLimitOptions");
     if rate_limit.named("EnableRateLimiting").is_true() {
         let text = "limits each client: the number of clients is unknown, so it is left out";
-        system.note_if_set(rate_limit, text);
+        system.doubt_if_set(rate_limit, text);
     }
     Some(Route::new(Paths::Prefix(prefix_of(path)), settings))
 }

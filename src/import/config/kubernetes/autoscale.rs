@@ -77,7 +77,7 @@ pub(super) fn add_to<'a>(
         match place.map(|place| &mut workloads[*place].scaler) {
             Some(Some(_)) => {
                 let text = "scales a workload that has an autoscaler already: it is left out";
-                system.note_if_set(&object.node, text);
+                system.doubt_if_set(&object.node, text);
             }
             Some(none) => *none = Some(scaler),
             None => unused.push(scaler),
@@ -90,7 +90,7 @@ impl<'a> Scaler<'a> {
     fn new(object: &'a Object, system: &mut System) -> Option<Self> {
         let spec = object.node.get("spec");
         let Some(max) = spec.get("maxReplicas").count() else {
-            system.note_at(
+            system.doubt_at(
                 &object.node,
                 "has no `maxReplicas`, so Kubernetes refuses it: it is left out",
             );
@@ -153,7 +153,7 @@ impl<'a> Scaler<'a> {
         let named = self.workload();
         if !has_no_workloads {
             let text = format!("scales `{named}`, which does not exist: it does nothing");
-            return system.note_if_set(&self.object.node, text);
+            return system.doubt_if_set(&self.object.node, text);
         }
         let autoscaler = self.autoscaler(None, objects, system);
         let known = files.service(named).map(str::to_owned);
@@ -228,7 +228,7 @@ impl<'a> Scaler<'a> {
         let main = workload.map(|workload| pods::main_container(workload).get("name").str());
         if (container.zip(main)).is_some_and(|(named, main)| named != main) {
             let text = "scales by the CPU of a sidecar, which a model does not have";
-            system.note_at(node, text);
+            system.doubt_at(node, text);
             return None;
         }
         let share = match target {
@@ -250,7 +250,7 @@ impl<'a> Scaler<'a> {
         if workload.is_some() && self.object.kind != "ScaledObject" {
             let text = "needs a CPU request in each container, and one has none: Kubernetes does not scale by the CPU, \
                         unless a LimitRange adds it";
-            system.note_at(node, text);
+            system.doubt_at(node, text);
             return None;
         }
         if workload.is_some() {
@@ -278,7 +278,7 @@ fn written(cores: &Sourced<f64>) -> String {
 /// Notes a target that a model does not have.
 pub(super) fn note_other(metric: &Node, what: &str, system: &mut System) {
     let text = format!("scales by {what}, which a model does not have: this target is left out");
-    system.note_if_set(metric, text);
+    system.doubt_if_set(metric, text);
 }
 
 /// The rules of `behavior` for one direction.

@@ -1,21 +1,15 @@
 //! Notes about what manifests leave open, and what of them a model cannot have.
 
 use super::objects::{Object, Objects, ROUTES};
-use super::pods::{containers, limit, main_container, spec};
+use super::pods::{containers, limit, main_container};
 use super::{WORKLOADS, Workload};
 use crate::config::document::Node;
-use crate::config::document::unread::{harmless, note_unread};
+use crate::config::document::unread::{self, harmless, note_unread};
 use crate::config::files::addresses;
 use crate::notation::Words;
-use crate::system::System;
-use std::collections::{BTreeMap, BTreeSet};
-
-/// Kinds of objects that describe neither services nor calls.
-const HARMLESS_KINDS: Words = Words(
-    "Namespace ServiceAccount Role RoleBinding ClusterRole ClusterRoleBinding PersistentVolume PersistentVolumeClaim \
-     StorageClass NetworkPolicy CustomResourceDefinition Certificate ClusterIssuer Issuer ServiceMonitor ResourceQuota \
-     Gateway",
-);
+use crate::system::roles::is_monitoring;
+use crate::system::{System, Weight};
+use std::collections::BTreeMap;
 
 /// The kinds of Ingresses and of Istio that `mesh` reads.
 const RULES: Words = Words("Ingress VirtualService DestinationRule ServiceEntry IstioOperator");
@@ -36,8 +30,11 @@ impl Objects {
                 kind if WORKLOADS.contains(&kind) => harmless::WORKLOADS,
                 kind if RULES.has(kind) || ROUTES.contains(&kind) => harmless::ROUTES,
                 kind => {
-                    if !note_object(object, system) {
+                    unread::settle(&object.node, system);
+                    if is_harmless(object) {
                         *others.entry(kind).or_default() += 1;
+                    } else {
+                        note_object(object, system);
                     }
                     continue;
                 }
@@ -46,30 +43,72 @@ impl Objects {
             object.node.dismiss(harmless);
             // Each annotation is listed by its name.
             object.node.at("metadata.annotations").mark_read();
+            object
+                .node
+                .at("spec.template.metadata.annotations")
+                .mark_read();
             note_unread(&object.node, system);
         }
-        let is_harmless = |kind: &str| kind.split(' ').take(1).any(|kind| HARMLESS_KINDS.has(kind));
-        for (harmless, text) in [
-            (true, "do not affect the model"),
-            (false, "are of unsupported kinds, and are left out"),
-        ] {
-            let kinds = others
-                .iter()
-                .filter(|(kind, _)| is_harmless(kind) == harmless);
-            system.note_list(
-                &Vec::from_iter(kinds.map(|(kind, count)| format!("{count} {kind}"))),
-                text,
-            );
+        let kinds = others.iter().map(|(kind, count)| format!("{count} {kind}"));
+        system.note_list(&Vec::from_iter(kinds), "do not affect the model");
+    }
+}
+
+/// Whether an object describes neither services nor calls.
+fn is_harmless(object: &Object) -> bool {
+    Words(harmless::KINDS).has(object.node.get("kind").peek())
+        || Words(harmless::API_GROUPS).occur_in(object.node.get("apiVersion").peek())
+}
+
+/// Enters an object of a kind that has no reader, with its settings for failure handling.
+fn add_unsupported(object: &Object, system: &mut System) {
+    let mut keys = vec![(object.kind.clone(), object.node.line)];
+    let text = object.node.get("spec").json(true).to_string();
+    keys.extend(unread::failure_handling_in(&text, object.node.line));
+    let weight = if keys.iter().any(|(key, _)| unread::is_failure_handling(key)) {
+        Weight::FailureHandling
+    } else {
+        Weight::Unknown
+    };
+    system.ledger.enter(
+        weight,
+        "objects of unsupported kinds are left out",
+        object.node.file(),
+        keys,
+    );
+}
+
+/// Enters the failure handling in the variables of a ConfigMap that no pod takes, and in its files of unknown formats.
+fn add_unread_data(map: &Object, system: &mut System) {
+    // The reader of meshes accounts for Istio's own settings.
+    if is_monitoring(&map.name, None)
+        || map.namespace == "istio-system"
+        || map.namespace.starts_with("kube-")
+    {
+        return;
+    }
+    for (key, value) in map
+        .node
+        .get("data")
+        .entries()
+        .iter()
+        .filter(|(_, value)| !value.is_dismissed())
+    {
+        if value.peek().contains('\n') && !Words(harmless::SCRIPTS).end(key) {
+            unread::add_unread_text(value, system);
+        } else if !value.is_used() && unread::is_failure_handling(key) {
+            unread::add_unread(key, value, system);
         }
     }
 }
 
-/// Notes what an object means that has no settings of a model. Returns `false` if its kind is unknown.
-fn note_object(object: &Object, system: &mut System) -> bool {
+/// Notes what an object means that has no settings of a model.
+fn note_object(object: &Object, system: &mut System) {
     match &*object.kind {
         "Node" => {}
         "Job" | "CronJob" => system.note(&object.name, "is a job: its load is left out"),
         "ConfigMap" | "Secret" => {
+            add_unread_data(object, system);
             for (key, value) in object.values() {
                 if value.is_empty() && addresses::names_address(key) {
                     let source = format!("{} {}", object.kind, object.name);
@@ -77,9 +116,8 @@ fn note_object(object: &Object, system: &mut System) -> bool {
                 }
             }
         }
-        _ => return false,
+        _ => add_unsupported(object, system),
     }
-    true
 }
 
 /// Notes the settings of a Service that change which pod gets a request.
@@ -102,10 +140,9 @@ fn note_service(spec: &Node, system: &mut System) {
 
 /// Notes what the manifests of workloads leave open.
 pub(super) fn note_workloads(workloads: &[Workload<'_>], objects: &Objects, system: &mut System) {
-    let mut left_out = BTreeSet::new();
     for workload in workloads {
         let name = workload.name();
-        left_out.extend(without_counterpart(workload));
+
         if limit(workload, objects).is_none() {
             let text =
                 "no CPU limit is set: in the model, only `workers` and their node bound their work";
@@ -130,8 +167,6 @@ pub(super) fn note_workloads(workloads: &[Workload<'_>], objects: &Objects, syst
             }
         }
     }
-    let text = "of pods have no counterpart in the model, and are left out";
-    system.note_list(&Vec::from_iter(left_out), text);
 }
 
 /// Notes a ConfigMap or a Secret that variables come from, if it was not imported.
@@ -148,24 +183,4 @@ fn note_missing(source: &Node, workload: &Workload<'_>, objects: &Objects, syste
             system.note(format!("{kind} {name}"), text);
         }
     }
-}
-
-/// The settings of a workload that could change how it behaves, and that no model has.
-fn without_counterpart(workload: &Workload<'_>) -> Vec<&'static str> {
-    let pod = spec(workload);
-    let mut settings = vec![
-        (pod.get("affinity"), "`affinity`"),
-        (
-            pod.get("topologySpreadConstraints"),
-            "`topologySpreadConstraints`",
-        ),
-        (pod.get("priorityClassName"), "`priorityClassName`"),
-    ];
-    for container in containers(workload) {
-        let limit = Some(container.at("resources.limits.memory")).filter(|it| !it.is_used());
-        settings.extend(limit.map(|limit| (limit, "memory limits of sidecars")));
-    }
-    settings.retain(|(node, _)| node.exists());
-    settings.iter().for_each(|(node, _)| node.dismiss_all());
-    settings.into_iter().map(|(_, name)| name).collect()
 }

@@ -1,8 +1,8 @@
 //! The objects of all manifests as a cluster would have them: each once, and in a namespace.
 
-use crate::config::document::Node;
+use crate::config::document::{Node, unread};
 use crate::config::files::Files;
-use crate::system::System;
+use crate::system::{System, Weight};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The kinds of route in Gateway API.
@@ -48,7 +48,15 @@ impl Objects {
             } else {
                 let text = "is defined twice: the last one applies, as with `kubectl apply`";
                 system.note_at(&object.node, text);
-                all[place] = object;
+                let earlier = std::mem::replace(&mut all[place], object).node;
+                if earlier.json(true) == all[place].node.json(true) {
+                    unread::settle(&earlier, system);
+                } else {
+                    let reason = "objects that are defined again later are left out; import only the files that you deploy";
+                    system
+                        .ledger
+                        .enter(Weight::Unknown, reason, earlier.file(), []);
+                }
             }
         }
         Self { all, places }

@@ -83,7 +83,7 @@ fn shared<'a>(
             "`{kind}` counts for each `{key}`, and no file says how many there are: it is left out; see `rate_limit` \
              with `keys` in docs/model/policies.md"
         );
-        system.note_at(limit.node, text);
+        system.doubt_at(limit.node, text);
     }
     None
 }

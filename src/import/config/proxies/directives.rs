@@ -55,7 +55,7 @@ pub(crate) fn unread(name: &str, node: &Node, system: &mut System) {
     add_unread(name, node, system);
 }
 
-/// The value that a directive or an option has, or `None` and a note if it is not valid.
+/// The value that a directive or an option has, or `None` and a doubt if it is not valid.
 pub(crate) fn valid<T>(
     value: Option<T>,
     [name, text]: [&str; 2],
@@ -63,7 +63,7 @@ pub(crate) fn valid<T>(
     system: &mut System,
 ) -> Option<T> {
     if value.is_none() {
-        system.note_at(node, malformed(name, text));
+        system.doubt_at(node, malformed(name, text));
     }
     value
 }

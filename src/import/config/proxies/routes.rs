@@ -160,7 +160,7 @@ pub(crate) fn add_settings(
                     "no trace shows requests to {to} on this route: its timeouts and retries are left out, and those of \
                      another route apply"
                 );
-                system.note_at(node, text);
+                system.doubt_at(node, text);
             }
         }
         all.retain(|settings| !settings.layers.is_empty());

@@ -149,7 +149,7 @@ impl<'a> Modules<'a> {
             let text = format!(
                 "the layers of `{name}` are on the right side of the retry, but not in the order of their aspects: reorder them in the model"
             );
-            system.note_at(self.0, text);
+            system.doubt_at(self.0, text);
         }
         if settings.layers.len() > 1 {
             let text = format!(
@@ -218,7 +218,7 @@ impl Instance<'_> {
                 );
                 system.doubt_at(listed, text);
             } else {
-                system.note_at(
+                system.doubt_at(
                     listed.or(ignored),
                     "leaves none of the failures in a model: its layer is left out",
                 );
@@ -241,7 +241,7 @@ impl Instance<'_> {
                 ["enableExponentialBackoff", "enableRandomizedWait"].map(|key| level.named(key))
             {
                 if on.is_true() {
-                    system.note_at(on, "has no effect without a `waitDuration` beside it");
+                    system.doubt_at(on, "has no effect without a `waitDuration` beside it");
                     level.dismiss("exponential* randomized*");
                 }
             }

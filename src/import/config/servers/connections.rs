@@ -77,7 +77,9 @@ pub(super) fn add_all(settings: &Settings, system: &mut System) {
     }
     if (settings.has_format(texts::POSTGRESQL) || settings.is_image(Words("postgres")))
         && let Some((_, value)) = settings.find("POSTGRESQL_", Words("statement_timeout"))
-        && let Some(time) = positive(&settings.text(value), 1e6)
+        && let Some(time) = value
+            .parsed(|_| nanos(&settings.text(value), 1e6))
+            .and(positive(&settings.text(value), 1e6))
     {
         let mut calls = CallSettings::to(own);
         calls.timeout(Slot::AttemptTimeout, Some(time), value.origin());

@@ -4,10 +4,11 @@
 use super::Images;
 use super::names::{DATABASES, Kind, Naming, STORES, Target, Variable, is_about_load};
 use super::settings::Settings;
+use crate::config::document::unread::is_failure_handling;
 use crate::notation::guess::one_of;
 use crate::notation::units::nanos;
 use crate::notation::{FlowMap, Words, attempts, duration};
-use crate::system::{CallSettings, Origin, Pool, Runtime, Slot, Sourced, System};
+use crate::system::{CallSettings, Origin, Pool, Runtime, Slot, Sourced, System, Weight};
 
 struct Reader<'a> {
     settings: &'a Settings<'a>,
@@ -65,16 +66,19 @@ fn add_jobs(settings: &Settings, system: &mut System) {
 /// Notes the variables that look like settings about load, and that nothing has read.
 pub(super) fn note_unknown(settings: &Settings, system: &mut System) {
     for (name, value) in &settings.program.variables {
-        if is_about_load(name)
+        if (is_about_load(name) || is_failure_handling(name))
+            && !value.is_dismissed()
             && !name.starts_with("OTEL_")
             && (!value.is_used() || value.is_malformed())
             && !value.peek().contains("://")
         {
-            let text = format!(
-                "`{name}` may change how {} behaves under load, but was not understood: it is left out",
-                settings.program.service
+            let (file, key) = (value.file(), (name.clone(), value.line));
+            system.ledger.enter(
+                Weight::FailureHandling,
+                "some variables were not understood",
+                file,
+                [key],
             );
-            system.doubt_at(value, text);
         }
     }
 }

@@ -20,7 +20,7 @@ pub(super) use names::is_about_load;
 pub(super) use overrides::Overrides;
 pub(super) use texts::parse;
 
-use super::document::Node;
+use super::document::{Node, unread};
 use super::files::{Caller, Files, Program, application};
 use crate::notation::Words;
 use crate::system::System;
@@ -89,9 +89,7 @@ fn add_program(
         .is_none_or(|(server, _)| server.passes_options);
     conventions::add(&settings, passes_options, images, system);
     connections::add_all(&settings, system);
-    if server.is_some() {
-        settings.note_unread_options(system);
-    }
+    settings.note_unread_options(server.is_some(), system);
     conventions::note_unknown(&settings, system);
     system
         .service(&program.service)
@@ -196,6 +194,7 @@ fn owners(
     }
     let text = "no file says which service runs with these settings: put the file into a folder with the service's name";
     system.note(caller.document.file(), text);
+    unread::note_unread_by_name(&caller.document, system);
     caller.document.children().for_each(Node::dismiss_all);
     Vec::new()
 }

@@ -2,7 +2,9 @@
 
 use super::settings::Settings;
 use super::texts;
+use crate::config::document::unread::malformed;
 use crate::notation::Words;
+use crate::notation::units::nanos;
 use crate::system::{Holding, Origin, Pool, Sourced, System};
 
 struct Library {
@@ -68,7 +70,17 @@ pub(super) fn add(settings: &Settings, system: &mut System) {
     };
     let (names, bare, usual) = library.wait;
     let max_wait = match settings.find("", names) {
-        Some((_, value)) => settings.time(value, bare),
+        Some((name, value)) => match nanos(&settings.text(value), bare) {
+            Some(wait) => (wait > 0.0).then(|| value.declares(wait)),
+            None => {
+                system.doubt_at(value, malformed(name, value.peek()));
+                system
+                    .service(&settings.program.service)
+                    .runtime
+                    .has_unknown_pool_wait = true;
+                usual.map(|wait| Sourced::assumed(wait, "its value is unknown"))
+            }
+        },
         None => usual.map(|wait| Sourced::new(wait, default)),
     };
     let runtime = &mut system.service(&settings.program.service).runtime;

@@ -1,11 +1,11 @@
 //! The settings of a program by name, from its options, its files and its variables.
 
 use super::{command, server, texts};
-use crate::config::document::unread::{harmless, note_unread};
+use crate::config::document::unread::{harmless, note_unread, note_unread_by_name};
 use crate::config::document::{Node, Value};
 use crate::config::files::{Caller, Files, Program, file_name};
 use crate::notation::Words;
-use crate::notation::units::{letters, nanos};
+use crate::notation::units::letters;
 use crate::system::{Sourced, System};
 
 /// Variables whose values are further options.
@@ -198,8 +198,8 @@ impl<'a> Settings<'a> {
         found.first().copied()
     }
 
-    /// Lists the long options of a server that nothing has read.
-    pub(super) fn note_unread_options(&self, system: &mut System) {
+    /// Lists the long options that nothing has read. Those of an unknown program are judged by their names.
+    pub(super) fn note_unread_options(&self, is_known_server: bool, system: &mut System) {
         let long = self
             .options
             .iter()
@@ -209,7 +209,11 @@ impl<'a> Settings<'a> {
             long.map(|(name, value)| (name.trim_start_matches('-').to_owned(), value.clone()));
         let options = Node::new(0, Value::Map(options.collect()));
         options.dismiss(harmless::SERVERS);
-        note_unread(&options, system);
+        if is_known_server {
+            note_unread(&options, system);
+        } else {
+            note_unread_by_name(&options, system);
+        }
     }
 
     /// A value with the variables in it replaced.
@@ -225,7 +229,7 @@ impl<'a> Settings<'a> {
         command::expanded(value.str(), &value_of).trim().to_owned()
     }
 
-    /// A number, which is 1 at least. Any other value is noted, without its text.
+    /// A number, which is 1 at least. Any other value is a doubt, without its text.
     pub(super) fn count(
         &self,
         name: &str,
@@ -235,22 +239,19 @@ impl<'a> Settings<'a> {
         let text = self.text(value);
         // Puma has the least and the most: `5:16`. Celery has the most first: `16,5`.
         let most = text.rsplit(':').next().unwrap_or_default();
-        let most = most.split(',').next().unwrap_or_default();
+        let most = most
+            .split_once(',')
+            .filter(|_| letters(name).ends_with("autoscale"))
+            .map_or(most, |(most, _)| most);
         let Ok(count) = most.parse::<u32>() else {
             let text = format!(
                 "`{name}` is not a plain number (it may depend on the machine): its value is unknown"
             );
-            system.note_at(value, text);
+            system.doubt_at(value, text);
             return None;
         };
         // Puma without workers serves in its only process.
         Some(value.declares(count.clamp(1, 1_000_000)))
-    }
-
-    /// Nanoseconds above 0; a number without a unit is in units of `bare` nanoseconds.
-    pub(super) fn time(&self, value: &Node, bare: f64) -> Option<Sourced<f64>> {
-        let time = nanos(&self.text(value), bare).filter(|time| *time > 0.0);
-        time.map(|time| value.declares(time))
     }
 }
 

@@ -221,10 +221,10 @@ fn variables_give_timeouts_and_retries_of_a_callee() {
         let unknown = system
             .notes
             .iter()
-            .filter(|note| note.text.contains("not understood"));
+            .filter(|note| note.text.starts_with("not read"));
         all.extend(
             unknown
-                .filter_map(|note| note.text.split('`').nth(1))
+                .flat_map(|note| note.text.split('`').skip(1).step_by(2))
                 .map(str::to_owned),
         );
         all.join("; ")
@@ -253,7 +253,7 @@ fn variables_give_timeouts_and_retries_of_a_callee() {
         (
             "STOCK_CONNECT_TIMEOUT: 1s, SESSION_TIMEOUT: 5, STOCK_TIMEOUT: soon",
             "stock",
-            "STOCK_CONNECT_TIMEOUT; SESSION_TIMEOUT; STOCK_TIMEOUT",
+            "SESSION_TIMEOUT; STOCK_CONNECT_TIMEOUT; STOCK_TIMEOUT",
         ),
     ] {
         assert_eq!(layers(variables, to), right, "{variables}");

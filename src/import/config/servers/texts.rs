@@ -1,6 +1,7 @@
 //! The settings files of servers, and Dockerfiles. Each is recognised by its content, and becomes a flat map.
 
 use super::command;
+use crate::config::document::unread::harmless;
 use crate::config::document::{Node, Value};
 use crate::config::files::{Caller, Format, Program};
 use crate::notation::Words;
@@ -25,7 +26,11 @@ type Parse = fn(&str) -> Entries;
 
 static FORMATS: [(Format, Sign, Parse); 10] = [
     (Format::server(DOCKERFILE), is_from, dockerfile),
-    (Format::server(UWSGI), |line| line == "[uwsgi]", ini),
+    (
+        Format::server(UWSGI).dismissing(harmless::UWSGI),
+        |line| line == "[uwsgi]",
+        ini,
+    ),
     (Format::server(PASTE), |line| line.starts_with("[app:"), ini),
     (Format::server(PGBOUNCER), |line| line == "[pgbouncer]", ini),
     (

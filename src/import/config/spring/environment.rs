@@ -6,7 +6,7 @@ use crate::config::document::{Node, Value};
 use crate::config::files::application::{self, name};
 use crate::config::files::{Caller, Files, file_name};
 use crate::config::servers::Overrides;
-use crate::notation::units::letters;
+use crate::notation::units::{flag, letters};
 use crate::system::System;
 use std::collections::BTreeMap;
 
@@ -261,7 +261,8 @@ fn resolve(document: &mut Node, overrides: &Overrides, files: &Files) {
             let set = set.map(str::to_owned).or_else(|| files.variable(name));
             set.or_else(|| values.get(&letters(name)).cloned())
         };
-        node.value = Value::Text(replaced(node.peek(), &value_of, &mut { MAX_PLACEHOLDERS }));
+        let text = replaced(node.peek(), &value_of, &mut { MAX_PLACEHOLDERS });
+        node.value = Value::Text(flag(&text).map_or(text, |flag| flag.to_string()));
     });
 }
 

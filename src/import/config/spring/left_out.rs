@@ -2,6 +2,7 @@
 
 use super::Application;
 use crate::config::document::Node;
+use crate::config::document::unread::is_failure_handling;
 use crate::config::files::file_name;
 use crate::config::resilience4j::MILLIS;
 use crate::config::servers::is_about_load;
@@ -96,7 +97,7 @@ fn note_libraries(key: &str, node: &Node, system: &mut System) {
 
 /// Dismisses the keys of an application's own section whose paths have no word such as `timeout` or `pool`.
 fn dismiss_unrelated(key: &str, node: &Node) {
-    if is_about_load(key) {
+    if is_about_load(key) || is_failure_handling(key) {
         return;
     }
     for (key, value) in node.entries() {

@@ -19,7 +19,7 @@ use crate::system::{CallSettings, Calls, Slot, System, Unmatched};
 pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut System) {
     let Some(from) = application::service(file, document, files, system) else {
         let text = "no file says which service these settings belong to: they are left out";
-        system.note_at(document, text);
+        system.doubt_at(document, text);
         return document.dismiss_all();
     };
     // An application without calls still serves requests.
@@ -108,7 +108,7 @@ impl Application<'_> {
         {
             if is_gateway {
                 let text = format!("no route uses the settings of `{name}`: they are left out");
-                system.note_at(section, text);
+                system.doubt_at(section, text);
                 continue;
             }
             let to = self.callee(name, section, system).or_else(|| {

@@ -65,6 +65,10 @@ pub(crate) fn nested(node: &Node) -> Node {
             index_lists(&mut result);
             result
         }
+        // Spring reads YAML 1.1, in which `3_000` is a number.
+        Value::Text(text) if text.replace('_', "").parse::<f64>().is_ok() => {
+            node.with(Value::Text(text.replace('_', "")))
+        }
         other => node.with(other.clone()),
     }
 }

@@ -140,10 +140,7 @@ fn names_about_other_things_give_nothing() {
         !model.contains("policies") && !model.contains("pools"),
         "{model}"
     );
-    has(
-        &notes,
-        &["`WAIT_DB_TIMEOUT` may change", "`http-timeout` (2)"],
-    );
+    has(&notes, &["`WAIT_DB_TIMEOUT` (2)", "`http-timeout` (2)"]);
 }
 
 #[test]

@@ -139,7 +139,7 @@ fn limits_for_all_clients_come_before_the_attempts() {
         ],
     );
     let (model, notes) = site(THREE, "limit_req zone=each;");
-    assert!(!model.contains("rate_limit"), "{model}");
+    assert!(!model.contains("rate_limit:"), "{model}");
     has(&notes, &["counts for each `$binary_remote_addr`"]);
 }
 

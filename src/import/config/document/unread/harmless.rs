@@ -21,7 +21,7 @@ pub(crate) const WORKLOADS: &str = "spec.selector spec.serviceName revisionHisto
     initContainers.envFrom initContainers.ports initContainers.resources workingDir terminationMessagePath \
     terminationMessagePolicy dnsPolicy schedulerName enableServiceLinks httpGet tcpSocket readinessProbe.exec \
     readinessProbe.grpc livenessProbe.exec livenessProbe.grpc startupProbe.exec startupProbe.grpc \
-    requests.memory ephemeral-storage spec.restartPolicy nodeName hostname";
+    requests.memory ephemeral-storage spec.restartPolicy nodeName hostname tty stdin";
 
 pub(crate) const SERVICES: &str = "spec.selector spec.ports spec.type clusterIP* ipFamil* externalIPs loadBalancerIP \
     loadBalancerSourceRanges allocateLoadBalancerNodePorts healthCheckNodePort";
@@ -52,10 +52,12 @@ pub(crate) const SPRING: &str = "logging management info springdoc swagger knife
     spring.servlet spring.web spring.mvc.pathmatch spring.mvc.servlet spring.mvc.view spring.mvc.static* spring.mvc.format \
     spring.jpa.hibernate spring.jpa.show-sql spring.jpa.database* spring.jpa.generate-ddl spring.jpa.defer* \
     hibernate.dialect hibernate.format_sql hibernate.show_sql hibernate.hbm2ddl hibernate.default_schema \
-    spring.cloud.config compatibility-verifier server-addr namespace file-extension host port database username password \
+    config.uri config.server config.discovery config.enabled config.name config.label config.profile import-check \
+    compatibility-verifier server-addr namespace file-extension  \
     virtual-host driver-class-name pool-name minimum-idle connection-test-query routes.id globalcors default-request-headers \
     register-health-indicator allow-health-indicator-to-fail event-consumer-buffer-size writable-stack-trace-enabled \
-    subscribe-for-events logger-level lower-case-service-id";
+    subscribe-for-events logger-level lower-case-service-id server.compression missing-topics-fatal smtp.auth starttls \
+    mail.debug transport.protocol spring.hateoas use_sql_comments generate_statistics datasource.platform override-system-properties";
 
 pub(crate) const DOTNET: &str = "Logging Serilog NLog AllowedHosts ApplicationInsights OpenTelemetry Authentication Jwt* Cors \
     Swagger* OpenApi AzureAd ConnectionStrings Transforms UpstreamPathTemplate DownstreamScheme BaseUrl $schema";
@@ -63,9 +65,45 @@ pub(crate) const DOTNET: &str = "Logging Serilog NLog AllowedHosts ApplicationIn
 pub(crate) const SERVERS: &str = "bind listen* port socket http http-socket module callable chdir uid gid user group pidfile \
     host require import reload* preload* proxy-headers forwarded-allow-ips root-path app-dir factory name \
     app hostname without-* capture-output error-log* no-access-log worker-tmp-dir wsgi* master vacuum die-on-term enable-threads config* ini \
-    character-set* collation* default-authentication-plugin requirepass accesslog errorlog log* access* auth* admin_users java.security* file.encoding user.*";
+    character-set* collation* default-authentication-plugin requirepass accesslog errorlog log* access* auth* admin_users java.security* file.encoding user.* \
+    FROM CMD ENTRYPOINT ENV";
+
+/// Its `listen` is no address, but the length of a queue.
+pub(crate) const UWSGI: &str = "socket chmod-socket http http-socket module callable chdir uid gid pidfile wsgi* master vacuum \
+    die-on-term enable-threads log*";
 
 /// The names of directives of HAProxy and nginx, with `-` between their words.
 pub(crate) const DIRECTIVES: &str = "log option-httplog option-tcplog option-dontlognull option-forwardfor stats daemon user \
     group chroot pidfile bind errorfile listen server_name access_log error_log log_format pid default_type charset \
-    server_tokens proxy_set_header add_header proxy_redirect root index ssl_certificate ssl_certificate_key";
+    server_tokens proxy_set_header add_header proxy_redirect root index ssl_certificate ssl_certificate_key \
+    try_files expires gzip_types ssl_protocols ssl_ciphers";
+
+/// In any format: how the keys of credentials, descriptions and names end, without punctuation.
+pub(crate) const ENDINGS: &str = "password passwd pwd passphrase secret token apikey accesskey secretkey privatekey \
+    credentials username clientid description comment title summary displayname email database host hostname port \
+    encoding charset locale timezone loglevel egd kubernetesioos kubernetesioarch sslredirect ipname ingressclass \
+    httpprobers";
+
+/// Annotations and an application's own keys are harmless, except for failure handling and for keys with these parts,
+/// which direct traffic or scale pods.
+pub(crate) const EXCEPT_TRAFFIC: &str = "istio.io linkerd.io consul.hashicorp kuma.io dapr.io ingress. nginx. haproxy. traefik. \
+    konghq projectcontour autoscaling. topology ReverseProxy Routes Clusters GlobalConfiguration Kafka";
+
+/// Kinds of objects in Kubernetes, and parts of the names of whole APIs.
+pub(crate) const KINDS: &str = "Namespace ServiceAccount PersistentVolume PersistentVolumeClaim NetworkPolicy ResourceQuota \
+    CustomResourceDefinition Gateway GatewayClass IngressClass ReferenceGrant PodSecurityPolicy APIService SealedSecret \
+    ManagedCertificate ImageStream BuildConfig FrontendConfig Application ApplicationSet AppProject";
+pub(crate) const API_GROUPS: &str = "rbac. storage.k8s admissionregistration. cert-manager monitoring. telemetry. security. secrets \
+    skaffold tekton kind.x-k8s kpt.dev backstage integreatly";
+
+/// Words in the names of files for builds, tests and documentation; their folders; and keys that only they have at the top.
+pub(crate) const FILES: &str = "package lock composer tsconfig jsconfig launchsettings swagger openapi asyncapi schema postman \
+    ci cloudbuild buildspec pipelines skaffold taskfile codecov renovate release mkdocs cypress jest karma angular nx gradle \
+    maven nuget packages lombok sonar log4j log4j2 logback nlog messages realm dashboard tox logging telegraf helmfile";
+pub(crate) const FOLDERS: &str =
+    "wwwroot static i18n locales testdata fixtures dashboards grafana prometheus bicep";
+pub(crate) const KEYS_OF_TOOLS: &str =
+    "openapi swagger scrape_configs receivers panels devDependencies stages steps linters";
+
+/// How the names of files in ConfigMaps end that are programs or data.
+pub(crate) const SCRIPTS: &str = ".sh .sql .js .py .html";

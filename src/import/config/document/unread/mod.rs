@@ -1,36 +1,101 @@
-//! Lists what no reader took from a file: every key, unless a reader has dismissed it, and every value that cannot be
-//! read.
+//! Enters into the ledger what no reader took from a document: every key, unless a reader has dismissed it, and every
+//! value that cannot be parsed.
 
 pub(crate) mod harmless;
+mod keys;
+#[cfg(test)]
+mod tests;
+
+pub(crate) use keys::{failure_handling_in, is_failure_handling, is_of_container};
 
 use super::tree::{Node, Value};
 use crate::notation::Words;
-use crate::system::{Note, System};
-use std::collections::{BTreeMap, BTreeSet};
+use crate::system::{System, Weight};
+use keys::{is_descriptive, shown};
 
 /// The most keys by which a section with a single setting is named.
 const MAX_PATH: usize = 4;
 
-/// Notes the keys in a document that no reader has asked for or dismissed. Of a section of which nothing was read,
-/// only the section is named.
+/// Accounts for all keys of a document. Of a section of which nothing was read, only the section is named, or its
+/// settings for failure handling.
 pub(crate) fn note_unread(node: &Node, system: &mut System) {
-    if node.is_dismissed() {
-        return;
-    }
-    for (key, value) in node.entries() {
-        note_value(key, value, system);
+    settle(node, system);
+    audit_entries(node, Weight::Unknown, system);
+}
+
+/// The same where users invent the keys, so that only those count whose names are about failure handling.
+pub(crate) fn note_unread_by_name(node: &Node, system: &mut System) {
+    settle(node, system);
+    audit_entries(node, Weight::Harmless, system);
+}
+
+/// Records that nothing more is to be said about a node, which may be merged from several files.
+pub(crate) fn settle(node: &Node, system: &mut System) {
+    system.ledger.settle(node.file(), node.line);
+    node.children().for_each(|child| settle(child, system));
+}
+
+fn audit_entries(node: &Node, outer: Weight, system: &mut System) {
+    for (key, value) in node.entries().iter().filter(|_| !node.is_dismissed()) {
+        audit(key, value, weigh(key, value, outer), system);
     }
 }
 
-fn note_value(key: &str, value: &Node, system: &mut System) {
+fn audit(key: &str, value: &Node, weight: Weight, system: &mut System) {
     match &value.value {
-        _ if value.is_dismissed() => {}
-        Value::Text(text) if value.is_malformed() && !matches!(&**text, "" | "true" | "false") => {
-            system.note_at(value, malformed(key, text));
+        // Only `--verbose` shows a note, which is not enough for failure handling.
+        _ if value.is_only_noted()
+            && weight_within(value, weight) == Some(Weight::FailureHandling) =>
+        {
+            enter(shown(key), value, weight, system)
         }
-        _ if !is_touched(value) && is_set(value) => add_unread(key, value, system),
-        Value::List(items) => items.iter().for_each(|item| note_value(key, item, system)),
-        _ => note_unread(value, system),
+        _ if value.is_dismissed() => {}
+        Value::Text(text) if value.is_malformed() => system.doubt_at(value, malformed(key, text)),
+        _ if !is_touched(value) => enter(shown(key), value, weight, system),
+        Value::List(items) => items
+            .iter()
+            .for_each(|item| audit(key, item, weight, system)),
+        // `periodSeconds` alone does not say of which probe it is.
+        Value::Map(entries) if key.ends_with("Probe") => {
+            for (inner, value) in entries {
+                audit(&format!("{key}.{inner}"), value, weight, system);
+            }
+        }
+        _ => audit_entries(value, weight, system),
+    }
+}
+
+/// A key has the weight of its section, unless its own name says more.
+fn weigh(key: &str, value: &Node, outer: Weight) -> Weight {
+    if value.children().next().is_none() && is_descriptive(key) {
+        Weight::Harmless
+    } else if outer == Weight::Container || is_of_container(key) {
+        Weight::Container
+    } else if is_failure_handling(key) {
+        Weight::FailureHandling
+    } else if key == "annotations" {
+        Weight::Harmless
+    } else if Words(harmless::EXCEPT_TRAFFIC).occur_in(key) {
+        outer.min(Weight::Unknown)
+    } else {
+        outer
+    }
+}
+
+/// The weight of the weightiest value in a node. An empty map may switch something on; an empty text or list does not.
+fn weight_within(node: &Node, weight: Weight) -> Option<Weight> {
+    match &node.value {
+        Value::Null => None,
+        Value::Text(text) => (!text.is_empty()).then_some(weight),
+        Value::List(items) => items
+            .iter()
+            .filter_map(|item| weight_within(item, weight))
+            .min(),
+        Value::Map(entries) if entries.is_empty() => Some(weight),
+        Value::Map(entries) => entries
+            .iter()
+            .filter_map(|(key, value)| weight_within(value, weigh(key, value, weight)))
+            .min(),
     }
 }
 
@@ -39,46 +104,56 @@ fn is_touched(node: &Node) -> bool {
     node.is_used() || node.is_dismissed() || node.children().any(is_touched)
 }
 
-/// An empty map may switch something on; an empty text or list does not.
-fn is_set(node: &Node) -> bool {
-    match &node.value {
-        Value::Null => false,
-        Value::Text(text) => !text.is_empty(),
-        Value::List(items) => !items.is_empty(),
-        Value::Map(_) => true,
-    }
-}
-
+/// Enters a setting that a reader has found and does not take.
 pub(crate) fn add_unread(key: &str, node: &Node, system: &mut System) {
-    let (mut path, mut inner) = (shown(key).to_owned(), node);
-    // `cloud` alone says little. Below a few keys follow the user's own names.
-    while let ([(key, value)], 0..MAX_PATH) = (inner.entries(), path.matches('.').count() + 1) {
-        (path, inner) = (format!("{path}.{}", shown(key)), value);
-    }
-    let setting = (node.file().to_owned(), path);
-    system.unread.entry(setting).or_default().push(node.line);
+    enter(shown(key), node, weigh(key, node, Weight::Unknown), system);
 }
 
-/// A key, if it looks like the name of a setting: a token or a line of a certificate may stand where a key should.
-fn shown(key: &str) -> &str {
-    let is_plain = |c: char| c.is_alphanumeric() || " _-./@".contains(c);
-    let digits = key.bytes().filter(u8::is_ascii_digit).count();
-    // An annotation begins with a domain.
-    let halves = key
-        .split_once('/')
-        .filter(|(domain, _)| domain.contains('.'));
-    if halves.map_or(key, |(_, name)| name).len() <= 60 && digits <= 3 && key.chars().all(is_plain)
-    {
-        key
+fn enter(path: &str, node: &Node, weight: Weight, system: &mut System) {
+    let Some(within) = weight_within(node, weight) else {
+        return;
+    };
+    // `cloud` alone says little, and `redis` does not show the timeout in it.
+    let is_single = node.entries().len() == 1 && path.split('.').count() < MAX_PATH;
+    if is_single || within < weight {
+        for (key, value) in node.entries() {
+            enter(
+                &format!("{path}.{}", shown(key)),
+                value,
+                weigh(key, value, weight),
+                system,
+            );
+        }
+        if let Value::List(items) = &node.value {
+            items
+                .iter()
+                .for_each(|item| enter(path, item, weight, system));
+        }
     } else {
-        "…"
+        enter_key(within, node.file(), (path.to_owned(), node.line), system);
     }
+}
+
+/// Enters the settings for failure handling in a text that no reader knows, such as a file in a ConfigMap.
+pub(crate) fn add_unread_text(node: &Node, system: &mut System) {
+    for key in failure_handling_in(node.peek(), node.line) {
+        enter_key(Weight::FailureHandling, node.file(), key, system);
+    }
+}
+
+fn enter_key(weight: Weight, file: &str, key: (String, usize), system: &mut System) {
+    let reason = match weight {
+        Weight::FailureHandling => "some failure handling is not read",
+        Weight::Container => "some settings of probes and resources are not read",
+        _ => "other settings are not read, and may change the results",
+    };
+    system.ledger.enter(weight, reason, file, [key]);
 }
 
 pub(crate) fn malformed(key: &str, value: &str) -> String {
     const SECRETS: Words = Words("pass pwd secret key token credential");
     let name = key.to_ascii_lowercase();
-    let is_safe = value.len() <= 16 && !SECRETS.occur_in(&name);
+    let is_safe = (1..=16).contains(&value.len()) && !SECRETS.occur_in(&name);
     let value = if is_safe {
         format!("`{value}`")
     } else {
@@ -88,40 +163,4 @@ pub(crate) fn malformed(key: &str, value: &str) -> String {
         "{value} is not a valid value for `{}`: the default is used",
         shown(key)
     )
-}
-
-/// Notes all of them by file, and adds one doubt for them together.
-pub(crate) fn note_all(system: &mut System) {
-    /// The doubt is repeated by every command, so it names only so many keys.
-    const SHOWN: usize = 8;
-    let mut files: BTreeMap<String, Vec<String>> = BTreeMap::default();
-    let mut all = BTreeSet::new();
-    for ((file, key), mut lines) in std::mem::take(&mut system.unread).into_iter() {
-        lines.sort_unstable();
-        lines.dedup();
-        let shown: Vec<String> = lines.iter().take(6).map(usize::to_string).collect();
-        let more = if lines.len() > 6 { ", …" } else { "" };
-        files
-            .entry(file)
-            .or_default()
-            .push(format!("`{key}` ({}{more})", shown.join(", ")));
-        all.insert(format!("`{key}`"));
-    }
-    if !all.is_empty() {
-        let mut about = Vec::from_iter(all.iter().take(SHOWN).map(String::as_str)).join(", ");
-        if all.len() > SHOWN {
-            about += &format!(" and {} other settings", all.len() - SHOWN);
-        }
-        let text = "not in the model, and may change its results. `import --verbose` gives the files and lines".into();
-        system.doubts.push(Note { about, text });
-    }
-    for (file, keys) in files {
-        system.note(
-            file,
-            format!(
-                "not read, and may change the results (line): {}",
-                keys.join(", ")
-            ),
-        );
-    }
 }

@@ -21,7 +21,7 @@ pub(super) fn retries(node: &Node, aborts: bool, system: &mut System) -> Policy 
         if each.or(named).exists() {
             system.note_illegal(each.or(named), text);
         }
-        node.dismiss_all();
+        node.dismiss("perTryTimeout retry* backoff");
         return policy;
     };
     policy.attempt_timeout = time(each);
