@@ -1,15 +1,18 @@
 //! Settings that a model could have, but that their software refuses or takes for something else.
 //!
-//! An import notes them, and an export writes none.
+//! An import has a doubt about them, and an export writes none.
 
 use super::document::Node;
 use crate::notation::units;
 use crate::system::System;
 
+/// The longest time that Polly accepts.
+const DAY_NS: f64 = 86_400e9;
+
 impl System {
     /// Notes a setting that no export may produce.
     pub(super) fn note_illegal(&mut self, node: &Node, text: &str) {
-        self.note_at(node, text);
+        self.doubt_at(node, text);
         if let Some(sites) = &mut self.sites {
             sites.illegal.push(text.to_owned());
         }
@@ -79,4 +82,40 @@ pub(super) fn grpc(document: &Node, system: &mut System) {
             _ => return None,
         })
     });
+}
+
+/// An option with one of Polly 8's names, in small letters, by its `Range` attribute. `nanos` is its value as a time.
+pub(super) fn polly(key: &str, node: &Node, nanos: Option<f64>, system: &mut System) {
+    let is_below = |minimum: f64| number(node).is_some_and(|count| count < minimum);
+    let is_breaker_time = key.contains("breakduration") || key.contains("samplingduration");
+    let text = match key {
+        "maxretryattempts" if is_below(1.0) => {
+            "Polly refuses a `MaxRetryAttempts` of 0; turn the retry off in the code"
+        }
+        "minimumthroughput" if is_below(2.0) => "Polly refuses a `MinimumThroughput` below 2",
+        "timeout" if nanos.is_some_and(|nanos| !(10e6..=DAY_NS).contains(&nanos)) => {
+            "Polly refuses a `Timeout` below 10 ms or above a day"
+        }
+        _ if is_breaker_time && nanos.is_some_and(|nanos| !(500e6..=DAY_NS).contains(&nanos)) => {
+            "Polly refuses a `BreakDuration` or `SamplingDuration` below 500 ms or above a day"
+        }
+        _ => return,
+    };
+    system.note_illegal(node, text);
+}
+
+/// The options of .NET's standard resilience handler, by `HttpStandardResilienceOptionsCustomValidator.cs`.
+pub(super) fn standard_handler(options: &Node, system: &mut System) {
+    let seconds =
+        |strategy, key, default| number(options.named(strategy).named(key)).unwrap_or(default);
+    let attempt = seconds("AttemptTimeout", "Timeout", 10.0);
+    if attempt > seconds("TotalRequestTimeout", "Timeout", 30.0) {
+        let text = ".NET does not start with an `AttemptTimeout` above the `TotalRequestTimeout`; change both";
+        system.note_illegal(options, text);
+    }
+    if 2.0 * attempt > seconds("CircuitBreaker", "SamplingDuration", 30.0) {
+        let text = ".NET does not start unless `SamplingDuration`, the model's `circuit_breaker.window.time`, is at \
+                    least twice the `AttemptTimeout`; change both";
+        system.note_illegal(options, text);
+    }
 }

@@ -177,7 +177,10 @@ fn in_brackets(path: &str, value: &str, is_json: bool) -> String {
             (key, format!("[{{{}}}]", in_brackets(rest, value, is_json)))
         }
         Some((key, rest)) => (key, format!("{{{}}}", in_brackets(rest, value, is_json))),
-        None if value.parse::<f64>().is_ok() || value.starts_with(['"', '[']) => {
+        None if value.parse::<f64>().is_ok()
+            || value.parse::<bool>().is_ok()
+            || value.starts_with(['"', '[']) =>
+        {
             (path, value.to_owned())
         }
         None => (path, format!("{quote}{value}{quote}")),

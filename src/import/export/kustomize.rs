@@ -37,7 +37,16 @@ pub(super) fn operations(old: &str, new: &str) -> Vec<Operation> {
                 object: [kind, name].map(str::to_owned),
                 namespace: namespace.to_owned(),
                 field,
-                change: secrets::is_harmless(value.peek()).then(|| (how, value.json(is_text))),
+                change: secrets::is_harmless(value.peek()).then(|| {
+                    (
+                        how,
+                        if is_text {
+                            value.json(true)
+                        } else {
+                            with_booleans(value.json(false))
+                        },
+                    )
+                }),
             });
         };
         if !kind.is_empty() {
@@ -45,6 +54,18 @@ pub(super) fn operations(old: &str, new: &str) -> Vec<Operation> {
         }
     }
     all
+}
+
+/// The API server refuses the text `"false"` where it expects a boolean.
+fn with_booleans(value: Json) -> Json {
+    match value {
+        Json::Object(map) => map
+            .into_iter()
+            .map(|(key, value)| (key, with_booleans(value)))
+            .collect(),
+        Json::String(text) => text.parse().map_or(Json::String(text), Json::Bool),
+        other => other,
+    }
 }
 
 fn compare(old: &Node, new: &Node, path: &str, add: &mut dyn FnMut(String, &'static str, &Node)) {

@@ -150,6 +150,17 @@ impl Exporter {
             }
             let (before, result) = match &state {
                 Some(state) if search.is_met(&state.again, key) => continue,
+                Some(state) if search.awaits_removal_of_retry(state, key) => {
+                    if !may_couple {
+                        open.push_back((key, true));
+                    } else if search.is_new_to_call(state, key) {
+                        failed.insert(
+                            key,
+                            "remove the retry first, then import the files again".to_owned(),
+                        );
+                    }
+                    continue;
+                }
                 Some(state) => (state.edits.len(), search.solve(state, key, may_couple)),
                 None => (0, Err(Failure::NoPlace)),
             };

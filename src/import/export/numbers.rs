@@ -121,15 +121,7 @@ impl Number {
     ) -> Option<String> {
         let (text, unit) = (plain(number), &*self.unit);
         if self.is_clock {
-            let text = text?;
-            let (whole, rest) = text.split_at(text.find('.').unwrap_or(text.len()));
-            let whole: u64 = whole.parse().ok().filter(|it| *it < 86_400)?;
-            return Some(format!(
-                "{:02}:{:02}:{:02}{rest}",
-                whole / 3600,
-                whole / 60 % 60,
-                whole % 60
-            ));
+            return clock(number);
         }
         let is_time = kind == Dimension::Duration && fractions != Fractions::Refused;
         let takes_point = match kind {
@@ -161,6 +153,19 @@ impl Number {
     }
 }
 
+/// Seconds as .NET writes a time below a day: `00:01:30.5`.
+fn clock(seconds: f64) -> Option<String> {
+    let text = plain(seconds)?;
+    let (whole, rest) = text.split_at(text.find('.').unwrap_or(text.len()));
+    let whole: u64 = whole.parse().ok().filter(|whole| *whole < 86_400)?;
+    Some(format!(
+        "{:02}:{:02}:{:02}{rest}",
+        whole / 3600,
+        whole / 60 % 60,
+        whole % 60
+    ))
+}
+
 /// A number with at most six decimals; `None` if it needs more, or is negative.
 fn plain(number: f64) -> Option<String> {
     let text = format!("{number:.6}");
@@ -175,7 +180,7 @@ fn plain(number: f64) -> Option<String> {
 /// | in the text | for 1500 ms, 0.5, or 512 MiB |
 /// | --- | --- |
 /// | `{}`, `{s}`, `{%}`, `{MiB}` | a whole number: `1500`, none, `50`, `512` |
-/// | `{time}`, `{seconds}`, `{fraction}` | `1500ms`, `1.5s`, `0.5` |
+/// | `{time}`, `{seconds}`, `{clock}`, `{fraction}` | `1500ms`, `1.5s`, `00:00:01.5`, `0.5` |
 pub(super) fn filled(text: &str, value: f64) -> Option<String> {
     let whole = |number: f64| plain(number).filter(|it| !it.contains('.'));
     let seconds = |number: Option<String>| number.map(|it| it + "s");
@@ -189,6 +194,7 @@ pub(super) fn filled(text: &str, value: f64) -> Option<String> {
             seconds(whole(value / 1e3)).or(whole(value).map(|it| it + "ms")),
         ),
         ("{seconds}", seconds(plain(value / 1e3))),
+        ("{clock}", clock(value / 1e3)),
         ("{fraction}", plain(value)),
     ];
     let (mark, number) = forms.into_iter().find(|(mark, _)| text.contains(mark))?;

@@ -109,6 +109,25 @@ impl Search<'_> {
         own.zip(wanted).is_some_and(is_rounded) || self.is_met(again, key)
     }
 
+    /// Whether the files still have a retry that the call of this layer is to lose. Layers are known by their side of the
+    /// retry, so an edit would hit the wrong one.
+    pub(super) fn awaits_removal_of_retry(&self, state: &State, (call, layer): &Key) -> bool {
+        let retry = (call.clone(), "0 retry".to_owned());
+        !layer.contains("retry")
+            && beside(&state.again.values, &retry).is_some()
+            && beside(self.target, &retry).is_none()
+    }
+
+    /// Whether a wanted value is on neither side of its call's retry in the files.
+    pub(super) fn is_new_to_call(&self, state: &State, key: &Key) -> bool {
+        let mut known = state.again.values.iter().filter(|(own, _)| own.0 == key.0);
+        let wanted = self.target.get(key).filter(|_| key.1 != ORDER);
+        wanted.is_some_and(|wanted| {
+            !known
+                .any(|(_, own)| own.name == wanted.name && values::is_same(Some(own), Some(wanted)))
+        })
+    }
+
     /// The files with this value, unless they clone a stateful service, as a number that it shares with another would.
     pub(super) fn solve(
         &self,

@@ -27,7 +27,11 @@ impl Search<'_> {
         let tried = (sites.flat_map(|site| self.edits(state, site)))
             .filter_map(|edit| self.tried(state, wanted, edit));
         for mut next in tried {
-            if values::differences(&state.again.values, &next.again.values).is_empty() {
+            // A switch that changes nothing by itself may still keep a number from having a side effect.
+            let has_side_effect = matches!(failure, Failure::Coupled(..) | Failure::Illegal(..));
+            if !has_side_effect
+                && values::differences(&state.again.values, &next.again.values).is_empty()
+            {
                 continue;
             }
             if !self.is_near(&next.again, key) {

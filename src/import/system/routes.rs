@@ -100,7 +100,8 @@ impl Split {
 
 /// A path of a traced request, such as `/items/1` of `GET /items/{id}`.
 pub(crate) fn path_of(traced: &str) -> String {
-    let template = traced.rsplit(' ').next().unwrap_or_default();
+    let head = traced.split('/').next().unwrap_or_default();
+    let template = &traced[head.rfind(' ').map_or(0, |space| space + 1)..];
     let is_variable = |part: &str| part.starts_with(['{', '<', ':', '*']);
     let parts = template.trim_start_matches('/').split('/');
     let parts = parts.map(|part| if is_variable(part) { "1" } else { part });

@@ -24,6 +24,7 @@ mod nodes;
 mod outages;
 mod placement;
 mod pools;
+mod presets;
 mod queues;
 mod relations;
 mod retries;
@@ -111,6 +112,7 @@ fn of_graph(loaded: &Loaded, graph: &Graph<'_>) -> Vec<Diagnostic> {
     placement::replicas(graph, &mut warnings);
     placement::check(graph, &mut warnings);
     without_effect(graph, &mut warnings);
+    presets::istio_across_zones(graph, &mut warnings);
     // Those that fail `--strict` come first, so that the others cannot crowd them out.
     let mut conflicts = relations::check(graph, &answers, &flow);
     conflicts.sort_by_key(Conflict::is_advisory);
@@ -121,7 +123,8 @@ fn of_graph(loaded: &Loaded, graph: &Graph<'_>) -> Vec<Diagnostic> {
 }
 
 /// Those of the warnings that a run has to repeat, because its figures would answer another question than the one
-/// that was asked: faults, deployments, recordings and priorities without effect, and instances without a node.
+/// that was asked: faults, deployments, recordings and priorities without effect, instances without a node, and presets
+/// that differ from their software in this run.
 pub fn lint_effects(loaded: &Loaded) -> Vec<Diagnostic> {
     let mut warnings = Warnings::new(&loaded.sources);
     without_effect(&Graph::new(&loaded.model), &mut warnings);
@@ -141,4 +144,5 @@ fn without_effect(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     rollouts::late_rollbacks(graph, out);
     unused_changes::policies(graph, out);
     unused_changes::corrupt_without_writes(graph, out);
+    presets::check(graph, out);
 }

@@ -79,7 +79,7 @@ pub(super) fn check(
             let buffered = all / f64::from(service.at_once());
             if !queue.polls
                 && queue.sharing == Sharing::Competing
-                && queue.prefetch < u32::MAX
+                && out.sources.value(&format!("{path}.prefetch")).is_some()
                 && service.threading == Threading::Blocking
                 && (time..buffered).contains(&(timeout.as_nanos() as f64))
             {

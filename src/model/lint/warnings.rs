@@ -44,6 +44,17 @@ impl<'s> Warnings<'s> {
         }
     }
 
+    /// Warns about a path without failing `check --strict`, because the model may be right as it is.
+    pub(super) fn advise(&mut self, path: &str, message: String, help: &str) {
+        if !self.is_full() {
+            let warning = self.sources.warning(path, message, Some(help.to_owned()));
+            self.found.push(Diagnostic {
+                severity: Severity::Advice,
+                ..warning
+            });
+        }
+    }
+
     pub(super) fn conflict(&mut self, conflict: Conflict) {
         if !self.is_full() {
             let severity = if conflict.is_advisory() {

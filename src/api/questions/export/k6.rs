@@ -68,10 +68,10 @@ fn described(
         .unwrap_or_default();
     let method = route.split_once(' ').map(|(first, _)| first.to_uppercase());
     let is_method = |word: &String| ["POST", "PUT", "PATCH", "DELETE", "HEAD"].contains(&&**word);
-    let path = route
-        .rsplit(' ')
-        .next()
-        .filter(|it| !it.is_empty() && !it.contains("://"));
+    // The path begins with the first word that has a slash, and may contain spaces.
+    let head = route.split('/').next().unwrap_or_default();
+    let path = &route[head.rfind(' ').map_or(0, |space| space + 1)..];
+    let path = (!path.is_empty() && !path.contains("://")).then(|| path.replace(' ', "%20"));
     let mut own = json!({
         "name": workload.name,
         "method": method.filter(is_method).unwrap_or("GET".into()),

@@ -59,6 +59,7 @@ mod shards;
 #[cfg(unix)]
 mod shop;
 mod size;
+mod software;
 mod spring;
 mod stability;
 #[cfg(unix)]

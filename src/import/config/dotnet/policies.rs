@@ -2,16 +2,43 @@
 //! in which unit: `Retry: {Delay: '00:00:02'}`, `RetryDelayInSeconds: 2`.
 
 use crate::config::document::Node;
-use crate::notation::{self, FlowMap, Words, duration, units};
-use crate::system::{CallSettings, Slot, System};
+use crate::config::illegal;
+use crate::notation::{self, FlowMap, Words, duration, guess, units};
+use crate::system::{CallSettings, Origin, Slot, System};
 
 /// The kinds of policies, with words in the names of their settings.
 const KINDS: [(&str, &str); 5] = [
     ("retry", "retry retries"),
-    ("breaker", "breaker circuit durationofbreak beforebreak"),
+    (
+        "breaker",
+        "breaker circuit durationofbreak breakduration beforebreak",
+    ),
     ("bulkhead", "bulkhead ratelimiter concurrencylimiter"),
     ("total", "totalrequesttimeout totaltimeout overalltimeout"),
     ("timeout", "timeout"),
+];
+
+/// What an export may add to the options of the standard handler.
+const STANDARD_KEYS: [(&str, &str); 7] = [
+    ("timeout", "TotalRequestTimeout.Timeout: {clock}"),
+    ("timeout", "AttemptTimeout.Timeout: {clock}"),
+    ("retry.attempts", "Retry.MaxRetryAttempts: {}"),
+    (
+        "circuit_breaker.window.time",
+        "CircuitBreaker.SamplingDuration: {clock}",
+    ),
+    (
+        "circuit_breaker.open_for",
+        "CircuitBreaker.BreakDuration: {clock}",
+    ),
+    (
+        "circuit_breaker.failure_rate",
+        "CircuitBreaker.FailureRatio: {fraction}",
+    ),
+    (
+        "circuit_breaker.minimum_calls",
+        "CircuitBreaker.MinimumThroughput: {}",
+    ),
 ];
 
 /// The settings of one kind of policy in a section.
@@ -27,16 +54,28 @@ pub(super) fn is_policy(section: &Node) -> bool {
     found("retry") || found("breaker") || is_standard(section)
 }
 
-/// Whether a section has the options of the standard handler.
+/// Whether a section has options that the standard handler has, and Polly's own strategies lack.
 fn is_standard(section: &Node) -> bool {
-    let keys = ["TotalRequestTimeout", "AttemptTimeout"];
-    keys.iter()
-        .any(|key| !section.named(key).entries().is_empty())
+    let limiter = section
+        .named("RateLimiter")
+        .named("DefaultRateLimiterOptions");
+    let maps = [
+        section.named("TotalRequestTimeout"),
+        section.named("AttemptTimeout"),
+        limiter,
+    ];
+    maps.iter().any(|map| !map.entries().is_empty())
+        || !section
+            .named("Retry")
+            .named("ShouldRetryAfterHeader")
+            .peek()
+            .is_empty()
 }
 
 /// The kind of policy to which a setting with this name belongs.
 fn kind_of(key: &str) -> Option<&'static str> {
-    let key = key.to_ascii_lowercase();
+    // The timeout of a retry is that of each attempt.
+    let key = key.to_ascii_lowercase().replace("retrytimeout", "timeout");
     let found = KINDS.iter().find(|(_, words)| Words(words).occur_in(&key));
     found.map(|(kind, _)| *kind)
 }
@@ -87,6 +126,17 @@ impl<'a> Options<'a> {
         Some(duration(nanos)).filter(|span| span != "0s")
     }
 
+    /// The different times of the settings that are called a timeout, the shortest first.
+    fn timeouts(&self) -> Vec<String> {
+        let named = self.entries.iter().filter(|(key, value)| {
+            key.contains("timeout") && time_of(key, value.peek()) > Some(0.0)
+        });
+        let mut times = Vec::from_iter(named.filter_map(|(key, value)| time(key, value)));
+        times.sort_by(f64::total_cmp);
+        times.dedup();
+        times.into_iter().map(duration).collect()
+    }
+
     fn is_on(&self, word: &'static str) -> bool {
         let found = self.find(word, "");
         found.is_some_and(|(_, value)| value.is_true())
@@ -98,9 +148,13 @@ impl<'a> Options<'a> {
     }
 }
 
+fn time(key: &str, value: &Node) -> Option<f64> {
+    value.parsed(|text| time_of(key, text))
+}
+
 /// Nanoseconds of a time whose unit may be in its name. A bare number is one of seconds or, from a hundred on, of
 /// milliseconds.
-fn time(key: &str, value: &Node) -> Option<f64> {
+fn time_of(key: &str, text: &str) -> Option<f64> {
     const UNITS: [(&str, f64); 5] = [
         ("ms", 1e6),
         ("milliseconds", 1e6),
@@ -109,12 +163,12 @@ fn time(key: &str, value: &Node) -> Option<f64> {
         ("seconds", 1e9),
     ];
     let unit = UNITS.iter().find(|(unit, _)| key.ends_with(unit));
-    let bare = match (unit, value.peek().parse::<f64>().ok()) {
+    let bare = match (unit, text.parse::<f64>().ok()) {
         (Some((_, unit)), _) => *unit,
         (None, Some(number)) if number >= 100.0 => 1e6,
         _ => 1e9,
     };
-    value.parsed(|text| units::nanos(text, bare))
+    units::nanos(text, bare)
 }
 
 /// The first time in a section whose name has one of these words.
@@ -140,13 +194,27 @@ pub(super) fn add_layers(policy: &Node, settings: &mut CallSettings, system: &mu
         let Some(options) = options(policy, kind) else {
             continue;
         };
+        for (key, node) in &options.entries {
+            illegal::polly(key, node, time_of(key, node.peek()), system);
+        }
+        let mut origin = options.node.origin();
         let layer = match kind {
             "retry" => (retry(&options, preset, system)).map(|text| (Slot::Retry, text)),
             "breaker" => breaker(&options, preset).map(|text| (Slot::Breaker, text)),
             "bulkhead" if is_standard => bulkhead(&options).map(|text| (Slot::OuterBulkhead, text)),
             "bulkhead" => bulkhead(&options).map(|text| (Slot::Bulkhead, text)),
             kind => {
-                let span = options.span("timeout second", "");
+                let span = match &options.timeouts()[..] {
+                    [shortest, .., longest] => {
+                        origin = Origin::assumed("several keys could be this timeout");
+                        Some(guess::one_of(
+                            shortest,
+                            longest,
+                            "the code that reads these keys",
+                        ))
+                    }
+                    _ => options.span("timeout second", ""),
+                };
                 let slot = if kind == "total" {
                     Slot::Timeout
                 } else {
@@ -158,11 +226,35 @@ pub(super) fn add_layers(policy: &Node, settings: &mut CallSettings, system: &mu
         if let Some((slot, text)) = layer
             && settings.layer(slot).is_none()
         {
-            settings.add(slot, text, options.node.origin());
+            settings.add(slot, text, origin);
         }
     }
     if is_standard {
         defaults(settings);
+        illegal::standard_handler(policy, system);
+        system.allow_keys(&settings.to, policy, &STANDARD_KEYS);
+        doubt_shared_breaker(policy, settings, system);
+    } else if !policy
+        .named("Retry")
+        .named("MaxRetryAttempts")
+        .peek()
+        .is_empty()
+    {
+        let text = "these are read as options of Polly. If the code passes them to `AddStandardResilienceHandler`, \
+                    the calls also have its timeouts and growing pauses: use `preset: dotnet`";
+        system.doubt_at(policy, text);
+    }
+}
+
+/// Adds a doubt if the caller has the same handler for another service.
+fn doubt_shared_breaker(policy: &Node, settings: &CallSettings, system: &mut System) {
+    let is_shared = |other: &CallSettings| {
+        other.from == settings.from && other.to != settings.to && other.layers == settings.layers
+    };
+    if system.settings.iter().any(is_shared) {
+        let text = "the model has a circuit breaker for each callee. If the code adds this handler in \
+                    `ConfigureHttpClientDefaults`, all share one, and a failing callee stops the calls to the others";
+        system.doubt_at(policy, text);
     }
 }
 

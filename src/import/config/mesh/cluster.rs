@@ -1,5 +1,6 @@
 //! What routing needs to know of a cluster: the ports of Services, which pods have a sidecar, and who calls whom.
 
+use super::membership::{self, Membership};
 use crate::config::document::Node;
 use crate::config::envoy::policy::Protocol;
 use crate::config::files::Files;
@@ -7,7 +8,7 @@ use crate::config::kubernetes::{self, Objects};
 use crate::config::proxies::routes::Labels;
 use crate::notation::names;
 use crate::system::System;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The objects of a cluster, with the names of their services in the model.
 pub(crate) struct Cluster<'a> {
@@ -17,8 +18,10 @@ pub(crate) struct Cluster<'a> {
     has_services: bool,
     /// By the name in the model: its Services, the first of which stands for all.
     services: BTreeMap<&'a str, Vec<&'a Node>>,
-    /// By the name in the model: whether it has Istio's sidecar, if its manifests say.
-    sidecars: BTreeMap<&'a str, bool>,
+    /// By the name in the model: the mesh that it is in, if its manifests say.
+    memberships: BTreeMap<&'a str, Membership>,
+    /// The services that have a waypoint of Istio's ambient mode.
+    waypoints: BTreeSet<&'a str>,
     /// By the name in the model: the services that call it, by traces or by their configuration.
     callers: BTreeMap<String, Vec<String>>,
 }
@@ -35,17 +38,24 @@ impl<'a> Cluster<'a> {
         files: &'a Files,
         system: &System,
     ) -> Self {
-        let (mut services, mut sidecars) = (BTreeMap::<_, Vec<_>>::new(), BTreeMap::new());
+        let (mut services, mut memberships) = (BTreeMap::<_, Vec<_>>::new(), BTreeMap::new());
+        let mut waypoints = BTreeSet::new();
         let spaces: Vec<&Node> = objects.nodes(&["Namespace"]).collect();
         for (kind, object) in objects.with_kinds() {
             let name = object.at("metadata.name").str();
             let Some(service) = files.service_in(namespace(object), name) else {
                 continue;
             };
+            let is_own = |space: &&Node| {
+                namespace(object).is_none_or(|own| own == space.at("metadata.name").str())
+            };
+            let space = spaces.iter().copied().find(is_own);
             if kind == "Service" {
+                waypoints.extend(membership::has_waypoint(object, space).then_some(service));
                 services.entry(service).or_default().push(object);
             } else if object.at("spec.template").exists() {
-                sidecars.extend(injection(object, &spaces).map(|has| (service, has)));
+                let membership = Membership::of(object.at("spec.template"), space);
+                memberships.extend(membership.map(|mesh| (service, mesh)));
             }
         }
         let mut callers = BTreeMap::<_, Vec<_>>::new();
@@ -60,7 +70,8 @@ impl<'a> Cluster<'a> {
             has_services,
             callers,
             services,
-            sidecars,
+            memberships,
+            waypoints,
         }
     }
 
@@ -85,7 +96,7 @@ impl<'a> Cluster<'a> {
         let hint = similar.map(|(similar, _)| format!(" (did you mean `{similar}`?)"));
         let hint = hint.unwrap_or_default();
         let text = format!("no service is called `{name}`{hint}: the rules for it are left out");
-        system.note_at(host, text);
+        system.doubt_at(host, text);
         None
     }
 
@@ -138,39 +149,26 @@ impl<'a> Cluster<'a> {
         })
     }
 
-    /// Whether the manifests give a service's pods Istio's sidecar; `None` if they do not say.
-    pub(crate) fn has_sidecar(&self, service: &str) -> Option<bool> {
-        self.sidecars.get(service).copied()
+    pub(super) fn is_in(&self, service: &str, mesh: Membership) -> bool {
+        self.memberships.get(service) == Some(&mesh)
     }
 
-    pub(crate) fn has_any_sidecar(&self) -> bool {
-        self.sidecars.values().any(|has| *has)
+    /// Whether a sidecar or a waypoint of Istio routes these calls; `None` if the manifests do not say.
+    pub(super) fn passes_istio(&self, from: &str, to: &str) -> Option<bool> {
+        Some(match self.memberships.get(from)? {
+            Membership::IstioSidecar => true,
+            Membership::IstioAmbient => self.waypoints.contains(to),
+            Membership::Linkerd | Membership::Outside => false,
+        })
     }
-}
 
-/// Whether a workload's pods get the sidecar, by their own settings and those of their Namespace.
-fn injection(workload: &Node, spaces: &[&Node]) -> Option<bool> {
-    let pod = workload.at("spec.template");
-    let mut containers = ["spec.containers", "spec.initContainers"]
-        .into_iter()
-        .flat_map(|path| pod.at(path).items());
-    if containers.any(|container| container.get("name").str() == "istio-proxy") {
-        return Some(true);
-    }
-    let space = spaces
-        .iter()
-        .find(|space| namespace(workload).is_none_or(|own| own == space.at("metadata.name").str()));
-    let by_namespace = space.and_then(|space| {
-        let labels = space.at("metadata.labels");
-        let injection = labels.get("istio-injection").text();
-        let injection = injection.map(|value| value == "enabled");
-        injection.or(labels.get("istio.io/rev").exists().then_some(true))
-    });
-    let [label, annotation] = ["metadata.labels", "metadata.annotations"]
-        .map(|path| pod.at(path).get("sidecar.istio.io/inject"));
-    match (by_namespace, label.or(annotation)) {
-        (Some(false), _) => Some(false),
-        (_, own) if own.exists() => Some(own.is_true()),
-        (by_namespace, _) => by_namespace,
+    /// Whether it is known that Istio routes no call to a service from within the cluster.
+    pub(super) fn bypasses_istio(&self, to: &str) -> bool {
+        match self.callers(to) {
+            [] => self.is_in(to, Membership::IstioAmbient) && !self.waypoints.contains(to),
+            callers => callers
+                .iter()
+                .all(|from| self.passes_istio(from, to) == Some(false)),
+        }
     }
 }

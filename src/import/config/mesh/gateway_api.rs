@@ -49,7 +49,7 @@ pub(super) fn add<'a>(
                 let is_istio = cluster
                     .callers(&host)
                     .iter()
-                    .any(|from| istio.routes_calls_of(from));
+                    .any(|from| istio.routes_calls(from, &host));
                 let routes = all.inside.entry(host).or_default();
                 routes.extend(read(is_istio, system));
                 routes::sort(routes);
@@ -130,7 +130,7 @@ fn paths(rule: &Node, system: &mut System) -> Vec<Paths> {
     for condition in conditions {
         let mut others = ["headers", "queryParams"].into_iter();
         if let Some(key) = others.find(|key| !condition.get(key).items().is_empty()) {
-            system.note_if_set(condition, routes::conditional(key));
+            system.doubt_if_set(condition, routes::conditional(key));
             continue;
         }
         // For HTTP it is a word such as `GET`, which is listed as left out; for gRPC a map.

@@ -1,4 +1,4 @@
-//! How requests are routed into a Kubernetes cluster and within it: by Istio, Gateway API and Ingresses.
+//! How requests are routed into a Kubernetes cluster and within it: by Istio, Linkerd, Gateway API and Ingresses.
 //!
 //! Each reader turns its objects into [`Route`]s. A gateway is not a service of the model: its policy is that of the
 //! workloads, and a sidecar's that of the calls of its pod.
@@ -7,6 +7,8 @@ mod cluster;
 mod gateway_api;
 mod ingress;
 pub(super) mod istio;
+mod linkerd;
+mod membership;
 mod split;
 
 use super::document::Node;
@@ -16,10 +18,13 @@ use super::proxies::routes::{self, Route};
 use crate::system::System;
 use cluster::{Cluster, namespace};
 use istio::Istio;
+use membership::Membership;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The caller in the settings of workloads.
 const USERS: &str = "";
+
+const BYPASSED: &str = "is left out, because no caller in these files has a sidecar or passes a waypoint that would apply it";
 
 /// The routes of all readers.
 #[derive(Default)]
@@ -53,6 +58,7 @@ pub(super) fn add(objects: &Objects, files: &mut Files, system: &mut System) {
     gateway_api::add(&cluster, &istio, &mut routes, system);
     ingress::add(&cluster, &mut routes.outside, system);
     istio.add_defaults(&mut routes, system);
+    linkerd::add(&cluster, system);
     enter(&routes.outside, &cluster, system);
     let entries = routes.outside.iter().flat_map(|route| &route.targets);
     let entries = BTreeSet::from_iter(entries.map(|target| &target.service));
@@ -62,7 +68,21 @@ pub(super) fn add(objects: &Objects, files: &mut Files, system: &mut System) {
             // If the model has a workload for it, that stands for callers in the mesh.
             callers.push(USERS.into());
         }
-        callers.retain(|caller| cluster.has_sidecar(caller) != Some(false));
+        callers.retain(|caller| {
+            cluster.is_in(caller, Membership::Linkerd)
+                || cluster.passes_istio(caller, host) != Some(false)
+        });
+        if callers.is_empty() {
+            let is_of_gateway = |route: &&Route<'_>| {
+                routes
+                    .outside
+                    .iter()
+                    .any(|other| std::ptr::eq(other.node, route.node))
+            };
+            for route in own.iter().filter(|route| !is_of_gateway(route)) {
+                system.doubt_at(route.node, BYPASSED);
+            }
+        }
         reroute(host, own, &callers, files, system);
     }
 }

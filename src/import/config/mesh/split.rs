@@ -62,6 +62,14 @@ pub(super) fn among_versions(route: &Route<'_>, to: &str, files: &Files, system:
     if weights.iter().all(|weight| *weight == weights[0]) {
         return;
     }
+    if system
+        .service(to)
+        .declared("balancer")
+        .is_some_and(|balancer| balancer.starts_with("{priority:"))
+    {
+        let text = "`outlierDetection` keeps the calls to each version in the caller's zone; the model has only the weights";
+        system.note_illegal(route.node, text);
+    }
     system.set(
         to,
         "balancer",

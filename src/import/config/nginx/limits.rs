@@ -1,13 +1,13 @@
 //! What nginx refuses before it passes a request on: `limit_req`, `limit_conn` and `max_conns`.
 
+use super::upstream::Upstream;
 use crate::config::proxies::directives::{Directive, Scope, unread, valid};
-use crate::config::proxies::group::Group;
 use crate::notation::{FlowMap, MAX_COUNT, Words, digits};
-use crate::system::{CallSettings, Slot, System};
+use crate::system::{CallSettings, Slot, Sourced, System};
 
 pub(super) fn add(
     scope: &Scope<'_>,
-    group: &Group<'_>,
+    upstream: &Upstream<'_>,
     settings: &mut CallSettings,
     system: &mut System,
 ) {
@@ -42,9 +42,14 @@ pub(super) fn add(
         settings.add(Slot::OuterBulkhead, text, origin);
     }
     // The balancer passes over full servers; where all that are up are full, the request fails.
-    if let Some(each) = group.limit_of_each() {
+    let group = &upstream.group;
+    if let Some(Sourced {
+        value: each,
+        origin,
+    }) = upstream.limit.clone()
+    {
         let text = format!("bulkhead: {{max_concurrent: {each}, scope: instance}}");
-        settings.add(Slot::Bulkhead, text, group.node.origin());
+        settings.add(Slot::Bulkhead, text, origin);
     } else if group.servers.iter().any(|server| server.limit.is_some()) {
         unread("server max_conns", group.node, system);
     }

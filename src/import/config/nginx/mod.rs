@@ -4,6 +4,7 @@
 mod includes;
 mod limits;
 mod pass;
+mod processes;
 mod syntax;
 mod upstream;
 
@@ -17,6 +18,7 @@ use super::proxies::directives::{Directive, Scope};
 use crate::notation::{MAX_COUNT, Words};
 use crate::system::{Origin, Paths, Sourced, System};
 use pass::Pass;
+use processes::Processes;
 
 /// Numbers without a unit are seconds.
 const SECONDS: f64 = 1e9;
@@ -136,10 +138,10 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
     let root = Block::new("", document);
     let mut passes = Vec::new();
     root.passes(&Scope::default(), &[], false, &mut passes);
-    let blocks = root.all();
+    let (blocks, processes) = (root.all(), Processes::of(&root, is_whole));
     let mut routes = Vec::new();
     for pass in &passes {
-        if let Some(route) = pass.route(&proxy, &blocks, files, system) {
+        if let Some(route) = pass.route(&proxy, &blocks, processes, files, system) {
             system.route(&proxy, &route.settings.to, pass.directive.origin());
             routes.push((route, pass));
         }
@@ -159,7 +161,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
     if passes.is_empty() {
         // Another file passes requests to them.
         for block in blocks.iter().filter(|one| one.header.word(0) == "upstream") {
-            upstream::Upstream::read(block, false, files, system).eject(None, system);
+            upstream::Upstream::read(block, false, processes, files, system).eject(None, system);
         }
     }
     if !passes.is_empty() || blocks.iter().any(|one| one.header.word(0) == "server") {

@@ -1,7 +1,7 @@
 //! A place at which nginx passes requests on: for which paths, to whom, with which timeout and retries.
 
 use super::upstream::Upstream;
-use super::{Block, SECONDS, by_default, limits};
+use super::{Block, Processes, SECONDS, by_default, limits};
 use crate::config::files::{Files, authority, is_socket};
 use crate::config::proxies::directives::{Directive, Scope, unread};
 use crate::notation::{FlowMap, duration, names, outcome_list};
@@ -29,6 +29,7 @@ impl<'a> Pass<'a> {
         &self,
         proxy: &str,
         blocks: &[&'a Block<'a>],
+        processes: Processes,
         files: &Files,
         system: &mut System,
     ) -> Option<Route> {
@@ -44,14 +45,14 @@ impl<'a> Pass<'a> {
             .iter()
             .find(|one| one.header.words == ["upstream", host]);
         let upstream = match block {
-            Some(block) => Upstream::read(block, self.is_stream, files, system),
+            Some(block) => Upstream::read(block, self.is_stream, processes, files, system),
             None => {
                 let (service, count) = (service(&address, host, files), files.containers_at(host));
                 Upstream::at(service, count, self.directive.node, self.is_stream, system)
             }
         };
         let mut settings = CallSettings::between(proxy, &upstream.group.service);
-        limits::add(&self.scope, &upstream.group, &mut settings, system);
+        limits::add(&self.scope, &upstream, &mut settings, system);
         let (name, default) = if self.is_stream {
             ("timeout", 600e9)
         } else {

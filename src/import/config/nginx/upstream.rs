@@ -1,6 +1,6 @@
 //! The servers to which nginx passes requests: how it picks one, and when it leaves one out.
 
-use super::{Block, SECONDS, by_default};
+use super::{Block, Processes, SECONDS, by_default};
 use crate::config::document::Node;
 use crate::config::files::Files;
 use crate::config::proxies::directives::{Directive, unread, valid};
@@ -21,6 +21,8 @@ struct Failures(Option<u32>, Option<String>);
 
 pub(super) struct Upstream<'a> {
     pub(super) group: Group<'a>,
+    /// The most requests that each server gets at a time.
+    pub(super) limit: Option<Sourced<String>>,
     failures: Failures,
 }
 
@@ -29,6 +31,7 @@ impl<'a> Upstream<'a> {
     pub(super) fn read(
         block: &'a Block<'a>,
         by_connection: bool,
+        processes: Processes,
         files: &Files,
         system: &mut System,
     ) -> Self {
@@ -50,7 +53,7 @@ impl<'a> Upstream<'a> {
         let (servers, failures): (Vec<Server>, Vec<Failures>) =
             lines.into_iter().map(|(_, line)| line).unzip();
         group::note_differences(&failures, "`max_fails` or `fail_timeout`", node, system);
-        let group = Group {
+        let mut group = Group {
             service,
             servers,
             method: method(block),
@@ -59,7 +62,15 @@ impl<'a> Upstream<'a> {
             node,
         };
         let failures = failures.into_iter().next().unwrap_or_default();
-        Self::add(group, failures, system)
+        let processes = block
+            .own()
+            .get("zone")
+            .map_or(processes, |_| Processes::Exactly(1));
+        let limit = processes.apply(&mut group, system);
+        Self {
+            limit,
+            ..Self::add(group, failures, system)
+        }
     }
 
     /// Adds the service behind an address that no `upstream` has.
@@ -86,7 +97,11 @@ impl<'a> Upstream<'a> {
             group.servers.push(PLAIN);
         }
         group.add(system);
-        Self { group, failures }
+        Self {
+            group,
+            limit: None,
+            failures,
+        }
     }
 
     /// Sets when a server is left out: after failures of these kinds, if they are more than usual. The only server

@@ -161,7 +161,7 @@ spec:
             (
                 "services.stock.outlier_ejection={preset: istio, consecutive: 3}",
                 "  host: stock\n",
-                "  trafficPolicy:\n    outlierDetection:\n      consecutive5xxErrors: 3\n",
+                "  trafficPolicy:\n    loadBalancer:\n      localityLbSetting:\n        enabled: false\n    outlierDetection:\n      consecutive5xxErrors: 3\n",
             ),
         ],
     );

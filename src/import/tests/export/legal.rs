@@ -191,3 +191,88 @@ fn a_rolling_update_can_always_begin() {
     );
     assert_ne!(by_hand(&stuck), "");
 }
+
+const DOTNET: &str = r#"{"StockClient": {
+  "TotalRequestTimeout": {"Timeout": "00:00:14"},
+  "AttemptTimeout": {"Timeout": "00:00:10"},
+  "Retry": {"MaxRetryAttempts": 3},
+  "CircuitBreaker": {"BreakDuration": "00:00:05", "MinimumThroughput": 100}
+}}
+"#;
+
+#[test]
+fn dotnet_starts_with_every_patch() {
+    let files = [("appsettings.json", DOTNET)];
+    for (path, legal, illegal) in [
+        ("retry.attempts", "2", "1"),
+        ("1.timeout", "10s", "9s"),
+        ("4.timeout", "14s", "15s"),
+        ("4.timeout", "10ms", "9ms"),
+        ("circuit_breaker.open_for", "500ms", "499ms"),
+        ("circuit_breaker.minimum_calls", "2", "1"),
+        ("circuit_breaker.window", "{time: 20s}", "{time: 19s}"),
+    ] {
+        let set = |value| format!("policies.to-Stock.{path}={value}");
+        assert_ne!(patched(&files, &set(legal)), DOTNET);
+        assert_ne!(by_hand(&export(&files, &set(illegal))), "");
+    }
+}
+
+#[test]
+fn the_times_of_dotnet_rise_together() {
+    let sets = [
+        "4.timeout=40s",
+        "1.timeout=50s",
+        "circuit_breaker.window={time: 80s}",
+    ];
+    let sets = sets.map(|set| format!("policies.to-Stock.{set}")).join(";");
+    let text = patched(&[("appsettings.json", DOTNET)], &sets);
+    let options = &serde_json::from_str::<serde_json::Value>(&text).unwrap()["StockClient"];
+    assert_eq!(options["AttemptTimeout"]["Timeout"], "00:00:40");
+    assert_eq!(options["TotalRequestTimeout"]["Timeout"], "00:00:50");
+    assert_eq!(options["CircuitBreaker"]["SamplingDuration"], "00:01:20");
+}
+
+#[test]
+fn outlier_detection_keeps_calls_local_only_if_the_model_does() {
+    let rule = r#"{"apiVersion": "networking.istio.io/v1", "kind": "DestinationRule", "metadata": {"name": "api"}, "spec": {"host": "api"}}"#;
+    let local = "services.api.balancer={priority: {within: {least_requests: {choices: 2, with_replacement: true}}}, preset: envoy}";
+    for (zones, balancer, enabled) in [
+        (&[][..], "", Some(false)),
+        (&["a"], "", None),
+        (&["a", "b"], "", Some(false)),
+        (&["a", "b"], local, None),
+    ] {
+        let manifests = crate::mesh::istio::shop_in(zones);
+        let sets = format!(
+            "services.api.outlier_ejection={{preset: istio, consecutive: 5, max_ejection: 50%}};{balancer}"
+        );
+        let text = patched(&[("rule.json", rule), ("k8s.yaml", &manifests)], &sets);
+        let policy =
+            &serde_json::from_str::<serde_json::Value>(&text).unwrap()["spec"]["trafficPolicy"];
+        assert_eq!(policy["outlierDetection"]["maxEjectionPercent"], 50);
+        assert_eq!(
+            policy["loadBalancer"]["localityLbSetting"]["enabled"].as_bool(),
+            enabled,
+            "{text}"
+        );
+    }
+}
+
+#[test]
+fn a_limit_of_nginx_is_written_only_if_its_processes_share_it() {
+    let text = "worker_processes 4;\nevents {}\nhttp {\n  upstream api {\n    zone api 1m;\n    server api:80 max_conns=5;\n  }\n  \
+                server { listen 80; location / { proxy_pass http://api; } }\n}\n";
+    let set = "policies.to-api.bulkhead.max_concurrent=8";
+    assert_eq!(
+        patched(&[("nginx.conf", text)], set),
+        text.replace("=5", "=8")
+    );
+    assert_ne!(
+        by_hand(&export(
+            &[("nginx.conf", &text.replace("zone api 1m;", ""))],
+            set
+        )),
+        ""
+    );
+}

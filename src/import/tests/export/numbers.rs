@@ -167,6 +167,10 @@ fn declared(model: &str) -> Vec<&str> {
     lines.map(|(line, _)| line).collect()
 }
 
+fn doubts(model: &str) -> Option<usize> {
+    Some(model.split_once("\ndoubts:\n")?.1.lines().count())
+}
+
 /// The model of a file with one other number is exported into the file as it was.
 #[test]
 fn any_number_that_a_model_takes_from_a_sample_finds_its_way_back() {
@@ -186,7 +190,8 @@ fn any_number_that_a_model_takes_from_a_sample_finds_its_way_back() {
             let Ok(wanted) = crate::common::run(&[(name, other.as_bytes())]).map(|it| it.model) else {
                 continue;
             };
-            if declared(&wanted) == declared(&model) {
+            // A number that the software refuses adds a doubt, and must not be written.
+            if declared(&wanted) == declared(&model) || doubts(&wanted) > doubts(&model) {
                 continue;
             }
             let changed = format!("{}{record}", wanted.split(RECORD).next().unwrap());

@@ -169,6 +169,48 @@ fn the_standard_handler_keeps_the_defaults_that_are_not_set() {
 }
 
 #[test]
+fn the_standard_handler_is_known_by_any_of_its_own_keys() {
+    for options in [
+        r#""Retry": {"MaxRetryAttempts": 5, "ShouldRetryAfterHeader": true}"#,
+        r#""RateLimiter": {"DefaultRateLimiterOptions": {"PermitLimit": 10}}"#,
+    ] {
+        let layers = layers(
+            "appsettings.json",
+            &format!(r#"{{"ApiClient": {{{options}}}}}"#),
+        );
+        assert_eq!([&layers[1], &layers[4]], ["timeout: 30s", "timeout: 10s"]);
+    }
+}
+
+#[test]
+fn of_two_keys_that_could_be_the_timeout_the_shorter_is_assumed() {
+    let text = r#"{"ApiClient": {"RetryCount": 2, "RetryTimeoutInSeconds": 4, "MaxAttemptBeforeBreak": 6,
+        "BreakDurationInSeconds": 45, "HandlerTimeoutInMinutes": 10}}"#;
+    let (model, _) = imported(&[("appsettings.json", text)]);
+    has(
+        &model,
+        &[
+            "window: {consecutive: 6}, open_for: 45s",
+            "timeout: {assumed: 4s, or: [600s]",
+        ],
+    );
+}
+
+#[test]
+fn one_handler_for_several_callees_may_have_one_breaker() {
+    for (second, is_shared) in [
+        ("", false),
+        (r#", "AdsClient": {"Url": "http://ads"}"#, true),
+    ] {
+        let text = format!(
+            r#"{{"Resilience": {{"AttemptTimeout": {{"Timeout": "00:00:02"}}}}, "PayClient": {{"Url": "http://pay"}}{second}}}"#
+        );
+        let (model, _) = imported(&[("appsettings.json", &text)]);
+        assert_eq!(model.contains("ConfigureHttpClientDefaults"), is_shared);
+    }
+}
+
+#[test]
 fn ocelot_has_new_names_and_no_balancer_by_default() {
     let text = r#"{"Routes": [{"DownstreamPathTemplate": "/a", "QoSOptions": {"Timeout": 2000, "MinimumThroughput": 3},
         "DownstreamHostAndPorts": [{"Host": "api1", "Port": 80}, {"Host": "api2", "Port": 80}]}],

@@ -393,3 +393,154 @@ fn a_short_host_is_in_the_namespace_of_its_rule() {
     );
     assert_eq!(layers(&model, "call: api-live.request"), [RETRY]);
 }
+
+/// The shop with a node in each of these zones.
+pub(crate) fn shop_in(zones: &[&str]) -> String {
+    let node = |zone| {
+        format!(
+            "---\napiVersion: v1\nkind: Node\nmetadata: {{name: node-{zone}, labels: {{topology.kubernetes.io/zone: {zone}}}}}\n\
+             status: {{allocatable: {{cpu: '8'}}}}\n"
+        )
+    };
+    shop() + &String::from_iter(zones.iter().map(node))
+}
+
+fn namespace(metadata: &str) -> String {
+    format!("---\napiVersion: v1\nkind: Namespace\nmetadata: {{name: shop, {metadata}}}\n")
+}
+
+fn value(model: &str, path: &str) -> serde_json::Value {
+    let loaded = model::read(model, "model.yaml", &(), &[]).unwrap();
+    loaded.sources.json(path).unwrap_or_default()
+}
+
+fn has_doubt_about(model: &str, subject: &str) -> bool {
+    value(model, "doubts")
+        .to_string()
+        .contains(&format!("\"{subject}:"))
+}
+
+#[test]
+fn outlier_detection_keeps_calls_in_their_zone() {
+    let off = "---\napiVersion: install.istio.io/v1alpha1\nkind: IstioOperator\nspec: {meshConfig: {localityLbSetting: {enabled: false}}}\n";
+    let own = |enabled| {
+        traffic(&format!(
+            "outlierDetection: {{}}, loadBalancer: {{localityLbSetting: {{enabled: {enabled}}}}}"
+        ))
+    };
+    let detection = traffic("outlierDetection: {}");
+    for (rules, is_local) in [
+        (detection.clone(), true),
+        (
+            traffic("outlierDetection: {}, loadBalancer: {consistentHash: {}}"),
+            true,
+        ),
+        (traffic("loadBalancer: {simple: RANDOM}"), false),
+        (own(false), false),
+        (detection + off, false),
+        (own(true) + off, true),
+    ] {
+        let (model, _) = with(&shop_in(&["a", "b", "c"]), &rules);
+        assert_eq!(
+            value(&model, "services.api.balancer.priority").is_object(),
+            is_local,
+            "{model}"
+        );
+        let (without_zones, _) = with(&shop(), &rules);
+        assert_eq!(
+            has_doubt_about(&without_zones, "istio.yaml"),
+            is_local,
+            "{without_zones}"
+        );
+    }
+}
+
+#[test]
+fn ambient_mode_applies_rules_only_at_a_waypoint() {
+    for (label, applies) in [("", false), (", istio.io/use-waypoint: waypoint", true)] {
+        let manifests = shop_in(&["a"])
+            + &namespace(&format!(
+                "labels: {{istio.io/dataplane-mode: ambient{label}}}"
+            ));
+        let (model, _) = with(
+            &manifests,
+            &(traffic("outlierDetection: {}") + &route("timeout: 2s")),
+        );
+        assert_eq!(layers(&model, CALL).len(), if applies { 2 } else { 0 });
+        assert_eq!(
+            value(&model, "services.api.outlier_ejection").is_object(),
+            applies
+        );
+        assert_eq!(has_doubt_about(&model, "istio.yaml"), !applies, "{model}");
+    }
+}
+
+#[test]
+fn linkerd_balances_requests_by_latency() {
+    let opted_out = shop().replace(
+        "{labels:",
+        "{annotations: {linkerd.io/inject: disabled}, labels:",
+    );
+    for (manifests, by_latency) in [
+        (shop(), true),
+        (opted_out, false),
+        (shop().replace("name: http}", "name: tcp}"), false),
+    ] {
+        let (model, _) = with(
+            &manifests,
+            &namespace("annotations: {linkerd.io/inject: enabled}"),
+        );
+        assert_eq!(
+            value(&model, "services.api.balancer") == "peak_ewma",
+            by_latency,
+            "{model}"
+        );
+        assert!(layers(&model, CALL).is_empty());
+    }
+}
+
+#[test]
+fn a_crash_is_a_doubt_where_istio_would_not_retry_its_503() {
+    let grpc = shop().replace("name: http}", "name: grpc}");
+    for (manifests, keys, is_doubt) in [
+        (shop(), "timeout: 1s", true),
+        (shop(), "retries: {attempts: 2, retryOn: '503'}", false),
+        (grpc, "timeout: 1s", false),
+    ] {
+        let (model, _) = with(&manifests, &route(keys));
+        assert_eq!(has_doubt_about(&model, "api"), is_doubt, "{model}");
+    }
+}
+
+#[test]
+fn a_rule_that_reaches_no_call_is_a_doubt() {
+    let web = application("web", 1, &[])
+        .replace("spec: {selector", "spec: {type: LoadBalancer, selector");
+    let uncalled = web + &application("api", 3, &[]);
+    let timeout = route("timeout: 700ms");
+    assert!(!has_doubt_about(&with(&shop(), &timeout).0, "istio.yaml"));
+    for (manifests, rules) in [
+        (uncalled.clone(), timeout.clone()),
+        (
+            uncalled,
+            traffic("connectionPool: {http: {http2MaxRequests: 17}}"),
+        ),
+        (
+            shop(),
+            timeout
+                .replace("[api]", "[other]")
+                .replace("host: api", "host: other"),
+        ),
+        (
+            shop(),
+            route("timeout: 1s, match: [{headers: {beta: {exact: a}}}]"),
+        ),
+        (
+            shop() + &namespace("labels: {istio-injection: disabled}"),
+            timeout,
+        ),
+    ] {
+        let (model, _) = with(&manifests, &rules);
+        assert!(has_doubt_about(&model, "istio.yaml"), "{model}");
+    }
+}

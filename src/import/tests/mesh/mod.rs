@@ -4,7 +4,7 @@ mod envoy;
 mod envoy_dump;
 mod envoy_failures;
 mod gateways;
-mod istio;
+pub(crate) mod istio;
 
 /// Fails unless each of these parts is in a text.
 #[track_caller]

@@ -39,13 +39,12 @@ fn keys_of_services_and_of_compose_files_are_listed() {
 
 #[test]
 fn an_annotation_that_the_mesh_reads_is_not_listed() {
-    let annotations =
-        "annotations: {sidecar.istio.io/inject: 'true', linkerd.io/inject: enabled}, labels:";
+    let annotations = "annotations: {sidecar.istio.io/inject: 'true', kuma.io/sidecar-injection: enabled}, labels:";
     let (_, notes) = imported(&[(
         "k8s.yaml",
         &single("web", 1, "").replace("labels:", annotations),
     )]);
-    has(&notes, &["`linkerd.io/inject`"]);
+    has(&notes, &["`kuma.io/sidecar-injection`"]);
     lacks(&notes, &["sidecar.istio.io"]);
 }
 

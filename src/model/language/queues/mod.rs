@@ -236,12 +236,10 @@ pub(crate) fn prefetch_for_later_workers(
     tree: &crate::syntax::tree::Node,
 ) {
     for queue in &mut model.queues {
-        let states = |key| {
-            tree.get("queues")
-                .and_then(|it| it.get(&queue.name)?.get(key))
-                .is_some()
-        };
-        if !model.revisions.is_empty() && !states("prefetch") && !states("preset") {
+        let stated = |key| tree.get("queues")?.get(&queue.name)?.get(key);
+        let follows_workers = stated("prefetch").is_none()
+            && stated("preset").is_none_or(|preset| preset.text() == "sqs");
+        if !model.revisions.is_empty() && follows_workers {
             let own = model.revisions.iter().filter(|it| {
                 queue
                     .consumers

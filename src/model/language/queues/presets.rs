@@ -60,11 +60,10 @@ pub(super) fn defaults(preset: Option<Preset>, workers: u32) -> MessageQueue {
     };
     match preset {
         None => own,
-        // VisibilityTimeout 30 s, MaxNumberOfMessages 1, no redrive policy. A message that was not deleted
-        // is visible again 30 s after it was received, whatever became of its consumer. Three attempts of
-        // the SDK's standard mode.
+        // VisibilityTimeout 30 s, no redrive policy. MaxNumberOfMessages is 1 for each receive call, so each worker
+        // holds one. A message that was not deleted is visible again 30 s after it was received, whatever became of
+        // its consumer. Three attempts of the SDK's standard mode.
         Some(Preset::Sqs) => MessageQueue {
-            prefetch: 1,
             redeliver_at_timeout: true,
             requeue: false,
             producer: Producer {
@@ -96,9 +95,9 @@ pub(super) fn defaults(preset: Option<Preset>, workers: u32) -> MessageQueue {
         },
         // Quorum queues: consumer_timeout 30 min; delivery-limit 20, and a message is a dead letter once it
         // has come back more often, where since 4.3 a nack with requeue does not count; overflow drop-head;
-        // unlimited prefetch.
+        // a consumer without a prefetch limit gets 2,000 (`UNLIMITED_PREFETCH_COUNT` in `rabbit_fifo_client.erl`).
         Some(Preset::Rabbitmq) => MessageQueue {
-            prefetch: u32::MAX,
+            prefetch: 2_000,
             ack_timeout: Duration::from_secs(1_800),
             max_deliveries: Some(21),
             count_rejected: false,

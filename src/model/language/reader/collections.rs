@@ -188,7 +188,7 @@ fn check_name(key: &Key, cx: &mut Reader<'_>) {
     if !is_name(&key.text) {
         let message = format!("`{}` is not a valid name", truncated(&key.text));
         cx.problem(key.span, message).help(format!(
-            "use only letters, digits, `-` and `_`, up to {MAX_NAME} characters"
+            "use only the letters A to Z and a to z, digits, `-` and `_`, up to {MAX_NAME} characters"
         ));
     }
 }

@@ -48,7 +48,7 @@ fn agent_values(model: &Model, service: usize) -> Value {
 fn queue_values(model: &Model, queue: &MessageQueue) -> Value {
     let settings = queue_settings(model, queue);
     json!({
-        "prefetch": (queue.prefetch < u32::MAX).then_some(queue.prefetch),
+        "prefetch": queue.prefetch,
         "partitions": queue.partitions,
         "ack_timeout": time(queue.ack_timeout),
         "max_deliveries": queue.max_deliveries,

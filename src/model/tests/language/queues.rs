@@ -56,7 +56,8 @@ fn presets_set_absent_keys() {
         found.remove(0)
     };
     let sqs = preset("sqs", "");
-    assert_eq!((sqs.prefetch, sqs.requeue), (1, false));
+    let plain = queues("{mail: {consumer: shipping.dispatch}}").remove(0);
+    assert_eq!((sqs.prefetch, sqs.requeue), (plain.prefetch, false));
     assert!(sqs.redeliver_at_timeout);
     let kafka = preset("kafka", ", max_deliveries: 3");
     // heartbeat.interval.ms and session.timeout.ms.

@@ -1,6 +1,7 @@
 //! DestinationRule: versions of a service, limits, ejection and balancing (`cluster_traffic_policy.go`).
 
 use super::by_default;
+use super::locality::{self, Locality};
 use crate::config::document::Node;
 use crate::config::envoy::ejection::Consecutive;
 use crate::config::envoy::policy::{self, Limits, Protocol, Thresholds};
@@ -30,6 +31,9 @@ pub(super) fn add_sites(service: &str, rule: &Node, system: &mut System) {
         ["ROUND_ROBIN", "LEAST_REQUEST", "RANDOM"],
     );
     system.allow_switch(service, rule, "balancer", path, &kinds);
+    for value in ["balancer", "outlier_ejection"] {
+        system.allow_switch(service, rule, value, locality::SWITCH, &["false"]);
+    }
 }
 
 pub(super) struct Destinations<'a> {
@@ -56,7 +60,7 @@ impl<'a> Destinations<'a> {
             let host = rule.at("spec.host");
             if rule.at("spec.workloadSelector").exists() {
                 let text = "is for some callers only (`workloadSelector`): it is left out";
-                system.note_if_set(rule, text);
+                system.doubt_if_set(rule, text);
             } else if let (Some(ending), None) = (
                 host.str().strip_prefix('*'),
                 cluster.files.hosts.get(host.str()),
@@ -227,11 +231,17 @@ impl Traffic<'_> {
     }
 
     /// Sets how callers choose among the instances of a service. A model has one way for all: the first is kept.
-    pub(super) fn add_to(&self, service: &str, system: &mut System) {
+    pub(super) fn add_to(&self, service: &str, locality: &Locality, system: &mut System) {
         let ejection = self
             .detection
             .map(|node| (ejection(node, system).to_string(), node.origin()));
-        let balancer = self.balancer(system);
+        // Hosts outside of the mesh are in no zone.
+        let detection = self
+            .detection
+            .filter(|_| system.service(service).get("external").is_none());
+        let kind = self.balancer_kind();
+        let local = locality.cause(self.balancer, detection, kind.is_some(), system);
+        let balancer = kind.map(|kind| self.balancer(kind, local));
         for (key, value) in [("balancer", balancer), ("outlier_ejection", ejection)] {
             let Some((text, origin)) = value else {
                 continue;
@@ -242,7 +252,7 @@ impl Traffic<'_> {
                 (Some(other), Origin::Declared(place)) if other != text => {
                     let text =
                         format!("{service} already has another `{key}`, which the model keeps");
-                    system.note(place, text);
+                    system.doubt(place, text);
                 }
                 (Some(_), _) => {}
             }
@@ -250,19 +260,14 @@ impl Traffic<'_> {
     }
 
     /// `None` where connections are balanced, not requests.
-    fn balancer(&self, system: &mut System) -> Option<(String, Origin)> {
+    fn balancer_kind(&self) -> Option<Balancer<'static>> {
         if self.protocol == Protocol::Tcp {
             return None;
         }
         let Some(node) = self.balancer else {
-            return Some((
-                Balancer::least_of(2).with_preset("envoy").to_string(),
-                by_default(),
-            ));
+            return Some(Balancer::least_of(2));
         };
-        let text = "`localityLbSetting` is left out, as the model has no zones: add them, and the balancer `priority`";
-        system.note_if_set(node.get("localityLbSetting"), text);
-        let kind = match node.get("simple").str() {
+        Some(match node.get("simple").str() {
             _ if node.at("consistentHash.maglev").exists() => Balancer::plain("maglev"),
             _ if self.is_hashed() => Balancer::plain("consistent_hash"),
             "ROUND_ROBIN" => Balancer::plain("round_robin"),
@@ -270,15 +275,30 @@ impl Traffic<'_> {
             // The connection goes where Kubernetes sends it.
             "PASSTHROUGH" => return None,
             _ => Balancer::least_of(2),
-        };
-        let warmup = node
-            .at("warmup.duration")
-            .or(node.get("warmupDurationSecs"));
-        let warmup = time(warmup).filter(|_| kind.starts_slowly());
+        })
+    }
+
+    /// `local` is the setting that keeps calls in their zones, if one does.
+    fn balancer(&self, mut kind: Balancer<'_>, local: Option<&Node>) -> (String, Origin) {
+        let warmup = self.balancer.and_then(|node| {
+            time(
+                node.at("warmup.duration")
+                    .or(node.get("warmupDurationSecs")),
+            )
+        });
+        let warmup = warmup.filter(|_| kind.starts_slowly());
+        if local.is_some() {
+            kind = Balancer("priority", FlowMap::new("within", kind).to_string());
+        }
         let keys = kind
             .with_preset("envoy")
             .with_some("slow_start", warmup.map(|time| time.value));
-        Some((keys.to_string(), node.origin()))
+        (
+            keys.to_string(),
+            self.balancer
+                .or(local)
+                .map_or_else(by_default, Node::origin),
+        )
     }
 }
 

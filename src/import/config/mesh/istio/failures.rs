@@ -57,6 +57,21 @@ pub(super) fn retries(node: &Node, aborts: bool, system: &mut System) -> Policy 
     policy
 }
 
+/// Adds a doubt if the model would hide a crash of an HTTP service with retries that Istio does not make.
+pub(super) fn doubt_dead_application(service: &str, policy: &Policy, system: &mut System) {
+    let lacks_503 =
+        |outcomes: &str| outcomes.contains("unavailable") && !outcomes.contains("rejected");
+    if policy
+        .retry
+        .as_ref()
+        .is_some_and(|retry| retry.on.as_deref().is_none_or(lacks_503))
+    {
+        let text = "the sidecar of a crashed application responds with 503, which Istio does not retry without \
+                    `retryOn: 503`. The model retries such calls, so it understates what a crash costs";
+        system.doubt(service, text);
+    }
+}
+
 /// What a route injects, in front of its timeouts and retries.
 pub(super) struct Fault<'a> {
     node: &'a Node,

@@ -4,9 +4,11 @@
 mod destination;
 mod failures;
 pub(crate) mod keys;
+mod locality;
 
-use super::Routes;
 use super::cluster::{Cluster, namespace};
+use super::membership::Membership;
+use super::{BYPASSED, Routes};
 use crate::config::document::unread::note_unread;
 use crate::config::document::{Node, yaml};
 use crate::config::envoy::policy::{Policy, Protocol};
@@ -18,6 +20,9 @@ use crate::notation::names;
 use crate::system::{Origin, Paths, System};
 use destination::Destinations;
 use failures::{Fault, retries};
+use locality::Locality;
+use std::cell::RefCell;
+use std::collections::BTreeSet;
 
 /// The origin of what no rule sets.
 fn by_default() -> Origin {
@@ -49,42 +54,60 @@ pub(super) struct Istio<'a> {
     destinations: Destinations<'a>,
     /// `defaultHttpRetryPolicy` of the mesh's settings.
     retries: Node,
+    locality: Locality,
     /// Whether there are rules for sidecars, so that pods have them unless their manifests say otherwise.
     has_rules: bool,
+    /// The services to which one of its routes leads.
+    targeted: RefCell<BTreeSet<String>>,
 }
 
 impl<'a> Istio<'a> {
     pub(super) fn new(cluster: &'a Cluster<'a>, system: &mut System) -> Self {
         let is_for_sidecars = |rule: &Node| sides(root(rule, cluster).at("spec.gateways")).0;
+        let [retries, locality] = mesh_settings(cluster, system);
         Self {
             cluster,
             destinations: Destinations::new(cluster, system),
-            retries: default_retries(cluster, system),
+            retries,
+            targeted: RefCell::default(),
+            locality: Locality::new(locality, system),
             has_rules: cluster.of_kind("DestinationRule").next().is_some()
                 || cluster.of_kind("VirtualService").any(is_for_sidecars),
         }
     }
 
-    /// Whether Istio is known to route the calls of a service.
-    pub(super) fn routes_calls_of(&self, service: &str) -> bool {
-        self.cluster.has_sidecar(service).unwrap_or(self.has_rules)
+    /// Whether Istio is known to route these calls.
+    pub(super) fn routes_calls(&self, from: &str, to: &str) -> bool {
+        self.cluster
+            .passes_istio(from, to)
+            .unwrap_or(self.has_rules)
     }
 
     /// Adds the route that sidecars have for each service without a VirtualService.
     pub(super) fn add_defaults(&self, routes: &mut Routes<'a>, system: &mut System) {
-        if !self.has_rules && !self.cluster.has_any_sidecar() {
-            return;
-        }
         let mut guessed = Vec::new();
         for to in system.names_of(|_| true) {
             let mut callers = self.cluster.callers(&to).to_vec();
-            callers.retain(|caller| self.routes_calls_of(caller));
+            callers.retain(|caller| self.routes_calls(caller, &to));
             let rule = self.destinations.rule(&to);
             let called = || self.cluster.object(&to).filter(|_| !callers.is_empty());
             let Some(node) = rule.or_else(called) else {
                 continue;
             };
-            callers.retain(|caller| self.cluster.has_sidecar(caller).is_none());
+            // A gateway of Istio has applied the rule already.
+            if callers.is_empty() && self.targeted.borrow().contains(&to) {
+                continue;
+            } else if self.cluster.bypasses_istio(&to) {
+                system.doubt_if_set(node, BYPASSED);
+                continue;
+            }
+            if callers
+                .iter()
+                .any(|caller| self.cluster.is_in(caller, Membership::IstioAmbient))
+            {
+                system.doubt(&to, "a waypoint counts limits and failures for all callers together; in the model, each caller counts its own");
+            }
+            callers.retain(|caller| self.cluster.passes_istio(caller, &to).is_none());
             guessed.extend(callers);
             routes.inside.entry(to).or_insert_with_key(|to| {
                 let policy = self.default_policy(system);
@@ -113,13 +136,18 @@ impl<'a> Istio<'a> {
         system: &mut System,
     ) -> Target {
         let traffic = self.destinations.traffic(service, subset);
-        traffic.add_to(service, system);
+        self.targeted.borrow_mut().insert(service.to_owned());
+        traffic.add_to(service, &self.locality, system);
         if let Some(rule) = self.destinations.ruling(service) {
             destination::add_sites(service, rule, system);
         }
         let mut policy = policy.clone();
         if traffic.protocol == Protocol::Tcp {
             policy = Policy::default();
+        }
+        if traffic.protocol == Protocol::Http1 && system.service(service).get("external").is_none()
+        {
+            failures::doubt_dead_application(service, &policy, system);
         }
         if let Some(retry) = policy.retry.as_mut().filter(|_| traffic.is_hashed()) {
             // A retry goes where the hash says.
@@ -157,11 +185,15 @@ impl<'a> Istio<'a> {
         }
         let is_delegated = !root.find_all("delegate").is_empty();
         for host in hosts {
-            if all.inside.contains_key(&host) && !is_delegated {
+            if self.cluster.bypasses_istio(&host) {
+                if !for_gateways {
+                    system.doubt_if_set(rule, BYPASSED);
+                }
+            } else if all.inside.contains_key(&host) && !is_delegated {
                 let text = format!(
                     "another rule has routes for {host}; sidecars use one only, so this is left out"
                 );
-                system.note_at(rule, text);
+                system.doubt_at(rule, text);
             } else {
                 all.inside
                     .entry(host)
@@ -192,7 +224,7 @@ impl<'a> Istio<'a> {
             policy.timeout = time(node.get("timeout"));
             if fault.delay.is_some() {
                 let text = "this timeout begins after the injected delay; in the model it would not, so it is left out";
-                system.note_if_set(node.get("timeout").or(own.get("perTryTimeout")), text);
+                system.doubt_if_set(node.get("timeout").or(own.get("perTryTimeout")), text);
                 (policy.timeout, policy.attempt_timeout) = (None, None);
             }
             let targets = self.targets(rule, node, &policy, system);
@@ -273,13 +305,14 @@ pub(super) fn is_mesh_settings(map: &Node) -> bool {
     map.at("metadata.name").str().starts_with("istio") && map.at("data.mesh").exists()
 }
 
-/// `defaultHttpRetryPolicy` of the mesh, from its installation or from the ConfigMap that this makes.
-fn default_retries(cluster: &Cluster<'_>, system: &mut System) -> Node {
-    const KEY: &str = "defaultHttpRetryPolicy";
+/// The retries and the locality of the whole mesh, from its installation or from the ConfigMap that this makes.
+fn mesh_settings(cluster: &Cluster<'_>, system: &mut System) -> [Node; 2] {
     let take = |settings: &Node| {
-        let retries = settings.get(KEY).clone();
-        settings.get(KEY).dismiss_all();
-        retries
+        ["defaultHttpRetryPolicy", "localityLbSetting"].map(|key| {
+            let setting = settings.get(key).clone();
+            settings.get(key).dismiss_all();
+            setting
+        })
     };
     if let Some(operator) = cluster.of_kind("IstioOperator").next() {
         return take(operator.at("spec.meshConfig"));
@@ -288,7 +321,7 @@ fn default_retries(cluster: &Cluster<'_>, system: &mut System) -> Node {
         .of_kind("ConfigMap")
         .find(|map| is_mesh_settings(map))
     else {
-        return Node::default();
+        return Default::default();
     };
     let text = map.at("data.mesh");
     let mut settings = yaml::parse(text.str())
@@ -297,9 +330,9 @@ fn default_retries(cluster: &Cluster<'_>, system: &mut System) -> Node {
         .unwrap_or_default();
     settings.set_file(text.file());
     settings.walk_mut(&mut |node| node.line = text.line);
-    let retries = take(&settings);
+    let taken = take(&settings);
     note_unread(&settings, system);
-    retries
+    taken
 }
 
 /// The paths of the requests that take a route, in sidecars or in gateways.
@@ -330,7 +363,7 @@ fn paths(route: &Node, in_sidecar: bool, system: &mut System) -> Vec<Paths> {
             });
         if let Some(key) = other {
             condition.dismiss_all();
-            system.note_at(route, routes::conditional(key));
+            system.doubt_at(route, routes::conditional(key));
             continue;
         }
         let uri = condition.get("uri");

@@ -53,7 +53,13 @@ pub(super) fn ejection(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
     let service = Some(&site.model.services[id]).filter(|_| is_balanced(site, id))?;
     let Some(today) = &service.outlier_ejection else {
         let set = site.set("outlier_ejection", site.balancing().ejection);
-        return Some(site.switch("add outlier ejection to", "", [set]));
+        let is_local = kind(&site.value["balancer"]) == Some("priority");
+        let also = if is_local {
+            ""
+        } else {
+            site.balancing().across_zones
+        };
+        return Some(site.switch("add outlier ejection to", also, [set]));
     };
     let never_ejects = today.options.rules == EjectionRules::Envoy
         && !today.options.always_eject_one
@@ -86,7 +92,16 @@ pub(super) fn least_requests(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
     } else {
         (balancer, with_kind(site, "least_requests", settings))
     };
-    let lever = site.switch("balance", "by least requests", [set]);
+    let also = if kind(today) == Some("priority") {
+        site.balancing().across_zones
+    } else {
+        ""
+    };
+    let lever = site.switch(
+        "balance",
+        format!("by least requests {also}").trim_end(),
+        [set],
+    );
     match kind(today) {
         _ if !is_balanced(site, id) || is_stateful(site.model, id) == Some(true) => None,
         None | Some("random" | "round_robin") => Some(lever),

@@ -6,6 +6,7 @@
 mod admission;
 mod balancing;
 mod calls;
+mod dotnet;
 mod eureka;
 mod instances;
 mod kafka;

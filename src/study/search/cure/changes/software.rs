@@ -45,6 +45,8 @@ pub(crate) struct Software {
     /// `None` if it leaves the choice of an instance to others.
     pub(super) balancing: Option<Balancing>,
     max_attempts: f64,
+    /// The lowest amounts that it accepts for some keys; times are in milliseconds.
+    minimums: &'static [(&'static str, f64)],
     /// The changes of calls and of their balancing that it has no setting for.
     lacks: &'static [Recipe],
     lacks_keys: &'static [&'static str],
@@ -55,6 +57,8 @@ pub(crate) struct Software {
 pub(super) struct Balancing {
     pub(super) least_requests: &'static str,
     pub(super) ejection: &'static str,
+    /// What else it takes to eject instances and still call all zones, as the end of a sentence.
+    pub(super) across_zones: &'static str,
     pub(super) health_check: &'static str,
 }
 
@@ -75,12 +79,14 @@ pub(super) const ANY: Software = Software {
     breaker: "window: {count: 20}",
     balancing: None,
     max_attempts: f64::INFINITY,
+    minimums: &[],
     lacks: &[],
     lacks_keys: &[],
 };
 pub(super) const ANY_BALANCING: Balancing = Balancing {
     least_requests: "{}",
     ejection: "{consecutive: 5, max_ejection: 50%}",
+    across_zones: "",
     health_check: "{health_check: {interval: 1s, timeout: 500ms, unhealthy: 2}}",
 };
 
@@ -106,6 +112,7 @@ const ENVOY: Software = Software {
     balancing: Some(Balancing {
         least_requests: TWO_CHOICES,
         ejection: "{preset: envoy, consecutive: 5, max_ejection: 50%}",
+        across_zones: "",
         health_check: "{health_check: {interval: 1s, timeout: 500ms, unhealthy: 2, healthy: 2, panic_threshold: 50%}}",
     }),
     lacks: &[Deadline, Breaker, Pacing, Fallback],
@@ -121,6 +128,7 @@ const ISTIO: Software = Software {
     balancing: Some(Balancing {
         least_requests: TWO_CHOICES,
         ejection: "{preset: istio, consecutive: 5, max_ejection: 50%}",
+        across_zones: "with Istio's `localityLbSetting` turned off",
         ..ANY_BALANCING
     }),
     lacks: &[Deadline, Breaker, Pacing, Fallback, Hedge],
@@ -181,12 +189,22 @@ const RESILIENCE4J: Software = Software {
     lacks_keys: &["retry.another"],
     ..ANY
 };
+/// Polly 8 validates its options when it builds a pipeline. For one attempt, the retry has to be removed.
+const POLLY_MINIMUMS: &[(&str, f64)] = &[
+    ("timeout", 10.0),
+    ("retry.attempts", 2.0),
+    ("circuit_breaker.open_for", 500.0),
+    ("circuit_breaker.window.time", 500.0),
+    ("circuit_breaker.minimum_calls", 2.0),
+];
+
 const POLLY: Software = Software {
     preset: "polly",
     retry: "",
     jitter: Some("polly"),
     hedge: ", preset: polly",
     breaker: "preset: polly",
+    minimums: POLLY_MINIMUMS,
     lacks: &[RetryBudget],
     lacks_keys: &["retry.another", "circuit_breaker.slow_call"],
     ..ANY
@@ -194,6 +212,7 @@ const POLLY: Software = Software {
 const DOTNET: Software = Software {
     preset: "dotnet",
     breaker: "preset: dotnet",
+    lacks: &[RetryBudget, NoRetry],
     ..POLLY
 };
 static KNOWN: [Software; 8] = [
@@ -290,7 +309,9 @@ impl Software {
 
     /// Whether it takes this amount for a key of a policy.
     pub(crate) fn takes(&self, key: &str, amount: Amount) -> bool {
+        let is_too_low = |(own, minimum): &(&str, f64)| *own == key && amount.value() < *minimum;
         match key {
+            _ if self.minimums.iter().any(is_too_low) => false,
             "retry.attempts" | "hedge.attempts" => amount.value() <= self.max_attempts,
             _ => !amount.is_time() || amount.value() == 0.0 || amount.value() >= MIN_TIME_MS,
         }
@@ -332,6 +353,7 @@ pub(super) fn deployable(site: &Site<'_>, mut lever: Lever) -> Option<Lever> {
         lever
             .rungs
             .retain(|edit| amount(&edit.sets[0].value).is_none_or(|new| software.takes(key, new)));
+        super::dotnet::keep_valid(site, &mut lever);
         lever.probe = lever.probe.min(lever.rungs.len().saturating_sub(1));
     }
     Some(lever)

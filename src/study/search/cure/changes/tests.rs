@@ -107,6 +107,36 @@ fn what_a_library_lacks_takes_code() {
 }
 
 #[test]
+fn dotnet_starts_with_every_changed_setting() {
+    let before = sets(&["services.edge.proxy=null", "policies.p=[{preset: dotnet}]"]);
+    let all = levers(&loaded(&before), &Leads::default());
+    let moves = all.iter().filter(|lever| {
+        lever.owner == "policies.p" && matches!(lever.id, super::Id::Raise(_) | super::Id::Lower(_))
+    });
+    let mut longest_attempt = 0.0_f64;
+    for edit in moves.flat_map(|lever| &lever.rungs) {
+        let layers =
+            model::internal::effective_layers(&loaded(&[&before[..], &edit.sets].concat()), "p")
+                .unwrap();
+        let ms = |path| {
+            model::parse_quantity(layers.pointer(path).unwrap().as_str().unwrap())
+                .unwrap()
+                .1
+        };
+        let attempt = ms("/4/timeout");
+        assert!((10.0..=ms("/1/timeout")).contains(&attempt), "{edit:?}");
+        assert!(
+            ms("/3/circuit_breaker/window/time") >= 2.0 * attempt,
+            "{edit:?}"
+        );
+        assert!(ms("/3/circuit_breaker/open_for") >= 500.0, "{edit:?}");
+        assert_ne!(layers[2]["retry"]["attempts"], 1);
+        longest_attempt = longest_attempt.max(attempt);
+    }
+    assert!(longest_attempt > 15e3, "no edit needs a longer window");
+}
+
+#[test]
 fn every_recipe_for_known_software_gives_a_model() {
     let presets = "envoy istio grpc nginx haproxy resilience4j polly dotnet".split(' ');
     let retrying = presets.map(|name| {
