@@ -23,7 +23,7 @@ use import::internal::{Findings, Hints};
 use import::{Imported, Importer, Options, Source, Unreadable};
 use schemars::JsonSchema;
 use serde::Serialize;
-use std::io::{self, BufRead};
+use std::io::{self, BufRead, Read};
 use std::path::{Path, PathBuf};
 use study::assumptions::{Assumed, Ranges};
 use study::internal::{Limits, begin_open_part, why_stopped};
@@ -396,6 +396,7 @@ pub(crate) fn read(
     let reader = |file: &Path| {
         project
             .reader(file)
+            .and_then(closed_if_small)
             .map_err(|error| unreadable(file, &error))
     };
     let contents = files.iter().map(|(file, _)| reader(file));
@@ -418,6 +419,23 @@ pub(crate) fn read(
     };
     let (imported, findings) = import::internal::import(&importer, hints, sources.collect());
     Ok((imported.map_err(broken), findings))
+}
+
+/// Reads a small file at once, because a repository may have more files than a process may keep open.
+fn closed_if_small(mut file: Box<dyn BufRead>) -> io::Result<Box<dyn BufRead>> {
+    const SMALL_BYTES: usize = 128 << 10;
+    let mut start = Vec::new();
+    let is_small = file
+        .by_ref()
+        .take(SMALL_BYTES as u64)
+        .read_to_end(&mut start)?
+        < SMALL_BYTES;
+    let start = io::Cursor::new(start);
+    Ok(if is_small {
+        Box::new(start)
+    } else {
+        Box::new(start.chain(file))
+    })
 }
 
 /// Opens a file that another one refers to. A pipe or a device might never end.

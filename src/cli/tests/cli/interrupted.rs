@@ -128,6 +128,16 @@ fn a_full_disk_leaves_no_part_of_a_new_model() {
 }
 
 #[test]
+fn a_folder_may_have_more_files_than_can_be_open() {
+    let dir = folder(&[("compose.yaml", "services: {web: {image: a}}")]);
+    for number in 0..100 {
+        fs::write(dir.path().join(format!("{number}.json")), "{}").unwrap();
+    }
+    let output = shell(dir.path(), "ulimit -n 50; \"$stormglass\" import . --out shop.yaml");
+    assert!(output.status.success(), "{}", text(output.stderr));
+}
+
+#[test]
 fn a_closed_pipe_changes_neither_files_nor_exit_codes() {
     for (args, own) in COMMANDS {
         let dir = shop();
