@@ -21,7 +21,6 @@ mod proxied;
 mod rates;
 mod splits;
 mod unmatched;
-mod unreached;
 
 pub(crate) use concurrency::SEE_CPU;
 pub use cpu_time::least_work;
@@ -94,7 +93,6 @@ pub(crate) fn complete(rate: Option<f64>, workers: Option<u32>, system: &mut Sys
     concurrency::add(workers, system);
     machines::add_requests(system);
     contradictions::check(system);
-    unreached::check(system);
 }
 
 /// Adds an endpoint to services that no trace shows, with the calls that their configuration implies.

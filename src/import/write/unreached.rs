@@ -11,9 +11,17 @@ const REASON: &str =
 pub(crate) fn doubt_unreached(system: &mut System) {
     let policies = Policies::new(system);
     let applied = policies.named.iter().flat_map(|policy| &policy.layers);
+    let texts = BTreeSet::from_iter(applied.clone().map(|layer| &layer.value));
     let applied = BTreeSet::from_iter(applied.map(|layer| &layer.origin));
     let of_calls = system.settings.iter().flat_map(|settings| &settings.layers);
-    let of_calls = of_calls.filter(|(_, layer)| layer.origin.is_declared());
+    // Routes that are alike stand for each other.
+    let routes = system.services.iter().flat_map(|service| &service.paths);
+    let of_routes = routes
+        .flat_map(|route| &route.settings.layers)
+        .filter(|(_, layer)| !texts.contains(&layer.value));
+    let of_calls = of_calls
+        .chain(of_routes)
+        .filter(|(_, layer)| layer.origin.is_declared() && layer.value != "timeout: 0s");
     let mut unreached = Vec::from_iter(of_calls.map(|(_, layer)| ("", kind(layer), &layer.origin)));
     for service in &system.services {
         let layers = service.client.layers.iter().map(|(.., layer)| layer);

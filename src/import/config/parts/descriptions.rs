@@ -4,8 +4,8 @@ use super::likeness::{Likeness, likeness, without_version};
 use crate::config::files::folder;
 use crate::notation::units::letters;
 use crate::notation::{Words, names};
-use crate::system::System;
 use crate::system::roles::{self, Role};
+use crate::system::{System, Weight};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -215,6 +215,8 @@ pub(crate) fn leave_out<'a>(
     system: &mut System,
 ) {
     for file in files {
-        system.doubt(file, format!("left out, because {why}"));
+        let reason = format!("left out, because {why}");
+        system.ledger.enter(Weight::Unknown, &reason, file, []);
+        system.note(file, reason);
     }
 }
