@@ -80,6 +80,24 @@ fn check_warns_if_istio_would_keep_calls_in_their_zone() {
 }
 
 #[test]
+fn a_warning_about_a_preset_does_not_rule_out_a_fix() {
+    let model = "
+run: {duration: 1m, warmup: 0s}
+slo: {availability: 95%}
+zones: {a: {nodes: 3}, b: {nodes: 3}}
+policies: {mesh: [preset: istio]}
+services:
+  web: {workers: 100, endpoints: {put: [{call: api.put, policy: mesh}]}}
+  api: {instances: 3, endpoints: {put: [wait: 1ms]}, endpoint_kinds: {put: write}}
+workloads: {users: {target: web.put, arrivals: {poisson: {rate: 20/s}}}}
+faults: [{at: 10s, for: 30s, errors: {instance: api-1, ratio: 100%}}]";
+    let dir = folder(&[("m.yaml", model)]);
+    stormglass(dir.path(), "explain m.yaml --out fixed", 0);
+    let patch = std::fs::read_to_string(dir.path().join("fixed/model.patch")).unwrap();
+    assert!(patch.contains("outlier_ejection"), "{patch}");
+}
+
+#[test]
 fn consumers_hold_as_many_messages_as_their_broker_lets_them() {
     for (preset, prefetch) in [("sqs", 10), ("rabbitmq", 2_000)] {
         let loaded = shop(&[&format!("queues.jobs.preset={preset}")]);
