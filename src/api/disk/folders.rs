@@ -27,7 +27,12 @@ const ENDINGS: [&str; 18] = [
     "config",
 ];
 /// Or if they have one of these names.
-const NAMES: [&str; 6] = [
+const NAMES: [&str; 11] = [
+    ".env",
+    ".env.example",
+    ".env.sample",
+    ".env.template",
+    ".env.dist",
     "Dockerfile",
     "gunicorn.conf.py",
     "gunicorn_conf.py",
@@ -36,7 +41,7 @@ const NAMES: [&str; 6] = [
     "unicorn.rb",
 ];
 /// Folders with the code of others, or what was built: no configuration of the system.
-const SKIPPED: [&str; 3] = ["node_modules", "target", "vendor"];
+const SKIPPED: [&str; 4] = ["node_modules", "obj", "target", "vendor"];
 /// The maximum number of files in folders.
 const MAX_FILES: usize = 10_000;
 
@@ -62,7 +67,9 @@ fn find(folder: &Path, found: &mut Vec<PathBuf>) -> Result<(), Error> {
         let name = name.to_string_lossy();
         // Maven and Gradle keep the settings of tests in `src/test`.
         let is_skipped = SKIPPED.contains(&&*name) || path.ends_with("src/test");
-        if name.starts_with('.') && name != ".env" || is_skipped {
+        // .NET copies the settings into its output.
+        let is_built = path.ends_with("bin/Debug") || path.ends_with("bin/Release");
+        if name.starts_with('.') && !NAMES.contains(&&*name) || is_skipped || is_built {
             continue;
         }
         let ending = name.rsplit_once('.').map(|(_, ending)| ending);

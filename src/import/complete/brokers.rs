@@ -18,8 +18,8 @@ pub(super) fn is_worker(service: &Service) -> bool {
 
 /// A service that publishes to a queue.
 pub(crate) struct Producer {
-    service: String,
-    queue: String,
+    pub(super) service: String,
+    pub(super) queue: String,
 }
 
 /// Replaces the calls to each broker by a queue with its consumers. What traces show of a service stays as it is.

@@ -1,7 +1,8 @@
 //! Cycles of calls that would never end. Configuration has them where services know each other's addresses; traces
 //! only with parts of other traces, or repeated identifiers.
 
-use crate::system::{Step, System};
+use super::brokers::Producer;
+use crate::system::{Sourced, Step, System};
 use std::collections::{BTreeMap, BTreeSet};
 
 type EndpointName = (String, String);
@@ -142,6 +143,45 @@ pub(crate) fn acyclic_links(system: &mut System) -> Vec<Vec<String>> {
         }
     }
     names
+}
+
+/// Leaves out the configured calls by which a consumer would fill its own queue again, so that no message ever ends.
+pub(crate) fn cut_through_queues(producers: &[Producer], system: &mut System) {
+    let names = system.names_of(|_| true);
+    let positions = BTreeMap::from_iter(names.iter().zip(0..));
+    let position = |name: &String| positions.get(name).copied();
+    let mut links = vec![Vec::new(); names.len()];
+    let mut deliveries = Vec::new();
+    for Producer { service, queue } in producers {
+        let own = system.queues.iter().filter(|own| own.name == *queue);
+        let consumers = own.flat_map(|queue| &queue.consumers);
+        deliveries.extend(
+            consumers.filter_map(|(consumer, _)| position(service).zip(position(consumer))),
+        );
+    }
+    for (service, links) in system.services.iter().zip(&mut links) {
+        links.extend(
+            service
+                .callees
+                .iter()
+                .filter_map(|callee| position(&callee.value)),
+        );
+    }
+    for (producer, consumer) in &deliveries {
+        links[*producer].push(*consumer);
+    }
+    for (producer, consumer) in deliveries {
+        let leads_back = |callee: &mut Sourced<String>| {
+            position(&callee.value).is_some_and(|callee| leads_to(&links, callee, producer))
+        };
+        for callee in Vec::from_iter(system.services[consumer].callees.extract_if(.., leads_back)) {
+            let text = format!(
+                "its call of {} is left out, because each message would cause another one. Import traces, too",
+                callee.value
+            );
+            system.doubt(&names[consumer], text);
+        }
+    }
 }
 
 fn leads_to(links: &[Vec<usize>], from: usize, to: usize) -> bool {

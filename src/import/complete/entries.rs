@@ -7,7 +7,7 @@ use crate::system::{Service, Step, System};
 /// The evidence that users call a service that no other service calls, from the weakest to the strongest.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Exposure {
-    /// It is stock software, such as a store.
+    /// It is stock software, such as a store or the proxy in front of one.
     Stock,
     /// Its name is that of a worker.
     Background,
@@ -95,8 +95,11 @@ pub(super) fn divide<'a>(
                 .recorded
                 .iter()
                 .any(|rate| rate.service.as_ref() == Some(&service.name));
+        let is_passive = |(to, _): &(String, _)| system.find(to).is_some_and(Service::is_passive);
         if has_load {
             Exposure::Entry
+        } else if !service.routes.is_empty() && service.routes.iter().all(is_passive) {
+            Exposure::Stock
         } else {
             exposure(service, has_entries)
         }
@@ -124,6 +127,27 @@ pub(super) fn ask_for_callers(mut services: Vec<String>, system: &mut System) {
 
 /// Asks about the calls whose evidence was too weak, and that nothing else has shown since.
 pub(super) fn ask_about_calls(system: &mut System) {
+    // The routes of a gateway say better than any guess which applications it calls.
+    let applications = system.names_of(Service::is_application);
+    for Service {
+        name,
+        callees,
+        routes,
+        ..
+    } in system
+        .services
+        .iter_mut()
+        .filter(|service| !service.routes.is_empty())
+    {
+        let guesses = callees.extract_if(.., |callee| {
+            callee.origin.is_assumed()
+                && applications.contains(&callee.value)
+                && routes.iter().all(|(to, _)| *to != callee.value)
+        });
+        system
+            .possible_calls
+            .extend(guesses.map(|callee| (name.clone(), callee.value)));
+    }
     let mut open = Vec::from_iter(std::mem::take(&mut system.possible_calls));
     open.retain(|(from, to)| {
         system

@@ -67,6 +67,7 @@ pub(crate) fn complete(rate: Option<f64>, workers: Option<u32>, system: &mut Sys
     entries::ask_about_calls(system);
     let cluster = kafka::find_cluster(system);
     let producers = brokers::add_queues(system);
+    cycles::cut_through_queues(&producers, system);
     configured_services(system);
     brokers::publish(producers, system);
     cycles::cut(system);

@@ -116,9 +116,12 @@ pub(super) fn of_document(document: &Node) -> Option<(Node, &'static Format)> {
         return Some((spring::nested(document), &SPRING));
     }
     let server = spring::nested(document.get("server"));
-    if ["tomcat", "jetty", "undertow"]
-        .iter()
-        .any(|key| server.get(key).exists())
+    let has_springs_name =
+        Words("application. application-").begin(super::files::file_name(document.file()));
+    if has_springs_name && !server.get("port").peek().is_empty()
+        || ["tomcat", "jetty", "undertow"]
+            .iter()
+            .any(|key| server.get(key).exists())
     {
         return Some((spring::nested(document), &SPRING));
     }

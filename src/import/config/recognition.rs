@@ -47,6 +47,12 @@ impl Configuration {
             let words = text.split(ends).filter(|word| !word.is_ascii());
             self.foreign.extend(words.map(str::to_owned));
         }
+        if file_name(name).starts_with(".env.")
+            && self.is_found(name)
+            && Words("example sample template dist").end(name)
+        {
+            return Err(ParseError::of_file("it is only an example of variables"));
+        }
         if name.ends_with(".env") || file_name(name).starts_with(".env.") {
             let variables = variables::read(text, &|_| None);
             self.files.variables.push((name.to_owned(), variables));

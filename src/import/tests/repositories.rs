@@ -324,3 +324,52 @@ fn cpu_shares_become_whole_millicores() {
     )
     .has("  web:", "cpu: 0.098}");
 }
+
+#[test]
+fn a_consumer_does_not_fill_its_own_queue() {
+    let compose = "services:
+      web: {image: a, ports: ['80:80'], environment: {BUS: 'nats://nats:4222'}}
+      worker: {image: b, environment: {BUS: 'nats://nats:4222', API_URL: 'http://web', DB_URL: 'mysql://db'}}
+      nats: {image: nats}
+      db: {image: mysql}";
+    check(
+        &[("compose.yaml", compose)],
+        "web worker nats db users>web web>nats-messages worker>db",
+    )
+    .has("doubts:", "worker");
+}
+
+#[test]
+fn users_call_no_proxy_of_a_store_and_requests_no_mail_server() {
+    let compose = "services:
+      api: {image: a, ports: ['80:80'], environment: {EMAIL_HOST: smtp.shop.org}}
+      haproxy: {image: haproxy, ports: ['5000:5000'], volumes: ['./haproxy.cfg:/etc/haproxy.cfg']}
+      db: {image: postgres}";
+    let proxy =
+        "frontend sql\n  bind :5000\n  default_backend sql\nbackend sql\n  server one db:5432\n";
+    let parts = check(
+        &[("compose.yaml", compose), ("haproxy.cfg", proxy)],
+        "api haproxy db users>api haproxy>db",
+    );
+    assert!(parts.asks_about("smtp.shop.org"));
+}
+
+#[test]
+fn what_is_not_deployed_is_a_doubt() {
+    let settings = "server: {port: 8080}";
+    let files = [
+        (
+            "compose.yaml",
+            "services: {cart: {build: cart, ports: ['80:80']}, pay: {build: pay}, stock: {build: stock}}",
+        ),
+        ("cart/.env.example", "HTTP_TIMEOUT=5s"),
+        ("cart/application.yml", settings),
+        ("chat/application.yml", settings),
+        ("pay/application.yml", settings),
+        ("stock/application.yml", settings),
+    ];
+    let parts = check(&files, "cart pay stock users>cart");
+    parts.has("doubts:", "chat/application.yml");
+    parts.has("doubts:", "HTTP_TIMEOUT");
+    check(&files[2..4], "cart chat users>cart users>chat");
+}

@@ -4,12 +4,12 @@ use super::objects::Objects;
 use super::pods::{containers, is_sidecar, keeps_running, spec};
 use super::variables::arguments;
 use super::{Manifests, Workload};
-use crate::config::document::{Node, yaml};
+use crate::config::document::Node;
 use crate::config::files::Files;
 use crate::config::parts::{self, Mention, Source};
-use crate::config::servers::is_about_load;
+
 use crate::system::System;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 impl Manifests {
     /// Reports where the settings of workloads may name other services.
@@ -57,7 +57,6 @@ impl Manifests {
                             file.volume,
                             system,
                         );
-                        file.doubt_settings(system);
                     }
                 }
             }
@@ -115,28 +114,6 @@ struct Mounted<'a> {
     map: &'a Node,
     key: &'a str,
     text: &'a str,
-}
-
-impl Mounted<'_> {
-    /// Adds a doubt for the keys about load and failures in a file that no reader knows.
-    fn doubt_settings(&self, system: &mut System) {
-        let mut keys = BTreeSet::new();
-        for document in yaml::parse(self.text).unwrap_or_default() {
-            document.walk_entries(&mut |key, _| {
-                let is_name = key
-                    .chars()
-                    .all(|c| c.is_ascii_alphanumeric() || "_-.".contains(c));
-                keys.extend((is_name && is_about_load(key)).then(|| format!("`{key}`")));
-            });
-        }
-        if !keys.is_empty() {
-            let text = format!(
-                "the format of this file is unknown, so these keys are not read: {}",
-                Vec::from_iter(keys).join(", ")
-            );
-            system.doubt_at(self.map.get("data").get(self.key), text);
-        }
-    }
 }
 
 /// The values that a container has as files. Where a manifest has no mounts, all containers have all volumes.

@@ -180,6 +180,8 @@ pub(crate) fn place_applications(
                 );
                 system.ask(&format!("Which container runs {name}?"), &how);
                 "no container is known to run this application"
+            } else if one.is_project && !files.described.is_empty() && taken.len() > 2 * programs {
+                "the deployment files have most applications, but not this one: name its file to import it"
             } else {
                 let known = files
                     .hosts

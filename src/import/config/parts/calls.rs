@@ -185,6 +185,9 @@ impl Mention<'_> {
                 is_likely_user: true,
             } => Verdict::Assumed(to.to_owned(), "several services get this address"),
             Source::SharedVariable { .. } => Verdict::Question(to.to_owned()),
+            _ if system.find(to).is_some_and(|to| to.role == Role::Support) => {
+                Verdict::Assumed(to.to_owned(), "only some requests may need it")
+            }
             _ => Verdict::Declared(to.to_owned()),
         }
     }
@@ -260,7 +263,8 @@ impl Mention<'_> {
             || !is_in_text
                 && !is_numeric
                 && (inner_name.is_some() || keys::names_address(self.key));
-        if !is_meant {
+        // Few requests send mail, and a repository often has only a placeholder for its server.
+        if !is_meant || Words("smtp mail").begin(host) && inner_name.is_none() {
             return Verdict::Question(host.to_owned());
         }
         let name = names::service(inner_name.as_deref().unwrap_or(host));
