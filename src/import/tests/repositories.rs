@@ -373,3 +373,35 @@ fn what_is_not_deployed_is_a_doubt() {
     parts.has("doubts:", "HTTP_TIMEOUT");
     check(&files[2..4], "cart chat users>cart users>chat");
 }
+
+#[test]
+fn stores_whose_addresses_all_services_get_are_only_assumed_to_be_called() {
+    let compose = "services:
+      a: {image: a, environment: &all {DB_URL: 'mysql://db', CACHE_URL: 'redis://cache'}}
+      b: {image: b, environment: *all}
+      c: {image: c, environment: *all}
+      db: {image: mysql}
+      cache: {image: redis}";
+    let parts = check(
+        &[("compose.yaml", compose)],
+        "a b c db cache a>db b>db c>db a>cache b>cache c>cache users>a users>b users>c",
+    );
+    let mut calls = parts.model.lines().filter(|line| line.contains("call:"));
+    assert!(
+        calls.all(|call| call.contains("# assumed")),
+        "{}",
+        parts.model
+    );
+}
+
+#[test]
+fn a_store_that_is_left_out_is_a_question_or_a_doubt() {
+    let settings =
+        "spring: {application: {name: pay}, datasource: {url: 'jdbc:mysql://localhost/pay'}}";
+    assert!(check(&[("pay/application.yml", settings)], "pay users>pay").asks_about("mysql"));
+    let files = [
+        ("compose.yaml", "services: {pay: {image: a}}"),
+        ("compose.stores.yaml", "services: {db: {image: mysql}}"),
+    ];
+    check(&files, "pay users>pay").has("doubts:", "compose.stores.yaml");
+}

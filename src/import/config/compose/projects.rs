@@ -187,7 +187,7 @@ impl Loader<'_> {
             let is_read = !found.contains(path) || default_place(path).is_some() || listed.contains(path);
             if !is_read {
                 let text = "left out: Compose reads it only if it is named; to merge it, name the files in place of their folder";
-                self.system.note(path, text);
+                self.system.doubt(path, text);
             }
             is_read
         });
@@ -195,7 +195,7 @@ impl Loader<'_> {
         let other = format!("{stem}.override.{ending}");
         if !self.documents.contains_key(&other) && (self.open)(&other).is_ok() {
             let text = "was not named, and is left out, but `docker compose up` reads it: name it, or the folder";
-            self.system.note(other, text);
+            self.system.doubt(other, text);
         }
     }
 }

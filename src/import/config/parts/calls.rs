@@ -326,7 +326,9 @@ impl Mention<'_> {
             .label()
             .filter(|label| Role::of(label, "").is_service())
         else {
-            return Verdict::Nothing;
+            return software.map_or(Verdict::Nothing, |software| {
+                Verdict::Question(software.to_owned())
+            });
         };
         if files.described.contains_key(self.from) {
             return Verdict::Note(
