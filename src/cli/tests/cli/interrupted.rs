@@ -133,7 +133,10 @@ fn a_folder_may_have_more_files_than_can_be_open() {
     for number in 0..100 {
         fs::write(dir.path().join(format!("{number}.json")), "{}").unwrap();
     }
-    let output = shell(dir.path(), "ulimit -n 50; \"$stormglass\" import . --out shop.yaml");
+    let output = shell(
+        dir.path(),
+        "ulimit -n 50; \"$stormglass\" import . --out shop.yaml",
+    );
     assert!(output.status.success(), "{}", text(output.stderr));
 }
 

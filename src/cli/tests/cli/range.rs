@@ -121,16 +121,9 @@ fn a_study_of_several_loads_is_doubted_if_any_is_inside_the_range() {
             format!("sweep loads.yaml --out {is_inside}"),
             format!("stability shop.yaml --load {loads} --replications 2"),
         ] {
-            let result = ask(
-                &dir,
-                &format!("{command} --set run.duration=30s --set run.warmup=1s"),
-                0,
-            );
-            assert_eq!(
-                result.to_string().contains(model::DOUBT),
-                is_inside,
-                "{command}"
-            );
+            let line = format!("{command} --set run.duration=30s --set run.warmup=1s");
+            let (page, log) = stormglass(dir.path(), &*line, 0);
+            assert_eq!((page + &log).contains(model::DOUBT), is_inside, "{command}");
         }
     }
 }

@@ -11,11 +11,11 @@ const MIN_ATTEMPTS_PER_WINDOW: f64 = 2.0;
 
 /// Lets a lever that moves a timeout move the times that depend on it, and keeps the breaker's window long enough.
 pub(super) fn keep_valid(site: &Site<'_>, lever: &mut Lever) {
-    let Some(Times {
+    let Some(Handler {
         total,
         attempt,
         window_ms,
-    }) = Times::of(&site.value)
+    }) = Handler::of(&site.value)
     else {
         return;
     };
@@ -48,7 +48,7 @@ pub(super) fn keep_valid(site: &Site<'_>, lever: &mut Lever) {
     }
 }
 
-struct Times {
+struct Handler {
     total: Timeout,
     attempt: Timeout,
     window_ms: f64,
@@ -60,7 +60,7 @@ struct Timeout {
     ms: f64,
 }
 
-impl Times {
+impl Handler {
     /// `None` unless the policy has the handler's breaker between two timeouts.
     fn of(policy: &Value) -> Option<Self> {
         let layers = policy.as_array()?;
