@@ -73,6 +73,11 @@ pub fn is_advisory(warning: &Diagnostic) -> bool {
     warning.severity == Severity::Advice
 }
 
+/// Whether a warning says how a preset differs from its software, which is no risk in the modelled system.
+pub fn is_about_preset(warning: &Diagnostic) -> bool {
+    warning.is_about_preset
+}
+
 fn of_graph(loaded: &Loaded, graph: &Graph<'_>) -> Vec<Diagnostic> {
     let mut warnings = Warnings::new(&loaded.sources);
     let refuses = |at| graph.model.service_options(at).refuse.is_some();

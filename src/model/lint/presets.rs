@@ -69,7 +69,7 @@ pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
                 _ => None,
             };
             if let Some((message, help)) = difference {
-                out.advise(&path, message, help);
+                out.preset_differs(&path, message, help);
             }
         }
     }
@@ -172,7 +172,7 @@ fn late_deletes(model: &Model, out: &mut Warnings<'_>) {
                 model.target_name(*consumer)
             );
             let help = "if no worker is idle, raise `ack_timeout` above the handler's time to get the result of SQS";
-            out.advise(&format!("queues.{}", queue.name), message, help);
+            out.preset_differs(&format!("queues.{}", queue.name), message, help);
         }
     }
 }
@@ -197,7 +197,7 @@ pub(super) fn istio_across_zones(graph: &Graph<'_>, out: &mut Warnings<'_>) {
                  caller's zone",
                 service.name
             );
-            out.advise(
+            out.preset_differs(
                 &path,
                 message,
                 "use the balancer `priority`, unless `localityLbSetting.enabled` is false",

@@ -23,6 +23,7 @@ pub struct Diagnostic {
     pub(crate) message: String,
     pub(crate) help: Option<String>,
     pub(crate) severity: Severity,
+    pub(crate) is_about_preset: bool,
     pub(crate) kind: DiagnosticKind,
     /// The place itself, then related places; byte ranges of `source`.
     pub(crate) labels: Vec<LabeledSpan>,

@@ -268,9 +268,7 @@ impl KnownWarnings {
                 Vec::from_iter(warning.key().split('.'))[..],
                 ["services", _, "endpoints", _]
             );
-            // Advice about a whole policy, service or queue says how its preset differs from the software. It is no risk.
-            let is_about_preset =
-                model::internal::is_advisory(warning) && warning.key().split('.').count() == 2;
+            let is_about_preset = model::internal::is_about_preset(warning);
             same.map(|at| known.remove(at)).is_none() && !is_unused && !is_about_preset
         });
         added.map(|warning| warning.message().to_owned())
