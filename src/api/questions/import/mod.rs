@@ -276,6 +276,10 @@ impl Question for ImportRequest {
             .name
             .as_ref()
             .map_or("MODEL.yaml".into(), |file| file.display().to_string());
+        let is_work_stated = hints
+            .sets
+            .iter()
+            .any(|set| set.path.split('.').take(2).eq(["run", "work"]));
         let project = project.clone();
         let template_of =
             move |text: &str| project.template_of(text.to_owned(), Path::new("the imported model"));
@@ -316,7 +320,9 @@ impl Question for ImportRequest {
             let mut loaded = template.loaded(&[]).map_err(invalid)?;
             check.add_occupancy(&loaded.model, &in_use, progress);
             let evidence = check.evidence(&loaded.model, &steps);
-            let work = evidence.and_then(|evidence| check.tested_work(&loaded, evidence));
+            let work = evidence
+                .filter(|_| !is_work_stated)
+                .and_then(|evidence| check.tested_work(&loaded, evidence));
             if let Some(narrowed) = work.and_then(|work| model::edited(&model, &[work])) {
                 model = narrowed;
                 template = template_of(&model).map_err(invalid)?;

@@ -130,6 +130,24 @@ fn a_test_close_to_the_capacity_narrows_the_range_without_an_overload() {
 }
 
 #[test]
+fn a_test_does_not_narrow_a_range_that_the_user_has_set() {
+    let dir = folder(&[
+        ("spans.json", &traces()),
+        ("test.jtl", &test_at(&[10.0, 42.0])),
+    ]);
+    let line = "import spans.json test.jtl --rate 5/s --set services.web.workers=2 \
+                --set run.work={\"assumed\":1,\"between\":[0.31,1.2]}";
+    let (model, _) = stormglass(dir.path(), line, 0);
+    let loaded = model::read(&model, "shop.yaml", &(), &[]).unwrap();
+    let mut assumed = loaded.sources.assumptions().iter();
+    let work = assumed.find(|value| value.path() == "run.work").unwrap();
+    assert!(
+        matches!(&work.range, model::Alternatives::Between(low, _) if low == "0.31"),
+        "{model}"
+    );
+}
+
+#[test]
 fn an_overload_is_compared_with_the_patience_of_its_clients() {
     // At 70/s the queue grows by 20 requests a second, so that most wait for more than two seconds.
     let test = results(&requests(&[10.0, 70.0], 30.0), "users", 2_000.0);
