@@ -44,6 +44,7 @@ pub mod internal {
         LibraryChange, eureka_change, kafka_change, library_changes, native_name,
     };
     pub use crate::metrics::{Catalog, Description, NamedMetric, Redaction};
+    pub use crate::system::routes::path_template;
     pub use crate::system::{Question, RecordedUse, UsedResource};
     use crate::{Imported, Importer, LoadSteps, MetricsAccount, Source, Unreadable, names};
 

@@ -2,7 +2,7 @@
 
 use crate::notation::names;
 use crate::system::roles::is_front;
-use crate::system::{Service, Step, System};
+use crate::system::{Origin, Service, Step, System};
 
 /// The evidence that users call a service that no other service calls, from the weakest to the strongest.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -108,6 +108,16 @@ pub(super) fn divide<'a>(
     uncalled
         .into_iter()
         .partition(|service| Some(of(service)) == strongest)
+}
+
+/// Marks the workload of a service as a guess, unless a file routes requests from outside to it.
+pub(super) fn mark_users(service: &mut Service) {
+    let why = match (service.entry, service.has_only_port) {
+        (true, false) => return,
+        (true, true) => "it publishes a port",
+        (false, _) => "no file shows where users enter",
+    };
+    service.assumed_users = Some(Origin::assumed(why));
 }
 
 /// Asks for the callers of these services before all else, as a service without requests has no effect on any result.

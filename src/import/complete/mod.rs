@@ -110,9 +110,9 @@ fn configured_services(system: &mut System) {
             .callees
             .iter()
             .filter(|callee| callee.origin.is_assumed());
-        service.assumed_calls = assumed
-            .map(|callee| (callee.value.clone(), callee.origin.clone()))
-            .collect();
+        service
+            .assumed_calls
+            .extend(assumed.map(|callee| (callee.value.clone(), callee.origin.clone())));
         let is_proxy = !service.routes.is_empty();
         let work = if is_proxy { proxied::WORK_NS } else { WORK_NS };
         let endpoints = &mut service.endpoints;
@@ -246,6 +246,9 @@ fn workloads(rate: Option<f64>, system: &mut System) {
                 rate: Sourced::new(Rate::Constant(each), origin.clone()),
             });
         }
+    }
+    for workload in workloads.iter().filter(|workload| workload.users.is_none()) {
+        entries::mark_users(system.service(&workload.service));
     }
     system.workloads = workloads;
     if nothing_calls {

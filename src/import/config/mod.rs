@@ -21,7 +21,6 @@ mod memory;
 mod mesh;
 mod nginx;
 mod parts;
-
 mod proxies;
 mod recognition;
 mod resilience4j;

@@ -152,6 +152,8 @@ pub(crate) struct Service {
     pub(crate) entry: bool,
     /// Whether nothing but a port on its machine shows that.
     pub(crate) has_only_port: bool,
+    /// Why it has a workload, if that is a guess.
+    pub(crate) assumed_users: Option<Origin>,
     pub(crate) role: roles::Role,
     /// Services that it calls according to configuration; used if no trace shows its handlers.
     pub(crate) callees: Vec<Sourced<String>>,
@@ -231,6 +233,16 @@ pub(crate) struct Queue {
     /// The service for whose messages it stands, if it was made of one.
     pub(crate) broker: Option<String>,
     pub(crate) keys: QueueKeys,
+}
+
+impl Queue {
+    /// Why its producers and consumers are a guess, if they are.
+    pub(crate) fn guess(&self) -> Option<Origin> {
+        let broker = self.broker.as_ref()?;
+        Some(Origin::Assumed(format!(
+            "no trace shows the messages of {broker}"
+        )))
+    }
 }
 
 /// Settings that are copied to the model, by their paths below a queue.

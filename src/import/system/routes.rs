@@ -98,12 +98,16 @@ impl Split {
     }
 }
 
+/// `/items/{id}` of `GET /items/{id}`. It begins with the first word that has a slash, and may contain spaces.
+pub fn path_template(traced: &str) -> &str {
+    let head = traced.split('/').next().unwrap_or_default();
+    &traced[head.rfind(' ').map_or(0, |space| space + 1)..]
+}
+
 /// A path of a traced request, such as `/items/1` of `GET /items/{id}`.
 pub(crate) fn path_of(traced: &str) -> String {
-    let head = traced.split('/').next().unwrap_or_default();
-    let template = &traced[head.rfind(' ').map_or(0, |space| space + 1)..];
     let is_variable = |part: &str| part.starts_with(['{', '<', ':', '*']);
-    let parts = template.trim_start_matches('/').split('/');
+    let parts = path_template(traced).trim_start_matches('/').split('/');
     let parts = parts.map(|part| if is_variable(part) { "1" } else { part });
     format!("/{}", parts.collect::<Vec<_>>().join("/"))
 }
@@ -142,7 +146,12 @@ impl System {
                     "the settings of its own proxy for `{}` are left out",
                     route.paths.text()
                 );
-                self.note(proxy, text);
+                let mut layers = route.settings.layers.iter();
+                if layers.any(|(_, layer)| layer.origin.is_declared()) {
+                    self.doubt(proxy, text);
+                } else {
+                    self.note(proxy, text);
+                }
             }
             return;
         }

@@ -6,7 +6,6 @@ use stormglass_import::{Importer, Options, Source, internal};
 /// The parts of an imported model.
 struct Parts {
     model: String,
-
     questions: Vec<String>,
 }
 
@@ -84,6 +83,13 @@ impl Parts {
             "{key} lacks {text}:\n{}",
             self.model
         );
+    }
+
+    /// Whether the line with this text is marked as a guess.
+    #[track_caller]
+    fn assumes(&self, text: &str) -> bool {
+        let line = self.model.lines().find(|line| line.contains(text));
+        line.expect(text).contains("# assumed")
     }
 
     fn asks_about(&self, name: &str) -> bool {
@@ -217,8 +223,14 @@ fn a_known_host_with_a_port_is_a_call_under_any_key() {
 #[test]
 fn retries_in_an_unknown_format_are_a_doubt() {
     let manifests = deployment("indexer", "a", "")
-        + &config_map("indexer", "config.yaml", "batching:\n  max_retries: 5\n");
-    check(&[("k8s.yaml", &manifests)], "indexer users>indexer").has("doubts:", "max_retries");
+        + &config_map(
+            "indexer",
+            "config.yaml",
+            "batching:\n  max_retries: 5\n  ack_wait: 9s\n",
+        );
+    let parts = check(&[("k8s.yaml", &manifests)], "indexer users>indexer");
+    parts.has("doubts:", "max_retries");
+    parts.has("doubts:", "ack_wait");
 }
 
 #[test]
@@ -404,4 +416,119 @@ fn a_store_that_is_left_out_is_a_question_or_a_doubt() {
         ("compose.stores.yaml", "services: {db: {image: mysql}}"),
     ];
     check(&files, "pay users>pay").has("doubts:", "compose.stores.yaml");
+}
+
+/// The files of `edge` in each format of proxies and gateways, with routes to `cart` and to this host.
+fn routes_to(host: &str) -> [(&'static str, String); 5] {
+    let cluster = |name, host| {
+        format!(
+            "{{name: {name}, load_assignment: {{endpoints: [{{lb_endpoints: [{{endpoint: {{address: \
+             {{socket_address: {{address: {host}, port_value: 80}}}}}}}}]}}]}}}}"
+        )
+    };
+    let (cart, other) = (cluster("a", "cart"), cluster("b", host));
+    let envoy = format!(
+        "static_resources:
+  clusters: [{cart}, {other}]
+  listeners:
+  - filter_chains:
+    - filters:
+      - typed_config:
+          route_config:
+            virtual_hosts:
+            - routes: [{{match: {{prefix: /a}}, route: {{cluster: a}}}}, {{match: {{prefix: /}}, route: {{cluster: b}}}}]"
+    );
+    let nginx = |to| {
+        format!(
+            "server {{\nlocation /a {{ proxy_pass http://cart; }}\nlocation / {{ proxy_pass http://{to}; }}\n}}"
+        )
+    };
+    let haproxy = format!(
+        "frontend in\n use_backend a if {{ path_beg /a }}\n default_backend b\n\
+         backend a\n server one cart:80\nbackend b\n server one {host}:80\n"
+    );
+    let spring = format!(
+        "spring: {{cloud: {{gateway: {{routes: [{{uri: 'lb://cart'}}, {{uri: 'lb://{host}'}}]}}}}}}\n"
+    );
+    [
+        ("nginx.conf", nginx(host)),
+        (
+            "nginx.conf",
+            format!("upstream b {{ server {host}:80; }}\n{}", nginx("b")),
+        ),
+        ("haproxy.cfg", haproxy),
+        ("envoy.yaml", envoy),
+        ("application.yml", spring),
+    ]
+}
+
+#[track_caller]
+fn check_edge(file: &str, text: &str, expected: &str) -> Parts {
+    let deployments = ["edge", "cart", "shop-stock"].map(|name| deployment(name, name, ""));
+    let manifests = deployments.concat() + &config_map("edge", file, text);
+    check(
+        &[("k8s.yaml", &manifests)],
+        &format!("edge cart shop-stock users>edge edge>cart {expected}"),
+    )
+}
+
+#[test]
+fn a_route_does_not_double_a_service_that_is_deployed_under_another_name() {
+    for (file, text) in routes_to("stock") {
+        let parts = check_edge(file, &text, "edge>shop-stock");
+        assert!(
+            parts.assumes("call: shop-stock") && !parts.assumes("call: cart"),
+            "{}",
+            parts.model
+        );
+    }
+}
+
+#[test]
+fn a_route_to_what_is_not_deployed_is_a_question() {
+    for (file, text) in routes_to("ledger") {
+        let parts = check_edge(file, &text, "ledger edge>ledger");
+        parts.has("doubts:", "ledger");
+        assert!(parts.asks_about("edge"), "{file}: {:?}", parts.questions);
+    }
+    let [(file, text), ..] = routes_to("stock.partner.org");
+    check_edge(file, &text, "stock-partner-org edge>stock-partner-org");
+}
+
+#[test]
+fn the_name_of_a_policy_does_not_declare_a_call() {
+    let settings = "resilience4j: {retry: {instances: {stockRetry: {maxAttempts: 2}}}}\n\
+                    feign: {client: {config: {cart: {readTimeout: 500}}}}";
+    let parts = check_edge("application.yml", settings, "edge>shop-stock");
+    assert!(
+        parts.assumes("call: shop-stock") && !parts.assumes("call: cart"),
+        "{}",
+        parts.model
+    );
+}
+
+#[test]
+fn guessed_users_producers_and_consumers_are_marked() {
+    let manifests = deployment("orders", "a", "amqp://mq")
+        + &deployment("worker", "b", "amqp://mq")
+        + &deployment("mq", "rabbitmq", "");
+    let expected = "orders worker mq orders>mq-messages users>orders";
+    let parts = check(&[("k8s.yaml", &manifests)], expected);
+    for part in ["target:", "publish:", "consumer:"] {
+        assert!(parts.assumes(part), "{part}\n{}", parts.model);
+    }
+    let exposed = manifests.replacen(
+        "template: {",
+        "template: {metadata: {labels: {app: orders}}, ",
+        1,
+    ) + "---\n{apiVersion: v1, kind: Service, metadata: {name: orders}, spec: {type: LoadBalancer, selector: {app: orders}}}";
+    assert!(!check(&[("k8s.yaml", &exposed)], expected).assumes("target:"));
+}
+
+#[test]
+fn the_timeout_of_a_proxy_beside_its_application_is_not_dropped_silently() {
+    let proxy =
+        "server {\nlocation /export {\nproxy_pass http://web:81;\nproxy_read_timeout 7s;\n}\n}";
+    let manifests = deployment("web", "a", "") + &config_map("web", "nginx.conf", proxy);
+    check(&[("k8s.yaml", &manifests)], "web users>web").has("doubts:", "/export");
 }

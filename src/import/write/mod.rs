@@ -1,15 +1,16 @@
 //! Writes the text of the model, as a person would write it, with a comment behind each number.
 
 mod policies;
+mod steps;
 mod unreached;
 
 pub(crate) use unreached::{doubt_unreached, place};
 
-use crate::complete::{self, SEE_CPU};
-use crate::notation::{Distribution, FlowMap, digits, duration, guess, names};
+use crate::complete;
+use crate::notation::{digits, duration, guess, names};
 use crate::system::data::EndpointKind;
 use crate::system::{
-    Endpoint, Need, Note, Origin, Queue, QueueKeys, Rate, Service, Sourced, Step, System, Workload,
+    Endpoint, Note, Origin, Queue, QueueKeys, Rate, Service, Sourced, System, Workload,
 };
 use policies::{Policies, Policy};
 use std::collections::BTreeSet;
@@ -90,6 +91,14 @@ impl Writer<'_> {
     /// A value with its origin.
     fn known(&mut self, depth: usize, text: String, origin: &Origin) {
         self.commented(depth, text, &origin.comment());
+    }
+
+    /// A part of the system's structure, which has a comment only if it is a guess.
+    fn part(&mut self, depth: usize, text: String, guess: Option<Origin>) {
+        match guess {
+            Some(origin) => self.known(depth, text, &origin),
+            None => self.line(depth, text),
+        }
     }
 
     fn section(&mut self, key: &str) {
@@ -184,7 +193,7 @@ impl Writer<'_> {
         if !self.system.queues.is_empty() {
             self.section("queues:");
         }
-        for Queue {
+        for queue @ Queue {
             name,
             consumers,
             keys,
@@ -204,14 +213,14 @@ impl Writer<'_> {
             match jobs {
                 _ if !keys.is_empty() => {
                     self.line(1, format!("{name}:"));
-                    self.line(2, consumers);
+                    self.part(2, consumers, queue.guess());
                     self.queue_keys(keys);
                 }
                 Some(Sourced { value, origin }) => {
                     let text = format!("{name}: {{{consumers}, prefetch: {value}}}");
                     self.known(1, text, origin);
                 }
-                None => self.line(1, format!("{name}: {{{consumers}}}")),
+                None => self.part(1, format!("{name}: {{{consumers}}}"), queue.guess()),
             }
         }
     }
@@ -240,7 +249,11 @@ impl Writer<'_> {
     fn workload(&mut self, workload: &Workload) {
         let (service, endpoint) = (&workload.service, &workload.endpoint);
         self.line(1, format!("{}:", workload.name));
-        self.line(2, format!("target: {service}.{endpoint}"));
+        let guess = self
+            .system
+            .find(service)
+            .and_then(|service| service.assumed_users.clone());
+        self.part(2, format!("target: {service}.{endpoint}"), guess);
         if let Some(policy) = self.policies.of_call("", service, endpoint) {
             self.line(2, format!("policy: {policy}"));
         }
@@ -321,143 +334,6 @@ impl Writer<'_> {
             };
             self.known(3, format!("{name}: {kind}"), origin);
         }
-    }
-
-    fn steps(&mut self, caller: &str, steps: &[Step], depth: usize) {
-        for step in steps {
-            match step {
-                Step::Compute(time) => self.time(depth, "compute", time),
-                Step::Wait(time) => self.time(depth, "wait", time),
-                Step::Unseen(time) => self.unseen(depth, caller, *time),
-                Step::Traced(_) => unreachable!("traced times have been measured"),
-                Step::Hold(pool, steps) => {
-                    let used = self.system.find(caller).map(|service| &service.load.in_use);
-                    let used = used.filter(|used| used.pool.as_ref() == Some(pool));
-                    match used.and_then(|used| used.connections.as_ref()) {
-                        Some(count) => self.known(depth, format!("- hold: {pool}"), &count.origin),
-                        None => self.line(depth, format!("- hold: {pool}")),
-                    }
-                    self.branch(caller, "steps:", steps, depth + 1);
-                }
-                Step::Call { service, .. } => {
-                    let call = self.one_line(caller, step).unwrap_or_default();
-                    match self
-                        .system
-                        .find(caller)
-                        .and_then(|caller| caller.assumed_calls.get(service))
-                    {
-                        Some(origin) => self.known(depth, format!("- {call}"), origin),
-                        None => self.line(depth, format!("- {call}")),
-                    }
-                }
-                Step::Publish(queue) => self.line(depth, format!("- publish: {queue}")),
-                Step::Fail(Sourced { value, origin }) => {
-                    self.known(depth, format!("- fail: {}%", digits(value * 100.0)), origin);
-                }
-                Step::Parallel(branches)
-                    if let [first, _, _, _, ..] = &**branches
-                        && branches.iter().all(|branch| branch == first) =>
-                {
-                    self.line(depth, "- parallel:");
-                    self.line(depth + 2, format!("times: {}", branches.len()));
-                    self.branch(caller, "steps:", first, depth + 2);
-                }
-                Step::Parallel(branches) => {
-                    self.line(depth, "- parallel:");
-                    for branch in branches {
-                        self.branch(caller, "-", branch, depth + 2);
-                    }
-                }
-                Step::Repeat(times, steps) => {
-                    self.line(depth, "- repeat:");
-                    self.line(depth + 2, format!("times: {times}"));
-                    self.branch(caller, "steps:", steps, depth + 2);
-                }
-                Step::Choose(ways) => {
-                    let is_optional = matches!(&**ways, [_, (_, steps)] if steps.is_empty());
-                    if is_optional && self.system.is_timed {
-                        let why = "metrics give only the mean number of calls, which is not a whole number";
-                        self.known(depth, "- choose:".into(), &Origin::assumed(why));
-                    } else {
-                        self.line(depth, "- choose:");
-                    }
-                    for (weight, steps) in ways {
-                        self.line(depth + 2, format!("- weight: {weight}"));
-                        self.branch(caller, "steps:", steps, depth + 3);
-                    }
-                }
-            }
-        }
-    }
-
-    /// CPU time that no span shows may be a tenth of the guess, or five times as much.
-    fn unseen(&mut self, depth: usize, service: &str, time: f64) {
-        let text = if self.anchors.insert(service.to_owned()) {
-            let [time, low, high] = [time, time / 10.0, 5.0 * time].map(duration);
-            format!(
-                "&{service}-unseen {}",
-                guess::between(time, low, high, SEE_CPU)
-            )
-        } else {
-            format!("*{service}-unseen")
-        };
-        let origin = Origin::assumed("CPU time outside of spans");
-        self.known(depth, format!("- compute: {text}"), &origin);
-    }
-
-    /// A time that is guessed may be a tenth of that, or ten times as long.
-    fn time(&mut self, depth: usize, key: &str, Sourced { value, origin }: &Sourced<Distribution>) {
-        let text = match (value, origin) {
-            (Distribution::Constant(time), Origin::Assumed(_)) => guess::between(
-                value,
-                duration(time / 10.0),
-                duration(time * 10.0),
-                "its traces, which import reads",
-            ),
-            _ => value.to_string(),
-        };
-        self.known(depth, format!("- {key}: {text}"), origin);
-    }
-
-    /// Steps behind a key or a dash, on the same line if they are short.
-    fn branch(&mut self, caller: &str, key: &str, steps: &[Step], depth: usize) {
-        let short = steps.iter().map(|step| self.one_line(caller, step));
-        match short.collect::<Option<Vec<_>>>() {
-            Some(short) if short.len() <= 2 => {
-                self.line(depth, format!("{key} [{}]", short.join(", ")));
-            }
-            _ => {
-                self.line(depth, key);
-                self.steps(caller, steps, depth + 1);
-            }
-        }
-    }
-
-    /// A call or a message as a map on one line; `None` for other steps.
-    fn one_line(&self, caller: &str, step: &Step) -> Option<String> {
-        let keys = match step {
-            Step::Publish(queue) => FlowMap::new("publish", queue),
-            Step::Call {
-                service,
-                endpoint,
-                need,
-            } => FlowMap::new("call", format!("{service}.{endpoint}"))
-                .with_some("policy", self.policies.of_call(caller, service, endpoint))
-                .with_some(
-                    "optional",
-                    match need {
-                        Need::Required => None,
-                        Need::Optional => Some("true".into()),
-                        Need::MaybeOptional => Some(guess::one_of(
-                            true,
-                            false,
-                            "what its code does if this call fails",
-                        )),
-                    },
-                ),
-            _ => return None,
-        };
-        Some(keys.to_string())
     }
 }
 

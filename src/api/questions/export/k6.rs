@@ -68,9 +68,7 @@ fn described(
         .unwrap_or_default();
     let method = route.split_once(' ').map(|(first, _)| first.to_uppercase());
     let is_method = |word: &String| ["POST", "PUT", "PATCH", "DELETE", "HEAD"].contains(&&**word);
-    // The path begins with the first word that has a slash, and may contain spaces.
-    let head = route.split('/').next().unwrap_or_default();
-    let path = &route[head.rfind(' ').map_or(0, |space| space + 1)..];
+    let path = import::internal::path_template(route);
     let path = (!path.is_empty() && !path.contains("://")).then(|| path.replace(' ', "%20"));
     let mut own = json!({
         "name": workload.name,

@@ -3,7 +3,7 @@
 use super::Routes;
 use crate::config::document::Node;
 use crate::config::files::Files;
-use crate::config::parts::upstream;
+use crate::config::parts::Backend;
 use crate::notation::guess::one_of;
 use crate::notation::{self, FlowMap};
 use crate::system::routes::prefix_of;
@@ -79,7 +79,13 @@ fn read(options: Options, from: &str, files: &Files, system: &mut System) -> Opt
         .split('/')
         .filter(|part| !matches!(*part, "" | "api") && !part.contains('{'));
     let group = named.or(parts.next()).unwrap_or("backend");
-    let to = upstream(from, group, &servers, route, files, system)?;
+    let backend = Backend {
+        proxy: from,
+        name: group,
+        addresses: &servers,
+        place: route,
+    };
+    let to = backend.known_service(files, system)?;
     let balancer = options.get("LoadBalancerOptions", &["Type"]);
     let picks = match balancer.str() {
         "RoundRobin" | "CookieStickySessions" => Some("round_robin"),

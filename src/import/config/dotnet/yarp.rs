@@ -35,7 +35,13 @@ pub(super) fn routes(document: &Node, from: &str, files: &Files, system: &mut Sy
         let group = name
             .trim_end_matches("-cluster")
             .trim_end_matches("Cluster");
-        let Some(to) = parts::upstream(from, group, &servers, cluster, files, system) else {
+        let backend = parts::Backend {
+            proxy: from,
+            name: group,
+            addresses: &servers,
+            place: cluster,
+        };
+        let Some(to) = backend.known_service(files, system) else {
             continue;
         };
         let service = system.service(&to);

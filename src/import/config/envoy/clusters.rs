@@ -4,6 +4,7 @@ use super::policy::{self, Limits, Policy, Protocol, Thresholds};
 use super::{by_default, ejection, time};
 use crate::config::document::Node;
 use crate::config::files::{Files, local_port};
+use crate::config::parts::Backend;
 use crate::config::proxies::routes::Layers;
 use crate::notation::{self, Balancer, FlowMap};
 use crate::system::roles::is_monitoring;
@@ -76,10 +77,16 @@ impl<'a> Cluster<'a> {
         let addresses = socket_addresses(node);
         let addresses: Vec<&str> = addresses.iter().map(|address| &**address).collect();
         let is_local = |address: &&str| local_port(address).is_some();
+        let backend = Backend {
+            proxy: from,
+            name,
+            addresses: &addresses,
+            place: node,
+        };
         let service = match *addresses {
             // The address is that of the sidecar's own service.
             [only] if is_local(&only) && files.service(only).is_none() => from.to_owned(),
-            _ => files.of_group(&addresses, name, node, system),
+            _ => backend.service(files, system),
         };
         if is_monitoring(&service, None) {
             system.note_if_set(node, format!("{service} is monitoring: left out"));

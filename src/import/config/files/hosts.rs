@@ -1,11 +1,9 @@
 //! The services behind host names and addresses.
 
 use super::{Files, file_name, is_socket};
-use crate::config::document::Node;
 use crate::notation::units::letters;
 use crate::notation::{Words, names};
-use crate::system::System;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::ops::Deref;
 
 /// By host name, `:port` of this machine, or name of a socket: the service.
@@ -176,24 +174,5 @@ impl Files {
             common = Some(stem);
         }
         names::service(common.unwrap_or(group))
-    }
-
-    /// The same for the group of servers at `node`. Notes if other files make several services of them.
-    pub(crate) fn of_group(
-        &self,
-        addresses: &[&str],
-        group: &str,
-        node: &Node,
-        system: &mut System,
-    ) -> String {
-        let service = self.of_servers(addresses, group);
-        let known = addresses.iter().filter_map(|address| self.service(address));
-        for other in BTreeSet::from_iter(known.filter(|other| *other != service)) {
-            let text = format!(
-                "this group also has servers of {other}: in the model, all its requests go to {service}"
-            );
-            system.note_at(node, text);
-        }
-        service
     }
 }

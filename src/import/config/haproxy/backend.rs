@@ -3,6 +3,7 @@
 use super::servers::{self, Line};
 use super::{MILLIS, SOFTWARE, Section};
 use crate::config::files::Files;
+use crate::config::parts::Backend;
 use crate::config::proxies::directives::{Directive, Scope, unread};
 use crate::config::proxies::group::{self, Group, Method};
 use crate::notation::{self, FlowMap, MAX_COUNT, duration};
@@ -36,7 +37,13 @@ pub(super) fn add(
     let active = lines.iter().filter(|line| !line.server.is_backup);
     let addresses: Vec<&str> = active.map(|line| line.address).collect();
     let first = lines.first()?.clone();
-    let service = files.of_group(&addresses, section.name(), first.node, system);
+    let backend = Backend {
+        proxy,
+        name: section.name(),
+        addresses: &addresses,
+        place: first.node,
+    };
+    let service = backend.service(files, system);
     keep_reached_instances(&lines, &service, files, system);
     let before = section
         .directives

@@ -161,7 +161,8 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
     if passes.is_empty() {
         // Another file passes requests to them.
         for block in blocks.iter().filter(|one| one.header.word(0) == "upstream") {
-            upstream::Upstream::read(block, false, processes, files, system).eject(None, system);
+            upstream::Upstream::read(&proxy, block, false, processes, files, system)
+                .eject(None, system);
         }
     }
     if !passes.is_empty() || blocks.iter().any(|one| one.header.word(0) == "server") {

@@ -3,6 +3,7 @@
 use super::upstream::Upstream;
 use super::{Block, Processes, SECONDS, by_default, limits};
 use crate::config::files::{Files, authority, is_socket};
+use crate::config::parts::Backend;
 use crate::config::proxies::directives::{Directive, Scope, unread};
 use crate::notation::{FlowMap, duration, names, outcome_list};
 use crate::system::{Addition, CallSettings, Paths, Route, Slot, Sourced, System};
@@ -45,10 +46,23 @@ impl<'a> Pass<'a> {
             .iter()
             .find(|one| one.header.words == ["upstream", host]);
         let upstream = match block {
-            Some(block) => Upstream::read(block, self.is_stream, processes, files, system),
+            Some(block) => Upstream::read(proxy, block, self.is_stream, processes, files, system),
             None => {
-                let (service, count) = (service(&address, host, files), files.containers_at(host));
-                Upstream::at(service, count, self.directive.node, self.is_stream, system)
+                let (name, place) = (&service(&address, host, files), self.directive.node);
+                let backend = Backend {
+                    proxy,
+                    name,
+                    addresses: &[host],
+                    place,
+                };
+                let service = backend.deployed_or(name.clone(), files, system);
+                Upstream::at(
+                    service,
+                    files.containers_at(host),
+                    place,
+                    self.is_stream,
+                    system,
+                )
             }
         };
         let mut settings = CallSettings::between(proxy, &upstream.group.service);

@@ -3,6 +3,7 @@
 use super::{Block, Processes, SECONDS, by_default};
 use crate::config::document::Node;
 use crate::config::files::Files;
+use crate::config::parts::Backend;
 use crate::config::proxies::directives::{Directive, unread, valid};
 use crate::config::proxies::group::{self, Group, Method, PLAIN, Server};
 use crate::notation::{FlowMap, MAX_COUNT, units};
@@ -29,6 +30,7 @@ pub(super) struct Upstream<'a> {
 impl<'a> Upstream<'a> {
     /// Adds the service behind an `upstream` block.
     pub(super) fn read(
+        proxy: &str,
         block: &'a Block<'a>,
         by_connection: bool,
         processes: Processes,
@@ -47,7 +49,13 @@ impl<'a> Upstream<'a> {
         lines.sort_by_key(|(_, (server, _))| server.is_backup);
         let names: Vec<&str> = lines.iter().map(|(one, _)| one.word(1)).collect();
         let node = lines.first().map_or(block.header.node, |(one, _)| one.node);
-        let service = files.of_group(&names, block.header.word(1), node, system);
+        let backend = Backend {
+            proxy,
+            name: block.header.word(1),
+            addresses: &names,
+            place: node,
+        };
+        let service = backend.service(files, system);
         let nodes = Vec::from_iter(lines.iter().map(|(one, _)| one.node));
         system.allow(&service, &nodes, Addition::Words, &OPTIONS);
         let (servers, failures): (Vec<Server>, Vec<Failures>) =

@@ -6,11 +6,13 @@
 //! | [`Running`] | whether a container is a service |
 //! | [`Application`] | which service a file of settings belongs to |
 //! | [`Mention`] | whether one service calls another |
+//! | [`Backend`] | which service is behind a route |
 //!
 //! What a file says is declared. What follows from a likeness of names, ports or kinds is assumed. Weaker evidence adds
 //! nothing to the model, and becomes a question.
 
 mod applications;
+mod backends;
 mod calls;
 mod containers;
 mod descriptions;
@@ -19,9 +21,10 @@ mod settings;
 mod shared;
 
 pub(super) use applications::{Application, place_applications, runs_proxy};
+pub(super) use backends::Backend;
 pub(super) use calls::{Mention, Source, report};
 pub(super) use containers::{Running, admit};
 pub(super) use descriptions::{Description, Platform, Purpose, alternatives, leave_out};
 pub(super) use likeness::without_version;
-pub(super) use settings::{client, report_spring, upstream};
+pub(super) use settings::{by_name, client, named_in_code, report_spring};
 pub(super) use shared::report_variables;

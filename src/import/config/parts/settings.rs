@@ -4,9 +4,9 @@ use super::calls::{Mention, Source, report};
 use super::likeness::most_like;
 use crate::config::document::Node;
 use crate::config::files::Files;
-use crate::config::files::addresses::{is_local, names_address};
+use crate::config::files::addresses::names_address;
 use crate::notation::Words;
-use crate::system::{Origin, System};
+use crate::system::{Origin, Sourced, System};
 
 /// Reports the addresses in a section of Spring's settings, such as `spring.datasource.url` or an application's own.
 pub(crate) fn report_spring(
@@ -57,6 +57,31 @@ pub(crate) fn report_spring(
     }
 }
 
+/// The service that a name in an application's code stands for. Unless the user has said so, the call is a guess.
+pub(crate) fn named_in_code(
+    from: &str,
+    name: &str,
+    section: &Node,
+    files: &Files,
+    system: &mut System,
+) -> Option<Sourced<String>> {
+    if let Some(given) = system.alias(from, name) {
+        return Some(section.declares(given));
+    }
+    let to = files.similar(name).filter(|to| to != from).or_else(|| {
+        let to = system.named_like(from, name)?;
+        let text = format!("by its name, `{name}` is assumed to apply to the calls to {to}; `--alias {name}=SERVICE` changes that");
+        system.note_at(section, text);
+        Some(to)
+    })?;
+    Some(Sourced::new(to, by_name(section)))
+}
+
+/// The origin of a call of which nothing is known but the name of its settings.
+pub(crate) fn by_name(section: &Node) -> Origin {
+    Origin::Assumed(format!("a section has this name ({})", section.location()))
+}
+
 /// The service that a section with a policy is for, if it has no known address. Only where nothing else is described
 /// does its name make a service, so that the policy can be simulated.
 pub(crate) fn client(
@@ -66,7 +91,7 @@ pub(crate) fn client(
     files: &Files,
     system: &mut System,
 ) -> Option<String> {
-    let origin = Origin::Assumed(format!("a section has this name ({})", section.location()));
+    let origin = by_name(section);
     let known = system.alias(from, name).or_else(|| files.similar(name));
     let to = match known.or_else(|| most_like(name, from, files, system)) {
         Some(to) => to,
@@ -80,35 +105,16 @@ pub(crate) fn client(
     Some(to)
 }
 
-/// The service behind a gateway's route to these servers, which it calls `name`.
-pub(crate) fn upstream(
-    from: &str,
-    name: &str,
-    servers: &[&str],
-    route: &Node,
-    files: &Files,
-    system: &mut System,
-) -> Option<String> {
-    let to = files.of_servers(servers, name);
-    if files.hosts.values().all(|service| service == from) || system.find(&to).is_some() {
-        return Some(to);
-    }
-    let is_remote = servers
-        .iter()
-        .any(|server| !is_local(server.split(':').next().unwrap_or_default()));
-    system
-        .alias(from, name)
-        .or_else(|| most_like(&to, from, files, system))
-        .or_else(|| most_like(name, from, files, system))
-        .or_else(|| (is_remote && files.described.is_empty()).then_some(to))
-        .or_else(|| ask(from, name, route, system))
-}
-
-fn ask(from: &str, name: &str, section: &Node, system: &mut System) -> Option<String> {
+pub(super) fn ask(from: &str, name: &str, section: &Node, system: &mut System) -> Option<String> {
     let text = format!(
         "the settings of `{name}` are left out, because no service is known to have this name"
     );
     system.doubt_if_set(section, text);
+    ask_for_alias(from, name, system);
+    None
+}
+
+pub(super) fn ask_for_alias(from: &str, name: &str, system: &mut System) {
     let question = format!("Which service does {from} call as `{name}`?");
     if system.questions.iter().all(|asked| asked.text != question) {
         system.ask(
@@ -116,5 +122,4 @@ fn ask(from: &str, name: &str, section: &Node, system: &mut System) -> Option<St
             &format!("Import again with `--alias {name}=SERVICE`."),
         );
     }
-    None
 }

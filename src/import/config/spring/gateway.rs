@@ -3,6 +3,7 @@
 use super::{Application, nested};
 use crate::config::document::{Node, Value};
 use crate::config::files::authority;
+use crate::config::parts::Backend;
 use crate::config::resilience4j::{MILLIS, Outcomes, Thrown};
 use crate::notation::{self, FlowMap, Words};
 use crate::system::routes::prefix_of;
@@ -70,9 +71,15 @@ impl Application<'_> {
                     system.doubt_if_set(route, text);
                     continue;
                 }
-                None => self
-                    .callee(host, route, system)
-                    .unwrap_or_else(|| self.files.service_or_new(host)),
+                None => {
+                    let backend = Backend {
+                        proxy: self.name,
+                        name: host,
+                        addresses: &[host],
+                        place: route,
+                    };
+                    backend.registered(self.files, system)
+                }
             };
             let mut filters = Filters {
                 settings: CallSettings::between(self.name, &to),

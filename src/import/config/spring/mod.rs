@@ -11,10 +11,11 @@ pub(crate) use properties::{nested, properties};
 
 use super::document::Node;
 use super::files::{Files, application};
+use super::parts::{by_name, named_in_code};
 use super::resilience4j::{MILLIS, Modules, Outcomes, Thrown};
 use crate::notation::names;
 use crate::notation::units::letters;
-use crate::system::{CallSettings, Calls, Slot, System, Unmatched};
+use crate::system::{CallSettings, Calls, Slot, Sourced, System, Unmatched};
 
 pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut System) {
     let Some(from) = application::service(file, document, files, system) else {
@@ -62,15 +63,13 @@ struct Application<'a> {
 }
 
 impl Application<'_> {
-    /// The service that a name in its code stands for, if the user or the name itself says so.
-    fn callee(&self, name: &str, node: &Node, system: &mut System) -> Option<String> {
-        let spelled = || self.files.similar(name).filter(|to| to != self.name);
-        system.alias(self.name, name).or_else(spelled).or_else(|| {
-            let to = system.named_like(self.name, name)?;
-            let text = format!("by its name, `{name}` is assumed to apply to the calls to {to}; `--alias {name}=SERVICE` changes that");
-            system.note_at(node, text);
-            Some(to)
-        })
+    /// Adds its call of a service, if that is known, and returns empty settings for the call.
+    fn call(&self, to: Option<Sourced<String>>, system: &mut System) -> CallSettings {
+        let settings = CallSettings::between(self.name, to.as_ref().map_or("", |to| &to.value));
+        if let Some(to) = to.filter(|to| to.value != ALL_CALLS) {
+            system.add_call(self.name, &to.value, to.origin);
+        }
+        settings
     }
 
     /// Adds settings under a name in its code. Without a callee, they wait for the calls that traces or metrics show.
@@ -85,7 +84,6 @@ impl Application<'_> {
         } else if settings.to == ALL_CALLS {
             self.add_for_all_calls(settings, system);
         } else {
-            system.add_call(self.name, &settings.to, node.origin());
             system.add_settings(settings);
         }
     }
@@ -111,13 +109,13 @@ impl Application<'_> {
                 system.doubt_at(section, text);
                 continue;
             }
-            let to = self.callee(name, section, system).or_else(|| {
+            let to = named_in_code(self.name, name, section, self.files, system).or_else(|| {
                 // With one application and nothing else, its policies are all that there is to simulate.
                 let text = format!("no file describes what `{name}` guards: a service of this name is a placeholder");
                 self.is_alone.then(|| system.note_at(section, text))?;
-                Some(names::service(name))
+                Some(Sourced::new(names::service(name), by_name(section)))
             });
-            let mut settings = CallSettings::between(self.name, &to.unwrap_or_default());
+            let mut settings = self.call(to, system);
             let by_feign = system.service(self.name).client.is_feign(&settings.to) == Some(true);
             self.modules
                 .annotated(name, by_feign, &mut settings, system);
@@ -148,18 +146,23 @@ impl Application<'_> {
         {
             client.mark_read();
             let url = client.get("url").text().map(super::files::authority);
-            let known = url
-                .and_then(|url| self.files.service(url))
-                .map(str::to_owned);
-            let to = known.or_else(|| self.callee(name, client, system));
-            let declared = (self.is_alone || url.is_some()).then(|| names::service(name));
-            let to = to.or(declared).unwrap_or_default();
+            // Without a URL, the name of a client is the host that it calls.
+            let known = self
+                .files
+                .service(url.unwrap_or(name))
+                .filter(|to| *to != self.name);
+            let stated = system.alias(self.name, name).or(known.map(str::to_owned));
+            let is_new = self.is_alone || url.is_some();
+            let to = stated
+                .map(|to| client.declares(to))
+                .or_else(|| named_in_code(self.name, name, client, self.files, system))
+                .or_else(|| is_new.then(|| client.declares(names::service(name))));
+            let mut settings = self.call(to, system);
             system
                 .service(self.name)
                 .client
                 .feign_clients
-                .insert(to.clone());
-            let mut settings = CallSettings::between(self.name, &to);
+                .insert(settings.to.clone());
             let time = client
                 .named("readTimeout")
                 .or(clients.get("default").named("readTimeout"));

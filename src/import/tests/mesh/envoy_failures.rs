@@ -50,6 +50,7 @@ fn backups_are_doubted_where_endpoints_are_not_instances() {
     let (model, _) = imported(&[
         ("envoy.yaml", &text),
         ("k8s.yaml", &application("api", 9, &[])),
+        ("other.yaml", &application("other", 1, &[])),
     ]);
     lacks(&model, "primaries");
     assert_eq!(doubts(&model), ["envoy.yaml:7"]);

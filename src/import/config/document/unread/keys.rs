@@ -9,7 +9,8 @@ const FAILURE_HANDLING: Words = Words(
     "timeout deadline retry retries maxtries attempt backoff breaker breakduration bulkhead limit throttl hedg fallback \
      failover failfast failure maxfails outlier ejection resilien polly hystrix qos fixeddelay abort deadletter redeliver \
      requeue pool concurren maxconn maxopen maxactive maxwait maxclients maxrequests maxparallel maxpending maxqueue maxpoll \
-     queuesize queuecapacity inflight backlog prefetch threads workers nextupstream shutdown",
+     queuesize queuecapacity inflight backlog prefetch threads workers nextupstream shutdown ackwait ackpending \
+     maxdeliver burst qps",
 );
 
 /// Names that contain one of those by chance, or are about logs, builds and the storage of data.

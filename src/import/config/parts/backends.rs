@@ -1,0 +1,127 @@
+//! Which service is behind the route of a proxy or a gateway. Its file may be written for another environment than the
+//! deployment files, in which the same service has another host.
+
+use super::likeness::most_like;
+use super::settings::{ask, ask_for_alias, named_in_code};
+use crate::config::document::Node;
+use crate::config::files::addresses::is_local;
+use crate::config::files::{Files, is_socket};
+use crate::system::roles::Role;
+use crate::system::{Origin, System};
+use std::collections::BTreeSet;
+
+/// The servers to which a proxy passes requests.
+#[derive(Clone, Copy)]
+pub(crate) struct Backend<'a> {
+    pub(crate) proxy: &'a str,
+    /// What the proxy calls them.
+    pub(crate) name: &'a str,
+    pub(crate) addresses: &'a [&'a str],
+    pub(crate) place: &'a Node,
+}
+
+impl Backend<'_> {
+    /// Its service. One that is new is named after the servers.
+    pub(crate) fn service(&self, files: &Files, system: &mut System) -> String {
+        let service = files.of_servers(self.addresses, self.name);
+        let known = self
+            .addresses
+            .iter()
+            .filter_map(|address| files.service(address));
+        for other in BTreeSet::from_iter(known.filter(|other| *other != service)) {
+            let text = format!(
+                "this group also has servers of {other}: in the model, all its requests go to {service}"
+            );
+            system.note_at(self.place, text);
+        }
+        self.deployed_or(service, files, system)
+    }
+
+    /// Its service, if it is in an application's settings. Those are often for a developer's machine, and add no service
+    /// to the deployed ones.
+    pub(crate) fn known_service(&self, files: &Files, system: &mut System) -> Option<String> {
+        let to = files.of_servers(self.addresses, self.name);
+        if files.hosts.values().all(|service| service == self.proxy) || system.find(&to).is_some() {
+            return Some(to);
+        }
+        let is_remote = self
+            .addresses
+            .iter()
+            .any(|address| !is_local(host(address)));
+        self.likely(&to, files, system)
+            .or_else(|| (is_remote && files.described.is_empty()).then_some(to))
+            .or_else(|| ask(self.proxy, self.name, self.place, system))
+    }
+
+    /// Its service, if its name is that of an application in a registry.
+    pub(crate) fn registered(&self, files: &Files, system: &mut System) -> String {
+        match named_in_code(self.proxy, self.name, self.place, files, system) {
+            Some(to) if to.origin.is_assumed() => self.assume(to.value, system),
+            Some(to) => to.value,
+            None => self.deployed_or(files.service_or_new(self.name), files, system),
+        }
+    }
+
+    /// The deployed service that it is likely to be, or else `service`.
+    pub(crate) fn deployed_or(
+        &self,
+        service: String,
+        files: &Files,
+        system: &mut System,
+    ) -> String {
+        let is_known = files.described.contains_key(&service) || files.service(&service).is_some();
+        // Recordings show better than names which service is behind a proxy.
+        let is_recorded = !system.workloads.is_empty();
+        if is_known
+            || is_recorded
+            || files.described.is_empty()
+            || !Role::of(&service, "").is_service()
+        {
+            return service;
+        }
+        self.likely(&service, files, system).unwrap_or_else(|| {
+let text = "a proxy names this service, but no deployment file has it: it may be a second name of a deployed one";
+system.doubt(&service, text);
+ask_for_alias(self.proxy, self.name, system);
+            service
+        })
+    }
+
+    /// The service that the user has given for it, or the one whose name is most like its own or like `service`.
+    fn likely(&self, service: &str, files: &Files, system: &mut System) -> Option<String> {
+        if let Some(given) = system.alias(self.proxy, self.name) {
+            return Some(given);
+        } else if self.addresses.iter().any(|address| has_domain(address)) {
+            return None;
+        }
+        let alike = |name| most_like(name, self.proxy, files, system);
+        let to = alike(service).or_else(|| alike(self.name))?;
+        Some(self.assume(to, system))
+    }
+
+    /// Marks the route as a guess unless traces show the calls, and returns the service.
+    fn assume(&self, to: String, system: &mut System) -> String {
+        let why = format!(
+            "no other service fits `{}` ({})",
+            self.name,
+            self.place.location()
+        );
+        let proxy = system.service(self.proxy);
+        if !proxy.is_traced() {
+            proxy.assumed_calls.insert(to.clone(), Origin::Assumed(why));
+        }
+        to
+    }
+}
+
+fn host(address: &str) -> &str {
+    address.split(':').next().unwrap_or_default()
+}
+
+/// Whether an address may be outside of the system: `maps.example.com` is not the service `shop-maps`.
+fn has_domain(address: &str) -> bool {
+    let host = host(address);
+    let is_inside =
+        is_socket(address) || is_local(host) || host.split('.').any(|label| label == "svc");
+    host.contains('.') && host.contains(char::is_alphabetic) && !is_inside
+}
