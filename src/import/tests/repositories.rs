@@ -321,8 +321,15 @@ fn the_first_question_is_about_a_service_without_a_caller() {
 
 #[test]
 fn settings_belong_to_the_container_that_is_built_from_them() {
-    check(&[("compose.yaml", "services: {one: {build: {context: ., dockerfile: src/billing/Dockerfile}}, two: {build: b}}"),
-("src/billing/application.yml", &spring("invoices", 80))], "one two users>one users>two").has("  one:", "workers: 30 ");
+    let compose = "services: {one: {build: {context: ., dockerfile: src/billing/Dockerfile}}, two: {build: b}}";
+    check(
+        &[
+            ("compose.yaml", compose),
+            ("src/billing/application.yml", &spring("invoices", 80)),
+        ],
+        "one two users>one users>two",
+    )
+    .has("  one:", "workers: 30 ");
 }
 
 #[test]
@@ -491,8 +498,10 @@ fn a_route_to_what_is_not_deployed_is_a_question() {
         parts.has("doubts:", "ledger");
         assert!(parts.asks_about("edge"), "{file}: {:?}", parts.questions);
     }
-    let [(file, text), ..] = routes_to("stock.partner.org");
-    check_edge(file, &text, "stock-partner-org edge>stock-partner-org");
+    for host in ["stock.partner.org", "cart-redis"] {
+        let ([(file, text), ..], name) = (routes_to(host), host.replace('.', "-"));
+        check_edge(file, &text, &format!("{name} edge>{name}"));
+    }
 }
 
 #[test]

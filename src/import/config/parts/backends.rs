@@ -80,9 +80,10 @@ impl Backend<'_> {
             return service;
         }
         self.likely(&service, files, system).unwrap_or_else(|| {
-let text = "a proxy names this service, but no deployment file has it: it may be a second name of a deployed one";
-system.doubt(&service, text);
-ask_for_alias(self.proxy, self.name, system);
+            let text = "a proxy names this service, but no deployment file has it: \
+                        it may be a second name of a deployed one";
+            system.doubt(&service, text);
+            ask_for_alias(self.proxy, self.name, system);
             service
         })
     }
@@ -91,7 +92,10 @@ ask_for_alias(self.proxy, self.name, system);
     fn likely(&self, service: &str, files: &Files, system: &mut System) -> Option<String> {
         if let Some(given) = system.alias(self.proxy, self.name) {
             return Some(given);
-        } else if self.addresses.iter().any(|address| has_domain(address)) {
+        }
+        // `orders-redis` is not `orders`.
+        let is_store = Role::of(service, "") == Role::Store;
+        if is_store || self.addresses.iter().any(|address| has_domain(address)) {
             return None;
         }
         let alike = |name| most_like(name, self.proxy, files, system);

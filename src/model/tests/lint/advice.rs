@@ -1,7 +1,7 @@
 //! Warnings whose figures and advice depend on other parts of the model.
 
-use super::{GOOD, Late};
-use stormglass_model::{Set, lint, read};
+use super::{GOOD, Late, warned};
+use stormglass_model::{Diagnostic, Set, lint, read};
 
 /// The warnings of the good model with these changes, each with its help.
 fn warned_with(sets: &[&str]) -> Vec<String> {
