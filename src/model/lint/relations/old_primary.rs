@@ -39,44 +39,66 @@ const ADVISED_LIFETIME: Duration = Duration::from_secs(30);
 
 pub(super) fn check(graph: &Graph<'_>) -> Vec<Conflict> {
     let model = graph.model;
-    let conflicts = model.services.iter().enumerate().filter_map(|(id, service)| {
-        let (standby, lifetime) = (service.standby.as_ref()?, service.connections?.lifetime);
-        let how_long = match lifetime {
-// gRPC leaves an address when the name no longer has it.
-_ if balancer_options(model, id).grpc().is_some() => return None,
-            None => "forever".to_owned(),
-            Some(time) if time > MAX_LIFETIME => format!("for up to {time}"),
-            Some(_) => return None,
-        };
-        let mut calls = graph.sites.iter().filter(|site| graph.service_of(site) == id);
-        let has_timeouts = calls.all(|site| timeout_ns(graph, site).is_finite());
-        let stays_if_lost = !(has_timeouts && model.service_options(id).closes_on_timeout);
-        let stays_if_back = !service.reconnect.on_read_only && standby.writes.contains(&true);
-        let harm = match (stays_if_back, stays_if_lost) {
-            (true, true) => "writes fail if it returns, and all requests do if its machine is lost",
-            (true, false) => "writes fail if it returns",
-            (false, true) => "all requests fail if its machine is lost",
-            (false, false) => return None,
-        };
-        let message = format!(
-            "after a failover, connections to `{}` can stay on the old primary {how_long}: {harm}",
-            service.name
-        );
-        let closes = [("close_on_read_only", stays_if_back), ("close_on_timeout", stays_if_lost)];
-        let closes = (closes.into_iter().filter(|(_, is_missing)| *is_missing))
-            .map(|(key, _)| (key, true.to_string()));
-        let expires = [("lifetime", ADVISED_LIFETIME.to_string())];
-let fixes = vec![per_connection(model, id, closes), per_connection(model, id, expires)];
-let rule = if stays_if_back && lifetime.is_none() { &READ_ONLY } else { &RULE };
-        let mut conflict = Conflict::new(rule, path(model, id, "balancer"), message, fixes);
-if !has_timeouts {
-// Otherwise the calls that are under way keep their workers forever.
-let times = graph.endpoints[graph.endpoints_of(id)].iter().map(|handler| mean_time_ns(model, handler.target));
-let timeout = round_up(far_above(times.fold(0.0, f64::max)).as_nanos() as f64);
-conflict.help = format!("give all calls to `{}` a `timeout` of {timeout}, and {}", service.name, conflict.help);
-}
-Some(conflict)
-});
+    let conflicts = model
+        .services
+        .iter()
+        .enumerate()
+        .filter_map(|(id, service)| {
+            let (standby, lifetime) = (service.standby.as_ref()?, service.connections?.lifetime);
+            let how_long = match lifetime {
+                // gRPC leaves an address when the name no longer has it.
+                _ if balancer_options(model, id).grpc().is_some() => return None,
+                None => "forever".to_owned(),
+                Some(time) if time > MAX_LIFETIME => format!("for up to {time}"),
+                Some(_) => return None,
+            };
+            let mut calls = graph
+                .sites
+                .iter()
+                .filter(|site| graph.service_of(site) == id);
+            let has_timeouts = calls.all(|site| timeout_ns(graph, site).is_finite());
+            let stays_if_lost = !(has_timeouts && model.service_options(id).closes_on_timeout);
+            let stays_if_back = !service.reconnect.on_read_only && standby.writes.contains(&true);
+            let harm = match (stays_if_back, stays_if_lost) {
+                (true, true) => "writes fail if it returns, and all requests do if its machine is lost",
+                (true, false) => "writes fail if it returns",
+                (false, true) => "all requests fail if its machine is lost",
+                (false, false) => return None,
+            };
+            let message = format!(
+                "after a failover, connections to `{}` can stay on the old primary {how_long}: {harm}",
+                service.name
+            );
+            let closes = [
+                ("close_on_read_only", stays_if_back),
+                ("close_on_timeout", stays_if_lost),
+            ];
+            let closes = (closes.into_iter().filter(|(_, is_missing)| *is_missing))
+                .map(|(key, _)| (key, true.to_string()));
+            let expires = [("lifetime", ADVISED_LIFETIME.to_string())];
+            let fixes = vec![
+                per_connection(model, id, closes),
+                per_connection(model, id, expires),
+            ];
+            let rule = if stays_if_back && lifetime.is_none() {
+                &READ_ONLY
+            } else {
+                &RULE
+            };
+            let mut conflict = Conflict::new(rule, path(model, id, "balancer"), message, fixes);
+            if !has_timeouts {
+                // Otherwise the calls that are under way keep their workers forever.
+                let times = graph.endpoints[graph.endpoints_of(id)]
+                    .iter()
+                    .map(|handler| mean_time_ns(model, handler.target));
+                let timeout = round_up(far_above(times.fold(0.0, f64::max)).as_nanos() as f64);
+                conflict.help = format!(
+                    "give all calls to `{}` a `timeout` of {timeout}, and {}",
+                    service.name, conflict.help
+                );
+            }
+            Some(conflict)
+        });
     conflicts.collect()
 }
 

@@ -45,33 +45,45 @@ pub(super) fn check(graph: &Graph<'_>) -> Vec<Conflict> {
             .flat_map(|queue| &queue.consumers)
             .map(|own| own.service),
     );
-    let conflicts = model.services.iter().enumerate().filter_map(|(id, service)| {
-        // Any other service may be a database or an abstract server, for which the default `grace` means nothing.
-        let is_deployed = is_stopped(model, id)
-            || service.shutdown != Shutdown::default()
-            || reconciler_settings(model, id).strategy.is_some()
-            || consumers.contains(&id);
-        if !is_deployed || model.is_external(id) {
-            return None;
-        }
-        let Shutdown { pre_stop, grace } = service.shutdown;
-        let left = grace.saturating_sub(pre_stop.min(discovery_delay(model, id)));
-        let longest = |times: &[f64]| {
-            let awaited = graph.endpoints_of(id).map(|endpoint| (endpoint, times[endpoint].min(patience[endpoint])));
-            awaited.max_by(|a, b| a.1.total_cmp(&b.1))
-        };
-        let (endpoint, time) = longest(&slow).filter(|(_, time)| *time > left.as_nanos() as f64)?;
-        let message = format!(
-            "`{}` can take {}, but a stopping instance has only {left} to finish it: a rollout or a scale-down kills \
+    let conflicts = model
+        .services
+        .iter()
+        .enumerate()
+        .filter_map(|(id, service)| {
+            // Any other service may be a database or an abstract server, for which the default `grace` means nothing.
+            let is_deployed = is_stopped(model, id)
+                || service.shutdown != Shutdown::default()
+                || reconciler_settings(model, id).strategy.is_some()
+                || consumers.contains(&id);
+            if !is_deployed || model.is_external(id) {
+                return None;
+            }
+            let Shutdown { pre_stop, grace } = service.shutdown;
+            let left = grace.saturating_sub(pre_stop.min(discovery_delay(model, id)));
+            let longest = |times: &[f64]| {
+                let awaited = graph
+                    .endpoints_of(id)
+                    .map(|endpoint| (endpoint, times[endpoint].min(patience[endpoint])));
+                awaited.max_by(|a, b| a.1.total_cmp(&b.1))
+            };
+            let (endpoint, time) =
+                longest(&slow).filter(|(_, time)| *time > left.as_nanos() as f64)?;
+            let message = format!(
+                "`{}` can take {}, but a stopping instance has only {left} to finish it: a rollout or a scale-down kills \
              work in progress",
-            graph.name(endpoint),
-            format_ns(time)
-        );
-        let needed = round_up(pre_stop.as_nanos() as f64 + MARGIN * longest(&slowest)?.1);
-        let fix = vec![set(model, id, "shutdown.grace", needed)];
-        let mut conflict = Conflict::new(&RULE, path(model, id, "shutdown.grace"), message, vec![fix]);
-if needed > MAX_USUAL_GRACE { conflict.help.insert_str(0, "split the work into shorter jobs, or "); }
-Some(conflict)
-});
+                graph.name(endpoint),
+                format_ns(time)
+            );
+            let needed = round_up(pre_stop.as_nanos() as f64 + MARGIN * longest(&slowest)?.1);
+            let fix = vec![set(model, id, "shutdown.grace", needed)];
+            let mut conflict =
+                Conflict::new(&RULE, path(model, id, "shutdown.grace"), message, vec![fix]);
+            if needed > MAX_USUAL_GRACE {
+                conflict
+                    .help
+                    .insert_str(0, "split the work into shorter jobs, or ");
+            }
+            Some(conflict)
+        });
     conflicts.collect()
 }

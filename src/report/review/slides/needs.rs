@@ -152,10 +152,17 @@ pub(crate) fn needs(record: &Review, most: usize) -> Option<Slide> {
     });
     let temporary =
         is_temporary.then(|| "Temporary purchases between these dates are not shown.".to_owned());
-    Some(Slide::new("needs", title, joined(&about, " · "), Content::table(columns, rows))
-.with_notes(chain!(temporary, single, unpriced, on_nodes))
-.with_method("These are the first and the last month of the plan. The counts include what autoscalers add by themselves at the daily peak.")
-.shown_if(has_news))
+    Some(
+        Slide::new(
+            "needs",
+            title,
+            joined(&about, " · "),
+            Content::table(columns, rows),
+        )
+        .with_notes(chain!(temporary, single, unpriced, on_nodes))
+        .with_method("These are the first and the last month of the plan. The counts include what autoscalers add by themselves at the daily peak.")
+        .shown_if(has_news),
+    )
 }
 
 /// `4 instances can be removed, which saves 140 EUR/month`.

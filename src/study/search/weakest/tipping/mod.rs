@@ -110,17 +110,30 @@ pub(super) fn search(
 
 /// A warning for each workload and queue of which the runs can show little or nothing.
 fn blind_spots(probe: &Probe<'_>, model: &Model) -> Vec<String> {
-    Vec::from_iter(probe.normal.subjects.iter().enumerate().filter_map(|(subject, usual)| {
-        let name = subject_name(model, subject);
-        if !usual.is_healthy {
-            return Some(format!("`{name}` is unhealthy at times even without faults, so its tipping points were not measured"));
-        }
-        if normal::is_batch(model, subject) {
-return Some(format!("`{name}` is a batch, so what a short fault does to it was not measured"));
-}
-let is_rare = usual.rate * probe.longest.as_secs_f64() < damage::MIN_COUNT;
-        is_rare.then(|| format!("`{name}` has too little traffic to measure what a short fault does to it"))
-    }))
+    Vec::from_iter(
+        probe
+            .normal
+            .subjects
+            .iter()
+            .enumerate()
+            .filter_map(|(subject, usual)| {
+                let name = subject_name(model, subject);
+                if !usual.is_healthy {
+                    return Some(format!(
+                        "`{name}` is unhealthy at times even without faults, so its tipping points were not measured"
+                    ));
+                }
+                if normal::is_batch(model, subject) {
+                    return Some(format!(
+                        "`{name}` is a batch, so what a short fault does to it was not measured"
+                    ));
+                }
+                let is_rare = usual.rate * probe.longest.as_secs_f64() < damage::MIN_COUNT;
+                is_rare.then(|| {
+                    format!("`{name}` has too little traffic to measure what a short fault does to it")
+                })
+            }),
+    )
 }
 
 impl Search<'_> {
