@@ -69,23 +69,25 @@ impl Backend<'_> {
         files: &Files,
         system: &mut System,
     ) -> String {
-        let is_known = files.described.contains_key(&service) || files.service(&service).is_some();
+        let is_known =
+            |name: &str| files.described.contains_key(name) || files.service(name).is_some();
         // Recordings show better than names which service is behind a proxy.
         let is_recorded = !system.workloads.is_empty();
-        if is_known
+        if is_known(&service)
             || is_recorded
             || files.described.is_empty()
             || !Role::of(&service, "").is_service()
         {
             return service;
         }
-        self.likely(&service, files, system).unwrap_or_else(|| {
+        let service = self.likely(&service, files, system).unwrap_or(service);
+        if !is_known(&service) {
             let text = "a proxy names this service, but no deployment file has it: \
                         it may be a second name of a deployed one";
             system.doubt(&service, text);
             ask_for_alias(self.proxy, self.name, system);
-            service
-        })
+        }
+        service
     }
 
     /// The service that the user has given for it, or the one whose name is most like its own or like `service`.
