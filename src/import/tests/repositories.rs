@@ -483,6 +483,9 @@ fn check_edge(file: &str, text: &str, expected: &str) -> Parts {
 fn a_route_does_not_double_a_service_that_is_deployed_under_another_name() {
     for (file, text) in routes_to("stock") {
         let parts = check_edge(file, &text, "edge>shop-stock");
+        if file != "application.yml" {
+            parts.has("doubts:", "shop-stock");
+        }
         assert!(
             parts.assumes("call: shop-stock") && !parts.assumes("call: cart"),
             "{}",
@@ -514,6 +517,13 @@ fn the_name_of_a_policy_does_not_declare_a_call() {
         "{}",
         parts.model
     );
+}
+
+#[test]
+fn a_client_of_the_application_itself_is_no_service() {
+    let settings =
+        "feign: {client: {config: {cart: {readTimeout: 500}, loop: {url: 'http://edge'}}}}\n";
+    check_edge("application.yml", settings, "");
 }
 
 #[test]

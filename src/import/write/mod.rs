@@ -217,8 +217,9 @@ impl Writer<'_> {
                     self.queue_keys(keys);
                 }
                 Some(Sourced { value, origin }) => {
-                    let text = format!("{name}: {{{consumers}, prefetch: {value}}}");
-                    self.known(1, text, origin);
+                    self.line(1, format!("{name}:"));
+                    self.part(2, consumers, queue.guess());
+                    self.known(2, format!("prefetch: {value}"), origin);
                 }
                 None => self.part(1, format!("{name}: {{{consumers}}}"), queue.guess()),
             }

@@ -102,6 +102,9 @@ impl Backend<'_> {
         }
         let alike = |name| most_like(name, self.proxy, files, system);
         let to = alike(service).or_else(|| alike(self.name))?;
+        let name = self.name;
+        let text = format!("`{name}` is assumed to be {to}; `--alias {name}=SERVICE` changes that");
+        system.doubt(self.proxy, text);
         Some(self.assume(to, system))
     }
 

@@ -150,7 +150,7 @@ impl Application<'_> {
             let known = self
                 .files
                 .service(url.unwrap_or(name))
-                .filter(|to| *to != self.name);
+                .filter(|to| url.is_some() || *to != self.name);
             let stated = system.alias(self.name, name).or(known.map(str::to_owned));
             let is_new = self.is_alone || url.is_some();
             let to = stated

@@ -8,7 +8,6 @@ use crate::system::kafka::KAFKA_KEYS;
 #[rustfmt::skip]
 const OTHERS: &[(&str, &str, &str)] = &[
     ("sqs", "ack_timeout", "VisibilityTimeout"),
-    ("sqs", "prefetch", "MaxNumberOfMessages"),
     ("rabbitmq", "ack_timeout", "consumer_timeout"),
     ("rabbitmq", "max_deliveries", "delivery-limit"),
     ("sentinel", "replication.down_after", "down-after-milliseconds"),

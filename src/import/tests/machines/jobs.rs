@@ -111,7 +111,7 @@ fn a_worker_has_the_concurrency_of_its_command() {
         has(&part(&model, "worker"), lines);
     }
     let (model, _) = with_worker("command: node worker.js, environment: {JOB_CONCURRENCY: 4}");
-    has(&model, &["prefetch: 4}  # declared"]);
+    has(&model, &["prefetch: 4  # declared"]);
 }
 
 /// A request with this attribute every 100 ms, for 10 s.
