@@ -1,4 +1,4 @@
-//! On random models, the headline, the tables, the slides and the record of a review agree.
+//! The headline, the tables, the slides and the record of a review agree.
 
 mod deck;
 mod plan;
@@ -13,49 +13,64 @@ use crate::media::html::About;
 use crate::style::Style;
 use itertools::Itertools;
 use model::Template;
-use proptest::prelude::*;
-use proptest::sample::select;
-use proptest::test_runner::{Config, RngSeed};
 use std::collections::BTreeMap;
 use study::Progress;
 use study::advice::ModelFile;
 use study::objectives::Verdict;
 use study::review::{Case, Concern, Headroom, Review, ReviewPlan, review};
 
-/// A front end that calls a database and some further services. The database is between idle and overloaded.
-fn models() -> impl Strategy<Value = (String, Option<&'static str>)> {
-    let databases = select(vec![
-        "instances: 3, workers: 1",
-        "instances: 2, workers: 20, cores: 1",
-        "stateful: true, workers: 20, cores: 2",
-        "workers: 2",
-    ]);
-    let zones = select(vec!["", "zones: {a: {nodes: 1}, b: {nodes: 1}}"]);
-    let growths = select(vec![None, Some("3%/month"), Some("150%/year")]);
-    let sizes = (
-        20..260_u32,
-        select(vec![1, 3, 100]),
-        select(vec![0_usize, 2, 12]),
-    );
-    (databases, zones, growths, sizes).prop_map(|(database, zones, growth, (work, workers, others))| {
+/// A front end that calls a database and some further services, ten times a second.
+struct Shop {
+    front_workers: u32,
+    database: &'static str,
+    database_ms: u32,
+    further_services: usize,
+    has_zones: bool,
+    growth: Option<&'static str>,
+}
+
+impl Shop {
+    fn text(&self) -> String {
+        let Self {
+            front_workers,
+            database,
+            database_ms,
+            ..
+        } = self;
+        let zones = if self.has_zones {
+            "zones: {a: {nodes: 1}, b: {nodes: 1}}"
+        } else {
+            ""
+        };
         let check = "discovery: {health_check: {interval: 1s, timeout: 300ms}}";
-        let names = Vec::from_iter((0..others).map(|number| format!("a-service-with-a-long-name-{number}")));
-        let calls = names.iter().map(|name| format!(", {{call: {name}.get}}")).join("");
-        let service = |name| format!("  {name}: {{price: 5, {check}, endpoints: {{get: [{{compute: 2ms}}]}}}}\n");
-        let services = names.iter().map(service).join("");
-        let text = format!(
+        let (mut calls, mut services) = (String::new(), String::new());
+        for number in 0..self.further_services {
+            let name = format!("a-service-with-a-long-name-{number}");
+            calls += &format!(", {{call: {name}.get}}");
+            services += &format!(
+                "  {name}: {{price: 5, {check}, endpoints: {{get: [{{compute: 2ms}}]}}}}\n"
+            );
+        }
+        format!(
             "run: {{duration: 30s, warmup: 5s}}
 slo: {{availability: 98%, latency: {{p95: 1s}}}}
 failure_rates: {{instance: {{silent: none, slow: none, failing: none}}, node: none, zone: none, part: none, dependency: none, restart: none, bad_push: none}}
 policies: {{user: [{{timeout: 3s}}]}}
 {zones}
 services:
-  web: {{instances: 2, workers: {workers}, price: 10, {check}, endpoints: {{get: [{{call: db.get}}{calls}]}}}}
-  db: {{{database}, price: 30, {check}, endpoints: {{get: [{{compute: {{gamma: {{cv: 0.5, mean: {work}ms}}}}}}]}}}}
+  web: {{instances: 2, workers: {front_workers}, price: 10, {check}, endpoints: {{get: [{{call: db.get}}{calls}]}}}}
+  db: {{{database}, price: 30, {check}, endpoints: {{get: [{{compute: {{gamma: {{cv: 0.5, mean: {database_ms}ms}}}}}}]}}}}
 {services}workloads: {{users: {{target: web.get, policy: user, arrivals: {{poisson: {{rate: 10/s}}}}}}}}"
-        );
-        (text, growth)
-    })
+        )
+    }
+
+    fn check_review(&self) {
+        let record = reviewed(&self.text(), self.growth);
+        let headroom = record.headroom.as_ref().unwrap();
+        check_loads(&record, headroom);
+        check_sums(&record);
+        check_media(&record, headroom);
+    }
 }
 
 fn reviewed(text: &str, growth: Option<&str>) -> Review {
@@ -209,24 +224,69 @@ fn check_media(record: &Review, headroom: &Headroom) {
     }
 }
 
-proptest! {
-    #![proptest_config(Config {
-        cases: 10,
-        max_shrink_iters: 0,
-        rng_seed: RngSeed::Fixed(1),
-        failure_persistence: None,
-        ..Config::default()
-    })]
+#[test]
+fn all_parts_agree_in_the_review_of_many_idle_services() {
+    let shop = Shop {
+        front_workers: 100,
+        database: "instances: 3, workers: 1",
+        database_ms: 40,
+        further_services: 12,
+        has_zones: false,
+        growth: None,
+    };
+    shop.check_review();
+}
 
-    #[test]
-    fn all_parts_of_a_review_agree((text, growth) in models()) {
-        let record = reviewed(&text, growth);
-        let headroom = record.headroom.as_ref().unwrap();
-        check_loads(&record, headroom);
-        check_sums(&record);
+#[test]
+fn all_parts_agree_in_the_review_of_a_database_that_outgrows_its_cores() {
+    let shop = Shop {
+        front_workers: 100,
+        database: "stateful: true, workers: 20, cores: 2",
+        database_ms: 100,
+        further_services: 0,
+        has_zones: true,
+        growth: Some("150%/year"),
+    };
+    shop.check_review();
+}
 
-        check_media(&record, headroom);
-    }
+#[test]
+fn all_parts_agree_in_the_review_of_a_database_that_cannot_lose_a_zone() {
+    let shop = Shop {
+        front_workers: 3,
+        database: "instances: 2, workers: 20, cores: 1",
+        database_ms: 110,
+        further_services: 2,
+        has_zones: true,
+        growth: Some("3%/month"),
+    };
+    shop.check_review();
+}
+
+#[test]
+fn all_parts_agree_in_the_review_of_an_overloaded_database() {
+    let shop = Shop {
+        front_workers: 100,
+        database: "workers: 2",
+        database_ms: 250,
+        further_services: 0,
+        has_zones: false,
+        growth: Some("3%/month"),
+    };
+    shop.check_review();
+}
+
+#[test]
+fn all_parts_agree_in_the_review_of_a_front_end_with_too_few_workers() {
+    let shop = Shop {
+        front_workers: 1,
+        database: "instances: 3, workers: 1",
+        database_ms: 120,
+        further_services: 0,
+        has_zones: false,
+        growth: Some("150%/year"),
+    };
+    shop.check_review();
 }
 
 /// Without a health check, half of the requests go to a lost instance of `web`.
