@@ -19,6 +19,7 @@ use crate::internal::{Diagnosis, confirm_triggers, diagnose_and_cure, explain_an
 use crate::{Options, Progress, run, to_json};
 use itertools::Itertools;
 use model::{Loaded, Set, Template};
+use rayon::prelude::*;
 use serde_json::{Value, json};
 use std::path::Path;
 
@@ -55,21 +56,26 @@ fn check_folder(name: &str) {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/incidents");
     let files = folder.join(name).read_dir().unwrap();
     let only = std::env::var_os("INCIDENT");
-    let mut failures = Vec::new();
-    for file in files.map(|entry| entry.unwrap().path()).sorted() {
-        if only.is_some() && only.as_deref() != file.file_stem() {
-            continue;
-        }
-        let template = Template::load(&file, &Default::default()).unwrap();
-        let cases = Vec::from_iter(template.text().split("\n#> ").skip(1));
-        assert!(!cases.is_empty(), "{} has no case", file.display());
-        for case in cases {
-            if let Err(failure) = check_case(&template, case, only.is_some()) {
-                failures.push(format!("{}: {failure}", file.display()));
-            }
-        }
-    }
+    let paths = files.map(|entry| entry.unwrap().path());
+    let paths = paths.filter(|file| only.is_none() || only.as_deref() == file.file_stem());
+    let failures: Vec<String> = Vec::from_iter(paths.sorted())
+        .par_iter()
+        .with_max_len(1)
+        .flat_map_iter(|file| check_file(file, only.is_some()))
+        .collect();
     assert!(failures.is_empty(), "\n{}", failures.join("\n"));
+}
+
+/// Describes the cases that fail.
+fn check_file(file: &Path, shows_answer: bool) -> Vec<String> {
+    let template = Template::load(file, &Default::default()).unwrap();
+    let cases = Vec::from_iter(template.text().split("\n#> ").skip(1));
+    assert!(!cases.is_empty(), "{} has no case", file.display());
+    cases
+        .iter()
+        .filter_map(|case| check_case(&template, case, shows_answer).err())
+        .map(|failure| format!("{}: {failure}", file.display()))
+        .collect()
 }
 
 fn check_case(template: &Template, case: &str, shows_answer: bool) -> Result<(), String> {
