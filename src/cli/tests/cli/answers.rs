@@ -1,7 +1,6 @@
 //! Commands agree on verdicts, capacities, bottlenecks and sizes. The models in `answers/` derive these in their comments.
 
-use crate::harms::{ask, assert_near};
-use crate::support::NO_RANKING;
+use crate::support::{NO_RANKING, ask, assert_near};
 use serde_json::{Value, json};
 
 const LATENCY_ONLY: &str = include_str!("answers/latency_only.yaml");

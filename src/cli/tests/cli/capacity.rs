@@ -1,6 +1,6 @@
 //! `stormglass capacity`: what it says, writes and refuses.
 
-use crate::support::{assert_fits_80_columns, command, folder, names, stormglass};
+use crate::support::{ask, assert_fits_80_columns, command, folder, names, stormglass};
 use serde_json::Value;
 use std::fs;
 use std::path::Path;
@@ -212,7 +212,7 @@ slo: {availability: 99%}
 services: {db: {endpoints: {get: [{compute: {exponential: {mean: 20ms}}}]}}}
 workloads: {u: {target: db.get, arrivals: {poisson: {rate: 30/s}}}}
 ";
-    let found = crate::harms::ask(model, "capacity", "--points  0", 0);
+    let found = ask(model, "capacity", "--points  0", 0);
     let growth = &found["objectives"][1];
     assert_eq!(growth["objective"], "growth");
     let loads = found["cases"][0]["loads"].as_array().unwrap().iter();
@@ -233,12 +233,14 @@ slo: {{latency: {{p90: 450ms}}}}
 services: {{web: {{cores: 1, workers: {workers}, endpoints: {{get: [{{compute: 75ms}}, {{wait: 180ms}}]}}}}}}
 workloads: {{users: {{target: web.get, arrivals: {{poisson: {{rate: 5/s}}}}}}}}");
         let dir = folder(&[("m.yaml", &model)]);
-        let output = command(
-            dir.path(),
-            "capacity m.yaml --points 0 --within 10% --format json",
-        )
-        .output();
-        let found: Value = serde_json::from_slice(&output.unwrap().stdout).unwrap();
-        assert_eq!(found["cases"][0]["bottleneck"]["resource"], resource);
+        let line = "capacity m.yaml --points 0 --within 10% --max-replications 128 --format json";
+        let output = command(dir.path(), line).output().unwrap();
+        let found: Value = serde_json::from_slice(&output.stdout).unwrap();
+        let case = &found["cases"][0];
+        assert_eq!(case["bottleneck"]["resource"], resource);
+        // A load that is tried right at the capacity stays unclear, which may leave the interval wider than was asked for.
+        let [low, high] = ["low", "high"].map(|end| case[end].as_f64().unwrap());
+        let code = if high <= 1.1 * low { 0 } else { 4 };
+        assert_eq!(output.status.code(), Some(code), "{low} to {high}");
     }
 }

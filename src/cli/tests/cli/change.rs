@@ -1,6 +1,6 @@
 //! `stormglass compare --under-faults`.
 
-use crate::support::{folder, names, stormglass};
+use crate::support::{ask, folder, names, stormglass};
 use serde_json::Value;
 use std::fs;
 
@@ -141,4 +141,36 @@ fn markdown_fits_a_pull_request_and_the_folder_has_a_report() {
         2,
     );
     assert!(error.contains("one change"), "{error}");
+}
+
+#[test]
+fn a_change_that_gives_weakest_a_new_weakness_is_worse() {
+    let model = "\
+run: {duration: 30s, warmup: 2s}
+slo: {availability: 90%}
+services:
+  api:
+    instances: 2
+    discovery: {health_check: {interval: 1s, timeout: 300ms, unhealthy: 1}}
+    endpoints: {buy: [{compute: 10ms}]}
+workloads: {users: {target: api.buy, arrivals: {deterministic: {rate: 10/s}}}}
+";
+    let change = "services.api.discovery=static";
+    let weaknesses = |set: &str| {
+        let options = format!("--kinds  refusing  --max-faults  1  --effort  0.1  {set}");
+        let found = ask(model, "weakest", &options, 0);
+        let all = found["weaknesses"].as_array().unwrap().iter();
+        Vec::from_iter(all.map(|weakness| weakness["name"].as_str().unwrap().to_owned()))
+    };
+    // Without the health check, half of the requests go to the lost instance.
+    let fault = "api-1 refusing".to_owned();
+    assert!(!weaknesses("").contains(&fault));
+    assert!(weaknesses(&format!("--set  {change}")).contains(&fault));
+    let found = ask(
+        model,
+        "compare",
+        &format!("--with  {change}  --under-faults"),
+        3,
+    );
+    assert_eq!(case(&found, &fault)["outcome"], "worse");
 }

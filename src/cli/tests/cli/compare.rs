@@ -1,6 +1,6 @@
 //! `stormglass compare`: what it says, writes and refuses.
 
-use crate::support::{assert_fits_80_columns, folder, stormglass};
+use crate::support::{ask, assert_fits_80_columns, folder, stormglass};
 use std::fs;
 use std::path::Path;
 use tempfile::TempDir;
@@ -199,7 +199,7 @@ workloads: {u: {target: shop.buy, batch: {size: 1, at: 1s}}}
 faults: [{at: 1150ms, crash: {service: shop}}]
 ";
     let saga = "--with  services.shop.endpoints.buy.0.transaction.protocol=saga";
-    let found = crate::harms::ask(model, "compare", saga, 0);
+    let found = ask(model, "compare", saga, 0);
     let sides = |key: &str| {
         let mut all = found["differences"].as_array().unwrap().iter();
         let found = all.find(|row| row["metric"] == format!("transactions.shop.buy.{key}"))?;

@@ -1,8 +1,7 @@
 //! Whole searches: failing models get a fix that works. Single candidates are tested in `study/tests/incidents`.
 //! The models in `cures/` mislead a rule of thumb.
 
-use crate::harms::{ask, assert_near};
-use crate::support::{assert_fits_80_columns, folder, stormglass};
+use crate::support::{ask, assert_fits_80_columns, assert_near, folder, stormglass};
 use serde_json::{Value, json};
 use std::fs;
 

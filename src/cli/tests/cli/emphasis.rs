@@ -1,7 +1,6 @@
 //! What a summary or a chart puts first is what has happened.
 
-use crate::harms::ask;
-use crate::support::{folder, stormglass};
+use crate::support::{ask, folder, stormglass};
 
 #[test]
 fn an_outage_has_the_share_of_its_workload_and_no_chart_of_a_lesser_incident() {

@@ -1,7 +1,6 @@
 //! Figures of a run where two features meet, each against a value that follows from the model.
 
-use crate::harms::{ask, assert_near};
-use crate::support::{folder, stormglass};
+use crate::support::{ask, assert_near, folder, stormglass};
 use serde_json::Value;
 
 const TEN_A_SECOND: &str = "arrivals: {deterministic: {rate: 10/s}}";

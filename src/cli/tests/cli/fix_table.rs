@@ -1,7 +1,6 @@
 //! The one test of a fix: its table, the file that repeats it, its chart, and its use by `weakest`.
 
-use crate::harms::{ask, assert_near};
-use crate::support::{folder, stormglass};
+use crate::support::{ask, assert_near, folder, stormglass};
 use serde_json::{Value, json};
 use std::fs;
 

@@ -1,6 +1,6 @@
 //! Load tests as measurements: for `validate`, `fit` and `import`. The system is computed here, request by request.
 
-use crate::support::{folder, stormglass};
+use crate::support::{capacity_range, folder, stormglass};
 use std::fmt::Write;
 use std::fs;
 
@@ -103,7 +103,7 @@ fn an_overload_narrows_the_range_around_the_capacity() {
         0,
     );
     let imported = serde_json::from_str(&json).unwrap();
-    let [low, high] = crate::range::range(&imported);
+    let [low, high] = capacity_range(&imported);
     assert!(
         low < capacity && capacity < high && high < 1.5 * low,
         "{low} to {high}"
@@ -121,7 +121,7 @@ fn a_test_close_to_the_capacity_narrows_the_range_without_an_overload() {
         ]);
         let line =
             "import spans.json test.jtl --rate 5/s --set services.web.workers=2 --format json";
-        crate::range::range(&serde_json::from_str(&stormglass(dir.path(), line, 0).0).unwrap())[1]
+        capacity_range(&serde_json::from_str(&stormglass(dir.path(), line, 0).0).unwrap())[1]
     });
     assert!(
         capacity < busy && busy < 0.8 * calm,

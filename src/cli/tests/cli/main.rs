@@ -3,7 +3,6 @@
 //! One binary, because each would be linked on its own. `cargo test --workspace --test cli folders` runs one
 //! module.
 
-mod agreement;
 mod answers;
 mod assumptions;
 mod capacity;
@@ -32,6 +31,7 @@ mod load_tests;
 #[cfg(unix)]
 mod manual;
 mod markdown;
+mod metrics;
 mod nodes;
 #[cfg(unix)]
 mod packages;
@@ -40,11 +40,9 @@ mod plan;
 #[cfg(target_os = "linux")]
 mod plugins;
 mod policies;
-mod prediction;
 #[cfg(unix)]
 mod printed;
 mod prometheus;
-mod proxies;
 mod quantities;
 mod range;
 mod ranking;
@@ -60,7 +58,6 @@ mod shards;
 mod shop;
 mod size;
 mod software;
-mod spring;
 mod stability;
 #[cfg(unix)]
 mod stdin;

@@ -1,7 +1,6 @@
 //! Questions about services that share nodes. The right answers follow from the work: a request needs 20 ms of a core.
 
-use crate::harms::{ask, assert_near};
-use crate::support::{folder, stormglass};
+use crate::support::{ask, assert_near, folder, stormglass};
 
 const MODEL: &str = "
 run: {duration: 40s, warmup: 5s}

@@ -1,7 +1,6 @@
 //! The plan of `stormglass review`: its purchases, their dates, and the demand that they are for.
 
-use crate::harms::{ask, assert_near};
-use crate::support::{NO_RANKING, folder, stormglass};
+use crate::support::{NO_RANKING, ask, assert_near, folder, stormglass};
 use serde_json::{Value, json};
 
 /// An instance of `web` carries 10 requests a second, and the two cores of `db` carry 40.

@@ -95,9 +95,17 @@ fn comparisons_and_searches_take_a_plugin() {
         &["compare", "m.yaml", with, "--replications=2", GATE],
     );
     assert!(compared.to_string().contains("limit"));
+    // The script answers each request of each run, which takes long.
+    let fewer = "--set=workloads.users.arrivals.poisson.rate=5/s";
     json(
         dir.path(),
-        &["tune", "e.yaml", "--maximize=users.availability", GATE],
+        &[
+            "tune",
+            "e.yaml",
+            "--maximize=users.availability",
+            fewer,
+            GATE,
+        ],
     );
     stormglass(dir.path(), &["run", "m.yaml", "--out=run", GATE], 0);
     json(dir.path(), &["explain", "run", "--no-fixes", GATE]);
@@ -107,7 +115,7 @@ fn comparisons_and_searches_take_a_plugin() {
 fn a_plugin_that_fails_leaves_no_process_and_no_result() {
     for (fault, says) in [
         ("exit 3", "exit status: 3"),
-        ("while :; do :; done", "--plugin-timeout"),
+        ("wait", "--plugin-timeout"),
         ("echo maybe", "maybe"),
         ("printf 'pass\\ndone\\n'", "expected"),
         ("while :; do printf xxxxxxxx; done", "one line"),

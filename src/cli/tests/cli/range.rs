@@ -3,7 +3,7 @@
 //! `web` and `stock` each take 10 ms of a request on one host. If that is CPU time on one core, they carry 50 requests per
 //! second. The traces do not show it, as no two requests overlap.
 
-use crate::support::{folder, stormglass};
+use crate::support::{capacity_range, folder, stormglass};
 use serde_json::{Value, json};
 use std::fs;
 use tempfile::TempDir;
@@ -48,12 +48,6 @@ fn ask(dir: &TempDir, line: &str, code: i32) -> Value {
         .unwrap()
 }
 
-pub(crate) fn range(result: &Value) -> [f64; 2] {
-    let figure = &result["assumptions"]["figures"][0];
-    assert_eq!(figure["metric"], "capacity", "{result}");
-    ["low", "high"].map(|end| figure[end].as_f64().unwrap())
-}
-
 fn has_open_bottleneck(result: &Value) -> bool {
     let mut verdicts = result["assumptions"]["depends"].as_array().unwrap().iter();
     verdicts.any(|verdict| verdict["metric"] == "bottleneck")
@@ -63,7 +57,7 @@ fn has_open_bottleneck(result: &Value) -> bool {
 fn every_command_has_the_range_however_short_its_time() {
     let dir = recording();
     let imported = ask(&dir, &format!("{IMPORT} --time 0steps"), 4);
-    let [low, high] = range(&imported);
+    let [low, high] = capacity_range(&imported);
     assert!(
         low < ON_ONE_CORE && 8.0 * ON_ONE_CORE < high,
         "{low} to {high}"
@@ -75,7 +69,7 @@ fn every_command_has_the_range_however_short_its_time() {
             &format!("{command} shop.yaml --set run.duration=30s --time 8steps"),
             4,
         );
-        assert_eq!(range(&result), [low, high], "{command}");
+        assert_eq!(capacity_range(&result), [low, high], "{command}");
     }
 }
 
@@ -132,7 +126,7 @@ fn a_study_of_several_loads_is_doubted_if_any_is_inside_the_range() {
 fn answers_narrow_the_range_to_one_bottleneck() {
     let dir = recording();
     let imported = ask(&dir, &format!("{IMPORT} {ANSWERS} --set run.work=1"), 0);
-    for end in range(&imported) {
+    for end in capacity_range(&imported) {
         assert!((end / ON_ONE_CORE - 1.0).abs() < 0.05, "{end}");
     }
     assert!(!has_open_bottleneck(&imported) && imported["next_recording"].is_null());
@@ -141,7 +135,7 @@ fn answers_narrow_the_range_to_one_bottleneck() {
 #[test]
 fn a_model_that_misses_its_traces_has_no_narrow_range() {
     // With twice the work, the model carries half as much.
-    let [low, high] = range(&ask(
+    let [low, high] = capacity_range(&ask(
         &recording(),
         &format!("{IMPORT} {ANSWERS} --set run.work=2"),
         0,

@@ -1,8 +1,8 @@
 //! `stormglass review`.
 
-use crate::harms::assert_near;
-use crate::prediction::imported_shop;
-use crate::support::{NO_RANKING, assert_fits_80_columns, folder, names, stormglass};
+use crate::support::{
+    NO_RANKING, ask, assert_fits_80_columns, assert_near, folder, names, stormglass,
+};
 use serde_json::{Value, json};
 use std::fs;
 
@@ -109,50 +109,6 @@ fn the_parts_have_the_figures_that_follow_from_the_model() {
     }
 }
 
-/// The real shop saturated at catalog's workers, and stayed down. Its checkouts also fail with everything up.
-#[test]
-fn the_imported_shop_needs_more_of_catalog_and_a_way_out_of_overload() {
-    let (dir, _) = imported_shop();
-    // Ranking all faults would take most of the time.
-    let fewer = ["instance", "dependency", "surge", "bad_push"]
-        .map(|key| format!("--set failure_rates.{key}=none"))
-        .join(" ");
-    let args = &format!(
-        "review model.yaml --against calm.json.gz --as-assumed --effort 0.1 --growth 300%/year --format json {fewer}"
-    );
-    let found: Value = serde_json::from_str(&stormglass(dir.path(), args, 0).0).unwrap();
-    let first = &each(&found["recommendations"], "settings")[..3];
-    assert_eq!(found["recommendations"][0]["against"], "own_faults");
-    let after = &found["together"]["overload"];
-    assert!(
-        after["recovered"].is_u64() && after["recovered"] == after["replications"],
-        "{after}"
-    );
-    for path in ["services.catalog.instances", "policies.to-catalog-2.retry"] {
-        assert!(first.iter().any(|it| it.get(path).is_some()), "{first:?}");
-    }
-    assert_eq!(found["headroom"]["fills"][0]["service"], "catalog");
-    // Compose states one core for `orders`, and none for `catalog`.
-    let needs = found["needs"].as_array().unwrap();
-    let cores =
-        |name: &str| &needs.iter().find(|need| need["name"] == name).unwrap()["today"]["cores"];
-    assert_eq!(
-        [cores("orders"), cores("catalog")],
-        [&json!(1.0), &Value::Null]
-    );
-    assert_eq!(found["has_objectives"], false);
-    assert!(found["risks"]["budget_minutes_per_year"].is_null());
-    assert!(!each(&found["measurements"]["figures"], "agrees").is_empty());
-    let lacks = found["lacks"].to_string();
-    assert!(
-        ["slo", "zones", "price"]
-            .iter()
-            .all(|key| lacks.contains(key))
-            && !lacks.contains("--against"),
-        "{lacks}"
-    );
-}
-
 /// 10 requests a second of 100 ms keep one core busy, and 3.5 times as many need more than three.
 #[test]
 fn a_database_gets_a_larger_machine_and_no_further_instances() {
@@ -163,7 +119,7 @@ services: {db: {stateful: true, workers: 50, cores: 2, price: 100, endpoints: {g
 workloads: {u: {target: db.get, arrivals: {deterministic: {rate: 10/s}}}}
 ";
     let args = format!("--effort  0.05  --growth  250%/year  {NO_RANKING}");
-    let found = crate::harms::ask(model, "review", &args, 0);
+    let found = ask(model, "review", &args, 0);
     let horizon = &found["needs"][0]["horizon"];
     assert_eq!(
         ["count", "cores", "cost"].map(|key| number(&horizon[key])),
@@ -191,7 +147,7 @@ services: {db: {workers: 2, endpoints: {get: [{compute: 20ms}]}}}
 workloads: {u: {target: db.get, policy: p, arrivals: {deterministic: {rate: 20/s}}}}
 faults: [{at: 10s, for: 20s, slow: {service: db, factor: 8}}]
 ";
-    let found = crate::harms::ask(model, "review", "--effort  0.1", 0);
+    let found = ask(model, "review", "--effort  0.1", 0);
     let all = found["recommendations"].as_array().unwrap().iter();
     let cures = all.filter(|it| it["against"] == "own_faults");
     assert_eq!(
@@ -210,7 +166,7 @@ failure_rates: {instance: {refusing: {mtbf: 365d, mttr: 400m}, silent: none, slo
 services: {web: {workers: 1000, endpoints: {get: [{fail: 4%}]}}}
 workloads: {u: {target: web.get, arrivals: {deterministic: {rate: 20/s}}}}
 ";
-    let found = crate::harms::ask(model, "review", "--effort  0.1", 0);
+    let found = ask(model, "review", "--effort  0.1", 0);
     let against = each(&found["recommendations"], "against");
     assert!(against.contains(&&json!("outages")), "{against:?}");
 }
@@ -227,7 +183,7 @@ services:
   ads: {workers: 1000, endpoints: {get: []}}
 workloads: {u: {target: web.get, arrivals: {deterministic: {rate: 20/s}}}}
 ";
-    let found = crate::harms::ask(model, "review", "--effort  0.1", 0);
+    let found = ask(model, "review", "--effort  0.1", 0);
     let settings = &found["recommendations"][0]["settings"];
     assert_eq!(settings["services.ads.instances"], 2, "{settings}");
 }
@@ -252,7 +208,7 @@ workloads:
 #[test]
 fn the_patch_carries_the_horizon_with_each_zone_lost() {
     let args = "--survive  zone  --growth  100%/year  --start  2030-11  --effort  0.02";
-    let found = crate::harms::ask(ZONES, "review", args, 0);
+    let found = ask(ZONES, "review", args, 0);
     assert_eq!([&found["currency"], &found["start"]], ["EUR", "2030-11"]);
 
     // Of five instances, a zone leaves the three that 2.4 need. Twice as much with its reserve needs six, of nine.
@@ -296,7 +252,7 @@ fn the_patch_carries_the_horizon_with_each_zone_lost() {
             let text = value.as_str().map_or(value.to_string(), str::to_owned);
             args += &format!("  --set  {path}={text}");
         }
-        let run = crate::harms::ask(ZONES, "run", &args, 0);
+        let run = ask(ZONES, "run", &args, 0);
         each(&run["slo"], "met") == [true, true]
     };
     for zone in ["a", "b", "c"] {
@@ -315,7 +271,7 @@ services:
   web: {startup: 1m, balancer: round_robin, autoscale: {max: 8, utilization: 50%}, endpoints: {get: [{compute: 100ms}]}}
 workloads: {u: {target: web.get, arrivals: {deterministic: {rate: [{at: 0s, rate: 2/s}, {at: 5m, rate: 25/s}]}}}}
 ";
-    let found = crate::harms::ask(model, "review", &format!("--effort  0.02  {NO_RANKING}"), 0);
+    let found = ask(model, "review", &format!("--effort  0.02  {NO_RANKING}"), 0);
     let day = &found["day"];
     assert_eq!(day["ramp"]["lagging"], "web");
     assert_eq!(
@@ -345,7 +301,7 @@ services:
   db: {requests: {cpu: 0.5}, endpoints: {get: []}}
 workloads: {u: {target: web.get, arrivals: {deterministic: {rate: 5/s}}}}
 ";
-    let found = crate::harms::ask(model, "capacity", "--points  0", 0);
+    let found = ask(model, "capacity", "--points  0", 0);
     assert_near(&found["cases"][0]["capacity"], 30.0, 0.06);
 }
 
@@ -360,7 +316,7 @@ services: {db: {stateful: true, workers: 50, cores: 2, requests: {cpu: 1}, endpo
 workloads: {u: {target: db.get, arrivals: {deterministic: {rate: 10/s}}}}
 ";
     let args = format!("--effort  0.02  --growth  150%/year  {NO_RANKING}");
-    let found = crate::harms::ask(model, "review", &args, 0);
+    let found = ask(model, "review", &args, 0);
     assert_eq!(
         found["plan"]["horizon"]["settings"],
         json!({"services.db.cores": 4, "services.db.requests.cpu": 2, "zones.a.cores": 4, "zones.a.price": 100})
@@ -380,7 +336,7 @@ services:
   other: {zones: [a], requests: {cpu: 2.5}, endpoints: {get: []}}
 workloads: {u: {target: web.get, arrivals: {deterministic: {rate: 15/s}}}}
 ";
-    let found = crate::harms::ask(model, "review", "--effort  0.02  --survive  zone", 0);
+    let found = ask(model, "review", "--effort  0.02  --survive  zone", 0);
     let now = &found["plan"]["now"];
     assert_eq!(now["holds"], true);
     assert_eq!(now["settings"], json!({"zones.a.nodes": 2}));

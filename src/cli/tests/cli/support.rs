@@ -1,6 +1,7 @@
 //! Runs the program in a folder of its own.
 
 use assert_cmd::cargo::cargo_bin;
+use serde_json::Value;
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
@@ -87,6 +88,14 @@ pub(crate) fn stormglass(
     finish(command(dir, args), code)
 }
 
+/// The JSON of a command about a model; the words of `args` are separated by two spaces.
+pub(crate) fn ask(model: &str, question: &str, args: &str, code: i32) -> Value {
+    let mut words = vec![question, "m.yaml", "--format", "json"];
+    words.extend(args.split("  ").filter(|it| !it.is_empty()));
+    let (out, _) = stormglass(folder(&[("m.yaml", model)]).path(), &words, code);
+    serde_json::from_str(&out).unwrap()
+}
+
 /// The commands that the help lists, but for `help` itself.
 pub(crate) fn commands() -> Vec<String> {
     let (help, errors) = stormglass(Path::new("."), "--help", 0);
@@ -133,4 +142,19 @@ pub(crate) fn files_below(folder: &Path) -> BTreeMap<String, Vec<u8>> {
 pub(crate) fn assert_fits_80_columns(page: &str) {
     let wide = page.lines().find(|line| line.chars().count() > 80);
     assert_eq!(wide, None, "{page}");
+}
+
+pub(crate) fn assert_near(value: &Value, expected: f64, share: f64) {
+    let value = value.as_f64().unwrap();
+    assert!(
+        (value / expected - 1.0).abs() <= share,
+        "{value}, not {expected}"
+    );
+}
+
+/// The lowest and the highest capacity that a result allows.
+pub(crate) fn capacity_range(result: &Value) -> [f64; 2] {
+    let figure = &result["assumptions"]["figures"][0];
+    assert_eq!(figure["metric"], "capacity", "{result}");
+    ["low", "high"].map(|end| figure[end].as_f64().unwrap())
 }

@@ -1,6 +1,6 @@
 //! The list of `weakest`: what triggers cost beyond themselves, and ordinary operations.
 
-use crate::harms::{ask, assert_near};
+use crate::support::{ask, assert_near};
 use serde_json::{Value, json};
 
 /// Nothing tells callers that one of two instances is gone.

@@ -1,52 +1,16 @@
-//! The documentation is true: its commands run and print what it shows, its models are sound, the
-//! reference misses no key, and its links lead somewhere.
+//! The documentation is true: its models are sound, the reference misses no key, and its links lead somewhere.
+//! `long/manual` runs its commands.
 
 #![cfg(unix)] // commands are written for a shell
 
 mod architecture;
-mod commands;
+mod pages;
 mod quick_reference;
-mod shown;
 
-use commands::run;
+use pages::{blocks, pages, read, root, run};
 use std::collections::BTreeSet;
 use std::fs;
-use std::path::{Path, PathBuf};
-
-/// A fenced block of a page.
-struct Block {
-    language: String,
-    text: String,
-    /// Of its first line, from 1.
-    line: usize,
-}
-
-fn root() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
-}
-
-fn read(page: &str) -> String {
-    fs::read_to_string(root().join(page)).unwrap()
-}
-
-/// `README.md` and all pages in `docs/` and its folders.
-fn pages() -> Vec<String> {
-    let mut pages = vec!["README.md".to_owned()];
-    let mut folders = vec!["docs".to_owned()];
-    while let Some(folder) = folders.pop() {
-        for entry in fs::read_dir(root().join(&folder)).unwrap() {
-            let entry = entry.unwrap();
-            let path = format!("{folder}/{}", entry.file_name().to_str().unwrap());
-            if entry.file_type().unwrap().is_dir() {
-                folders.push(path);
-            } else if path.ends_with(".md") {
-                pages.push(path);
-            }
-        }
-    }
-    pages.sort();
-    pages
-}
+use std::path::Path;
 
 /// The pages that document the keys of a model.
 fn reference() -> Vec<String> {
@@ -62,32 +26,6 @@ fn reference() -> Vec<String> {
             .contains(&&**page)
     });
     pages
-}
-
-fn blocks(text: &str) -> Vec<Block> {
-    let mut blocks: Vec<Block> = Vec::new();
-    let mut inside = false;
-    for (index, line) in text.lines().enumerate() {
-        match line.strip_prefix("```") {
-            Some(_) if inside => inside = false,
-            Some(language) => {
-                inside = true;
-                blocks.push(Block {
-                    language: language.to_owned(),
-                    text: String::new(),
-                    line: index + 2,
-                });
-            }
-            None if inside => {
-                let block = blocks.last_mut().unwrap();
-                block.text.push_str(line);
-                block.text.push('\n');
-            }
-            None => {}
-        }
-    }
-    assert!(!inside, "a block is not closed");
-    blocks
 }
 
 /// A YAML text by its top-level keys, each with its lines.

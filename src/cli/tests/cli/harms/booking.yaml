@@ -1,17 +1,13 @@
 # A seat and a charge, in one transaction.
 run: {duration: 45s, warmup: 5s}
 slo: {availability: 99%, latency: {p99: 500ms}}
-zones: {a: {nodes: 2}, b: {nodes: 2}}
-network: {within_zone: {latency: 300us}, between_zones: {latency: 1ms}}
 policies:
   client: [{timeout: 3s}]
 stores: {seats: {owner: seat}, money: {owner: pay}}
 orders: {workload: buyers, effects: [seats.held, money.charged]}
 services:
   booking:
-    instances: 2
     workers: 32
-    discovery: {health_check: {interval: 1s, timeout: 300ms, unhealthy: 2}}
     endpoints:
       book:
         - transaction:
@@ -20,7 +16,7 @@ services:
             prepare_timeout: 1s
             force: 2ms
             keys: {count: 100000}
-  seat: {instances: 2, workers: 8, discovery: {health_check: {interval: 1s, timeout: 300ms, unhealthy: 2}}, endpoints: {hold: [{compute: {exponential: {mean: 10ms}}}, {write: seats.held}]}}
-  pay: {instances: 2, workers: 8, discovery: {health_check: {interval: 1s, timeout: 300ms, unhealthy: 2}}, endpoints: {charge: [{compute: {exponential: {mean: 40ms}}}, {write: money.charged}]}}
+  seat: {workers: 8, endpoints: {hold: [{compute: {exponential: {mean: 10ms}}}, {write: seats.held}]}}
+  pay: {workers: 8, endpoints: {charge: [{compute: {exponential: {mean: 40ms}}}, {write: money.charged}]}}
 workloads:
-  buyers: {target: booking.book, policy: client, keys: {count: 100000}, arrivals: {poisson: {rate: 20/s}}}
+  buyers: {target: booking.book, policy: client, keys: {count: 100000}, arrivals: {poisson: {rate: 10/s}}}

@@ -1,8 +1,8 @@
 //! Raft's elections, through model files: how often votes are split, when the first follower becomes a
 //! candidate, and how long it takes until there is a leader.
 
-use crate::truth::Truth;
-use crate::{judge, load};
+use super::truth::Truth;
+use super::{judge, load};
 use clock::Instant;
 use model::{Fault, FaultKind, Model, Occurrence, Place};
 use rayon::prelude::*;

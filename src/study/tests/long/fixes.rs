@@ -9,6 +9,9 @@ use stormglass_study::cure::{CurePlan, cure};
 use stormglass_study::explain::Cure;
 use stormglass_study::{Progress, record::RunRecord};
 
+/// This seed breaks `online_boutique`, whose search takes twice as long as those of the other models together.
+const LARGE_SEED: u64 = 3;
+
 /// Or the mitigation, if there is no fix.
 fn first_fix(case: &Case) -> Option<Cure> {
     let ((template, loaded), run) = (case.load(), case.run());
@@ -46,8 +49,10 @@ fn meets_slos(record: &RunRecord) -> bool {
 
 #[test]
 fn the_first_fix_meets_the_slos_and_does_no_harm() {
-    let wanted = std::env::var("BROKEN_MODELS").map_or(4, |count| count.parse().unwrap());
-    let cases = Vec::from_iter(Broken::harmed().take(wanted));
+    let benchmark = std::env::var("BROKEN_MODELS").ok();
+    let wanted = benchmark.as_ref().map_or(4, |count| count.parse().unwrap());
+    let cases = Broken::harmed().filter(|(seed, _)| benchmark.is_some() || *seed != LARGE_SEED);
+    let cases = Vec::from_iter(cases.take(wanted));
     let verdicts = cases.par_iter().map(|(seed, broken)| {
         let (case, fix) = (broken.case(), first_fix(&broken.case()));
         let is_met = meets_slos(&on_fresh_seeds(&case, fix.as_ref(), true));

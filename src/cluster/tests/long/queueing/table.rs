@@ -1,8 +1,8 @@
 //! Which model is compared with which formula, and where to find its figure.
 
-use crate::figures::*;
-use crate::meter::Meter;
-use Read::{Facts, FirstPassage, Record};
+use super::figures::*;
+use super::meter::Meter;
+use Read::{Facts, FirstPassage, Record, Waits};
 
 /// A model with its overrides, and the formulas with which it is compared.
 pub(crate) struct Run {
@@ -74,11 +74,11 @@ runs! {
         "MMc" "c=10 lambda=8 mu=1" "mean wait Wq" [0] = Record(server_wait);
         "MMc" "c=10 lambda=8 mu=1" "p99 wait in queue" [0] = Record(server_wait_p99);
     mmc {"services.server.workers" => "10", RATE => "9.5/s", "run.duration" => "180000s"}
-        "MMc" "c=10 lambda=9.5 mu=1" "P(wait)" [0] = Facts(Meter::had_to_wait);
-        "MMc" "c=10 lambda=9.5 mu=1" "mean wait Wq" [0] = Facts(Meter::mean_wait);
+        "MMc" "c=10 lambda=9.5 mu=1" "P(wait)" [0] = Waits(had_to_wait);
+        "MMc" "c=10 lambda=9.5 mu=1" "mean wait Wq" [0] = Waits(mean_wait);
     mmc {"services.server.workers" => "100", RATE => "95/s", "run.duration" => "35000s"}
-        "MMc" "c=100 lambda=95 mu=1" "P(wait)" [0] = Facts(Meter::had_to_wait);
-        "MMc" "c=100 lambda=95 mu=1" "mean wait Wq" [0] = Facts(Meter::mean_wait);
+        "MMc" "c=100 lambda=95 mu=1" "P(wait)" [0] = Waits(had_to_wait);
+        "MMc" "c=100 lambda=95 mu=1" "mean wait Wq" [0] = Waits(mean_wait);
     mmc {"services.server.workers" => "5", RATE => "2.5/s", "run.duration" => "25000s"}
         "MMc-Brooker" "c=5 lambda=2.5 mu=1" "P(wait)" [0] = Facts(Meter::had_to_wait);
     mmc {"services.server.workers" => "10", RATE => "5/s", "run.duration" => "35000s"}

@@ -1,11 +1,14 @@
 //! Runs the commands in the `sh` blocks of each page, and compares their output with the `text`
 //! block that follows. `INSTA_UPDATE=always` writes the real output into the pages instead.
 
-use crate::shown::{refreshed, without_progress, words};
-use crate::{Block, blocks, pages, read, root};
+#[path = "../../docs/pages.rs"]
+mod pages;
+mod shown;
+
+use pages::{Block, blocks, pages, read, root, run, stated_code};
 use rayon::prelude::*;
+use shown::{refreshed, without_progress, words};
 use std::path::Path;
-use std::process::Command;
 use std::{env, fs};
 
 /// Programs whose commands are not run here. The tests of the Python package run the scripts.
@@ -106,7 +109,7 @@ fn update_or_fail(page: &str, stale: &[(&Block, String)]) {
     assert!(
         env::var("INSTA_UPDATE").is_ok_and(|mode| mode == "always"),
         "{page}:{} shows\n{}\nbut the output is\n{fresh}\n\
-         To update the pages, run `INSTA_UPDATE=always cargo test --workspace --test docs`.",
+         To update the pages, run `INSTA_UPDATE=always cargo test --workspace --test long manual`.",
         block.line,
         block.text,
     );
@@ -117,32 +120,6 @@ fn update_or_fail(page: &str, stale: &[(&Block, String)]) {
         lines.splice(start..start + block.text.lines().count(), fresh.lines());
     }
     fs::write(root().join(page), lines.join("\n") + "\n").unwrap();
-}
-
-/// Runs a command line, and returns all that it printed. The exit code must be 0, unless a comment
-/// such as `# exits 3` states another.
-pub(crate) fn run(dir: &Path, line: &str, at: &str) -> String {
-    let program = assert_cmd::cargo::cargo_bin("stormglass");
-    let script = format!("stormglass() {{ \"$STORMGLASS\" \"$@\"; }}; exec 2>&1; {line}");
-    let output = Command::new("/bin/sh")
-        .args(["-c", &script])
-        .env("STORMGLASS", program)
-        .env("NO_COLOR", "1")
-        .env_remove("CLICOLOR_FORCE")
-        .env_remove("COLUMNS")
-        .current_dir(dir)
-        .output()
-        .unwrap();
-    let printed = String::from_utf8(output.stdout).unwrap();
-    let code = stated_code(line).unwrap_or(0);
-    assert_eq!(output.status.code(), Some(code), "{at}: {line}\n{printed}");
-    printed
-}
-
-fn stated_code(line: &str) -> Option<i32> {
-    let (_, rest) = line.split_once(" exits ")?;
-    let digits: String = rest.chars().take_while(char::is_ascii_digit).collect();
-    Some(digits.parse().expect("`exits` is followed by a code"))
 }
 
 /// The command with shorter runs, unless its exit code or its own duration may depend on them.

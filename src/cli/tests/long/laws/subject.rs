@@ -1,6 +1,6 @@
 //! A model under test, and the program's answers about it. Each question is asked only once.
 
-use crate::generator::{Facts, generate};
+use super::generator::{Facts, generate};
 use serde_json::Value;
 use std::{cell::RefCell, collections::BTreeMap, env, fs, path::PathBuf, process::Command, rc::Rc};
 use tempfile::TempDir;

@@ -2,8 +2,8 @@
 //!
 //! Two 95 % intervals lie on opposite sides of a target at most once in 800 times, if the true value is at the target.
 
-use crate::readings::*;
-use crate::subject::{COMMANDS, Subject};
+use super::readings::*;
+use super::subject::{COMMANDS, Subject};
 use serde_json::Value;
 use std::{collections::BTreeSet, fs};
 
@@ -14,8 +14,8 @@ pub(crate) const LAWS: [fn(&Subject, &mut Findings); 8] = [
     relieving_the_bottleneck_raises_capacity,
     commands_accept_what_run_accepts,
     quantities_have_one_value,
-    crate::ranks::rankings_agree,
-    crate::ranks::chance_is_no_difference,
+    super::ranks::rankings_agree,
+    super::ranks::chance_is_no_difference,
 ];
 
 /// How far outside the interval of a capacity `run` is asked: three times the 5 % to which a review is accurate.

@@ -1,6 +1,6 @@
 //! Two-phase commit compared with published figures, and with a formula for memoryless crashes.
 
-use crate::{find, judge_as, load};
+use super::{find, judge_as, load};
 use clock::{Duration, Instant};
 use model::Model;
 use rayon::prelude::*;

@@ -167,7 +167,7 @@ fn observe<O: Observer + Default + Send>(
 }
 
 fn load(name: &str, sets: &[(&str, String)]) -> Model {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("protocols/models");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("long/protocols/models");
     let sets: Vec<Set> = sets
         .iter()
         .map(|(path, value)| Set::new(*path, value.as_str()))

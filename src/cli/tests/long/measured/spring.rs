@@ -1,22 +1,43 @@
 //! A real Spring Boot shop, imported as it was recorded (`benches/servers/spring`). Its `@Transactional` method calls the
 //! payment service, so that six connections serve 42 req/s, and a slow payment fails 36 % of the lookups.
 
-use crate::support::{folder, stormglass};
+use crate::support::{capacity_range, folder, stormglass};
 use serde_json::{Value, json};
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::sync::LazyLock;
 
 const CAPACITY: f64 = 42.0;
 const TRACES: &str = "traces.pb.gz";
 const DATASOURCE: &str = "traces-datasource.pb.gz";
 const METRICS: &str = ".prom";
+const NO_CHECKS: &str = "--time=0steps";
+/// The exit code of a command that its time limit has stopped.
+const STOPPED: i32 = 4;
 
 fn shop() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../../benches/servers/spring/shop")
 }
 
-/// The import of the recordings whose names end like this, with these settings of `order-service`, or else the shop's own.
-fn import(recordings: &[&str], settings: Option<&str>, flags: &[&str]) -> Value {
+/// The import of traces and metrics, which two tests share.
+static WHOLE: LazyLock<Value> = LazyLock::new(|| checked(&[TRACES, METRICS]));
+
+/// The import of the recordings whose names end like this, with the shop's own settings.
+fn checked(recordings: &[&str]) -> Value {
+    imported(recordings, None, &[], 0)
+}
+
+/// The same without the checks of the model, which take most of the time, and with these settings of `order-service`.
+fn unchecked(recordings: &[&str], settings: Option<&str>, flags: &[&str]) -> Value {
+    imported(
+        recordings,
+        settings,
+        &[flags, &[NO_CHECKS]].concat(),
+        STOPPED,
+    )
+}
+
+fn imported(recordings: &[&str], settings: Option<&str>, flags: &[&str], code: i32) -> Value {
     let own = settings.map(|text| format!("spring.application.name: order-service\n{text}"));
     let dir = folder(&Vec::from_iter(
         own.iter().map(|text| ("application.yml", &**text)),
@@ -36,7 +57,7 @@ fn import(recordings: &[&str], settings: Option<&str>, flags: &[&str]) -> Value 
         .into_iter()
         .chain(arguments.iter().map(String::as_str));
     let arguments = Vec::from_iter(arguments.chain(rate).chain(flags.iter().copied()));
-    serde_json::from_str(&stormglass(dir.path(), &arguments[..], 0).0).unwrap()
+    serde_json::from_str(&stormglass(dir.path(), &arguments[..], code).0).unwrap()
 }
 
 fn text(imported: &Value) -> &str {
@@ -78,35 +99,35 @@ fn failed_lookups(imported: &Value) -> f64 {
 
 #[test]
 fn metrics_or_datasource_spans_give_the_capacity_the_bottleneck_and_the_cascade() {
-    for recordings in [&[METRICS][..], &[DATASOURCE], &[TRACES, METRICS]] {
-        let imported = import(recordings, None, &[]);
+    for (recordings, imported) in [
+        ("metrics", checked(&[METRICS])),
+        ("datasource spans", checked(&[DATASOURCE])),
+        ("traces and metrics", WHOLE.clone()),
+    ] {
         let (model, capacity) = (text(&imported), &imported["check"]["capacity"]);
         assert!(
             !model.contains("held_per") && !model.contains("  shop:"),
             "{model}"
         );
         let load = capacity["load"].as_f64().unwrap();
-        assert!(
-            (load / CAPACITY - 1.0).abs() < 0.15,
-            "{recordings:?}: {load}"
-        );
+        assert!((load / CAPACITY - 1.0).abs() < 0.15, "{recordings}: {load}");
         let bottleneck = ["service", "pool"].map(|key| &capacity["bottleneck"][key]);
-        assert_eq!(bottleneck, ["order-service", "postgres"], "{recordings:?}");
+        assert_eq!(bottleneck, ["order-service", "postgres"], "{recordings}");
         // No recording shows the cores, so that the range stays wide.
         assert_eq!(capacity["is_checked"], false);
-        let [low, high] = crate::range::range(&imported);
+        let [low, high] = capacity_range(&imported);
         assert!(low < CAPACITY && CAPACITY < high, "{low} to {high}");
         let failed = failed_lookups(&imported);
         assert!(
             (0.36 / 1.5..0.36 * 1.5).contains(&failed),
-            "{recordings:?}: {failed}"
+            "{recordings}: {failed}"
         );
     }
 }
 
 #[test]
 fn with_plain_traces_the_connection_is_among_the_shown_questions() {
-    let imported = import(&[TRACES], None, &[]);
+    let imported = checked(&[TRACES]);
     let mut shown = imported["questions"].as_array().unwrap().iter().take(3);
     let path = "services.order-service.pools.postgres.held_per";
     let held = shown.find(|question| question["path"] == path).unwrap();
@@ -117,8 +138,7 @@ fn with_plain_traces_the_connection_is_among_the_shown_questions() {
 
 #[test]
 fn occupancy_is_checked_and_the_output_fits_one_screen() {
-    let imported = import(&[TRACES, METRICS], None, &[]);
-    let all = imported["check"]["occupancy"].as_array().unwrap();
+    let all = WHOLE["check"]["occupancy"].as_array().unwrap();
     for resource in ["connections", "workers", "cores"] {
         let is_it = |one: &&Value| one["service"] == "order-service" && one["resource"] == resource;
         assert_eq!(
@@ -143,7 +163,7 @@ fn occupancy_is_checked_and_the_output_fits_one_screen() {
 
 #[test]
 fn a_pools_own_statements_are_not_the_handlers() {
-    let imported = import(&[DATASOURCE], None, &[]);
+    let imported = unchecked(&[DATASOURCE], None, &[]);
     let model = text(&imported);
     assert_eq!(model.matches("call: postgres.COMMIT").count(), 1, "{model}");
     for wrong in ["parallel:", "repeat:", "call: postgres.orders"] {
@@ -157,7 +177,7 @@ fn the_http_client_has_its_own_pool_and_retry() {
     let retry = "preset: apache_httpclient";
     let pool = |size: u32| format!("bulkhead: {{max_concurrent: {size}, max_wait: 3m}}");
     // A timeout for all clients is a guess, and gives way to the one that is declared.
-    let both = import(
+    let both = unchecked(
         &[TRACES],
         Some(&format!("{feign}spring.http.client.read-timeout: 1500ms")),
         &[],
@@ -172,7 +192,10 @@ fn the_http_client_has_its_own_pool_and_retry() {
     );
     let sized = format!("{feign}spring.cloud.openfeign.httpclient.max-connections-per-route: 3");
     assert_eq!(
-        layers(&import(&[TRACES], Some(&sized), &[]), "to-payment-service"),
+        layers(
+            &unchecked(&[TRACES], Some(&sized), &[]),
+            "to-payment-service"
+        ),
         [retry, &pool(3)]
     );
 }
@@ -181,7 +204,7 @@ fn the_http_client_has_its_own_pool_and_retry() {
 fn feign_wraps_the_exceptions_that_a_retry_lists() {
     let settings = "spring.cloud.openfeign.client.config.payment-service.read-timeout: 1500\n\
         resilience4j.retry.instances.paymentService.retry-exceptions: [java.io.IOException]";
-    let imported = import(&[TRACES], Some(settings), &[]);
+    let imported = unchecked(&[TRACES], Some(settings), &[]);
     assert!(!text(&imported).contains("preset: resilience4j"));
     assert!(doubts(&imported).contains("FeignException"));
 }
@@ -190,7 +213,7 @@ fn feign_wraps_the_exceptions_that_a_retry_lists() {
 fn names_in_code_are_matched_or_asked_for_and_never_become_services() {
     let settings = "resilience4j.circuitbreaker.instances.paymentCB.sliding-window-size: 20\n\
         resilience4j.retry.instances.backendA.max-attempts: 7";
-    let open = import(&[TRACES], Some(settings), &[]);
+    let open = unchecked(&[TRACES], Some(settings), &[]);
     assert!(!text(&open).contains("attempts: 7") && !text(&open).contains("  backendA:"));
     assert!(
         open["questions"][0]["how"]
@@ -198,7 +221,7 @@ fn names_in_code_are_matched_or_asked_for_and_never_become_services() {
             .unwrap()
             .contains("--alias backendA=")
     );
-    let answered = import(
+    let answered = unchecked(
         &[TRACES],
         Some(settings),
         &["--alias=order-service/backendA=payment-service"],
@@ -217,7 +240,7 @@ fn settings_for_all_calls_apply_and_what_is_not_read_is_a_doubt() {
         spring.cloud.loadbalancer.retry.max-retries-on-next-service-instance: 2\n\
         spring.jdbc.template.query-timeout: 2\nspring.config.import: optional:file:more.yml\n\
         spring.task.execution.pool.max-size: 3\nshop.title: Shop\nstock.ribbon.MaxAutoRetries: 1";
-    let imported = import(&[TRACES], Some(settings), &[]);
+    let imported = unchecked(&[TRACES], Some(settings), &[]);
     let retries = [
         "retry: {preset: resilience4j, attempts: 4}",
         "retry: {attempts: 3, backoff: 0s, retry_on: [timeout, unavailable]}",
@@ -244,8 +267,8 @@ fn the_applications_retry_is_exported_beside_that_of_its_client() {
     .unwrap();
     stormglass(
         dir.path(),
-        &format!("import {TRACES} application.yml --out shop.yaml"),
-        0,
+        &format!("import {TRACES} application.yml --out shop.yaml {NO_CHECKS}"),
+        STOPPED,
     );
     let (diff, _) = stormglass(
         dir.path(),
@@ -260,7 +283,7 @@ fn the_applications_retry_is_exported_beside_that_of_its_client() {
 
 #[test]
 fn from_metrics_the_database_keeps_its_writes_and_the_pool_is_exported() {
-    let imported = import(&[METRICS], None, &[]);
+    let imported = unchecked(&[METRICS], None, &[]);
     assert!(text(&imported).contains("order-service_POST_orders: write"));
     let dir = folder(&[("shop.yaml", text(&imported))]);
     let files = format!("--folder={}", shop().display());

@@ -1,8 +1,8 @@
 //! The laws on comparisons of settings.
 
-use crate::laws::Findings;
-use crate::readings::{list, string};
-use crate::subject::Subject;
+use super::checks::Findings;
+use super::readings::{list, string};
+use super::subject::Subject;
 use serde_json::Value;
 use std::fs;
 

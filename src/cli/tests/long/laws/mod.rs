@@ -3,19 +3,19 @@
 //! | variable | meaning | default |
 //! | --- | --- | --- |
 //! | `LAWS_SEEDS` | the random models, such as `0..300` | `0..12`, or none with `LAWS_MODELS` |
-//! | `LAWS_MODELS` | files or folders, joined as in `PATH`, from the repository's root: `models` | none |
+//! | `LAWS_MODELS` | files or folders, joined as in `PATH`, from the repository's root: `models` | `closed_users.yaml`, or none with `LAWS_SEEDS` |
 //! | `LAWS_PROGRAM` | the absolute path of the program to test | the one that Cargo built |
 //! | `LAWS_KEEP` | the folder for the models that violate a law | `target/tmp/laws` |
 //!
 //! With `--nocapture`, each violation is printed as soon as it is found.
 
+mod checks;
 mod generator;
-mod laws;
 mod ranks;
 mod readings;
 mod subject;
 
-use laws::{Findings, LAWS};
+use checks::{Findings, LAWS};
 use rayon::prelude::*;
 use std::path::{Path, PathBuf};
 use std::{env, fs, ops::Range};
@@ -78,8 +78,14 @@ fn seeds() -> Range<u64> {
 
 fn files() -> Vec<PathBuf> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
+    let usual = "src/cli/tests/long/laws/closed_users.yaml";
+    let default = env::var_os("LAWS_SEEDS").is_none().then(|| usual.into());
     let mut files = Vec::new();
-    for path in env::var_os("LAWS_MODELS").iter().flat_map(env::split_paths) {
+    for path in env::var_os("LAWS_MODELS")
+        .or(default)
+        .iter()
+        .flat_map(env::split_paths)
+    {
         let path = root.join(path).canonicalize().expect("a file or a folder");
         match fs::read_dir(&path) {
             Ok(entries) => files.extend(entries.map(|entry| entry.unwrap().path())),

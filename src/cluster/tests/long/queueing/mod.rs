@@ -12,12 +12,12 @@ mod meter;
 mod table;
 mod truth;
 
-use clock::Instant;
+use clock::{Duration, Instant};
 use figures::{Measured, Read};
 use meter::Meter;
 use model::{Model, Set, Warmup};
 use rayon::prelude::*;
-use stats::Summary;
+use stats::{Histogram, Summary};
 use std::path::Path;
 use stormglass_cluster::World;
 use table::{RUNS, Row, Run};
@@ -59,7 +59,8 @@ fn is_of(row: &Row, truth: &Truth) -> bool {
 struct Results {
     model: Model,
     record: Option<study::record::RunRecord>,
-    meters: Vec<Meter>,
+    meters: Option<Vec<Meter>>,
+    waits: Option<Vec<Histogram>>,
 }
 
 impl Results {
@@ -76,7 +77,8 @@ impl Results {
         Self {
             model,
             record: None,
-            meters: Vec::new(),
+            meters: None,
+            waits: None,
         }
     }
 
@@ -97,35 +99,54 @@ impl Results {
                     record
                 }))
             }
-            Read::Facts(figure) => self.over_replications(false, figure),
-            Read::FirstPassage => self.over_replications(true, Meter::first_two_down),
+            Read::Facts(figure) => over_replications(self.meters(false), figure),
+            Read::FirstPassage => over_replications(self.meters(true), Meter::first_two_down),
+            Read::Waits(figure) => over_replications(self.waits(), figure),
         }
     }
 
-    fn over_replications(&mut self, until_two_down: bool, figure: fn(&Meter) -> f64) -> Measured {
-        if self.meters.is_empty() {
-            let Warmup::Fixed(warmup) = self.model.run.warmup else {
-                panic!("the warm-up is fixed")
-            };
-            let model = &self.model;
-            let replications = (0..model.run.replications).into_par_iter();
-            let meters = replications.map(|replication| {
+    fn meters(&mut self, until_two_down: bool) -> &[Meter] {
+        self.meters.get_or_insert_with(|| {
+            replicate(&self.model, |world, warmup, end| {
                 let mut meter = Meter::new(warmup, until_two_down);
-                let mut world = World::new(model, model.run.seed, replication);
-                let end = Instant::ZERO + model.run.duration;
                 world.run(&mut meter, end, &Default::default());
                 meter
-            });
-            self.meters = meters.collect();
-        }
-        let mut summary = Summary::default();
-        self.meters
-            .iter()
-            .for_each(|meter| summary.add(figure(meter)));
-        Measured {
-            mean: summary.mean().expect("there are replications"),
-            half_width: summary.half_width(0.95).expect("there are replications"),
-        }
+            })
+        })
+    }
+
+    fn waits(&mut self) -> &[Histogram] {
+        self.waits.get_or_insert_with(|| {
+            replicate(&self.model, |world, warmup, end| {
+                world.counters.measure_from(Instant::ZERO + warmup);
+                world.run(&mut (), end, &Default::default());
+                world.counters.services[0].take_waits()
+            })
+        })
+    }
+}
+
+/// Calls `run` for each replication, with its world, the warm-up and the end.
+fn replicate<T: Send>(
+    model: &Model,
+    run: impl Fn(&mut World, Duration, Instant) -> T + Sync,
+) -> Vec<T> {
+    let Warmup::Fixed(warmup) = model.run.warmup else {
+        panic!("the warm-up is fixed")
+    };
+    let end = Instant::ZERO + model.run.duration;
+    (0..model.run.replications)
+        .into_par_iter()
+        .map(|number| run(&mut World::new(model, model.run.seed, number), warmup, end))
+        .collect()
+}
+
+fn over_replications<T>(replications: &[T], figure: fn(&T) -> f64) -> Measured {
+    let mut summary = Summary::default();
+    replications.iter().for_each(|one| summary.add(figure(one)));
+    Measured {
+        mean: summary.mean().expect("there are replications"),
+        half_width: summary.half_width(0.95).expect("there are replications"),
     }
 }
 

@@ -2,7 +2,7 @@
 //! (`benches/prediction`).
 
 use crate::support::{files_below, folder, stormglass};
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::LazyLock;
@@ -33,7 +33,7 @@ fn imported(system: &str, rate: &str) -> (TempDir, String) {
 }
 
 /// The same for the shop, which is imported once for all tests.
-pub(crate) fn imported_shop() -> (TempDir, String) {
+fn imported_shop() -> (TempDir, String) {
     static SHOP: LazyLock<(BTreeMap<String, Vec<u8>>, String)> = LazyLock::new(|| {
         let (dir, page) = imported("shop", "10/s");
         (files_below(dir.path()), page)
@@ -104,6 +104,53 @@ fn capacity_size_and_review_agree_on_the_shop() {
     assert!(review["together"]["capacity"].as_f64() > Some(0.95 * 69.0));
 }
 
+/// The real shop saturated at catalog's workers, and stayed down. Its checkouts also fail with everything up.
+#[test]
+fn the_imported_shop_needs_more_of_catalog_and_a_way_out_of_overload() {
+    let (dir, _) = imported_shop();
+    // Ranking all faults would take most of the time.
+    let fewer = ["instance", "dependency", "surge", "bad_push"]
+        .map(|key| format!("--set failure_rates.{key}=none"))
+        .join(" ");
+    let args = &format!(
+        "review model.yaml --against calm.json.gz --as-assumed --effort 0.1 --growth 300%/year --format json {fewer}"
+    );
+    let found: Value = serde_json::from_str(&stormglass(dir.path(), args, 0).0).unwrap();
+    let first = &found["recommendations"].as_array().unwrap()[..3];
+    assert_eq!(found["recommendations"][0]["against"], "own_faults");
+    let after = &found["together"]["overload"];
+    assert!(
+        after["recovered"].is_u64() && after["recovered"] == after["replications"],
+        "{after}"
+    );
+    for path in ["services.catalog.instances", "policies.to-catalog-2.retry"] {
+        assert!(
+            first.iter().any(|it| it["settings"].get(path).is_some()),
+            "{first:?}"
+        );
+    }
+    assert_eq!(found["headroom"]["fills"][0]["service"], "catalog");
+    // Compose states one core for `orders`, and none for `catalog`.
+    let needs = found["needs"].as_array().unwrap();
+    let cores =
+        |name: &str| &needs.iter().find(|need| need["name"] == name).unwrap()["today"]["cores"];
+    assert_eq!(
+        [cores("orders"), cores("catalog")],
+        [&json!(1.0), &Value::Null]
+    );
+    assert_eq!(found["has_objectives"], false);
+    assert!(found["risks"]["budget_minutes_per_year"].is_null());
+    assert!(found["measurements"]["figures"][0]["agrees"].is_boolean());
+    let lacks = found["lacks"].to_string();
+    assert!(
+        ["slo", "zones", "price"]
+            .iter()
+            .all(|key| lacks.contains(key))
+            && !lacks.contains("--against"),
+        "{lacks}"
+    );
+}
+
 #[test]
 fn an_event_loop_behind_a_proxy_collapses_where_it_did() {
     let (dir, _) = imported("quotes", "10/s");
@@ -138,55 +185,4 @@ fn an_event_loop_on_a_shared_core_computes_for_one_request_at_a_time() {
         model.contains("workers: 1  # default: an event loop"),
         "{model}"
     );
-}
-
-#[test]
-fn metrics_get_a_tick_only_with_the_limits_that_the_capacity_rests_on() {
-    let from = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../benches/prediction/photos");
-    let dir = folder(&[]);
-    for (file, name) in [
-        ("metrics/calm.json.gz", "calm.json.gz"),
-        ("app/docker-compose.yml", "compose.yml"),
-    ] {
-        std::fs::copy(from.join(file), dir.path().join(name)).unwrap();
-    }
-    let has_tick = |files: &str| {
-        let (_, page) = stormglass(dir.path(), &format!("import {files}"), 0);
-        // The tick for occupancy names what it covers.
-        let is_tick = |line: &str| line.starts_with('✓') && !line.contains("against the metrics");
-        page.lines()
-            .any(|line| is_tick(line) || line.starts_with("· capacity:"))
-    };
-    assert!(has_tick("calm.json.gz compose.yml") && !has_tick("calm.json.gz"));
-}
-
-/// The metrics of a service that takes 200 ms, of which 2 ms are CPU time.
-fn waiting_page() -> String {
-    let path = concat!(
-        env!("CARGO_MANIFEST_DIR"),
-        "/../import/tests/data/pages/waiting.prom"
-    );
-    std::fs::read_to_string(path).unwrap()
-}
-
-#[test]
-fn a_model_without_the_calls_between_its_services_is_doubted() {
-    let page = &waiting_page();
-    let other = page.replace("\"pay\"", "\"web\"");
-    let dir = folder(&[("pay.prom", page), ("web.prom", &other)]);
-    let doubts = |files: &str| {
-        let (model, page) = stormglass(dir.path(), &format!("import {files}"), 0);
-        assert!(page.contains("not validated"), "{page}");
-        model.contains("\ndoubts:\n")
-    };
-    assert!(doubts("pay.prom web.prom") && !doubts("pay.prom"));
-}
-
-#[test]
-fn a_slow_fault_slows_a_service_that_mostly_waits() {
-    let dir = folder(&[("pay.prom", &waiting_page())]);
-    stormglass(dir.path(), "import pay.prom --out model.yaml", 0);
-    let slow = "run model.yaml --set faults=[{\"at\":0s,\"slow\":{\"service\":pay,\"factor\":4}}]";
-    let found = mean(&json(&dir, slow), "POST_a.latency.mean");
-    assert!((found / 800.0 - 1.0).abs() < 0.03, "{found}");
 }

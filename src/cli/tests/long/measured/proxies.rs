@@ -73,18 +73,3 @@ fn availability_is_within_five_points_of_the_real_proxies() {
     }
     assert!(misses.is_empty(), "{misses:#?}");
 }
-
-#[test]
-fn an_alias_answers_the_question_about_a_route_only_if_it_names_a_deployed_service() {
-    let compose = "services:
-      edge: {image: nginx, volumes: ['./nginx.conf:/etc/nginx/nginx.conf']}
-      books: {image: a}";
-    let proxy = "server {\nlocation / { proxy_pass http://ledger; }\n}";
-    let dir = folder(&[("compose.yaml", compose), ("nginx.conf", proxy)]);
-    for (service, is_asked) in [("books", false), ("boks", true)] {
-        let line = format!("import . --alias ledger={service}");
-        let (model, page) = stormglass(dir.path(), &*line, 0);
-        assert!(model.contains(&format!("call: {service}.")), "{model}");
-        assert_eq!(page.contains("ledger=SERVICE"), is_asked, "{page}");
-    }
-}

@@ -1,6 +1,6 @@
 //! Reads verdicts and numbers from the JSON and the text of results.
 
-use crate::generator::FAILURE_FLOOR;
+use super::generator::FAILURE_FLOOR;
 use serde_json::Value;
 
 pub(crate) fn list(value: &Value) -> &[Value] {

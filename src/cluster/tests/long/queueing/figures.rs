@@ -2,7 +2,8 @@
 //!
 //! Models use seconds, while the formulas use the mean service time as their unit.
 
-use crate::meter::Meter;
+use super::meter::Meter;
+use stats::Histogram;
 use study::record::{Estimate, RunRecord};
 
 /// Where to find a figure.
@@ -12,6 +13,8 @@ pub(crate) enum Read {
     Record(fn(&RunRecord) -> Measured),
     /// In the facts of each replication.
     Facts(fn(&Meter) -> f64),
+    /// In the waits that the first service has counted. That is several times as fast as a [`Meter`].
+    Waits(fn(&Histogram) -> f64),
     /// The time until two units are down; ends each replication.
     FirstPassage,
 }
@@ -114,4 +117,13 @@ pub(crate) fn number_in_system(record: &RunRecord) -> Measured {
 pub(crate) fn wait_of_both_classes(record: &RunRecord) -> Measured {
     let weighted = |class| wait(record, class, 1.0).map(0.4, 0.0);
     weighted("first").plus(weighted("second"))
+}
+
+pub(crate) fn had_to_wait(waits: &Histogram) -> f64 {
+    waits.count_above(0) as f64 / waits.count() as f64
+}
+
+/// In seconds.
+pub(crate) fn mean_wait(waits: &Histogram) -> f64 {
+    waits.mean().expect("requests were served") / 1e9
 }

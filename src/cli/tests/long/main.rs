@@ -1,0 +1,10 @@
+//! The tests of the program that are long by their nature. `cargo test --workspace --test long laws` runs one module.
+
+mod late_harms;
+mod laws;
+#[cfg(unix)] // commands are written for a shell
+mod manual;
+mod measured;
+#[path = "../cli/support.rs"]
+#[allow(dead_code, reason = "the other tests use the rest")]
+mod support;

@@ -1,0 +1,4 @@
+//! The simulation against formulas and published figures. Their tolerances need millions of requests.
+
+mod protocols;
+mod queueing;
