@@ -144,6 +144,7 @@ pub(crate) fn assert_fits_80_columns(page: &str) {
     assert_eq!(wide, None, "{page}");
 }
 
+#[track_caller]
 pub(crate) fn assert_near(value: &Value, expected: f64, share: f64) {
     let value = value.as_f64().unwrap();
     assert!(

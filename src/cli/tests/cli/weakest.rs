@@ -1,6 +1,6 @@
 //! `stormglass weakest`. The models in `weak/` derive their answers in their comments.
 
-use crate::support::{assert_fits_80_columns, folder, names, stormglass};
+use crate::support::{assert_fits_80_columns, assert_near, folder, names, stormglass};
 use serde_json::{Value, json};
 use std::fs;
 
@@ -32,15 +32,6 @@ fn sets(found: &Value) -> Vec<String> {
         Vec::from_iter(all.map(|it| it["name"].as_str().unwrap().replace(" refusing", "")));
     names.sort();
     names
-}
-
-#[track_caller]
-fn assert_near(value: &Value, expected: f64, share: f64) {
-    let value = value.as_f64().unwrap();
-    assert!(
-        (value / expected - 1.0).abs() <= share,
-        "{value} for {expected}"
-    );
 }
 
 #[test]
