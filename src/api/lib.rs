@@ -40,3 +40,12 @@ pub const STARTER: [(&str, &str); 2] = [
     ("model.yaml", include_str!("starter/model.yaml")),
     ("experiment.yaml", include_str!("starter/experiment.yaml")),
 ];
+
+/// What only the other crates of stormglass need. It may change in any release.
+#[doc(hidden)]
+pub mod internal {
+    /// A comparison as tables for a paper.
+    pub fn comparison_latex(result: &crate::RankedComparison) -> report::internal::Latex {
+        result.latex()
+    }
+}

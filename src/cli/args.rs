@@ -3,9 +3,13 @@
 use crate::plugins::Plugins;
 use crate::terminal;
 use api::{Project, Render};
+use clap::Arg;
 use clap::ValueEnum;
-use clap::builder::{PathBufValueParser, RangedI64ValueParser, TypedValueParser};
+use clap::builder::{
+    PathBufValueParser, PossibleValue, PossibleValuesParser, RangedI64ValueParser, TypedValueParser,
+};
 use model::{LoadLevel, Set};
+use report::internal::Latex;
 use serde::Serialize;
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
@@ -111,6 +115,9 @@ pub(crate) enum Format {
     Json,
     /// A summary for a pull request or a wiki.
     Markdown,
+    /// Only for the commands that [ask for it](Self::with_latex), and that print it themselves.
+    #[value(skip)]
+    Latex,
 }
 
 impl Format {
@@ -120,7 +127,27 @@ impl Format {
             Self::Text => terminal::print(&result.page(&terminal::style())),
             Self::Json => terminal::print_json(&study::to_json(result)),
             Self::Markdown => terminal::print(&result.markdown().unwrap_or_default()),
+            Self::Latex => unreachable!("a command that offers LaTeX prints it"),
         }
+    }
+
+    /// Adds `latex` to the values of `--format`.
+    pub(crate) fn with_latex(format: Arg) -> Arg {
+        let usual = Self::value_variants()
+            .iter()
+            .filter_map(Self::to_possible_value);
+        let latex =
+            PossibleValue::new("latex").help("Tables for a paper, with the package booktabs");
+        let read = |word: String| Self::from_str(&word, false).unwrap_or(Self::Latex);
+        format.value_parser(PossibleValuesParser::new(usual.chain([latex])).map(read))
+    }
+}
+
+/// Prints tables, and their warnings on standard error.
+pub(crate) fn print_latex(latex: &Latex) {
+    terminal::print(&latex.text);
+    for warning in &latex.warnings {
+        terminal::eprint(&format!("warning: {warning}\n"));
     }
 }
 

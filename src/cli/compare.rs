@@ -1,9 +1,8 @@
 //! `stormglass compare`: several settings under the same random numbers, and what differs.
 
-use crate::args::{Assumptions, Changes, Output, Threads, input_file, number};
+use crate::args::{Assumptions, Changes, Format, Output, Threads, input_file, number, print_latex};
 use crate::exit::Exit;
-use api::disk::Saved;
-use api::{Answer, ChangeRequest, CompareRequest, Question, Variant, Written, limits};
+use api::{ChangeRequest, CompareRequest, RankedComparison, Variant, Written, limits};
 use clap::{ArgGroup, ValueEnum};
 use std::path::PathBuf;
 use study::change::ChangeOutcome;
@@ -12,6 +11,7 @@ use study::compare::{Correction, Precision};
 /// Options of `compare`.
 #[derive(clap::Args, Debug)]
 #[command(group(ArgGroup::new("grows").args(["precision", "under_faults"])))]
+#[command(mut_arg("format", Format::with_latex))]
 #[command(after_help = "\
 Examples:
   stormglass compare shop.yaml shop-with-hedges.yaml
@@ -128,11 +128,23 @@ pub(crate) fn compare(args: &CompareArgs) -> Result<Exit, Exit> {
     let mut rank = api::RankRequest::default();
     (rank.compare, rank.verbose) = (request, args.verbose);
     rank.scenario.clone_from(&args.scenarios);
-    Ok(Exit::after(&answer(args, rank)?))
+    let print = |result: &RankedComparison| match args.output.format {
+        Format::Latex => print_latex(&api::internal::comparison_latex(result)),
+        other => other.print(result),
+    };
+    let project = args.changes.values.project(&args.files[0]);
+    let answer = args
+        .output
+        .answer_and_print(&project, rank, args.threads.threads, print)?;
+    Ok(Exit::after(&answer))
 }
 
 /// The same for the verdict on a change.
 fn judge(args: &CompareArgs) -> Result<Exit, Exit> {
+    if args.output.format == Format::Latex {
+        let why = "`--format latex` is for a table of settings; leave out `--under-faults`, or use `--format markdown`";
+        return Err(Exit::bad_input(why));
+    }
     let mut request = ChangeRequest::default();
     request.others = args.files[1..].to_vec();
     request.with = args.with.clone();
@@ -141,17 +153,12 @@ fn judge(args: &CompareArgs) -> Result<Exit, Exit> {
     request.tolerance = args.tolerance;
     request.time = args.time.clone();
     request.as_assumed = args.assumptions.as_assumed;
-    let answer = answer(args, request)?;
+    let project = args.changes.values.project(&args.files[0]);
+    let answer = args
+        .output
+        .answer(&project, request, args.threads.threads)?;
     Ok(match Exit::after(&answer) {
         Exit::Done if answer.result.outcome == ChangeOutcome::Worse => Exit::ObjectiveMissed,
         other => other,
     })
-}
-
-fn answer<Q: Question<Result: Saved + Send + 'static>>(
-    args: &CompareArgs,
-    request: Q,
-) -> Result<Answer<Q::Result>, Exit> {
-    let project = args.changes.values.project(&args.files[0]);
-    args.output.answer(&project, request, args.threads.threads)
 }

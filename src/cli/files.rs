@@ -106,6 +106,11 @@ pub(crate) fn save_and(
     out_dir: &OutDir,
     tell: impl FnOnce(&str, &[String]),
 ) -> Result<(), Exit> {
+    if let Some(letter) = report::internal::missing_character(&files) {
+        terminal::eprint(&format!(
+            "warning: the PNG charts show `?` for characters that their font lacks, such as `{letter}`; use the SVG files\n"
+        ));
+    }
     let saved = result.save(files, out_dir)?;
     let folder = saved.folder.display().to_string();
     tell(&folder, &saved.names);

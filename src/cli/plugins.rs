@@ -14,10 +14,10 @@ static PLUGINS: OnceLock<Vec<Arc<Plugin>>> = OnceLock::new();
 const DEFAULT_TIMEOUT: Duration = Duration::from_secs(10);
 const MAX_TIMEOUT: Duration = Duration::from_hours(24);
 
-/// The programs that decide for `custom` layers.
+/// The programs that decide for `custom` layers and balancers.
 #[derive(clap::Args, Clone, Debug)]
 pub(crate) struct Plugins {
-    /// Run COMMAND, and let it decide for each `custom` layer whose `implementation` is NAME.
+    /// Run COMMAND, and let it decide for each `custom` layer or balancer whose `implementation` is NAME.
     #[arg(long = "plugin", value_name = "NAME=COMMAND", value_parser = name_and_command)]
     commands: Vec<(String, String)>,
 
@@ -118,7 +118,7 @@ pub(crate) fn around(command: impl FnOnce() -> Exit) -> Exit {
     {
         let name = plugin.name();
         terminal::eprint(&format!(
-            "warning: the plugin `{name}` had no effect: no layer is `custom: {{implementation: {name}}}`\n"
+            "warning: the plugin `{name}` had no effect: no layer or balancer is `custom: {{implementation: {name}}}`\n"
         ));
     }
     exit

@@ -129,7 +129,7 @@ pub(crate) fn run(args: RunArgs) -> Result<Exit, Exit> {
         }
         Format::Text => terminal::print(&page_in(record, folder.as_deref(), &terminal::style())),
         Format::Json => terminal::stream_json(|to| study::write_json(record, to)),
-        Format::Markdown => Format::Markdown.print(&answer.result),
+        other => other.print(&answer.result),
     }
     let exit = verdict(args.fail_on, &answer);
     let is_one_screen = args.output.format == Format::Text && !args.verbose;

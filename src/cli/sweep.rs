@@ -1,7 +1,7 @@
 //! `stormglass sweep`: runs every combination of an experiment, keeps each as soon as it is finished, and writes the
 //! tables.
 
-use crate::args::{Changes, Format, Threads, input_file};
+use crate::args::{Changes, Format, Threads, input_file, print_latex};
 use crate::exit::Exit;
 use crate::files::{open, save};
 use crate::host::Dask;
@@ -14,6 +14,7 @@ use crate::{terminal, work};
 use api::{
     Answer, ErrorKind, PlannedSweep, Progress, Project, Remaining, Render, Set, SweepResult,
 };
+use report::internal::sweep_latex;
 use serde_json::Value as Json;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -22,6 +23,7 @@ use study::sweep::CellStore;
 
 /// Options of `sweep`.
 #[derive(clap::Args, Debug)]
+#[command(mut_arg("format", Format::with_latex))]
 #[command(after_help = "\
 Examples:
   stormglass sweep experiments/which_breaker.yaml --dry-run    # how long will it take?
@@ -71,8 +73,10 @@ pub(crate) fn sweep(mut args: SweepArgs) -> Result<Exit, Exit> {
         .seed
         .map(|seed| Set::new("run.seed", seed.to_string()));
     args.changes.values.by_path.sets.extend(seed);
-    if args.format == Format::Markdown && (args.dry_run || args.shard.is_some()) {
-        let why = "`--format markdown` is for the result of a whole sweep; leave out `--dry-run` and `--shard`";
+    if matches!(args.format, Format::Markdown | Format::Latex)
+        && (args.dry_run || args.shard.is_some())
+    {
+        let why = "`--format markdown` and `--format latex` are for the result of a whole sweep; leave out `--dry-run` and `--shard`";
         return Err(Exit::bad_input(why));
     }
     let shard = args.shard.map(|shard| shard.resolve()).transpose();
@@ -196,7 +200,11 @@ pub(crate) fn finish(
     format: Format,
 ) -> Result<Exit, Exit> {
     let result = &answer.result;
-    let ((), files) = rayon::join(|| format.print(result), || result.files());
+    let print = || match format {
+        Format::Latex => print_latex(&sweep_latex(result.outline(), result.record())),
+        other => other.print(result),
+    };
+    let ((), files) = rayon::join(print, || result.files());
     save(result, files?, out_dir, format)?;
     Ok(Exit::after(answer))
 }

@@ -30,6 +30,12 @@ pub fn advance(text: &str, size: f64, bold: bool) -> f64 {
         .sum()
 }
 
+/// The first character that would be drawn as [`UNKNOWN`].
+pub(crate) fn missing(text: &str) -> Option<char> {
+    text.chars()
+        .find(|letter| !letter.is_ascii() && REGULAR.glyph_index(*letter).is_none())
+}
+
 /// The outlines of a line of text whose baseline begins at `start`.
 pub(crate) fn write(text: &str, start: (f64, f64), size: f64, bold: bool) -> Outline {
     let mut outline = Outline::default();

@@ -22,7 +22,9 @@ pub(crate) fn svg_of(drawing: &Canvas, title: &str, is_editable: bool) -> String
         1.0 / FINENESS,
     );
     for shape in &drawing.shapes {
-        match shape.text.as_ref().filter(|_| is_editable) {
+        // The reader's fonts may have a character that ours lacks.
+        let stays_text = |text: &&Text| is_editable || crate::font::missing(&text.words).is_some();
+        match shape.text.as_ref().filter(stays_text) {
             Some(text) => add_text(&mut svg, text, shape.color),
             None => add(&mut svg, shape),
         }

@@ -17,6 +17,11 @@ pub mod internal {
     pub fn editable_svg(drawing: &crate::canvas::Canvas, title: &str) -> String {
         crate::image::svg_of(drawing, title, true)
     }
+
+    /// The first character of a text that the font lacks.
+    pub fn missing_character(text: &str) -> Option<char> {
+        crate::font::missing(text)
+    }
 }
 
 /// The width of a canvas, in pixels.

@@ -34,6 +34,7 @@ pub(crate) struct Instance {
     number: u32,
     zone: Option<String>,
     in_flight: u32,
+    load: u32,
 }
 
 #[pymethods]
@@ -78,6 +79,7 @@ impl Instances {
             number: now.number,
             zone: now.zone.as_deref().map(str::to_owned),
             in_flight: now.in_flight,
+            load: now.load,
         };
         Ok(object.clone_ref(py))
     }

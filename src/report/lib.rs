@@ -90,11 +90,15 @@ pub fn html(found: &SavedResult, about: &About) -> String {
 /// What only the other crates of stormglass need. It may change in any release.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::capacity::designs::{designs_document, designs_file};
-    pub use crate::compare::ranking::{ranking_document, ranking_files};
-    pub use crate::compare::scenarios::{scenarios_document, scenarios_files};
+    pub use crate::capacity::designs::{designs_document, designs_files};
+    pub use crate::compare::latex::{ranking_latex, scenarios_latex};
+    pub use crate::compare::ranking::{ranking_charts, ranking_document, ranking_tables};
+    pub use crate::compare::scenarios::{scenarios_charts, scenarios_document, scenarios_tables};
     pub use crate::explain::diagnosis::diagnosis_document;
+    pub use crate::media::chart::missing_character;
+    pub use crate::media::latex::Latex;
     pub use crate::run::text::verbose_page;
+    pub use crate::sweep::latex::sweep_latex;
     pub use crate::weakest::verbose_weakest_document;
 
     use crate::media::document::Document;

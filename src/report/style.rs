@@ -107,6 +107,8 @@ impl Style {
                 '–' | '─' => plain.push('-'),
                 '━' => plain.push('='),
                 '→' => plain.push_str("->"),
+                '↑' => plain.push('^'),
+                '↓' => plain.push('v'),
                 other => plain.push(other),
             }
         }

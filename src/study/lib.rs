@@ -71,6 +71,7 @@ pub mod internal {
     pub use crate::record::limits::Origin;
     pub use crate::record::mechanism::Mechanism;
     pub use crate::record::profile::Population;
+    pub use crate::record::replication::of_maximum;
     pub use crate::search::assumptions::limit::{FirstLimit, Limits, first_limit};
     pub use crate::search::bottleneck::is_short;
     pub use crate::search::capacity::question::CapacityQuestion;
@@ -84,6 +85,7 @@ pub mod internal {
     pub use crate::search::shell::{command_line, keep_in_commands, kept_flags};
     pub use crate::search::sweep::design::SweepDesign;
     pub use crate::search::sweep::differences::{CellDifference, baselines};
+    pub use crate::search::sweep::effects::{Effects, NoEffects};
     pub use crate::search::sweep::engine::check_metrics;
     pub use crate::search::sweep::ranking::SweepRanking;
     pub use crate::search::tune::policies::tune_policies;
@@ -92,7 +94,7 @@ pub mod internal {
         AsWritten, BlamedSetting, TippingDetail, TippingRelief, detail, unmeasured,
     };
     pub use crate::trials::fairness::changes_conditions;
-    pub use crate::trials::ranking::{Criterion, Lead, Rationale};
+    pub use crate::trials::ranking::{Criterion, Evidence, Lead, Rationale};
     pub use crate::trials::trace::follow::is_lost_in_network;
     pub use model::DOUBT;
 

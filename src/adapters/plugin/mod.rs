@@ -1,15 +1,21 @@
-//! Programs that decide for a `custom` layer, over their standard input and output. docs/plugins.md has the protocol.
+//! Programs that decide for a `custom` layer or balancer, over their standard input and output. docs/plugins.md has the protocol.
 //!
-//! Each thread has its own process, and each layer its own object in one of these. A layer has no way to return an error, and
+//! Each thread has its own process, and each layer or balancer its own object in one of these. Neither has a way to return an error, and
 //! a made-up decision could end in a stored result. So a plugin that fails unwinds the stack, with a [`Failure`] as payload.
 
+mod balancer;
 mod layer;
+mod object;
 mod process;
 mod protocol;
 
+use balancer::PluginBalancer;
 use layer::PluginLayer;
+use object::Object;
 use policy::config::{CustomConfig, Role};
-use policy::custom::{Custom, Registry};
+use policy::custom::balancer::internal::with_closure;
+use policy::custom::balancer::{CustomBalancer, CustomBalancerConfig};
+use policy::custom::{Custom, Registry, Settings};
 use process::Process;
 use protocol::Traits;
 use std::collections::BTreeMap;
@@ -88,8 +94,10 @@ impl Plugin {
 
     /// Adds it to the implementations that models may name.
     pub fn register(self: &Arc<Self>, registry: Registry) -> Registry {
-        let plugin = Arc::clone(self);
-        registry.with_closure(&self.name, move |config| plugin.make(config))
+        let [for_layers, for_balancers] = [Arc::clone(self), Arc::clone(self)];
+        let registry = registry.with_closure(&self.name, move |config| for_layers.layer(config));
+        let balancer = move |config: &CustomBalancerConfig| for_balancers.balancer(config);
+        with_closure(registry, &self.name, Arc::new(balancer))
     }
 
     /// Ends its processes, and all that they have started.
@@ -102,25 +110,43 @@ impl Plugin {
         processes.values().for_each(|process| process.stop());
     }
 
-    fn make(self: &Arc<Self>, config: &CustomConfig) -> Result<Box<dyn Custom>, String> {
+    fn layer(self: &Arc<Self>, config: &CustomConfig) -> Result<Box<dyn Custom>, String> {
         if config.role != Role::Other {
             return Err(
                 "a plugin is a `custom` layer, with all its settings under `with`".to_owned(),
             );
         }
-        let settings = protocol::settings(&config.settings);
+        let object = self.object(&config.settings)?;
+        if object.traits.is_balancer {
+            return Err("it is a balancer, so name it under a service's `balancer`".to_owned());
+        }
+        Ok(Box::new(PluginLayer::new(object)))
+    }
+
+    fn balancer(
+        self: &Arc<Self>,
+        config: &CustomBalancerConfig,
+    ) -> Result<Box<dyn CustomBalancer>, String> {
+        let object = self.object(&config.settings)?;
+        if !object.traits.is_balancer {
+            return Err(
+                "it is no balancer, because it does not respond to `new` with `ok balancer`"
+                    .to_owned(),
+            );
+        }
+        Ok(Box::new(PluginBalancer(object)))
+    }
+
+    /// The error is why it refuses the settings.
+    fn object(self: &Arc<Self>, settings: &Settings) -> Result<Object, String> {
+        let settings = protocol::settings(settings);
         let known = locked(&self.checked).get(&settings).cloned();
         let traits = known.unwrap_or_else(|| {
-            let process = self.process();
-            let made = layer::create(self, &process, &settings);
-            let traits = made.map(|(object, traits)| {
-                process.forget(object);
-                traits
-            });
+            let traits = object::check(self, &settings);
             locked(&self.checked).insert(settings.clone(), traits.clone());
             traits
         })?;
-        Ok(Box::new(PluginLayer::new(self, settings.into(), traits)))
+        Ok(Object::new(self, settings.into(), traits))
     }
 
     /// The process of this thread.

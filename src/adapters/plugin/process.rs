@@ -95,7 +95,7 @@ impl Process {
     /// Reads the line with which it starts.
     pub(super) fn greeting<T>(
         &self,
-        read: fn(&str) -> Result<T, &'static str>,
+        read: impl Fn(&str) -> Result<T, &'static str>,
     ) -> Result<T, String> {
         self.exchange(&mut locked(&self.pipes), read)
     }
@@ -103,22 +103,22 @@ impl Process {
     pub(super) fn ask<T>(
         &self,
         request: fmt::Arguments<'_>,
-        read: fn(&str) -> Result<T, &'static str>,
+        read: impl Fn(&str) -> Result<T, &'static str>,
     ) -> Result<T, String> {
         let pipes = &mut *locked(&self.pipes);
         let _ = writeln!(pipes.unsent, "{request}");
         self.exchange(pipes, read)
     }
 
-    /// An object is no longer needed. This has no response, so it waits for the next request.
-    pub(super) fn forget(&self, object: u64) {
-        let _ = writeln!(locked(&self.pipes).unsent, "drop {object}");
+    /// A request that has no response. It is sent with the next one that has.
+    pub(super) fn tell(&self, request: fmt::Arguments<'_>) {
+        let _ = writeln!(locked(&self.pipes).unsent, "{request}");
     }
 
     fn exchange<T>(
         &self,
         pipes: &mut Pipes,
-        read: fn(&str) -> Result<T, &'static str>,
+        read: impl Fn(&str) -> Result<T, &'static str>,
     ) -> Result<T, String> {
         self.life.waits.fetch_add(1, Relaxed);
         pipes.response.clear();

@@ -10,6 +10,7 @@ use std::fmt::Write;
 pub(super) struct Traits {
     /// Whether it needs seeds. One that does not leaves the random numbers of the other layers as they are.
     pub(super) is_random: bool,
+    pub(super) is_balancer: bool,
     /// Only for a circuit breaker.
     pub(super) state: Option<BreakerState>,
 }
@@ -55,16 +56,19 @@ pub(super) fn version(line: &str) -> Result<String, &'static str> {
 
 /// The response to `new`. The inner error is why the plugin refuses the settings.
 pub(super) fn made(line: &str) -> Result<Result<Traits, String>, &'static str> {
-    const EXPECTED: &str = "`ok`, `ok random` or `error REASON`";
+    const EXPECTED: &str = "`ok`, `ok random`, `ok balancer` or `error REASON`";
     if let Some(why) = line.strip_prefix("error ") {
         return Ok(Err(why.to_owned()));
     }
-    let (is_random, state) = match split_state(line) {
-        ("ok", state) => (false, state),
-        ("ok random", state) => (true, state),
-        _ => return Err(EXPECTED),
-    };
-    Ok(Ok(Traits { is_random, state }))
+    let (words, state) = split_state(line);
+    if !matches!(words, "ok" | "ok random" | "ok balancer") {
+        return Err(EXPECTED);
+    }
+    Ok(Ok(Traits {
+        is_random: words == "ok random",
+        is_balancer: words == "ok balancer",
+        state,
+    }))
 }
 
 /// The response to `admit`.

@@ -126,11 +126,7 @@ impl Render for Capacities {
     }
 
     fn files(&self) -> Result<Vec<File>, Error> {
-        Ok([
-            vec![report::internal::designs_file(&self.designs())?],
-            self.baseline.capacity.files()?,
-        ]
-        .concat())
+        Ok(report::internal::designs_files(&self.designs())?)
     }
 
     fn report(&self, title: Option<&str>) -> Option<String> {

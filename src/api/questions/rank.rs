@@ -4,10 +4,13 @@ use super::compare::{CompareRequest, inputs};
 use crate::request::request;
 use crate::values::values;
 use crate::{Error, File, Job, Project, Question, Render, Style};
-use report::internal::{ranking_document, ranking_files, scenarios_document, scenarios_files};
+use report::internal::{Latex, ranking_charts, ranking_document, ranking_latex, ranking_tables};
+use report::internal::{scenarios_charts, scenarios_document, scenarios_latex, scenarios_tables};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use study::compare::Comparison;
+use std::borrow::Cow;
+use std::mem::take;
+use study::compare::{Comparison, SettingRecord};
 use study::internal::{Ranking, ScenarioTable};
 
 request! {
@@ -44,10 +47,63 @@ fn is_empty(ranking: &Ranking) -> bool {
 
 impl RankedComparison {
     fn document(&self, verbose: bool) -> report::Document {
-        match &self.by_scenario {
+        let shown = self.for_people();
+        match &shown.by_scenario {
             Some(table) => scenarios_document(table, verbose),
-            None => ranking_document(&self.comparison, &self.ranking, verbose),
+            None => ranking_document(&shown.comparison, &shown.ranking, verbose),
         }
+    }
+
+    pub(crate) fn latex(&self) -> Latex {
+        let shown = self.for_people();
+        match &shown.by_scenario {
+            Some(table) => scenarios_latex(table),
+            None => ranking_latex(&shown.comparison, &shown.ranking),
+        }
+    }
+
+    /// The same with the baseline called by the `name` of its model. JSON and CSV call it by its file, as programs expect.
+    fn for_people(&self) -> Cow<'_, Self> {
+        let settings = &self.comparison.settings;
+        let Some(first) = settings.first() else {
+            return Cow::Borrowed(self);
+        };
+        let is_ambiguous = |other: &SettingRecord| {
+            other.name == first.model || other.model == first.model && other.file != first.file
+        };
+        if settings.iter().any(is_ambiguous) {
+            return Cow::Borrowed(self);
+        }
+        let name = |own: &String| {
+            if *own == first.name {
+                first.model.clone()
+            } else {
+                own.clone()
+            }
+        };
+        let mut shown = self.clone();
+        shown.comparison.settings[0].name.clone_from(&first.model);
+        shown.ranking.decision = self.ranking.decision.map(name);
+        shown
+            .ranking
+            .settings
+            .iter_mut()
+            .for_each(|it| it.name = name(&it.name));
+        if let Some(table) = &mut shown.by_scenario {
+            table.decision = table.decision.map(name);
+            table
+                .settings
+                .iter_mut()
+                .for_each(|it| it.name = name(&it.name));
+            for row in &mut table.scenarios {
+                row.comparison.settings[0].name.clone_from(&first.model);
+                row.metrics = take(&mut row.metrics)
+                    .into_iter()
+                    .map(|(own, all)| (name(&own), all))
+                    .collect();
+            }
+        }
+        Cow::Owned(shown)
     }
 
     /// Each setting against the first.
@@ -104,14 +160,15 @@ impl Render for RankedComparison {
     }
 
     fn files(&self) -> Result<Vec<File>, Error> {
-        if let Some(table) = &self.by_scenario {
-            return Ok(scenarios_files(table)?);
-        }
-        Ok([
-            self.comparison.files()?,
-            ranking_files(&self.comparison, &self.ranking)?,
-        ]
-        .concat())
+        let shown = self.for_people();
+        let files = match self.by_scenario.as_ref().zip(shown.by_scenario.as_ref()) {
+            Some((table, shown)) => [scenarios_tables(table)?, scenarios_charts(shown)?],
+            None => [
+                ranking_tables(&self.comparison, &self.ranking)?,
+                ranking_charts(&shown.comparison, &shown.ranking)?,
+            ],
+        };
+        Ok(files.concat())
     }
 
     fn report(&self, title: Option<&str>) -> Option<String> {

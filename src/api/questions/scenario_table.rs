@@ -14,6 +14,9 @@ use study::internal::{PlannedRow, Ranking, ScenarioTable, changes_conditions, co
 /// The name that stands for the model itself and all its scenarios.
 const ALL: &str = "all";
 
+/// All runs of a table are kept until it is ranked, which takes about 1 MiB for a cell of a small model.
+const MAX_CELLS: usize = 2500;
+
 /// A scenario, or the model without any.
 type Row<'a> = Option<&'a Scenario>;
 
@@ -41,6 +44,13 @@ impl CompareRequest {
             sets: changes(scenario).to_vec(),
         }));
         let settings = wanted(&inputs, sets, variants, &self.settings);
+        if rows.len() * settings.len() > MAX_CELLS {
+            let (settings, rows) = (settings.len(), rows.len());
+            let why = format!(
+                "{settings} settings in {rows} scenarios are more than the {MAX_CELLS} cells that a table may have"
+            );
+            return Err(Error::input(why).help("name the scenarios that you need, or use a sweep"));
+        }
         let of_others = inputs[1..]
             .iter()
             .map(|input| Ok(input.template.scenarios(&input.model(sets)?)?));
@@ -82,7 +92,7 @@ impl CompareRequest {
                     || own_name(&model, &known),
                     |scenario| scenario.name.clone(),
                 ),
-                explain: explain_command(&inputs[0], *row, sets),
+                explain: explain_command(&inputs[0], *row, sets, self.seed),
                 settings: cells
                     .iter()
                     .zip(&loaded)
@@ -192,7 +202,8 @@ fn own_name(model: &Model, known: &[Scenario]) -> String {
     }
 }
 
-fn explain_command(input: &Input, row: Row<'_>, sets: &[Set]) -> String {
+fn explain_command(input: &Input, row: Row<'_>, sets: &[Set], seed: Option<u64>) -> String {
+    let seed = seed.map(|seed| seed.to_string());
     let (file, sets) = (
         input.file.display().to_string(),
         Vec::from_iter(sets.iter().map(Set::to_string)),
@@ -203,6 +214,7 @@ fn explain_command(input: &Input, row: Row<'_>, sets: &[Set]) -> String {
     command_line(chain!(
         ["explain", &*file],
         scenario,
-        sets.iter().flat_map(|set| ["--set", set])
+        sets.iter().flat_map(|set| ["--set", set]),
+        seed.iter().flat_map(|seed| ["--seed", seed])
     ))
 }

@@ -225,6 +225,6 @@ pub(super) fn pick_at(
         return Some(caller);
     }
     let peers = core.peers_of(caller, service);
-    let local = core.peers[peers].pick(core.now, key, origin);
+    let local = core.peers[peers].pick(core.now, key, origin, &core.instances);
     (local != NONE).then(|| core.first_instances[service as usize] + local)
 }

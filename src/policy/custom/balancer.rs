@@ -4,6 +4,7 @@ use super::Settings;
 use crate::outcome::Outcome;
 use clock::{Duration, Instant};
 use core::fmt;
+use std::panic::RefUnwindSafe;
 use std::sync::Arc;
 
 /// How one caller instance chooses among the instances of one service.
@@ -47,6 +48,9 @@ pub struct Instance {
     pub zone: Option<Arc<str>>,
     /// The attempts that this caller has sent there, and still waits for.
     pub in_flight: u32,
+    /// Its busy workers and the requests of all callers that wait for one, when it last was a candidate. A real caller cannot know
+    /// this, so a study derives from it what the caller does know, such as an old report.
+    pub load: u32,
 }
 
 /// An attempt that has ended.
@@ -80,6 +84,47 @@ impl Attempt {
 /// always accept settings that it has accepted once.
 pub type MakeBalancer = fn(&CustomBalancerConfig) -> Result<Box<dyn CustomBalancer>, String>;
 
+/// A [`MakeBalancer`] that may have state.
+#[derive(Clone)]
+pub(super) struct BalancerMaker(Arc<MakeWithState>);
+
+type MakeWithState = dyn Fn(&CustomBalancerConfig) -> Result<Box<dyn CustomBalancer>, String>
+    + Send
+    + Sync
+    + RefUnwindSafe;
+
+impl BalancerMaker {
+    pub(super) fn new(make: MakeBalancer) -> Self {
+        Self(Arc::new(make))
+    }
+}
+
+impl fmt::Debug for BalancerMaker {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("BalancerMaker").finish_non_exhaustive()
+    }
+}
+
+/// What only the other crates of stormglass need. It may change in any release.
+#[doc(hidden)]
+pub mod internal {
+    use super::{Arc, BalancerDriver, BalancerMaker, MakeWithState};
+    use crate::custom::Registry;
+
+    /// [`Registry::with_balancer`] for a closure.
+    pub fn with_closure(mut registry: Registry, name: &str, make: Arc<MakeWithState>) -> Registry {
+        registry
+            .balancers
+            .insert(name.to_owned(), BalancerMaker(make));
+        registry
+    }
+
+    /// Sets the [`load`](super::Instance::load) of an instance.
+    pub fn set_load(driver: &mut BalancerDriver, instance: u32, load: u32) {
+        driver.instances[instance as usize].load = load;
+    }
+}
+
 /// A custom balancer with its settings, from [`Registry::balancer`](super::Registry::balancer).
 #[derive(Clone)]
 pub struct CustomBalancerConfig {
@@ -87,7 +132,7 @@ pub struct CustomBalancerConfig {
     pub name: String,
     /// What the model has under `with`.
     pub settings: Settings,
-    pub(super) make: MakeBalancer,
+    pub(super) make: BalancerMaker,
 }
 
 impl PartialEq for CustomBalancerConfig {
@@ -121,9 +166,10 @@ impl BalancerDriver {
             number,
             zone: None,
             in_flight: 0,
+            load: 0,
         };
         Ok(Self {
-            balancer: (config.make)(config)?,
+            balancer: (config.make.0)(config)?,
             zone: None,
             instances: (0..instances).map(instance).collect(),
         })

@@ -6,7 +6,7 @@
 use crate::breaker::BreakerState;
 use crate::config::CustomConfig;
 use crate::outcome::Outcome;
-use balancer::{CustomBalancerConfig, MakeBalancer};
+use balancer::{BalancerMaker, CustomBalancerConfig, MakeBalancer};
 use clock::{Duration, Instant};
 use core::fmt;
 use std::collections::BTreeMap;
@@ -225,7 +225,7 @@ impl fmt::Debug for Maker {
 #[derive(Clone, Debug, Default)]
 pub struct Registry {
     makers: BTreeMap<String, Maker>,
-    balancers: BTreeMap<String, MakeBalancer>,
+    balancers: BTreeMap<String, BalancerMaker>,
 }
 
 impl Registry {
@@ -267,13 +267,14 @@ impl Registry {
     /// Adds a load balancer under a name; one of the same name is replaced.
     #[must_use]
     pub fn with_balancer(mut self, name: &str, make: MakeBalancer) -> Self {
-        self.balancers.insert(name.to_owned(), make);
+        self.balancers
+            .insert(name.to_owned(), BalancerMaker::new(make));
         self
     }
 
     /// The load balancer of this name, with settings that it has not checked yet.
     pub fn balancer(&self, name: &str, settings: Settings) -> Option<CustomBalancerConfig> {
-        let (make, name) = (*self.balancers.get(name)?, name.to_owned());
+        let (make, name) = (self.balancers.get(name)?.clone(), name.to_owned());
         Some(CustomBalancerConfig {
             name,
             settings,

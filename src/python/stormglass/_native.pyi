@@ -123,6 +123,10 @@ class Instance:
     def in_flight(self) -> int:
         """The attempts that this caller has sent there, and still waits for."""
 
+    @property
+    def load(self) -> int:
+        """Its busy workers and all requests that wait for one, when it last was a candidate."""
+
 @final
 class Attempt:
     """An attempt that has ended."""

@@ -11,7 +11,7 @@ Columns = dict[str, list[Any]]
 
 # Columns whose type must not depend on the values that they happen to have.
 _TEXTS = {"name", "without", "method", "objectives", "baseline_objectives", "full_answers"}
-_FLOATS = {"mean", "low", "high", "value", "baseline", "difference", "target", "load"}
+_FLOATS = {"mean", "low", "high", "value", "baseline", "difference", "target", "load", "share"}
 _FLAGS = {"true": True, "false": False}
 
 

@@ -113,7 +113,7 @@ class Cell:
 
 
 class Sweep(Result):
-    """The cells of an experiment. Tables: `sweep`, `replications`.
+    """The cells of an experiment. Tables: `sweep`, `replications`, `differences`, `effects`.
 
     In tables, a varied path whose values are all of one kind is a column of numbers: durations
     in milliseconds, rates per second, shares 0 to 1.

@@ -159,3 +159,15 @@ def test_mistakes_reach_the_caller() -> None:
     ):
         with pytest.raises(ModelError, match=words):
             using(Idlest).with_({f"services.web.balancer{path}": value})
+
+
+def test_a_candidate_has_its_true_load() -> None:
+    loads = []
+
+    class First(Balancer):
+        def pick(self, request: Request, candidates: list[Instance]) -> Instance:
+            loads.append([it.load for it in candidates])
+            return candidates[0]
+
+    using(First).run()
+    assert loads[:4] == [[0, 0, 0], [1, 0, 0], [2, 0, 0], [2, 0, 0]]

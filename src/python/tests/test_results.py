@@ -123,3 +123,12 @@ def test_a_pickled_result_keeps_its_tables(shop: Model) -> None:
 def test_a_figure_is_formatted_as_its_mean() -> None:
     figure = stormglass.Figure(0.12345, None, None, "ratio")
     assert f"{figure:.3f} {figure:.0%} {round(figure, 2)} {figure}" == f"0.123 12% 0.12 {figure!r}"
+
+
+def test_a_sweep_has_the_share_of_each_factor(shop: Model) -> None:
+    vary = {"policies.patient.retry.attempts": [1, 3], "services.web.workers": [50, 60]}
+    experiment = stormglass.Experiment(shop, vary, replications=4, metrics=["users.availability"])
+    effects = stormglass.sweep(experiment).to_columns("effects")
+    assert effects["factor"][:2] == list(vary)
+    # The availabilities are 80 % and 99.2 %, each with a standard deviation of at most 1.3 points.
+    assert effects["share"] == pytest.approx([0.99, 0, 0.01], abs=0.02)

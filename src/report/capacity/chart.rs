@@ -32,14 +32,40 @@ struct Figure<'a> {
     name: &'a str,
 }
 
+/// What has a curve: a design, complete or after a loss. It has the same colour in both charts.
+struct System<'a> {
+    name: String,
+    record: &'a Capacity,
+    case: &'a Case,
+    color: Color,
+}
+
 /// Latency and availability.
 pub(crate) fn pictures(record: &Capacity) -> Vec<Picture> {
-    let has_interval = record.cases.iter().any(|it| it.outcome == Outcome::Found);
+    of_designs(&[("", record)])
+}
+
+/// The same for several designs, each with its name. The first one's SLOs and load are marked.
+pub(super) fn of_designs(designs: &[(&str, &Capacity)]) -> Vec<Picture> {
+    let cases = designs
+        .iter()
+        .flat_map(|&(design, record)| record.cases.iter().map(move |case| (design, record, case)));
+    let all = Vec::from_iter(cases.enumerate().map(|(at, (design, record, case))| {
+        let loss = only_if(design.is_empty() || !case.without.is_empty(), name(case));
+        System {
+            name: units::joined(&[design, &loss], " "),
+            record,
+            case,
+            color: Color::own(at),
+        }
+    }));
+    let record = designs[0].1;
+    let has_interval = all.iter().any(|it| it.case.outcome == Outcome::Found);
     let shaded = only_if(has_interval, " · shaded: interval of the capacity");
     let about = format!("ribbons: 95 % intervals{shaded}");
-    let picture = |name, unit, usual, plot: fn(&Capacity, Figure<'_>) -> Plot| {
+    let picture = |name, unit, usual, plot: fn(&Capacity, &[System<'_>], Figure<'_>) -> Plot| {
         let figures = limiting(record, unit, usual).into_iter();
-        let plots = Vec::from_iter(figures.map(|figure| plot(record, figure)));
+        let plots = Vec::from_iter(figures.map(|figure| plot(record, &all, figure)));
         let title = match &plots[..] {
             [one, other] if one.title != other.title => "What limits the load".to_owned(),
             _ => plots[0].title.clone(),
@@ -105,26 +131,29 @@ impl<'a> Figure<'a> {
     }
 }
 
-fn of_time(record: &Capacity, figure: Figure<'_>) -> Plot {
+fn of_time(record: &Capacity, all: &[System<'_>], figure: Figure<'_>) -> Plot {
     let (mut curves, mut knees) = (Vec::new(), Vec::new());
     let mut rules = Vec::from_iter(figure.rule(record));
     let target = rules.first().map_or(f64::INFINITY, |rule| rule.y);
     let what = units::objective_name(figure.name);
-    for (case, color) in colored(record) {
-        let line = curve(record, case, (&what, color), |it| figure.at(record, it));
+    for system in all {
+        let case = system.case;
+        let line = curve(all, system, (&what, system.color), |it| {
+            figure.at(system.record, it)
+        });
         knees.extend(case.knee.and_then(|knee| cross(&line, knee)));
         let name = line.name.clone() + &failing(case).unwrap_or_default();
         curves.push(Curve { name, ..line });
     }
     // A single system leaves room for its other usual percentile.
-    if let ([case], true) = (&record.cases[..], figure.workload == record.workload) {
+    if let ([only], true) = (all, figure.workload == record.workload) {
         let (name, label) = match figure.name {
             "latency.p50" => ("latency.p99", "p99"),
             _ => ("latency.p50", "p50"),
         };
         let other = Figure { name, ..figure };
         let (look, kind) = ((label, measure::P50.color), CurveKind::Line);
-        let line = curve(record, case, look, |it| other.at(record, it));
+        let line = curve(all, only, look, |it| other.at(record, it));
         // A cross on a percentile without an SLO would suggest that it has one.
         let missed = only_if(other.rule(record).is_some(), line.missed.clone());
         curves.insert(
@@ -138,8 +167,12 @@ fn of_time(record: &Capacity, figure: Figure<'_>) -> Plot {
         rules.extend(other.rule(record));
     }
     curves.extend(knees);
-    let all = values(&curves).chain(rules.iter().map(|rule| rule.y));
-    let (low, high) = extent(all.filter(|ms| ms.is_finite() && *ms > 0.0).map(plottable));
+    let drawn = values(&curves).chain(rules.iter().map(|rule| rule.y));
+    let (low, high) = extent(
+        drawn
+            .filter(|ms| ms.is_finite() && *ms > 0.0)
+            .map(plottable),
+    );
     let y = if high > FAR_BEYOND * target {
         let (low, high) = round_log_range(low, high);
         Axis::log(ValueFormat::Milliseconds, low, high)
@@ -154,7 +187,7 @@ fn of_time(record: &Capacity, figure: Figure<'_>) -> Plot {
     };
     let scale = if y.log { ", log scale" } else { "" };
     let y = y.named(format!("{what}{of}{scale}"));
-    plot(record, (title, figure), y, curves, rules)
+    plot(record, all, (title, figure), y, curves, rules)
 }
 
 /// `: up to 99 % fail`, if many requests fail at every load. The latency is only that of the others.
@@ -167,46 +200,42 @@ fn failing(case: &Case) -> Option<String> {
     (least > FAILING && least <= most).then(|| format!(": {}", failing_up_to(most)))
 }
 
-fn of_share(record: &Capacity, figure: Figure<'_>) -> Plot {
+fn of_share(record: &Capacity, all: &[System<'_>], figure: Figure<'_>) -> Plot {
     let is_availability = figure.name == "availability";
-    let mut curves = Vec::from_iter(colored(record).map(|(case, color)| {
-        curve(record, case, (figure.name, color), |it| {
-            figure.at(record, it)
+    let mut curves = Vec::from_iter(all.iter().map(|system| {
+        curve(all, system, (figure.name, system.color), |it| {
+            figure.at(system.record, it)
         })
     }));
     let is_degraded = |point: &LoadRecord| point.degraded.mean.is_some_and(|share| share > 0.0);
-    if let [case] = &record.cases[..]
+    if let [only] = all
         && is_availability
         && figure.workload == record.workload
-        && case.loads.iter().any(is_degraded)
+        && only.case.loads.iter().any(is_degraded)
     {
         let look = (measure::IN_FULL.name, measure::IN_FULL.color);
-        curves.push(curve(record, case, look, |point| Estimate {
+        curves.push(curve(all, only, look, |point| Estimate {
             mean: (point.availability.mean.zip(point.degraded.mean)).map(|(all, part)| all - part),
             ..Estimate::default()
         }));
     }
     let rules = Vec::from_iter(figure.rule(record));
-    let all = values(&curves).chain(rules.iter().map(|rule| rule.y));
+    let drawn = values(&curves).chain(rules.iter().map(|rule| rule.y));
     let (title, y) = if is_availability {
-        ("Availability", Axis::of_availability(all))
+        ("Availability", Axis::of_availability(drawn))
     } else {
-        let y = Axis::from_zero(ValueFormat::Share, all);
+        let y = Axis::from_zero(ValueFormat::Share, drawn);
         ("Degraded responses", y.named("degraded responses"))
     };
-    plot(record, (title, figure), y, curves, rules)
-}
-
-/// Each case has its colour in both charts.
-fn colored(record: &Capacity) -> impl Iterator<Item = (&Case, Color)> {
-    let cases = record.cases.iter().enumerate();
-    cases.map(|(at, case)| (case, Color::own(at)))
+    plot(record, all, (title, figure), y, curves, rules)
 }
 
 /// The curve of a case. It is named by `what` it shows if there is no other case.
 fn curve(
-    record: &Capacity,
-    case: &Case,
+    all: &[System<'_>],
+    System {
+        name, record, case, ..
+    }: &System<'_>,
     (what, color): (&str, Color),
     of: impl Fn(&LoadRecord) -> Estimate,
 ) -> Curve {
@@ -216,10 +245,7 @@ fn curve(
         .map_or(farthest(record), |load| load * FARTHEST);
     let shown = || case.loads.iter().filter(|point| point.load <= far);
     let estimates = Vec::from_iter(shown().map(of));
-    let name = match record.cases.len() {
-        1 => what.to_owned(),
-        _ => name(case),
-    };
+    let name = if all.len() == 1 { what } else { name };
     Curve::of_estimates(name, color, CurveKind::Strong, &estimates)
         .at(shown().map(|point| point.load).collect())
         .judged(shown().map(|point| Some(point.verdict)))
@@ -256,6 +282,7 @@ fn farthest(record: &Capacity) -> f64 {
 /// A plot with today's load and each capacity marked.
 fn plot(
     record: &Capacity,
+    all: &[System<'_>],
     (what, figure): (&str, Figure<'_>),
     y: Axis,
     curves: Vec<Curve>,
@@ -264,20 +291,23 @@ fn plot(
     let line = |label: String, load, color| Band::new(&label, [load; 2], Shade::Line(color));
     let today = format!("baseline {}", units::load(record.own_load));
     let mut bands = vec![line(today, record.own_load, Color::Black)];
-    for (case, color) in colored(record) {
+    for &System {
+        ref name,
+        case,
+        color,
+        ..
+    } in all
+    {
         if let (Some(low), Some(high), Outcome::Found) = (case.low, case.high, case.outcome) {
             bands.push(Band::new("", [low, high], Shade::Interval(color)));
         }
-        let name = match record.cases.len() {
-            1 => "capacity".to_owned(),
-            _ => name(case),
-        };
+        let name = if all.len() == 1 { "capacity" } else { name };
         if let Some(capacity) = case.capacity {
             let label = format!("{name} {}", units::load(capacity));
             bands.push(line(label, capacity, color));
         } else if misses_at_any_load(case) {
             let label = match case.without.as_str() {
-                "" => "no capacity".to_owned(),
+                "" if all.len() == record.cases.len() => "no capacity".to_owned(),
                 _ => format!("no capacity {name}"),
             };
             bands.push(line(label, 0.0, color));

@@ -2,6 +2,7 @@
 
 use super::chart;
 use super::page::answer;
+use crate::media::chart::{Chart, slide};
 use crate::media::data::DataTable;
 use crate::media::document::{Cell, Document, Media, Table};
 use crate::media::{Error, File};
@@ -41,7 +42,7 @@ pub fn designs_document(designs: &[Design<'_>]) -> Document {
                 .section(&capital(&super::name(base)), doc);
         }
         doc.note(&format!(
-            "✓ more and ✗ less than `{baseline}`: the intervals do not overlap"
+            "↑ more and ↓ less than `{baseline}`: the intervals do not overlap"
         ));
         for (name, record) in designs {
             doc.heading(name);
@@ -59,9 +60,9 @@ pub fn designs_document(designs: &[Design<'_>]) -> Document {
             doc.violations(record.violations);
         }
         doc.only(Media::HTML, |doc| {
-            doc.section("curve", &format!("Latency against load of {baseline}"))
+            doc.section("curve", "Latency against load")
         });
-        doc.pictures(chart::pictures(first));
+        doc.pictures(chart::of_designs(designs));
     })
 }
 
@@ -73,18 +74,18 @@ fn change(base: &Case, own: &Case) -> (String, Tone) {
         .map(|(own, base)| format!("×{}", three_digits(own / base)))
         .unwrap_or_default();
     match (exceeds(own, base), exceeds(base, own)) {
-        (true, _) => (format!("✓ {factor}"), Tone::Good),
-        (_, true) => (format!("✗ {factor}"), Tone::Bad),
+        (true, _) => (format!("↑ {factor}"), Tone::Good),
+        (_, true) => (format!("↓ {factor}"), Tone::Bad),
         _ => (factor, Tone::Plain),
     }
 }
 
-/// A row for each design and case.
+/// A row for each design and case, the loads of the baseline, and charts with a curve for each design.
 ///
 /// # Errors
 /// Only by a bug.
-pub fn designs_file(designs: &[Design<'_>]) -> Result<File, Error> {
-    DataTable::of(
+pub fn designs_files(designs: &[Design<'_>]) -> Result<Vec<File>, Error> {
+    let table = DataTable::of(
         designs
             .iter()
             .flat_map(|(name, record)| record.cases.iter().map(|case| (*name, case))),
@@ -94,6 +95,13 @@ pub fn designs_file(designs: &[Design<'_>]) -> Result<File, Error> {
     .text("outcome", |(_, case)| case.outcome.name())
     .number("capacity", |(_, case)| case.capacity)
     .number("low", |(_, case)| case.low)
-    .number("high", |(_, case)| case.high)
-    .csv("designs")
+    .number("high", |(_, case)| case.high);
+    let mut files = vec![table.csv("designs")?];
+    files.extend(super::tables(designs[0].1)?);
+    files.extend(
+        slide::draw_all(&chart::of_designs(designs), "")?
+            .into_iter()
+            .flat_map(Chart::files),
+    );
+    Ok(files)
 }

@@ -1,10 +1,12 @@
 //! A comparison as files: verdicts in words, their figures, tables and a chart.
 
 pub(crate) mod chart;
+pub(crate) mod latex;
 mod over_time;
 pub(crate) mod overall;
 mod page;
 pub(crate) mod ranking;
+mod runs;
 pub(crate) mod scenarios;
 pub(crate) mod sentences;
 
@@ -21,10 +23,13 @@ use study::compare::{Comparison, SettingRecord};
 /// # Errors
 /// When one cannot be formed, which is a defect of this crate.
 pub fn compare_files(record: &Comparison) -> Result<Vec<File>, Error> {
-    let all = [(None, record)];
-    let mut files = vec![difference_table(&all)?, replications(&all)?];
+    let mut files = tables(&[(None, record)])?;
     files.extend(chart::draw(record)?.files());
     Ok(files)
+}
+
+fn tables(all: &[InScenario<'_>]) -> Result<Vec<File>, Error> {
+    Ok(vec![difference_table(all)?, replications(all)?])
 }
 
 /// A comparison, and the name of its scenario if there are several.

@@ -10,7 +10,7 @@ use crate::media::document::{Cell, Document, Media, Table};
 use crate::media::html::About;
 use crate::style::{Style, Tone, verdict_mark};
 use crate::units::{NOTHING, bound, figure, plural, seconds, three_digits};
-use crate::words::metric::metric;
+use crate::words::metric::{is_maximum, metric};
 use study::compare::{Comparison, Difference, SettingRecord, Verdict};
 use study::internal::{Figure, Kind};
 use study::objectives::{self, ObjectiveVerdict};
@@ -106,6 +106,9 @@ pub(crate) fn with_opening(
         {
             doc.note(&format!("delay: {}", crate::words::slo::LOST_MESSAGES));
         }
+        if record.differences.iter().any(|d| is_maximum(&d.metric)) {
+            doc.note("In a pair, a maximum is the mean of the maxima of the runs.");
+        }
         let runs = plural(record.replications.into(), "replication");
         let seed = record.seed;
         let facts =
@@ -128,7 +131,12 @@ pub(crate) fn verdicts(
         if at == unfolded {
             doc.fold(all.len() - at);
         }
-        let (sign, _, tone) = mark(record, d);
+        // A sentence shows the direction itself.
+        let (sign, tone) = match mark(record, d) {
+            ("↑" | "↓", _, Tone::Plain) => ("→".to_owned(), Tone::Plain),
+            ("↑" | "↓", word, tone) => (format!("{word}:"), tone),
+            (sign, _, tone) => (sign.to_owned(), tone),
+        };
         doc.item(
             tone,
             2,
@@ -195,17 +203,18 @@ pub(super) fn by_importance<'r>(record: &'r Comparison, of: &SettingRecord) -> V
     sorted
 }
 
-/// The sign of a difference, its word, and their colour.
+/// The sign of a difference, its word, and their colour. An arrow shows only the direction, since ✓ and ✗ are verdicts on SLOs.
 pub(super) fn mark(record: &Comparison, d: &Difference) -> (&'static str, &'static str, Tone) {
+    let arrow = if d.mean > Some(0.0) { "↑" } else { "↓" };
     match d.verdict {
         _ if crate::sections::assumptions::depends(record, d) => ("?", "depends", Tone::Warning),
-        Verdict::Better if is_load(record, d) => ("→", "more", Tone::Plain),
-        Verdict::Worse if is_load(record, d) => ("→", "less", Tone::Plain),
+        Verdict::Better if is_load(record, d) => (arrow, "more", Tone::Plain),
+        Verdict::Worse if is_load(record, d) => (arrow, "less", Tone::Plain),
         Verdict::Better if is_doubtful(record, d) => ("!", "in part", Tone::Warning),
-        Verdict::Better => ("✓", "better", Tone::Good),
-        Verdict::Worse => ("✗", "worse", Tone::Bad),
-        Verdict::More => ("→", "more", Tone::Plain),
-        Verdict::Less => ("→", "less", Tone::Plain),
+        Verdict::Better => (arrow, "better", Tone::Good),
+        Verdict::Worse => (arrow, "worse", Tone::Bad),
+        Verdict::More => (arrow, "more", Tone::Plain),
+        Verdict::Less => (arrow, "less", Tone::Plain),
         Verdict::Indistinguishable => ("·", "unclear", Tone::Plain),
         Verdict::Same => ("·", "same", Tone::Plain),
         Verdict::Unknown => ("!", "unknown", Tone::Warning),

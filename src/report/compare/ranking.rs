@@ -1,6 +1,7 @@
 //! A comparison as one table of ranked settings, with the one to take and what that costs.
 
 use super::page::{by_importance, changes, compare_document, mark, pairs, warnings, with_opening};
+use super::runs::Shown;
 use super::sentences::{is_load, is_noticed, is_significant, several, verdict};
 use super::{chart, over_time};
 use crate::media::chart::slide;
@@ -82,11 +83,11 @@ pub fn ranking_document(record: &Comparison, ranking: &Ranking, verbose: bool) -
     )
 }
 
-/// The table as CSV, and the chart over time.
+/// The differences, the replications and the ranking as CSV.
 ///
 /// # Errors
 /// Only by a bug.
-pub fn ranking_files(record: &Comparison, ranking: &Ranking) -> Result<Vec<File>, Error> {
+pub fn ranking_tables(record: &Comparison, ranking: &Ranking) -> Result<Vec<File>, Error> {
     let rows = ranking.settings.iter().flat_map(|setting| {
         setting
             .metrics
@@ -98,11 +99,32 @@ pub fn ranking_files(record: &Comparison, ranking: &Ranking) -> Result<Vec<File>
         .text("setting", |(setting, ..)| &setting.name)
         .text("metric", |(_, name, _)| name)
         .estimate("mean", |(.., value)| value);
-    let mut files = vec![table.csv("ranking")?];
+    let mut files = super::tables(&[(None, record)])?;
+    files.push(table.csv("ranking")?);
+    Ok(files)
+}
+
+/// The charts of the differences, and of the settings over time.
+///
+/// # Errors
+/// Only by a bug.
+pub fn ranking_charts(record: &Comparison, ranking: &Ranking) -> Result<Vec<File>, Error> {
+    let mut files = Vec::from(chart::draw(record)?.files());
     if let Some(picture) = over_time::picture(record, ranking) {
         files.extend(slide::draw(&picture, &chart::alarm(record))?.files());
     }
     Ok(files)
+}
+
+/// The metrics of the ranked table.
+pub(super) fn table_metrics<'a>(record: &'a Comparison, ranking: &'a Ranking) -> Vec<String> {
+    let ranked = Ranked { record, ranking };
+    ranked
+        .metrics(MAX_METRICS)
+        .0
+        .iter()
+        .map(|d| d.metric.clone())
+        .collect()
 }
 
 #[derive(Clone, Copy)]
@@ -133,7 +155,7 @@ impl Ranked<'_> {
         let (metrics, left_out) = self.metrics(max_metrics);
         self.table(&metrics).write(doc);
         doc.note(&format!(
-            "against `{baseline}`, with 95 % confidence: ✓ better, ✗ worse, → different"
+            "against `{baseline}`, with 95 % confidence: ↑ higher, ↓ lower"
         ));
         for (sign, meaning) in [
             ("!", "better only by degraded or missing responses"),
@@ -178,11 +200,11 @@ impl Ranked<'_> {
         let effects = |own: &SettingRecord, is_wanted: fn(&Difference) -> bool| {
             let all = by_importance(record, own)
                 .into_iter()
-                .filter(|d| is_wanted(d) && !is_load(record, d));
+                .filter(|d| is_wanted(d) && !is_load(record, d) && self.is_visible(d));
             // In the order of the table, and with its values.
             Vec::from_iter(all.sorted_by_key(|d| place(&d.metric)).map(|d| {
                 let [baseline, value] =
-                    [baseline, own].map(|setting| mean(self.ranked(setting), &d.metric));
+                    [baseline, own].map(|setting| Some(self.shown(self.ranked(setting), d)?.value));
                 verdict(
                     record,
                     &Difference {
@@ -202,7 +224,7 @@ impl Ranked<'_> {
             costs.insert(0, format!("instances {before} → {}", best.instances));
         }
         let costs = listed(costs, MAX_EFFECTS, "; ")
-            .unwrap_or_else(|| "no compared metric gets worse".to_owned());
+            .unwrap_or_else(|| "no metric in the table gets worse".to_owned());
         let gains = listed(
             effects(own, |d| d.verdict == Verdict::Better),
             MAX_EFFECTS,
@@ -213,7 +235,7 @@ impl Ranked<'_> {
             gains.map(|gains| format!("gain: {gains}")),
             (own.name != baseline.name).then(|| format!("cost: {costs}")),
         ];
-        let reasons = reasons(&ranking.decision.map(|name| format!("`{name}`")));
+        let reasons = reasons(&ranking.decision.map(|name| format!("`{name}`")), &[]);
         doc.verdict(
             (tone, format!("{verb} `{}`{slos}", own.name)),
             &Vec::from_iter(reasons.chain(details.into_iter().flatten())),
@@ -326,33 +348,76 @@ impl Ranked<'_> {
         wide.with_whole_names().or(tall.in_blocks())
     }
 
-    fn cell(&self, setting: &RankedSetting, Difference { metric, unit, .. }: &Difference) -> Cell {
-        let (value, recovered) = (mean(setting, metric), recovered_of(metric));
+    fn shown(&self, setting: &RankedSetting, d: &Difference) -> Option<Shown> {
+        Some(Shown::of(
+            self.record,
+            &setting.name,
+            &d.metric,
+            d.unit,
+            mean(setting, &d.metric)?,
+        ))
+    }
+
+    /// Whether the digits of the table show a difference from the baseline, and in its direction.
+    fn is_visible(&self, d: &Difference) -> bool {
+        let own = self
+            .ranking
+            .settings
+            .iter()
+            .find(|setting| setting.name == d.setting);
+        let baseline = self.ranked(&self.record.settings[0]);
+        let (Some(old), Some(new)) = (
+            self.shown(baseline, d),
+            own.and_then(|own| self.shown(own, d)),
+        ) else {
+            return true;
+        };
+        figure(old.value, d.unit, None) != figure(new.value, d.unit, None)
+            && (new.value > old.value) == (d.mean > Some(0.0))
+    }
+
+    fn cell(&self, setting: &RankedSetting, d: &Difference) -> Cell {
+        let (metric, shown, recovered) =
+            (&d.metric, self.shown(setting, d), recovered_of(&d.metric));
+        let format = Shown::format(
+            d.unit,
+            self.ranking
+                .settings
+                .iter()
+                .filter_map(|other| self.shown(other, d)),
+        );
         let target = self
             .recorded(setting)
             .objectives
             .as_ref()
             .and_then(|of| of.target(metric));
         let text = recovery_time(
-            value.map(|value| figure(value, *unit, target)),
+            shown.as_ref().map(|shown| shown.text(format, target)),
             recovered.as_ref().and_then(|share| mean(setting, share)),
         );
         let real = |name: &String| {
-            self.record
-                .differences
-                .iter()
-                .find(|d| d.setting == setting.name && d.metric == *name && is_significant(d))
+            self.record.differences.iter().find(|d| {
+                d.setting == setting.name
+                    && d.metric == *name
+                    && is_significant(d)
+                    && self.is_visible(d)
+            })
         };
-        let cell = match recovered
-            .iter()
-            .chain([metric])
-            .find_map(real)
-            .map(|d| mark(self.record, d))
-        {
+        // If more runs recover, the time to recover is lower.
+        let of_share = recovered.as_ref().and_then(real).map(|share| {
+            mark(
+                self.record,
+                &Difference {
+                    mean: share.mean.map(|mean| -mean),
+                    ..share.clone()
+                },
+            )
+        });
+        let cell = match of_share.or_else(|| Some(mark(self.record, real(metric)?))) {
             Some((sign, _, tone)) => Cell::from((format!("{sign} {text}"), tone)),
             None => text.into(),
         };
-        cell.sorted_by(value)
+        cell.sorted_by(shown.map(|shown| shown.value))
     }
 
     fn recorded(&self, setting: &RankedSetting) -> &SettingRecord {

@@ -114,11 +114,12 @@ fn has_fewer_successes(record: &Comparison, d: &Difference) -> bool {
 
 /// The verdict on one difference of a comparison, and what has to be known about it.
 pub(crate) fn verdict(record: &Comparison, d: &Difference, several: bool) -> String {
+    let is_time = (d.unit, d.better) == (Unit::Milliseconds, Better::Less);
     let caveat = match d.verdict {
         Verdict::Better if is_load(record, d) => ", as more requests are sent",
         Verdict::Worse if is_load(record, d) => ", as fewer requests are sent",
-        Verdict::More if d.better == Better::Less => ", but serves requests that failed before",
-        Verdict::Less if d.better == Better::Less => ", but fewer requests succeed",
+        Verdict::More if is_time => ", but serves requests that failed before",
+        Verdict::Less if is_time => ", but fewer requests succeed",
         Verdict::Better if has_fewer_successes(record, d) => ", but fewer requests succeed",
         _ => "",
     };

@@ -165,7 +165,7 @@ fn a_latency_is_no_better_if_fewer_requests_succeed() {
     let says = "! p99 90 ms → 77.7 ms, but fewer requests succeed";
     assert!(page(0.0031).contains(says), "{}", page(0.0031));
     assert!(
-        page(0.0001).contains("✓ p99 90 ms → 77.7 ms\n"),
+        page(0.0001).contains("better: p99 90 ms → 77.7 ms\n"),
         "{}",
         page(0.0001)
     );
@@ -194,7 +194,7 @@ fn the_page_begins_with_the_verdict_and_keeps_its_width() {
             ..Style::default()
         };
         let page = compare_page(&record, &style);
-        let first = style.printable("✗ availability 90 % → 89.7 %");
+        let first = style.printable("worse: availability 90 % → 89.7 %");
         let start = format!("B against shop\n  policies.charge.retry.attempts=1\n  {first}\n");
         assert!(page.starts_with(&start), "{page}");
         for line in page.lines() {

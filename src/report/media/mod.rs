@@ -5,6 +5,7 @@ pub(crate) mod chart;
 pub(crate) mod data;
 pub(crate) mod document;
 pub(crate) mod html;
+pub(crate) mod latex;
 pub(crate) mod page;
 pub(crate) mod sparkline;
 

@@ -43,12 +43,19 @@ pub(super) fn write(
         return sweep.tally(doc);
     };
     let details = [
+        sweep.others_that_meet(best),
         sweep.set(best),
         sweep.misses(best),
         sweep.meets(best),
         sweep.unwatched(best),
     ];
-    let reasons = reasons(&ranking.decision.map(|cell| sweep.name(*cell)));
+    let conditions = Vec::from_iter(
+        ranking
+            .of_conditions
+            .iter()
+            .map(|cell| sweep.condition(*cell)),
+    );
+    let reasons = reasons(&ranking.decision.map(|cell| sweep.name(*cell)), &conditions);
     let details = Vec::from_iter(reasons.chain(details.into_iter().flatten()));
     doc.verdict(sweep.headline(best), &details);
 }
@@ -65,24 +72,14 @@ impl Sweep<'_> {
         let axes = self.ranking.conditions.iter();
         let goal = match &*axes.map(|axis| &self.names.axes[*axis]).join(" and ") {
             "" => "the SLOs".to_owned(),
-            conditions => format!("the SLOs at every {conditions}"),
+            conditions => format!("the SLOs at all values of {conditions}"),
         };
         let all = &self.ranking.settings;
-        let met = all
-            .iter()
-            .filter(|setting| self.verdict(setting) == Verdict::Met)
-            .count();
         let all_miss = all
             .iter()
             .all(|setting| self.verdict(setting) == Verdict::Missed);
         match self.verdict(best) {
-            Verdict::Met => (
-                Tone::Good,
-                format!(
-                    "take {name}: it meets {goal} ({met} of {} settings)",
-                    all.len()
-                ),
-            ),
+            Verdict::Met => (Tone::Good, format!("take {name}: it meets {goal}")),
             Verdict::Unclear => (
                 Tone::Warning,
                 format!(
@@ -98,6 +95,28 @@ impl Sweep<'_> {
                 format!("{name} ranks first, but does not meet {goal}"),
             ),
         }
+    }
+
+    /// How many settings meet the SLOs, if the best one does.
+    fn others_that_meet(&self, best: &[usize]) -> Option<String> {
+        let all = &self.ranking.settings;
+        let count = |verdict| {
+            all[1..]
+                .iter()
+                .filter(|setting| self.verdict(setting) == verdict)
+                .count()
+        };
+        let counts = [
+            (Verdict::Met, "met by"),
+            (Verdict::Unclear, "unclear for"),
+            (Verdict::Missed, "missed by"),
+        ];
+        let counts = counts.iter().filter(|(verdict, _)| count(*verdict) > 0);
+        let counts = counts
+            .map(|(verdict, words)| format!("{words} {}", units::count(count(*verdict) as u64)))
+            .join(", ");
+        (self.ranking.has_slos && self.verdict(best) == Verdict::Met && all.len() > 2)
+            .then(|| format!("Among the other settings, the SLOs are {counts}."))
     }
 
     /// The weakest verdict of a setting's cells.
@@ -131,6 +150,16 @@ impl Sweep<'_> {
 
     fn name(&self, cell: usize) -> String {
         self.names.of_cell(cell, &self.ranking.choices)
+    }
+
+    /// `at rate 80/s`.
+    fn condition(&self, cell: usize) -> String {
+        let axes = self.ranking.conditions.iter();
+        format!(
+            "at {}",
+            axes.map(|&axis| format!("{} {}", self.names.axes[axis], self.names.label(cell, axis)))
+                .join(", ")
+        )
     }
 
     /// The whole values, where names leave something out.

@@ -52,18 +52,20 @@ pub(super) fn write(outline: &Outline, record: &SweepRecord, doc: &mut Document)
         .in_blocks()
         .write(doc);
     doc.more(all.len() / main, MAX_ROWS, "in differences.csv");
-    doc.note("✓ is better, and ✗ worse. All intervals hold together with 95 % confidence.");
+    doc.note("* is more than chance. All intervals hold together with 95 % confidence.");
 }
 
 fn cell(own: &CellDifference, record: &SweepRecord) -> Cell {
     let (sign, tone) = match own.verdict {
-        Verdict::Better => ("✓ ", Tone::Good),
-        Verdict::Worse => ("✗ ", Tone::Bad),
+        Verdict::Better => (" *", Tone::Good),
+        Verdict::Worse => (" *", Tone::Bad),
+        Verdict::More | Verdict::Less => (" *", Tone::Plain),
         _ => ("", Tone::Plain),
     };
-    let half_width = own.difference.half_width().filter(|half| *half > 0.0);
-    let text = own.difference.mean.map(|mean| {
-        sign.to_owned() + &Amount::of(record.figures[own.figure].unit, mean, half_width).signed()
-    });
+    let half_width = own.difference.half_width();
+    let text = own
+        .difference
+        .mean
+        .map(|mean| Amount::of(record.figures[own.figure].unit, mean, half_width).signed() + sign);
     Cell::from(text).toned(tone).sorted_by(own.difference.mean)
 }

@@ -4,11 +4,14 @@ mod advice;
 pub(crate) mod chart;
 mod choice;
 mod differences;
+mod effects;
 #[cfg(test)]
 pub(crate) mod fixture;
+pub(crate) mod latex;
 mod names;
 mod page;
 mod report;
+mod samples;
 mod tables;
 mod values;
 

@@ -1,8 +1,11 @@
 //! Short names for paths and settings, which stay distinct.
 
+use super::chart::words;
 use super::values;
+use itertools::Itertools;
 use std::collections::{BTreeMap, BTreeSet};
 use study::internal::SweepDesign;
+use study::is_of_workload;
 use study::sweep::{Outline, SweepRecord, ValueType};
 
 /// What the axes of a sweep and their values are called on pages and charts. Files have them in full.
@@ -60,6 +63,24 @@ impl Names {
 pub(super) fn heading(record: &SweepRecord, figure: usize) -> &str {
     let name = &record.figures[figure].name;
     SweepDesign::of(record).labels.get(name).unwrap_or(name)
+}
+
+/// The experiment's own words for each varied path, or else ours.
+pub(super) fn factor_words(outline: &Outline, record: &SweepRecord) -> Vec<String> {
+    let paths = Vec::from_iter(outline.axes.iter().map(|axis| &*axis.path));
+    let own = |path: &str| SweepDesign::of(record).labels.get(path).cloned();
+    let ours = words::factors(&paths).into_iter().zip(&paths);
+    ours.map(|(words, path)| own(path).unwrap_or(words))
+        .collect()
+}
+
+/// The same for the metric at this position.
+pub(super) fn metric_words(record: &SweepRecord, figure: usize) -> String {
+    let workloads = record.figures.iter().filter(|it| is_of_workload(&it.name));
+    let is_one = workloads.map(|it| it.name.split('.').next()).all_equal();
+    let name = &record.figures[figure].name;
+    let own = SweepDesign::of(record).labels.get(name).cloned();
+    own.unwrap_or_else(|| words::metric(name, !is_one))
 }
 
 /// The labels that the experiment gives; if it gives none, names by what differs between the values.

@@ -7,12 +7,13 @@ use super::names::heading;
 use super::{Names, Ranking, objectives};
 use crate::media::document::{Document, Role, Table, WIDE};
 use crate::style::{Style, Tone, verdict_mark};
-use crate::units::interval::figure_within;
-use crate::units::{figure, only_if, plural};
-use crate::units::{milliseconds, recovery_time};
+use crate::units::column::{ColumnFormat, in_runs};
+use crate::units::{listed, only_if, plural, recovery_time};
+use crate::words::metric::is_maximum;
 use crate::words::shorten::{broken, distinct};
 use itertools::Itertools;
 use std::collections::BTreeSet;
+use study::Unit;
 use study::internal::{SweepDesign, baselines};
 use study::objectives::Verdict;
 use study::sweep::{CellResult, Outline, SweepRecord};
@@ -20,6 +21,8 @@ use unicode_width::UnicodeWidthStr;
 
 /// The largest number of warnings on the page.
 const MAX_WARNINGS: usize = 5;
+/// A warning names so many of its cells.
+const MAX_CELLS_OF_A_WARNING: usize = 8;
 /// The number of metrics per cell if no table fits.
 const IN_A_PARAGRAPH: usize = 4;
 /// Further tables are added while all have at most this many rows together.
@@ -49,8 +52,11 @@ pub fn sweep_document(outline: &Outline, record: &SweepRecord) -> Document {
 fn layout(outline: &Outline, record: &SweepRecord, style: &Style) -> Document {
     Document::write(|doc| {
         let cells = plural(record.results.len() as u64, "cell");
-        let ranking = Ranking::of(outline, record);
-        let order = only_if(ranking.is_ranked(), ", best first");
+        let (ranking, is_sampled) = (
+            Ranking::of(outline, record),
+            SweepDesign::of(record).is_sampled,
+        );
+        let order = only_if(ranking.is_ranked() && !is_sampled, ", best first");
         let runs = same_runs(record).map(|runs| format!(" of {}", plural(runs as u64, "run")));
         let title = format!(
             "{}: {cells}{}{order}",
@@ -59,16 +65,27 @@ fn layout(outline: &Outline, record: &SweepRecord, style: &Style) -> Document {
         );
         doc.text(Role::Title, Tone::Plain, 0, &title);
         super::advice::write(outline, record, &ranking, doc);
-        let (names, rows, style) = (Names::stated(outline, record), ranking.order(), *style);
-        Tables {
-            outline,
-            record,
-            names,
-            rows,
-            style,
-            has_intervals: true,
+        if is_sampled {
+            super::samples::write(outline, record, &ranking, doc);
+        } else {
+            Tables {
+                outline,
+                record,
+                names: Names::stated(outline, record),
+                rows: ranking.order(),
+                style: *style,
+                has_intervals: true,
+            }
+            .write(doc);
         }
-        .write(doc);
+        let (order, wanted) = in_order(outline, record);
+        if order[..wanted]
+            .iter()
+            .any(|at| is_maximum(&record.figures[*at].name))
+        {
+            doc.note("A maximum is the mean of the maxima of the runs.");
+        }
+        super::effects::write(outline, record, doc);
         super::differences::write(outline, record, doc);
         let any = |is: fn(&CellResult) -> bool| record.results.iter().any(is);
         if any(|result| result.within.iter().flatten().flatten().next().is_some()) {
@@ -99,12 +116,26 @@ pub(crate) fn warnings(outline: &Outline, record: &SweepRecord, most: usize) -> 
     {
         all.push(format!("differences.csv lacks {}, because the `baseline` was not run under the same conditions", plural(alone as u64, "cell")));
     }
-    all.extend(super::chart::unused_places(outline, record));
+    all.extend(super::chart::unused_keys(outline, record));
     let of_cells = BTreeSet::from_iter(record.results.iter().flat_map(|r| &r.warnings));
     let mut of_cells = Vec::from_iter(of_cells);
     // Those of all cells come first: doubts about the model must not be cut off.
     of_cells.sort_by_cached_key(|it| !record.results.iter().all(|r| r.warnings.contains(it)));
-    all.extend(of_cells.iter().take(most).copied().cloned());
+    for text in of_cells.iter().take(most) {
+        let own = record
+            .results
+            .iter()
+            .positions(|result| result.warnings.contains(text));
+        let own = Vec::from_iter(own.map(|cell| outline.cells[cell].index.to_string()));
+        let word = if own.len() == 1 { "cell" } else { "cells" };
+        let is_everywhere = own.len() == record.results.len();
+        all.push(
+            match listed(own, MAX_CELLS_OF_A_WARNING, ", ").filter(|_| !is_everywhere) {
+                Some(cells) => format!("{text} ({word} {cells})"),
+                None => (*text).clone(),
+            },
+        );
+    }
     if let Some(more @ 1..) = of_cells.len().checked_sub(most) {
         all.push(format!("… and {more} more warnings in the manifest"));
     }
@@ -223,11 +254,12 @@ impl Tables<'_> {
     fn with_metric(&self, to: Table<usize>, at: usize, is_broken: bool) -> Table<usize> {
         let record = self.record;
         let metric = &record.figures[at].name;
+        let format = format_of(record, 0..record.results.len(), at);
         let figures = Vec::from_iter((0..record.results.len()).map(|cell| {
             let mut missed = objectives(record, cell)
                 .iter()
                 .filter(|one| one.verdict == Verdict::Missed);
-            let figure = shown(record, cell, at, self.has_intervals);
+            let figure = shown(record, cell, at, format, self.has_intervals);
             if missed.any(|one| one.objective.metric() == *metric) {
                 (format!("✗ {figure}"), Tone::Bad)
             } else {
@@ -243,7 +275,7 @@ impl Tables<'_> {
 }
 
 /// The number of replications, if all cells have the same and none needs more.
-fn same_runs(record: &SweepRecord) -> Option<usize> {
+pub(super) fn same_runs(record: &SweepRecord) -> Option<usize> {
     let mut runs = record.results.iter().map(|result| result.values.len());
     let same = runs.all_equal_value().ok();
     same.filter(|_| record.imprecise() == 0)
@@ -261,25 +293,53 @@ fn left_out(outline: &Outline, record: &SweepRecord, order: &[usize]) -> String 
     format!("{more}, or on a wider terminal: {names}")
 }
 
+fn target(record: &SweepRecord, cell: usize, at: usize) -> Option<f64> {
+    record.results[cell]
+        .compliance
+        .as_ref()?
+        .target(&record.figures[at].name)
+}
+
+/// How a metric is written in a table of these cells.
+pub(super) fn format_of(
+    record: &SweepRecord,
+    cells: impl Iterator<Item = usize>,
+    at: usize,
+) -> ColumnFormat {
+    let estimates = cells.map(|cell| (record.estimate(cell, at), target(record, cell, at)));
+    ColumnFormat::of(record.figures[at].unit, estimates)
+}
+
 /// The figure with enough digits to see on which side of an objective it is.
-fn shown(record: &SweepRecord, cell: usize, at: usize, has_interval: bool) -> String {
-    let result = &record.results[cell];
-    let estimate = record.estimate(cell, at);
+pub(super) fn shown(
+    record: &SweepRecord,
+    cell: usize,
+    at: usize,
+    format: ColumnFormat,
+    has_interval: bool,
+) -> String {
+    let (estimate, target) = (record.estimate(cell, at), target(record, cell, at));
+    let value = estimate.mean.map(|mean| format.value(mean, target));
     let recovered = super::choice::recovered(record, cell, at);
-    let Some(mean) = estimate
-        .mean
-        .filter(|_| recovered.is_none_or(|share| share == 1.0))
+    let (Some(text), Some(place), None | Some(1.0)) = (&value, record.place(cell, at), recovered)
     else {
-        return recovery_time(estimate.mean.map(milliseconds), recovered);
+        return recovery_time(value, recovered);
     };
-    let metric = &record.figures[at];
-    let compliance = result.compliance.as_ref();
-    let target = compliance.and_then(|compliance| compliance.target(&metric.name));
-    if has_interval {
-        figure_within(estimate, metric.unit, target)
+    let text = if has_interval {
+        &format.estimate(estimate, target)
     } else {
-        figure(mean, metric.unit, target)
-    }
+        text
+    };
+    let result = &record.results[cell];
+    let with_any = result
+        .observations(place)
+        .filter(|value| *value > 0.0)
+        .count();
+    let runs = only_if(
+        record.figures[at].unit == Unit::Count,
+        in_runs(with_any, result.values.len()),
+    );
+    format!("{text}{runs}")
 }
 
 #[cfg(test)]

@@ -34,10 +34,11 @@ pub(crate) fn sweep_report(outline: &Outline, record: &SweepRecord) -> Document 
         doc.section("varied", "What was varied");
         varied(outline, doc);
         ranges(&names, record, &chosen).section("Effect on the results", doc);
+        super::effects::write(outline, record, doc);
         super::differences::write(outline, record, doc);
         doc.section("cells", "All cells");
         doc.note(
-            "Intervals have 95 % confidence, over the replications of a cell. The last column copies the command \
+            "Values are means over the runs of a cell, also for a maximum, with 95 % confidence intervals. The last column copies the command \
              that reproduces the cell.",
         );
         cells(outline, record, (&names, ranking.order()), &chosen).write(doc);

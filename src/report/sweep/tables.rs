@@ -1,6 +1,7 @@
 //! A sweep as tidy tables: one with a row for each cell and metric, one with a row for each replication, and the differences from the baseline.
 
 use super::chart;
+use super::effects::EffectTable;
 use crate::media::chart::Chart;
 use crate::media::data::{Cells, DataTable, Values};
 use crate::media::{Error, File};
@@ -18,6 +19,9 @@ pub fn sweep_files(outline: &Outline, record: &SweepRecord) -> Result<Vec<File>,
     let mut files = cells?;
     files.extend(replications?);
     files.extend(differences(outline, record)?);
+    if let Ok(effects) = EffectTable::of(outline, record) {
+        files.extend(effects.data().files("effects", &about(outline))?);
+    }
     files.extend(charts?.into_iter().flat_map(Chart::files));
     files.extend(chart::paper_figures(outline, record));
     Ok(files)

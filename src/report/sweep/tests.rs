@@ -38,7 +38,7 @@ fn the_page_says_which_setting_to_take_and_names_it_in_every_table() {
     let (head, tables) = page.split_once("\n\n").unwrap();
     let head = Vec::from_iter(head.split_whitespace()).join(" ");
     for says in [
-        "6 cells of 3 runs, best first ✓ take `consecutive 5, half_open_calls 1`: it meets the SLOs (2 of 6",
+        "6 cells of 3 runs, best first ✓ take `consecutive 5, half_open_calls 1`: it meets the SLOs It is ahead of `consecutive 5, failsafe`, mainly in p99 of bystanders.",
         "--set 'policies.guarded.circuit_breaker={window: {consecutive: 5}, open_for: 5s, half_open_calls: 1}'",
     ] {
         assert!(head.contains(says), "no {says:?} in\n{page}");
@@ -74,7 +74,7 @@ fn the_page_says_which_setting_to_take_and_names_it_in_every_table() {
 fn a_setting_is_taken_only_if_it_meets_the_objectives() {
     let with = |target| advice(grid(&[ATTEMPTS]), &[("users.availability", target)]);
     assert!(with(0.99).starts_with("take attempts 3"));
-    assert!(with(0.979).contains("1 of 3"));
+    assert!(with(0.979).contains("unclear for 1, missed by 1"));
     assert!(with(0.999).starts_with("attempts 3 ranks first, but it is unclear"));
     let missed = advice(grid(&[ATTEMPTS]), &[("users.latency.p99", 10.0)]);
     assert!(
@@ -88,7 +88,7 @@ fn a_load_is_no_choice() {
     let with = |sweep, target| advice(sweep, &[("users.availability", target)]);
     assert!(
         with(grid(&[ATTEMPTS, RATE]), 0.97)
-            .starts_with("take attempts 3: it meets the SLOs at every rate")
+            .starts_with("take attempts 3: it meets the SLOs at all values of rate")
     );
     assert!(with(grid(&[ATTEMPTS, RATE]), 0.99).ends_with("at rate 100/s it misses: users availability 97.9 % (wanted ≥ 99 %)\nit meets them at rate 50/s"));
     assert_eq!(

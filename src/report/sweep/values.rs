@@ -66,6 +66,11 @@ pub(super) fn names(values: &[&str]) -> Vec<String> {
     best.cloned().unwrap_or_else(as_written)
 }
 
+/// A sampled number with three digits; `None` for any other value.
+pub(super) fn short(value: &str) -> Option<String> {
+    rounded(&[value])?.pop()
+}
+
 /// Sampled numbers with as few digits as tell them apart: `398ms` for `398.228855ms`. `None` unless some are that long.
 fn rounded(values: &[&str]) -> Option<Vec<String>> {
     const LONG: usize = 8;

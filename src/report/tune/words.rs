@@ -120,13 +120,16 @@ pub(crate) fn details(record: &Tune) -> Vec<String> {
         }
         lines.splice(
             ..0,
-            reasons(&decision.map(|labels| {
-                if *labels == today.labels {
-                    "the baseline".to_owned()
-                } else {
-                    changed_labels(record, labels, answer)
-                }
-            })),
+            reasons(
+                &decision.map(|labels| {
+                    if *labels == today.labels {
+                        "the baseline".to_owned()
+                    } else {
+                        changed_labels(record, labels, answer)
+                    }
+                }),
+                &[],
+            ),
         );
     }
     if is_advised {

@@ -1,6 +1,9 @@
 //! Intervals as every command writes them: `99.87 ± 0.01 %`, or with both ends if `±` would mislead.
 
-use super::{MAX_DECIMALS, decimals_of, figure, fixed, round_to, rounded, scale, three_digits};
+use super::{
+    MAX_DECIMALS, Scale, decimals_of, figure, figure_in, fixed, round_to, rounded, scale,
+    three_digits,
+};
 use study::Unit;
 use study::record::{Estimate, RunRecord};
 
@@ -13,14 +16,38 @@ const ROUNDING: f64 = 1e-6;
 
 /// A [`figure`] with its interval, if it has one: `99.87 ± 0.01 %`, `493 ms (369 to 1,170)`.
 pub(crate) fn figure_within(of: Estimate, unit: Unit, reference: Option<f64>) -> String {
+    let scale = scale(of.mean.unwrap_or(f64::NAN), unit);
+    if is_lopsided(of, unit, reference) {
+        return with_ends(scale, of, unit, reference);
+    }
+    with_half_width(scale, of, unit, reference)
+}
+
+/// `493 ms (369 to 1,170)`.
+pub(super) fn with_ends(scale: Scale, of: Estimate, unit: Unit, reference: Option<f64>) -> String {
+    let mean = of.mean.unwrap_or(f64::NAN);
+    match ends(scale.0, of, unit, reference) {
+        Some(ends) => format!(
+            "{}{} {ends}",
+            apart(mean, scale.0, of, unit, reference),
+            scale.1
+        ),
+        None => figure_in(scale, mean, unit, reference),
+    }
+}
+
+/// `99.87 ± 0.01 %`.
+pub(super) fn with_half_width(
+    scale: Scale,
+    of: Estimate,
+    unit: Unit,
+    reference: Option<f64>,
+) -> String {
     let mean = of.mean.unwrap_or(f64::NAN);
     let Some(half) = half_width(of) else {
-        return figure(mean, unit, reference);
+        return figure_in(scale, mean, unit, reference);
     };
-    if let Some(ends) = lopsided_ends(of, unit, reference) {
-        return format!("{} {ends}", figure(mean, unit, reference));
-    }
-    let (scale, sign) = scale(mean, unit);
+    let (scale, sign) = scale;
     let (shown, decimals) = rounded(mean, unit, scale, reference);
     // Both end at the same digit: the last of the mean, or the first or second of the half-width.
     let places = decimals
@@ -42,14 +69,36 @@ pub(crate) fn interval(of: Estimate, unit: Unit, reference: Option<f64>) -> Opti
         Unit::Ratio => three_digits(half_width(of)? * 100.0) + " pts",
         _ => figure(half_width(of)?, unit, None),
     };
-    lopsided_ends(of, unit, reference).or(Some(format!("± {half}")))
+    if is_lopsided(of, unit, reference) {
+        return ends(scale(of.mean?, unit).0, of, unit, reference);
+    }
+    Some(format!("± {half}"))
 }
 
-/// Both ends in the unit of the mean, if the halves differ much, or if `±` would reach beyond the reference or beyond what
-/// is possible.
-fn lopsided_ends(of: Estimate, unit: Unit, reference: Option<f64>) -> Option<String> {
-    let (mean, low, high) = (of.mean?, of.low?, of.high?);
-    let half = half_width(of)? * (1.0 - ROUNDING);
+fn ends(scale: f64, of: Estimate, unit: Unit, reference: Option<f64>) -> Option<String> {
+    half_width(of)?;
+    let [low, high] = [of.low?, of.high?].map(|end| apart(end, scale, of, unit, reference));
+    Some(format!("({low} to {high})"))
+}
+
+/// A value of an estimate, with enough digits to show the width of the interval.
+fn apart(value: f64, scale: f64, of: Estimate, unit: Unit, reference: Option<f64>) -> String {
+    let (shown, decimals) = rounded(value, unit, scale, reference);
+    let needed = decimals_of(half_width(of).unwrap_or(0.0) * scale, 1).min(MAX_DECIMALS);
+    if needed > decimals {
+        return fixed(round_to(value * scale, needed), needed);
+    }
+    fixed(shown, decimals)
+}
+
+/// Whether the halves differ much, or `±` would reach beyond the reference or beyond what is possible.
+pub(super) fn is_lopsided(of: Estimate, unit: Unit, reference: Option<f64>) -> bool {
+    let (Some(mean), Some(low), Some(high), Some(half)) =
+        (of.mean, of.low, of.high, half_width(of))
+    else {
+        return false;
+    };
+    let half = half * (1.0 - ROUNDING);
     let (least, most) = unit.bounds();
     // The interval of a time may end at a timeout.
     let most = if unit == Unit::Milliseconds {
@@ -60,12 +109,7 @@ fn lopsided_ends(of: Estimate, unit: Unit, reference: Option<f64>) -> Option<Str
     let mut marks = reference.into_iter().chain([least, most]);
     let is_overreached =
         |mark| (mean - half..=low).contains(&mark) || (high..=mean + half).contains(&mark);
-    let is_lopsided = half > MAX_RATIO_OF_HALVES * (mean - low).min(high - mean);
-    let [low_text, high_text] = [low, high].map(|end| {
-        let (shown, decimals) = rounded(end, unit, scale(mean, unit).0, reference);
-        fixed(shown, decimals)
-    });
-    (is_lopsided || marks.any(is_overreached)).then(|| format!("({low_text} to {high_text})"))
+    half > MAX_RATIO_OF_HALVES * (mean - low).min(high - mean) || marks.any(is_overreached)
 }
 
 /// The longer half of an interval; `None` if it has no width.

@@ -5,6 +5,7 @@
 //! it is.
 
 pub(crate) mod amount;
+pub(crate) mod column;
 pub(crate) mod interval;
 
 use itertools::Itertools;
@@ -23,13 +24,17 @@ const MAX_DECIMALS: i32 = 9;
 /// example, an objective) it is. Beside 99.9 %, 0.9987 is `99.87 %` and 0.99958 is `99.958 %`. A share is `100
 /// %` or `0 %` only if it is exactly that.
 pub(crate) fn figure(value: f64, unit: Unit, reference: Option<f64>) -> String {
+    figure_in(scale(value, unit), value, unit, reference)
+}
+
+/// The same in a [`scale`] that other figures have, too.
+fn figure_in((scale, sign): Scale, value: f64, unit: Unit, reference: Option<f64>) -> String {
     if !value.is_finite() {
         return NOTHING.into();
     }
     if unit == Unit::Count && value > 0.0 && value < MIN_COUNT && reference.is_none() {
         return format!("<{MIN_COUNT}");
     }
-    let (scale, sign) = scale(value, unit);
     let (shown, decimals) = rounded(value, unit, scale, reference);
     format!("{}{sign}", fixed(shown, decimals))
 }
@@ -64,7 +69,9 @@ pub(crate) fn amount(value: f64) -> String {
 const MIN_COUNT: f64 = 0.001;
 
 /// The factor by which a value is multiplied to be shown, and its unit.
-fn scale(value: f64, unit: Unit) -> (f64, &'static str) {
+type Scale = (f64, &'static str);
+
+fn scale(value: f64, unit: Unit) -> Scale {
     match unit {
         Unit::Ratio => (100.0, " %"),
         Unit::Milliseconds => time_scale(value),

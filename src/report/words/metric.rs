@@ -60,6 +60,13 @@ fn words(key: MetricKey<'_>) -> Option<String> {
     Some(words.to_owned())
 }
 
+/// Whether a metric is the highest value that something had during a run.
+pub(crate) fn is_maximum(name: &str) -> bool {
+    let figure = MetricKey::parse(name).map_or_else(String::new, |key| key.figure.to_string());
+    let mut words = figure.split(['.', '_']);
+    words.any(|word| matches!(word, "max" | "longest" | "peak" | "most"))
+}
+
 /// Each has the digits that tell it from the other.
 pub(crate) fn before_and_after(unit: Unit, old: f64, new: f64) -> [String; 2] {
     [figure(old, unit, Some(new)), figure(new, unit, Some(old))]

@@ -4,7 +4,8 @@
 //! A stable backlog comes back to where it has been. One that grows ends above all its earlier levels.
 
 use crate::measure::schedule::Schedule;
-use clock::Instant;
+use clock::{Duration, Instant};
+use stats::internal::{Reading, Transient};
 use std::ops::RangeInclusive;
 
 /// The measured time is cut into so many parts, and a backlog is read at their edges.
@@ -19,9 +20,14 @@ const MIN_RISE: f64 = 10.0;
 /// A backlog that ends below this share of its peak is draining. One whose consumers commit now and then swings less.
 const OF_PEAK: f64 = 0.75;
 
-/// The readings of one backlog: its level, and all arrivals so far.
+/// The readings of one backlog.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct Growth(Vec<(u64, u64)>);
+pub(crate) struct Growth {
+    /// Its level, and all arrivals so far.
+    levels: Vec<(u64, u64)>,
+    /// Empty unless its latency is of interest.
+    totals: Vec<Reading>,
+}
 
 impl Growth {
     /// When the reading with this number is due.
@@ -35,16 +41,33 @@ impl Growth {
     }
 
     pub(crate) fn read(&mut self, level: u64, arrived: u64) {
-        self.0.push((level, arrived));
+        self.levels.push((level, arrived));
+    }
+
+    /// The same with its level × nanoseconds so far.
+    pub(crate) fn read_with_area(&mut self, level: u64, arrived: u64, area: u128) {
+        self.read(level, arrived);
+        let departures = arrived.saturating_sub(level).into();
+        self.totals.push(Reading { area, departures });
+    }
+
+    /// How it has filled. That is not known if the run ended early.
+    pub(crate) fn transient(&self, measured: Duration) -> Transient {
+        let totals = if self.totals.len() > PARTS {
+            self.totals.clone()
+        } else {
+            Vec::new()
+        };
+        Transient::of(totals, measured.as_nanos())
     }
 
     /// The share of the recent arrivals by which it has grown; 0 if it has not, or if the run ended early.
     pub(crate) fn share(&self) -> f64 {
-        let Some(&(end, _)) = self.0.get(PARTS) else {
+        let Some(&(end, _)) = self.levels.get(PARTS) else {
             return 0.0;
         };
         let (mut last, mut highest) = (end, [0; 3]);
-        for (at, &(level, _)) in self.0.iter().enumerate() {
+        for (at, &(level, _)) in self.levels.iter().enumerate() {
             let group = usize::from(at > *EARLY.end()) + usize::from(at > *LATER.end());
             highest[group] = highest[group].max(level);
             if LAST.contains(&at) {
@@ -55,7 +78,8 @@ impl Growth {
         if last as f64 <= later || (end as f64) < OF_PEAK * peak {
             return 0.0;
         }
-        let arrivals = |from: usize, to: usize| (self.0[to].1 - self.0[from].1).max(1) as f64;
+        let arrivals =
+            |from: usize, to: usize| (self.levels[to].1 - self.levels[from].1).max(1) as f64;
         let (from, to) = (*EARLY.end(), *LAST.start());
         // More arrivals have more in flight (Little's law).
         let faster = arrivals(from, to) / (to - from) as f64 / (arrivals(0, from) / from as f64);
@@ -66,7 +90,7 @@ impl Growth {
         }
         // It may have levelled off since. The last third begins between these readings.
         let since = [*LATER.start(), *LATER.start() + 1]
-            .map(|at| end.saturating_sub(self.0[at].0) as f64 / arrivals(at, PARTS));
+            .map(|at| end.saturating_sub(self.levels[at].0) as f64 / arrivals(at, PARTS));
         since.into_iter().fold(rise / arrivals(from, to), f64::min)
     }
 }
@@ -76,7 +100,9 @@ mod tests {
     use super::*;
 
     fn share(level: fn(u64) -> u64, arrived: fn(u64) -> u64) -> f64 {
-        Growth(Vec::from_iter((0..=32).map(|at| (level(at), arrived(at))))).share()
+        let mut growth = Growth::default();
+        (0..=32).for_each(|at| growth.read(level(at), arrived(at)));
+        growth.share()
     }
 
     #[test]

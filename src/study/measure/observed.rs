@@ -33,6 +33,7 @@ use clock::Instant;
 use cluster::LimitOwner;
 use model::Source;
 use stats::Histogram;
+use stats::internal::Transient;
 use std::collections::BTreeMap;
 
 /// What is added over replications. These are whole numbers, so the order does not matter.
@@ -86,6 +87,8 @@ pub(crate) struct Observed {
     /// The measured time, after the warm-up.
     pub(crate) seconds: f64,
     pub(crate) workloads: Vec<Workload>,
+    /// By workload, and then by queue.
+    pub(crate) transients: Vec<Transient>,
     /// By workload; empty unless an error budget has incidents to pay for.
     pub(crate) phases: Vec<Phases>,
     pub(crate) services: Vec<Service>,

@@ -184,7 +184,8 @@ const MAX_LISTED: usize = 20;
 
 /// The metrics of what a wrong name begins with, such as a service, or all of them if there is no such thing.
 fn related(name: &str, known: &[String]) -> String {
-    let scopes = name.rmatch_indices('.').map(|(at, _)| &name[..=at]);
+    let whole = format!("{name}.");
+    let scopes = whole.rmatch_indices('.').map(|(at, _)| &whole[..=at]);
     let of = |scope| Vec::from_iter(known.iter().filter(|one| one.starts_with(scope)));
     let near = scopes.chain([""]).map(of).find(|near| !near.is_empty());
     let near = near.unwrap_or_default();
@@ -210,9 +211,12 @@ fn nearest(word: &str, known: &[String]) -> String {
     let distance = |name: &String| strsim::damerau_levenshtein(word, name);
     let nearest = known.iter().min_by_key(|name| distance(name));
     let nearest = nearest.filter(|name| distance(name) <= name.chars().count().div_ceil(3));
-    // `db.utilization` is `services.db.utilization`.
-    let end = format!(".{word}");
-    let found = nearest.or_else(|| known.iter().find(|name| name.ends_with(&end)));
+    // `lost_writes` is `lost_writes.count`, and `db.utilization` is `services.db.utilization`.
+    let (start, end) = (format!("{word}."), format!(".{word}"));
+    let longer = known.iter().find(|name| name.starts_with(&start));
+    let found = longer
+        .or(nearest)
+        .or_else(|| known.iter().find(|name| name.ends_with(&end)));
     found.map_or_else(String::new, |name| format!(" (did you mean `{name}`?)"))
 }
 

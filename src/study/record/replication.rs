@@ -1,6 +1,6 @@
 //! The result of one replication, and what several add up to.
 
-use super::{Violation, WithinRunRecord};
+use super::{RunRecord, Violation, WithinRunRecord};
 use stats::Summary;
 
 /// The result of one replication.
@@ -25,6 +25,15 @@ pub struct ReplicationResult {
 /// The values of a metric in the replications that measured it.
 pub(crate) fn summary(runs: &[ReplicationResult], metric: usize) -> Summary {
     runs.iter().filter_map(|t| t.values[metric]).collect()
+}
+
+/// The words after a maximum in a sentence. Of several runs, a record has only the mean of their maxima.
+pub fn of_maximum(record: &RunRecord) -> &'static str {
+    if record.replications > 1 {
+        " in the average run"
+    } else {
+        ""
+    }
 }
 
 /// The number of violated invariants.

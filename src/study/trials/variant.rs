@@ -136,7 +136,11 @@ impl<'a> Variant<'a> {
             let cut = run.cut.as_ref()?;
             Some(format!("replication {}: {cut}", run.replication))
         });
-        self.warnings.iter().cloned().chain(cut).collect()
+        let warnings = Vec::from_iter(self.warnings.iter().cloned().chain(cut));
+        if warnings.is_empty() && !self.runs.is_empty() && !has_faults(&self.model) {
+            return self.sample().short_warm_ups(&self.model);
+        }
+        warnings
     }
 
     /// Runs any one replication, and does not keep it.

@@ -85,7 +85,7 @@ for (const transport of TRANSPORTS) {
     const colleague = await context.newPage();
     await colleague.goto(pathToFileURL(sent).href);
     await sees(colleague, "#changes", "attempts 2 → 1");
-    await sees(colleague, "#judgement", /✓ availability .* → /);
+    await sees(colleague, "#judgement", /better: availability .* → /);
   });
 
   inShop("the figures are those of the command", async (page, { folder }) => {

@@ -9,6 +9,7 @@ mod capacity;
 mod cascades;
 mod change;
 mod compare;
+mod compare_tables;
 mod cures;
 mod doubts;
 mod emphasis;
@@ -26,6 +27,7 @@ mod import;
 #[cfg(unix)]
 mod interrupted;
 mod intervals;
+mod latex;
 mod load;
 mod load_tests;
 #[cfg(unix)]
@@ -37,6 +39,8 @@ mod nodes;
 mod packages;
 mod places;
 mod plan;
+#[cfg(unix)]
+mod plugin_balancers;
 #[cfg(target_os = "linux")]
 mod plugins;
 mod policies;
@@ -64,6 +68,7 @@ mod stdin;
 mod support;
 mod sweep;
 mod sweep_design;
+mod sweep_effects;
 mod time_limit;
 mod tipping;
 mod trace;
@@ -73,6 +78,7 @@ mod ui;
 mod usage;
 mod validate;
 mod verdicts;
+mod warm_up;
 #[cfg(unix)]
 mod weakest;
 mod width;

@@ -225,7 +225,7 @@ fn cells_and_shards_of_different_seeds_are_not_mixed() {
     assert_eq!(manifest["command"], "stormglass sweep e.yaml --seed 5");
     assert!(run("sweep e.yaml --seed 5 --dry-run --format json", &[0]).contains("run.seed=5"));
     run("sweep e.yaml --seed 5 --shard 1/2 --out a", &[0]);
-    assert!(run("merge a --out all", &[2]).contains("e.yaml --seed 5 --shard 2/2"));
+    assert!(run("merge a --out all", &[2]).contains("e.yaml --seed 5 --out a --shard 2/2"));
     run("sweep e.yaml --seed 6 --shard 2/2 --out b", &[0]);
     assert!(run("merge a b --out all", &[2]).contains("another `--seed`"));
 }

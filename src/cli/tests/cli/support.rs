@@ -159,3 +159,17 @@ pub(crate) fn capacity_range(result: &Value) -> [f64; 2] {
     assert_eq!(figure["metric"], "capacity", "{result}");
     ["low", "high"].map(|end| figure[end].as_f64().unwrap())
 }
+
+pub(crate) fn read(dir: &TempDir, file: &str) -> String {
+    fs::read_to_string(dir.path().join(file)).unwrap()
+}
+
+/// The rows of a CSV file without quotes.
+pub(crate) fn table(dir: &TempDir, file: &str) -> Vec<BTreeMap<String, String>> {
+    let text = read(dir, file);
+    let mut lines = text.lines().map(|line| line.split(',').map(str::to_owned));
+    let header = lines.next().unwrap();
+    lines
+        .map(|cells| header.clone().zip(cells).collect())
+        .collect()
+}

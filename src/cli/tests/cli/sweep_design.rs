@@ -1,8 +1,6 @@
 //! The `conditions`, the `baseline` and the `figure` of an experiment.
 
-use crate::support::{folder, stormglass};
-use std::collections::BTreeMap;
-use std::fs;
+use crate::support::{folder, read, stormglass, table};
 use tempfile::TempDir;
 
 const MODEL: &str = "
@@ -28,19 +26,6 @@ fn swept(keys: &str) -> TempDir {
     let dir = project(keys);
     stormglass(dir.path(), "sweep e.yaml --out o", 0);
     dir
-}
-
-fn read(dir: &TempDir, file: &str) -> String {
-    fs::read_to_string(dir.path().join(file)).unwrap()
-}
-
-fn table(dir: &TempDir, file: &str) -> Vec<BTreeMap<String, String>> {
-    let text = read(dir, file);
-    let mut lines = text.lines().map(|line| line.split(',').map(str::to_owned));
-    let header = lines.next().unwrap();
-    lines
-        .map(|cells| header.clone().zip(cells).collect())
-        .collect()
 }
 
 /// The texts of the legend, and the number of panels.
@@ -164,10 +149,10 @@ fn the_output_has_a_row_for_each_difference_from_a_stated_baseline() {
         "baseline: {policies.p: twice}\nfigure: {labels: {run.load: Demand, users.availability: Served}}",
     );
     let (page, _) = stormglass(dir.path(), "sweep e.yaml --out o", 0);
-    // Both tables have the labels.
+    // All three tables have the labels.
     assert_eq!(
         ["Demand", "Served"].map(|label| page.matches(label).count()),
-        [2, 2],
+        [3, 3],
         "{page}"
     );
     let (_, differences) = page.split_once("Differences from").unwrap();
@@ -177,4 +162,106 @@ fn the_output_has_a_row_for_each_difference_from_a_stated_baseline() {
             .filter(|line| line.contains(policy) && line.contains(sign));
         assert_eq!(rows.count(), 6, "{page}");
     }
+}
+
+/// The horizontal places of the markers of the first line, and their heights.
+fn markers(dir: &TempDir) -> [Vec<f64>; 2] {
+    let svg = read(dir, "o/figure-users.latency.mean.svg");
+    let before = svg.split_once("\" stroke-width=\"1\"").unwrap().0;
+    let points = before.rsplit_once("d=\"M").unwrap().1;
+    let numbers = points
+        .split(' ')
+        .map(|number| number.parse::<f64>().unwrap());
+    [0, 1].map(|axis| numbers.clone().skip(axis).step_by(2).collect())
+}
+
+/// The latency is the service time, so on each axis the second point is at 1/3 of a linear scale, and at 1/2 of a log scale.
+#[test]
+fn each_axis_has_the_scale_that_the_figure_states() {
+    for (keys, expected) in [
+        ("x_scale: log, y_scale: linear", [0.5, 1.0 / 3.0]),
+        ("x_scale: linear, y_scale: log", [1.0 / 3.0, 0.5]),
+    ] {
+        let experiment = format!(
+            "{{model: m.yaml, replications: 2, metrics: [users.latency.mean], figure: {{{keys}}},
+              vary: {{services.db.endpoints.get.0.compute: [10ms, 20ms, 40ms]}}}}"
+        );
+        let dir = folder(&[("m.yaml", MODEL), ("e.yaml", &experiment)]);
+        stormglass(dir.path(), "sweep e.yaml --out o", 0);
+        for (places, expected) in markers(&dir).iter().zip(expected) {
+            let share = (places[1] - places[0]) / (places[2] - places[0]);
+            assert!((share - expected).abs() < 0.01, "{keys}: {places:?}");
+        }
+    }
+}
+
+/// The values of the first varied path, by cell, and the folder of the sweep.
+fn values_of(keys: &str) -> (Vec<String>, TempDir) {
+    let experiment = format!(
+        "model: m.yaml\nreplications: 2\nmetrics: [users.availability]\nset: {{run.duration: 1s}}\n{keys}"
+    );
+    let dir = folder(&[("m.yaml", MODEL), ("e.yaml", &experiment)]);
+    stormglass(dir.path(), "sweep e.yaml --out o", 0);
+    let csv = read(&dir, "o/sweep.csv");
+    let values = csv
+        .lines()
+        .skip(1)
+        .map(|line| line.split(',').nth(1).unwrap().to_owned());
+    (values.collect(), dir)
+}
+
+#[test]
+fn a_value_counts_however_it_is_written() {
+    let (values, dir) = values_of("vary: {run.load: ['0.5x', \"1x\"]}");
+    assert_eq!(values, ["0.5x", "1x"]);
+    assert_eq!(table(&dir, "o/sweep.csv")[0]["run.load_number"], "0.5");
+    let path = "services.db.endpoints.get.0.compute";
+    let (values, dir) = values_of(&format!(
+        "vary: {{{path}: {{from: 500us, to: 2ms, steps: 3, scale: log}}}}\nbaseline: {{{path}: 1ms}}"
+    ));
+    assert_eq!(values, ["500us", "1000us", "2000us"]);
+    assert_eq!(table(&dir, "o/differences.csv")[0]["baseline_cell"], "1");
+    let (values, _) = values_of(
+        "vary: {services.db.admission: {none: null, some: {concurrency_limit: {fixed: 4}}}}",
+    );
+    assert_eq!(values, ["none", "some"]);
+}
+
+#[test]
+fn a_latin_hypercube_has_each_whole_number_equally_often() {
+    let (values, _) = values_of(
+        "vary: {services.db.workers: {from: 1, to: 3}}\nsampling: {latin_hypercube: {samples: 60}}",
+    );
+    assert_eq!(
+        ["1", "2", "3"].map(|number| values.iter().filter(|value| *value == number).count()),
+        [20; 3]
+    );
+}
+
+/// Without queueing, each run is slower by exactly the further service time, and has the same failures.
+#[test]
+fn equal_differences_have_no_interval_of_zero_width() {
+    let experiment =
+        "{model: m.yaml, replications: 2, metrics: [users.latency.mean, users.availability],
+        vary: {services.db.endpoints.get.0.compute: [1us, 2us]}}";
+    let dir = folder(&[("m.yaml", MODEL), ("e.yaml", experiment)]);
+    stormglass(dir.path(), "sweep e.yaml --out o", 0);
+    let rows = table(&dir, "o/differences.csv");
+    let [low, high] = ["low", "high"].map(|end| rows[0][end].parse::<f64>().unwrap());
+    assert!(low < 0.0 && high > 0.001, "{:?}", rows[0]);
+    assert_eq!(rows[0]["verdict"], "indistinguishable");
+    assert_eq!(
+        ["verdict", "low", "high"].map(|key| &*rows[1][key]),
+        ["same", "", ""]
+    );
+}
+
+#[test]
+fn the_command_for_a_missing_shard_completes_the_merge() {
+    let dir = project("");
+    stormglass(dir.path(), "sweep e.yaml --shard 1/2 --out shards", 0);
+    let (_, error) = stormglass(dir.path(), "merge shards --out o", 2);
+    let command = error.split('`').nth(1).unwrap();
+    stormglass(dir.path(), command.strip_prefix("stormglass ").unwrap(), 0);
+    stormglass(dir.path(), "merge shards --out o", 0);
 }

@@ -272,10 +272,10 @@ fn failing_slow_requests_does_not_make_a_setting_faster() {
     let (strict, patient) = ("[{timeout: 20ms}]", "[{timeout: 1m}]");
     let page = compare_shop([strict, patient], "");
     assert_says(&page, "→ p99");
-    assert!(!page.contains('✗'), "{page}");
+    assert!(!page.contains("worse:"), "{page}");
     let page = compare_shop([patient, strict], "");
     assert_says(&page, "→ p99");
-    assert!(!page.contains('✓'), "{page}");
+    assert!(!page.contains("better:"), "{page}");
 }
 
 /// Half of the attempts fail, so a second one makes 1.5 a call. It takes time, which is no failure's doing.
@@ -284,7 +284,7 @@ fn extra_load_is_compared_by_default() {
     let retry = "[{retry: {attempts: 2, retry_on: [error], backoff: 100ms}}]";
     let page = compare_shop(["[{timeout: 1m}]", retry], ", {fail: 50%}");
     let (_, after) = page
-        .split_once("✗ attempts per call shop->bank.pay 1 → ")
+        .split_once("worse: attempts per call shop->bank.pay 1 → ")
         .unwrap();
     let attempts = after.split(' ').next().unwrap();
     assert!(

@@ -1,11 +1,13 @@
 //! Picks the instance for an attempt, among those that the caller may use.
 
 use super::Peers;
+use crate::core::instance::Instance;
 use crate::core::{NO_KEY, NONE, Origin};
 use clock::Instant;
 use engine::{Bits, Keyed};
 use policy::Usable;
 use policy::balance::Balancer;
+use policy::custom::balancer::internal::set_load;
 
 /// Separates the draws of a balancer from the other draws of an attempt.
 const BALANCER: u64 = 0x6261_6c61_6e63_6572;
@@ -14,11 +16,11 @@ const CANARY: u64 = 0x6361_6e61_7279_0000;
 
 impl Peers {
     /// The instance that the balancer picks, by its number within the service; [`NONE`] if the caller knows of
-    /// none. `key` is that of the attempt.
+    /// none. `key` is that of the attempt. Only a custom balancer looks at `all` instances of the model.
     #[inline(always)]
-    pub(crate) fn pick(&mut self, now: Instant, key: u64, origin: Origin) -> u32 {
+    pub(crate) fn pick(&mut self, now: Instant, key: u64, origin: Origin, all: &[Instance]) -> u32 {
         if !self.is_simple() {
-            return self.repick(now, key, origin, 0);
+            return self.repick(now, key, origin, 0, all);
         }
         balance(
             &mut self.balancer,
@@ -42,17 +44,25 @@ impl Peers {
         key: u64,
         origin: Origin,
         repick: u32,
+        all: &[Instance],
     ) -> u32 {
         if self.repeats {
-            self.pick_other(now, tried, key, origin)
+            self.pick_other(now, tried, key, origin, all)
         } else {
-            self.repick(now, key, origin, repick)
+            self.repick(now, key, origin, repick, all)
         }
     }
 
     /// As [`Self::pick`], with any balancer, and where not all instances can be picked.
     #[inline(never)]
-    fn repick(&mut self, now: Instant, key: u64, origin: Origin, repick: u32) -> u32 {
+    fn repick(
+        &mut self,
+        now: Instant,
+        key: u64,
+        origin: Origin,
+        repick: u32,
+        all: &[Instance],
+    ) -> u32 {
         let hashed = HashInput(self.hash_keys, key, origin, repick);
         let usable = if self.is_filtered {
             if self.connections.is_some() {
@@ -68,7 +78,7 @@ impl Peers {
                 });
             }
             if self.max_per_instance.is_some() || self.canaries.is_some() {
-                return self.pick_preferred(now, &[], hashed);
+                return self.pick_preferred(now, &[], hashed, all);
             }
             self.hosts.usable(now)
         } else {
@@ -99,7 +109,13 @@ impl Peers {
     /// Picks among the instances with room, if possible one that is not in `attempted`. If all are full, the request goes to
     /// one of them and waits there. With canaries, it first draws whether to pick among those or the rest.
     #[cold]
-    fn pick_preferred(&mut self, now: Instant, attempted: &[u32], hashed: HashInput) -> u32 {
+    fn pick_preferred(
+        &mut self,
+        now: Instant,
+        attempted: &[u32],
+        hashed: HashInput,
+        all: &[Instance],
+    ) -> u32 {
         let mut choice = self.hosts.usable_without(now, &[]);
         if let Some((share, is_canary)) = self.canaries.as_deref() {
             let mut random = Keyed::new(hashed.1 ^ CANARY);
@@ -121,6 +137,15 @@ impl Peers {
             prefer(&mut choice, |it| !attempted.contains(it));
         }
         if let Some(custom) = &mut self.custom {
+            let first = all.partition_point(|it| it.service < self.service);
+            for &number in &choice {
+                let server = &all[first + number as usize];
+                set_load(
+                    custom,
+                    number,
+                    server.busy + server.waiting + server.unaccepted,
+                );
+            }
             let HashInput(_, bits, origin, _) = hashed;
             let key = (origin.key != NO_KEY).then_some(origin.key.into());
             let mut random = Keyed::new(bits ^ BALANCER);
@@ -154,6 +179,7 @@ impl Peers {
         attempted: &[u32],
         key: u64,
         origin: Origin,
+        all: &[Instance],
     ) -> u32 {
         if self.connections.is_some() {
             return self.pick_connection(now, attempted, key);
@@ -163,7 +189,7 @@ impl Peers {
             return self.pick_in_shard(now, attempted, hashed);
         }
         if self.max_per_instance.is_some() || self.canaries.is_some() {
-            return self.pick_preferred(now, attempted, hashed);
+            return self.pick_preferred(now, attempted, hashed, all);
         }
         let others = self.hosts.usable_without(now, attempted);
         let picked = match &others[..] {
@@ -172,7 +198,7 @@ impl Peers {
         };
         match picked {
             // All are in `attempted`, or the others have no weight.
-            NONE => self.pick(now, key, origin),
+            NONE => self.pick(now, key, origin, all),
             picked => picked,
         }
     }

@@ -49,16 +49,16 @@ impl Core {
                         // Not an instance with another attempt of this call in flight.
                         let attempted = &mut self.attempted;
                         list_attempted(attempted, record.attempts, &self.tasks, &self.instances);
-                        peers.pick_other(self.now, attempted, key, record.origin)
+                        peers.pick_other(self.now, attempted, key, record.origin, &self.instances)
                     }
-                    NONE => peers.pick(self.now, key, record.origin),
+                    NONE => peers.pick(self.now, key, record.origin, &self.instances),
                     picked => picked,
                 };
                 if peers.needs_slots {
                     let service = &mut self.services[peers.service as usize];
                     picked = if service.awaiting.is_empty() {
                         take_slot(&mut service.free_slots, picked, |full| {
-                            peers.pick_other(self.now, full, key, record.origin)
+                            peers.pick_other(self.now, full, key, record.origin, &self.instances)
                         })
                     } else {
                         NONE

@@ -6,6 +6,7 @@ use super::attempt::{GiveUpReason, list_attempted};
 use super::state::{Call, CallMode, Channel, PINNED, Site};
 use crate::core::balancing::Peers;
 use crate::core::id::SiteId;
+use crate::core::instance::Instance;
 use crate::core::{CallId, Core, Event, InstanceId, NONE, PeersId, Table};
 use crate::facts::BulkheadFact;
 use crate::observer::Reporter;
@@ -45,6 +46,7 @@ struct CallEnv<'a> {
     call: &'a mut Call,
     samplers: &'a Vec<Sampler>,
     peers: &'a mut Table<PeersId, Peers>,
+    instances: &'a Table<InstanceId, Instance>,
     /// Those of the call's channel.
     peers_id: PeersId,
     /// The instances with other attempts of the call in flight, or about to be sent; `None` if there cannot be
@@ -99,9 +101,10 @@ impl Env for CallEnv<'_> {
             return leader;
         }
         match &mut self.attempted {
-            None => peers.pick(self.now, key, self.call.origin),
+            None => peers.pick(self.now, key, self.call.origin, self.instances),
             Some(attempted) => {
-                let picked = peers.pick_other(self.now, attempted, key, self.call.origin);
+                let picked =
+                    peers.pick_other(self.now, attempted, key, self.call.origin, self.instances);
                 attempted.push(picked);
                 picked
             }
@@ -118,7 +121,14 @@ impl Env for CallEnv<'_> {
         }
         let (key, repick) = (self.call.policy_bits().next_u64(), self.repicks);
         self.repicks += 1;
-        self.peers[self.peers_id].pick_untried(self.now, tried, key, self.call.origin, repick)
+        self.peers[self.peers_id].pick_untried(
+            self.now,
+            tried,
+            key,
+            self.call.origin,
+            repick,
+            self.instances,
+        )
     }
 
     fn is_usable(&mut self, instance: u32) -> bool {
@@ -305,6 +315,7 @@ impl Core {
             call: record,
             samplers: &self.policy_samplers,
             peers: &mut self.peers,
+            instances: &self.instances,
             peers_id: channel.peers,
             attempted,
             sites: &self.sites,

@@ -100,11 +100,11 @@ impl Core {
         let task = &mut self.tasks[root];
         let call = &self.calls[task.call];
         let peers = &mut self.peers[call.peers];
-        let mut picked = peers.pick(self.now, task.key, task.origin);
+        let mut picked = peers.pick(self.now, task.key, task.origin, &self.instances);
         if peers.needs_slots {
             let free = &mut self.services[service as usize].free_slots;
             picked = take_slot(free, picked, |full| {
-                peers.pick_other(self.now, full, task.key, task.origin)
+                peers.pick_other(self.now, full, task.key, task.origin, &self.instances)
             });
         }
         if picked == NONE {

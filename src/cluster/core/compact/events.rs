@@ -178,7 +178,8 @@ impl<const ANY: bool> Loop<'_, ANY> {
         }
         let mut on = route.first_instance;
         if ANY && route.peers != SINGLE_INSTANCE {
-            on = on + self.peers[(route.peers + local).index()].pick(self.now, key, Origin::NONE);
+            on = on
+                + self.peers[(route.peers + local).index()].pick(self.now, key, Origin::NONE, &[]);
         }
         let request = &mut self.requests[id.index()];
         self.free = request.next;

@@ -63,7 +63,7 @@ impl Core {
         if peers != SINGLE_INSTANCE {
             let peers = &mut self.peers[peers];
             if picked == NONE {
-                picked = peers.pick(now, new.key, new.origin);
+                picked = peers.pick(now, new.key, new.origin, &self.instances);
             }
             if picked >= peers.instances {
                 let none = peers.instances;

@@ -5,7 +5,7 @@ use crate::language::defs::{Defs, parsed};
 use crate::language::quantity::Count;
 use crate::language::reader::{Reader, Value};
 use crate::language::shape::{choice, record};
-use crate::syntax::quantity::parse_duration;
+use crate::syntax::quantity::{parse_duration, parse_quantity};
 use crate::syntax::tree::{Key, Node, NodeKind, truncated};
 use crate::syntax::yaml::flow_yaml;
 use serde_json::{Value as Json, json};
@@ -56,8 +56,9 @@ impl Axis {
         match &self.values {
             AxisValues::List(values) => values[index].clone(),
             AxisValues::Labelled(values) => values[index].1.clone(),
-            AxisValues::Range { steps: 1, .. } => self.at(0.0),
-            AxisValues::Range { steps, .. } => self.at(index as f64 / f64::from(steps - 1)),
+            AxisValues::Range { steps, .. } => {
+                self.within_ends(index as f64 / f64::from((steps - 1).max(1)), 0.0)
+            }
         }
     }
 
@@ -71,8 +72,13 @@ impl Axis {
     }
 
     /// The value at a place from 0 to 1, as YAML. A list is cut into equal parts, one for each value; a range
-    /// gives any value between its ends.
+    /// gives any value between its ends, and a range of whole numbers has a part for each of them.
     pub fn at(&self, place: f64) -> String {
+        self.within_ends(place, 0.5)
+    }
+
+    /// A range of whole numbers reaches beyond each end by `margin`, and is then rounded.
+    fn within_ends(&self, place: f64, margin: f64) -> String {
         match &self.values {
             AxisValues::List(_) | AxisValues::Labelled(_) => {
                 let index = (place * self.len() as f64) as usize;
@@ -86,15 +92,18 @@ impl Axis {
                 whole,
                 ..
             } => {
-                let value = if *log {
-                    // The ends are exact, not the result of a power.
-                    match place {
-                        0.0 => *from,
-                        1.0 => *to,
-                        _ => from * libm::pow(to / from, place),
-                    }
+                let margin = if *whole {
+                    margin.copysign(to - from)
                 } else {
-                    from + (to - from) * place
+                    0.0
+                };
+                let (start, end) = (from - margin, to + margin);
+                let value = match place {
+                    // The ends are exact, not the result of a power or of rounding.
+                    0.0 => *from,
+                    1.0 => *to,
+                    _ if *log => start * libm::pow(end / start, place),
+                    _ => start + (end - start) * place,
                 };
                 let value = if *whole { value.round() } else { value };
                 format!("{}{unit}", shortest(value))
@@ -117,7 +126,7 @@ record! {
     RangeShape {
         /// The first value, such as `100/s`.
         required from: Quantity,
-        /// The last value, in the same unit.
+        /// The last value, of the same kind.
         required to: Quantity,
         /// The number of values.
         default steps: Count<1, 100_000> = "5",
@@ -142,6 +151,18 @@ pub(crate) struct Quantity {
     number: f64,
     unit: String,
     whole: bool,
+}
+
+impl Quantity {
+    /// Its number in the unit of another; `None` if they are of different kinds.
+    fn in_unit_of(&self, other: &Self) -> Option<f64> {
+        if self.unit == other.unit {
+            return Some(self.number);
+        }
+        let (kind, size) = parse_quantity(&format!("1{}", self.unit))?;
+        let (other_kind, other_size) = parse_quantity(&format!("1{}", other.unit))?;
+        (kind == other_kind).then(|| self.number * size / other_size)
+    }
 }
 
 impl Value for Quantity {
@@ -179,20 +200,17 @@ impl Value for AxisShape {
                     cx.problem(node.span, "at least one value is required here");
                     return None;
                 }
-                Some(Self(AxisValues::List(
-                    items.iter().map(flow_yaml).collect(),
-                )))
+                Some(Self(AxisValues::List(items.iter().map(unquoted).collect())))
             }
             NodeKind::Map(entries) if !is_range(entries) => labelled(node, entries, cx),
             NodeKind::Map(_) => {
                 let range = RangeShape::read(node, cx)?;
                 let (from, to) = (&range.from.value, &range.to.value);
-                if from.unit != to.unit {
-                    let message =
-                        format!("`to` needs the unit of `from`, which is `{}`", from.unit);
-                    cx.problem(range.to.span, message);
+                let Some(last) = to.in_unit_of(from) else {
+                    cx.problem(range.to.span, "`from` and `to` are not of the same kind")
+                        .help("give both a unit of the same kind, as in `50us` and `2ms`");
                     return None;
-                }
+                };
                 let log = *range.scale == Scale::Log;
                 if log && !(from.number > 0.0 && to.number > 0.0) {
                     cx.problem(
@@ -203,7 +221,7 @@ impl Value for AxisShape {
                 }
                 Some(Self(AxisValues::Range {
                     from: from.number,
-                    to: to.number,
+                    to: last,
                     unit: from.unit.clone(),
                     steps: range.steps.0,
                     log,
@@ -228,6 +246,16 @@ impl Value for AxisShape {
     }
 }
 
+/// A value as YAML. A quantity loses its quotes, which JSON forces on it; a bare number keeps them, as they make it a text.
+pub(super) fn unquoted(node: &Node) -> String {
+    match node.scalar() {
+        Some((text, false)) if parse_quantity(text).is_some() && text.parse::<f64>().is_err() => {
+            text.to_owned()
+        }
+        _ => flow_yaml(node),
+    }
+}
+
 fn has_two_units(text: &str) -> bool {
     text.bytes()
         .zip(text.bytes().skip(1))
@@ -247,7 +275,7 @@ fn labelled(node: &Node, entries: &[(Key, Node)], cx: &mut Reader<'_>) -> Option
     }
     let mut values: Vec<(String, String)> = Vec::with_capacity(entries.len());
     for (key, value) in entries {
-        let text = flow_yaml(value);
+        let text = unquoted(value);
         if let Some((label, _)) = values.iter().find(|(_, other)| *other == text) {
             let (one, other) = (truncated(label), truncated(&key.text));
             cx.problem(
@@ -300,6 +328,18 @@ mod tests {
             ["1/s", "10/s", "100/s"]
         );
         assert_eq!(all(&range(5.0, 9.0, 1, false, true)), ["5/s"]);
+    }
+
+    #[test]
+    fn each_whole_number_of_a_range_has_an_equal_part() {
+        for (from, to, expected) in [
+            (1.0, 3.0, ["1/s", "2/s", "3/s"]),
+            (3.0, 1.0, ["3/s", "2/s", "1/s"]),
+        ] {
+            let axis = range(from, to, 5, false, true);
+            let at = [0.0, 0.33, 0.34, 0.66, 0.67, 1.0].map(|place| axis.at(place));
+            assert_eq!(at[..], expected.map(|value| [value; 2]).concat());
+        }
     }
 
     #[test]

@@ -1,14 +1,15 @@
 //! `conditions`, `baseline` and `figure`: how the cells of an experiment are compared and drawn.
 
+use super::axis::{Scale, unquoted};
 use super::shape::{ExperimentShape, by_path};
 use super::{Axis, Experiment};
 use crate::language::defs::{Defs, parsed};
 use crate::language::reader::{Reader, Spanned, Value};
 use crate::language::shape::record;
 use crate::syntax::problem::Span;
+use crate::syntax::quantity::parse_quantity;
 use crate::syntax::suggest::did_you_mean;
 use crate::syntax::tree::{Key, Node, truncated};
-use crate::syntax::yaml::flow_yaml;
 use serde_json::Value as Json;
 use std::collections::BTreeMap;
 
@@ -21,6 +22,10 @@ pub struct StatedDesign {
     pub baseline: BTreeMap<String, String>,
     /// `x`, `lines` and `panels`.
     pub places: [Option<String>; 3],
+    /// Whether `x_scale` is `log`; `None` without the key.
+    pub is_x_log: Option<bool>,
+    /// The same for `y_scale`.
+    pub is_y_log: Option<bool>,
     /// By path or metric.
     pub labels: BTreeMap<String, String>,
 }
@@ -43,6 +48,10 @@ record! {
         optional lines: String,
         /// The varied path with a panel for each value.
         optional panels: String,
+        /// The scale of the horizontal axis; chosen by its values when absent.
+        optional x_scale: Scale,
+        /// The scale of the metrics; chosen by their values when absent.
+        optional y_scale: Scale,
         /// Your own words for varied paths and for `metrics`, as NAME: TEXT.
         optional labels: ByPath,
     }
@@ -82,6 +91,8 @@ pub(super) fn resolve(shape: &ExperimentShape, cx: &mut Reader<'_>) -> StatedDes
     let Some(figure) = &shape.figure else {
         return design;
     };
+    [design.is_x_log, design.is_y_log] =
+        [&figure.x_scale, &figure.y_scale].map(|scale| Some(scale.as_ref()?.value == Scale::Log));
     for (place, path) in [&figure.x, &figure.lines, &figure.panels]
         .into_iter()
         .enumerate()
@@ -144,15 +155,20 @@ pub(super) fn varied<'a>(
     found
 }
 
-/// The value of an axis that is written here, as its label or as itself.
+/// The value of an axis that is written here, as its label, as itself, or in another unit.
 fn value_of(axis: &Axis, written: &Node, cx: &mut Reader<'_>) -> Option<String> {
     let values = Vec::from_iter((0..axis.len()).map(|at| axis.value(at)));
     let labels = Vec::from_iter(values.iter().map(|value| axis.label(value)));
-    let yaml = flow_yaml(written);
+    let yaml = unquoted(written);
+    let quantity = parse_quantity(&yaml);
     let found = labels
         .iter()
         .position(|label| *label == written.text())
-        .or_else(|| values.iter().position(|value| *value == yaml));
+        .or_else(|| values.iter().position(|value| *value == yaml))
+        .or_else(|| {
+            let is_equal = |value: &String| quantity.is_some() && parse_quantity(value) == quantity;
+            values.iter().position(is_equal)
+        });
     if found.is_none() {
         cx.problem(
             written.span,

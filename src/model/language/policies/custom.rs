@@ -147,7 +147,7 @@ impl CustomShape {
         let (settings, keys) = with.unwrap_or_default();
         let Some(config) = cx.registry.balancer(&name, settings) else {
             let names = Vec::from_iter(cx.registry.balancers());
-            let none = "give a subclass of `Balancer` to `policies=` in Python, or use `Registry::with_balancer` in Rust";
+            let none = "pass `--plugin NAME=COMMAND`, give a subclass of `Balancer` to `policies=` in Python, or use `Registry::with_balancer` in Rust";
             let help = did_you_mean(&name, &names, "this program has", none);
             let message = format!("there is no custom balancer `{}`", truncated(&name));
             cx.problem(span, message).help(help);

@@ -8,6 +8,24 @@ use crate::syntax::suggest::{did_you_mean, is_misspelled, listed, nearest};
 use crate::syntax::tree::{Key, Node, NodeKind, truncated};
 use std::borrow::Cow;
 
+/// A set may remove a key that the file does not have. Only a record can tell that from a misspelt key, so the set leaves its
+/// `null` in the map.
+pub(crate) fn without_removed<'n>(node: &'n Node, record: &Record) -> Cow<'n, Node> {
+    let source = node.span.source;
+    let is_removed = |(key, value): &(Key, Node)| {
+        matches!(value.kind, NodeKind::Null)
+            && value.span.source != source
+            && record.fields.iter().any(|field| field.key == key.text)
+    };
+    let mut node = Cow::Borrowed(node);
+    if node.entries().iter().any(is_removed)
+        && let NodeKind::Map(entries) = &mut node.to_mut().kind
+    {
+        entries.retain(|entry| !is_removed(entry));
+    }
+    node
+}
+
 /// Checks that a node is a map, that all its keys are known, and that they go together.
 pub(crate) fn check_keys(node: &Node, record: &Record, cx: &mut Reader<'_>) -> Option<()> {
     let before = cx.problems.len();

@@ -10,7 +10,9 @@ mod schema;
 
 use crate::internal::Role;
 use crate::language::defs::Defs;
-pub(crate) use keys::{check_keys, chosen, named, or_default, required, settings, unknown};
+pub(crate) use keys::{
+    check_keys, chosen, named, or_default, required, settings, unknown, without_removed,
+};
 pub use schema::LIMIT;
 pub(crate) use schema::declare_limit;
 use serde_json::Value as Json;
@@ -192,6 +194,7 @@ macro_rules! record {
                 node: &$crate::syntax::tree::Node,
                 cx: &mut $crate::language::reader::Reader<'_>,
             ) -> Option<Self> {
+                let node = &*$crate::language::shape::without_removed(node, Self::RECORD);
                 $crate::language::shape::check_keys(node, Self::RECORD, cx)?;
                 $( let $field = $crate::language::shape::record!(
                     @read $kind, node, $crate::language::shape::key(stringify!($field)), cx $(, $default)?

@@ -85,7 +85,8 @@ impl fmt::Display for Set {
 /// Reads the value of a set and puts it into the tree; `source` is the number of the set's text. Returns
 /// the tree of the value, for the paths of problems in it.
 ///
-/// A removal may repeat one of the `earlier` sets. Any other of a key that is not there is an error, as it may be misspelt.
+/// A removal may repeat one of the `earlier` sets. For any other key that is not there, it leaves a `null`, which the reader
+/// refuses if the key is misspelt.
 pub(crate) fn apply(
     root: &mut Node,
     set: &Set,

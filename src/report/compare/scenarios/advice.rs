@@ -6,7 +6,7 @@ use crate::media::document::Document;
 use crate::style::Tone;
 use crate::units::{listed, only_if, quoted};
 use crate::words::ranking::reasons;
-use itertools::chain;
+use itertools::{Itertools, chain};
 use study::internal::{Figure, ScenarioTable, TableRow};
 use study::objectives::Verdict;
 
@@ -25,16 +25,7 @@ pub(super) fn write(table: &ScenarioTable, doc: &mut Document) {
         );
     }
     let settings = &table.scenarios[0].comparison.settings;
-    let (best, baseline, all) = (
-        &table.settings[0].name,
-        &settings[0].name,
-        table.scenarios.len(),
-    );
-    let met = |name: &String| {
-        TableCell::all(table)
-            .filter(|cell| cell.column.name == *name && cell.verdict() == Some(Verdict::Met))
-            .count()
-    };
+    let (best, baseline) = (&table.settings[0].name, &settings[0].name);
     let mut slos = TableCell::all(table)
         .filter_map(TableCell::compliance)
         .flat_map(|of| &of.objectives);
@@ -46,24 +37,26 @@ pub(super) fn write(table: &ScenarioTable, doc: &mut Document) {
             if best == baseline { "Keep" } else { "Take" }
         ),
     );
-    let against = only_if(
-        met(best) != met(baseline),
-        format!("; `{baseline}` meets them in {}", met(baseline)),
-    );
-    let headline = match met(best) {
-        _ if !has_slos => (
+    let [own, before] = [best, baseline].map(|name| standing(table, name));
+    let is_always_met = TableCell::all(table)
+        .all(|cell| cell.column.name != *best || cell.verdict() == Some(Verdict::Met));
+    let headline = if !has_slos {
+        (
             Tone::Plain,
             format!("{choice}The model has no SLOs (`slo`) to judge by."),
-        ),
-        own if own == all => (
-            Tone::Good,
-            format!("{choice}It meets the SLOs in all {all} scenarios{against}."),
-        ),
-        own => (
-            Tone::Warning,
-            format!("{choice}It meets the SLOs in {own} of {all} scenarios{against}."),
-        ),
+        )
+    } else {
+        (
+            if is_always_met {
+                Tone::Good
+            } else {
+                Tone::Warning
+            },
+            format!("{choice}Its SLOs are {own}."),
+        )
     };
+    let against =
+        (has_slos && own != before).then(|| format!("Those of `{baseline}` are {before}."));
     let own = settings.iter().find(|setting| setting.name == *best);
     let change = own
         .and_then(|own| listed(changes(own, &settings[0]), MAX_NAMED, "; "))
@@ -79,11 +72,43 @@ pub(super) fn write(table: &ScenarioTable, doc: &mut Document) {
             "No setting is best everywhere, so try one that combines their changes.".to_owned(),
         );
     }
-    let reasons = reasons(&table.decision.map(|name| format!("`{name}`")));
+    let scenarios = Vec::from_iter(
+        table
+            .scenarios
+            .iter()
+            .map(|row| format!("in `{}`", row.name)),
+    );
+    let reasons = reasons(&table.decision.map(|name| format!("`{name}`")), &scenarios);
     doc.verdict(
         headline,
-        &Vec::from_iter(chain!(reasons, degradation(table), rivals, change)),
+        &Vec::from_iter(chain!(against, reasons, degradation(table), rivals, change)),
     );
+}
+
+/// `met in all 3 scenarios`, `met in 1 and unclear in 2 of 3 scenarios`.
+fn standing(table: &ScenarioTable, setting: &str) -> String {
+    let cells = TableCell::all(table).filter(|cell| cell.column.name == setting);
+    let verdicts = Vec::from_iter(cells.filter_map(TableCell::verdict));
+    let counts = [Verdict::Met, Verdict::Unclear, Verdict::Missed].map(|verdict| {
+        (
+            verdict.name(),
+            verdicts.iter().filter(|own| **own == verdict).count(),
+        )
+    });
+    let all = table.scenarios.len();
+    if let Some((verdict, _)) = counts.iter().find(|(_, count)| *count == all) {
+        return match all {
+            2 => format!("{verdict} in both scenarios"),
+            _ => format!("{verdict} in all {all} scenarios"),
+        };
+    }
+    let parts = counts.iter().filter(|(_, count)| *count > 0);
+    format!(
+        "{} of {all} scenarios",
+        parts
+            .map(|(verdict, count)| format!("{verdict} in {count}"))
+            .join(" and ")
+    )
 }
 
 /// Names a setting that meets the SLOs in a scenario in which the best one does not, or else loses far less.
@@ -97,7 +122,7 @@ fn better_rival(table: &ScenarioTable, row: &TableRow) -> Option<String> {
     });
     if let Some(names) = quoted(meeting.map(|cell| &cell.column.name), MAX_NAMED) {
         return Some(format!(
-            "In `{}`, the SLOs are met only by {names}.",
+            "In `{}`, it misses the SLOs, which are met by {names}.",
             row.name
         ));
     }

@@ -168,7 +168,7 @@ pub(super) fn legend<'a>(slos: impl Iterator<Item = &'a ObjectiveVerdict>) -> St
     joined(&signs, " ")
 }
 
-pub(super) fn unit(metric: &str) -> Unit {
+pub(crate) fn unit(metric: &str) -> Unit {
     MetricKey::parse(metric)
         .and_then(MetricKey::row)
         .map_or(Unit::Count, |row| row.unit)

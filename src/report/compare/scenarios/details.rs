@@ -3,12 +3,13 @@
 use super::cells::{TableCell, legend, stakes, unit};
 use super::{has_several, with_settings};
 use crate::compare::ranking::{Place, place};
+use crate::compare::runs::Shown;
 use crate::compare::sentences::is_noticed;
 use crate::media::document::{Cell, Document, Media, Table};
 use crate::sections::slo_cells::marked;
 use crate::style::Tone;
-use crate::units::{figure, joined, only_if, recovery_time};
-use crate::words::metric::metric;
+use crate::units::{joined, only_if, recovery_time};
+use crate::words::metric::{is_maximum, metric};
 use itertools::Itertools;
 use study::Unit;
 use study::internal::{Figure, Kind, MetricKey, ScenarioTable, TableRow};
@@ -38,12 +39,12 @@ pub(super) fn write(table: &ScenarioTable, verbose: bool, doc: &mut Document) {
     };
     let value = |row, key, at: usize| {
         value(
+            table,
             TableCell {
                 row,
                 column: &table.settings[at],
             },
             key,
-            !table.named_metrics.is_empty(),
         )
     };
     let is_comparison = table.settings.len() > 1 && table.named_metrics.is_empty();
@@ -103,7 +104,11 @@ pub(super) fn write(table: &ScenarioTable, verbose: bool, doc: &mut Document) {
         only_if(
             keys.clone()
                 .any(|key| unit(&key.to_string()) == Unit::Count),
-            "Counts are means per run.",
+            "Counts are means over all runs.",
+        ),
+        only_if(
+            keys.clone().any(|key| is_maximum(&key.to_string())),
+            "A maximum is that of the worst run.",
         ),
         only_if(
             keys.any(|key| key.figure == Figure::Anomalies),
@@ -114,15 +119,26 @@ pub(super) fn write(table: &ScenarioTable, verbose: bool, doc: &mut Document) {
     doc.note(&joined(&notes, " "));
 }
 
-fn value(cell: TableCell<'_>, key: MetricKey<'_>, is_named: bool) -> Cell {
-    let (mean, slo) = (cell.mean(key), cell.slo(key));
-    let text = mean.map(|mean| {
-        figure(
-            mean,
-            unit(&key.to_string()),
-            slo.map(|slo| slo.objective.target),
-        )
-    });
+fn value(table: &ScenarioTable, cell: TableCell<'_>, key: MetricKey<'_>) -> Cell {
+    let (name, slo, is_named) = (
+        key.to_string(),
+        cell.slo(key),
+        !table.named_metrics.is_empty(),
+    );
+    let shown = |cell: TableCell<'_>| {
+        Some(Shown::of(
+            &cell.row.comparison,
+            &cell.column.name,
+            &name,
+            unit(&name),
+            cell.mean(key)?,
+        ))
+    };
+    let format = Shown::format(
+        unit(&name),
+        TableCell::of_row(table, cell.row).filter_map(shown),
+    );
+    let text = shown(cell).map(|shown| shown.text(format, slo.map(|slo| slo.objective.target)));
     let recovered = cell
         .mean(key.with(Figure::Recovered))
         .filter(|_| key.figure == Figure::TimeToRecover);
@@ -131,11 +147,11 @@ fn value(cell: TableCell<'_>, key: MetricKey<'_>, is_named: bool) -> Cell {
         recovery_time(text, recovered.filter(|share| is_named || *share == 0.0)),
         slo.map(|slo| slo.verdict),
     )
-    .sorted_by(mean)
+    .sorted_by(shown(cell).map(|shown| shown.value))
 }
 
 /// The metrics that the user has named, or else those that decide in this scenario beside the SLO at `stake`.
-fn shown<'a>(
+pub(super) fn shown<'a>(
     table: &'a ScenarioTable,
     row: &'a TableRow,
     stake: Option<Objective>,

@@ -14,6 +14,7 @@ use crate::sections::slo_cells::marked;
 use crate::units::{joined, only_if, plural, quoted};
 use crate::words::shorten::broken;
 use cells::TableCell;
+pub(super) use cells::unit;
 use itertools::{Itertools, iproduct};
 use study::internal::{Figure, MetricKey, ScenarioTable};
 use study::objectives::Verdict;
@@ -50,11 +51,11 @@ pub fn scenarios_document(table: &ScenarioTable, verbose: bool) -> Document {
     })
 }
 
-/// The metrics, the differences and the replications of all scenarios as CSV, and the chart.
+/// The metrics, the differences and the replications of all scenarios as CSV.
 ///
 /// # Errors
 /// Only by a bug.
-pub fn scenarios_files(table: &ScenarioTable) -> Result<Vec<File>, Error> {
+pub fn scenarios_tables(table: &ScenarioTable) -> Result<Vec<File>, Error> {
     let rows = TableCell::all(table).flat_map(|cell| {
         cell.metrics()
             .map(move |(name, value)| (cell, name, *value))
@@ -76,12 +77,33 @@ pub fn scenarios_files(table: &ScenarioTable) -> Result<Vec<File>, Error> {
             .map(|row| (Some(&*row.name), &row.comparison)),
     );
     let mut files = vec![metrics.csv("scenarios")?];
-    files.extend(slide::draw(&chart::picture(table), "")?.files());
-    files.extend([
-        super::difference_table(&comparisons)?,
-        super::replications(&comparisons)?,
-    ]);
+    files.extend(super::tables(&comparisons)?);
     Ok(files)
+}
+
+/// The chart of the SLO at stake.
+///
+/// # Errors
+/// Only by a bug.
+pub fn scenarios_charts(table: &ScenarioTable) -> Result<Vec<File>, Error> {
+    Ok(slide::draw(&chart::picture(table), "")?.files().into())
+}
+
+/// The metrics that the tables show in any scenario.
+pub(super) fn table_metrics(table: &ScenarioTable) -> Vec<String> {
+    let stakes = cells::stakes(table);
+    let first = stakes.iter().flatten().map(|stake| stake.metric());
+    let all = TableCell::all(table)
+        .flat_map(TableCell::metrics)
+        .map(|(name, _)| name.clone());
+    let lost = all
+        .filter(|name| stakes.contains(&None) && Figure::of_metric(name) == Some(Figure::LostWork));
+    let rows = table.scenarios.iter().zip(&stakes);
+    let details = rows.flat_map(|(row, stake)| details::shown(table, row, stake.clone()));
+    let main = first.chain(lost).filter(|_| table.named_metrics.is_empty());
+    main.chain(details.map(|key| key.to_string()))
+        .unique()
+        .collect()
 }
 
 fn title(table: &ScenarioTable) -> String {

@@ -42,6 +42,22 @@ impl Chart {
     }
 }
 
+/// A character that the PNG of some chart among these files shows as `?`. The SVG beside it has the same texts.
+pub fn missing_character(files: &[File]) -> Option<char> {
+    let has_png = |stem: &&str| {
+        files
+            .iter()
+            .any(|file| file.name.strip_suffix(".png") == Some(stem))
+    };
+    let svgs = files
+        .iter()
+        .filter(|file| file.name.strip_suffix(".svg").as_ref().is_some_and(has_png));
+    let mut texts = svgs
+        .filter(|file| !file.bytes.is_ascii())
+        .map(|file| String::from_utf8_lossy(&file.bytes));
+    texts.find_map(|text| paint::internal::missing_character(&text))
+}
+
 /// The name of a chart and of its metric, in letters that a file name may have.
 pub(crate) fn stem(name: &str, metric: &str) -> String {
     let mut stem = format!("{name}-");

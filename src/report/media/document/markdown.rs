@@ -3,7 +3,7 @@
 use super::table::{Cell, Column, Grid};
 use super::{Block, Document, Media, Role, Text};
 use crate::style::Tone;
-use crate::units::NOTHING;
+use crate::units::{NOTHING, only_if};
 use crate::words::shorten::clean;
 
 impl Document {
@@ -21,7 +21,8 @@ impl Document {
                         && let Role::Verdict(sign) = verdict.role =>
                 {
                     let (title, verdict) = (inline(&title.words), inline(&verdict.words));
-                    writer.block(&format!("**{sign} {title}: {verdict}**"));
+                    let sign = only_if(sign != "·", format!("{sign} "));
+                    writer.block(&format!("**{sign}{title}: {verdict}**"));
                     blocks.next();
                 }
                 (Block::Text(text), _) => writer.write(text),
@@ -116,7 +117,9 @@ impl Writer {
 }
 
 fn is_figure(cell: &Cell) -> bool {
-    let unsigned = cell.text.trim_start_matches(['+', '-', '<', '✗', ' ']);
+    let unsigned = cell
+        .text
+        .trim_start_matches(['+', '-', '<', '✗', '↑', '↓', ' ']);
     cell.text == NOTHING || unsigned.starts_with(|letter: char| letter.is_ascii_digit())
 }
 
@@ -143,7 +146,13 @@ fn in_table(text: &str) -> String {
 /// A text in which only what stands in backquotes is markup: code.
 fn inline(text: &str) -> String {
     let parts = Vec::from_iter(text.trim().split('`'));
-    if parts.len() % 2 == 0 || text.contains("``") {
+    // A name with backquotes of its own, within ours, turns the spans inside out. Then one of them ends in a space.
+    let is_inverted = parts
+        .iter()
+        .skip(1)
+        .step_by(2)
+        .any(|code| code.trim() != *code);
+    if parts.len() % 2 == 0 || text.contains("``") || is_inverted {
         return escaped(text.trim());
     }
     let parts = parts.iter().enumerate().map(|(at, part)| match at % 2 {

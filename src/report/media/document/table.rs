@@ -318,11 +318,11 @@ impl Grid {
 }
 
 impl Column {
-    /// The heading without its breaks, which stand between words or between the parts of a name.
+    /// The heading without its breaks, which stand for a space, or follow a sign within a name.
     pub(super) fn in_one_line(&self) -> String {
         let mut text = String::new();
         for line in self.heading.lines() {
-            if text.ends_with(char::is_alphanumeric) {
+            if !text.is_empty() && !text.ends_with(['.', '>', '_', '-']) {
                 text.push(' ');
             }
             text += line;

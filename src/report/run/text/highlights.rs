@@ -3,6 +3,7 @@
 use crate::units::{count, milliseconds, only_if, percent, plural, seconds};
 use itertools::{Itertools, chain};
 use std::collections::BTreeMap;
+use study::internal::of_maximum;
 use study::record::{Entry, Feature, RunRecord};
 
 /// A smaller backlog is part of normal operation.
@@ -15,14 +16,25 @@ pub(crate) fn all(record: &RunRecord) -> Vec<String> {
     let each = |entries: &BTreeMap<String, Entry>, line: fn(&str, &Entry) -> Option<String>| {
         Vec::from_iter(entries.iter().filter_map(|(name, entry)| line(name, entry)))
     };
+    let with_maxima = |entries: &BTreeMap<String, Entry>,
+                       line: fn(&str, &Entry, &str) -> Option<String>| {
+        Vec::from_iter(
+            entries
+                .iter()
+                .filter_map(|(name, entry)| line(name, entry, of_maximum(record))),
+        )
+    };
     let lines = chain!(
-        each(&record.transactions, in_doubt),
-        each(&record.transactions, half_done),
+        with_maxima(&record.transactions, in_doubt),
+        with_maxima(&record.transactions, half_done),
         each(&record.transactions, anomalies),
-        each(&record.groups, leaderless),
-        each(&record.groups, stale_reads),
+        with_maxima(&record.groups, leaderless),
+        with_maxima(&record.groups, stale_reads),
         record.deployments.iter().filter_map(rollback),
-        record.orders.iter().filter_map(orders),
+        record
+            .orders
+            .iter()
+            .filter_map(|all| orders(all, of_maximum(record))),
         backlogs(record).into_iter().map(|(_, words)| words),
         detection(record),
         each(&record.services, throttling),
@@ -31,20 +43,20 @@ pub(crate) fn all(record: &RunRecord) -> Vec<String> {
     lines.collect()
 }
 
-fn in_doubt(name: &str, step: &Entry) -> Option<String> {
+fn in_doubt(name: &str, step: &Entry, mean: &str) -> Option<String> {
     let left = Some(step.count("left_in_doubt")).filter(|left| *left > 0)?;
     let longest = milliseconds(step.mean("longest_in_doubt_ms")?);
     Some(format!(
-        "`{name}` leaves {} in doubt for up to {longest}, with keys locked",
+        "`{name}` leaves {} in doubt for up to {longest}{mean}, with keys locked",
         plural(left, "transaction")
     ))
 }
 
-fn half_done(name: &str, step: &Entry) -> Option<String> {
+fn half_done(name: &str, step: &Entry, mean: &str) -> Option<String> {
     let left = Some(step.count("left_half_done")).filter(|left| *left > 0)?;
     let longest = milliseconds(step.mean("longest_half_done_ms")?);
     Some(format!(
-        "`{name}` leaves {} half done for up to {longest}",
+        "`{name}` leaves {} half done for up to {longest}{mean}",
         plural(left, "transaction")
     ))
 }
@@ -57,7 +69,7 @@ fn anomalies(name: &str, step: &Entry) -> Option<String> {
     ))
 }
 
-fn leaderless(name: &str, group: &Entry) -> Option<String> {
+fn leaderless(name: &str, group: &Entry, mean: &str) -> Option<String> {
     let longest = milliseconds(group.mean("leaderless_ms.max")?);
     let role = if group.word("protocol") == "standby" {
         "primary"
@@ -67,16 +79,16 @@ fn leaderless(name: &str, group: &Entry) -> Option<String> {
     Some(match group.count("leaderless_ms.count") {
         1 => format!("`{name}` has no {role} once, for {longest}"),
         times => format!(
-            "`{name}` has no {role} {} times, for up to {longest}",
+            "`{name}` has no {role} {} times, for up to {longest}{mean}",
             count(times)
         ),
     })
 }
 
-fn stale_reads(name: &str, group: &Entry) -> Option<String> {
+fn stale_reads(name: &str, group: &Entry, mean: &str) -> Option<String> {
     let most = milliseconds(group.mean("staleness_ms.max")?);
     Some(format!(
-        "`{name}` serves {}, up to {most} old",
+        "`{name}` serves {}, up to {most} old{mean}",
         plural(group.count("stale_reads"), "stale read")
     ))
 }
@@ -91,13 +103,14 @@ fn rollback(change: &Entry) -> Option<String> {
     })
 }
 
-fn orders(orders: &Entry) -> Option<String> {
+fn orders(orders: &Entry, mean: &str) -> Option<String> {
     let (placed, slowest) = (
         count(orders.count("placed")),
         milliseconds(orders.mean("completion_ms.max")?),
     );
-    (orders.count("wrong") == 0)
-        .then(|| format!("none of {placed} orders ends wrong, and the slowest takes {slowest}"))
+    (orders.count("wrong") == 0).then(|| {
+        format!("none of {placed} orders ends wrong, and the slowest takes {slowest}{mean}")
+    })
 }
 
 /// The queues that had a backlog, the largest first.
@@ -127,8 +140,9 @@ pub(crate) fn backlogs(record: &RunRecord) -> Vec<(&str, String)> {
         (
             &**name,
             format!(
-                "`{name}` holds up to {} messages{end}",
-                count(peak.round() as u64)
+                "`{name}` holds up to {} messages{}{end}",
+                count(peak.round() as u64),
+                of_maximum(record)
             ),
         )
     });
@@ -150,8 +164,9 @@ fn detection(record: &RunRecord) -> impl Iterator<Item = String> {
         .unique_by(|(_, kind, _)| *kind);
     longest.map(|(name, kind, ms)| {
         format!(
-            "callers drop a dead instance of `{name}` after up to {} (`{kind}`)",
-            milliseconds(ms)
+            "callers drop a dead instance of `{name}` after up to {}{} (`{kind}`)",
+            milliseconds(ms),
+            of_maximum(record)
         )
     })
 }

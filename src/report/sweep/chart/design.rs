@@ -18,6 +18,8 @@ use study::{Unit, is_of_workload};
 
 /// The largest number of letters of a text that is marked on an axis.
 const LONGEST_MARK: usize = 16;
+/// The share of an axis that the label of a value needs.
+const MIN_MARK_GAP: f64 = 0.05;
 /// More panels cannot be read on one slide.
 const MAX_PANELS: usize = 12;
 
@@ -47,6 +49,8 @@ pub(super) struct Dimension {
     pub(super) levels: Vec<Level>,
     /// The level of each cell.
     pub(super) of_cell: Vec<usize>,
+    /// What the experiment says of its scale.
+    is_log: Option<bool>,
 }
 
 /// One of an axis' values.
@@ -82,6 +86,7 @@ impl<'a> Design<'a> {
             }
         }
         for axis in &mut axes {
+            axis.is_log = stated.is_x_log;
             if let Some(label) = axis
                 .paths
                 .iter()
@@ -139,6 +144,15 @@ impl<'a> Design<'a> {
     pub(super) fn figure(&self, figure: usize) -> (&'a str, Unit) {
         let figure = &self.record.figures[figure];
         (&figure.name, figure.unit)
+    }
+
+    /// The axis of a metric that has these values.
+    pub(super) fn y_axis(&self, figure: usize, values: &[f64]) -> Axis {
+        Axis::of_scale(
+            SweepDesign::of(self.record).is_y_log,
+            self.figure(figure).1,
+            values,
+        )
     }
 
     /// A metric in words.
@@ -287,6 +301,7 @@ impl Dimension {
             kind,
             levels,
             of_cell,
+            is_log: None,
         }
     }
 
@@ -328,7 +343,9 @@ impl Dimension {
             ValueType::Ratio => ValueFormat::Share,
             _ => ValueFormat::Count,
         };
-        let log = self.is_geometric();
+        let log = self
+            .is_log
+            .map_or_else(|| self.is_geometric(), |is_log| is_log && first > 0.0);
         let axis = if log {
             let padding = (last / first).powf(0.02);
             Axis::log(format, first / padding, last * padding)
@@ -339,7 +356,10 @@ impl Dimension {
         let axis = axis.named(words::heading(&self.name));
         let short = self.levels.iter().all(|level| level.label.len() <= 8);
         let few = self.levels.len() <= 12;
-        if short && (few || log) {
+        // Values that are far apart on one scale can lie on each other on the other one.
+        let places = self.numbers().into_iter().map(|value| axis.share(value));
+        let are_apart = places.tuple_windows().all(|(a, b)| b - a >= MIN_MARK_GAP);
+        if short && (few && are_apart || log && self.is_geometric()) {
             axis.marked(marks.map(|(at, label)| (at, label.clone())).collect())
         } else {
             axis

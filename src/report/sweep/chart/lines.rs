@@ -5,10 +5,11 @@ use super::design::Design;
 use super::words::heading;
 use crate::media::chart::paper::Figure;
 use crate::media::chart::picture::{Body, Picture};
-use crate::media::chart::plot::{Axis, Color, Curve, CurveKind, Pattern, Plot, Rule};
+use crate::media::chart::plot::{Color, Curve, CurveKind, Pattern, Plot, Rule};
 use crate::units::joined;
 use itertools::Itertools;
 use study::Unit;
+use study::internal::SweepDesign;
 
 /// The largest number of lines in a panel.
 const MAX_LINES: usize = 8;
@@ -137,14 +138,19 @@ fn plots(design: &Design<'_>, figure: usize) -> Vec<Plot> {
     let ribbons = curves.clone().filter_map(|curve| curve.interval.as_ref());
     let ends = ribbons.flat_map(|ribbon| ribbon.low.iter().chain(&ribbon.high));
     // An interval that reaches down to 0 must not rule out a log scale.
-    let ends = ends.filter(|end| unit != Unit::Milliseconds || **end > 0.0);
+    let may_be_log =
+        unit == Unit::Milliseconds || SweepDesign::of(design.record).is_y_log == Some(true);
+    let ends = ends.filter(|end| !may_be_log || **end > 0.0);
     let values = curves.flat_map(|curve| &curve.y).chain(ends);
     let rules = Vec::from_iter(
         design
             .objective(figure)
             .map(|of| Rule::of(&of.objective, of.target)),
     );
-    let y = Axis::of(unit, values.copied().chain(rules.iter().map(|rule| rule.y)));
+    let y = design.y_axis(
+        figure,
+        &Vec::from_iter(values.copied().chain(rules.iter().map(|rule| rule.y))),
+    );
     Vec::from_iter(panels.into_iter().map(|(title, curves)| {
         let title = if title.is_empty() {
             name.clone()

@@ -9,8 +9,9 @@ mod places;
 mod recovery;
 mod rows;
 mod scatter;
-mod words;
+pub(super) mod words;
 
+use super::effects::EffectTable;
 use crate::media::chart::paper::Figure;
 use crate::media::chart::picture::{Body, Picture};
 use crate::media::chart::{Chart, slide, stem};
@@ -26,6 +27,16 @@ use study::sweep::{Outline, SweepRecord};
 
 /// The charts of at most `most` metrics; empty if nothing was varied or measured.
 pub(crate) fn pictures(outline: &Outline, record: &SweepRecord, most: usize) -> Vec<Picture> {
+    let mut pictures = of_metrics(outline, record, most);
+    pictures.extend(
+        EffectTable::of(outline, record)
+            .ok()
+            .and_then(|table| table.picture()),
+    );
+    pictures
+}
+
+fn of_metrics(outline: &Outline, record: &SweepRecord, most: usize) -> Vec<Picture> {
     let design = Design::of(outline, record, most);
     if design.axes.is_empty() || design.figures.is_empty() {
         return Vec::new();
@@ -75,11 +86,29 @@ pub(super) fn figures<'a>(
     metrics.map(figure).collect()
 }
 
-/// A warning if the charts cannot be laid out as the experiment's `figure` says.
-pub(super) fn unused_places(outline: &Outline, record: &SweepRecord) -> Option<String> {
-    SweepDesign::of(record).places.iter().flatten().next()?;
-    let is_sampled = !Design::of(outline, record, 0).is_grid();
-    is_sampled.then(|| "`x`, `lines` and `panels` of the `figure` need a grid, so these cells are drawn as scatter plots".to_owned())
+/// Warnings if the charts cannot be laid out as the experiment's `figure` says.
+pub(super) fn unused_keys(outline: &Outline, record: &SweepRecord) -> Vec<String> {
+    let stated = SweepDesign::of(record);
+    let has_places = stated.places.iter().any(Option::is_some);
+    let [is_x_log, is_y_log] =
+        [stated.is_x_log, stated.is_y_log].map(|is_log| is_log == Some(true));
+    let mut warnings = Vec::new();
+    if has_places && !Design::of(outline, record, 0).is_grid() {
+        warnings.push("`x`, `lines` and `panels` of the `figure` need a grid, so these cells are drawn as scatter plots".to_owned());
+    }
+    if is_x_log || is_y_log {
+        let all = figures(outline, record, SLIDES);
+        if is_x_log && all.iter().any(|(_, figure)| !figure.panels[0].x.log) {
+            warnings.push("`x_scale: log` needs numbers above 0, so the axis is linear".to_owned());
+        }
+        let linear = all
+            .iter()
+            .filter(|(_, figure)| is_y_log && !figure.panels[0].y.log);
+        warnings.extend(linear.map(|(metric, _)| {
+            format!("`y_scale: log` needs values above 0, so the axis of `{metric}` is linear")
+        }));
+    }
+    warnings
 }
 
 /// Creates a chart; `about` is a list of remarks, some of which may be empty.
@@ -106,7 +135,7 @@ fn shown(name: &str, unit: Unit, value: f64) -> String {
 }
 
 /// The charts of a sweep: `lines` or `rows` against one axis, and for each of its first metrics
-/// `heatmap` against two or three, or `scatter` if settings were sampled. Empty if nothing was varied.
+/// `heatmap` against two or three, or `scatter` if settings were sampled; and `effects` for several factors. Empty if nothing was varied.
 ///
 /// # Errors
 /// When one cannot be drawn, which is a defect of this crate.

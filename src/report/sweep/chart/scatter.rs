@@ -5,7 +5,7 @@ use super::design::{Design, Dimension};
 use super::words::heading;
 use crate::media::chart::paper::Figure;
 use crate::media::chart::picture::{Body, Picture};
-use crate::media::chart::plot::{Axis, Color, Curve, CurveKind, Plot};
+use crate::media::chart::plot::{Color, Curve, CurveKind, Plot};
 use itertools::Itertools;
 
 /// The largest number of axes that are drawn.
@@ -53,7 +53,7 @@ pub(super) fn figure(design: &Design<'_>, metric: usize) -> Figure {
 }
 
 fn plots(design: &Design<'_>, figure: usize) -> Vec<Plot> {
-    let (name, unit) = design.figure(figure);
+    let name = design.figure(figure).0;
     let axes = design.axes.iter();
     let mut axes: Vec<(&Dimension, Option<f64>)> = axes
         .map(|axis| (axis, correlation(design, axis, figure)))
@@ -65,7 +65,10 @@ fn plots(design: &Design<'_>, figure: usize) -> Vec<Plot> {
         .filter_map(|cell| Some((cell, design.estimate(cell, figure)?.mean?)))
         .take(MAX_POINTS);
     let points: Vec<(usize, f64)> = points.collect();
-    let y = Axis::of(unit, points.iter().map(|(_, mean)| *mean));
+    let y = design.y_axis(
+        figure,
+        &Vec::from_iter(points.iter().map(|(_, mean)| *mean)),
+    );
     let plots = axes.iter().map(|(axis, r)| {
         let place = |(cell, _): &(usize, f64)| {
             let level = axis.of_cell[*cell];

@@ -50,13 +50,14 @@ fn two_axes_give_a_map_for_each_metric_that_was_measured() {
         [
             "lines",
             "heatmap-users.availability",
-            "heatmap-users.latency.p99"
+            "heatmap-users.latency.p99",
+            "effects"
         ]
     );
-    assert_eq!(stems(&grid(&[BREAKER, RATE])).len(), 3);
-    assert_eq!(stems(&grid(&[ATTEMPTS, RATE, BREAKER])).len(), 4);
+    assert_eq!(stems(&grid(&[BREAKER, RATE])).len(), 4);
+    assert_eq!(stems(&grid(&[ATTEMPTS, RATE, BREAKER])).len(), 5);
     let more: Axis<'_> = ("run.seed", ValueType::Integer, &["1", "2"]);
-    assert_eq!(stems(&grid(&[ATTEMPTS, RATE, BREAKER, more])).len(), 4);
+    assert_eq!(stems(&grid(&[ATTEMPTS, RATE, BREAKER, more])).len(), 5);
 }
 
 fn paper_figure(axes: &[Axis<'_>]) -> String {
@@ -210,8 +211,8 @@ fn cells_that_miss_an_objective_look_missed_in_the_charts_of_every_metric() {
     let (outline, mut record) = grid(&[ATTEMPTS, RATE]);
     judged(&mut record, &[("users.availability", 0.97)]);
     let pictures = super::pictures(&outline, &record, 6);
-    assert_eq!(pictures.len(), 3);
-    for picture in pictures {
+    assert_eq!(pictures.len(), 4);
+    for picture in pictures.iter().filter(|it| it.name != "effects") {
         match &picture.body {
             Body::Panels(plots) => {
                 for plot in plots {

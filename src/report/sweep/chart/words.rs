@@ -26,7 +26,7 @@ const FORMS: [&str; 6] = [
 
 /// Words for each of the paths that a sweep varies: `offered load`, `retry attempts`, `workers of db`. Paths whose words
 /// would be the same stay as they are.
-pub(super) fn factors(paths: &[&str]) -> Vec<String> {
+pub(crate) fn factors(paths: &[&str]) -> Vec<String> {
     let words = |path: &&str| {
         [false, true]
             .into_iter()
@@ -71,7 +71,7 @@ fn factor(path: &str, with_owner: bool) -> String {
 }
 
 /// `p99 latency`, `utilization of db`. A workload is named only if there are `several_workloads`.
-pub(super) fn metric(name: &str, several_workloads: bool) -> String {
+pub(crate) fn metric(name: &str, several_workloads: bool) -> String {
     let segments = Vec::from_iter(name.split('.'));
     match &segments[..] {
         [_, "failed" | "degraded", ..] if is_of_workload(name) => in_words(name, several_workloads),
@@ -120,7 +120,7 @@ fn of(words: String, owner: Option<&str>) -> String {
 }
 
 /// Words as the name of an axis: with a capital, unless they begin with a percentile.
-pub(super) fn heading(words: &str) -> String {
+pub(crate) fn heading(words: &str) -> String {
     match words.split(' ').next() {
         Some(first) if first.starts_with('p') && is_statistic(first) => words.to_owned(),
         _ => crate::words::capital(words),

@@ -46,7 +46,7 @@ pub(crate) struct QueueRecorder {
     overdue_after: Duration,
     /// See [`poll_limit`].
     poll_limit: Option<f64>,
-    growth: Growth,
+    pub(crate) growth: Growth,
     /// With `polls`, the depth swings by whole batches, which can hide its growth.
     unhandled_growth: Growth,
     depth: Gauge,
@@ -220,9 +220,11 @@ impl QueueRecorder {
         }
     }
 
-    pub(crate) fn read_backlog(&mut self) {
+    pub(crate) fn read_backlog(&mut self, at: Instant) {
         let arrived = self.totals.published * self.groups;
-        self.growth.read(self.depth.level(), arrived);
+        let area = self.depth.integral(at.as_nanos());
+        self.growth
+            .read_with_area(self.depth.level(), arrived, area);
         if let Some((gauge, _)) = &self.unhandled {
             self.unhandled_growth.read(gauge.level(), arrived);
         }

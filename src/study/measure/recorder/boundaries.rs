@@ -28,11 +28,13 @@ impl Recorder<'_> {
     /// yet. The last window stays open for events at the last instant.
     pub(super) fn pass(&mut self, now: Instant, counters: &mut Counters) {
         while self.next_reading.1 <= now {
+            let at = self.next_reading.1;
             for (growth, calls) in self.growth.iter_mut().zip(&counters.calls) {
-                growth.read(calls.in_flight().unwrap_or(0), calls.started);
+                let area = calls.time_in_flight(at).max(0) as u128;
+                growth.read_with_area(calls.in_flight().unwrap_or(0), calls.started, area);
             }
             for queue in &mut self.queues {
-                queue.read_backlog();
+                queue.read_backlog(at);
             }
             for step in &mut self.transactions {
                 step.read_backlog();

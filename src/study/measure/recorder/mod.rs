@@ -347,6 +347,14 @@ impl<'a> Recorder<'a> {
                 hanging,
             ));
         }
+        let mut transients = Vec::new();
+        for growth in self
+            .growth
+            .iter()
+            .chain(self.queues.iter().map(|queue| &queue.growth))
+        {
+            transients.push(growth.transient(end.since(warmup_end)));
+        }
         let mut measured = Measured {
             backlogs,
             overdue,
@@ -355,6 +363,7 @@ impl<'a> Recorder<'a> {
             causes: self.causes.map(CauseRecorder::finish),
             observed: Observed {
                 seconds,
+                transients,
                 busiest: self.busiest.finish(warmup_end, end, counters),
                 census: Census::all(counters, warmup_end, end),
                 batches: self.batches,

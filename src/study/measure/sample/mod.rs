@@ -11,6 +11,7 @@ mod shares;
 mod spells;
 mod tally;
 mod times;
+mod warm_up;
 
 pub use ceiling::latency_ceiling;
 pub(crate) use faults::{ENOUGH_STRIKES, Recurring};

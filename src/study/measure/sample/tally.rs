@@ -11,6 +11,7 @@ use clock::Duration;
 use model::Model;
 use policy::config::{LayerConfig, Span};
 use stats::Histogram;
+use stats::internal::Transient;
 use std::collections::BTreeMap;
 use std::mem::take;
 
@@ -35,6 +36,8 @@ pub(crate) struct Tally {
     /// By replication, then workload. Sorted, so that the order in which threads finish does not matter.
     pub(super) phases: Vec<Vec<Phases>>,
     unseen_share: f64,
+    /// By workload, and then by queue; empty unless it is calm.
+    pub(super) transients: Vec<Transient>,
     /// The windows of the workloads, if they are kept.
     pub(crate) timeline: Windows,
     /// By workload: the seconds of a [`spell`].
@@ -63,6 +66,7 @@ impl Tally {
             recurring: Recurring::all(model),
             phases: Vec::new(),
             unseen_share: 0.0,
+            transients: Vec::new(),
             timeline: Windows::default(),
             spells: vec![0.0; model.workloads.len()],
             bursts: bursts(model),
@@ -107,6 +111,7 @@ impl Tally {
             tally
                 .phases
                 .extend((!observed.phases.is_empty()).then(|| observed.phases.clone()));
+            tally.add_transients(&observed.transients);
             tally.measured += (observed.seconds * 1e9) as u128;
             tally.is_near_a_limit |= is_near_a_limit(model, observed);
             for (at, longest) in tally.spells.iter_mut().enumerate() {
@@ -135,6 +140,7 @@ impl Tally {
         self.measured += other.measured;
         self.is_near_a_limit |= other.is_near_a_limit;
         self.sections.clear();
+        self.add_transients(&other.transients);
         self.timeline.merge(&other.timeline);
         self.phases.extend(other.phases);
         self.phases.sort();
@@ -151,6 +157,16 @@ impl Tally {
             mine.strikes.add(&theirs.strikes);
         }
         self.unseen_share = unseen_share(&self.recurring, self.measured);
+    }
+
+    fn add_transients(&mut self, other: &[Transient]) {
+        if self.transients.is_empty() && self.is_calm {
+            self.transients = other.to_vec();
+            return;
+        }
+        for (mine, theirs) in self.transients.iter_mut().zip(other) {
+            mine.add(theirs);
+        }
     }
 
     /// The cases of which the share at a position was counted.

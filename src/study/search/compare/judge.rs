@@ -10,6 +10,7 @@ use crate::trials::verdict::{CONFIDENCE, Verdict, verdict};
 use itertools::Itertools;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use stats::internal::never_certain;
 use stats::{Paired, bonferroni, holm, share_interval};
 use std::iter::zip;
 
@@ -48,7 +49,8 @@ pub(super) fn judge(
     samples: &[Sample<'_>],
     correction: Correction,
 ) -> Vec<Difference> {
-    let pairs: Vec<Paired> = pairings.iter().map(|p| paired(p, done)).collect();
+    let measured = Vec::from_iter(pairings.iter().map(|p| paired(p, done)));
+    let pairs = Vec::from_iter(measured.iter().copied().map(never_certain));
     let tested = Vec::from_iter(pairs.iter().positions(|it| it.difference().count() > 1));
     let p: Vec<f64> = tested.iter().filter_map(|i| pairs[*i].p_value()).collect();
     let adjusted = match correction {
@@ -60,6 +62,7 @@ pub(super) fn judge(
     for (i, (pairing, pairs)) in pairings.iter().zip(&pairs).enumerate() {
         let adjusted = tested.binary_search(&i).ok().map(|at| adjusted[at]);
         let mut found = difference(pairing, pairs, level, adjusted);
+        found.variance_ratio = measured[i].variance_ratio();
         found.full = full_answers(pairing, done, level);
         let sides = [done[0], done[pairing.of]];
         if sides.into_iter().flatten().any(|run| run.cut.is_some()) {
@@ -75,6 +78,10 @@ pub(super) fn judge(
         let [first, other] = sides.map(|runs| runs.iter().map(|run| run.fingerprint));
         if matches!(pairing.metric.basis(), Basis::Share(_)) && first.ne(other) {
             widen(&mut found, samples[0].tally.trials(pairing.here), level);
+        }
+        // No run has differed, which does not show by how much another one may.
+        if found.half_width == Some(0.0) {
+            (found.low, found.high, found.half_width) = (None, None, None);
         }
         all.push(found);
     }
@@ -189,7 +196,7 @@ fn full_answers(
     });
     let is_any = shares.clone().any(|(_, (a, b))| a > 0.0 || b > 0.0);
     let full = shares.map(|(all, degraded)| (all.0 - degraded.0, all.1 - degraded.1));
-    let pairs: Paired = full.collect();
+    let pairs = never_certain(full.collect());
     let mean = pairs.difference().mean().filter(|_| is_any)?;
     Some(FullAnswers {
         mean,
@@ -231,7 +238,7 @@ fn difference(
         detectable: pairs.detectable(level, POWER),
         p: pairs.p_value(),
         p_adjusted,
-        variance_ratio: pairs.variance_ratio(),
+        variance_ratio: None,
         verdict: verdict(metric.better, pairs, p_adjusted),
         full: None,
     }

@@ -2,8 +2,8 @@
 
 use super::{Outline, SweepRecord, is_condition};
 use crate::search::shell::kept_flags;
-use model::Experiment;
 use model::internal::{StatedDesign, stated_design};
+use model::{Experiment, Sampling};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -17,6 +17,14 @@ pub struct SweepDesign {
     pub baseline: BTreeMap<String, String>,
     /// `x`, `lines` and `panels`.
     pub places: [Option<String>; 3],
+    /// Whether `x_scale` is `log`; `None` without the key.
+    pub is_x_log: Option<bool>,
+    /// The same for `y_scale`.
+    pub is_y_log: Option<bool>,
+    /// Whether the cells are a Latin hypercube or a Sobol sequence.
+    pub is_sampled: bool,
+    /// Whether a constraint compares two varied paths.
+    pub has_ties: bool,
     /// By path or metric.
     pub labels: BTreeMap<String, String>,
     /// What each command that repeats the sweep ends with, quoted for a shell.
@@ -30,9 +38,19 @@ impl SweepDesign {
             conditions,
             baseline,
             places,
+            is_x_log,
+            is_y_log,
             labels,
         } = stated_design(experiment);
+        let is_varied = |path: &str| experiment.vary.iter().any(|axis| axis.path == path);
         Self {
+            is_sampled: matches!(
+                experiment.sampling,
+                Sampling::LatinHypercube(_) | Sampling::Sobol(_)
+            ),
+            has_ties: experiment.constraints.iter().any(|it| is_varied(&it.right)),
+            is_x_log,
+            is_y_log,
             conditions,
             baseline,
             places,

@@ -8,6 +8,7 @@ use crate::trials::difference::paired;
 use crate::trials::verdict::{CONFIDENCE, Verdict, verdict};
 use itertools::{Itertools, iproduct};
 use stats::Paired;
+use stats::internal::never_certain;
 use std::collections::BTreeMap;
 
 /// A metric in one cell, minus that in the baseline under the same conditions.
@@ -23,7 +24,8 @@ pub struct CellDifference {
     pub pairs: u64,
     /// The means of the baseline and of the cell, over these pairs.
     pub means: [Option<f64>; 2],
-    /// With Bonferroni's correction, so that all intervals of the sweep hold together with 95 % confidence.
+    /// With Bonferroni's correction, so that all intervals of the sweep hold together with 95 % confidence. It has
+    /// no interval if no run has differed.
     pub difference: Estimate,
     /// The p-value of this difference alone.
     pub p: Option<f64>,
@@ -60,9 +62,11 @@ impl CellDifference {
             .max(1) as f64;
         let judged = |(cell, baseline, figure, pairs): (_, _, usize, Paired)| {
             let row = MetricKey::parse(&record.figures[figure].name).and_then(MetricKey::row);
+            let pairs = never_certain(pairs);
             let interval = pairs
                 .difference()
-                .interval(1.0 - (1.0 - CONFIDENCE) / family);
+                .interval(1.0 - (1.0 - CONFIDENCE) / family)
+                .filter(|interval| interval.low < interval.high);
             let p = pairs.p_value();
             let p_adjusted = p.map(|p| (p * family).min(1.0));
             Self {

@@ -9,6 +9,7 @@ mod cells;
 mod check;
 pub(crate) mod design;
 pub(crate) mod differences;
+pub(crate) mod effects;
 pub(crate) mod engine;
 mod forecast;
 mod kept;

@@ -20,6 +20,8 @@ pub struct SweepRanking {
     pub settings: Vec<Vec<usize>>,
     /// It names each setting by its first cell.
     pub decision: Rationale<usize>,
+    /// A cell with each combination of conditions, as the `decision` numbers them.
+    pub of_conditions: Vec<usize>,
     /// Whether any model states an SLO.
     pub has_slos: bool,
     cells: usize,
@@ -78,6 +80,7 @@ impl SweepRanking {
         let (all, distinct): (Vec<_>, Vec<_>) = settings.sorted().unzip();
         let ranks = Ranks::of(&ranking.contenders(outline, record, &distinct));
         ranking.decision = ranks.decision.map(|setting| all[*setting][0]);
+        ranking.of_conditions.clone_from(&distinct[0]);
         ranking.settings = ranks
             .groups
             .iter()

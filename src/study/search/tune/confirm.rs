@@ -235,6 +235,7 @@ fn rank(field: &Field<'_>, entrants: &[Point], goals: usize) -> (Vec<Point>, Rat
             over,
             criterion: Criterion::Slos,
             difference: Estimate::default(),
+            evidence: None,
         })
     });
     (

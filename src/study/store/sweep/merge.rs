@@ -1,6 +1,8 @@
 //! Merges the shards of several machines into the same result that one machine would give.
 
 use super::cells::{CellStore, ShardRecord};
+use crate::search::shell::shell_line;
+use crate::search::sweep::design::SweepDesign;
 use crate::search::sweep::{CellResult, Outline};
 use itertools::Itertools;
 use std::collections::BTreeMap;
@@ -44,7 +46,7 @@ pub enum MergeError {
         shards: Vec<u32>,
         /// The number of shards.
         of: u32,
-        /// The experiment file and its seed, quoted for a shell.
+        /// The experiment file and its flags, quoted for a shell.
         experiment: String,
     },
     /// A shard without the result of one of its cells.
@@ -94,7 +96,7 @@ pub fn merge(folders: &[PathBuf]) -> Result<(Outline, Vec<CellResult>), MergeErr
         }
     }
     // The reported paths must not depend on the order of the folders.
-    let Some((_, lowest, _)) = shards.values().next() else {
+    let Some((_, lowest, store)) = shards.values().next() else {
         return Err(MergeError::NoShard(PathBuf::new()));
     };
     let (outline, of) = (lowest.sweep.clone(), lowest.of);
@@ -103,7 +105,12 @@ pub fn merge(folders: &[PathBuf]) -> Result<(Outline, Vec<CellResult>), MergeErr
         return Err(MergeError::Missing {
             shards: missing,
             of,
-            experiment: outline.arguments(),
+            experiment: format!(
+                "{} {}{}",
+                outline.arguments(),
+                shell_line(["--out", &*store.folder().to_string_lossy()]),
+                SweepDesign::of_first_shard(store).unwrap_or_default().flags
+            ),
         });
     }
     let mut results: Vec<Option<CellResult>> = vec![None; outline.cells.len()];

@@ -2,7 +2,7 @@
 
 use super::cost::Cost;
 use super::criterion::UNNOTICED;
-use super::{Criterion, ERROR, Goal, Score};
+use super::{Criterion, ERROR, Evidence, Goal, Score};
 use crate::measure::key::{Figure, MetricKey};
 use crate::measure::metrics::Metric;
 use crate::measure::objectives::{Compliance, Verdict};
@@ -21,6 +21,8 @@ pub(crate) struct Contender {
     pub(super) scores: Vec<Score>,
     /// By condition, in the same order for all contenders.
     standings: Vec<SloStanding>,
+    /// The mean of each term of the scores, by the position of its score, its condition and its metric.
+    terms: BTreeMap<(usize, usize, String), f64>,
     pub(super) cost: Cost,
     /// How far it is from the baseline. Without a reason for more, the smallest change is the least risk.
     pub(crate) distance: f64,
@@ -44,6 +46,7 @@ impl Contender {
         Self {
             scores: chain!([Score::new(Criterion::Slos)], goals, others).collect(),
             standings: Vec::new(),
+            terms: BTreeMap::new(),
             cost,
             distance: 0.0,
             has_slos: false,
@@ -99,11 +102,14 @@ impl Contender {
             if let Some(criterion) = Criterion::of(key).or(stands_in)
                 && let Some(score) = self
                     .scores
-                    .iter_mut()
-                    .find(|score| score.criterion == criterion)
-                && runs.iter().any(|run| run[at].is_some())
+                    .iter()
+                    .position(|score| score.criterion == criterion)
+                && let losses = losses(at, key.figure)
+                && let Some(mean) = Summary::from_iter(losses.iter().flatten().copied()).mean()
             {
-                score.add(losses(at, key.figure));
+                self.scores[score].add(losses);
+                self.terms
+                    .insert((score, self.standings.len(), key.to_string()), mean);
             }
         }
         let verdict = compliance.map_or(Verdict::Met, |compliance| compliance.verdict);
@@ -150,6 +156,34 @@ impl Contender {
             }
             _ => self.scores[at].beats(&other.scores[at], error),
         }
+    }
+
+    /// What counts most for it against another, which it beats in the criterion at this position.
+    pub(super) fn evidence(&self, other: &Self, at: usize) -> Option<Evidence> {
+        if self.scores[at].criterion == Criterion::Slos {
+            let conditions = zip(&self.standings, &other.standings).enumerate();
+            let (condition, (own, theirs)) = conditions.rev().max_by(|(_, a), (_, b)| {
+                (a.1.loss() - a.0.loss()).total_cmp(&(b.1.loss() - b.0.loss()))
+            })?;
+            let (metric, _) = theirs.slos.iter().find(|(metric, slo)| {
+                slo.0 == theirs.verdict && own.slos.get(*metric).is_none_or(|own| own.0 != slo.0)
+            })?;
+            return Some(Evidence {
+                metric: metric.clone(),
+                condition,
+                verdict: Some(theirs.verdict),
+            });
+        }
+        let terms = other.terms.iter().filter(|((score, ..), _)| *score == at);
+        let gains = terms.filter_map(|(key, theirs)| Some((key, theirs - self.terms.get(key)?)));
+        let ((_, condition, metric), _) = gains
+            .filter(|(_, gain)| *gain > 0.0)
+            .max_by(|a, b| a.1.total_cmp(&b.1))?;
+        Some(Evidence {
+            metric: metric.clone(),
+            condition: *condition,
+            verdict: None,
+        })
     }
 
     /// Whether it may meet its SLOs only by turning away work that they do not count.

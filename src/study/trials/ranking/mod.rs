@@ -17,6 +17,7 @@ pub(crate) use criterion::UNNOTICED;
 pub use criterion::{Criterion, Goal};
 pub(crate) use score::Score;
 
+use crate::measure::objectives::Verdict;
 use crate::record::Estimate;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -58,6 +59,20 @@ pub struct Lead<Setting> {
     pub criterion: Criterion,
     /// By how much it is better, with the 95 % interval of the pairs. The values are null unless a single metric has decided.
     pub difference: Estimate,
+    /// The metric that counts most for it; null if no metric has decided.
+    #[serde(default)]
+    pub evidence: Option<Evidence>,
+}
+
+/// One metric under one condition, in which the first setting is better than another.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+pub struct Evidence {
+    /// Its name.
+    pub metric: String,
+    /// The position of the scenario, or of the combination of conditions.
+    pub condition: usize,
+    /// If the SLOs have decided: the verdict on this metric's SLO in the other setting.
+    pub verdict: Option<Verdict>,
 }
 
 impl Ranks {
@@ -110,6 +125,7 @@ impl Ranks {
                 over,
                 criterion: best.scores[at].criterion.clone(),
                 difference: best.scores[at].lead_over(&all[over].scores[at]),
+                evidence: best.evidence(&all[over], at),
             })
         });
         Self {
@@ -187,6 +203,7 @@ impl<Setting> Rationale<Setting> {
                 over: name(&lead.over),
                 criterion: lead.criterion.clone(),
                 difference: lead.difference,
+                evidence: lead.evidence.clone(),
             }),
             equal: self.equal.iter().map(&name).collect(),
             undecided: self.undecided.iter().map(&name).collect(),

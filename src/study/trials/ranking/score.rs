@@ -3,6 +3,7 @@
 use super::{Criterion, ERROR, Goal};
 use crate::record::Estimate;
 use crate::trials::difference::{Difference, paired};
+use stats::internal::never_certain;
 use stats::{Paired, Summary};
 
 /// The mean loss over some terms: each workload or queue under each condition. Less is better.
@@ -77,6 +78,15 @@ impl Score {
         paired(&means(other), &means(self))
     }
 
+    /// The same as they are tested. Two equal differences are often chance.
+    fn tested(&self, other: &Self) -> Paired {
+        let pairs = self.after(other);
+        if pairs.difference().count() == 2 && !self.is_exact {
+            return never_certain(pairs);
+        }
+        pairs
+    }
+
     fn tolerance(&self, other: &Self, pairs: &Paired) -> f64 {
         // Sums of the same prices in another order may differ in their last bits.
         let factor = if self.is_exact && other.is_exact {
@@ -92,7 +102,7 @@ impl Score {
         if self.is_lacking() != other.is_lacking() {
             return other.is_lacking();
         }
-        let pairs = self.after(other);
+        let pairs = self.tested(other);
         Difference::is_better(&pairs, self.tolerance(other, &pairs), error)
     }
 
@@ -101,7 +111,10 @@ impl Score {
         if self.terms.max(other.terms) > 1 || other.is_lacking() || !self.beats(other, ERROR) {
             return Estimate::default();
         }
-        Estimate::of(other.after(self).difference(), self.criterion.unit())
+        Estimate::of(
+            never_certain(other.after(self)).difference(),
+            self.criterion.unit(),
+        )
     }
 
     /// How it does against another.

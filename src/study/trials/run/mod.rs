@@ -214,6 +214,9 @@ fn record(
     });
     let slo = objectives::records(simulator.model, &sample, stopped.is_none());
     let records = (0..metrics.len()).map(|at| sample.record(at)).collect();
+    if stopped.is_none() && warnings.is_empty() {
+        warnings = sample.short_warm_ups(simulator.model);
+    }
     drop(sample);
     let metrics = by_name(metrics.list, records);
     if stopped.is_none() {

@@ -132,6 +132,20 @@ impl Axis {
         Self::linear(unit.into(), if shares { from.max(0.0) } else { from }, to)
     }
 
+    /// The axis of [`Self::of`], on the scale that the user has chosen, if any. A log scale needs them all above zero.
+    pub(crate) fn of_scale(is_log: Option<bool>, unit: Unit, values: &[f64]) -> Self {
+        let (low, high) = extent(values.iter().copied().filter(|value| value.is_finite()));
+        let usual = Self::of(unit, values.iter().copied());
+        match is_log {
+            Some(true) if 0.0 < low && low <= high => {
+                let (low, high) = round_log_range(low, high);
+                Self::log(unit.into(), low, high)
+            }
+            Some(false) if usual.log => Self::from_zero(unit.into(), [high].into_iter()),
+            _ => usual,
+        }
+    }
+
     /// Whether the range overlaps `from..=to`.
     pub(crate) fn meets(&self, from: f64, to: f64) -> bool {
         from < self.high && to > self.low || from == to && (self.low..=self.high).contains(&from)

@@ -6,6 +6,7 @@ use crate::measure::explain::content::explanation::RootKind as K;
 use crate::measure::explain::evidence::view::View;
 use crate::measure::explain::units::{count, duration, ended, sentences};
 use crate::record::mechanism::Mechanism as M;
+use crate::record::replication::of_maximum;
 use crate::record::{CauseKind, Feature, edge};
 
 /// A failover is named beside another cause if it takes this share of its time.
@@ -293,12 +294,15 @@ fn failover(view: &View<'_>, service: &str) -> Option<String> {
     };
     let role = if is_standby { "primary" } else { "leader" };
     let time = duration(1e3 * view.leaderless_s(service)?);
+    let mean = of_maximum(record);
     Some(match view.lost_leader(service).count() {
         1 if record.replications == 1 => {
             format!("`{service}` has no {role} for {time}, until {end}")
         }
-        0 | 1 => format!("`{service}` has no {role} for up to {time}, until {end}"),
-        _ => format!("`{service}` loses its {role} again and again, for up to {time} at a time"),
+        0 | 1 => format!("`{service}` has no {role} for up to {time}{mean}, until {end}"),
+        _ => format!(
+            "`{service}` loses its {role} again and again, for up to {time} at a time{mean}"
+        ),
     })
 }
 

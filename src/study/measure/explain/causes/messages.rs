@@ -8,6 +8,7 @@ use crate::measure::explain::evidence::backlog;
 use crate::measure::explain::units::{duration, figure, sentences, share};
 use crate::record::edge;
 use crate::record::mechanism::Mechanism as M;
+use crate::record::replication::of_maximum;
 
 pub(super) const RULES: &[Rule] = &[
     Rule::new(
@@ -103,8 +104,9 @@ fn poison(case: &Case<'_>) -> Option<String> {
     Some(sentences(
         state,
         [Some(format!(
-            "other messages take up to {}",
-            duration(longest)
+            "other messages take up to {}{}",
+            duration(longest),
+            of_maximum(case.view.record)
         ))],
     ))
 }

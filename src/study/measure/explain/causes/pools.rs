@@ -8,6 +8,7 @@ use crate::measure::explain::units::{duration, sentences};
 use crate::record::edge;
 use crate::record::mechanism::Mechanism as M;
 use crate::record::mechanism::Role;
+use crate::record::replication::of_maximum;
 use itertools::Itertools;
 
 const POOL_KEYS: &[&str] = &["pools", "workers"];
@@ -192,9 +193,10 @@ fn in_doubt(case: &Case<'_>) -> Option<String> {
         is_a.cmp(&is_b).then(a.1.total_cmp(&b.1))
     })?;
     let state = format!(
-        "transactions of `{name}` are in doubt, and hold locks at `{}` for up to {}",
+        "transactions of `{name}` are in doubt, and hold locks at `{}` for up to {}{}",
         case.at,
-        duration(ms)
+        duration(ms),
+        of_maximum(case.view.record)
     );
     Some(sentences(
         state,

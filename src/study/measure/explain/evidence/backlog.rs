@@ -3,6 +3,7 @@
 use crate::measure::explain::units::count;
 use crate::measure::figures::busiest::is_hot_partition;
 use crate::measure::key::{Figure, MetricKey};
+use crate::record::replication::of_maximum;
 use crate::record::{ObjectiveRecord, RunRecord};
 
 /// A smaller backlog is part of normal operation.
@@ -69,8 +70,12 @@ pub(crate) fn state(record: &RunRecord, name: &str) -> Option<String> {
         };
         let is_missed = is_missed || max >= MIN_BACKLOG && record.slo.iter().any(is_late_order);
         let max = count(max);
-        is_missed
-            .then(|| format!("messages of `{name}` are delayed, with up to {max} in the queue"))
+        is_missed.then(|| {
+            format!(
+                "messages of `{name}` are delayed, with up to {max} in the queue{}",
+                of_maximum(record)
+            )
+        })
     }
 }
 

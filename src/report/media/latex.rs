@@ -1,0 +1,171 @@
+//! Tables of figures for a paper, as LaTeX with the package `booktabs`. Users' text stays text.
+
+use crate::units::column::ColumnFormat;
+use crate::units::only_if;
+use crate::words::shorten::{broken, clean};
+use itertools::{Itertools, chain};
+use study::Unit;
+use study::record::Estimate;
+
+/// A table cannot be broken across pages, so one with more rows or more columns of figures becomes several.
+const MAX_ROWS: usize = 40;
+const MAX_COLUMNS: usize = 4;
+/// About the letters of a figure with its interval.
+const HEADING_WIDTH: usize = 14;
+
+/// What `--format latex` prints.
+pub struct Latex {
+    /// One `table` environment or more.
+    pub text: String,
+    /// What the summary would warn of.
+    pub warnings: Vec<String>,
+}
+
+/// Columns that name the rows, and then columns of figures.
+pub(crate) struct PaperTable {
+    pub(crate) caption: String,
+    pub(crate) names: Vec<PaperColumn>,
+    /// A heading above all columns of figures; it may be empty.
+    pub(crate) span: String,
+    pub(crate) figures: Vec<PaperColumn>,
+}
+
+pub(crate) struct PaperColumn {
+    pub(crate) heading: String,
+    /// It stands below the heading, unless it is empty.
+    pub(crate) unit: &'static str,
+    pub(crate) cells: Vec<String>,
+}
+
+impl PaperColumn {
+    pub(crate) fn of_texts(
+        heading: &str,
+        cells: impl IntoIterator<Item = impl Into<String>>,
+    ) -> Self {
+        Self {
+            heading: heading.to_owned(),
+            unit: "",
+            cells: cells.into_iter().map(Into::into).collect(),
+        }
+    }
+
+    pub(crate) fn of_estimates(heading: &str, unit: Unit, all: &[Estimate]) -> Self {
+        Self::in_format(
+            heading,
+            ColumnFormat::of(unit, all.iter().map(|it| (*it, None))),
+            all,
+        )
+    }
+
+    /// The same with a unit that other columns have, too.
+    pub(crate) fn in_format(heading: &str, format: ColumnFormat, all: &[Estimate]) -> Self {
+        let (format, unit) = format.bare();
+        // A label of the user may have the unit already.
+        let heading = heading
+            .strip_suffix(&format!(" ({unit})"))
+            .unwrap_or(heading);
+        Self {
+            unit,
+            ..Self::of_texts(heading, all.iter().map(|it| format.estimate(*it, None)))
+        }
+    }
+}
+
+impl Latex {
+    pub(crate) fn of(tables: &[PaperTable], warnings: Vec<String>) -> Self {
+        let mut text = "% It needs \\usepackage{booktabs}.\n".to_owned();
+        for table in tables {
+            let rows =
+                Vec::from_iter(0..table.figures.first().map_or(0, |column| column.cells.len()));
+            for (figures, rows) in table
+                .figures
+                .chunks(MAX_COLUMNS)
+                .cartesian_product(rows.chunks(MAX_ROWS))
+            {
+                text += &table.part(figures, rows);
+            }
+        }
+        Self { text, warnings }
+    }
+}
+
+impl PaperTable {
+    fn part(&self, figures: &[PaperColumn], rows: &[usize]) -> String {
+        let columns = Vec::from_iter(chain(&self.names, figures));
+        let (names, count) = (self.names.len(), figures.len());
+        let span = format!(
+            "    {}\\multicolumn{{{count}}}{{c}}{{{}}} \\\\\n    \\cmidrule(lr){{{}-{}}}\n",
+            "& ".repeat(names),
+            escaped(&self.span),
+            names + 1,
+            names + count
+        );
+        let units = columns.iter().map(|column| {
+            only_if(
+                !column.unit.is_empty(),
+                format!("({})", escaped(column.unit)),
+            )
+        });
+        let head = [
+            only_if(!self.span.is_empty(), span),
+            row(columns.iter().map(|column| heading(&column.heading))),
+            only_if(
+                figures.iter().any(|column| !column.unit.is_empty()),
+                row(units),
+            ),
+        ];
+        let body = rows
+            .iter()
+            .map(|at| row(columns.iter().map(|column| escaped(&column.cells[*at]))));
+        format!(
+            "\\begin{{table}}\n  \\centering\n  \\small\n  \\caption{{{}}}\n  \\smallskip\n  \\begin{{tabular}}{{{}{}}}\n    \\toprule\n{}    \\midrule\n{}    \
+             \\bottomrule\n  \\end{{tabular}}\n\\end{{table}}\n",
+            escaped(&self.caption),
+            "l".repeat(names),
+            "r".repeat(count),
+            head.concat(),
+            String::from_iter(body)
+        )
+    }
+}
+
+fn row(mut cells: impl Iterator<Item = String>) -> String {
+    format!("    {} \\\\\n", cells.join(" & "))
+}
+
+/// A long heading has several lines, so that the table fits the page.
+fn heading(text: &str) -> String {
+    let lines = Vec::from_iter(broken(&clean(text), HEADING_WIDTH).lines().map(escaped));
+    match &lines[..] {
+        [] | [_] => escaped(text),
+        _ => format!("\\shortstack{{{}}}", lines.join("\\\\")),
+    }
+}
+
+/// A text that is printed as it is, also with the font encoding OT1.
+fn escaped(text: &str) -> String {
+    let mut escaped = String::new();
+    for letter in clean(text).chars() {
+        match letter {
+            '#' | '$' | '%' | '&' | '_' | '{' | '}' => escaped.extend(['\\', letter]),
+            // After the end of a row or a rule, these would begin its argument.
+            '[' | '*' if escaped.is_empty() => escaped.extend(['{', '}', letter]),
+            '-' if escaped.ends_with('-') => escaped.push_str("{}-"),
+            '\\' => escaped.push_str("\\textbackslash{}"),
+            '^' => escaped.push_str("\\textasciicircum{}"),
+            '~' => escaped.push_str("\\textasciitilde{}"),
+            '`' => escaped.push_str("\\textasciigrave{}"),
+            '"' => escaped.push_str("\\texttt{\"}"),
+            '<' | '>' | '|' => escaped.extend(['$', letter, '$']),
+            '±' => escaped.push_str("$\\pm$"),
+            'µ' | 'μ' => escaped.push_str("$\\mu$"),
+            '×' => escaped.push_str("$\\times$"),
+            '→' => escaped.push_str("$\\rightarrow$"),
+            '≤' => escaped.push_str("$\\le$"),
+            '≥' => escaped.push_str("$\\ge$"),
+            '–' => escaped.push_str("--"),
+            other => escaped.push(other),
+        }
+    }
+    escaped
+}

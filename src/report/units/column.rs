@@ -1,0 +1,101 @@
+//! The figures of one metric in a table, which share their unit and the form of their intervals.
+
+use super::interval::{is_lopsided, with_ends, with_half_width};
+use super::{Scale, figure_in, scale};
+use itertools::Itertools;
+use study::Unit;
+use study::record::Estimate;
+
+/// How a column writes its figures.
+#[derive(Clone, Copy)]
+pub(crate) struct ColumnFormat {
+    unit: Unit,
+    scale: Scale,
+    /// Whether intervals show both ends, because `±` would mislead for one of them.
+    has_ends: bool,
+}
+
+impl ColumnFormat {
+    /// For these estimates, each with the target of its SLO. The unit suits the geometric middle of their range.
+    pub(crate) fn of(unit: Unit, all: impl IntoIterator<Item = (Estimate, Option<f64>)>) -> Self {
+        let all = Vec::from_iter(all);
+        let sizes = all
+            .iter()
+            .filter_map(|(estimate, _)| estimate.mean)
+            .filter(|mean| mean.is_normal());
+        let middle = sizes
+            .minmax()
+            .into_option()
+            .map_or(0.0, |(least, most)| (least * most).abs().sqrt());
+        Self {
+            unit,
+            scale: scale(middle, unit),
+            has_ends: all
+                .iter()
+                .any(|(estimate, target)| is_lopsided(*estimate, unit, *target)),
+        }
+    }
+
+    /// The same without the unit, and that unit for a heading.
+    pub(crate) fn bare(self) -> (Self, &'static str) {
+        let name = if self.unit == Unit::PerSecond {
+            "1/s"
+        } else {
+            self.scale.1.trim()
+        };
+        (
+            Self {
+                scale: (self.scale.0, ""),
+                ..self
+            },
+            name,
+        )
+    }
+
+    pub(crate) fn value(self, value: f64, target: Option<f64>) -> String {
+        figure_in(self.scale, value, self.unit, target)
+    }
+
+    /// A mean with its interval, if it has one.
+    pub(crate) fn estimate(self, of: Estimate, target: Option<f64>) -> String {
+        let write = if self.has_ends {
+            with_ends
+        } else {
+            with_half_width
+        };
+        write(self.scale, of, self.unit, target)
+    }
+}
+
+/// ` in 6 of 10 runs`, unless all or none of them had something.
+pub(crate) fn in_runs(with_it: usize, all: usize) -> String {
+    super::only_if(
+        0 < with_it && with_it < all,
+        format!(" in {with_it} of {all} runs"),
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn column(rows: [[f64; 3]; 2]) -> [String; 2] {
+        let rows = rows
+            .map(|row| row.map(Some))
+            .map(|[mean, low, high]| Estimate { mean, low, high });
+        let format = ColumnFormat::of(Unit::Milliseconds, rows.map(|row| (row, None)));
+        rows.map(|row| format.estimate(row, None))
+    }
+
+    #[test]
+    fn a_column_has_one_unit_and_one_form_of_interval() {
+        assert_eq!(
+            column([[990.0, 970.0, 1010.0], [1030.0, 990.0, 1070.0]]),
+            ["0.990 ± 0.020 s", "1.03 ± 0.04 s"]
+        );
+        assert_eq!(
+            column([[493.0, 369.0, 1173.0], [184.4, 184.2, 184.6]]),
+            ["493 ms (369 to 1,170)", "184.4 ms (184.2 to 184.6)"]
+        );
+    }
+}
