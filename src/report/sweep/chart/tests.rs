@@ -226,7 +226,7 @@ fn cells_that_miss_an_objective_look_missed_in_the_charts_of_every_metric() {
             }
             other => panic!("{other:?}"),
         }
-        let labels = labels(&picture, "");
+        let labels = labels(picture, "");
         assert!(
             labels
                 .iter()
