@@ -81,7 +81,10 @@ pub mod internal {
         timeline::SettingTimeline,
     };
     pub use crate::search::cure::internal::*;
-    pub use crate::search::review::{forecast::Forecast, timeline::*};
+    pub use crate::search::review::{
+        forecast::{Forecast, ForecastFile},
+        timeline::*,
+    };
     pub use crate::search::shell::{command_line, keep_in_commands, kept_flags};
     pub use crate::search::sweep::design::SweepDesign;
     pub use crate::search::sweep::differences::{CellDifference, baselines};

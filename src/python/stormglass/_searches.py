@@ -209,6 +209,7 @@ class Searches:
         growth: str | None = None,
         peak: Texts = (),
         demand: AnyPath | None = None,
+        demand_column: str | None = None,
         margin: str | None = None,
         survive: Literal["instance", "node", "zone"] | None = None,
         start: str | None = None,
@@ -216,6 +217,7 @@ class Searches:
         effort: float | None = None,
         seed: int | None = None,
         as_assumed: bool = False,
+        no_risks: bool = False,
         time: str | None = None,
         load: str | None = None,
         threads: int | None = None,
@@ -226,17 +228,21 @@ class Searches:
 
         Args:
             growth: How fast the load grows: a share per `week`, `month`, `quarter` or `year`, such
-                as `5%/month`.
+                as `5%/month` or `-2%/month`.
             peak: A month whose demand is multiplied, such as `2028-02=3x`.
             demand: Your own forecast: a CSV file with the peak requests per second of each month.
+            demand_column: The heading or the number of the forecast's column with the demand, if
+                several may be it.
             margin: The reserve that the plan keeps above the demand; by default `5%`.
             survive: Plan for the SLOs to be met while any one `instance`, `node` or `zone` is down.
             start: The month from which the load grows, such as `2027-03`; by default the current
-                one, or the first of a forecast.
+                one, or the first of a forecast that begins later.
             against: Traces of the real system, to show how well the model agrees with it.
             effort: Multiplies the length of the runs; by default 1.
             seed: Random seed; by default the model's.
             as_assumed: Only run the model with its assumed values, and do not try their ranges.
+            no_risks: Skip the study of resilience: deployments, dependencies, surges, downtime and
+                their fixes.
             time: Stop after this time, such as `30s`, and show the results so far.
         """
         asked = request(
@@ -244,6 +250,7 @@ class Searches:
             growth=optional(growth),
             peak=texts(peak),
             demand=demand,
+            demand_column=demand_column,
             margin=margin,
             survive=survive,
             start=optional(start),
@@ -251,6 +258,7 @@ class Searches:
             effort=effort,
             seed=seed,
             as_assumed=as_assumed,
+            no_risks=no_risks,
             time=optional(time),
         )
         return Review(self._project.at(load).ask(asked, threads, progress))

@@ -240,7 +240,7 @@ class Review(Result):
     recommendations: list[Json]
     """The changes whose gain was confirmed on fresh seeds."""
     settings: dict[str, Any]
-    """All of them together, as `Model.with_` takes them."""
+    """What the plan buys until its horizon, as `Model.with_` takes it."""
     headroom: Json | None
     """How far the load can grow; rates are requests per second."""
     plan: Json | None

@@ -1,7 +1,7 @@
 //! What runs at a peak, what it costs, and money in words.
 
-use super::dates;
 use super::plan::Plan;
+use super::words;
 use crate::units::{count, only_if, three_digits};
 use study::review::{Footprint, Need, Review};
 
@@ -62,7 +62,7 @@ pub(super) fn periods_per_month(record: &Review) -> Option<f64> {
     }
 }
 
-fn name(record: &Review) -> &str {
+pub(super) fn name(record: &Review) -> &str {
     Some(currency(record).0)
         .filter(|name| !name.is_empty())
         .unwrap_or("price units")
@@ -101,24 +101,32 @@ pub(super) fn basis(record: &Review) -> String {
     }
 }
 
-/// The cost today and at the horizon, with the part that no purchase explains.
+/// The cost today and in the last month.
 pub(super) fn trend(plan: &Plan<'_>) -> Option<String> {
     let (record, last) = (plan.record, plan.months().end - 1);
     let (today, later) = (plan.ends.cost_today?, plan.timeline.months[last].cost?);
-    let (from, to, when) = (digits(today), money(record, later), dates::horizon(record));
-    let bought = plan.bought_for(last).weight();
-    let are_nodes_priced = record.nodes.iter().any(|nodes| nodes.price.is_some());
-    let nodes = only_if(
-        are_nodes_priced,
-        " Instances on nodes are paid for through the nodes.",
+    let when = format!(
+        "{}{}",
+        only_if(plan.timeline.is_dated, "in "),
+        plan.date(last)
     );
-    let text = match digits(later - today - bought).as_str() {
-        "0" if bought == 0.0 => format!("The system costs {to} today, and the same {when}."),
-        "0" => format!("The cost goes from {from} today to {to} {when}."),
-        scaled => format!(
-            "The cost goes from {from} today to {to} {when}: {} for purchases and {scaled} from autoscaling.",
-            digits(bought)
-        ),
-    };
-    Some(text + nodes)
+    (digits(today) != digits(later)).then(|| {
+        format!(
+            "The cost goes from {} today to {} {when}.",
+            digits(today),
+            money(record, later)
+        )
+    })
+}
+
+/// The parts that no sum includes.
+pub(super) fn unpriced(record: &Review) -> Option<String> {
+    let unpriced = record.needs.iter().filter(|need| need.today.cost.is_none());
+    let names = Vec::from_iter(unpriced.map(|need| &need.name));
+    (!names.is_empty()).then(|| {
+        format!(
+            "The model has no price for {}.",
+            words::names_or_count(&names, "part")
+        )
+    })
 }

@@ -32,9 +32,13 @@ pub(super) fn when(record: &Review, months: f64) -> String {
     // A peak may come again, so the growth alone gives no date beyond the horizon.
     let seasonal = timeline_of(record)
         .filter(|timeline| timeline.months.iter().any(|month| month.peak.is_some()));
-    let horizon = seasonal.map(|timeline| timeline.months.len() - 1);
+    let horizon = seasonal.map(|timeline| timeline.budgeted() - 1);
     match months {
-        ..=0.0 => "now".to_owned(),
+        ..=0.0 if record.start.is_none() => "now".to_owned(),
+        // Folders without a timeline name the month in which the load is reached, and so must their reports.
+        ..=MAX_MONTHS if record.plan.is_some() && timeline_of(record).is_none() => {
+            format!("in {}", month(record, months as usize))
+        }
         _ if let Some(last) = horizon.filter(|last| months > *last as f64) => {
             format!("after {}", month(record, last))
         }
@@ -43,10 +47,14 @@ pub(super) fn when(record: &Review, months: f64) -> String {
     }
 }
 
-/// The load of each month up to the horizon; `None` without a forecast.
+/// The load of each month that is budgeted; `None` without a forecast.
 pub(super) fn demand(record: &Review) -> Option<Vec<f64>> {
     if let Some(timeline) = timeline_of(record) {
-        let loads = Vec::from_iter(timeline.months.iter().map(|month| month.load));
+        let loads = Vec::from_iter(
+            timeline.months[..timeline.budgeted()]
+                .iter()
+                .map(|month| month.load),
+        );
         return (timeline.is_dated && !loads.is_empty()).then_some(loads);
     }
     record.growth.as_ref()?;
@@ -66,14 +74,17 @@ pub(super) fn demand(record: &Review) -> Option<Vec<f64>> {
 /// When the last load of a review applies: `in Jan 2028`.
 pub(super) fn horizon(record: &Review) -> String {
     match (demand(record), record.loads.last().map(|row| row.level)) {
-        (Some(loads), _) => format!("in {}", month(record, loads.len() - 1)),
+        (Some(loads), _) => {
+            let count = timeline_of(record).map_or(loads.len(), |timeline| timeline.months.len());
+            format!("in {}", month(record, count - 1))
+        }
         (None, Some(Level::More)) => "at +50 % load".to_owned(),
         _ => "at the end of the forecast".to_owned(),
     }
 }
 
 /// The highest load that is planned for, and when it comes.
-pub(super) fn busiest(record: &Review) -> Option<(f64, String)> {
+fn busiest(record: &Review) -> Option<(f64, String)> {
     let Some(loads) = demand(record) else {
         return Some((record.loads.last()?.load?, horizon(record)));
     };
@@ -103,12 +114,19 @@ pub(super) fn forecast(record: &Review) -> Option<String> {
         .growth
         .as_ref()
         .map(|growth| format!("growth of {growth}"));
-    let basis = listed(chain(growth, peaks), 3, ", ").unwrap_or("by the forecast".to_owned());
+    let basis = listed(chain!(source(record), growth, peaks), 3, ", ")
+        .unwrap_or("by the forecast".to_owned());
+    let (first, last) = (three_digits(loads[0]), loads.len() - 1);
     Some(if highest > loads[0] {
         format!(
-            "peak demand rises from {} to {} {when} ({basis})",
-            three_digits(loads[0]),
+            "peak demand rises from {first} to {} {when} ({basis})",
             load(highest)
+        )
+    } else if loads[last] < highest {
+        format!(
+            "peak demand falls from {first} to {} in {} ({basis})",
+            load(loads[last]),
+            month(record, last)
         )
     } else {
         format!(
@@ -116,6 +134,20 @@ pub(super) fn forecast(record: &Review) -> Option<String> {
             load(highest)
         )
     })
+}
+
+/// `column “peak” of demand.csv, Jan 2027 to Jun 2027`.
+pub(super) fn source(record: &Review) -> Option<String> {
+    let timeline = timeline_of(record)?;
+    let (column, file) = (
+        timeline.demand_column.as_ref()?,
+        timeline.demand_file.as_ref()?,
+    );
+    let file = file.rsplit(['/', '\\']).next()?;
+    Some(format!(
+        "column “{column}” of {file}, {}",
+        span(record, 0..timeline.months.len())
+    ))
 }
 
 /// `peak today, 36 req/s`.

@@ -9,6 +9,7 @@ use crate::weakest::rates;
 use crate::words::capital;
 use itertools::Itertools;
 use study::Unit;
+use study::internal::has_skipped_risks;
 use study::review::{Measurements, Overload, Review, ReviewOutcome, SLOWER, Trouble};
 
 /// Everything that rests on the capacity.
@@ -48,9 +49,13 @@ pub(super) fn capacity(record: &Review, doc: &mut Document) {
 
 /// What was simulated comes before what was estimated or assumed.
 pub(super) fn others(record: &Review, doc: &mut Document) {
-    for part in [objectives, dependencies, overload, downtime, assumed] {
-        part(record, doc);
+    objectives(record, doc);
+    if !has_skipped_risks(record) {
+        dependencies(record, doc);
+        overload(record, doc);
+        downtime(record, doc);
     }
+    assumed(record, doc);
 }
 
 /// Adds sentences as a list.
@@ -196,7 +201,7 @@ fn downtime(record: &Review, doc: &mut Document) {
 
 fn overload(record: &Review, doc: &mut Document) {
     doc.section("overload", "Overload");
-    let Some(last) = record.overloads.last() else {
+    let Some(last) = slides::overload::telling(record) else {
         return missing(record, "No workload has a rate that could surge.", doc);
     };
 
@@ -204,7 +209,7 @@ fn overload(record: &Review, doc: &mut Document) {
         slide.write(doc);
     }
     list(&causes(last), doc);
-    doc.fold_under("The command of the last surge");
+    doc.fold_under("The command of this surge");
     doc.command(&last.command);
 }
 

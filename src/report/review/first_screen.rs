@@ -10,6 +10,7 @@ use study::review::Review;
 pub(super) fn draw(record: &Review) -> Markup {
     let (tone, headline) = summary::headline(record);
     let lacks = summary::lacks(record).map(|line| format!("{}: see Assumptions.", capital(&line)));
+    let decision = slides::decision::in_full(record);
 
     html! { div.review {
         div.verdict.(tone.class()) {
@@ -25,7 +26,7 @@ pub(super) fn draw(record: &Review) -> Markup {
             }
         } }
         h3 { "What to do" }
-        @if let Some(slide) = slides::decision::decision(record) { (Document::write(|doc| slide.write_body(doc)).markup()) }
+        (Document::write(|doc| decision.write_body(doc)).markup())
         p.about { (capital(&words::facts(record))) ". " (lacks.unwrap_or_default()) }
     } }
 }

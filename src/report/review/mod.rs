@@ -6,6 +6,7 @@ pub(crate) mod deck;
 mod findings;
 mod first_screen;
 mod fixes;
+mod limit;
 mod plan;
 mod recommendations;
 pub(crate) mod slides;
@@ -23,14 +24,12 @@ use crate::media::{Error, File};
 use crate::sections::advice::{PATCH, patches};
 use crate::style::{Style, Tone};
 
+use crate::units::{only_if, plural};
 use crate::words::capital;
 use itertools::{Itertools, chain};
 use plan::Plan;
-use study::internal::is_optional;
 use study::review::{Concern, Review};
 
-/// Two capacities are each accurate to about 5 %.
-const CLEARLY_MORE: f64 = 1.1;
 /// With the list of its files, a review then takes at most 35 lines.
 const TERMINAL_LINES: usize = 30;
 
@@ -60,15 +59,11 @@ pub fn review_document(record: &Review) -> Document {
     document(record, usize::MAX, usize::MAX)
 }
 
-/// With at most so many findings and fixes, and so many steps of the plan and warnings.
+/// With at most so many findings, and so many steps of the plan and warnings.
 fn document(record: &Review, findings: usize, steps: usize) -> Document {
     Document::write(|doc| {
         doc.title(&summary::title(record));
-        let (concerns, warnings, fixes) = (
-            summary::concerns(record),
-            &record.warnings,
-            fixes::all(record),
-        );
+        let (concerns, warnings) = (summary::concerns(record), &record.warnings);
         doc.verdict(
             summary::headline(record),
             &concerns[..concerns.len().min(findings)],
@@ -77,7 +72,10 @@ fn document(record: &Review, findings: usize, steps: usize) -> Document {
             .iter()
             .take(steps)
             .for_each(|text| doc.warning(text));
-        let plan = Plan::advised(record).filter(|plan| !plan.timeline.purchases.is_empty());
+        let plan = Plan::advised(record);
+        if let Some(source) = dates::source(record) {
+            doc.item(Tone::Plain, 4, &format!("Demand: {source}."));
+        }
         for tile in chain(
             summary::capacity(record),
             plan.as_ref().and_then(summary::spend),
@@ -88,84 +86,46 @@ fn document(record: &Review, findings: usize, steps: usize) -> Document {
                 &format!("{}: {} {}.", tile.name, tile.value, tile.notes.join("; ")),
             );
         }
-        if let Some(peak) = record.peak() {
-            let mut table = Table::of(slides::objectives::telling_rows(record))
-                .column("SLOs without the plan", |row| dates::level(record, row));
-            for case in peak.cells.iter().map(|cell| cell.case) {
-                table = table.column(&case.name().replace('_', " "), |row| {
-                    let cell = row
-                        .cells
-                        .iter()
-                        .find(|cell| cell.case == case)
-                        .map(words::verdict);
-                    cell.map_or(
-                        (crate::units::NOTHING.to_owned(), Tone::Faint),
-                        |(text, tone)| (format!("{} {text}", tone.sign()), tone),
-                    )
-                });
-            }
-            doc.gap();
-            table.write(doc);
-        }
+        doc.gap();
+        slo_table(record, doc);
         doc.gap();
         if let Some(plan) = &plan {
-            Table::of(&plan.steps(steps))
-                .column("The plan", |step| {
-                    words::plain(&format!("{}: {}", capital(&step.when()), step.what(steps)))
-                })
-                .column("why", |step| step.reasons())
-                .column("added cost", |step| step.cost())
-                .with_wrapped_names()
-                .write(doc);
-        }
-        let today = record
-            .headroom
-            .as_ref()
-            .and_then(|today| today.limit())
-            .unwrap_or(0.0);
-        let grown = record
-            .together
-            .as_ref()
-            .and_then(|all| all.capacity)
-            .filter(|capacity| {
-                *capacity > CLEARLY_MORE * today
-                    && Plan::of(record).is_none_or(|plan| plan.is_advised())
+            let rows = plan.rows(steps, steps);
+            let mut table = Table::of(&rows).column("The plan", |row| {
+                words::plain(&format!("{}: {}", row.when, row.what))
             });
-        let capacity = grown.map(|rate| {
-            format!(
-                "The final system carries about {} with everything up.",
-                words::load(rate)
+            if plan.ends.cost_today.is_some() {
+                table = table.column("change in cost", |row| row.cost.clone());
+            }
+            table.with_wrapped_names().write(doc);
+        }
+        doc.say(
+            &chain(
+                summary::conclusions(record),
+                plan.as_ref().and_then(Plan::next_year),
             )
-        });
-        doc.say(&chain(summary::conclusions(record), capacity).join(" "));
-        for fix in fixes.iter().take(findings) {
-            let lead = if is_optional(fix) { "Optional" } else { "Fix" };
-            doc.item(
-                Tone::Plain,
-                2,
-                &format!(
-                    "{lead}: {} ({}).",
-                    fixes::change(fix),
-                    fixes::cost(record, fix)
-                ),
-            );
-            doc.only(Media::MARKDOWN, |doc| {
-                doc.item(Tone::Faint, 4, &capital(&fixes::effect(record, fix)))
-            });
-        }
-        let hidden = [
-            (concerns.len(), findings),
-            (fixes.len(), findings),
-            (warnings.len(), steps),
-        ];
-        doc.more(
-            hidden
-                .iter()
-                .map(|(all, most)| all.saturating_sub(*most))
-                .sum(),
-            0,
-            "in the report, among its findings and fixes",
+            .join(" "),
         );
+        let fixes = fixes::all(record);
+        if !fixes.is_empty() {
+            let count = plural(fixes.len() as u64, "change");
+            doc.say(&format!(
+                "The report has {count} for resilience, outside the plan."
+            ));
+        }
+        doc.only(Media::MARKDOWN, |doc| {
+            for fix in fixes {
+                let text = format!(
+                    "{} ({}). {}",
+                    capital(&fixes::change(fix)),
+                    fixes::cost(record, fix),
+                    capital(&fixes::effect(record, fix))
+                );
+                doc.item(Tone::Plain, 2, &text);
+            }
+        });
+        let hidden = concerns.len().saturating_sub(findings) + warnings.len().saturating_sub(steps);
+        doc.more(hidden, 0, "in the report, among its findings");
         doc.only(Media::MARKDOWN, |doc| {
             crate::sections::advice::section(&record.advice, doc)
         });
@@ -173,14 +133,30 @@ fn document(record: &Review, findings: usize, steps: usize) -> Document {
     })
 }
 
+fn slo_table(record: &Review, doc: &mut Document) {
+    let rows = slides::objectives::rows(record);
+    let mut table = Table::of(&rows).column("SLOs", |row| {
+        format!("{}{}", row.level, only_if(row.has_plan, ", with the plan"))
+    });
+    for case in slides::objectives::cases(record) {
+        table = table.column(&case.name().replace('_', " "), |row| {
+            let (text, tone) = slides::objectives::verdict(record, row.row, case);
+            (format!("{} {text}", tone.sign()), tone)
+        });
+    }
+    table.write(doc);
+}
+
 /// `plan.csv` with a row for each purchase, and the patches that lead from today's model to each step.
 fn plan_files(plan: &Plan<'_>) -> Result<Vec<File>, Error> {
     let timeline = &plan.timeline;
-    let months = Vec::from_iter(plan.months().map(|at| match timeline.months[at].month {
-        _ if !timeline.is_dated => if at == 0 { "now" } else { "later" }.to_owned(),
-        Some(month) => month.to_string(),
-        None => format!("month-{at:02}"),
-    }));
+    let months = Vec::from_iter((0..timeline.months.len()).map(
+        |at| match timeline.months[at].month {
+            _ if !timeline.is_dated => if at == 0 { "now" } else { "later" }.to_owned(),
+            Some(month) => month.to_string(),
+            None => format!("month-{at:02}"),
+        },
+    ));
     let table = DataTable::of(&timeline.purchases)
         .text("first_month", |purchase| &months[purchase.first])
         .text("last_month", |purchase| {
@@ -225,7 +201,7 @@ fn plan_files(plan: &Plan<'_>) -> Result<Vec<File>, Error> {
 pub fn review_files(record: &Review) -> Result<Vec<File>, Error> {
     let report = review_html(record, &About::default());
     let mut files = vec![File::new("review.html", report.into_bytes())];
-    let deck = deck::deck(record, &slides::all(record))?;
+    let deck = deck::deck(record, &slides::of_deck(record))?;
     files.push(File::new("review.pptx", deck));
     files.extend(patches(&record.advice, 1));
     if let Some(plan) = Plan::of(record) {

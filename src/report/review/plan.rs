@@ -4,12 +4,13 @@ use super::costs::{self, HORIZON, NOW, TODAY, running};
 use super::{dates, words};
 use crate::sections::assumptions::open_bottleneck;
 use crate::units::{only_if, plural};
+use crate::words::by_key;
 use itertools::{Itertools, chain};
 use std::borrow::Cow;
 use std::ops::Range;
 use study::internal::{
-    PlanTimeline, PlannedMonth, Purchase, PurchaseReason, PurchasedAmount, PurchasedUnit,
-    timeline_of,
+    NotSizedReason, PartitionedConsumer, PlanTimeline, PlannedMonth, Purchase, PurchaseReason,
+    PurchasedAmount, PurchasedUnit, timeline_of,
 };
 use study::review::{self, Case, Footprint, Need, Review};
 
@@ -25,17 +26,33 @@ pub(super) struct Spend {
     /// What today's system costs at today's peak.
     pub(super) today: f64,
     pub(super) purchases: f64,
+    /// What is given back of today's system.
+    pub(super) savings: f64,
     /// What autoscalers add or give up by themselves.
     pub(super) autoscaling: f64,
 }
 
 impl Spend {
     pub(super) fn added(self) -> f64 {
-        self.purchases + self.autoscaling
+        self.purchases - self.savings + self.autoscaling
+    }
+
+    pub(super) fn total(self) -> f64 {
+        self.today + self.added()
     }
 }
 
-pub(super) fn is_active(purchase: &Purchase, month: usize) -> bool {
+/// What the purchases of a month amount to.
+pub(super) struct Bought {
+    pub(super) instances: f64,
+    pub(super) nodes: f64,
+    /// What single machines get on top.
+    pub(super) cores: f64,
+    /// Of those that have a price.
+    pub(super) cost: f64,
+}
+
+fn is_active(purchase: &Purchase, month: usize) -> bool {
     (purchase.first..=purchase.last.unwrap_or(usize::MAX)).contains(&month)
 }
 
@@ -60,26 +77,26 @@ impl<'a> Plan<'a> {
         open_bottleneck(self.record.assumptions.as_ref()).is_none()
     }
 
+    /// The months that are budgeted. The files also have the month after them, if the record has one.
     pub(super) fn months(&self) -> Range<usize> {
-        0..self.timeline.months.len()
+        0..self.timeline.budgeted()
     }
 
-    /// The first twelve months, or as many as there are.
-    pub(super) fn year(&self) -> Range<usize> {
-        0..self.months().end.min(dates::YEAR)
-    }
-
-    /// The months that the decision is about: the year, unless the forecast goes beyond it or nothing is bought in it.
-    pub(super) fn budgeted(&self) -> Range<usize> {
-        let first = self
-            .timeline
-            .purchases
-            .first()
-            .map(|purchase| purchase.first);
-        if self.months().end > dates::YEAR + 1 || first >= Some(dates::YEAR) {
-            self.months()
-        } else {
-            self.year()
+    pub(super) fn bought_for(&self, month: usize) -> Bought {
+        use PurchasedUnit::{AutoscaledInstances, Cores, Instances, NodeCores, Nodes};
+        let active = self.active(month);
+        let count = |units: &[PurchasedUnit]| {
+            let amounts = active
+                .iter()
+                .flat_map(|purchase| &purchase.amount)
+                .filter(|amount| units.contains(&amount.unit));
+            amounts.map(|amount| amount.to - amount.from).sum()
+        };
+        Bought {
+            instances: count(&[Instances, AutoscaledInstances]),
+            nodes: count(&[Nodes]),
+            cores: count(&[Cores, NodeCores]),
+            cost: active.iter().filter_map(|purchase| purchase.cost).sum(),
         }
     }
 
@@ -97,16 +114,13 @@ impl<'a> Plan<'a> {
         let money = |cost: f64| (cost * periods * 100.0).round() / 100.0;
         let today = self.ends.cost_today?;
         months.try_fold(Spend::default(), |sum, month| {
-            let bought: f64 = self
-                .active(month)
-                .iter()
-                .filter_map(|purchase| purchase.cost)
-                .sum();
+            let (bought, planned) = (self.bought_for(month).cost, &self.timeline.months[month]);
             Some(Spend {
                 today: sum.today + money(today),
                 purchases: sum.purchases + money(bought),
+                savings: sum.savings + money(planned.saved),
                 autoscaling: sum.autoscaling
-                    + money(self.timeline.months[month].cost? - today - bought),
+                    + money(planned.cost? - today - bought + planned.saved),
             })
         })
     }
@@ -114,6 +128,9 @@ impl<'a> Plan<'a> {
     /// `now`, `Apr 2027`, `at +50 % load`.
     pub(super) fn date(&self, month: usize) -> String {
         match month {
+            _ if self.timeline.is_dated && self.record.start.is_some() => {
+                dates::month(self.record, month)
+            }
             0 => "now".to_owned(),
             _ if self.timeline.is_dated => dates::month(self.record, month),
             _ if self.record.growth.is_some() => {
@@ -121,10 +138,6 @@ impl<'a> Plan<'a> {
             }
             _ => dates::horizon(self.record),
         }
-    }
-
-    pub(super) fn holds(&self) -> bool {
-        self.timeline.months.iter().all(|month| month.holds)
     }
 
     /// `with one zone lost and 5 % in reserve`.
@@ -153,7 +166,7 @@ impl<'a> Plan<'a> {
 
     /// Whether the SLOs are met with it, or else when and why not.
     pub(super) fn outcome(&self) -> String {
-        let (months, conditions) = (&self.timeline.months, self.conditions());
+        let (months, conditions) = (&self.timeline.months[self.months()], self.conditions());
         if let Some((at, month)) = months.iter().find_position(|month| !month.holds) {
             let why = month
                 .obstacle
@@ -171,7 +184,7 @@ impl<'a> Plan<'a> {
                 why.unwrap_or_default()
             );
         }
-        let subject = if self.timeline.purchases.is_empty() {
+        let subject = if self.steps().is_empty() {
             "Today's system"
         } else {
             "The plan"
@@ -191,18 +204,66 @@ impl<'a> Plan<'a> {
         let is_covered = |case: Case| {
             case == Case::AllUp || covered.is_some_and(|loss| loss.name() == case.name())
         };
-        let mut checked = self.ends.check.iter().flat_map(|row| &row.cells);
+        let busiest = self
+            .timeline
+            .busiest
+            .iter()
+            .flat_map(|month| &month.planned);
+        let mut checked = chain(&self.ends.check, busiest).flat_map(|row| &row.cells);
         let doubt = checked.find(|cell| is_covered(cell.case) && !cell.trial.holds);
-        let doubt = doubt.map(|cell| {
-            format!(
-                " A second test of the final system missed them: {}.",
-                words::cause(&cell.trial)
-            )
-        });
+        let doubt =
+            doubt.map(|cell| format!(" A second test missed them: {}.", words::cause(&cell.trial)));
         format!(
             "{subject} meets the SLOs {reach}, {conditions}.{}",
             doubt.unwrap_or_default()
         )
+    }
+
+    /// The services that are never made smaller, in a sentence for each reason.
+    pub(super) fn not_sized(&self) -> Vec<String> {
+        let each = self
+            .timeline
+            .not_sized
+            .iter()
+            .map(|one| (one.reason, &one.service));
+        let sentences = by_key(each).into_iter().map(|(reason, services)| {
+            let why = match reason {
+                NotSizedReason::MayHoldData => {
+                    "memory and disks are not simulated, and data may need them"
+                }
+                NotSizedReason::External => "external services are outside the plan and its sums",
+                NotSizedReason::Unprotected => "callers would not notice a lost instance",
+            };
+            format!(
+                "No saving was sought for {}: {why}.",
+                words::names_or_count(&services, "service")
+            )
+        });
+        sentences.collect()
+    }
+
+    /// Why a number of consumers that the plan changes may look odd.
+    pub(super) fn partitions(&self) -> Option<String> {
+        let steps = self.steps();
+        let is_changed = |name: &String| {
+            steps
+                .iter()
+                .flat_map(|step| &step.amounts)
+                .any(|amount| amount.name == *name)
+        };
+        let PartitionedConsumer {
+            service,
+            queue,
+            partitions,
+        } = self
+            .timeline
+            .consumers
+            .iter()
+            .find(|one| is_changed(&one.service))?;
+        Some(format!(
+            "`{queue}` has {}, so at most {partitions} instances of `{service}` work, and the one with the most partitions sets the capacity.",
+            plural((*partitions).into(), "partition")
+        ))
     }
 }
 
@@ -213,6 +274,8 @@ fn two_steps(record: &Review, ends: &review::Plan) -> PlanTimeline {
         load: end.load,
         peak: None,
         cost: end.cost,
+        saved: 0.0,
+        capacity: None,
         holds: end.holds,
         obstacle: end.obstacle.clone(),
     });
@@ -242,6 +305,7 @@ fn two_steps(record: &Review, ends: &review::Plan) -> PlanTimeline {
         margin: 0.0,
         is_dated: false,
         demand_file: None,
+        demand_column: None,
         spared: only_if(
             record.survive.is_none(),
             Vec::from_iter(words::single_points_left(record).cloned()),
@@ -253,6 +317,10 @@ fn two_steps(record: &Review, ends: &review::Plan) -> PlanTimeline {
         )
         .collect(),
         steps: Vec::new(),
+        busiest: None,
+        recovery: None,
+        not_sized: Vec::new(),
+        consumers: Vec::new(),
     }
 }
 

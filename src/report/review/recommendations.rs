@@ -3,7 +3,7 @@
 use super::findings::list;
 use super::fixes;
 use super::plan::Plan;
-use super::slides::{decision, needs, spend};
+use super::slides::{needs, spend};
 use crate::media::document::{Cell, Document, Table};
 use crate::media::html::{command, prose, source};
 use crate::review::words::{self, load, minutes};
@@ -13,17 +13,16 @@ use crate::units::listed;
 use crate::words::capital;
 use maud::{Markup, html};
 use study::advice::Advice;
-use study::internal::is_optional;
+use study::internal::{advice_of_all, has_skipped_risks, is_optional};
 use study::review::{Concern, Recommendation, Review, Together};
 
 pub(super) fn write(record: &Review, doc: &mut Document) {
     doc.section("recommendations", "Recommendations");
     let plan = Plan::of(record);
     for slide in [
-        plan.as_ref().and_then(decision::purchases),
-        plan.as_ref().and_then(|plan| spend::slide(plan, true)),
+        plan.as_ref().and_then(spend::chart),
+        plan.as_ref().and_then(spend::table),
         needs::needs(record, usize::MAX),
-        needs::savings(record),
     ]
     .into_iter()
     .flatten()
@@ -31,11 +30,14 @@ pub(super) fn write(record: &Review, doc: &mut Document) {
         slide.write(doc);
     }
     doc.heading("The changes");
-    if record.recommendations.is_empty() {
+    if has_skipped_risks(record) {
+        doc.say("No fixes were sought, because of `--no-risks`.");
+        if !record.advice.settings.is_empty() {
+            doc.embed(advice(&record.advice));
+        }
+    } else if record.recommendations.is_empty() {
         doc.say(match plan {
-            Some(plan) if !plan.timeline.purchases.is_empty() => {
-                "No change is recommended beyond the plan."
-            }
+            Some(plan) if !plan.steps().is_empty() => "No change is recommended beyond the plan.",
             _ => fixes::none(record),
         });
     } else {
@@ -44,7 +46,7 @@ pub(super) fn write(record: &Review, doc: &mut Document) {
     }
     if let Some(all) = &record.together {
         together(record, all, doc);
-        doc.embed(advice(&record.advice));
+        doc.embed(advice(advice_of_all(record)));
     }
     Table::of(&record.not_recommended)
         .id("tried")
@@ -66,7 +68,7 @@ fn recommendation(record: &Review, it: &Recommendation) -> Markup {
         b { (prose(&capital(unabridged.as_ref().unwrap_or(&it.change)))) }
         dl.why {
             dt { "effect" } dd { (prose(&fixes::effect(record, it))) @if let Some(interval) = words::interval(it) { " " small.soft { "(" (interval) ")" } } }
-            dt { "cost" } dd { (fixes::cost(record, it)) @if is_optional(it) { "; optional, and not part of the plan or the patch" } }
+            dt { "cost" } dd { (fixes::cost(record, it)) @if is_optional(it) { "; optional" } }
             @if let Some(values) = not_if { dt { "unless" } dd { (prose(&values)) ": with that instead of the assumed value, it helps less than half as much" } }
         }
         (advice(&it.advice))
@@ -122,6 +124,6 @@ fn together(record: &Review, all: &Together, doc: &mut Document) {
         .id("together")
         .column("", |(name, _)| name.clone())
         .column("today", |(_, [today, _])| today.clone())
-        .column("with the patch", |(_, [_, after])| after.clone())
+        .column("with all of them", |(_, [_, after])| after.clone())
         .section("The final plan and the recommended changes together", doc);
 }

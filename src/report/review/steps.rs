@@ -1,262 +1,209 @@
-//! The purchases of a plan in groups, each with its when, what, why and cost.
+//! The plan by month: what changes from the month before, why, and what that does to the bill.
 
-use super::plan::{Plan, is_active};
+use super::plan::Plan;
 use super::words::{self, load};
 use super::{costs, dates};
-use crate::units::{amount, joined, only_if, plural, quoted};
-use crate::words::by_key;
+use crate::units::{amount, joined, only_if, plural};
+use crate::words::{by_key, capital};
 use itertools::{Itertools, chain};
-use std::cmp::Reverse;
 use study::internal::{Purchase, PurchaseReason, PurchasedAmount, PurchasedUnit};
 
-/// Purchases that share a row.
-pub(super) struct Step<'a> {
-    pub(super) plan: &'a Plan<'a>,
-    pub(super) purchases: Vec<&'a Purchase>,
+/// The changes of one month.
+pub(super) struct Step {
+    pub(super) month: usize,
+    pub(super) amounts: Vec<PurchasedAmount>,
+    fixes: Vec<String>,
+    /// `None` if something without a price grows.
+    pub(super) cost: Option<f64>,
+}
+
+/// A step in words, or several that there is no room for.
+pub(super) struct PlanRow {
+    pub(super) when: String,
+    pub(super) what: String,
+    pub(super) why: String,
+    /// It is empty in a model without prices.
+    pub(super) cost: String,
 }
 
 impl Plan<'_> {
-    pub(super) fn grouped<'a, K: PartialEq>(
-        &'a self,
-        key: impl Fn(&'a Purchase) -> K,
-    ) -> Vec<Step<'a>> {
-        let keyed = self
-            .timeline
+    /// Those of the months that are budgeted.
+    pub(super) fn steps(&self) -> Vec<Step> {
+        self.months().filter_map(|month| self.step(month)).collect()
+    }
+
+    fn step(&self, month: usize) -> Option<Step> {
+        let steps = &self.timeline.steps;
+        let step = if steps
+            .iter()
+            .all(|step| step.amounts.is_empty() && step.fixes.is_empty())
+        {
+            Step::of_purchases(month, &self.timeline.purchases)
+        } else {
+            let stored = steps.iter().find(|step| step.first == month)?;
+            Step {
+                month,
+                amounts: stored.amounts.clone(),
+                fixes: stored.fixes.clone(),
+                cost: stored.cost,
+            }
+        };
+        (step.count() > 0).then_some(step)
+    }
+
+    /// At most so many rows, each of which names at most so many changes. The last one may sum up the remaining months.
+    pub(super) fn rows(&self, most: usize, named: usize) -> Vec<PlanRow> {
+        let steps = self.steps();
+        let (own, rest) = steps.split_at(if steps.len() > most {
+            most - 1
+        } else {
+            steps.len()
+        });
+        let own = own.iter().map(|step| PlanRow {
+            when: capital(&self.date(step.month)),
+            what: step.what(named),
+            why: self.why(step),
+            cost: self.cost(step.cost),
+        });
+        let rest = rest.first().zip(rest.last()).map(|(first, last)| PlanRow {
+            when: if self.timeline.is_dated {
+                capital(&dates::span(self.record, first.month..last.month + 1))
+            } else {
+                "In all".to_owned()
+            },
+            what: plural(rest.iter().map(Step::count).sum::<usize>() as u64, "change"),
+            why: String::new(),
+            cost: self.cost(rest.iter().map(|step| step.cost).sum()),
+        });
+        chain(own, rest).collect()
+    }
+
+    /// What `model.patch` has beyond the months that are budgeted.
+    pub(super) fn next_year(&self) -> Option<String> {
+        let month = self.months().end;
+        self.timeline
             .purchases
             .iter()
-            .sorted_by_key(|purchase| order(purchase))
-            .map(|purchase| ((purchase.first, purchase.last, key(purchase)), purchase));
-        by_key(keyed)
-            .into_iter()
-            .map(|(_, purchases)| Step {
-                plan: self,
-                purchases,
-            })
-            .collect()
+            .find(|purchase| purchase.first == month)?;
+        Some(format!(
+            "`model.patch` also has what {} needs: {}.",
+            self.date(month),
+            self.step(month)?.what(usize::MAX)
+        ))
     }
 
-    /// At most so many steps by month. If there are more, the first and the costliest stay, and the last has all others.
-    pub(super) fn steps(&self, most: usize) -> Vec<Step<'_>> {
-        let mut steps = self.grouped(|_| ());
-        if steps.len() > most {
-            steps[1..].sort_by(|a, b| b.weight().total_cmp(&a.weight()));
-            let purchases = steps
-                .drain(most - 1..)
-                .flat_map(|step| step.purchases)
-                .collect();
-            steps.sort_by_key(|step| order(step.purchases[0]));
-            steps.push(Step {
-                plan: self,
-                purchases,
-            });
-        }
-        steps
-    }
-
-    /// The purchase that adds most to a month. The nodes of all zones count as one.
-    pub(super) fn largest(&self) -> Option<Step<'_>> {
-        let each = self.grouped(|purchase| match &purchase.amount {
-            Some(amount)
-                if matches!(amount.unit, PurchasedUnit::Nodes | PurchasedUnit::NodeCores) =>
-            {
-                None
-            }
-            _ => Some(purchase),
-        });
-        each.into_iter()
-            .filter(|step| step.weight() > 0.0)
-            .min_by(|a, b| b.weight().total_cmp(&a.weight()))
-    }
-
-    /// All purchases that are in use in a month.
-    pub(super) fn bought_for(&self, month: usize) -> Step<'_> {
-        Step {
-            plan: self,
-            purchases: self.active(month),
-        }
-    }
-}
-
-/// Within a month, what stays longest comes first, since shorter purchases build on it.
-fn order(purchase: &Purchase) -> (usize, Reverse<usize>) {
-    (purchase.first, Reverse(purchase.last.unwrap_or(usize::MAX)))
-}
-
-impl Step<'_> {
-    /// Its first and last month, if its purchases have the same.
-    fn months(&self) -> Option<(usize, Option<usize>)> {
-        self.purchases
-            .iter()
-            .map(|purchase| (purchase.first, purchase.last))
-            .all_equal_value()
-            .ok()
-    }
-
-    /// The highest sum of a quantity that is in use at one time.
-    fn highest(&self, quantity: impl Fn(&Purchase) -> Option<f64>) -> f64 {
-        let sums = self.purchases.iter().map(|latest| {
-            let active = self
-                .purchases
-                .iter()
-                .filter(|purchase| is_active(purchase, latest.first));
-            active.filter_map(|purchase| quantity(purchase)).sum()
-        });
-        sums.reduce(f64::max).unwrap_or(0.0)
-    }
-
-    /// The instances, the nodes, and the cores of single machines that it adds.
-    pub(super) fn counts(&self) -> [f64; 3] {
-        use PurchasedUnit::{AutoscaledInstances, Cores, Instances, NodeCores, Nodes};
-        [
-            &[Instances, AutoscaledInstances][..],
-            &[Nodes],
-            &[Cores, NodeCores],
-        ]
-        .map(|units| {
-            self.highest(|purchase| {
-                let amount = purchase.amount.as_ref()?;
-                units
-                    .contains(&amount.unit)
-                    .then_some(amount.to - amount.from)
-            })
-        })
-    }
-
-    /// Its cost, or without any prices its hardware.
-    pub(super) fn weight(&self) -> f64 {
-        match self.plan.ends.cost_today {
-            Some(_) => self.highest(|purchase| purchase.cost),
-            None => self.counts().iter().sum(),
-        }
-    }
-
-    /// `Apr 2027`, `Nov 2027 only`.
-    pub(super) fn when(&self) -> String {
-        match self.months() {
-            None => "other months".to_owned(),
-            Some((first, Some(last))) => {
-                format!("{} only", dates::span(self.plan.record, first..last + 1))
-            }
-            Some((first, None)) => self.plan.date(first),
-        }
-    }
-
-    /// It names at most so many purchases.
-    pub(super) fn what(&self, most: usize) -> String {
-        let amounts = self
-            .purchases
-            .iter()
-            .filter_map(|purchase| purchase.amount.as_ref());
-        if self.months().is_none() {
-            let owners = amounts.map(|amount| match amount.unit {
-                PurchasedUnit::Nodes | PurchasedUnit::NodeCores => "nodes",
-                _ => &amount.name,
-            });
-            let count = plural(self.purchases.len() as u64, "further purchase");
-            return joined(
-                &[count, quoted(owners.unique(), most).unwrap_or_default()],
-                " for ",
+    fn why(&self, step: &Step) -> String {
+        let rate = self.timeline.months[step.month].load;
+        if step.month > 0 {
+            let before = self.timeline.months[step.month - 1].load;
+            return format!(
+                "demand {} to {}",
+                if rate < before { "falls" } else { "rises" },
+                load(rate)
             );
         }
-        let each = self
-            .purchases
-            .iter()
-            .take(most)
-            .map(|purchase| match &purchase.amount {
-                Some(amount)
-                    if amount.unit == PurchasedUnit::AutoscaledInstances
-                        && self.purchases.len() == 1 =>
-                {
-                    (
-                        purchase.change.clone(),
-                        format!("({} → {} at the peak)", amount.from, amount.to),
-                    )
-                }
-                Some(amount) => resized(amount).into(),
-                None => (purchase.change.clone(), String::new()),
-            });
-        let by_unit = by_key(each.map(|(change, unit)| (unit, change)));
-        let named = by_unit
+        let misses_loss = self
+            .record
+            .peak()
             .into_iter()
-            .map(|(unit, changes)| joined(&[changes.join(", "), unit], " "));
-        let others = self.purchases.len().saturating_sub(most) as u64;
-        chain(named, (others > 0).then(|| plural(others, "more purchase"))).join("; ")
-    }
-
-    /// Its reasons in a word or two each.
-    pub(super) fn reasons(&self) -> String {
-        let each = self.purchases.iter().map(|purchase| {
-            match (purchase.reason, self.plan.ends.survives) {
-                (PurchaseReason::Load, _) => "current demand".to_owned(),
-                (PurchaseReason::Loss, Some(loss)) => format!("{} loss", loss.name()),
-                (PurchaseReason::Loss, None) => "reserve".to_owned(),
-                (PurchaseReason::Growth, _) => "growth".to_owned(),
-                (PurchaseReason::Peak, _) => "peak".to_owned(),
-                (PurchaseReason::Ramp, _) => "daily ramp".to_owned(),
-            }
-        });
-        each.unique().join(", ")
-    }
-
-    pub(super) fn why(&self) -> String {
-        let Some((first, last)) = self.months() else {
-            return self.reasons();
-        };
-        let months = &self.plan.timeline.months[first..=last.unwrap_or(first)];
-        let (rate, highest) = (
-            load(months[0].load),
-            months.iter().map(|month| month.load).fold(0.0, f64::max),
-        );
-        let each = self.purchases.iter().map(|purchase| {
-            match (purchase.reason, self.plan.ends.survives) {
-                (PurchaseReason::Load, _) => format!("to carry {rate}"),
-                (PurchaseReason::Loss, Some(loss)) => format!("to survive a lost {}", loss.name()),
-                (PurchaseReason::Loss, None) => "to keep the reserve".to_owned(),
-                (PurchaseReason::Growth, _) => {
-                    format!("growth to {rate}{}", words::planned_loss(self.plan.record))
-                }
-                (PurchaseReason::Peak, _) if months[0].load < highest => {
-                    format!("demand reaches {rate} on its way to a peak")
-                }
-                (PurchaseReason::Peak, _) => format!("demand peaks at {}", load(highest)),
+            .flat_map(|row| &row.cells)
+            .any(|cell| {
+                !cell.trial.holds
+                    && self
+                        .ends
+                        .survives
+                        .is_some_and(|loss| loss.name() == cell.case.name())
+            });
+        let is_higher = self
+            .record
+            .peak()
+            .is_some_and(|row| row.load.map(load) != Some(load(rate)) && row.load < Some(rate));
+        let bought = self.active(0).into_iter().map(|purchase| {
+            match (purchase.reason, self.ends.survives) {
                 (PurchaseReason::Ramp, _) => "to keep up with the daily ramp".to_owned(),
+                (PurchaseReason::Loss, Some(loss)) if misses_loss => {
+                    format!("to survive a lost {}", loss.name())
+                }
+                (PurchaseReason::Loss, _) if !is_higher => "to keep the reserve".to_owned(),
+                _ => format!("to carry {}", load(rate)),
             }
         });
-        each.unique().join("; ")
+        let gives_back = step.amounts.iter().any(|amount| amount.to < amount.from);
+        chain(
+            bought.unique(),
+            gives_back.then(|| "no month needs more".to_owned()),
+        )
+        .join("; ")
     }
 
-    /// `+400 EUR/month`, and the hardware that has no price.
-    pub(super) fn cost(&self) -> String {
-        let has_prices = self.plan.ends.cost_today.is_some();
-        let unpriced = self
-            .purchases
+    fn cost(&self, cost: Option<f64>) -> String {
+        let text = match cost {
+            None => "no price".to_owned(),
+            Some(0.0) => "none".to_owned(),
+            Some(cost) => costs::difference(self.record, cost),
+        };
+        only_if(self.ends.cost_today.is_some(), text)
+    }
+}
+
+impl Step {
+    /// Folders of older versions have only the purchases, each with its first and its last month.
+    fn of_purchases(month: usize, purchases: &[Purchase]) -> Self {
+        let started = purchases.iter().filter(|purchase| purchase.first == month);
+        let ended = purchases
             .iter()
-            .copied()
-            .filter(|purchase| !has_prices || purchase.cost.is_none());
-        let [instances, nodes, cores] = Step {
-            plan: self.plan,
-            purchases: unpriced.collect(),
+            .rev()
+            .filter(|purchase| purchase.last.is_some_and(|last| last + 1 == month));
+        let undone = ended
+            .clone()
+            .flat_map(|purchase| &purchase.amount)
+            .map(|amount| PurchasedAmount {
+                from: amount.to,
+                to: amount.from,
+                ..amount.clone()
+            });
+        let all = chain(
+            undone,
+            started
+                .clone()
+                .filter_map(|purchase| purchase.amount.clone()),
+        );
+        let by_resource = by_key(all.map(|amount| ((amount.name.clone(), amount.unit), amount)));
+        let merged = by_resource.into_iter().map(|(_, all)| PurchasedAmount {
+            to: all[all.len() - 1].to,
+            ..all[0].clone()
+        });
+        let fixes = started.clone().filter(|purchase| purchase.amount.is_none());
+        Self {
+            month,
+            amounts: merged.filter(|amount| amount.from != amount.to).collect(),
+            fixes: fixes.map(|purchase| purchase.change.clone()).collect(),
+            cost: chain(
+                started.map(|purchase| purchase.cost),
+                ended.map(|purchase| purchase.cost.map(|cost| -cost)),
+            )
+            .sum(),
         }
-        .counts();
-        let cost = self.highest(|purchase| purchase.cost);
-        let parts = [
-            only_if(cost != 0.0, costs::difference(self.plan.record, cost)),
-            only_if(
-                instances + nodes > 0.0,
-                words::hardware(instances as u32, nodes as u32, 0.0),
-            ),
-            only_if(cores > 0.0, "larger machines".to_owned()),
-        ];
-        let varies = self.months().is_none()
-            && self
-                .purchases
-                .iter()
-                .any(|purchase| purchase.last.is_some());
-        match joined(&parts, " and ") {
-            text if !text.is_empty() => format!("{}{text}", only_if(varies, "up to ")),
-            _ if has_prices => "no extra cost".to_owned(),
-            _ => "no hardware".to_owned(),
-        }
+    }
+
+    fn count(&self) -> usize {
+        self.amounts.len() + self.fixes.len()
+    }
+
+    /// It names at most so many changes.
+    fn what(&self, most: usize) -> String {
+        let amounts = self.amounts.iter().map(|amount| {
+            let [change, unit] = resized(amount);
+            (unit, change)
+        });
+        let fixes = self.fixes.iter().map(|fix| (String::new(), fix.clone()));
+        let by_unit = by_key(chain(amounts, fixes).take(most)).into_iter();
+        let named = by_unit.map(|(unit, changes)| match &*unit {
+            "" => changes.join("; "),
+            unit => format!("{} {unit}", changes.join(", ")),
+        });
+        let others = self.count().saturating_sub(most) as u64;
+        chain(named, (others > 0).then(|| plural(others, "more change"))).join("; ")
     }
 }
 
@@ -269,21 +216,22 @@ pub(super) fn resized(
         to,
     }: &PurchasedAmount,
 ) -> [String; 2] {
-    let (kind, noun) = match unit {
-        PurchasedUnit::Instances => ("", "instances"),
-        PurchasedUnit::AutoscaledInstances => ("", "autoscaled instances"),
-        PurchasedUnit::Cores => ("", "cores"),
-        PurchasedUnit::Workers => ("", "workers"),
-        PurchasedUnit::Connections => ("pool ", "connections"),
-        PurchasedUnit::Nodes => ("zone ", "nodes"),
-        PurchasedUnit::NodeCores => ("zone ", "cores per node"),
+    let own = words::names([name]);
+    let (subject, noun) = match unit {
+        PurchasedUnit::Instances => (own, "instances"),
+        PurchasedUnit::AutoscaledInstances => (own, "autoscaled instances"),
+        PurchasedUnit::AutoscalerMinimum => (format!("{own} autoscaler minimum"), ""),
+        PurchasedUnit::AutoscalerMaximum => (format!("{own} autoscaler maximum"), ""),
+        PurchasedUnit::Cores => (own, "cores"),
+        PurchasedUnit::Workers => (own, "workers"),
+        PurchasedUnit::Connections => (format!("pool {own}"), "connections"),
+        PurchasedUnit::Nodes => (only_if(!name.is_empty(), format!("zone {own}:")), "nodes"),
+        PurchasedUnit::NodeCores => (format!("zone {own}:"), "cores per node"),
     };
     [
-        format!(
-            "{kind}`{name}`{} {} → {}",
-            only_if(!kind.is_empty(), ":"),
-            amount(*from),
-            amount(*to)
+        joined(
+            &[subject, format!("{} → {}", amount(*from), amount(*to))],
+            " ",
         ),
         noun.to_owned(),
     ]

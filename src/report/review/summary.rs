@@ -1,15 +1,16 @@
 //! The answer of a review: its headline, its findings, and a few large numbers. All media show these same texts.
 
-use super::plan::Plan;
-use super::words::{self, amplified, load, resource, times, whole_percent};
-use super::{costs, dates, fixes};
+use super::limit::{self, Limit};
+use super::plan::{Bought, Plan, Spend};
+use super::words::{self, amplified, load, resource, whole_percent};
+use super::{costs, dates};
 use crate::sections::assumptions::{open_bottleneck, wide_capacity};
 use crate::style::Tone;
 use crate::units::{joined, listed, only_if, plural, quoted, significant};
 use crate::words::capital;
 use itertools::{Itertools, chain};
-use study::internal::studied_at;
-use study::review::{Case, Concern, Headroom, LoadRow, Review, ReviewOutcome};
+use study::internal::{PurchasedUnit, studied_at};
+use study::review::{Case, Concern, LoadRow, Review, ReviewOutcome};
 
 /// A large number, and what it means.
 pub(crate) struct Tile {
@@ -30,6 +31,10 @@ pub(crate) fn headline(record: &Review) -> (Tone, String) {
     let slos = format!("{}SLOs", only_if(!record.has_objectives, "default "));
     let baseline = record.peak().and_then(|row| row.cells.first());
     let range = wide_capacity(record.assumptions.as_ref());
+    let is_met = matches!(record.outcome, ReviewOutcome::Holds | ReviewOutcome::AtRisk);
+    let saving = Plan::advised(record)
+        .filter(|_| is_met && range.is_none())
+        .and_then(|plan| saving(&plan));
     let state = match record.outcome {
         ReviewOutcome::Unfinished => {
             "the review was stopped: it has only the parts that were finished".to_owned()
@@ -49,17 +54,9 @@ pub(crate) fn headline(record: &Review) -> (Tone, String) {
             "{slos} are met today, but not with {}",
             words::any_lost(case.name())
         ),
-        _ if let Some((lost, left)) = runs_out_after_loss(record) => format!(
-            "{slos} are met today, but with {lost} capacity runs out {}",
-            dates::when(record, left)
-        ),
-        _ if let (Some(headroom), None) = (&record.headroom, &range) => {
-            let and = if runs_out(record, headroom) {
-                "but"
-            } else {
-                "and"
-            };
-            format!("{slos} are met today, {and} {}", lasts(record, headroom))
+        _ if let (Some(limit), None, None) = (Limit::planned(record), &range, &saving) => {
+            let and = if limit.runs_out(record) { "but" } else { "and" };
+            format!("{slos} are met today, {and} {}", limit.lasts(record))
         }
         _ => format!("{slos} are met today"),
     };
@@ -73,7 +70,11 @@ pub(crate) fn headline(record: &Review) -> (Tone, String) {
         ReviewOutcome::Misses => Tone::Bad,
         _ => Tone::Warning,
     };
-    (tone, capital(&chain!(range, [state], purchases).join("; ")))
+    let text = match saving {
+        Some(saving) => format!("{saving}; {state}"),
+        None => chain!(range, [state], purchases).join("; "),
+    };
+    (tone, capital(&text))
 }
 
 /// The loss that was asked for, or that the plan buys for at once, if today's peak misses the SLOs with it.
@@ -87,66 +88,122 @@ fn missed_goal(record: &Review) -> Option<Case> {
         .cells
         .iter()
         .find(|cell| cell.case.name() == goal.name())?;
-    (!cell.trial.holds).then_some(cell.case)
+    (!cell.trial.holds && !limit::awaits_autoscaling(record, cell)).then_some(cell.case)
 }
 
-/// The loss for which the plan buys, and the months that are left with it, if these are fewer than with everything up.
-fn runs_out_after_loss(record: &Review) -> Option<(String, f64)> {
-    let ((loss, lost), plan) = (words::main_loss(record)?, Plan::of(record)?);
-    let (left, all_up) = (loss.months?, record.headroom.as_ref()?.months);
-    let buys = plan.ends.survives.is_some() && !plan.timeline.purchases.is_empty();
-    (buys && all_up.is_none_or(|all_up| left.ceil() < all_up.ceil())).then_some((lost, left))
+/// What can be given back, if the plan pays for nothing else.
+fn saving(plan: &Plan<'_>) -> Option<String> {
+    let buys = plan.timeline.purchases.iter().any(|purchase| {
+        plan.months().contains(&purchase.first)
+            && (purchase.cost != Some(0.0) || plan.ends.cost_today.is_none())
+    });
+    let last = plan.timeline.months[plan.months()]
+        .last()
+        .filter(|_| !buys)?;
+    let sum = match plan.spend(plan.months()) {
+        Some(spend) if spend.savings > 0.0 => format!(
+            "{} over {}",
+            costs::sum(plan.record, spend.savings),
+            plural(plan.months().len() as u64, "month")
+        ),
+        None if last.saved > 0.0 => costs::money(plan.record, last.saved),
+        _ if plan.ends.cost_today.is_some() => return None,
+        _ => {
+            let amounts = Vec::from_iter(plan.steps().into_iter().flat_map(|step| step.amounts));
+            let fewer = |is_nodes: bool| {
+                let own = amounts
+                    .iter()
+                    .filter(|amount| (amount.unit == PurchasedUnit::Nodes) == is_nodes);
+                own.map(|amount| amount.from - amount.to).sum::<f64>() as u32
+            };
+            let counts = words::counts(
+                [false, true]
+                    .map(|is_nodes| (is_nodes, fewer(is_nodes)))
+                    .into_iter(),
+            );
+            return (!counts.is_empty()).then(|| format!("{counts} can be given back"));
+        }
+    };
+    Some(format!("giving back unused capacity saves {sum}"))
 }
 
 /// `the plan adds 5,900 USD over 12 months`.
 pub(super) fn expense(plan: &Plan<'_>) -> String {
-    let subject = if plan.holds() {
-        "the plan"
-    } else {
-        "a partial plan"
-    };
-    let each = plan.months().map(|month| (month, plan.bought_for(month)));
-    let most = each
-        .filter(|(_, bought)| !bought.purchases.is_empty())
-        .min_by(|a, b| b.1.weight().total_cmp(&a.1.weight()));
-    match (most, plan.spend(plan.budgeted())) {
-        (None, _) if plan.holds() => "nothing needs to be bought".to_owned(),
-        (None, _) => "no purchase was found that is enough".to_owned(),
-        (_, Some(spend)) if spend.added() > 0.0 => {
-            let months = plural(plan.budgeted().len() as u64, "month");
+    if let Some(month) = plan
+        .months()
+        .find(|month| !plan.timeline.months[*month].holds)
+    {
+        return format!(
+            "no plan was found for {}",
+            load(plan.timeline.months[month].load)
+        );
+    }
+    let bought = plan
+        .months()
+        .filter(|month| !plan.active(*month).is_empty())
+        .map(|month| (month, plan.bought_for(month)));
+    let size = |bought: &Bought| (bought.cost, bought.instances + bought.nodes + bought.cores);
+    let most = bought.reduce(|most, next| {
+        if size(&next.1) > size(&most.1) {
+            next
+        } else {
+            most
+        }
+    });
+    let months = plural(plan.months().len() as u64, "month");
+    match (most, plan.spend(plan.months()).map(Spend::added)) {
+        (None, _) => "nothing needs to be bought".to_owned(),
+        (_, Some(0.0)) => "the plan costs nothing extra".to_owned(),
+        (_, Some(added)) => {
+            let verb = if added > 0.0 { "adds" } else { "saves" };
             format!(
-                "{subject} adds {} over {months}",
-                costs::sum(plan.record, spend.added())
+                "the plan {verb} {} over {months}",
+                costs::sum(plan.record, added.abs())
             )
         }
-        (_, Some(_)) => format!("{subject} fits into today's budget"),
         (Some((month, bought)), None) => {
-            let by = only_if(month > 0 && plan.timeline.is_dated, "by ");
-            format!("{subject} needs {} {by}{}", bought.cost(), plan.date(month))
+            let need = match plan.ends.cost_today.zip(plan.timeline.months[month].cost) {
+                Some((today, cost)) if cost > today => {
+                    format!("adds {}", costs::money(plan.record, cost - today))
+                }
+                Some(_) => return "the plan fits into today's budget".to_owned(),
+                None if bought.instances + bought.nodes > 0.0 => format!(
+                    "needs {}",
+                    words::hardware(bought.instances as u32, bought.nodes as u32, 0.0)
+                ),
+                None if bought.cores > 0.0 => "needs larger machines".to_owned(),
+                None => "changes only settings".to_owned(),
+            };
+            format!(
+                "the plan {need} {}{}",
+                only_if(plan.timeline.is_dated, "by "),
+                plan.date(month)
+            )
         }
     }
 }
 
-/// What the plan achieves and costs, and what it leaves open.
+/// What the plan achieves, and what it leaves open.
 pub(super) fn conclusions(record: &Review) -> Vec<String> {
     let plan = Plan::advised(record);
     let outcome = plan
         .as_ref()
         .map(Plan::outcome)
-        .or(open_bottleneck(record.assumptions.as_ref()).map(|why| capital(&why) + "."))
-        .or(record
-            .recommendations
-            .is_empty()
-            .then(|| fixes::none(record).to_owned()));
-    let left = words::single_points(&Vec::from_iter(words::single_points_left(record)));
+        .or(open_bottleneck(record.assumptions.as_ref()).map(|why| capital(&why) + "."));
+    let without_spend = plan
+        .as_ref()
+        .filter(|plan| plan.spend(plan.months()).is_none());
     let risks = listed(
-        chain!(left, fails_without_faults(record), assumed(record)),
+        chain!(fails_without_faults(record), assumed(record)),
         usize::MAX,
         "; ",
     );
     chain!(
         outcome,
-        plan.as_ref().and_then(costs::trend),
+        without_spend.and_then(costs::trend),
+        plan.as_ref().and_then(Plan::partitions),
+        limit::transition(record),
+        plan.iter().flat_map(Plan::not_sized),
         risks.map(|risks| format!("Open risk: {risks}.")),
         super::slides::capacity::default_limit(record)
     )
@@ -173,6 +230,7 @@ pub(crate) fn concerns(record: &Review) -> Vec<String> {
     let all = chain!(
         quoted(paths.unique(), 2).map(|paths| format!("that depends on the assumed {paths}")),
         lagging.map(|ramp| format!("{} with the steepest ramp", words::keeps_up(ramp))),
+        words::single_points(&Vec::from_iter(words::single_points_left(record))),
         stays_down(record),
         has(Concern::OwnFaults)
             .then(|| "it misses its SLOs under the model's own faults".to_owned()),
@@ -181,30 +239,6 @@ pub(crate) fn concerns(record: &Review) -> Vec<String> {
         over_budget(record).filter(|_| has(Concern::Outages)),
     );
     all.map(|text| capital(&text) + ".").collect()
-}
-
-/// Whether the demand exceeds the capacity before the forecast ends.
-fn runs_out(record: &Review, headroom: &Headroom) -> bool {
-    let loads = dates::demand(record).unwrap_or(vec![headroom.capacity.own_load]);
-    !headroom.is_open() && loads.iter().any(|rate| Some(*rate) > headroom.limit())
-}
-
-/// How far the capacity reaches.
-pub(super) fn lasts(record: &Review, headroom: &Headroom) -> String {
-    let Some(limit) = headroom.limit() else {
-        return "no load meets the SLOs".to_owned();
-    };
-    let factor = times(limit / headroom.capacity.own_load);
-    match (headroom.months, dates::demand(record)) {
-        _ if headroom.is_open() => format!("capacity is over {factor} today's peak"),
-        (Some(..=0.0), _) => "demand already exceeds the capacity".to_owned(),
-        (_, Some(loads)) if !runs_out(record, headroom) => format!(
-            "capacity lasts at least to {}",
-            dates::month(record, loads.len() - 1)
-        ),
-        (Some(left), _) => format!("capacity runs out {}", dates::when(record, left)),
-        (None, _) => format!("capacity is {factor} today's peak"),
-    }
 }
 
 /// No fault costs as much as what fails all year.
@@ -248,16 +282,20 @@ fn over_budget(record: &Review) -> Option<String> {
 /// Whether it holds, up to which load, and what that takes; as far as the review has got.
 pub(crate) fn tiles(record: &Review) -> Vec<Tile> {
     let plan = Plan::advised(record);
-    let money = plan
-        .iter()
-        .flat_map(|plan| chain(spend(plan), largest(plan)));
-    chain!(baseline(record), capacity(record), money).collect()
+    chain!(
+        baseline(record),
+        capacity(record),
+        plan.as_ref().and_then(spend)
+    )
+    .collect()
 }
 
 /// `with one node or zone lost`: the losses of a row with which the SLOs hold, or do not.
-pub(crate) fn losses(row: &LoadRow, holds: bool) -> Option<String> {
+pub(crate) fn losses(record: &Review, row: &LoadRow, holds: bool) -> Option<String> {
     let cells = row.cells.iter().filter(|cell| {
-        !matches!(cell.case, Case::AllUp | Case::Deployment) && cell.trial.holds == holds
+        !matches!(cell.case, Case::AllUp | Case::Deployment)
+            && cell.trial.holds == holds
+            && !limit::awaits_autoscaling(record, cell)
     });
     let places = Vec::from_iter(cells.map(|cell| cell.case.name()));
     let (last, others) = places.split_last()?;
@@ -275,8 +313,8 @@ fn baseline(record: &Review) -> Option<Tile> {
         _ => words::verdict(cell),
     };
     let detail = if cell.trial.holds {
-        let missed = losses(row, false).map(|cases| format!("missed {cases}"));
-        missed.or(losses(row, true).map(|cases| format!("also {cases}")))
+        let missed = losses(record, row, false).map(|cases| format!("missed {cases}"));
+        missed.or(losses(record, row, true).map(|cases| format!("also {cases}")))
     } else {
         Some(words::cause(&cell.trial))
     };
@@ -303,33 +341,37 @@ pub(super) fn capacity(record: &Review) -> Option<Tile> {
             load(range.high?)
         ))
     });
-    let case = format!(
-        "with everything up{}",
-        only_if(words::has_autoscalers(record), " and fully scaled out")
-    );
-    let is_found = headroom.limit().is_some() && !headroom.is_open();
+    let (planned, all_up) = (Limit::planned(record), Limit::all_up(record));
+    let case = planned.as_ref().map(|limit| {
+        format!(
+            "with {}{}",
+            limit.case(),
+            only_if(words::has_autoscalers(record), ", fully scaled out")
+        )
+    });
+    let date = planned
+        .as_ref()
+        .and_then(|limit| limit.months)
+        .map(|left| format!("exceeded {}", dates::when(record, left)));
     let first = headroom
         .fills
         .first()
-        .filter(|_| is_found)
-        .map(|fill| resource(&fill.used));
-    let date = headroom
-        .months
-        .filter(|_| is_found)
-        .map(|left| format!("exceeded {}", dates::when(record, left)));
+        .filter(|_| all_up.as_ref().is_some_and(|limit| !limit.is_open));
+    let bottleneck = first
+        .map(|fill| resource(&fill.used))
+        .map(|(owner, kind)| format!("limited by `{owner}` {kind}"));
+    let higher = all_up.filter(|all_up| {
+        planned
+            .as_ref()
+            .is_some_and(|limit| limit.load < all_up.load)
+    });
+    let higher = higher.map(|limit| format!("{} with everything up", limit.text()));
+    let with_everything = listed(chain(higher, bottleneck), 2, ", ");
     Some(Tile {
         name: "Capacity today",
-        value: headroom.limit().map_or("none".to_owned(), |limit| {
-            format!("{}{}", only_if(headroom.is_open(), "over "), load(limit))
-        }),
-        notes: chain!(
-            [case],
-            first.map(|(owner, kind)| format!("limited by `{owner}` {kind}")),
-            date,
-            range
-        )
-        .collect(),
-        tone: if runs_out(record, headroom) {
+        value: planned.as_ref().map_or("none".to_owned(), Limit::text),
+        notes: chain!(case, date, with_everything, range).collect(),
+        tone: if planned.is_none_or(|limit| limit.runs_out(record)) {
             Tone::Bad
         } else {
             Tone::Plain
@@ -337,47 +379,38 @@ pub(super) fn capacity(record: &Review) -> Option<Tile> {
     })
 }
 
+/// `None` if nothing is bought, given back or scaled.
 pub(super) fn spend(plan: &Plan<'_>) -> Option<Tile> {
-    let (record, spend) = (plan.record, plan.spend(plan.budgeted())?);
+    let (record, spend) = (plan.record, plan.spend(plan.months())?);
+    let parts = [
+        (spend.purchases, "for purchases"),
+        (-spend.savings, "given back"),
+        (spend.autoscaling, "from autoscaling"),
+    ];
+    let parts = Vec::from_iter(
+        parts
+            .into_iter()
+            .filter(|(sum, _)| *sum != 0.0)
+            .map(|(sum, name)| format!("{} {name}", costs::digits(sum))),
+    );
+    parts.first()?;
     let period = format!(
-        "for {}, on top of {}",
-        dates::span(record, plan.budgeted()),
+        "for {}, against {} at today's rate",
+        dates::span(record, plan.months()),
         costs::sum(record, spend.today)
     );
-    let scaled = (spend.autoscaling != 0.0).then(|| {
-        format!(
-            "includes {} from autoscaling",
-            costs::digits(spend.autoscaling)
-        )
-    });
     Some(Tile {
-        name: "Added spend",
-        value: costs::sum(record, spend.added()),
-        notes: chain([period], scaled).collect(),
-        tone: Tone::Plain,
-    })
-}
-
-fn largest(plan: &Plan<'_>) -> Option<Tile> {
-    let step = plan.largest()?;
-    let is_later =
-        step.purchases[0].first >= plan.budgeted().end && plan.spend(plan.budgeted()).is_some();
-    let is_lasting = plan.timeline.is_dated
-        && matches!(
-            (step.purchases[0].first, step.purchases[0].last),
-            (1.., None)
-        );
-    let when = only_if(is_lasting, "from ".to_owned())
-        + &step.when()
-        + only_if(is_later, ", after the 12 months that are summed");
-    Some(Tile {
-        name: if plan.ends.cost_today.is_some() {
-            "Highest-priced purchase"
+        name: if spend.added() < 0.0 {
+            "Lower spend"
         } else {
-            "Largest purchase"
+            "Added spend"
         },
-        value: step.cost(),
-        notes: vec![format!("{}, {when}", step.what(3))],
+        value: costs::sum(record, spend.added().abs()),
+        notes: chain(
+            [period],
+            (parts.len() > 1 || spend.autoscaling != 0.0).then(|| parts.join(", ")),
+        )
+        .collect(),
         tone: Tone::Plain,
     })
 }

@@ -7,7 +7,7 @@ use study::capacity::{Bottleneck, Limit, Resource};
 use study::internal::{is_short, studied_at};
 use study::objectives::{Harm, Objective, Verdict};
 use study::review::{
-    CapacityAfterLoss, Case, Cell, Concern, Effect, Footprint, Measurements, NodesAtPeak,
+    CapacityAfterLoss, Case, Cell, Concern, Effect, Fill, Footprint, Measurements, NodesAtPeak,
     NotRecommended, Overload, Recommendation, Rejection, Retries, Review, SURGE,
 };
 use study::size::Trial;
@@ -160,14 +160,41 @@ pub(crate) fn today<'a>(record: &'a Review, service: &str) -> Option<&'a Footpri
 
 /// The share of a service's fullest resource that the peak needs.
 pub(crate) fn utilization(record: &Review, service: &str) -> Option<f64> {
-    let mut all = record
-        .headroom
-        .as_ref()?
-        .fills
-        .iter()
-        .map(|fill| &fill.used);
-    let own = all.find(|used| resource(used).0 == service);
-    Some(own.map_or(0.0, |used| used.busy))
+    let mut all = record.headroom.as_ref()?.fills.iter();
+    let own = all.find(|fill| resource(&fill.used).0 == service);
+    Some(own.map_or(0.0, |fill| busy_today(record, fill)))
+}
+
+/// The utilization of a resource at today's peak, as a dashboard shows it. It was measured with autoscalers at their maximum.
+pub(super) fn busy_today(record: &Review, fill: &Fill) -> f64 {
+    let (owner, used) = (resource(&fill.used).0, &fill.used);
+    if used.node.is_some() && has_autoscalers(record) {
+        return record
+            .nodes
+            .iter()
+            .filter_map(|nodes| nodes.busiest)
+            .reduce(f64::max)
+            .unwrap_or(used.busy);
+    }
+    let running = today(record, &owner).and_then(|size| size.min.and(size.running));
+    let counts = fill
+        .instances
+        .zip(running)
+        .filter(|_| owner == used.service && used.resource != Resource::Locks);
+    counts.map_or(used.busy, |(most, running)| {
+        used.busy * f64::from(most) / f64::from(running)
+    })
+}
+
+/// `12 instances and 3 nodes`, of numbers that each say whether they count nodes.
+pub(super) fn counts(all: impl Iterator<Item = (bool, u32)> + Clone) -> String {
+    let kinds = [(false, "instance"), (true, "node")].into_iter();
+    let mut counts = kinds.filter_map(|(is_zone, noun)| {
+        let own = all.clone().filter(|(own, _)| *own == is_zone);
+        let count: u32 = own.map(|(_, count)| count).sum();
+        (count > 0).then(|| plural(count.into(), noun))
+    });
+    counts.join(" and ")
 }
 
 /// For shares of which less than 1 % does not matter.
@@ -367,7 +394,7 @@ pub(crate) fn recovery(surge: &Overload) -> String {
                 && lost_in_surge(surge).max(surge.lost) < MIN_SHARE
                 && surge.harm.is_none() =>
         {
-            "is unharmed".to_owned()
+            format!("loses under {} of the requests", whole_percent(MIN_SHARE))
         }
         Some(..=0.0) if surge.comes_back() => "recovers at once".to_owned(),
         Some(s) if surge.comes_back() => format!("recovers in {}", seconds(s.ceil())),

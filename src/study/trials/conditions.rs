@@ -6,7 +6,7 @@ use crate::trials::loss::Loss;
 use crate::trials::peak::at_peak;
 use crate::trials::times::Times;
 use clock::{Duration, Instant};
-use model::{Model, Occurrence, Set, Source};
+use model::{Model, Occurrence, RateSegment, Set, Source};
 
 /// A place is lost under load, and so not earlier than this.
 const MIN_TIME_BEFORE_LOSS: Duration = Duration::from_secs(5);
@@ -42,7 +42,7 @@ pub(crate) enum LoadLevel {
 pub(crate) struct Lost {
     pub(crate) places: Loss,
     /// With a time, they are lost after the warm-up, the run is measured from so much later, and autoscalers do not help.
-    /// Otherwise they are down from the start, and the warm-up lasts at least until callers have noticed that.
+    /// Otherwise they are down from the start, and the warm-up lasts at least until callers have noticed that. The load waits for a rebalance.
     pub(crate) reaction: Option<Duration>,
 }
 
@@ -104,6 +104,8 @@ impl Conditions {
 impl Lost {
     pub(crate) fn apply(&self, mut model: Model) -> Result<Model, StudyError> {
         let own = Times::of(&model);
+        // A consumer near its capacity would work off the backlog of a rebalance for much longer than a run.
+        let rebalance = Self::rebalance(&model, &self.places)?;
         let (at, warmup) = match self.reaction {
             Some(reaction) => {
                 model
@@ -114,14 +116,38 @@ impl Lost {
                 (at, at.saturating_add(reaction))
             }
             None => match Self::reaction(&model, &self.places, false)? {
-                [noticing, _] if noticing <= own.warmup => return self.places.from(&model),
+                [noticing, _] if noticing <= own.warmup => {
+                    pause(&mut model, rebalance);
+                    return self.places.from(&model);
+                }
                 [noticing, settling] => (Duration::ZERO, noticing.saturating_add(settling)),
             },
         };
         let times = Times::measuring(warmup, own.measured());
         times.apply(&mut model);
         postpone(&mut model, times.warmup.saturating_sub(own.warmup));
+        if self.reaction.is_none() {
+            pause(&mut model, rebalance);
+        }
         self.places.at(&model, Instant::ZERO + at)
+    }
+}
+
+/// Lets the workloads that have a rate begin only after some time, which ends before their rate first changes.
+fn pause(model: &mut Model, time: Duration) {
+    for workload in model.workloads.iter_mut().filter(|_| !time.is_zero()) {
+        if let Source::Poisson(profile) | Source::Deterministic(profile) = &mut workload.source {
+            let (first, at) = (profile.0[0], Instant::ZERO + time);
+            if first.ramp.is_zero() && profile.0.get(1).is_none_or(|next| next.at > at) {
+                profile.0.splice(
+                    ..1,
+                    [
+                        RateSegment { rate: 0.0, ..first },
+                        RateSegment { at, ..first },
+                    ],
+                );
+            }
+        }
     }
 }
 

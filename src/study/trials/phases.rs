@@ -214,6 +214,22 @@ impl Lost {
         })
     }
 
+    /// The time until the partitions of lost consumers have moved; 0 if no consumer is lost.
+    pub(super) fn rebalance(model: &Model, places: &Loss) -> Result<Duration, StudyError> {
+        let mut lost = places
+            .places(model)?
+            .into_iter()
+            .flat_map(|place| model.instances_at(place));
+        let consumers = model.queues.iter().flat_map(|queue| &queue.consumers);
+        let is_hit =
+            lost.any(|(service, ..)| consumers.clone().any(|target| target.service == service));
+        Ok(Duration::from_secs_f64(if is_hit {
+            rebalance(model)
+        } else {
+            0.0
+        }))
+    }
+
     /// The time in which a loss is noticed, and that in which queues settle afterwards.
     pub(super) fn reaction(
         model: &Model,

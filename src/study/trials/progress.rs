@@ -142,6 +142,14 @@ impl Progress {
         self.tell("now", what.to_owned());
     }
 
+    /// Names a step of such work, in place of what was being done.
+    pub(crate) fn begin_step(&self, number: usize, count: usize, what: &str) {
+        self.is_open.store(true, Relaxed);
+        let mut known = self.known.lock().unwrap_or_else(PoisonError::into_inner);
+        known.retain(|(topic, _)| !["now", "step"].contains(topic));
+        known.push(("step", format!("{number} of {count}, {what}")));
+    }
+
     pub(crate) fn has_limit(&self) -> bool {
         self.steps().is_some()
     }
@@ -277,14 +285,6 @@ impl Progress {
 
     pub(crate) fn reserve_at_most(&self, time: Duration) {
         self.release(self.reserved().saturating_sub(time));
-    }
-
-    /// Drops the reserve, and makes so much of the time that was [expected](Self::expect) the new one. A search that is
-    /// part of a longer study cannot release what the later parts need.
-    pub(crate) fn begin_part(&self, time: Duration) {
-        self.reserve_at_most(Duration::ZERO);
-        self.is_open.store(false, Relaxed);
-        add(&self.reserved, time);
     }
 
     fn reserved(&self) -> Duration {

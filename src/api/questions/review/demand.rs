@@ -1,11 +1,14 @@
 //! The demand by month, from `growth`, `peak` or the file of `demand`, and the reserve on top of it.
 
 use super::ReviewRequest;
+use super::calendar;
 use super::sheet::{self, Row};
+use crate::project::unreadable;
 use crate::{Error, Project};
+use itertools::Itertools;
 use model::Model;
 use study::Load;
-use study::internal::Forecast;
+use study::internal::{Forecast, ForecastFile};
 use study::review::{Month, ReviewPlan};
 
 /// Each month takes runs of its own.
@@ -14,8 +17,6 @@ const MAX_MONTHS: u32 = 60;
 const MAX_FACTOR: f64 = 100.0;
 /// A forecast gets a warning if its first month differs from the model by this factor.
 const SURPRISING: f64 = 1.5;
-/// A forecast has a few lines; a larger file is something else.
-const MAX_BYTES: usize = 50_000;
 
 impl ReviewRequest {
     /// Adds the start and the forecast to a plan. Returns the warnings.
@@ -39,22 +40,32 @@ impl ReviewRequest {
                 )
                 .of_key("demand"));
             }
-            let text = project.text(file)?;
-            if text.len() > MAX_BYTES {
-                return Err(Error::input(format!(
-                    "a forecast may have at most {MAX_BYTES} bytes; keep one line for each month"
-                ))
-                .in_file(file));
-            }
-            let rows = sheet::read(&text).map_err(|error| error.in_file(file))?;
-            let start = number(*plan.start.get_or_insert(date(rows[0].month)));
-            let factors = factors(rows, start, Load::of(model, None)?.own(), &mut warnings);
-            forecast.file = Some((
-                file.display().to_string(),
-                factors.map_err(|error| error.in_file(file))?,
-            ));
+            let bytes = project
+                .bytes(file)
+                .map_err(|error| unreadable(file, &error))?;
+            let sheet = sheet::read(bytes, self.demand_column.as_deref(), plan.start.map(number))
+                .map_err(|error| error.in_file(file))?;
+            warnings = sheet.warnings;
+            // Nothing can be bought in the past.
+            let first = sheet.rows[0].month.max(current_month().map_or(0, number));
+            let start = number(*plan.start.get_or_insert(date(first)));
+            let factors = factors(
+                sheet.rows,
+                start,
+                Load::of(model, None)?.own(),
+                &mut warnings,
+            );
+            forecast.file = Some(ForecastFile {
+                name: file.display().to_string(),
+                column: sheet.column,
+                factors: factors.map_err(|error| error.in_file(file))?,
+            });
+        } else if self.demand_column.is_some() {
+            return Err(
+                Error::input("it names a column of a forecast; give that with `--demand`")
+                    .of_key("demand_column"),
+            );
         }
-        #[cfg(feature = "files")]
         if plan.growth.is_some() || !self.peak.is_empty() {
             plan.start = plan.start.or_else(current_month);
         }
@@ -113,7 +124,7 @@ fn peak(text: &str, start: Option<Month>, forecast: &Forecast) -> Result<(usize,
     let count = forecast
         .file
         .as_ref()
-        .map_or(MAX_MONTHS, |(_, factors)| factors.len() as u32);
+        .map_or(MAX_MONTHS, |file| file.factors.len() as u32);
     let at = number(month)
         .checked_sub(number(start))
         .filter(|at| *at < count);
@@ -145,7 +156,7 @@ fn factors(
         );
         return Err(Error::input(why)
             .at_line(last.line)
-            .help("change its months, or `start`"));
+            .help("change its months, or give the month in which the plan begins as `--start`"));
     }
     let differs = |factor: f64, times: f64| factor.max(factor.recip()) > times;
     if let Some(Row { line, load, .. }) = rows
@@ -198,13 +209,24 @@ fn factors(
 }
 
 fn number(month: Month) -> u32 {
-    sheet::month(&month.to_string(), false).expect("a month is written as a forecast may write it")
+    let text = month.to_string();
+    let numbers = text.split('-').filter_map(|part| part.parse().ok());
+    let (year, month) = numbers
+        .collect_tuple()
+        .expect("a month is written as two numbers");
+    calendar::count(year, month)
 }
 
 fn date(number: u32) -> Month {
     format!("{}-{}", number / 12, number % 12 + 1)
         .parse()
         .expect("its year has four digits")
+}
+
+/// Without a clock, only the user can tell.
+#[cfg(not(feature = "files"))]
+fn current_month() -> Option<Month> {
+    None
 }
 
 /// In UTC.

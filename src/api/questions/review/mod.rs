@@ -1,5 +1,8 @@
 //! A capacity review of a model.
 
+mod calendar;
+mod cell;
+mod column;
 mod demand;
 mod sheet;
 
@@ -18,7 +21,7 @@ const MAX_EFFORT: f64 = 100.0;
 request! {
     /// Reviews a model: whether it meets its SLOs, until when, what runs out first, and what to buy.
     ReviewRequest with flags {
-        /// How fast the load grows: a share per `week`, `month`, `quarter` or `year`, such as `5%/month`.
+        /// How fast the load grows: a share per `week`, `month`, `quarter` or `year`, such as `5%/month` or `-2%/month`.
         #[arg(value_name = "SHARE/PERIOD", allow_hyphen_values = true)]
         growth: Option<Written<Growth>>,
         /// A month whose demand is multiplied, such as `2028-02=3x`.
@@ -27,13 +30,16 @@ request! {
         /// Your own forecast: a CSV file with the peak requests per second of each month.
         #[arg(value_name = "FILE")]
         demand: Option<PathBuf>,
+        /// The heading or the number of the forecast's column with the demand, if several may be it.
+        #[arg(value_name = "COLUMN")]
+        demand_column: Option<String>,
         /// The reserve that the plan keeps above the demand; by default `5%`.
         #[arg(value_name = "SHARE", allow_hyphen_values = true)]
         margin: Option<String>,
         /// Plan for the SLOs to be met while any one `instance`, `node` or `zone` is down.
         #[arg(value_name = "PLACE")]
         survive: Option<Survive>,
-        /// The month from which the load grows, such as `2027-03`; by default the current one, or the first of a forecast.
+        /// The month from which the load grows, such as `2027-03`; by default the current one, or the first of a forecast that begins later.
         #[arg(value_name = "MONTH")]
         start: Option<Written<Month>>,
         /// Traces of the real system, to show how well the model agrees with it.
@@ -47,6 +53,8 @@ request! {
         seed: Option<u64>,
         /// Only run the model with its assumed values, and do not try their ranges.
         as_assumed: bool,
+        /// Skip the study of resilience: deployments, dependencies, surges, downtime and their fixes.
+        no_risks: bool,
         /// Stop after this time, such as `30s`, and show the results so far.
         #[arg(value_name = "TIME")]
         time: Option<Written<TimeLimit>>,
@@ -88,6 +96,9 @@ impl Question for ReviewRequest {
         plan.survive = self.survive;
         plan.effort = self.effort;
         plan.as_assumed = self.as_assumed;
+        if self.no_risks {
+            study::internal::skip_risks(&mut plan);
+        }
         let destination = Destination::new(format!("{}-review", loaded.model.name), &input.file);
         let project = project.clone();
         let time = self.time.as_deref().copied();

@@ -1,36 +1,23 @@
 //! A forecast as spreadsheets save it: a column of months and one of requests per second, or two such rows.
 
+use super::calendar::{self, Date, YearHints};
+use super::cell::{self, Cell, EXAMPLE, quoted};
+use super::column::{self, Column};
 use crate::Error;
+use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
+use itertools::Itertools;
 use model::{CsvColumns, csv_rows};
 
-/// In English, German, French, Spanish, Italian, Portuguese and Dutch, unless a name is the beginning of another.
-const NAMES: [&str; 12] = [
-    "january januari jänner janvier enero gennaio janeiro",
-    "february februari février febrero febbraio fevereiro",
-    "march märz mrz mars marzo março maart mrt",
-    "aprile avril abril",
-    "mayo maio maggio mei",
-    "june junio juin giugno junho",
-    "july julio juillet luglio julho",
-    "augustus août agosto",
-    "september septembre septiembre settembre setembro",
-    "october oktober octobre octubre ottobre outubro",
-    "november novembre noviembre novembro",
-    "december dezember décembre diciembre dicembre dezembro",
+/// A forecast has a few lines; a larger file is something else.
+const MAX_BYTES: usize = 50_000;
+const MAX_CELLS: usize = 50_000;
+/// A row whose label has one of these words sums up others.
+const SUMMARIES: [&str; 14] = [
+    "gesamt", "total", "sum", "average", "avg", "mean", "max", "min", "peak", "schnitt", "合计",
+    "总计", "合計", "平均",
 ];
-/// The units of a demand, which also tell its column from others. If several have them, the words after them decide.
-const UNITS: [&str; 6] = ["/s", "req/s", "rps", "qps", "per second", "per_second"];
-const HEADINGS: [&[&str]; 3] = [
-    &UNITS,
-    &["peak"],
-    &["demand", "load", "forecast", "requests"],
-];
-const SUMMARIES: [&str; 7] = ["gesamt", "total", "sum", "average", "avg", "mean", "max"];
-const EXAMPLE: &str =
-    "write a line for each month with its peak in requests per second, such as `2027-03,650`";
-
-/// A cell, with its line.
-type Cell = (u64, String);
+/// A total may differ by this share from the sum of its rounded parts.
+const ROUNDING: f64 = 0.002;
 
 /// The demand of a month, which is counted from the year 0.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -40,191 +27,385 @@ pub(super) struct Row {
     pub(super) load: f64,
 }
 
-/// At least two months, in their order. Titles, notes and totals are no rows.
-pub(super) fn read(text: &str) -> Result<Vec<Row>, Error> {
+/// What was read.
+#[derive(Debug)]
+pub(super) struct Sheet {
+    /// The heading or the number of the demand's column.
+    pub(super) column: String,
+    /// At least two months, in their order.
+    pub(super) rows: Vec<Row>,
+    pub(super) warnings: Vec<String>,
+}
+
+/// The `column` and the `start` are those that the user has given.
+pub(super) fn read(
+    bytes: Vec<u8>,
+    column: Option<&str>,
+    start: Option<u32>,
+) -> Result<Sheet, Error> {
+    // Workbooks and UTF-16 have zero bytes, and the older code pages have none.
+    let is_code_page = str::from_utf8(&bytes).is_err() && !bytes.contains(&0);
+    if !is_code_page {
+        return read_text(&model::decode(bytes).map_err(Error::input)?, column, start);
+    }
+    let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
+    detector.feed(&bytes[..bytes.len().min(MAX_BYTES)], true);
+    let read_in = |encoding: &'static encoding_rs::Encoding| {
+        read_text(&encoding.decode(&bytes).0, column, start)
+    };
+    // A few letters often do not tell the code page, and then the most common one is the better guess.
+    read_in(detector.guess(None, Utf8Detection::Deny))
+        .or_else(|error| read_in(encoding_rs::WINDOWS_1252).map_err(|_| error))
+}
+
+fn read_text(text: &str, wanted: Option<&str>, start: Option<u32>) -> Result<Sheet, Error> {
+    let [columns, rows] = cells(text)?;
+    let table = Table::find(&columns, &rows)?;
+    let columns = table.columns();
+    let demand = column::demand(&columns, wanted)?;
+    let mut notes = table.all[table.months].iter();
+    if let Some(note) = notes.find(|cell| wanted.is_none() && column::names_other_period(cell)) {
+        let help = format!(
+            "convert the demand to requests per second; if it has that unit, confirm it with `--demand-column {}`",
+            demand.number
+        );
+        return Err(note.wrong("names another unit").help(help));
+    }
+    let mut sheet = table.sheet(demand, CsvColumns::new(text), start)?;
+    if wanted.is_none() && demand.is_about_something_else() {
+        sheet.warnings.push(format!(
+            "the column {} was read as the peak demand, although its heading names something else",
+            quoted(&sheet.column)
+        ));
+    }
+    Ok(sheet)
+}
+
+/// By column, and by row.
+fn cells(text: &str) -> Result<[Vec<Vec<Cell>>; 2], Error> {
+    let too_large = || {
+        Error::input(format!(
+            "a forecast may have at most {MAX_BYTES} bytes and {MAX_CELLS} cells"
+        ))
+        .help("keep one line for each month, and remove empty columns")
+    };
+    if text.len() > MAX_BYTES {
+        return Err(too_large());
+    }
     let lines = csv_rows(text).map_err(Error::input)?;
     let width = lines
         .iter()
         .map(|(_, cells)| cells.len())
         .max()
         .unwrap_or(0);
-    let cell = |(line, cells): &(u64, Vec<String>), at: usize| {
-        (*line, cells.get(at).cloned().unwrap_or_default())
-    };
-    let rows = Vec::from_iter(
-        lines
-            .iter()
-            .map(|line| Vec::from_iter((0..width).map(|at| cell(line, at)))),
-    );
-    let columns = Vec::from_iter(
-        (0..width).map(|at| Vec::from_iter(lines.iter().map(|line| cell(line, at)))),
-    );
-    let is_month = |(_, text): &Cell| month(text, true).or(month(text, false)).is_some();
-    let series = [&rows, &columns]
-        .into_iter()
-        .flat_map(|table| table.iter().rev().map(move |dates| (table, dates)));
-    let found = series.max_by_key(|(_, dates)| dates.iter().filter(|cell| is_month(cell)).count());
-    let Some((table, dates)) = found.filter(|(_, dates)| dates.iter().any(is_month)) else {
-        return Err(Error::input("the forecast has no months").help(EXAMPLE));
-    };
-    let dated = Vec::from_iter((0..dates.len()).filter(|at| is_month(&dates[*at])));
-    let loads = demand_column(table.iter().filter(|other| *other != dates), &dated)?;
-    let is_summary = |(_, label): &Cell| {
-        SUMMARIES
-            .iter()
-            .any(|word| label.to_lowercase().contains(word))
-    };
-    let is_row = |at: &usize| {
-        dated.contains(at)
-            || is_number(&loads[*at]) && !is_summary(&dates[*at]) && *at + 1 >= dated[0]
-    };
-    let (dates, loads): (Vec<_>, Vec<_>) = (0..dates.len())
-        .filter(is_row)
-        .map(|at| (dates[at].clone(), loads[at].clone()))
-        .unzip();
-    let loads = numbers(CsvColumns::new(text), &loads)?;
-    // Of the two readings of `3/1/2027`, only the right one gives each row a month of its own.
-    let [first, second] = [true, false].map(|is_day_first| in_order(&dates, &loads, is_day_first));
-    first.or(second)
-}
-
-fn is_number((_, text): &Cell) -> bool {
-    text.starts_with(|sign: char| sign.is_ascii_digit())
-}
-
-/// The only other series with numbers beside the months, or the one whose heading says so.
-fn demand_column<'t>(
-    others: impl Iterator<Item = &'t Vec<Cell>>,
-    dated: &[usize],
-) -> Result<&'t [Cell], Error> {
-    let heading = |cells: &[Cell]| {
-        cells[..dated[0]]
-            .last()
-            .map_or(String::new(), |(_, text)| text.to_lowercase())
-    };
-    let is_load = |cell: &Cell| is_number(cell) && !cell.1.ends_with('%');
-    let mut left = Vec::from_iter(others.filter(|cells| {
-        2 * dated.iter().filter(|at| is_load(&cells[**at])).count() >= dated.len()
+    if width * lines.len() > MAX_CELLS {
+        return Err(too_large());
+    }
+    let rows = Vec::from_iter(lines.iter().map(|(line, cells)| {
+        Vec::from_iter((0..width).map(|at| Cell {
+            line: *line as usize,
+            text: cells.get(at).cloned().unwrap_or_default(),
+        }))
     }));
-    for words in HEADINGS {
-        let is_named = |cells: &&Vec<Cell>| words.iter().any(|word| heading(cells).contains(word));
-        if left.iter().any(is_named) {
-            left.retain(is_named);
-        }
-    }
-    match left[..] {
-        [only] => Ok(only),
-        [] => Err(Error::input("the forecast has no numbers beside its months").help(EXAMPLE)),
-        [first, ..] => {
-            let why = format!("{} columns of the forecast may be the demand", left.len());
-            Err(wrong(&first[dated[0].saturating_sub(1)], why)
-                .help("keep one of them, or name only that one `peak req/s`"))
-        }
-    }
+    let columns = (0..width).map(|at| Vec::from_iter(rows.iter().map(|row| row[at].clone())));
+    Ok([columns.collect(), rows])
 }
 
-fn numbers(columns: CsvColumns, cells: &[Cell]) -> Result<Vec<(usize, f64)>, Error> {
-    let read = |cells: &[Cell]| {
-        let found = columns.numbers(&Vec::from_iter(
-            cells.iter().map(|(line, text)| (*line, &**text)),
-        ))?;
-        let is_load =
-            |(load, unit): &(f64, &str)| *load > 0.0 && (unit.is_empty() || UNITS.contains(unit));
-        Ok::<_, String>(Vec::from_iter(
-            found
-                .into_iter()
-                .map(|number| Some(number.filter(is_load)?.0)),
-        ))
-    };
-    // No forecast has three decimals, so `1,050` is above a thousand.
-    let whole = |(line, text): &Cell| match text.split_once([',', '.']) {
-        Some((thousands, rest)) if rest.len() == 3 => (*line, format!("{thousands}{rest}")),
-        _ => (*line, text.clone()),
-    };
-    let found = read(cells)
-        .or_else(|_| read(&Vec::from_iter(cells.iter().map(whole))))
-        .map_err(Error::input)?;
-    let each = found.into_iter().zip(cells).map(|(load, cell)| {
-        let why = || {
-            wrong(
-                cell,
-                format!(
-                    "the demand `{}` is no number of requests per second above 0",
-                    cell.1
-                ),
-            )
-            .help(EXAMPLE)
+/// The cells, turned so that the months run down a column.
+struct Table<'a> {
+    all: &'a [Vec<Cell>],
+    /// The position of the column of months, and that of the column of years if there is one.
+    months: usize,
+    years: Option<usize>,
+    /// By row.
+    dates: Vec<Option<Date>>,
+}
+
+impl<'a> Table<'a> {
+    /// Its months are in the column or row that has the most different ones.
+    fn find(columns: &'a [Vec<Cell>], rows: &'a [Vec<Cell>]) -> Result<Self, Error> {
+        let tables = [columns, rows]
+            .into_iter()
+            .flat_map(|all| (0..all.len()).map(move |at| Self::new(all, at)));
+        let best = tables.min_by_key(|table| {
+            std::cmp::Reverse(table.dates.iter().flatten().sorted().dedup().count())
+        });
+        best.filter(|table| table.dates.iter().flatten().count() > 0)
+            .ok_or_else(|| {
+                let figures = rows.iter().find(|row| row.iter().any(Cell::is_number));
+                let error = match figures {
+                    Some(row) => row[0].wrong("is no month, and the forecast has no other"),
+                    None => Error::input("the forecast has no months"),
+                };
+                error.help(EXAMPLE)
+            })
+    }
+
+    fn new(all: &'a [Vec<Cell>], months: usize) -> Self {
+        let own = all[months].iter().map(|cell| Date::of(&cell.text));
+        let mut table = Self {
+            all,
+            months,
+            years: None,
+            dates: own.collect(),
         };
-        Ok((cell.0 as usize, load.ok_or_else(why)?))
-    });
-    each.collect()
-}
-
-fn in_order(dates: &[Cell], loads: &[(usize, f64)], is_day_first: bool) -> Result<Vec<Row>, Error> {
-    let mut rows = Vec::<Row>::new();
-    for (date, &(line, load)) in dates.iter().zip(loads) {
-        let month = month(&date.1, is_day_first)
-            .ok_or_else(|| wrong(date, format!("`{}` is no month", date.1)).help(EXAMPLE))?;
-        if let Some(same) = rows.iter().find(|row| row.month == month) {
-            let why = format!("the month of `{}` is in line {} already", date.1, same.line);
-            return Err(
-                wrong(date, why).help("keep one line for each month, with its highest demand")
-            );
-        }
-        rows.push(Row { line, month, load });
-    }
-    rows.sort_by_key(|row| row.month);
-    if rows.len() < 2 {
-        return Err(wrong(&dates[0], "the forecast has only one month".to_owned()).help(EXAMPLE));
-    }
-    Ok(rows)
-}
-
-fn wrong((line, _): &Cell, why: String) -> Error {
-    Error::input(why).at_line(*line as usize)
-}
-
-/// Reads `2027-03`, `03/2027`, `Mar-27` and whole dates, whose day and time it ignores.
-pub(super) fn month(text: &str, is_day_first: bool) -> Option<u32> {
-    let date = text
-        .split_once(':')
-        .map_or(Some(text), |(start, _)| {
-            Some(start.rsplit_once([' ', 'T'])?.0)
-        })?
-        .to_lowercase();
-    let words = Vec::from_iter(
-        date.split([' ', '-', '/', '.', ',', '\''])
-            .filter(|word| !word.is_empty()),
-    );
-    let name = words.iter().find_map(|word| {
-        NAMES.iter().position(|names| {
-            word.len() >= 3 && names.split(' ').any(|name| name.starts_with(word))
-        })
-    });
-    let numbers = Vec::from_iter(
-        words
+        if table
+            .dates
             .iter()
-            .filter_map(|word| word.parse::<u16>().ok().map(u32::from)),
-    );
-    let (year, month) = match (name, &numbers[..]) {
-        _ if numbers.len() + usize::from(name.is_some()) != words.len() => return None,
-        (Some(name), &[year] | &[_, year]) => (year, name as u32 + 1),
-        (
-            None,
-            &[year @ 1000..=9999, month]
-            | &[year @ 1000..=9999, month, _]
-            | &[month, year @ 1000..=9999],
-        ) => (year, month),
-        (None, &[first, second, year]) => (year, if is_day_first { second } else { first }),
-        _ => return None,
-    };
-    let year = if year < 100 { 2000 + year } else { year };
-    ((1000..=9999).contains(&year) && (1..=12).contains(&month)).then(|| 12 * year + month - 1)
+            .flatten()
+            .all(|date| matches!(date, Date::WithoutYear { .. }))
+        {
+            let mut beside = [months.wrapping_sub(1), months + 1].into_iter();
+            table.years = beside.find(|at| all.get(*at).is_some_and(|cells| are_years(cells)));
+        }
+        if let Some(years) = table.years {
+            let both = all[months].iter().zip(&all[years]);
+            table.dates = both
+                .map(|(month, year)| Date::beside_year(&month.text, calendar::year(&year.text)))
+                .collect();
+        }
+        table
+    }
+
+    fn others(&self) -> impl Iterator<Item = (usize, &'a Vec<Cell>)> {
+        let all = self.all.iter().enumerate();
+        all.filter(|(at, _)| *at != self.months && Some(*at) != self.years)
+    }
+
+    /// The first row below the titles and headings. A title may be a month, and a heading a year.
+    fn top(&self) -> usize {
+        let beside = |row: usize| self.others().map(move |(_, cells)| &cells[row]);
+        let first = (0..self.dates.len())
+            .find(|row| self.dates[*row].is_some() && beside(*row).any(Cell::is_number));
+        let first = first
+            .or(self.dates.iter().position(Option::is_some))
+            .unwrap_or(0);
+        let is_heading = |row: &usize| {
+            // A mistyped first month has digits, and must not pass for a heading.
+            let is_dated = self.all[self.months][*row]
+                .text
+                .contains(|sign: char| sign.is_ascii_digit());
+            self.dates[*row].is_none()
+                && beside(*row).any(|cell| !cell.text.is_empty())
+                && beside(*row).all(|cell| {
+                    !cell.is_number() || !is_dated && calendar::year(&cell.text).is_some()
+                })
+        };
+        (0..first)
+            .rfind(is_heading)
+            .map_or(0, |heading| heading + 1)
+    }
+
+    fn columns(&self) -> Vec<Column<'a>> {
+        let top = self.top();
+        // Units may have a row of their own below the names.
+        let has_units = top > 1
+            && self.all[self.months][top - 1].text.is_empty()
+            && self.others().all(|(_, cells)| {
+                cells[top - 1].text.is_empty() || !cells[top - 2].text.is_empty()
+            });
+        let headings = top.saturating_sub(1 + usize::from(has_units))..top;
+        let each = self.others().map(|(at, cells)| {
+            let beside_months = cells
+                .iter()
+                .zip(&self.dates)
+                .skip(top)
+                .filter(|(_, date)| date.is_some());
+            let numbers = beside_months.filter(|(cell, _)| may_be_load(cell));
+            Column {
+                number: at + 1,
+                heading: Cell {
+                    line: cells[top.saturating_sub(1)].line,
+                    text: cells[headings.clone()]
+                        .iter()
+                        .map(|cell| &cell.text)
+                        .join(" ")
+                        .trim()
+                        .to_owned(),
+                },
+                cells,
+                has_numbers: numbers.count() >= self.dates[top..].iter().flatten().count().min(2),
+            }
+        });
+        each.collect()
+    }
+
+    fn year_in_title(&self) -> Option<u32> {
+        let top = self.top();
+        let titles = self.all.iter().flat_map(|cells| &cells[..top]);
+        let numbers = titles.flat_map(|cell| cell.text.split(|sign: char| !sign.is_ascii_digit()));
+        numbers.filter_map(calendar::year).all_equal_value().ok()
+    }
+
+    /// Every row with a month or a demand is read, refused, or named in a warning.
+    fn sheet(
+        &self,
+        demand: &Column<'_>,
+        numbers: CsvColumns,
+        start: Option<u32>,
+    ) -> Result<Sheet, Error> {
+        let labels = &self.all[self.months];
+        let body = Vec::from_iter(
+            (self.top()..labels.len())
+                .filter(|row| self.dates[*row].is_some() || demand.cells[*row].is_number()),
+        );
+        let loads = cell::loads(
+            numbers,
+            &Vec::from_iter(body.iter().map(|row| &demand.cells[*row])),
+        )?;
+        let dates = Vec::from_iter(
+            body.iter()
+                .filter_map(|row| Some((&labels[*row], self.dates[*row]?))),
+        );
+        let hints = YearHints {
+            start,
+            in_title: self.year_in_title(),
+        };
+        let mut months = calendar::months(&dates, hints)?.into_iter();
+
+        let (mut rows, mut empty, mut summaries) = (Vec::<Row>::new(), Vec::new(), Vec::new());
+        for (row, load) in body.into_iter().zip(loads) {
+            let (label, cell) = (&labels[row], &demand.cells[row]);
+            let month = self.dates[row].and_then(|_| months.next());
+            match (month, load) {
+                (None, _)
+                    if self.is_summary(row) || load.is_some_and(|load| is_total(load, &rows)) =>
+                {
+                    summaries.push(label)
+                }
+                (None, _) => {
+                    return Err(label
+                        .wrong(&format!(
+                            "is no month, but has the demand {}",
+                            quoted(&cell.text)
+                        ))
+                        .help(EXAMPLE));
+                }
+                (Some(_), None) if cell.is_blank() => empty.push(label),
+                (Some(_), None) => {
+                    return Err(cell
+                        .wrong("is no number of requests per second above 0")
+                        .help(EXAMPLE));
+                }
+                (Some(month), _) if let Some(same) = rows.iter().find(|row| row.month == month) => {
+                    let error = label.wrong(&format!(
+                        "is in the same month as a date in line {}",
+                        same.line
+                    ));
+                    return Err(error.help("keep one line for each month, with its highest demand"));
+                }
+                (Some(month), Some(load)) => rows.push(Row {
+                    line: cell.line,
+                    month,
+                    load,
+                }),
+            }
+        }
+        if rows.len() < 2 {
+            let why = format!(
+                "the column {} has a demand for fewer than two months",
+                quoted(&demand.name())
+            );
+            return Err(Error::input(why).at_line(demand.heading.line).help(EXAMPLE));
+        }
+        let jump = rows
+            .iter()
+            .tuple_windows()
+            .find(|(a, b, c)| (a.month < b.month) != (b.month < c.month))
+            .map(|(.., row)| row.line);
+        rows.sort_by_key(|row| row.month);
+        // Rows out of order that also leave a gap are how a wrong year looks.
+        if let Some(line) =
+            jump.filter(|_| rows[rows.len() - 1].month - rows[0].month >= rows.len() as u32)
+        {
+            let error =
+                Error::input("the months are out of order, and some are missing").at_line(line);
+            return Err(error.help("check their years, or sort the lines"));
+        }
+        let warnings = [
+            ("has no demand for", empty),
+            ("was read without these, as they are no months:", summaries),
+        ];
+        let warnings = warnings
+            .into_iter()
+            .filter(|(_, labels)| !labels.is_empty())
+            .map(|(what, labels)| {
+                let mut each = labels
+                    .iter()
+                    .map(|label| format!("{} in line {}", quoted(&label.text), label.line));
+                format!("the forecast {what} {}", each.join(", "))
+            });
+        Ok(Sheet {
+            column: demand.name(),
+            rows,
+            warnings: warnings.collect(),
+        })
+    }
+
+    /// Its label may be in the column of the years. One that begins with a digit is a month with a remark.
+    fn is_summary(&self, row: usize) -> bool {
+        let mut labels = self
+            .years
+            .into_iter()
+            .chain([self.months])
+            .map(|at| &self.all[at][row]);
+        labels.any(|label| {
+            let text = label.text.to_lowercase();
+            Date::of(text.split_whitespace().next().unwrap_or_default()).is_none()
+                && SUMMARIES.iter().any(|word| text.contains(word))
+        })
+    }
+}
+
+/// A share is none, and neither is a second date, such as the end of the month.
+fn may_be_load(cell: &Cell) -> bool {
+    let is_date = cell.text.parse::<f64>().is_err() && Date::of(&cell.text).is_some();
+    cell.is_number() && !cell.text.ends_with('%') && !is_date
+}
+
+/// Whether all numbers of a column are years that follow each other.
+fn are_years(cells: &[Cell]) -> bool {
+    let numbers = cells.iter().filter(|cell| cell.is_number());
+    let years = Option::<Vec<u32>>::from_iter(numbers.map(|cell| calendar::year(&cell.text)));
+    years.is_some_and(|years| {
+        !years.is_empty() && years.windows(2).all(|pair| pair[0].abs_diff(pair[1]) <= 1)
+    })
+}
+
+/// Whether a load is the sum of the last two or more rows, or the highest or the mean of all.
+fn is_total(load: f64, above: &[Row]) -> bool {
+    let sums = above.iter().rev().scan(0.0, |sum, row| {
+        *sum += row.load;
+        Some(*sum)
+    });
+    let loads = above.iter().map(|row| row.load);
+    let of_all = [
+        loads.clone().fold(0.0, f64::max),
+        loads.sum::<f64>() / above.len() as f64,
+    ];
+    sums.skip(1)
+        .chain(of_all.into_iter().filter(|_| above.len() > 1))
+        .any(|total| (load / total - 1.0).abs() <= ROUNDING)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    /// Each month counts from 1 for January 2027.
+    fn months(sheet: &Sheet) -> Vec<(u32, f64)> {
+        sheet
+            .rows
+            .iter()
+            .map(|row| (row.month - 12 * 2027 + 1, row.load))
+            .collect()
+    }
+
+    fn of(text: &str) -> Result<Sheet, Error> {
+        read(text.into(), None, None)
+    }
+
+    const MARCH_AND_APRIL: [(u32, f64); 2] = [(3, 980.0), (4, 1050.0)];
 
     #[test]
     fn spreadsheets_give_the_same_forecast() {
@@ -236,12 +417,85 @@ mod tests {
             "month\tgrowth\tvalue\nApr-27\t7%\t1050/s\nMar-27\t2%\t980/s",
             ",March 2027,April 2027\nmean rps,400,500\npeak rps,980,1050",
             "load,date\n980,2027-03-31 00:00:00\n1050,2027-04-30 00:00:00",
+            "月份,峰值QPS\n2027年3月,980\n2027年4月,1050",
+            "Forecast,\nJanuary 2027,\nmonth,peak\n03/27,980 RPS\n04/27,1050 RPS",
+            "mes;pico\nmarzo de 2027;980\nabril de 2027;1050",
+            "year,month,peak\n2027,3,980\n,4,1050",
+            "Plan for 2027\nmonth,rps\nMar,980\nApr,1050",
+            "month,total requests,peak rps\nmars 2027,9000000,~980\nАпрель 2027,9900000,1.05K",
+            "202703,980\n202704,1050",
+            "2027-03,980\n2027-04 (max),1050",
+            "month,forecast,capacity (req/s)\n2027-03,980,12\n2027-04,1050,12",
+            "month,avg req/s,peak\n2027-03,8,980\n2027-04,12,1050",
         ] {
-            let rows = read(text)
-                .unwrap()
-                .into_iter()
-                .map(|row| (row.month - 12 * 2027 + 1, row.load));
-            assert_eq!(Vec::from_iter(rows), [(3, 980.0), (4, 1050.0)], "{text}");
+            assert_eq!(months(&of(text).unwrap()), MARCH_AND_APRIL, "{text}");
+        }
+    }
+
+    #[test]
+    fn older_code_pages_are_read() {
+        for (encoding, text) in [
+            (
+                encoding_rs::WINDOWS_1252,
+                "Monat;Spitze\nMär 27;980\nApr 27;1050",
+            ),
+            (encoding_rs::GBK, "月份,峰值\n2027年3月,980\n2027年4月,1050"),
+            (
+                encoding_rs::SHIFT_JIS,
+                "年月,ピーク\n2027年3月,980\n2027年4月,1050",
+            ),
+        ] {
+            let sheet = read(encoding.encode(text).0.into(), None, None).unwrap();
+            assert_eq!(months(&sheet), MARCH_AND_APRIL, "{text}");
+        }
+    }
+
+    #[test]
+    fn the_user_chooses_between_two_columns_and_gives_a_missing_year() {
+        let text = "month,low rps,high rps\nMar,1,980\nApr,2,1050";
+        let march = Some(calendar::count(2027, 3));
+        for column in ["High RPS", "3"] {
+            let sheet = read(text.into(), Some(column), march).unwrap();
+            assert_eq!(
+                (&*sheet.column, months(&sheet)),
+                ("high rps", MARCH_AND_APRIL.into())
+            );
+        }
+        for (column, start) in [(None, march), (Some("rps"), march), (Some("3"), None)] {
+            assert!(read(text.into(), column, start).is_err(), "{column:?}");
+        }
+    }
+
+    #[test]
+    fn what_has_two_readings_is_refused() {
+        for text in [
+            "3/1/2027,10\n3/2/2027,11\n3/3/2027,12",
+            "1/2/2027,10\n3/4/2027,11",
+            "2027-11,10\n2027-12,11\n2027-01,12",
+            "Peak requests per minute\n2027-03,600\n2027-04,720",
+            "1-Nov,10\n1-Dec,40",
+            "31-Jan,10\n28-Feb,40",
+            "FY2027\nmonth,rps\nDec,10\nJan,40",
+            "month,peak users,calls\n2027-03,10,20\n2027-04,12,24",
+            "month,req/min\n2027-03,600\n2027-04,720",
+            "month,orders,rps\n2027-03,10,#REF!\n2027-04,12,#REF!",
+        ] {
+            assert!(of(text).is_err(), "{text}");
+        }
+    }
+
+    #[test]
+    fn a_row_that_is_left_out_is_named() {
+        for row in [
+            "Total,7",
+            ",2030",
+            "2027-05,",
+            "2027-05,TBD",
+            "Massimo,1050",
+        ] {
+            let sheet = of(&format!("2027-03,980\n2027-04,1050\n{row}")).unwrap();
+            assert_eq!(months(&sheet), MARCH_AND_APRIL);
+            assert!(sheet.warnings[0].ends_with(" 3"), "{row}");
         }
     }
 
@@ -250,14 +504,19 @@ mod tests {
         for wrong in [
             "2027-13,7",
             "2027-03,7",
-            "2027-04,",
             "2027-04,-5",
             "2027-04,#REF!",
-            "2027-04,7k",
+            "2027-04,7-9",
             ",7",
+            "2027-04 max,7",
         ] {
-            let error = read(&format!("month,rps\n2027-03,5\n{wrong}\n2027-05,9")).unwrap_err();
+            let error = of(&format!("month,rps\n2027-03,5\n{wrong}\n2027-05,9")).unwrap_err();
             assert_eq!(error.diagnostics[0].line, Some(3), "{wrong}");
         }
+    }
+
+    #[test]
+    fn a_wide_row_above_many_short_ones_is_refused() {
+        assert!(cells(&format!("x{}\n{}", ",".repeat(2000), "1\n".repeat(2000))).is_err());
     }
 }

@@ -84,12 +84,13 @@ fn a_peak_is_rented_for_its_month() {
 
 #[test]
 fn a_forecast_gives_the_months_and_a_wrong_one_names_its_line() {
-    let forecast = "Month;Peak req/s\nMar-30;16\nMay-30;34\nJun-30;22,5\n";
+    let forecast = "Month;Peak req/s\nMar-90;16\nMay-90;34\nJun-90;22,5\n";
     let wrong = forecast.replace("34", "3400000");
     let dir = folder(&[("m.yaml", SHOP), ("f.csv", forecast), ("wrong.csv", &wrong)]);
     let args = format!("review m.yaml --demand f.csv --effort 0.02 --format json {NO_RANKING}");
     let found: Value = serde_json::from_str(&stormglass(dir.path(), &args, 0).0).unwrap();
-    assert_eq!(found["start"], "2030-03");
+    assert_eq!(found["start"], "2090-03");
+    assert_eq!(found["timeline"]["demand_column"], "Peak req/s");
     assert_eq!(found["timeline"]["months"][1]["load"], 25.0);
     assert_eq!(
         purchases(&found),
@@ -98,14 +99,140 @@ fn a_forecast_gives_the_months_and_a_wrong_one_names_its_line() {
     for (args, named) in [
         ("--demand wrong.csv", "wrong.csv:3"),
         ("--demand f.csv --growth 1%/month", "demand:"),
-        ("--demand f.csv --peak 2030-07=2x", "2030-06"),
+        ("--demand f.csv --peak 2090-07=2x", "2090-06"),
         ("--start 2030-01 --peak 2030-02=3", "peak:"),
         ("--start 2030-01 --peak 2030-02=1000x", "peak:"),
+        ("--demand f.csv --demand-column rps", "`Peak req/s` (2)"),
+        ("--demand-column 2", "--demand"),
         ("--margin 20", "margin:"),
     ] {
         let (_, error) = stormglass(dir.path(), &format!("review m.yaml {args}"), 2);
         assert!(error.contains(named), "{error}");
     }
+}
+
+#[test]
+fn nothing_is_bought_in_the_past() {
+    let dir = folder(&[("m.yaml", SHOP), ("old.csv", "2020-01,16\n2020-02,60\n")]);
+    let args = "review m.yaml --demand old.csv --effort 0.02 --no-risks --format json";
+    assert!(stormglass(dir.path(), args, 2).1.contains("--start"));
+    stormglass(dir.path(), &format!("{args} --start 2020-01"), 0);
+}
+
+/// The month of each step, the amount of its first resource before and after, and its cost.
+fn steps(found: &Value) -> Value {
+    let all = found["timeline"]["steps"].as_array().unwrap().iter();
+    all.map(|step| {
+        json!([
+            step["first"],
+            step["amounts"][0]["from"],
+            step["amounts"][0]["to"],
+            step["cost"]
+        ])
+    })
+    .collect()
+}
+
+/// At most 70 % utilized, n instances less one carry 7 × (n − 1) requests a second. The demand is 16 × 0.9^n: it is below 14 from
+/// month 2 on, and below 7 from month 8 on.
+#[test]
+fn what_falling_demand_does_not_need_is_given_back_by_month() {
+    let found = review(
+        &SHOP.replace("instances: 3", "instances: 8"),
+        "--growth  -10%/month  --no-risks",
+    );
+    assert_eq!(
+        steps(&found),
+        json!([
+            [0, 8.0, 4.0, -40.0],
+            [2, 4.0, 3.0, -10.0],
+            [8, 3.0, 2.0, -10.0]
+        ])
+    );
+    let timeline = &found["timeline"];
+    assert_eq!(
+        [0, 11].map(|month| &timeline["months"][month]["cost"]),
+        [140.0, 120.0]
+    );
+    assert_eq!(
+        timeline["steps"][1]["settings"],
+        json!({"services.web.instances": 3})
+    );
+    assert_near(&timeline["months"][2]["capacity"], 20.0, 0.06);
+    assert_eq!(timeline["not_sized"][0]["service"], "db");
+    // A patch without a date must not take away what today needs.
+    assert_eq!(found["settings"], json!({}));
+}
+
+/// Twice 16 requests a second need five instances and one to lose, so only two can go before the peak.
+#[test]
+fn nothing_is_given_back_that_a_later_month_needs() {
+    let found = review(
+        &SHOP.replace("instances: 3", "instances: 8"),
+        "--peak  2030-06=2x  --no-risks",
+    );
+    assert_eq!(
+        steps(&found),
+        json!([[0, 8.0, 6.0, -20.0], [6, 6.0, 4.0, -20.0]])
+    );
+}
+
+#[test]
+fn the_plan_and_its_patch_are_the_same_without_the_study_of_risks() {
+    let [with, without] = ["", "  --no-risks"]
+        .map(|flag| review(SHOP, &format!("--peak  2030-06=2x  --margin  30%{flag}")));
+    for key in ["timeline", "settings"] {
+        assert_eq!(with[key], without[key]);
+    }
+    assert_eq!(with["settings"], json!({"services.web.instances": 4}));
+    assert_eq!(without["dependencies"], json!([]));
+    assert!(without["runs"].as_u64() < with["runs"].as_u64());
+    // Three instances do not carry 32 requests a second.
+    let busiest = &with["timeline"]["busiest"];
+    assert_eq!(busiest["month"], 5);
+    assert_eq!(
+        ["today", "planned"].map(|system| &busiest[system]["cells"][0]["holds"]),
+        [false, true]
+    );
+}
+
+/// Two nodes of three cores are left, and 64 requests a second keep more than six cores busy. Instances that move do not change that.
+#[test]
+fn instances_that_would_find_no_room_after_a_loss_get_nodes() {
+    let model = "
+run: {duration: 30s, warmup: 5s}
+slo: {availability: 99%, latency: {p99: 1s}}
+zones: {a: &zone {nodes: 1, cores: 3, price: 10, reschedule_after: 1s}, b: *zone, c: *zone}
+services:
+  web: {instances: 7, cores: 1, workers: 50, requests: {cpu: 1}, balancer: round_robin, discovery: health_check, endpoints: {get: [compute: 100ms]}}
+workloads: {u: {target: web.get, arrivals: {deterministic: {rate: 64/s}}}}";
+    let found = review(model, "--growth  0%/month  --survive  zone  --no-risks");
+    assert_eq!(found["plan"]["now"]["holds"], true);
+    assert_eq!(found["timeline"]["steps"][0]["amounts"][0]["unit"], "nodes");
+}
+
+/// The consumer that is left carries 10 messages a second, however long the rebalance took.
+#[test]
+fn a_rebalance_is_no_part_of_the_capacity_after_a_loss() {
+    let model = "
+run: {duration: 1m, warmup: 5s}
+slo: {queues: {jobs: {delay: {p99: 2s}}}}
+services:
+  api: {external: true, workers: 50, endpoints: {send: [publish: jobs]}}
+  worker: {instances: 2, workers: 1, endpoints: {handle: [wait: 100ms]}}
+queues: {jobs: {preset: kafka, partitions: 2, consumer: worker.handle}}
+workloads: {u: {target: api.send, arrivals: {deterministic: {rate: 6/s}}}}";
+    let alone = ask(
+        model,
+        "capacity",
+        "--points  0  --without  instance:worker-1",
+        0,
+    );
+    assert_near(&alone["cases"][1]["capacity"], 10.0, 0.06);
+    let found = review(model, "--growth  0%/month  --survive  instance  --no-risks");
+    assert_near(&found["headroom"]["after_loss"][0]["capacity"], 10.0, 0.06);
+    // Kafka waits 45 s for a silent consumer.
+    assert!(found["timeline"]["recovery"]["lasts_s"].as_f64() > Some(45.0));
 }
 
 /// The capacity is 30 requests a second, and 36 come. Two more instances are the only hardware in the patch.

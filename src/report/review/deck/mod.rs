@@ -6,12 +6,14 @@ mod shapes;
 mod system;
 mod table;
 
+use super::slides::monthly::MonthlyChart;
 use super::slides::{Content, Slide};
 use super::summary::Tile;
 use super::words::plain;
 use super::{summary, words};
 use crate::media::Error;
 use crate::media::chart::Chart;
+use crate::media::chart::plot::Plot;
 use crate::media::chart::slide::files;
 use crate::media::chart::slide::labels::{Area, fit};
 use crate::media::chart::slide::theme::{HEIGHT, LABEL, MARGIN, STRIPE, SUBTITLE, TITLE, WIDTH};
@@ -66,10 +68,9 @@ pub(crate) fn canvases(record: &Review, slide: &Slide) -> Vec<Canvas> {
         .collect()
 }
 
-/// The PowerPoint file of the slides that have something to say.
+/// The PowerPoint file of some slides.
 pub(crate) fn deck(record: &Review, slides: &[Slide]) -> Result<Vec<u8>, Error> {
-    let shown = slides.iter().filter(|slide| slide.has_news);
-    let pages = Vec::from_iter(shown.flat_map(|slide| {
+    let pages = Vec::from_iter(slides.iter().flat_map(|slide| {
         pages(record, slide)
             .into_iter()
             .map(|page| (page, slide.method))
@@ -107,17 +108,13 @@ fn pages<'a>(record: &Review, slide: &'a Slide) -> Vec<Vec<Shape<'a>>> {
             table::pages(rows, area, &description)
         }
         Content::System => vec![system::shapes(record, area)],
-        Content::Plots(plots) => {
-            let each = plots.iter().map(|plot| {
-                let curves = plot.curves.iter().map(|curve| &curve.name).join("; ");
-                format!("Chart of {}: {curves}", plot.y.name)
-            });
-            vec![vec![Shape::Chart {
-                plots,
-                area: Area::new((0.0, WIDTH), (SUBTITLE_AREA.bottom, notes_area.top)),
-                description: plain(&chain(each, [slide.title.clone()]).join(". ")),
-            }]]
-        }
+        Content::Plots(plots) => vec![vec![chart(slide, plots, None, notes_area.top)]],
+        Content::Monthly(data) => vec![vec![chart(
+            slide,
+            std::slice::from_ref(&data.plot),
+            Some(data),
+            notes_area.top,
+        )]],
     };
     let count = bodies.len();
     let footer = fit(
@@ -126,9 +123,7 @@ fn pages<'a>(record: &Review, slide: &'a Slide) -> Vec<Vec<Shape<'a>>> {
         FOOTER_AREA.right - MARGIN,
     );
     let page = |(number, body): (usize, Vec<Shape<'a>>)| {
-        let title = only_if(slide.is_appendix, "Appendix · ".to_owned())
-            + &slide.title
-            + &only_if(count > 1, format!(" ({number} of {count})"));
+        let title = slide.title.clone() + &only_if(count > 1, format!(" ({number} of {count})"));
         let [title, about, footer] = [
             (
                 Role::Title,
@@ -160,6 +155,24 @@ fn pages<'a>(record: &Review, slide: &'a Slide) -> Vec<Vec<Shape<'a>>> {
         chain!([title, about], tiles.clone(), body, notes, [footer]).collect()
     };
     (1..).zip(bodies).map(page).collect()
+}
+
+fn chart<'a>(
+    slide: &Slide,
+    plots: &'a [Plot],
+    data: Option<&'a MonthlyChart>,
+    bottom: f64,
+) -> Shape<'a> {
+    let each = plots.iter().map(|plot| {
+        let curves = plot.curves.iter().map(|curve| &curve.name).join("; ");
+        format!("Chart of {}: {curves}", plot.y.name)
+    });
+    Shape::Chart {
+        plots,
+        data,
+        area: Area::new((0.0, WIDTH), (SUBTITLE_AREA.bottom, bottom)),
+        description: plain(&chain(each, [slide.title.clone()]).join(". ")),
+    }
 }
 
 /// Large numbers side by side, and where the space below them begins.

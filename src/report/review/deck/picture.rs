@@ -1,6 +1,6 @@
 //! Draws the shapes of a page on a canvas, for SVG and PNG.
 
-use super::shapes::{Align, BAR_SIZE, LINE_SPACING, Shape, Text};
+use super::shapes::{Align, LINE_SPACING, Shape, Text};
 use crate::media::chart::plot::Color;
 use crate::media::chart::slide::column;
 use crate::media::chart::slide::labels::Area;
@@ -46,11 +46,6 @@ fn draw_text(sheet: &Sheet<'_>, area: Area, text: &Text) {
     let mut top = area.top + text.inset.1;
     if !text.is_at_top {
         top += (area.bottom - area.top - text.height(area.right - area.left)) / 2.0;
-    }
-    for (color, ends) in &text.bar {
-        let [left, right] = ends.map(|share| area.left + text.inset.0 + share * room);
-        let half = BAR_SIZE * LINE_SPACING / 2.0;
-        sheet.band((left, top - half), (right, top + half), fill(*color, 1.0));
     }
     for paragraph in &text.paragraphs {
         let (size, height) = (paragraph.size, paragraph.size * LINE_SPACING);

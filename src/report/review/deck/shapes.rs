@@ -4,6 +4,7 @@ use crate::media::chart::plot::{Color, Plot};
 use crate::media::chart::slide::labels::{Area, wrap};
 use crate::media::chart::slide::sheet::Pixel;
 use crate::media::chart::slide::theme::{SOFT, TEXT, darkened};
+use crate::review::slides::monthly::MonthlyChart;
 use crate::review::words::plain;
 use crate::style::Tone;
 use paint::color::Rgb;
@@ -12,8 +13,6 @@ use unicode_width::UnicodeWidthChar;
 
 /// The height of a line in relation to the size of its text, as in PowerPoint.
 pub(super) const LINE_SPACING: f64 = 1.2;
-/// The size of text that is as high as a bar.
-pub(super) const BAR_SIZE: f64 = 18.0;
 /// Bold text is up to this much wider than it is measured.
 const BOLD: f64 = 1.06;
 /// Text that does not fit is made smaller, down to this size: 9 pt.
@@ -28,6 +27,8 @@ pub(super) enum Shape<'a> {
     Arrow(Vec<Pixel>),
     Chart {
         plots: &'a [Plot],
+        /// With these, PowerPoint draws the chart itself. Otherwise it gets a picture.
+        data: Option<&'a MonthlyChart>,
         area: Area,
         description: String,
     },
@@ -62,8 +63,6 @@ pub(super) struct Text {
     pub(super) fill: Option<Rgb>,
     /// The colour and width of its edge.
     pub(super) border: Option<(Rgb, f64)>,
-    /// The parts of a bar in a cell: the colour of each, and where it begins and ends as shares of the width.
-    pub(super) bar: Vec<(Rgb, [f64; 2])>,
 }
 
 impl Text {

@@ -176,28 +176,16 @@ fn part_of(record: &Review, node: &Node) -> Text {
         NodeKind::Service => size.is_some() || *busy > 0.0,
         kind => kind == NodeKind::Queue && *busy > 0.0,
     });
-    let kind = match (
-        node.kind,
-        size.and_then(|size| size.min.and(Some(size.count))),
-    ) {
-        (NodeKind::Service, Some(max)) => {
-            let mut fills = record.headroom.iter().flat_map(|headroom| &headroom.fills);
-            let own = fills.find(|fill| words::resource(&fill.used).0 == node.name);
-            format!(
-                "scaled out to {}",
-                own.and_then(|fill| fill.instances).unwrap_or(max)
-            )
-        }
-        (NodeKind::Service, None) if size.is_none() && !record.needs.is_empty() => {
-            "external".to_owned()
-        }
-        (NodeKind::Service, None) => plural(
-            size.map_or(node.count, |size| size.count).into(),
+    let kind = match node.kind {
+        NodeKind::Service if size.is_none() && !record.needs.is_empty() => "external".to_owned(),
+        NodeKind::Service => plural(
+            size.map_or(node.count, crate::review::costs::running)
+                .into(),
             "instance",
         ),
-        (NodeKind::Workload, _) => "workload".to_owned(),
-        (NodeKind::Queue, _) => "queue".to_owned(),
-        (NodeKind::Store, _) => "store".to_owned(),
+        NodeKind::Workload => "workload".to_owned(),
+        NodeKind::Queue => "queue".to_owned(),
+        NodeKind::Store => "store".to_owned(),
     };
     let note = joined(
         &[busy.map(words::rough_percent).unwrap_or_default(), kind],

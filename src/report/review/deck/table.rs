@@ -1,9 +1,7 @@
-//! Lays out a table in the largest letters that fit, with a bar after the first cell of each row that has one.
+//! Lays out a table in the largest letters that fit.
 
 use super::shapes::{Align, Paragraph, Shape, Text};
-use crate::media::chart::plot::Color;
 use crate::media::chart::slide::labels::Area;
-use crate::media::chart::slide::theme::STRIPE;
 use crate::review::slides::{Cell, Column, Rows};
 use crate::style::Tone;
 use crate::words::capital;
@@ -17,7 +15,6 @@ const SMALL: f64 = 20.0;
 const INSET: (f64, f64) = (12.0, 6.0);
 /// The most that a row grows to fill the page.
 const MAX_PADDING: f64 = 56.0;
-const BAR_WIDTH: f64 = 240.0;
 
 /// The cells in one size of text. The first row has the headings.
 struct Grid {
@@ -73,22 +70,13 @@ impl Grid {
                 .map(|(cell, column)| text(cell, column, size))
                 .collect()
         });
-        let mut cells: Vec<Vec<Text>> = chain([headings.collect()], rows).collect();
+        let cells: Vec<Vec<Text>> = chain([headings.collect()], rows).collect();
         // A heading may take two lines.
         let mut widths = Vec::from_iter((0..table.columns.len()).map(|at| {
             let heading = cells[0][at].width();
             let widths = cells[1..].iter().map(|row| row[at].width());
             widths.fold(heading.min(heading / 2.0 + 3.0 * SMALL), f64::max)
         }));
-        if table.rows.iter().any(|row| row.bar.is_some()) {
-            widths.insert(1, BAR_WIDTH);
-            for (row, lengths) in cells
-                .iter_mut()
-                .zip(chain([None], table.rows.iter().map(|row| row.bar)))
-            {
-                row.insert(1, lengths.map(bar).unwrap_or_default());
-            }
-        }
         let spare = (room - widths.iter().sum::<f64>()) / widths.len() as f64;
         let most = widest(&widths, room);
         for width in &mut widths {
@@ -142,20 +130,5 @@ fn text(cell: &Cell, column: &Column, size: f64) -> Text {
                 .map(|line| Paragraph::new(line, size, cell.tone)),
             [Paragraph::new(&cell.detail, SMALL, Tone::Faint)],
         ))
-    }
-}
-
-fn bar([dark, light]: [f64; 2]) -> Text {
-    let (dark, light) = (dark.min(1.0), light.max(dark).min(1.0));
-    let mut bar = vec![
-        (Color::Blue.rgb(), [0.0, dark]),
-        (Rgb(0xB3, 0xD2, 0xEE), [dark, light]),
-        (STRIPE, [light, 1.0]),
-    ];
-    bar.retain(|(_, [from, to])| from < to);
-    Text {
-        bar,
-        inset: INSET,
-        ..Text::default()
     }
 }

@@ -3,10 +3,10 @@
 use super::{Cell, Column, Content, Row, Slide};
 use crate::media::chart::picture::Body;
 use crate::media::chart::plot::{Band, Color, Shade, ValueFormat};
-use crate::review::dates;
 use crate::review::words::{self, load, resource, whole_percent};
+use crate::review::{costs, dates};
 use crate::style::Tone;
-use crate::units::{objective_name, only_if, target};
+use crate::units::{objective_name, only_if, plural, target};
 use crate::words::capital;
 use itertools::{Itertools, chain};
 use study::Unit;
@@ -16,6 +16,8 @@ use study::review::{Case, Headroom, Review};
 
 /// From this utilization on, queueing delay rises steeply.
 const HIGH_UTILIZATION: f64 = 0.7;
+/// A capacity is accurate to about this share.
+const NOISE: f64 = 0.05;
 
 fn utilized(share: f64) -> Cell {
     let tone = match words::rounded(share) {
@@ -28,7 +30,7 @@ fn utilized(share: f64) -> Cell {
 
 /// The fullest resource of the `most` utilized services. The first node stands for all.
 pub(crate) fn utilization(record: &Review, most: usize) -> Option<Slide> {
-    let (headroom, (later, horizon)) = (record.headroom.as_ref()?, dates::busiest(record)?);
+    let headroom = record.headroom.as_ref()?;
     let never = only_if(dates::demand(record).is_some(), "not in the forecast");
     let (peak, first) = (headroom.capacity.own_load, headroom.fills.first()?);
     let fullest = Vec::from_iter(
@@ -41,58 +43,65 @@ pub(crate) fn utilization(record: &Review, most: usize) -> Option<Slide> {
         let (owner, mut kind) = resource(&fill.used);
         kind += only_if(fill.used.node.is_some(), " of the busiest node");
         let scaled = words::today(record, &owner).filter(|size| size.min.is_some());
-        kind.extend(
-            scaled.map(|size| format!(", scaled out to {}", fill.instances.unwrap_or(size.count))),
-        );
-        let shares = [fill.used.busy, fill.used.busy * later / peak];
+        let scaled = scaled.map(|size| {
+            let most = fill.instances.unwrap_or(size.count);
+            let room = only_if(
+                most < size.count,
+                format!(", as the nodes have no room for {}", size.count),
+            );
+            format!(
+                "{} today; scales to {most}{room}",
+                plural(costs::running(size).into(), "instance")
+            )
+        });
         let date = fill.months.map(|left| dates::when(record, left));
-        let full = [load(fill.full_at), date.unwrap_or(never.to_owned())];
-        Row::of(chain!(
-            [owner, kind].map(Cell::plain),
-            shares.map(utilized),
-            full.map(Cell::plain)
-        ))
-        .with_bar(shares)
+        Row::of([
+            Cell::plain(if fill.used.node.is_some() {
+                "nodes".to_owned()
+            } else {
+                owner
+            }),
+            Cell::plain(kind).with_detail(scaled.unwrap_or_default()),
+            utilized(words::busy_today(record, fill)),
+            Cell::plain(load(fill.full_at)),
+            Cell::plain(date.unwrap_or(never.to_owned())),
+        ])
     });
 
-    let numbers = ["today", &horizon, "full at total load", "full"].map(Column::number);
+    let numbers = ["utilization today", "full at", "when"].map(Column::number);
     let table = Content::table(
         chain(["service", "resource"].map(Column::text), numbers),
         rows,
     );
     let (owner, kind) = resource(&first.used);
-    let is_scaled = words::today(record, &owner).is_some_and(|size| size.min.is_some());
     let title = format!(
-        "The bottleneck is `{owner}`: today's peak needs {} of its {kind}{}",
-        whole_percent(first.used.busy),
-        only_if(is_scaled, " when scaled out")
+        "The bottleneck is `{owner}`, which runs out of {kind} at {}",
+        load(first.full_at)
     );
     let about = format!(
-        "utilization of today's system with everything up, at {} (dark) and extrapolated to {} {horizon} (light)",
-        load(peak),
-        load(later)
+        "today's system with everything up · today's peak is {}",
+        load(peak)
     );
-    let method = "Each row is the fullest resource of a service. Its utilization was measured at one load and is extrapolated in \
-        proportion. Cells are yellow from 70 %, where queueing delay rises steeply, and red from 100 %.";
-    let earlier = headroom
-        .limit()
-        .filter(|limit| *limit < first.full_at && !headroom.is_open());
+    let method = "Each row is the fullest resource of a service. Its utilization was measured at one load, and is extrapolated in \
+        proportion to the load, with autoscalers at their maximum. Cells are yellow from 70 %, where queueing delay rises \
+        steeply, and red from 100 %.";
+    let earlier = headroom.limit().filter(|limit| {
+        load(*limit) != load(first.full_at) && *limit < first.full_at && !headroom.is_open()
+    });
     let earlier = earlier.map(|limit| {
         format!(
             "Requests queue before a resource is full, so the SLOs are already missed above {}.",
             load(limit)
         )
     });
-    let is_passed = fullest.iter().any(|fill| fill.used.busy > first.used.busy);
-    let passed = is_passed.then(|| format!("`{owner}` is not the most utilized, but requests wait there when the SLOs are first missed."));
     let sooner = fullest
         .iter()
-        .find(|fill| Some(fill.full_at) < headroom.limit());
+        .find(|fill| Some(fill.full_at * (1.0 + NOISE)) < headroom.limit());
     let sooner = sooner.map(|fill| format!("By extrapolation, `{}` is full below that capacity, which may thus be too high for a long peak.", resource(&fill.used).0));
     let hidden = fullest
         .iter()
         .skip(most)
-        .map(|fill| fill.used.busy)
+        .map(|fill| words::busy_today(record, fill))
         .reduce(f64::max);
     let hidden = hidden.map(|busy| {
         format!(
@@ -103,11 +112,7 @@ pub(crate) fn utilization(record: &Review, most: usize) -> Option<Slide> {
     Some(
         Slide::new("headroom", title, about, table)
             .with_method(method)
-            .with_notes(chain!(
-                earlier,
-                sooner.or(passed),
-                [chain(hidden, scaled_out(record)).join(" ")]
-            )),
+            .with_notes(chain!(earlier, sooner, hidden)),
     )
 }
 
@@ -197,7 +202,7 @@ pub(crate) fn curve(record: &Review, unit: Unit) -> Option<Slide> {
     let about = "today's system without faults, with any autoscalers at their maximum · each point is the mean of the runs at one load";
     Some(
         Slide::new(picture.name, title, about, Content::Plots(plots))
-            .with_notes(certainty(headroom)).with_method("Each load was simulated at a steady rate. Beyond the capacity a backlog can grow, so those points depend on the length of the run.")
+            .with_notes(certainty(headroom))
             .shown_if(limiting.is_some()),
     )
 }
@@ -226,15 +231,6 @@ pub(crate) fn default_limit(record: &Review) -> Option<String> {
             target(limit.target, limit.unit)
         )
     })
-}
-
-/// What the utilization of autoscaled services refers to, if there are any.
-fn scaled_out(record: &Review) -> Option<String> {
-    record.needs.iter().find(|need| need.today.min.is_some())?;
-    let room = only_if(!record.nodes.is_empty(), ", as far as the nodes have room");
-    Some(format!(
-        "Autoscaled services are measured fully scaled out{room}; the fewer instances that run today are busier."
-    ))
 }
 
 fn certainty(headroom: &Headroom) -> Option<String> {
@@ -275,9 +271,5 @@ pub(super) fn system(record: &Review) -> Option<Slide> {
         &findings
     });
     let about = "who calls whom, with each service's utilization at today's peak and its instances";
-    Some(
-        Slide::new("system", title, about, Content::System)
-            .with_notes(scaled_out(record)).with_method("Arrows follow the calls and messages of the model. A service is coloured by the utilization of its fullest resource, with everything up.")
-            .shown_if(record.system.links.len() > 1),
-    )
+    Some(Slide::new("system", title, about, Content::System))
 }

@@ -5,7 +5,6 @@ use crate::media::chart::plot::axis::extent;
 use crate::media::chart::plot::{
     Axis, Band, Color, Curve, CurveKind, Plot, Shade, ValueFormat, values,
 };
-use crate::review::dates;
 use crate::review::words::{self, load, whole_percent};
 use crate::units::{clock, only_if, seconds, three_digits};
 
@@ -105,9 +104,8 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
     });
     let planned = day.ramp_with_plan.as_ref().map(|ramp| {
         format!(
-            "With the plan, {} {}.",
-            words::keeps_up(ramp),
-            dates::horizon(record)
+            "With the plan, {} at its final demand.",
+            words::keeps_up(ramp)
         )
     });
     let ramp = day.ramp.as_ref().map(|ramp| steepest(day, ramp));

@@ -76,7 +76,7 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
     let groups = crate::words::by_key(harmful.iter().map(|outage| (outage.cells(), *outage)));
     let rows = groups.iter().take(MAX_ROWS).map(|(cells, group)| {
         let services = group.iter().map(|outage| outage.service).join(", ");
-        Row::of(chain([services], cells.clone()).map(Cell::plain)).with_bar([group[0].failed; 2])
+        Row::of(chain([services], cells.clone()).map(Cell::plain))
     });
     let columns = [
         Column::text("an outage of any one of"),
@@ -129,12 +129,6 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
         "today's system {} · critical: most requests of a workload fail without it",
         words::studied(record)
     );
-    let method = "Each service was simulated with all its instances down, and with all unresponsive. The worse result is shown.";
     let slide = Slide::new("dependencies", title, about, Content::table(columns, rows));
-    Some(
-        slide
-            .with_notes(notes)
-            .with_method(method)
-            .shown_if(!harmful.is_empty() && all.len() > 1),
-    )
+    Some(slide.with_notes(notes))
 }

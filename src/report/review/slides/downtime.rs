@@ -82,7 +82,7 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
             rough_percent(cost / total),
             services,
         ];
-        Row::of(cells.map(Cell::plain)).with_bar([cost / total; 2])
+        Row::of(cells.map(Cell::plain))
     });
     let columns = [
         Column::text("event"),
@@ -94,11 +94,6 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
         .coverage
         .first()
         .filter(|faults| faults.tried < faults.sets);
-    // A lower bound from a minority of the faults tells something only if it exceeds the budget.
-    let is_telling = untried.is_none_or(|faults| 2 * faults.tried >= faults.sets)
-        || risks
-            .budget_minutes_per_year
-            .is_some_and(|budget| total > budget);
     let (lead, rates) = if words::is_estimate(record) {
         (
             "Rough estimate:",
@@ -129,7 +124,6 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
     ];
     Some(
         Slide::new("weakest", title, about, Content::table(columns, rows))
-            .with_notes(chain(untried, notes)).with_method("Each fault was simulated alone, and the requests that it costs were multiplied by how often it occurs in a year. The rows are rounded.")
-            .shown_if(total > 0.0 && is_telling),
+            .with_notes(chain(untried, notes)),
     )
 }

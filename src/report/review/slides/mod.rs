@@ -6,6 +6,7 @@ pub(super) mod decision;
 pub(super) mod demand;
 pub(super) mod dependencies;
 pub(super) mod downtime;
+pub(super) mod monthly;
 pub(super) mod needs;
 pub(super) mod objectives;
 pub(super) mod overload;
@@ -20,38 +21,38 @@ use crate::media::document::{Document, Table};
 use crate::style::Tone;
 use crate::units::joined;
 use itertools::{Itertools, chain};
+use monthly::MonthlyChart;
 use study::Unit;
 use study::review::Review;
 
-/// The most services or purchases that a slide lists one by one, where it can sum up the others.
+/// The most services that a slide lists one by one, where it can sum up the others.
 const MAX_ROWS: usize = 10;
 
-/// The main deck, whose slides take one page each; then the appendix, in which estimates come last.
-pub(crate) fn all(record: &Review) -> Vec<Slide> {
-    let plan = Plan::of(record);
-    let (steps, purchases) = plan.as_ref().map(decision::plan).unwrap_or_default();
-    let (spend, months) = plan
-        .filter(Plan::is_advised)
-        .as_ref()
-        .map(spend::slides)
-        .unwrap_or_default();
-    let main = [
-        decision::decision(record),
+/// The slides of the PowerPoint file. They are about capacity alone.
+pub(crate) fn of_deck(record: &Review) -> Vec<Slide> {
+    let mut slides = main(record);
+    slides.retain(|slide| slide.has_news);
+    slides
+}
+
+fn main(record: &Review) -> Vec<Slide> {
+    let utilization = (1..=MAX_ROWS)
+        .rev()
+        .filter_map(|rows| capacity::utilization(record, rows));
+    let others = [
         demand::slide(record),
-        first_that_fits(
-            record,
-            (1..=MAX_ROWS)
-                .rev()
-                .filter_map(|rows| capacity::utilization(record, rows)),
-        ),
-        steps,
-        spend,
         objectives::losses(record),
+        first_that_fits(record, utilization),
+        Plan::advised(record).as_ref().and_then(spend::chart),
         day::slide(record),
     ];
-    let appendix = [
-        purchases,
-        months,
+    chain(decision::slides(record), others.into_iter().flatten()).collect()
+}
+
+/// Those of the deck, and then those that only the report and the pictures have.
+pub(crate) fn all(record: &Review) -> Vec<Slide> {
+    let others = [
+        Plan::advised(record).as_ref().and_then(spend::table),
         needs::needs(record, MAX_ROWS),
         needs::savings(record),
         decision::changes(record),
@@ -64,11 +65,7 @@ pub(crate) fn all(record: &Review) -> Vec<Slide> {
         downtime::slide(record),
         objectives::workloads(record),
     ];
-    let appendix = appendix.into_iter().flatten().map(|slide| Slide {
-        is_appendix: true,
-        ..slide
-    });
-    chain(main.into_iter().flatten(), appendix).collect()
+    chain(main(record), others.into_iter().flatten()).collect()
 }
 
 /// The first of ever shorter layouts that takes one page.
@@ -89,7 +86,6 @@ pub(crate) struct Slide {
     pub(crate) notes: Vec<String>,
     /// Without any, it is left out of the deck. Its pictures are still written.
     pub(crate) has_news: bool,
-    pub(crate) is_appendix: bool,
     /// How its figures were found, for the speaker's notes.
     pub(crate) method: &'static str,
 }
@@ -98,6 +94,7 @@ pub(crate) enum Content {
     Table(Rows),
     /// Plots above each other. They become a picture, so the user's names belong in the text around them.
     Plots(Vec<Plot>),
+    Monthly(Box<MonthlyChart>),
     /// The call graph.
     System,
 }
@@ -114,8 +111,6 @@ pub(crate) struct Column {
 
 pub(crate) struct Row {
     pub(crate) cells: Vec<Cell>,
-    /// The lengths of its bar after the first cell, of the dark part and of the light one; 1 is 100 %.
-    pub(crate) bar: Option<[f64; 2]>,
 }
 
 pub(crate) struct Cell {
@@ -136,7 +131,6 @@ impl Slide {
             content,
             notes: Vec::new(),
             has_news: true,
-            is_appendix: false,
             method: "",
         }
     }
@@ -169,6 +163,12 @@ impl Slide {
             Content::Plots(plots) => {
                 doc.pictures([Picture::new(self.name, &title, &about, Body::Column(plots))])
             }
+            Content::Monthly(chart) => doc.pictures([Picture::new(
+                self.name,
+                &title,
+                &about,
+                Body::Column(vec![chart.plot]),
+            )]),
             Content::Table(Rows { columns, rows }) => {
                 let mut table = Table::of(&rows).id(&format!("{}-table", self.name));
                 for (at, column) in columns.iter().enumerate() {
@@ -227,14 +227,6 @@ impl Row {
     fn of(cells: impl IntoIterator<Item = Cell>) -> Self {
         Self {
             cells: Vec::from_iter(cells),
-            bar: None,
-        }
-    }
-
-    fn with_bar(self, lengths: [f64; 2]) -> Self {
-        Self {
-            bar: Some(lengths),
-            ..self
         }
     }
 }

@@ -4,7 +4,7 @@ use super::{Cell, Column, Content, Row, Slide};
 use crate::review::costs::{self, HORIZON, STAGES, TODAY, running};
 use crate::review::dates;
 use crate::review::plan::Plan;
-use crate::review::words;
+use crate::review::words::{self, counts};
 use crate::style::Tone;
 use crate::units::{joined, only_if, plural};
 use itertools::{Itertools, chain};
@@ -20,20 +20,6 @@ fn footprint(need: &Need, size: &Footprint) -> String {
     let each = chain(size.cores.map(crate::size::cores), workers).join(", ");
     let range = size.min.map(|min| format!(" ({min}–{})", size.count));
     joined(&[running(size).to_string(), each], " × ") + &range.unwrap_or_default()
-}
-
-/// `12 instances and 3 nodes`.
-fn counts(all: impl Iterator<Item = (bool, u32)> + Clone) -> String {
-    let kinds = [(false, "instance"), (true, "node")].into_iter();
-    let mut counts = kinds.filter_map(|(is_zone, noun)| {
-        let count: u32 = all
-            .clone()
-            .filter(|(own, _)| *own == is_zone)
-            .map(|(_, count)| count)
-            .sum();
-        (count > 0).then(|| plural(count.into(), noun))
-    });
-    counts.join(" and ")
 }
 
 fn name(name: &str, is_zone: bool) -> String {
@@ -125,17 +111,7 @@ pub(crate) fn needs(record: &Review, most: usize) -> Option<Slide> {
             words::names_or_count(&single, "service")
         )
     });
-    let unpriced = Vec::from_iter(
-        all.iter()
-            .filter(|need| need.today.cost.is_none())
-            .map(|need| &need.name),
-    );
-    let unpriced = (has_prices && !unpriced.is_empty()).then(|| {
-        format!(
-            "The model has no price for {}.",
-            words::names_or_count(&unpriced, "part")
-        )
-    });
+    let unpriced = costs::unpriced(record).filter(|_| has_prices);
     let is_on_nodes = has_prices
         && all.iter().any(|need| need.is_zone)
         && all.iter().any(|need| need.today.cost == Some(0.0));
@@ -159,9 +135,7 @@ pub(crate) fn needs(record: &Review, most: usize) -> Option<Slide> {
             joined(&about, " · "),
             Content::table(columns, rows),
         )
-        .with_notes(chain!(temporary, single, unpriced, on_nodes))
-        .with_method("These are the first and the last month of the plan. The counts include what autoscalers add by themselves at the daily peak.")
-        .shown_if(has_news),
+        .with_notes(chain!(temporary, single, unpriced, on_nodes)),
     )
 }
 
@@ -207,12 +181,8 @@ pub(crate) fn savings(record: &Review) -> Option<Slide> {
         Row::of(cells.map(Cell::plain))
     });
     let numbers = ["today", "enough", "saves"].map(Column::number);
-    let about = format!(
-        "without these, the plan still meets the SLOs {}",
-        plan.conditions()
-    );
-    let note =
-        "These savings are optional, and are not deducted from the cost of the plan.".to_owned();
+    let about = format!("no month needs these, {}", plan.conditions());
+    let note = "The plan gives these back in its first month.".to_owned();
     Some(
         Slide::new(
             "savings",
@@ -220,7 +190,6 @@ pub(crate) fn savings(record: &Review) -> Option<Slide> {
             about,
             Content::table(chain([Column::text("service")], numbers), rows),
         )
-        .with_notes([note])
-        .with_method("The planned system was simulated with all of these removed together."),
+        .with_notes([note]),
     )
 }

@@ -4,119 +4,178 @@ use super::{Cell, Column, Content, Row, Slide};
 use crate::media::chart::plot::ValueFormat::Share;
 use crate::review::plan::Plan;
 use crate::review::words::{self, load, metric};
-use crate::review::{dates, fixes, summary};
+use crate::review::{dates, fixes, limit, summary};
 use crate::style::Tone;
 use crate::units::{
-    NOTHING, listed, milliseconds, objective_name, only_if, plural, required, seconds,
+    NOTHING, joined, listed, milliseconds, objective_name, only_if, plural, required,
 };
 use crate::words::capital;
 
 use itertools::{Itertools, chain};
-use study::internal::{outages_of, studied_at};
+use study::internal::{studied_at, timeline_of};
 use study::review::{Case, Concern, Level, LoadRow, Review, ReviewOutcome};
 
-/// The mean load tells something only if even it is too much.
-pub(crate) fn telling_rows(record: &Review) -> impl Iterator<Item = &LoadRow> {
-    record.loads.iter().filter(|row| {
-        row.level != Level::Mean || row.cells.first().is_some_and(|cell| !cell.trial.holds)
-    })
+/// A load at which a system was tested.
+pub(crate) struct SloRow<'a> {
+    pub(crate) row: &'a LoadRow,
+    pub(crate) has_plan: bool,
+    /// `in Apr 2027, 66 req/s`.
+    pub(crate) level: String,
+}
+
+/// Today, and the month of the highest demand without the plan and with it.
+pub(crate) fn rows(record: &Review) -> Vec<SloRow<'_>> {
+    let own = |row, has_plan| SloRow {
+        row,
+        has_plan,
+        level: dates::level(record, row),
+    };
+    let busiest = timeline_of(record).and_then(|timeline| timeline.busiest.as_ref());
+    let shown = record.loads.iter().filter(|row| match row.level {
+        // The mean load tells something only if even it is too much.
+        Level::Mean => row.cells.first().is_some_and(|cell| !cell.trial.holds),
+        Level::Today | Level::Peak => true,
+        _ => busiest.is_none(),
+    });
+    let mut rows = Vec::from_iter(shown.map(|row| own(row, false)));
+    let Some((busiest, plan)) = busiest.zip(Plan::of(record)) else {
+        // Folders of older versions have only the horizon.
+        rows.extend(
+            record
+                .plan
+                .iter()
+                .flat_map(|plan| &plan.check)
+                .map(|row| own(row, true)),
+        );
+        return rows;
+    };
+    let planned = busiest.planned.as_ref().filter(|_| plan.is_advised());
+    for (row, has_plan) in [(busiest.today.as_ref(), false), (planned, true)] {
+        let level = format!(
+            "{}, {}",
+            plan.date(busiest.month),
+            load(plan.timeline.months[busiest.month].load)
+        );
+        rows.extend(row.map(|row| SloRow {
+            row,
+            has_plan,
+            level,
+        }));
+    }
+    rows
+}
+
+/// Everything up, and the losses.
+pub(crate) fn cases(record: &Review) -> Vec<Case> {
+    let cells = record.peak().into_iter().flat_map(|row| &row.cells);
+    cells
+        .map(|cell| cell.case)
+        .filter(|case| *case != Case::Deployment)
+        .collect()
 }
 
 pub(crate) fn losses(record: &Review) -> Option<Slide> {
-    let (peak, plan) = (record.peak()?, Plan::of(record));
-    let cases = peak
-        .cells
-        .iter()
-        .map(|cell| cell.case)
-        .filter(|case| *case != Case::Deployment);
-    let row = |system: &str, row: &LoadRow| {
-        let name = Cell::new(system, Tone::Heading).with_detail(dates::level(record, row));
+    let (peak, cases, rows) = (record.peak()?, cases(record), rows(record));
+    let cells = rows.iter().map(|row| {
+        let system = if row.has_plan {
+            "With the plan"
+        } else {
+            "Today's system"
+        };
+        let name = Cell::new(system, Tone::Heading).with_detail(row.level.clone());
         Row::of(chain(
             [name],
-            cases.clone().map(|case| verdict(record, row, case)),
+            cases.iter().map(|case| explained(record, row.row, *case)),
         ))
-    };
-    let checked = plan.as_ref().and_then(|plan| plan.ends.check.as_ref());
-    let planned = checked.or(record.together.as_ref().map(|all| &all.peak));
-    let rows = chain(
-        telling_rows(record).map(|load| row("Today's system", load)),
-        planned.map(|load| row("With the plan", load)),
-    );
+    });
     let table = Content::table(
-        chain([""], cases.clone().map(words::case)).map(Column::text),
-        rows,
+        chain([""], cases.iter().copied().map(words::case)).map(Column::text),
+        cells,
     );
     let at = peak
         .load
         .map_or(String::new(), |rate| format!(" at {}", load(rate)));
-    let title = match summary::losses(peak, false) {
+    let title = match summary::losses(record, peak, false) {
         _ if !peak.cells.first()?.trial.holds => {
             format!("Today, the SLOs are missed{at} even with everything up")
         }
+        _ if record.outcome == ReviewOutcome::Unclear => {
+            format!("It is unclear whether the SLOs are met{at} today")
+        }
         Some(cases) => format!("Today, the SLOs are missed{at} {cases}"),
-        None => format!(
-            "Today, the SLOs are met{at} {}",
-            summary::losses(peak, true).unwrap_or_default()
+        None => joined(
+            &[
+                format!("Today, the SLOs are met{at}"),
+                summary::losses(record, peak, true).unwrap_or_default(),
+            ],
+            " ",
         ),
     };
     let about = format!(
-        "the SLOs after the worst loss of each kind{}",
+        "today and at the highest demand, after the worst loss of each kind{}",
         only_if(
             words::has_autoscalers(record),
-            ", with the instances that run at that load, before autoscalers add any"
+            ", with the instances that ran before it"
         )
     );
-    let single = &record.single_points_of_failure;
-    let season = dates::busiest(record).filter(|(rate, _)| {
-        record
-            .loads
-            .iter()
-            .all(|row| row.load < Some(*rate) && row.load.map(load) != Some(load(*rate)))
-    });
-    let notes = chain!(season.filter(|_| plan.is_some()).map(|(rate, when)| format!("The peak of {} {when} is not in this table; the plan was tested for it separately.", load(rate))),
-plan.as_ref().map(Plan::outcome),
-listed(single, 8, ", ").map(|names| format!("Single points of failure today: {names}.")),
-outages_of(record).first().map(|_| "Recovery was timed in one run in which the lost part stays down and nobody steps in.".to_owned()),
-);
     let method = "Each cell is simulated at a steady load, once callers have had time to notice the loss. A borderline result is \
-    too close to its target to call. For the time to recover, autoscalers act and instances move to other nodes, if the model has that.";
+    too close to its target to call. The time to recover is that of one run, in which the lost part stays down and nobody steps in.";
     Some(
-        Slide::new("objectives", title, about, table)
-            .with_notes(notes)
-            .with_method(method),
+        Slide::new(
+            "objectives",
+            chain([title], needs_plan(record, &rows)).join("; "),
+            about,
+            table,
+        )
+        .with_method(method),
     )
 }
 
-fn verdict(record: &Review, row: &LoadRow, case: Case) -> Cell {
-    let is_today = record.peak().is_some_and(|peak| std::ptr::eq(peak, row));
-    let Some(cell) = row.cells.iter().find(|cell| cell.case == case) else {
-        return Cell::new("not simulated", Tone::Faint);
+/// Says so if the highest demand is met only with the plan, after the loss that this is for.
+fn needs_plan(record: &Review, rows: &[SloRow<'_>]) -> Option<String> {
+    let [.., without, with] = rows else {
+        return None;
     };
-    if is_today && case == Case::AllUp && record.outcome == ReviewOutcome::Unclear {
-        return Cell::new("unclear", Tone::Warning);
-    }
-    let outage = outages_of(record)
-        .iter()
-        .find(|outage| is_today && outage.case == case);
-    let duration = outage.and_then(|outage| match outage.lasts_s {
-        Some(..=0.0) => None,
-        Some(time) => Some(format!("recovers in about {}", rough_time(time, f64::ceil))),
-        None => Some(format!(
-            "no recovery within {}",
-            rough_time(outage.watched_s, f64::floor)
-        )),
-    });
-    let (text, tone) = words::verdict(cell);
-    Cell::new(text, tone).with_detail(only_if(
-        !cell.trial.holds,
-        chain([words::cause(&cell.trial)], duration).join("; "),
-    ))
+    let loss = record.plan.as_ref()?.survives;
+    let holds = |row: &LoadRow| {
+        let mut cells = row.cells.iter();
+        cells.all(|cell| {
+            cell.trial.holds
+                || cell.case != Case::AllUp
+                    && loss.is_none_or(|loss| loss.name() != cell.case.name())
+        })
+    };
+    let rate = with
+        .row
+        .load
+        .filter(|_| with.has_plan && without.level == with.level)?;
+    (holds(with.row) && !holds(without.row))
+        .then(|| format!("at {}, they need the plan", load(rate)))
 }
 
-/// Whole seconds, or whole minutes from two on.
-fn rough_time(time_s: f64, round: fn(f64) -> f64) -> String {
-    let unit_s = if time_s < 120.0 { 1.0 } else { 60.0 };
-    seconds(unit_s * round(time_s / unit_s))
+pub(crate) fn verdict(record: &Review, row: &LoadRow, case: Case) -> (&'static str, Tone) {
+    let is_today = record.peak().is_some_and(|peak| std::ptr::eq(peak, row));
+    match row.cells.iter().find(|cell| cell.case == case) {
+        None => ("not simulated", Tone::Faint),
+        Some(_) if is_today && case == Case::AllUp && record.outcome == ReviewOutcome::Unclear => {
+            ("unclear", Tone::Warning)
+        }
+        Some(cell) if limit::awaits_autoscaling(record, cell) => ("missed at first", Tone::Bad),
+        Some(cell) => words::verdict(cell),
+    }
+}
+
+/// A miss has its cause, and at today's peak how long it lasts.
+fn explained(record: &Review, row: &LoadRow, case: Case) -> Cell {
+    let (text, tone) = verdict(record, row, case);
+    let missed = row
+        .cells
+        .iter()
+        .find(|cell| cell.case == case && !cell.trial.holds);
+    let is_today = record.peak().is_some_and(|peak| std::ptr::eq(peak, row));
+    let recovery = limit::recovery(record, case).filter(|_| is_today);
+    let detail = missed.map(|cell| chain([words::cause(&cell.trial)], recovery).join("; "));
+    Cell::new(text, tone).with_detail(detail.unwrap_or_default())
 }
 
 /// Whose deployment misses the SLOs, why, and what helps.
@@ -143,7 +202,10 @@ pub(crate) fn deployments(record: &Review) -> Option<Slide> {
         .deployment_causes
         .first()
         .map(|found| format!("{}{others}", found.cause));
-    let missed = peak.cells.iter().find(|cell| cell.case == Case::Deployment);
+    let missed = peak
+        .cells
+        .iter()
+        .find(|cell| cell.case == Case::Deployment && !cell.trial.holds);
     let cause = cause.or(missed.map(|cell| words::cause(&cell.trial)));
     let changes = record
         .recommendations
@@ -170,17 +232,12 @@ pub(crate) fn deployments(record: &Review) -> Option<Slide> {
     );
     let table = Content::table(["", "SLOs", "cause or fix"].map(Column::text), rows);
     let title = format!("During deployments, the SLOs are {} today", today.0);
-    let method = "Each service is restarted once under load. A stateful one is restarted only if the model deploys it.";
-    Some(
-        Slide::new(
-            "deployments",
-            title,
-            "each service is deployed once, at today's peak",
-            table,
-        )
-        .with_method(method)
-        .shown_if(today.1 == Tone::Bad),
-    )
+    Some(Slide::new(
+        "deployments",
+        title,
+        "each service is deployed once, at today's peak",
+        table,
+    ))
 }
 
 /// The loads and SLOs on which everything rests.
@@ -262,10 +319,11 @@ pub(crate) fn workloads(record: &Review) -> Option<Slide> {
         }
         None => "availability and latency of today's system at its peak, without faults",
     };
-    let method = "The loads and SLOs are those of the model, with every workload at its highest rate at once.";
     Some(
-        Slide::new("workloads", title, about, Content::table(columns, rows))
-            .with_method(method)
-            .with_notes(chain!(others, [basis], warnings)),
+        Slide::new("workloads", title, about, Content::table(columns, rows)).with_notes(chain!(
+            others,
+            [basis],
+            warnings
+        )),
     )
 }

@@ -4,6 +4,7 @@ use super::{Content, Slide};
 use crate::media::chart::plot::{
     Axis, Band, Color, Curve, CurveKind, Plot, Shade, ValueFormat, mean, values,
 };
+use crate::review::dates;
 use crate::review::words::{self, MIN_SHARE, load, lost_in_surge, whole_percent};
 use crate::units::seconds;
 use itertools::chain;
@@ -12,12 +13,32 @@ use study::review::{Overload, Review, SURGE};
 /// The points of a curve, each the mean of some windows.
 const POINTS: usize = 50;
 
+/// The hardest surge. One from a load that is not expected always hurts, so it counts only if the system stays down after it.
+pub(crate) fn telling(record: &Review) -> Option<&Overload> {
+    let expected = chain(
+        dates::demand(record).unwrap_or_default(),
+        record.peak().and_then(|row| row.load),
+    );
+    let highest = expected.fold(0.0, f64::max);
+    let matters = |surge: &&Overload| surge.load <= highest || !surge.comes_back();
+    record
+        .overloads
+        .iter()
+        .rfind(matters)
+        .or(record.overloads.first())
+}
+
 pub(crate) fn slide(record: &Review) -> Option<Slide> {
-    let (surge, milder) = record.overloads.split_last()?;
+    let surge = telling(record)?;
+    let milder = record
+        .overloads
+        .iter()
+        .filter(|other| other.load < surge.load);
     let planned = record
         .together
         .as_ref()
-        .and_then(|all| all.overload.as_ref());
+        .and_then(|all| all.overload.as_ref())
+        .filter(|planned| planned.load == surge.load);
     let title = format!(
         "In a surge to {}, {}",
         load(SURGE * surge.load),
@@ -43,7 +64,7 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
                 outcome(surge)
             )
         }),
-        milder.iter().map(|surge| {
+        milder.map(|surge| {
             format!(
                 "Today, in a surge from {} to twice that, {}.",
                 load(surge.load),
@@ -60,17 +81,17 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
             planned.filter(|planned| outcome(planned) != outcome(surge)),
         )]),
     );
+    let has_queues = record
+        .objectives
+        .iter()
+        .any(|slo| slo.workload.starts_with("queues."));
+    let queues = has_queues
+        .then(|| "The delay of messages was not judged, and may miss its SLO.".to_owned());
     let lag = words::has_autoscalers(record).then(|| {
         "Autoscalers need time to add instances, so a sudden surge can hurt below the capacity."
             .to_owned()
     });
-    let method = "The load doubles at once and then returns. The run goes on, to see whether the system recovers by itself.";
-    Some(
-        slide
-            .with_notes(chain(notes, lag))
-            .with_method(method)
-            .shown_if(is_harmful(surge)),
-    )
+    Some(slide.with_notes(chain!(notes, lag, queues)))
 }
 
 fn is_harmful(surge: &Overload) -> bool {

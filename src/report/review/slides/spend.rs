@@ -1,6 +1,8 @@
-//! The spend by month and over the year. Without prices, it is the instances and nodes that the plan adds.
+//! The spend by month, as a chart and as a table. Without prices, it is the instances and nodes that the plan adds.
 
+use super::monthly::{Look, MonthlyChart, Series};
 use super::{Cell, Column, Content, Row, Slide};
+use crate::media::chart::plot::Color;
 use crate::review::plan::{Plan, Spend};
 use crate::review::words::load;
 use crate::review::{costs, dates, summary};
@@ -10,156 +12,133 @@ use crate::words::capital;
 use itertools::chain;
 use std::ops::Range;
 
-/// The spend on one page, and with a row for each month if that is more.
-pub(super) fn slides(plan: &Plan<'_>) -> (Option<Slide>, Option<Slide>) {
-    match slide(plan, true) {
-        Some(all) if !crate::review::deck::fits(plan.record, &all) => {
-            let title = format!(
-                "Every month from {}",
-                dates::span(plan.record, plan.months())
-            );
-            (
-                slide(plan, false),
-                Some(Slide {
-                    name: "months",
-                    title,
-                    ..all
-                }),
-            )
-        }
-        all => (all, None),
-    }
+const METHOD: &str = "A month costs the price of all instances and nodes that run at its daily peak. Autoscalers that scale in \
+    at night make the real bill lower.";
+
+/// `None` without dates or prices.
+pub(in crate::review) fn chart(plan: &Plan<'_>) -> Option<Slide> {
+    let (record, sum) = (plan.record, plan.spend(plan.months())?);
+    let each =
+        Option::<Vec<_>>::from_iter(plan.months().map(|month| plan.spend(month..month + 1)))?;
+    let today = format!("today's cost: {}", costs::digits(each[0].today));
+    let series = vec![
+        Series::new(
+            "cost with the plan",
+            Look::Columns,
+            Color::Sky,
+            each.iter().map(|spend| spend.total()).collect(),
+        ),
+        Series::new(
+            &today,
+            Look::Level,
+            Color::Black,
+            each.iter().map(|spend| spend.today).collect(),
+        ),
+    ];
+    let difference = match sum.added() {
+        0.0 => "the same as".to_owned(),
+        added => format!(
+            "{} {} than",
+            costs::sum(record, added.abs()),
+            if added < 0.0 { "less" } else { "more" }
+        ),
+    };
+    let title = format!(
+        "{} costs {}, which is {difference} at today's rate",
+        dates::span(record, plan.months()),
+        costs::sum(record, sum.total())
+    );
+    let about = format!(
+        "{} · what runs at the daily peak is counted for the whole month",
+        costs::basis(record)
+    );
+    let chart = MonthlyChart::new(
+        record,
+        &format!("{} in the month", costs::name(record)),
+        series,
+    );
+    Some(
+        Slide::new(
+            "spend",
+            capital(&title),
+            about,
+            Content::Monthly(chart.into()),
+        )
+        .with_notes(costs::unpriced(record))
+        .with_method(METHOD)
+        .shown_if(each.iter().any(|spend| spend.added() != 0.0)),
+    )
 }
 
-/// Unless it `has_all` months, those after the first year share a row.
-pub(in crate::review) fn slide(plan: &Plan<'_>, has_all: bool) -> Option<Slide> {
-    let (record, loads) = (
-        plan.record,
-        dates::demand(plan.record).filter(|_| plan.timeline.is_dated)?,
-    );
-    let (year, all) = (plan.year(), plan.months());
-    let is_priced = plan.spend(all.clone()).is_some();
-    let spend = |months| plan.spend(months).filter(|_| is_priced);
-    let each = Vec::from_iter(all.clone().filter_map(|month| spend(month..month + 1)));
-    let total = |spend: &Spend| spend.today + spend.added();
-    let highest = each.iter().map(total).fold(0.0, f64::max);
-    let has_autoscaling = each.iter().any(|spend| spend.autoscaling != 0.0);
-    let has_cents = each.iter().any(|spend| {
-        [spend.today, spend.purchases, spend.autoscaling]
-            .iter()
-            .any(|part| part.fract() != 0.0)
-    });
-    let most = |months: Range<usize>, kind: usize| {
-        months
-            .map(|month| plan.bought_for(month).counts()[kind])
-            .fold(0.0, f64::max)
+/// The parts of each month's spend; `None` without dates.
+pub(in crate::review) fn table(plan: &Plan<'_>) -> Option<Slide> {
+    let loads = dates::demand(plan.record).filter(|_| plan.timeline.is_dated)?;
+    let Some(sum) = plan.spend(plan.months()) else {
+        return Some(machines(plan, &loads));
     };
-    let row = |months: Range<usize>, tone| {
-        let (spend, is_sum) = (spend(months.clone()), months.len() > 1);
-        let up_to = only_if(is_sum, "up to ");
-        let demand = format!(
-            "{up_to}{}",
-            load(loads[months.clone()].iter().copied().fold(0.0, f64::max))
-        );
-        let digits = |money: f64| match costs::digits(money) {
-            whole if has_cents && !whole.contains('.') => whole + ".00",
-            text => text,
-        };
-        let money = spend.map(|spend| {
-            [
-                digits(spend.today),
-                digits(spend.purchases),
-                only_if(has_autoscaling, digits(spend.autoscaling)),
-                digits(total(&spend)),
-            ]
-        });
-        let counts = [0, 1].map(|kind| {
-            only_if(
-                !is_priced && most(all.clone(), kind) > 0.0,
-                format!("{up_to}{}", amount(most(months.clone(), kind))),
-            )
-        });
-        let texts = chain!(
-            [capital(&dates::span(record, months)), demand],
-            money.unwrap_or_default(),
-            counts
-        );
-        Row {
-            bar: spend.filter(|_| !is_sum).map(|spend| {
-                [
-                    spend.today.min(total(&spend)) / highest,
-                    total(&spend) / highest,
-                ]
-            }),
-            ..Row::of(texts.map(|text| Cell::new(text, tone)))
-        }
+    let row = |months: Range<usize>, demand: String, tone| {
+        let spend = plan.spend(months.clone()).unwrap_or_default();
+        let part = |of: fn(&Spend) -> f64| only_if(of(&sum) != 0.0, costs::digits(of(&spend)));
+        let texts = [
+            capital(&dates::span(plan.record, months)),
+            demand,
+            costs::digits(spend.today),
+            part(|spend| spend.purchases),
+            part(|spend| -spend.savings),
+            part(|spend| spend.autoscaling),
+            costs::digits(spend.total()),
+        ];
+        Row::of(texts.map(|text| Cell::new(text, tone)))
     };
-    let single = |month| row(month..month + 1, Tone::Plain);
-    let later = year.end..all.end;
-    let is_abridged = !has_all && later.len() > 1;
-    let rows = chain!(
-        year.clone().map(single),
-        (is_priced && year.len() > 1).then(|| row(year.clone(), Tone::Heading)),
-        later.clone().filter(|_| !is_abridged).map(single),
-        is_abridged.then(|| row(later.clone(), Tone::Plain)),
-        (is_priced && plan.budgeted() != year).then(|| row(all.clone(), Tone::Heading)),
-    );
+    let each = plan
+        .months()
+        .map(|month| row(month..month + 1, load(loads[month]), Tone::Plain));
+    let rows = chain(each, [row(plan.months(), String::new(), Tone::Heading)]);
     let numbers = [
         "peak demand",
         "today's system",
         "purchases",
+        "given back",
         "autoscaling",
         "total",
-        "added instances",
-        "added nodes",
     ];
-    let table = Content::table(
+    let content = Content::table(
         chain([Column::text("month")], numbers.map(Column::number)),
         rows,
     );
-    let (title, about) = match spend(plan.budgeted()) {
-        Some(sum) => (
-            format!(
-                "{} costs {}, which is {} {} than at today's rate",
-                dates::span(record, plan.budgeted()),
-                costs::sum(record, total(&sum)),
-                costs::sum(record, sum.added().abs()),
-                if sum.added() < 0.0 { "less" } else { "more" }
-            ),
-            format!(
-                "{} · what runs at the daily peak is counted for the whole month",
-                costs::basis(record)
-            ),
-        ),
-        None => (
-            summary::expense(plan),
-            "what the plan adds to today's system, counted in machines for lack of monthly prices"
-                .to_owned(),
-        ),
-    };
-    let notes = [
-        only_if(is_abridged, "The appendix has every month."),
-        only_if(
-            has_autoscaling,
-            "Autoscaling is what autoscalers add or give up by themselves as demand changes.",
-        ),
-        &only_if(
-            is_priced && plan.budgeted() != all,
-            format!(
-                "{} is the 13th month, so the sum leaves out its cost.",
-                capital(&dates::month(record, year.end))
-            ),
-        ),
-    ];
-    let method = "A month costs the price of all instances and nodes that run at its daily peak. Autoscalers that scale in at \
-        night make the real bill lower. The dark part of a bar is today's cost, and the light part is what is added.";
-    let has_news = each.iter().any(|spend| spend.added() != 0.0)
-        || !is_priced && most(all.clone(), 0) + most(all, 1) > 0.0;
-
+    let note = (sum.autoscaling != 0.0).then(|| {
+        "Autoscaling is what autoscalers add or give up by themselves as demand changes.".to_owned()
+    });
     Some(
-        Slide::new("spend", capital(&title), about, table)
-            .with_notes(notes.map(str::to_owned))
-            .with_method(method)
-            .shown_if(has_news),
+        Slide::new(
+            "months",
+            "The spend of each month".to_owned(),
+            costs::basis(plan.record),
+            content,
+        )
+        .with_notes(note),
+    )
+}
+
+/// It takes the place of the chart, and has its name.
+fn machines(plan: &Plan<'_>, loads: &[f64]) -> Slide {
+    let rows = plan.months().map(|month| {
+        let bought = plan.bought_for(month);
+        let texts = [
+            capital(&dates::month(plan.record, month)),
+            load(loads[month]),
+        ];
+        let counts =
+            [bought.instances, bought.nodes].map(|count| only_if(count > 0.0, amount(count)));
+        Row::of(chain(texts, counts).map(Cell::plain))
+    });
+    let numbers = ["peak demand", "added instances", "added nodes"].map(Column::number);
+    let about =
+        "what the plan adds to today's system, counted in machines for lack of monthly prices";
+    Slide::new(
+        "spend",
+        capital(&summary::expense(plan)),
+        about,
+        Content::table(chain([Column::text("month")], numbers), rows),
     )
 }

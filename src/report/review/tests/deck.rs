@@ -25,11 +25,17 @@ workloads: {users: {target: web.get, arrivals: {deterministic: {rate: 6/s}}}}";
 });
 
 fn bytes(record: &Review) -> Vec<u8> {
-    deck(record, &slides::all(record)).unwrap()
+    deck(record, &slides::of_deck(record)).unwrap()
 }
 
 fn parts(record: &Review) -> BTreeMap<String, String> {
-    let archive = rawzip::ZipArchive::from_slice(bytes(record)).unwrap();
+    let each = unzipped(bytes(record)).into_iter();
+    each.map(|(path, bytes)| (path, String::from_utf8_lossy(&bytes).into_owned()))
+        .collect()
+}
+
+fn unzipped(bytes: Vec<u8>) -> BTreeMap<String, Vec<u8>> {
+    let archive = rawzip::ZipArchive::from_slice(bytes).unwrap();
     let (mut entries, mut parts) = (archive.entries(), BTreeMap::new());
     while let Some(header) = entries.next_entry().unwrap() {
         let (entry, mut content) = (archive.get_entry(header.wayfinder()).unwrap(), Vec::new());
@@ -37,8 +43,7 @@ fn parts(record: &Review) -> BTreeMap<String, String> {
             .verifying_reader(DeflateDecoder::new(entry.data()))
             .read_to_end(&mut content)
             .unwrap();
-        let [path, content] = [header.file_path().as_ref(), &content[..]]
-            .map(|bytes| String::from_utf8_lossy(bytes).into_owned());
+        let path = String::from_utf8_lossy(header.file_path().as_ref()).into_owned();
         parts.insert(path, content);
     }
     parts
@@ -72,7 +77,7 @@ fn is_title(node: &Node<'_, '_>) -> bool {
 #[test]
 fn every_part_that_is_named_exists_and_the_bytes_repeat() {
     let parts = parts(&SHOP);
-    for (path, xml) in parts.iter().filter(|(path, _)| !path.ends_with(".png")) {
+    for (path, xml) in parts.iter().filter(|(path, _)| !path.ends_with(".xlsx")) {
         for node in Document::parse(xml).unwrap().descendants() {
             let related = node
                 .attribute("Target")
@@ -91,7 +96,6 @@ fn every_part_that_is_named_exists_and_the_bytes_repeat() {
             );
         }
     }
-    assert!(parts.keys().any(|path| path.ends_with(".png")));
     assert!(bytes(&SHOP) == bytes(&SHOP));
 }
 
@@ -114,9 +118,7 @@ fn every_slide_has_notes_and_the_deck_a_title() {
 fn tables_have_dates_and_costs_are_not_rounded() {
     let rows = texts(&SHOP, |node| node.has_tag_name("tr")).join("\n");
     assert!(
-        rows.contains("|1,234|1,234|1,851")
-            && rows.contains("|10 req/s|in Aug 2031")
-            && rows.contains("+617 EUR"),
+        rows.contains("|10 req/s|in Aug 2031") && rows.contains("+617 EUR"),
         "{rows}"
     );
     assert_eq!(
@@ -125,20 +127,62 @@ fn tables_have_dates_and_costs_are_not_rounded() {
     );
 }
 
-/// One service has no call graph, and latency is what limits its capacity.
 #[test]
-fn a_slide_with_nothing_to_say_is_only_a_picture() {
-    let (all, titles) = (slides::all(&SHOP), texts(&SHOP, is_title));
-    let is_in_deck = |name| {
-        let slide = all.iter().find(|slide| slide.name == name).unwrap();
-        titles
-            .iter()
-            .any(|title| title.ends_with(&slide.title.replace('`', "")))
-    };
+fn the_deck_is_about_capacity_and_the_rest_is_only_pictures() {
+    let names = |slides: Vec<slides::Slide>| Vec::from_iter(slides.iter().map(|slide| slide.name));
     assert_eq!(
-        ["system", "availability_load", "needs"].map(is_in_deck),
-        [false, false, true]
+        names(slides::of_deck(&SHOP)),
+        ["decision", "demand", "objectives", "headroom", "spend"]
     );
+    assert_eq!(texts(&SHOP, is_title).len(), 5);
+    assert!(names(slides::all(&SHOP)).contains(&"overload"));
+}
+
+/// The numbers of the elements with a name, but not of the texts among them.
+fn numbers(xml: &str, name: &str) -> Vec<Vec<f64>> {
+    let document = Document::parse(xml).unwrap();
+    let found = document
+        .descendants()
+        .filter(|node| node.has_tag_name(name));
+    let values = |node: Node<'_, '_>| {
+        Vec::from_iter(
+            node.descendants()
+                .filter(|inner| inner.has_tag_name("v"))
+                .map(|inner| inner.text().unwrap().parse().unwrap()),
+        )
+    };
+    found.map(values).collect()
+}
+
+/// With its reserve, the demand passes 10 requests a second after 12 × log2(10 / 6.3) = 8.0 months.
+#[test]
+fn the_charts_have_twelve_months_and_a_workbook_with_the_same_numbers() {
+    let files = unzipped(bytes(&SHOP));
+    let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
+    let [demand, spend] = [2, 5].map(|slide| {
+        let series = numbers(
+            &text(&files[&format!("ppt/charts/chart{slide}.xml")]),
+            "val",
+        );
+        let workbook = unzipped(files[&format!("ppt/embeddings/chart{slide}.xlsx")].clone());
+        let rows = numbers(&text(&workbook["xl/worksheets/sheet1.xml"]), "row");
+        let by_month =
+            (0..12).map(|month| Vec::from_iter(series.iter().map(|values| values[month])));
+        assert_eq!(rows[1..], Vec::from_iter(by_month));
+        series
+    });
+    assert_eq!(
+        [spend[0][7], spend[0][9], spend[1][9]],
+        [1234.0, 1851.0, 1234.0]
+    );
+    let (staircase, load) = (&demand[0], &demand[demand.len() - 1]);
+    assert!(
+        staircase
+            .iter()
+            .zip(load)
+            .all(|(capacity, load)| capacity > load)
+    );
+    assert!((staircase[11] / 15.0 - 1.0).abs() < 0.06, "{staircase:?}");
 }
 
 #[test]
@@ -153,24 +197,28 @@ fn a_long_table_continues_and_any_name_stays_text() {
     let names = odd
         .map(str::to_owned)
         .into_iter()
-        .chain((0..40).map(|number| format!("service-{number}")));
-    record.needs = Vec::from_iter(names.map(|name| {
-        let mut need = SHOP.needs[0].clone();
-        need.name = name;
-        need
-    }));
+        .chain((0..44).map(|number| format!("a-service-whose-name-takes-up-room-{number}")));
+    let mut stored = serde_json::json!(record);
+    let amounts = names
+        .map(|name| serde_json::json!({"name": name, "unit": "instances", "from": 2, "to": 3}));
+    let amounts = Vec::from_iter(amounts);
+    let steps = amounts.chunks(4).enumerate().map(
+        |(first, amounts)| serde_json::json!({"first": first, "settings": {}, "amounts": amounts}),
+    );
+    stored["timeline"]["steps"] = steps.collect();
+    record = serde_json::from_value(stored).unwrap();
     record.model = odd.concat();
     let cells = texts(&record, |node| node.has_tag_name("tc"));
-    for need in &record.needs {
-        assert!(
-            cells.contains(&need.name.replace("\u{7}\u{0}\u{FFFF}", "   ")),
-            "{}",
-            need.name
-        );
+    for amount in &amounts {
+        let name = amount["name"]
+            .as_str()
+            .unwrap()
+            .replace("\u{7}\u{0}\u{FFFF}", "   ");
+        assert!(cells.iter().any(|cell| cell.contains(&name)), "{name}");
     }
-    let pages = super::canvases(&record, &slides::needs::needs(&record, 10).unwrap());
+    let pages = super::canvases(&record, &slides::of_deck(&record)[1]);
     assert!(pages.len() > 1);
     for page in pages {
-        super::apart("needs", &page);
+        super::apart("plan", &page);
     }
 }

@@ -117,11 +117,11 @@ fn check_loads(record: &Review, headroom: &Headroom) {
     assert!(is_missed || !record.concerns.contains(&Concern::Deployments));
 }
 
-/// Without autoscalers, the purchases explain the cost of each month. The downtime of the events is that of the year.
+/// Without autoscalers, the purchases and savings explain the cost of each month. The downtime of the events is that of the year.
 fn check_sums(record: &Review) {
     let plan = Plan::of(record).unwrap();
     for (at, month) in plan.timeline.months.iter().enumerate() {
-        let sum = plan.ends.cost_today.unwrap() + plan.bought_for(at).weight();
+        let sum = plan.ends.cost_today.unwrap() + plan.bought_for(at).cost - month.saved;
         assert!(
             (sum - month.cost.unwrap()).abs() < 1e-6,
             "{sum} for {month:?}"
@@ -129,7 +129,7 @@ fn check_sums(record: &Review) {
     }
     let by_service = costs::total(&Vec::from_iter(&record.needs), costs::HORIZON).unwrap();
     assert!((by_service - plan.timeline.months.last().unwrap().cost.unwrap()).abs() < 1e-6);
-    let added = by_service - plan.ends.cost_today.unwrap();
+    let added = plan.ends.horizon.cost.unwrap() - plan.ends.cost_today.unwrap();
     let patched = record
         .recommendations
         .iter()
@@ -183,10 +183,7 @@ fn check_media(record: &Review, headroom: &Headroom) {
     if let Some(limit) = headroom.limit() {
         shows(&load(limit), &["decision", "demand", "latency_load"]);
     }
-    if let Some(left) = headroom
-        .months
-        .filter(|left| *left > 0.0 && !headroom.is_open())
-    {
+    if let Some(left) = super::limit::Limit::planned(record).and_then(|limit| limit.months) {
         shows(&dates::when(record, left), &["decision"]);
     }
     let (first, named) = (
@@ -204,12 +201,12 @@ fn check_media(record: &Review, headroom: &Headroom) {
         );
     }
     assert!(media["headroom"].contains(&load(first.full_at)));
-    let needs = Vec::from_iter(&record.needs);
-    if costs::total(&needs, costs::HORIZON) > costs::total(&needs, costs::TODAY) {
-        shows(
-            &costs::digits(costs::total(&needs, costs::HORIZON).unwrap()),
-            &["decision", "needs"],
-        );
+    let plan = Plan::of(record).unwrap();
+    if let Some(spend) = plan
+        .spend(plan.months())
+        .filter(|spend| spend.added() != 0.0)
+    {
+        shows(&costs::digits(spend.added().abs()), &["decision", "spend"]);
     }
     if let Some(sentence) = words::fatal_losses(record).first() {
         let start = sentence.replace('`', "");

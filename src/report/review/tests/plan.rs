@@ -51,10 +51,10 @@ fn the_year_sums_twelve_months_in_the_period_of_the_prices() {
         let expected = periods.map(|periods| Spend {
             today: periods * 12.0 * 1234.0,
             purchases: periods * (12.0 * 100.0 + 2.0 * 300.0),
+            savings: 0.0,
             autoscaling: periods * 6.0 * 10.0,
         });
-        assert_eq!(plan.spend(plan.budgeted()), expected);
-        assert_eq!(plan.largest().unwrap().purchases[0].first, 12);
+        assert_eq!(plan.spend(plan.months()), expected);
     }
 }
 
@@ -78,16 +78,32 @@ fn each_step_is_a_patch_and_each_purchase_a_row() {
     assert_eq!([&row[0], &row[1], &row[7]], ["2031-02", "2031-03", "300"]);
 }
 
+/// Folders of older versions have no amounts in their steps.
 #[test]
-fn a_long_plan_keeps_to_seven_slides_and_one_screen_and_loses_no_cost() {
+fn a_step_starts_from_the_month_before() {
+    let record = seasonal();
+    let steps = Plan::of(&record).unwrap().steps().into_iter();
+    assert_eq!(
+        Vec::from_iter(steps.map(|step| (
+            step.month,
+            step.amounts[0].from,
+            step.amounts[0].to,
+            step.cost.unwrap()
+        ))),
+        [
+            (0, 2.0, 3.0, 100.0),
+            (3, 2.0, 3.0, 300.0),
+            (5, 3.0, 2.0, -300.0)
+        ]
+    );
+}
+
+#[test]
+fn a_long_plan_keeps_its_decision_to_one_slide_and_one_screen_and_loses_no_cost() {
     let purchases = Vec::from_iter((1..=120).map(|cost| (cost as usize / 4 * 2, None, cost)));
     let record = planned(&[9000; 61], &purchases);
-    let main = Vec::from_iter(
-        slides::all(&record)
-            .into_iter()
-            .filter(|slide| !slide.is_appendix),
-    );
-    assert!(main.len() <= 7 && main.iter().all(|slide| deck::fits(&record, slide)));
+    let slides = slides::of_deck(&record);
+    assert!(deck::fits(&record, &slides[0]) && slides[1].name == "plan");
     let style = Style {
         color: false,
         width: 80,
@@ -96,12 +112,13 @@ fn a_long_plan_keeps_to_seven_slides_and_one_screen_and_loses_no_cost() {
     assert!(review_page(&record, &style).lines().count() <= TERMINAL_LINES);
     let plan = Plan::of(&record).unwrap();
     for rows in [1, 4, 14] {
+        let costs = plan
+            .rows(rows, 1)
+            .into_iter()
+            .map(|row| row.cost.replace(|sign: char| !sign.is_ascii_digit(), ""));
         assert_eq!(
-            plan.steps(rows)
-                .iter()
-                .map(|step| step.weight())
-                .sum::<f64>(),
-            120.0 * 121.0 / 2.0
+            costs.map(|cost| cost.parse::<u32>().unwrap()).sum::<u32>(),
+            120 * 121 / 2
         );
     }
 }
@@ -113,7 +130,7 @@ fn a_record_without_a_timeline_has_two_steps_and_a_stopped_one_has_none() {
     let mut record: Review = serde_json::from_value(stored).unwrap();
     let plan = Plan::of(&record).unwrap();
     assert_eq!(
-        Vec::from_iter(plan.months().map(|month| plan.bought_for(month).weight())),
+        Vec::from_iter(plan.months().map(|month| plan.bought_for(month).cost)),
         [0.0, 617.0]
     );
     (record.plan, record.together) = (None, None);
@@ -129,8 +146,7 @@ fn the_decision_has_no_purchase_for_a_bottleneck_that_may_be_another() {
     let mut record = json!(seasonal());
     let shows_purchases = |record: &Value| {
         let record: Review = serde_json::from_value(record.clone()).unwrap();
-        let slides::Content::Table(table) = slides::decision::decision(&record).unwrap().content
-        else {
+        let slides::Content::Table(table) = slides::decision::in_full(&record).content else {
             panic!()
         };
         [

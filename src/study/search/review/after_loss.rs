@@ -1,14 +1,16 @@
 //! What a loss leaves: the capacity without an instance, a node or a zone, and how long users suffer from it.
 
+use super::planner::Planner;
 use super::setup::Setup;
 use super::timeline::OutageAfterLoss;
-use super::{Case, Headroom, LoadRow, ReviewPlan};
+use super::{Case, Cell, Headroom, LoadRow, ReviewPlan};
 use crate::StudyError;
 use crate::measure::cascade::windows_before;
 use crate::measure::exhausted::SATURATED;
 use crate::measure::history::History;
 use crate::search::capacity::estimate;
 use crate::search::losses::{moving, unaware};
+use crate::search::rounded;
 use crate::search::size::{Demand, Survive};
 use crate::trials::conditions::{Conditions, Lost};
 use crate::trials::effort::Effort;
@@ -100,6 +102,26 @@ pub(super) fn capacities(
     Ok(found)
 }
 
+/// Today's capacity under the conditions of the plan. After a loss it is an estimate from few runs, which gives way where those of
+/// the plan have met the SLOs at a higher load. No loss adds capacity.
+pub(super) fn planned_for(
+    planner: &Planner<'_>,
+    headroom: &mut Headroom,
+    plan: &ReviewPlan,
+) -> Option<f64> {
+    let (limit, own_load) = (headroom.limit()?, headroom.capacity.own_load);
+    let Some(case) = planner.loss.map(Case::of) else {
+        return Some(limit);
+    };
+    let loss = headroom
+        .after_loss
+        .iter_mut()
+        .find(|loss| loss.case == case && loss.capacity > 0.0)?;
+    loss.capacity = loss.capacity.max(rounded(planner.carried_by(&[])));
+    loss.months = plan.months_until(loss.capacity / own_load);
+    Some(loss.capacity.min(limit))
+}
+
 /// The load at which the fullest resource is saturated by the utilization law. A search for a capacity begins there.
 pub(super) fn expected_capacity(
     setup: &Setup<'_>,
@@ -172,63 +194,67 @@ pub(super) fn outages(
     setup: &Setup<'_>,
     peak: &LoadRow,
 ) -> Result<Vec<OutageAfterLoss>, StudyError> {
-    let (model, mut found) = (setup.valid(&setup.at(1.0, &[]))?, Vec::new());
-    for cell in peak
+    let missed = peak
         .cells
         .iter()
-        .filter(|cell| !cell.trial.holds && peak.holds(None))
-    {
-        let Some(loss) = cell
-            .trial
-            .without
-            .as_ref()
-            .and_then(|loss| loss.parse::<Loss>().ok())
-        else {
-            continue;
-        };
-        let (lead_in, reaction) = (setup.stage.onset.max(WINDOW), setup.stage.length());
-        let moved = moving(&model, &loss.places(&model)?)
-            .unwrap_or_default()
-            .min(MAX_WATCHED);
-        let watched = moved
-            .saturating_add(reaction)
-            .saturating_add(setup.stage.awaited)
-            .min(MAX_WATCHED);
-        let (times, onset) = (
-            Times::around_fault(lead_in, watched, Duration::ZERO),
-            Instant::ZERO + lead_in,
-        );
-        let recovery = |run: History<'_>| {
-            let each = run.recoveries(&windows_before(onset, run.schedule), onset, None);
-            each.into_iter()
-                .try_fold(Duration::ZERO, |longest, time| Some(longest.max(time?)))
-        };
-        let is_over = |run: History<'_>| {
-            run.end() > onset + reaction
-                && recovery(run)
-                    .is_some_and(|time| run.end() > onset + time + setup.stage.measured())
-        };
-        let following = Following {
-            window: Some(WINDOW),
-            is_over: Some(&is_over),
-            ..Following::default()
-        };
-        let lasts = setup.bench.follow(
-            loss.at(&model, onset)?,
-            &Conditions::default().lasting(times),
-            Effort::ONCE,
-            following,
-            recovery,
-        )?[0];
-        // An SLO can be missed without any outage, as by a slow tail or degraded responses.
-        if lasts != Some(Duration::ZERO) {
-            found.push(OutageAfterLoss {
-                case: cell.case,
-                without: loss.to_string(),
-                lasts_s: lasts.map(Duration::as_secs_f64),
-                watched_s: watched.as_secs_f64(),
-            });
-        }
-    }
-    Ok(found)
+        .filter(|cell| !cell.trial.holds && peak.holds(None));
+    missed
+        .filter_map(|cell| outage(setup, cell).transpose())
+        .collect()
+}
+
+/// How long the loss of a cell hurts at the peak; `None` if it does not.
+pub(super) fn outage(
+    setup: &Setup<'_>,
+    cell: &Cell,
+) -> Result<Option<OutageAfterLoss>, StudyError> {
+    let Some(loss) = cell
+        .trial
+        .without
+        .as_ref()
+        .and_then(|loss| loss.parse::<Loss>().ok())
+    else {
+        return Ok(None);
+    };
+    let model = setup.valid(&setup.at(1.0, &[]))?;
+    let (lead_in, reaction) = (setup.stage.onset.max(WINDOW), setup.stage.length());
+    let moved = moving(&model, &loss.places(&model)?)
+        .unwrap_or_default()
+        .min(MAX_WATCHED);
+    let watched = moved
+        .saturating_add(reaction)
+        .saturating_add(setup.stage.awaited)
+        .min(MAX_WATCHED);
+    let (times, onset) = (
+        Times::around_fault(lead_in, watched, Duration::ZERO),
+        Instant::ZERO + lead_in,
+    );
+    let recovery = |run: History<'_>| {
+        let each = run.recoveries(&windows_before(onset, run.schedule), onset, None);
+        each.into_iter()
+            .try_fold(Duration::ZERO, |longest, time| Some(longest.max(time?)))
+    };
+    let is_over = |run: History<'_>| {
+        run.end() > onset + reaction
+            && recovery(run).is_some_and(|time| run.end() > onset + time + setup.stage.measured())
+    };
+    let following = Following {
+        window: Some(WINDOW),
+        is_over: Some(&is_over),
+        ..Following::default()
+    };
+    let lasts = setup.bench.follow(
+        loss.at(&model, onset)?,
+        &Conditions::default().lasting(times),
+        Effort::ONCE,
+        following,
+        recovery,
+    )?[0];
+    // An SLO can be missed without any outage, as by a slow tail or degraded responses.
+    Ok((lasts != Some(Duration::ZERO)).then(|| OutageAfterLoss {
+        case: cell.case,
+        without: loss.to_string(),
+        lasts_s: lasts.map(Duration::as_secs_f64),
+        watched_s: watched.as_secs_f64(),
+    }))
 }

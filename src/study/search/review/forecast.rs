@@ -3,7 +3,7 @@
 use super::{Growth, ReviewPlan};
 
 /// The months ahead that a review looks, unless a forecast or a peak says otherwise.
-const HORIZON: usize = 12;
+pub(super) const HORIZON: usize = 12;
 /// Without any forecast, it looks at this multiple of the peak.
 const MORE: f64 = 1.5;
 /// The usual reserve. Short runs tell a capacity only to about so much.
@@ -12,12 +12,23 @@ const MARGIN: f64 = 0.05;
 /// What is known of the demand besides a growth rate. Months count from the review's start.
 #[derive(Clone, Debug, Default)]
 pub struct Forecast {
-    /// The name of a file, and the multiples of the model's peak that it has for each month.
-    pub file: Option<(String, Vec<f64>)>,
+    /// The user's own forecast.
+    pub file: Option<ForecastFile>,
     /// Months whose demand is multiplied by a factor.
     pub peaks: Vec<(usize, f64)>,
     /// The reserve, as a share of the demand.
     pub margin: Option<f64>,
+}
+
+/// What was read of a user's forecast.
+#[derive(Clone, Debug)]
+pub struct ForecastFile {
+    /// The name of the file.
+    pub name: String,
+    /// The heading or the number of the column with the demand.
+    pub column: String,
+    /// The multiples of the model's peak that it has for each month.
+    pub factors: Vec<f64>,
 }
 
 impl Forecast {
@@ -57,7 +68,7 @@ impl ReviewPlan {
             .fold(HORIZON, usize::max);
         let usual = match file {
             _ if !self.is_dated() => vec![1.0, MORE],
-            Some((_, factors)) => factors.clone(),
+            Some(file) => file.factors.clone(),
             None => (0..=horizon)
                 .map(|month| self.rate().map_or(1.0, |growth| growth.after(month as f64)))
                 .collect(),
@@ -76,7 +87,7 @@ impl ReviewPlan {
             .iter()
             .position(|own| *own > factor)
             .filter(|_| self.is_dated());
-        let by_growth = self.rate().map(|growth| growth.months_until(factor));
+        let by_growth = self.rate().and_then(|growth| growth.months_until(factor));
         first
             .map(|month| month as f64)
             .into_iter()

@@ -76,6 +76,10 @@ pub(super) fn not_covered(setup: &Setup<'_>, untried: usize, repeats_own: bool) 
     let dependencies = format!("the {untried} dependencies with the fewest requests");
 
     true_ones([
+        (
+            setup.skips_risks,
+            "deployments, dependencies, surges and downtime; leave out `--no-risks` to study them",
+        ),
         (true, "several faults at once; `weakest` tries them"),
         (
             true,
@@ -147,7 +151,7 @@ pub(super) fn commands(
         forecast
             .file
             .iter()
-            .flat_map(|(name, _)| ["--demand", name]),
+            .flat_map(|file| ["--demand", &file.name, "--demand-column", &file.column]),
     );
     let peaks = Vec::from_iter(forecast.peaks.iter().filter_map(|(month, factor)| {
         Some(format!("{}={factor}x", plan.start?.after(*month as f64)))
@@ -160,6 +164,7 @@ pub(super) fn commands(
     let effort = plan.effort.map(|it| it.to_string());
     options.extend(effort.iter().flat_map(|it| ["--effort", it]));
     options.extend(plan.as_assumed.then_some("--as-assumed"));
+    options.extend(plan.skips_risks.then_some("--no-risks"));
     let has_zones = own.model.zones.len() > 1;
     let place = if has_zones { "zone" } else { "instance" };
     let place = plan.survive.map_or(place, |place| place.name());

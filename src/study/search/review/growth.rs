@@ -1,4 +1,4 @@
-//! A load that grows by the same share in each period.
+//! A load that grows or falls by the same share in each period.
 
 use std::str::FromStr;
 
@@ -9,13 +9,13 @@ const PERIODS: [(&str, f64); 4] = [
     ("quarter", 3.0),
     ("year", 12.0),
 ];
-/// Runs at a higher multiple of the load take too long.
+/// Runs at a higher multiple of the load take too long, and those at a smaller share of it have too few requests.
 const MAX_YEARLY: f64 = 100.0;
 
 /// How fast the load grows: `5%/month`.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Growth {
-    /// The factor of a month; above 1.
+    /// The factor of a month; above 0.
     monthly: f64,
 }
 
@@ -25,9 +25,12 @@ impl Growth {
         libm::pow(self.monthly, months)
     }
 
-    /// The months until the load has grown by this factor; 0 for a factor below 1.
-    pub(super) fn months_until(self, factor: f64) -> f64 {
-        libm::log(factor.max(1.0)) / libm::log(self.monthly)
+    /// The months until the load has grown by this factor; 0 for a factor below 1, and `None` if it never does.
+    pub(super) fn months_until(self, factor: f64) -> Option<f64> {
+        match factor {
+            ..1.0 => Some(0.0),
+            _ => (self.monthly > 1.0).then(|| libm::log(factor) / libm::log(self.monthly)),
+        }
     }
 }
 
@@ -36,19 +39,20 @@ impl FromStr for Growth {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let read = || {
+            let text = text.replace('−', "-");
             let (share, period) = text.split_once('/')?;
             let percent: f64 = share.trim().strip_suffix('%')?.trim().parse().ok()?;
             let (_, months) = PERIODS.iter().find(|(name, _)| *name == period.trim())?;
             let monthly = libm::pow(1.0 + percent / 100.0, 1.0 / months);
-            (percent > 0.0 && monthly > 1.0).then_some(Self { monthly })
+            (percent > -100.0).then_some(Self { monthly })
         };
         match read() {
-            Some(growth) if growth.after(12.0) <= MAX_YEARLY => Ok(growth),
+            Some(growth) if (MAX_YEARLY.recip()..=MAX_YEARLY).contains(&growth.after(12.0)) => Ok(growth),
             Some(_) => Err(format!(
-                "the load may grow at most {MAX_YEARLY} times in a year"
+                "the load may grow or fall at most {MAX_YEARLY} times in a year"
             )),
             None => Err(
-                "write a share above 0 per `week`, `month`, `quarter` or `year`, such as `5%/month`"
+                "write a share per `week`, `month`, `quarter` or `year`, such as `5%/month` or `-2%/month`"
                     .to_owned(),
             ),
         }
@@ -63,14 +67,16 @@ mod tests {
     fn growth_compounds() {
         let growth = |text: &str| text.parse::<Growth>();
         let doubling = growth("100 % / year").unwrap();
-        assert!((doubling.months_until(4.0) - 24.0).abs() < 1e-9);
+        assert!((doubling.months_until(4.0).unwrap() - 24.0).abs() < 1e-9);
         assert!((growth("10%/quarter").unwrap().after(6.0) - 1.21).abs() < 1e-9);
-        assert_eq!(doubling.months_until(0.5), 0.0);
+        assert_eq!(doubling.months_until(0.5), Some(0.0));
+        assert!((growth("-50%/quarter").unwrap().after(6.0) - 0.25).abs() < 1e-9);
+        assert_eq!(growth("0%/month").unwrap().months_until(1.1), None);
         for wrong in [
             "5%",
             "5/month",
-            "0%/month",
-            "-5%/month",
+            "-100%/year",
+            "-50%/month",
             "NaN%/year",
             "inf%/year",
             "5%/day",

@@ -5,7 +5,7 @@ use super::{Case, Fill, Headroom, LoadRow, ReviewPlan};
 use crate::StudyError;
 use crate::record::Verdict;
 use crate::search::assumptions::{Assumed, Ranges};
-use crate::search::bottleneck::resources;
+use crate::search::bottleneck::{is_consumer, resources};
 use crate::search::capacity::question::CapacityQuestion;
 use crate::search::capacity::{Bottleneck, Capacity, CapacityPlan, Limit, LoadRecord, Resource};
 use crate::search::size::Demand;
@@ -241,7 +241,10 @@ fn fixed(model: &Model, used: &Bottleneck) -> Option<String> {
         _ if model.is_external(at) => "it is external",
         _ if model.services[at].has_leader() => "all writes go through one leader",
         _ if is_stateful(model, at) == Some(true) => "it holds data, so it needs a larger machine",
-        _ if used.busy_of_all.is_some() => "one instance gets more than the others",
+        // Further consumers take over some of the partitions.
+        _ if used.busy_of_all.is_some() && !is_consumer(model, &used.service) => {
+            "one instance gets more than the others"
+        }
         _ => return None,
     };
     Some(why.to_owned())

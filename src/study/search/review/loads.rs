@@ -1,7 +1,9 @@
 //! Whether the objectives hold at today's load, at the peak and after growth, in each case of a loss or a deployment.
 
+use super::planner::Planner;
 use super::setup::Setup;
-use super::{Case, Cell, DeploymentCause, Level, LoadRow, ReviewPlan};
+use super::timeline::BusiestMonth;
+use super::{Case, Cell, DeploymentCause, Level, LoadRow, Review, ReviewPlan};
 use crate::StudyError;
 use crate::measure::explain::explain_and_diagnose;
 use crate::record::{Verdict, edge};
@@ -67,15 +69,61 @@ fn cases(model: &Model, survive: Option<Survive>) -> Vec<Case> {
 /// Tests the model with these changes at a multiple of the peak.
 pub(super) fn row(
     setup: &Setup<'_>,
+    level: (Level, f64),
+    changes: &[Set],
+) -> Result<LoadRow, StudyError> {
+    row_of(setup, level, changes, |case| {
+        case != Case::Deployment || !setup.skips_risks
+    })
+}
+
+/// The SLOs in the month of the highest demand. Rows that the `record` has are not run again.
+pub(super) fn busiest(
+    planner: &Planner<'_>,
+    months: usize,
+    record: &Review,
+) -> Result<BusiestMonth, StudyError> {
+    let month = planner.demand[..months]
+        .iter()
+        .position_min_by(|a, b| b.total_cmp(a));
+    let month = month.unwrap_or(0);
+    let (factor, system) = (planner.demand[month], planner.system(month));
+    let is_horizon =
+        factor == planner.horizon() && system == planner.system(planner.demand.len() - 1);
+    let row = |known: Option<&LoadRow>, changes: &[Set]| match known.filter(|_| is_horizon) {
+        Some(known) => Ok(known.clone()),
+        None => row_of(planner.setup, (Level::Grown, factor), changes, |case| {
+            case != Case::Deployment
+        }),
+    };
+    let checked = record.plan.as_ref().and_then(|plan| plan.check.as_ref());
+    Ok(BusiestMonth {
+        month,
+        today: (factor > 1.0)
+            .then(|| row(record.loads.last(), &[]))
+            .transpose()?,
+        planned: (!system.is_empty())
+            .then(|| row(checked, &system))
+            .transpose()?,
+    })
+}
+
+fn row_of(
+    setup: &Setup<'_>,
     (level, factor): (Level, f64),
     changes: &[Set],
+    is_wanted: impl Fn(Case) -> bool,
 ) -> Result<LoadRow, StudyError> {
     let sets = setup.at(factor, changes);
     let model = setup.valid(&sets)?;
     let mut cells = Vec::new();
     // A system that survives a larger loss seldom fails on a part of it, so only the hardest part is tried.
     let mut survives_more = false;
-    for case in cases(&model, setup.survive).into_iter().rev() {
+    for case in cases(&model, setup.survive)
+        .into_iter()
+        .rev()
+        .filter(|case| is_wanted(*case))
+    {
         let deployed =
             (case == Case::Deployment).then(|| setup.model(&deploying(setup, factor, changes)));
         let model = match &deployed {

@@ -2,7 +2,7 @@
 //!
 //! All parts share one `setup`. `loads`, `headroom` and `risks` ask the searches of `size`, `capacity` and `weakest`;
 //! `after_loss`, `day`, `ramp`, `dependencies` and `overload` have runs of their own. The `planner` has the search of `size` meet the
-//! `forecast`, and `purchases` makes a `timeline` of that. `recommend` takes the `safeguards`, and has a `proposal` sought for each other concern; the `chooser` measures
+//! `forecast`, `savings` finds what can be given back, and `purchases` and `steps` make a `timeline` of both. `recommend` takes the `safeguards`, and has a `proposal` sought for each other concern; the `chooser` measures
 //! and confirms them with the `gauges`. `needs` sums up the hardware, and `gaps` says what is left open.
 
 mod after_loss;
@@ -30,9 +30,9 @@ mod recommendation;
 mod record;
 mod risks;
 mod safeguards;
-
+mod savings;
 mod setup;
-
+mod steps;
 pub(crate) mod timeline;
 
 pub use after_loss::CapacityAfterLoss;
@@ -95,6 +95,7 @@ pub struct ReviewPlan {
     /// Does not try other values than the assumed ones.
     pub as_assumed: bool,
     pub(crate) forecast: forecast::Forecast,
+    pub(crate) skips_risks: bool,
 }
 
 /// Reviews the model that a template has `loaded` with the sets of `file`.
@@ -111,6 +112,7 @@ pub fn review(
     plan: &ReviewPlan,
     progress: &Progress,
 ) -> Result<Review, StudyError> {
+    Part::Loads.announce(progress, plan.skips_risks);
     let setup = Setup::new(template, loaded, file, plan, progress)?;
     let calm = setup.calm(&[], CALM_RUNS)?;
     let run = setup.bench.record(&calm.model, Some(1))?;
@@ -132,6 +134,7 @@ pub fn review(
         warnings: Vec::from_iter(moves_at_once(loaded)),
         assumptions: Ranges::untried(&[Assumed::new(template, file.sets, loaded)]),
         seed: loaded.model.run.seed,
+        skipped_risks: plan.skips_risks,
         ..Review::default()
     };
     match fill(&mut record, &setup, plan, calm) {
@@ -187,9 +190,6 @@ fn fill(
             found.after_loss = after_loss::capacities(setup, row, (found, &usage), plan)?;
             record.outages = after_loss::outages(setup, row)?;
         }
-        record
-            .warnings
-            .extend(headroom::contradiction(found, &record.loads, &setup.model));
         record.day = day::day(setup, found)?;
         measured = Some((usage, OfCapacity::new(setup, found)));
     } else if record.assumptions.is_some() && !plan.as_assumed {
@@ -207,6 +207,11 @@ fn fill(
         .as_ref()
         .map(|(usage, gauge)| add_plan(record, setup, plan, usage, gauge))
         .transpose()?;
+    if let Some(found) = &record.headroom {
+        record
+            .warnings
+            .extend(headroom::contradiction(found, &record.loads, &setup.model));
+    }
     let planned = planner
         .as_ref()
         .zip(measured.as_ref().map(|(_, gauge)| gauge));
@@ -219,6 +224,11 @@ fn fill(
         .and_then(Headroom::limit)
         .filter(|limit| misses && Some(*limit) < setup.peak);
     record.studied_at = limit.map(|limit| significant(CARRIED * limit, 2));
+    if plan.skips_risks {
+        record.not_covered = gaps::not_covered(setup, 0, true);
+        record.concerns = concerns(record);
+        return Ok(());
+    }
     let Some(load) = record.studied_at else {
         return add_studies(record, [setup; 2], plan, planned, &calm);
     };
@@ -259,14 +269,45 @@ fn add_plan<'a>(
     gauge: &OfCapacity<'_>,
 ) -> Result<Planner<'a>, StudyError> {
     let planner = Planner::new(setup, usage, plan, record)?;
-
-    let (now, horizon) = (planner.demand[0], planner.horizon());
-    let is_limited = record.headroom.iter().any(|today| !today.is_open());
-    record.plan = Some(planner.summary(is_limited.then_some(gauge))?);
-    record.timeline = Some(planner.timeline(plan, record)?);
-    record.needs = planner
-        .bill()
-        .needs([(now, &planner.sets(now)), (horizon, &planner.sets(horizon))]);
+    let (last, horizon) = (planner.demand.len() - 1, planner.horizon());
+    let gauge = Some(gauge).filter(|_| record.headroom.iter().any(|today| !today.is_open()));
+    let mut summary = planner.summary(gauge)?;
+    if let Some(row) = record
+        .loads
+        .last()
+        .filter(|_| !planner.system(last).is_empty())
+    {
+        summary.check = Some(loads::row(
+            setup,
+            (row.level, horizon),
+            &planner.system(last),
+        )?);
+    }
+    record.plan = Some(summary);
+    let mut timeline = planner.timeline(plan, record)?;
+    timeline.busiest = Some(loads::busiest(&planner, timeline.budgeted(), record)?);
+    let after_loss = record
+        .peak()
+        .zip(planner.loss)
+        .and_then(|(peak, loss)| peak.cell(Case::of(loss)));
+    if let Some(cell) = after_loss.filter(|cell| cell.trial.holds) {
+        timeline.recovery = after_loss::outage(setup, cell)?;
+    }
+    if let Some((gauge, today)) = gauge.zip(record.headroom.as_mut()) {
+        let today = after_loss::planned_for(&planner, today, plan);
+        for (month, capacity) in timeline
+            .months
+            .iter_mut()
+            .zip(planner.capacities(gauge, today)?)
+        {
+            month.capacity = capacity;
+        }
+    }
+    record.timeline = Some(timeline);
+    record.needs = planner.bill().needs([
+        (planner.demand[0], &planner.system(0)),
+        (horizon, &planner.system(last)),
+    ]);
     record.advice = proposal::advice(setup.file, &planner.bill().priced(&planner.sets(horizon)));
     if let Some(day) = &mut record.day {
         day.ramp_with_plan.clone_from(&planner.ramp);

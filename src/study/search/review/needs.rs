@@ -121,20 +121,34 @@ impl<'a> Bill<'a> {
         Some(today.sum::<f64>() + self.added((1.0, &[]), (factor, sets))?).filter(|sum| *sum > 0.0)
     }
 
-    /// How much more one system costs than another; `None` if they differ in something without a price.
+    /// How much more one system costs than another; `None` if it has more of something without a price.
     pub(super) fn added(&self, before: (f64, &[Set]), after: (f64, &[Set])) -> Option<f64> {
+        self.added_by_name(before, after)
+            .into_iter()
+            .map(|(_, cost)| cost)
+            .sum()
+    }
+
+    /// The same for each service and zone.
+    pub(super) fn added_by_name(
+        &self,
+        before: (f64, &[Set]),
+        after: (f64, &[Set]),
+    ) -> Vec<(String, Option<f64>)> {
         let both = self
             .footprints(before.0, before.1)
             .into_iter()
             .zip(self.footprints(after.0, after.1));
-        both.map(|((.., old), (.., new))| {
-            if old == new {
-                Some(0.0)
-            } else {
-                Some(new.running_cost? - old.running_cost?)
-            }
-        })
-        .sum()
+        let each = both.map(|((name, _, old), (.., new))| {
+            let is_no_larger =
+                new.running <= old.running && new.cores <= old.cores && new.workers <= old.workers;
+            let priced = new
+                .running_cost
+                .zip(old.running_cost)
+                .map(|(new, old)| new - old);
+            (name, priced.or(is_no_larger.then_some(0.0)))
+        });
+        each.collect()
     }
 
     /// The needs now and at the horizon.

@@ -1,4 +1,4 @@
-//! The first and the last month of the plan, and what can be saved.
+//! The first and the last month of the plan, and the capacity of a planned system.
 
 use super::LoadRow;
 use super::after_loss::{capacity_without, expected_capacity, hardest};
@@ -8,6 +8,7 @@ use super::proposal::{Kind, Proposal};
 use crate::StudyError;
 use crate::search::advice::{Settings, settings};
 use crate::search::cure::listed;
+use crate::search::rounded;
 use crate::search::size::{Survive, Trial};
 use crate::trials::quantity::significant;
 use itertools::Itertools;
@@ -18,7 +19,7 @@ use serde::{Deserialize, Serialize};
 /// A search for a capacity begins at no more than this multiple of the planned load: runs beyond the capacity cost most.
 const MAX_EXPECTED: f64 = 2.0;
 
-/// What is needed now and at the horizon. Its costs are those of the instances that run at the peak.
+/// What has to be bought now and until the horizon. Its costs are those of the instances that run at the peak, before any `savings`.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 #[schemars(rename = "CapacityPlan")]
@@ -31,9 +32,9 @@ pub struct Plan {
     pub now: Milestone,
     /// For the last of `loads`. It includes what is needed now.
     pub horizon: Milestone,
-    /// The SLOs at the horizon with the patch, in the cases of `loads`; null without any change.
+    /// The SLOs at the horizon with the system of that month, in the cases of `loads`; null without any change.
     pub check: Option<LoadRow>,
-    /// What is not needed even at the horizon. It was simulated together, and is no part of the patch.
+    /// What is not needed even at the horizon. The patches of the months give it back, and that of the review does not.
     pub savings: Vec<Saving>,
 }
 
@@ -126,7 +127,7 @@ impl Planner<'_> {
                 obstacle,
                 cost: bill.total(factor, &sets),
                 capacity: gauge.map_or(Ok(None), |gauge| {
-                    self.capacity(gauge, (factor, &sets), self.loss)
+                    self.capacity_after_loss(gauge, (factor, &sets))
                 })?,
             })
         };
@@ -136,8 +137,30 @@ impl Planner<'_> {
             now: milestone(None, now)?,
             horizon: milestone(Some(now), self.horizon())?,
             check: None,
-            savings: self.savings()?,
+            savings: self.savings(),
         })
+    }
+
+    /// After the loss that the plan is for. The same hardware has one capacity, and it is no lower than a load that the longer
+    /// runs of the plan have met.
+    pub(super) fn capacity_after_loss(
+        &self,
+        gauge: &OfCapacity<'_>,
+        (factor, sets): (f64, &[Set]),
+    ) -> Result<Option<f64>, StudyError> {
+        let hardware = self.hardware(sets);
+        if let Some((_, known)) = self
+            .known_capacities
+            .borrow()
+            .iter()
+            .find(|(own, _)| *own == hardware)
+        {
+            return Ok(*known);
+        }
+        let found = self.capacity(gauge, (factor, sets), self.loss)?;
+        let found = found.map(|capacity| capacity.max(rounded(self.carried_by(&hardware))));
+        self.known_capacities.borrow_mut().push((hardware, found));
+        Ok(found)
     }
 
     /// The capacity of a system that was sized for a demand, after the hardest loss of a kind.

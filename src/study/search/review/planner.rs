@@ -5,18 +5,18 @@
 use super::proposal::Proposal;
 use super::ramp::Rise;
 use super::setup::Setup;
-use super::{Ramp, Review, ReviewPlan, Saving};
+use super::{Ramp, Review, ReviewPlan};
 use crate::StudyError;
-use crate::measure::exhausted::{NEARLY_ALL, QUEUEING, SATURATED};
+use crate::measure::exhausted::{NEARLY_ALL, SATURATED};
 use crate::search::advice::latest;
 use crate::search::bottleneck::is_consumer;
 use crate::search::size::{
     Demand, Rigor, Running, Search, SizedKnob, Survive, Tester, Trial, instances, other_change,
     redundancy,
 };
-use crate::search::{is_within, price};
 use itertools::Itertools;
 use model::{Discovery, ServiceId, Set};
+use std::cell::RefCell;
 use std::sync::Arc;
 
 /// A search for a size runs a quarter of these replications before it judges an unclear case by its means.
@@ -43,11 +43,15 @@ pub(super) struct Planner<'a> {
     pub(super) usage: &'a Demand,
     /// By month.
     pub(super) demand: Vec<f64>,
-    margin: f64,
+    pub(super) margin: f64,
     pub(super) loss: Option<Survive>,
     pub(super) spared: Vec<ServiceId>,
     /// By rising demand.
     pub(super) additions: Vec<Addition>,
+    /// By month: what of today's system is given back.
+    pub(super) reductions: Vec<Vec<Set>>,
+    /// The capacities after the loss that have been measured, each with its hardware.
+    pub(super) known_capacities: RefCell<Vec<(Vec<Set>, Option<f64>)>>,
     /// The demands that nothing was found to carry, each with what still fails.
     obstacles: Vec<(f64, Trial)>,
     /// The steepest ramp at the horizon.
@@ -55,8 +59,19 @@ pub(super) struct Planner<'a> {
 }
 
 impl<'a> Planner<'a> {
-    /// Plans for the loss that was asked for. Without one, it plans for that of an instance where spare ones help.
     pub(super) fn new(
+        setup: &'a Setup<'a>,
+        usage: &'a Demand,
+        plan: &ReviewPlan,
+        record: &Review,
+    ) -> Result<Self, StudyError> {
+        let mut planner = Self::buying(setup, usage, plan, record)?;
+        planner.reductions = planner.find_reductions()?;
+        Ok(planner)
+    }
+
+    /// Plans for the loss that was asked for. Without one, it plans for that of an instance where spare ones help.
+    fn buying(
         setup: &'a Setup<'a>,
         usage: &'a Demand,
         plan: &ReviewPlan,
@@ -72,6 +87,8 @@ impl<'a> Planner<'a> {
                 loss,
                 spared,
                 additions: Vec::new(),
+                reductions: Vec::new(),
+                known_capacities: RefCell::default(),
                 obstacles: Vec::new(),
                 ramp: None,
             };
@@ -101,7 +118,7 @@ impl<'a> Planner<'a> {
             .unwrap_or(with_loss))
     }
 
-    /// The changes of today's system for a demand.
+    /// What is bought for a demand.
     pub(super) fn sets(&self, factor: f64) -> Vec<Set> {
         latest(
             self.additions
@@ -172,7 +189,7 @@ impl<'a> Planner<'a> {
         tester
     }
 
-    fn knobs(
+    pub(super) fn knobs(
         &self,
         tester: &Tester<'_>,
         factor: f64,
@@ -195,6 +212,8 @@ impl<'a> Planner<'a> {
 
     /// Adds what a demand needs. If nothing is enough, it adds what the utilization law asks for, and notes what still fails.
     fn carry(&mut self, factor: f64, searches: &mut u32) -> Result<(), StudyError> {
+        // The additions before the first fix that a search has proposed. Such a fix stays only if it leads to a plan.
+        let mut before_search = None;
         loop {
             let planned = self.sets(factor);
             let tester = self.tester(factor, &planned);
@@ -204,7 +223,11 @@ impl<'a> Planner<'a> {
             });
             let mut search = Search::knowing(&tester, &knobs, demand);
             let start = search.by_utilization(NEARLY_ALL, self.loss);
-            if let Some(enough) = search.ascend(start.clone())? {
+            let enough = match search.ascend(start.clone())? {
+                None => search.ascend_without_moves()?,
+                found => found,
+            };
+            if let Some(enough) = enough {
                 let cheapest = search.improve(enough)?;
                 self.add(factor, search.sets(&cheapest), None);
                 return Ok(());
@@ -223,6 +246,7 @@ impl<'a> Planner<'a> {
             let mut changes = redundancy(&self.setup.bench.with(&planned), &tested.trial);
             if changes.is_empty() && *searches > 0 {
                 *searches -= 1;
+                before_search.get_or_insert(self.additions.len());
                 let running = [
                     closest.clone(),
                     self.setup
@@ -244,6 +268,7 @@ impl<'a> Planner<'a> {
                 }
             }
             if self.additions.len() == known {
+                self.additions.truncate(before_search.unwrap_or(known));
                 self.add(factor, search.sets(&start), None);
                 self.obstacles.push((factor, tested.trial));
                 *searches = 0;
@@ -308,74 +333,5 @@ impl<'a> Planner<'a> {
             .transpose()?
             .flatten()
             .is_some_and(|tested| !tested.trial.holds))
-    }
-
-    /// What not even the highest demand needs. It leaves nothing so busy that requests queue after the model's largest loss, so
-    /// that no saving gives up what the plan was not asked for.
-    pub(super) fn savings(&self) -> Result<Vec<Saving>, StudyError> {
-        let (factor, model) = (self.highest(), &self.setup.model);
-        let planned = self.sets(factor);
-        let tester = self.tester(factor, &planned);
-        let mut knobs = self.knobs(&tester, factor, |running| running.removals());
-        let spared = Vec::from_iter(
-            self.spared
-                .iter()
-                .map(|id| format!("services.{}", model.services[*id].name)),
-        );
-        // A node that one zone gives up would not be saved while another buys one.
-        let buys_nodes = planned.iter().any(|set| is_within(&set.path, "zones"));
-        knobs.retain(|knob| {
-            let owner = knob.path.rsplit_once('.').map_or("", |(owner, _)| owner);
-            !(spared.iter().any(|own| own == owner)
-                || planned.iter().any(|set| is_within(&set.path, owner))
-                || buys_nodes && is_within(owner, "zones"))
-        });
-        let mut search = Search::knowing(&tester, &knobs, self.usage.times(factor));
-        let largest = if model.zones.len() > 1 {
-            Survive::Zone
-        } else {
-            Survive::Node
-        };
-        let start = search.by_utilization(QUEUEING, Some(largest));
-        if search.sets(&start).is_empty() || !self.obstacles.is_empty() {
-            return Ok(Vec::new());
-        }
-        let fewer = search
-            .ascend(start)?
-            .map_or(Vec::new(), |enough| search.sets(&enough));
-        let saving = |set: &Set| {
-            let (section, name, key) = set.path.splitn(3, '.').collect_tuple()?;
-            let (is_zone, to) = (section == "zones", set.value.parse::<u32>().ok()?);
-            let (from, each) = if is_zone {
-                let id = model.zones.iter().position(|zone| zone.name == name)?;
-                (model.zones[id].nodes?, model.node_size(id).price)
-            } else {
-                let service = model.services.iter().find(|service| {
-                    service.name == name && service.autoscale.is_none() == (key == "instances")
-                })?;
-                (
-                    service
-                        .autoscale
-                        .as_ref()
-                        .map_or(service.instances, |scale| scale.min),
-                    price(self.setup.own, service),
-                )
-            };
-            let cost = each.map(|each| each * f64::from(from - to));
-            Some(Saving {
-                name: name.to_owned(),
-                is_zone,
-                from,
-                to,
-                cost,
-                setting: set.to_string(),
-            })
-        };
-        let cost = |saving: &Saving| saving.cost.unwrap_or(0.0);
-        Ok(fewer
-            .iter()
-            .filter_map(saving)
-            .sorted_by(|a, b| cost(b).total_cmp(&cost(a)))
-            .collect())
     }
 }

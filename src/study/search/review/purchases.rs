@@ -2,7 +2,6 @@
 
 use super::needs::{Bill, stated_cores};
 use super::planner::{Addition, Planner};
-use super::proposal::advice;
 use super::timeline::*;
 use super::{Review, ReviewPlan};
 use crate::StudyError;
@@ -11,7 +10,7 @@ use crate::search::advice::latest;
 use crate::search::rounded;
 use crate::search::size::{Supply, Survive, Unit};
 use itertools::Itertools;
-use model::{Model, Set};
+use model::{Model, Set, Sharing};
 
 /// The changes of one resource, or one fix.
 #[derive(Clone)]
@@ -29,10 +28,9 @@ impl Planner<'_> {
     ) -> Result<PlanTimeline, StudyError> {
         let (setup, bill) = (self.setup, self.bill());
         let misses = record.peak().is_some_and(|row| !row.cells[0].trial.holds);
-        let (mut months, mut purchases, mut steps) = (Vec::new(), Vec::new(), Vec::new());
-        let (mut owned, mut before) = (Vec::<Item>::new(), Vec::new());
+        let (mut months, mut purchases, mut owned) = (Vec::new(), Vec::new(), Vec::<Item>::new());
         for (month, &factor) in self.demand.iter().enumerate() {
-            let (sets, peak) = (self.sets(factor), plan.forecast.peak(month));
+            let (system, peak) = (self.system(month), plan.forecast.peak(month));
             months.push(PlannedMonth {
                 month: plan
                     .start
@@ -40,17 +38,14 @@ impl Planner<'_> {
                     .map(|start| start.after(month as f64)),
                 load: rounded(self.load(factor)),
                 peak,
-                cost: bill.total(factor, &sets),
+                cost: bill.total(factor, &system),
+                saved: bill
+                    .added((factor, &self.sets(factor)), (factor, &system))
+                    .map_or(0.0, f64::abs),
+                capacity: None,
                 holds: self.obstacle(factor).is_none(),
                 obstacle: self.obstacle(factor).cloned(),
             });
-            if sets != before {
-                steps.push(PlanStep {
-                    first: month,
-                    advice: advice(setup.file, &bill.priced(&sets)),
-                });
-            }
-            before = sets;
             owned.retain(|item| item.addition.factor <= factor);
             let mut new = self.items(factor);
             new.retain(|item| owned.iter().all(|own| own.sets != item.sets));
@@ -94,13 +89,18 @@ impl Planner<'_> {
         Ok(PlanTimeline {
             margin: plan.forecast.margin(),
             is_dated: plan.is_dated(),
-            demand_file: plan.forecast.file.as_ref().map(|(name, _)| name.clone()),
+            demand_file: plan.forecast.file.as_ref().map(|file| file.name.clone()),
+            demand_column: plan.forecast.file.as_ref().map(|file| file.column.clone()),
             spared: spared
                 .map(|id| setup.model.services[*id].name.clone())
                 .collect(),
             months,
             purchases,
-            steps,
+            steps: self.steps()?,
+            busiest: None,
+            recovery: None,
+            not_sized: self.not_sized(),
+            consumers: consumers(&setup.model),
         })
     }
 
@@ -189,7 +189,7 @@ impl Planner<'_> {
     ) -> Result<Option<f64>, StudyError> {
         let model = self.running(factor, owned)?;
         let share = |supply: Supply| {
-            self.usage.utilization(
+            self.usage.utilization_at_loss(
                 &model,
                 supply,
                 loss.filter(|_| !self.spared.contains(&supply.service)),
@@ -212,7 +212,10 @@ impl Item<'_> {
             .iter()
             .find_position(|service| service.name == name)?;
         let unit = match unit {
-            PurchasedUnit::Instances | PurchasedUnit::AutoscaledInstances => Unit::Instances,
+            PurchasedUnit::Instances
+            | PurchasedUnit::AutoscaledInstances
+            | PurchasedUnit::AutoscalerMinimum
+            | PurchasedUnit::AutoscalerMaximum => Unit::Instances,
             PurchasedUnit::Cores => Unit::Cores,
             PurchasedUnit::Workers => Unit::Workers,
             PurchasedUnit::Connections => {
@@ -288,6 +291,21 @@ impl Item<'_> {
             _ => format!("scale `{name}` from {from} to {to} {}", unit.name()),
         }
     }
+}
+
+fn consumers(model: &Model) -> Vec<PartitionedConsumer> {
+    let queues = model
+        .queues
+        .iter()
+        .filter(|queue| matches!(queue.sharing, Sharing::Exclusive { .. }));
+    let each = queues.flat_map(|queue| {
+        queue.consumers.iter().map(|target| PartitionedConsumer {
+            service: model.services[target.service].name.clone(),
+            queue: queue.name.clone(),
+            partitions: queue.partitions,
+        })
+    });
+    each.collect()
 }
 
 /// The resource whose amount a change of the sizer sets.

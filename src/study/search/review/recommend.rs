@@ -77,10 +77,6 @@ impl<'a> Adviser<'a> {
             .sorted_by_key(|one| one.against != Concern::Capacity);
         let patched = Vec::from_iter(patched.map(|one| &one.change));
         let all = merged(self.at_peak, patched.iter().copied());
-        record.advice = advice(
-            self.at_peak.file,
-            &Bill::new(self.at_peak, patched.iter().copied()).priced(&all),
-        );
         searched?;
 
         self.at_peak.begin(Part::Together);
@@ -113,7 +109,7 @@ impl<'a> Adviser<'a> {
         Ok(())
     }
 
-    /// Adds what the changes of the patch do together.
+    /// Adds what the plan and the fixes that are not optional do together.
     fn together(
         &self,
         record: &mut Review,
@@ -121,16 +117,9 @@ impl<'a> Adviser<'a> {
         outages: Option<&OfOutages<'_>>,
     ) -> Result<(), StudyError> {
         let (setup, all) = (self.at_peak, merged(self.at_peak, patched.iter().copied()));
-        let Some((peak, last)) = record
-            .peak()
-            .zip(record.loads.last())
-            .map(|(peak, last)| (peak.level, last.level))
-        else {
+        let Some(peak) = record.peak().map(|peak| peak.level) else {
             return Ok(());
         };
-        if let Some((plan, (planner, _))) = record.plan.as_mut().zip(self.planned) {
-            plan.check = Some(loads::row(setup, (last, planner.horizon()), &all)?);
-        }
         let minutes = outages.map_or(Ok(None), |gauge| gauge.total(&all))?;
         let within_budget = record
             .risks
@@ -164,6 +153,10 @@ impl<'a> Adviser<'a> {
             ..
         } = self.price_of_plan();
         record.together = Some(Together {
+            advice: Some(advice(
+                setup.file,
+                &Bill::new(setup, patched.iter().copied()).priced(&all),
+            )),
             peak: loads::row(setup, (peak, 1.0), &all)?,
             capacity: limited.map_or(Ok(None), |(planner, gauge)| {
                 planner.capacity(gauge, (planner.horizon(), &whole), None)
@@ -327,7 +320,7 @@ impl<'a> Adviser<'a> {
         found.take(MAX_DOUBTS).collect()
     }
 
-    /// Whether the patch leaves a change out: only the plan buys hardware, and a model has a rollback only with a deployment.
+    /// Whether a change is left out of those that are tried together: only the plan buys hardware, and a model has a rollback only with a deployment.
     fn is_optional(
         &self,
         Chosen {

@@ -46,7 +46,7 @@ pub struct Recommendation {
     pub overload: Option<Overload>,
     /// The assumed values with which it gains less than half as much, as `PATH=VALUE`.
     pub not_if: Vec<String>,
-    /// Whether the review's patch leaves it out: it adds hardware that the plan does not need, or a model cannot state it.
+    /// Whether `together` leaves it out: it adds hardware that the plan does not need, or a model cannot state it.
     #[serde(default)]
     pub(crate) is_optional: bool,
 }
@@ -83,10 +83,13 @@ keywords! {
     }
 }
 
-/// The model with the patch.
+/// The model with the patch and the recommendations that are not optional.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct Together {
+    /// These changes, and how to apply them.
+    #[serde(default)]
+    pub(crate) advice: Option<Advice>,
     /// The objectives at the peak.
     pub peak: LoadRow,
     /// The capacity.

@@ -109,7 +109,7 @@ pub struct Review {
     pub outcome: ReviewOutcome,
     /// What is wrong, the most urgent first.
     pub concerns: Vec<Concern>,
-    /// The plan at its horizon with the recommendations that are not optional, and how to apply them.
+    /// What the plan buys until its horizon, and how to apply that.
     #[serde(flatten)]
     pub advice: Advice,
     /// The model's name.
@@ -166,7 +166,7 @@ pub struct Review {
     pub recommendations: Vec<Recommendation>,
     /// The other changes that were tried.
     pub not_recommended: Vec<NotRecommended>,
-    /// The model with the patch; null without any.
+    /// The model with the patch and the recommendations that are not optional; null without any.
     pub together: Option<Together>,
     /// The instances, nodes and cost that the plan amounts to.
     #[serde(default)]
@@ -183,6 +183,9 @@ pub struct Review {
     /// If the system is overloaded at its peak: the lower load of `own_faults`, `dependencies`, `overloads`, `risks` and the fixes.
     #[serde(default)]
     pub(crate) studied_at: Option<f64>,
+    /// Whether deployments, dependencies, surges, downtime and their fixes were left out by `no_risks`.
+    #[serde(default)]
+    pub(crate) skipped_risks: bool,
     /// What the model or the question lacks, and how to add it.
     pub lacks: Vec<String>,
     /// The `doubts` of the model.

@@ -25,7 +25,6 @@ use crate::trials::progress::Progress;
 use crate::trials::quantity::written;
 use crate::trials::times::{self, Times};
 use crate::trials::variant::Variant;
-use clock::Duration;
 use model::{Dimension, Loaded, Model, Set, Template};
 use std::sync::atomic::AtomicUsize;
 use std::sync::atomic::Ordering::Relaxed;
@@ -56,8 +55,33 @@ pub(super) enum Part {
     End,
 }
 
-/// The runs that the progress expects of each part.
-const USUAL_RUNS: [u64; 11] = [80, 80, 200, 30, 10, 100, 50, 150, 40, 80, 0];
+impl Part {
+    /// What each part before the end does.
+    const STEPS: [&str; Self::End as usize] = [
+        "testing the SLOs",
+        "finding the capacity",
+        "planning the months",
+        "taking dependencies down",
+        "simulating surges",
+        "estimating the downtime",
+        "seeking fixes for surges",
+        "seeking fixes for outages",
+        "seeking fixes for other faults",
+        "testing the fixes together",
+    ];
+
+    /// How many runs a part takes depends on what it finds, so the progress gets no estimate.
+    pub(super) fn announce(self, progress: &Progress, skips_risks: bool) {
+        let count = if skips_risks {
+            Self::Dependencies
+        } else {
+            Self::End
+        } as usize;
+        if let Some(what) = Self::STEPS.get(self as usize) {
+            progress.begin_step(self as usize + 1, count, what);
+        }
+    }
+}
 
 /// Makes the models of a review.
 pub(super) struct Setup<'a> {
@@ -88,6 +112,7 @@ pub(super) struct Setup<'a> {
     pub(super) effort: f64,
     /// The loss that was asked for.
     pub(super) survive: Option<Survive>,
+    pub(super) skips_risks: bool,
     /// The number of parts that have begun.
     parts: AtomicUsize,
 }
@@ -122,6 +147,7 @@ impl<'a> Setup<'a> {
             stage,
             effort,
             survive: plan.survive,
+            skips_risks: plan.skips_risks,
             parts: 0.into(),
         };
         setup.model = setup.valid(&[])?;
@@ -382,19 +408,9 @@ impl<'a> Setup<'a> {
         }
     }
 
-    /// Tells the progress that a part begins; the first call tells it of all.
     pub(super) fn begin(&self, part: Part) {
-        let once = Duration::from_secs_f64(self.warmup_s + self.seconds(2.0));
-        let time = |runs: &[u64]| once.saturating_mul(runs.iter().sum());
-        let next = part as usize + 1;
-        let done = self.parts.swap(next, Relaxed);
-        if done == 0 {
-            self.bench.progress.expect(time(&USUAL_RUNS));
-        }
-        // With the parts that were left out.
-        self.bench
-            .progress
-            .begin_part(time(&USUAL_RUNS[done..next]));
+        self.parts.store(part as usize + 1, Relaxed);
+        part.announce(self.bench.progress, self.skips_risks);
     }
 
     /// The parts that are not finished, in words.
@@ -410,6 +426,7 @@ impl<'a> Setup<'a> {
         ];
         let current = self.parts.load(Relaxed).saturating_sub(1);
         match current {
+            _ if self.skips_risks => &names[current..Part::Dependencies as usize],
             _ if current >= Part::Together as usize => {
                 &["what the recommendations cost in capacity, and their joint effect"]
             }

@@ -2,14 +2,15 @@
 //!
 //! Months are counted from the review's `start`, which is month 0. Costs are per month, in the model's `currency`.
 
-use super::{Case, Month, Recommendation, Review};
+use super::forecast::HORIZON;
+use super::{Case, LoadRow, Month, Recommendation, Review, ReviewPlan};
 use crate::record::keywords::keywords;
 use crate::search::advice::Advice;
 use crate::search::size::Trial;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// What to buy in which month.
+/// What to buy and to give back in which month.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct PlanTimeline {
     /// The reserve: each month was tested with this share more than its demand.
@@ -18,6 +19,9 @@ pub struct PlanTimeline {
     pub is_dated: bool,
     /// The file of the forecast, if one was given.
     pub demand_file: Option<String>,
+    /// The heading or the number of its column that was read.
+    #[serde(default)]
+    pub demand_column: Option<String>,
     /// The services whose loss the plan does not cover. There are none with `--survive`.
     pub spared: Vec<String>,
     /// From the start to the horizon.
@@ -26,6 +30,71 @@ pub struct PlanTimeline {
     pub purchases: Vec<Purchase>,
     /// One for each month in which the system changes.
     pub steps: Vec<PlanStep>,
+    /// The SLOs in the month of the highest demand.
+    #[serde(default)]
+    pub busiest: Option<BusiestMonth>,
+    /// How long today's system is disturbed by the loss that the plan is for, if it meets the SLOs afterwards.
+    #[serde(default)]
+    pub recovery: Option<OutageAfterLoss>,
+    /// The services for which no saving was sought.
+    #[serde(default)]
+    pub not_sized: Vec<NotSized>,
+    /// The services whose instances share the partitions of a queue.
+    #[serde(default)]
+    pub consumers: Vec<PartitionedConsumer>,
+}
+
+impl PlanTimeline {
+    /// The number of months that a budget is for. Without a file, the month a year ahead already belongs to the next one.
+    pub fn budgeted(&self) -> usize {
+        match self.months.len() {
+            count if count == HORIZON + 1 && self.demand_file.is_none() => HORIZON,
+            count => count,
+        }
+    }
+}
+
+/// The SLOs at the highest demand of the months that a budget is for.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+pub struct BusiestMonth {
+    /// Its position in `months`.
+    pub month: usize,
+    /// With today's system; null unless that demand is above today's peak.
+    pub today: Option<LoadRow>,
+    /// With the system of the plan; null if that is the same.
+    pub planned: Option<LoadRow>,
+}
+
+/// A service that the plan never makes smaller.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+pub struct NotSized {
+    /// Its name.
+    pub service: String,
+    /// Why not.
+    pub reason: NotSizedReason,
+}
+
+keywords! {
+    /// Why a service is never made smaller.
+    NotSizedReason {
+        /// It holds data, or may do so. What it needs of memory and disks is not simulated.
+        MayHoldData = "may_hold_data",
+        /// Its callers do not notice a lost instance.
+        Unprotected = "unprotected",
+        /// It is external, so that its `price` is in no sum.
+        External = "external",
+    }
+}
+
+/// A service of which one instance at a time consumes each partition of a queue.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+pub struct PartitionedConsumer {
+    /// Its name.
+    pub service: String,
+    /// That of the queue.
+    pub queue: String,
+    /// The number of the queue's partitions.
+    pub partitions: u32,
 }
 
 /// The system as it is planned for a month.
@@ -39,6 +108,12 @@ pub struct PlannedMonth {
     pub peak: Option<f64>,
     /// The cost of all that runs at that load, also of what autoscalers add by themselves; null without prices.
     pub cost: Option<f64>,
+    /// What the cost would be higher if nothing of today's system had been given back.
+    #[serde(default)]
+    pub saved: f64,
+    /// The capacity after the loss that the plan `survives`, with autoscalers at their maximum; null if it is not known.
+    #[serde(default)]
+    pub capacity: Option<f64>,
     /// Whether the SLOs are met with the reserve, after the loss that the plan `survives`.
     pub holds: bool,
     /// If not: what still fails.
@@ -60,7 +135,7 @@ pub struct Purchase {
     pub cost: Option<f64>,
     /// Why it is needed.
     pub reason: PurchaseReason,
-    /// The utilization of the resource in the first month without it, after the loss and without the reserve. It is
+    /// The utilization of the resource in the first month without it, right after the loss and without the reserve. It is
     /// extrapolated in proportion to the load, so it can exceed 1.
     pub utilization: Option<f64>,
 }
@@ -68,11 +143,11 @@ pub struct Purchase {
 /// A resource before and after a purchase.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct PurchasedAmount {
-    /// The service, the zone, or `service.pool`.
+    /// The service, the zone, or `service.pool`. It is empty for the nodes of all zones.
     pub name: String,
     /// What is counted.
     pub unit: PurchasedUnit,
-    /// The amount that would otherwise run in the first month.
+    /// The amount that would otherwise run in the first month; in a step, that of the month before.
     pub from: f64,
     /// The amount with the purchase.
     pub to: f64,
@@ -85,6 +160,10 @@ keywords! {
         Instances = "instances",
         /// The instances at the peak, for which the bounds of an autoscaler are raised.
         AutoscaledInstances = "autoscaled_instances",
+        /// In a step: the minimum of an autoscaler.
+        AutoscalerMinimum = "autoscaler_minimum",
+        /// In a step: its maximum.
+        AutoscalerMaximum = "autoscaler_maximum",
         /// The cores of each instance.
         Cores = "cores",
         /// The workers of each instance.
@@ -119,9 +198,18 @@ keywords! {
 pub struct PlanStep {
     /// The position of that month in `months`.
     pub first: usize,
-    /// All that differs from today's model then. It is empty if everything has been given back.
+    /// All that differs from today's model then. It is empty if the system is as today.
     #[serde(flatten)]
     pub advice: Advice,
+    /// What differs from the month before, the most expensive first.
+    #[serde(default)]
+    pub amounts: Vec<PurchasedAmount>,
+    /// The other changes from the month before, in words.
+    #[serde(default)]
+    pub fixes: Vec<String>,
+    /// What these add to the cost of the month; null if something without a `price` grows.
+    #[serde(default)]
+    pub cost: Option<f64>,
 }
 
 /// How long today's system suffers from a loss at its peak, while autoscalers act and instances move to other nodes.
@@ -152,7 +240,23 @@ pub fn studied_at(record: &Review) -> Option<f64> {
     record.studied_at
 }
 
-/// Whether a recommendation is left out of the patch, because it adds hardware that the plan does not need, or because a
+/// Leaves deployments, dependencies, surges, downtime and their fixes out of a review.
+pub fn skip_risks(plan: &mut ReviewPlan) {
+    plan.skips_risks = true;
+}
+
+/// Whether they were left out.
+pub fn has_skipped_risks(record: &Review) -> bool {
+    record.skipped_risks
+}
+
+/// The changes that `together` was measured with. In folders of older versions, they are those of the review's patch.
+pub fn advice_of_all(record: &Review) -> &Advice {
+    let own = record.together.as_ref().and_then(|all| all.advice.as_ref());
+    own.unwrap_or(&record.advice)
+}
+
+/// Whether a recommendation is left out of `together`, because it adds hardware that the plan does not need, or because a
 /// model cannot state it.
 pub fn is_optional(fix: &Recommendation) -> bool {
     fix.is_optional
@@ -170,5 +274,6 @@ pub fn all_advice(record: &mut Review) -> impl Iterator<Item = &mut Advice> {
         .iter_mut()
         .map(|fix| &mut fix.advice)
         .chain(steps)
+        .chain(record.together.iter_mut().flat_map(|all| &mut all.advice))
         .chain([&mut record.advice])
 }

@@ -7,6 +7,7 @@ use super::{Survive, Trial};
 use crate::measure::exhausted::{NEARLY_ALL, QUEUEING};
 use crate::search::bottleneck::is_short;
 use crate::search::with;
+use clock::Duration;
 use itertools::Itertools;
 use model::Model;
 
@@ -74,6 +75,24 @@ impl Search<'_> {
         Ok(None)
     }
 
+    /// A second ascent, which does not count on lost instances to move. The other nodes may have no room for them, or the
+    /// system may collapse before they have started.
+    pub(crate) fn ascend_without_moves(&mut self) -> Found<Option<Point>> {
+        let loss = self.tester.survive;
+        let with_moves = self.by_utilization(NEARLY_ALL, loss);
+        self.awaits_moves = Duration::ZERO;
+        let start = self.by_utilization(NEARLY_ALL, loss);
+        if start == with_moves {
+            Ok(None)
+        } else {
+            self.ascend(start)
+        }
+    }
+
+    fn left(&self, model: &Model, supply: Supply, loss: Option<Survive>) -> f64 {
+        supply.amount_after(model, self.tester.loss_of(supply, loss), self.awaits_moves)
+    }
+
     /// `None` for a knob that is no resource, and while the demand is not known.
     pub(super) fn utilization(
         &self,
@@ -86,7 +105,7 @@ impl Search<'_> {
             .busy
             .iter()
             .filter(|(supply, _)| knob.provides(model, *supply));
-        own.map(|(supply, busy)| busy / supply.amount(model, self.tester.loss_of(*supply, loss)))
+        own.map(|(supply, busy)| busy / self.left(model, *supply, loss))
             .reduce(f64::max)
     }
 
@@ -103,8 +122,7 @@ impl Search<'_> {
             .iter()
             .positions(|knob| knob.provides(model, supply))
             .collect_vec();
-        let amount =
-            |model: &Model| supply.amount(model, self.tester.loss_of(supply, self.tester.survive));
+        let amount = |model: &Model| self.left(model, supply, self.tester.survive);
         let next =
             |point: &Point| Some(self.roomy(self.step(point, &knobs))).filter(|next| next != point);
         let mut larger = std::iter::successors(next(point), next).take(MAX_STEPS);
@@ -141,9 +159,10 @@ impl Search<'_> {
             unit: Unit::Instances,
         };
         let left = |count| {
-            Some(supply.amount(
+            Some(self.left(
                 &self.model(&with(point, at, count))?,
-                self.tester.loss_of(supply, self.tester.survive),
+                supply,
+                self.tester.survive,
             ))
         };
         let own = left(point[at]);

@@ -7,6 +7,7 @@ use crate::measure::key::{Figure, Kind};
 use crate::record::bottleneck::Resource;
 use crate::search::bottleneck::resources;
 use crate::trials::variant::Variant;
+use clock::Duration;
 use model::Model;
 
 /// What the work of a model needs.
@@ -94,13 +95,26 @@ impl Demand {
         supply: Supply,
         loss: Option<Survive>,
     ) -> Option<f64> {
+        Some(self.busy_of(model, supply)? / supply.amount(model, loss))
+    }
+
+    /// The same before any instance has moved to another node.
+    pub(crate) fn utilization_at_loss(
+        &self,
+        model: &Model,
+        supply: Supply,
+        loss: Option<Survive>,
+    ) -> Option<f64> {
+        Some(self.busy_of(model, supply)? / supply.amount_after(model, loss, Duration::ZERO))
+    }
+
+    fn busy_of(&self, model: &Model, supply: Supply) -> Option<f64> {
         let is_same = |own: Supply| {
             own == supply
                 || [own.unit, supply.unit] == [Unit::Nodes; 2]
                     && own.zones(model) == supply.zones(model)
         };
         let own = self.busy.iter().filter(|(own, _)| is_same(*own));
-        own.map(|(_, busy)| busy / supply.amount(model, loss))
-            .reduce(f64::max)
+        own.map(|(_, busy)| *busy).reduce(f64::max)
     }
 }

@@ -27,7 +27,7 @@ pub use record::{
     Container, Cores, Dependence, Fewer, Remedy, Size, SizeOutcome, SizedValue, Totals, Trial, Turn,
 };
 pub(crate) use remedy::{other_change, redundancy};
-pub(crate) use supply::{Supply, Unit};
+pub(crate) use supply::{Supply, Unit, scales_out};
 pub(crate) use tester::{Rigor, Tested, Tester};
 
 use crate::StudyError;

@@ -9,11 +9,13 @@
 
 use super::Demand;
 use super::knobs::{Kind, Point, SizedKnob, sets, valid};
+use super::supply::QUICK_MOVE;
 use super::tester::{Rigor, Tested, Tester};
 use crate::StudyError;
 use crate::measure::exhausted::{NEARLY_ALL, QUEUEING};
 use crate::measure::objectives::Verdict;
 use crate::search::with;
+use clock::Duration;
 use model::{Model, Set};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -54,6 +56,8 @@ pub(crate) struct Search<'a> {
     pub(super) demand: Demand,
     /// Whether the progress hears of its best point.
     pub(super) is_told: bool,
+    /// It counts on the lost instances that move to other nodes within this time.
+    pub(super) awaits_moves: Duration,
 }
 
 impl<'a> Search<'a> {
@@ -68,6 +72,7 @@ impl<'a> Search<'a> {
             floors: knobs.iter().map(|knob| knob.low).collect(),
             demand: Demand::default(),
             is_told: false,
+            awaits_moves: QUICK_MOVE,
         }
     }
 

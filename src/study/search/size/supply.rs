@@ -8,7 +8,7 @@ use model::internal::{is_stateful, reconciler_settings, stays_on_node};
 use model::{Model, Scheduling, ServiceId};
 
 /// Instances that move to other nodes within this time are back when a loss is measured.
-const QUICK_MOVE: Duration = Duration::from_secs(30);
+pub(super) const QUICK_MOVE: Duration = Duration::from_secs(30);
 
 /// A resource of a service that can grow.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -28,7 +28,7 @@ pub(crate) enum Unit {
 }
 
 /// Whether more instances share the work of a service. A single one may hold data, unless the model denies it.
-pub(super) fn scales_out(model: &Model, id: ServiceId) -> bool {
+pub(crate) fn scales_out(model: &Model, id: ServiceId) -> bool {
     is_stateful(model, id) == Some(false)
         && !model.services[id].has_leader()
         && !model.is_external(id)
@@ -76,6 +76,16 @@ impl Supply {
 
     /// How much of it the worst loss of a kind leaves. A loss that leaves nothing is no matter of size, and is ignored.
     pub(super) fn amount(self, model: &Model, loss: Option<Survive>) -> f64 {
+        self.amount_after(model, loss, QUICK_MOVE)
+    }
+
+    /// The same with the instances that have moved to other nodes before some time has `passed`.
+    pub(super) fn amount_after(
+        self,
+        model: &Model,
+        loss: Option<Survive>,
+        passed: Duration,
+    ) -> f64 {
         let service = &model.services[self.service];
         let each = match self.unit {
             Unit::Instances => 1.0,
@@ -98,7 +108,7 @@ impl Supply {
         if service.has_leader() {
             return each;
         }
-        let lost = loss.map_or(0, |loss| most_lost(model, self.service, loss));
+        let lost = loss.map_or(0, |loss| most_lost(model, self.service, loss, passed));
         each * left(service.instances.into(), lost.into())
     }
 }
@@ -111,8 +121,8 @@ fn left(all: f64, lost: f64) -> f64 {
     if lost < all { all - lost } else { all }
 }
 
-/// The most instances of a service that one loss takes away for long.
-fn most_lost(model: &Model, id: ServiceId, loss: Survive) -> u32 {
+/// The most instances of a service that one loss takes away for at least the time that has `passed`.
+fn most_lost(model: &Model, id: ServiceId, loss: Survive, passed: Duration) -> u32 {
     if loss == Survive::Instance {
         return 1;
     }
@@ -124,7 +134,7 @@ fn most_lost(model: &Model, id: ServiceId, loss: Survive) -> u32 {
         node.is_limited()
             && model.needs_room(id)
             && !stays_on_node(model, id)
-            && own.unwrap_or(node.reschedule_after) < QUICK_MOVE
+            && own.unwrap_or(node.reschedule_after) < passed
     };
     let places = model.places().swap_remove(id).into_iter();
     let running = places.take(model.services[id].instances as usize).flatten();

@@ -188,9 +188,12 @@ fn advice_keeps_its_promise(subject: &Subject, findings: &mut Findings) {
 }
 
 fn reviewed_changes_carry_their_load(subject: &Subject, review: &Value, findings: &mut Findings) {
-    let capacity = number(&review["together"]["capacity"]);
-    if let Some(changes) = string(&review["command"]).strip_prefix(RUN)
-        && let Some(peak) = subject.at_peak(&review["settings"])
+    let (capacity, advice) = (
+        number(&review["together"]["capacity"]),
+        &review["together"]["advice"],
+    );
+    if let Some(changes) = string(&advice["command"]).strip_prefix(RUN)
+        && let Some(peak) = subject.at_peak(&advice["settings"])
         && capacity > 0.0
     {
         let options = format!("{changes} {}{peak}", subject.without_faults());

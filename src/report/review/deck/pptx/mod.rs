@@ -2,6 +2,7 @@
 //!
 //! maud writes the XML and escapes all text. The archive has a fixed date, so the same pages give the same bytes.
 
+mod chart;
 mod master;
 mod slide;
 
@@ -54,9 +55,7 @@ pub(super) fn write(title: &str, pages: &[(Vec<Shape<'_>>, &str)]) -> Result<Vec
             ("metadata/core-properties", PROPERTIES),
         ],
     );
-    package
-        .files
-        .push((PROPERTIES.to_owned(), xml(properties(title))));
+    package.add_as(PROPERTIES, "package.core-properties", properties(title));
     package.add(
         MAIN,
         "presentationml.presentation.main",
@@ -95,27 +94,53 @@ pub(super) fn write(title: &str, pages: &[(Vec<Shape<'_>>, &str)]) -> Result<Vec
         let notes = format!("ppt/notesSlides/notesSlide{number}.xml");
         package.add(&notes, "presentationml.notesSlide", master::notes(method));
         package.relate(&notes, [("notesMaster", NOTES_MASTER), ("slide", path)]);
-        let image = format!("ppt/media/image{number}.png");
-        let chart = page
+        let figure = page
             .iter()
             .find(|shape| matches!(shape, Shape::Chart { .. }));
+        let figure = figure
+            .map(|shape| add_chart(&mut package, shape, number))
+            .transpose()?;
         package.add(path, "presentationml.slide", slide::slide(page, number));
+        let figure = figure.as_ref().map(|(kind, path)| (*kind, path.as_str()));
         package.relate(
             path,
             chain!(
                 [("slideLayout", LAYOUT)],
-                chart.map(|_| ("image", image.as_str())),
+                figure,
                 [("notesSlide", notes.as_str())]
             ),
         );
-        if let Some(chart) = chart {
-            let png = crate::media::chart::slide::png(&canvas(std::slice::from_ref(chart)))?;
-            package.files.push((image, png));
-        }
     }
+    package.zip().map_err(zip_error)
+}
+
+/// Adds the parts of the chart on a page. Returns the kind and the path of the one that the page names.
+fn add_chart(
+    package: &mut Package,
+    shape: &Shape<'_>,
+    page: usize,
+) -> Result<(&'static str, String), Error> {
+    let Shape::Chart {
+        data: Some(data), ..
+    } = shape
+    else {
+        let path = format!("ppt/media/image{page}.png");
+        let png = crate::media::chart::slide::png(&canvas(std::slice::from_ref(shape)))?;
+        package.files.push((path.clone(), png));
+        return Ok(("image", path));
+    };
+    let path = format!("ppt/charts/chart{page}.xml");
+    let workbook = format!("ppt/embeddings/chart{page}.xlsx");
+    package.add(&path, "drawingml.chart", chart::chart(data));
+    package.relate(&path, [("package", workbook.as_str())]);
     package
-        .zip()
-        .map_err(|error| Error::Chart(error.to_string()))
+        .files
+        .push((workbook, chart::workbook(data).map_err(zip_error)?));
+    Ok(("chart", path))
+}
+
+fn zip_error(error: rawzip::Error) -> Error {
+    Error::Chart(error.to_string())
 }
 
 fn properties(title: &str) -> Markup {
@@ -142,9 +167,13 @@ struct Package {
 
 impl Package {
     fn add(&mut self, path: &str, kind: &str, content: Markup) {
+        self.add_as(path, &format!("officedocument.{kind}"), content);
+    }
+
+    fn add_as(&mut self, path: &str, kind: &str, content: Markup) {
         self.files.push((path.to_owned(), xml(content)));
         self.content_types.push(html! {
-            Override PartName={ "/" (path) } ContentType={ "application/vnd.openxmlformats-officedocument." (kind) "+xml" } {}
+            Override PartName={ "/" (path) } ContentType={ "application/vnd.openxmlformats-" (kind) "+xml" } {}
         });
     }
 
@@ -170,7 +199,7 @@ impl Package {
             Default Extension="rels" ContentType="application/vnd.openxmlformats-package.relationships+xml" {}
             Default Extension="xml" ContentType="application/xml" {}
             Default Extension="png" ContentType="image/png" {}
-            Override PartName={ "/" (PROPERTIES) } ContentType="application/vnd.openxmlformats-package.core-properties+xml" {}
+            Default Extension="xlsx" ContentType="application/vnd.openxmlformats-officedocument.spreadsheetml.sheet" {}
             @for part in &self.content_types { (part) }
         } };
         let mut archive = ZipArchiveWriter::new(Vec::new());

@@ -1,13 +1,14 @@
 //! The shapes of a page in PresentationML.
 
+use super::chart::CHART;
 use super::master::{FOOTER_PLACE, NUMBER_PLACE, Placeholder, SUBTITLE_PLACE, TITLE_PLACE};
 use super::{DRAWING, PRESENTATION, RELATIONS, emu};
 use crate::media::chart::plot::Color;
 use crate::media::chart::plot::axis::extent;
 use crate::media::chart::slide::labels::Area;
 use crate::media::chart::slide::sheet::Pixel;
-use crate::media::chart::slide::theme::{GRID, HEIGHT, SOFT, STRIPE, TEXT};
-use crate::review::deck::shapes::{Align, BAR_SIZE, Role, Shape, Text};
+use crate::media::chart::slide::theme::{GRID, HEIGHT, MARGIN, SOFT, STRIPE, TEXT};
+use crate::review::deck::shapes::{Align, Role, Shape, Text};
 use maud::{Markup, html};
 use paint::color::Rgb;
 
@@ -16,7 +17,7 @@ const EMU_PER_POINT: f64 = 12_700.0;
 pub(super) fn slide(shapes: &[Shape<'_>], number: usize) -> Markup {
     // The tree itself has the id 1.
     let all = html! {
-        @for (id, one) in (2..).zip(shapes) { (shape(id, one, shapes)) }
+        @for (id, one) in (2..).zip(shapes) { (shape(id, one)) }
         (inherited(&NUMBER_PLACE, shapes.len() + 2, slide_number(number)))
     };
     html! { p:sld xmlns:a=(DRAWING) xmlns:p=(PRESENTATION) xmlns:r=(RELATIONS) {
@@ -33,7 +34,7 @@ pub(super) fn tree(shapes: Markup) -> Markup {
     } }
 }
 
-fn shape(id: usize, shape: &Shape<'_>, page: &[Shape<'_>]) -> Markup {
+fn shape(id: usize, shape: &Shape<'_>) -> Markup {
     let filled = |place: Placeholder, text: &Text| {
         let runs = html! { @for paragraph in &text.paragraphs { a:r {
             a:rPr lang="en-GB" sz=[(paragraph.size < place.size).then(|| points(paragraph.size))] {}
@@ -47,7 +48,14 @@ fn shape(id: usize, shape: &Shape<'_>, page: &[Shape<'_>]) -> Markup {
         Shape::Text(Role::Footer, _, text) => filled(FOOTER_PLACE, text),
         Shape::Text(Role::Other, area, text) => text_box(id, *area, text),
         Shape::Table(rows, description) => table(id, rows, description),
-        Shape::Arrow(points) => arrow(id, points, page),
+        // Only the call graph has arrows, and that is no slide of the deck.
+        Shape::Arrow(_) => html! {},
+        Shape::Chart {
+            data: Some(_),
+            area,
+            description,
+            ..
+        } => chart(id, *area, description),
         Shape::Chart {
             area, description, ..
         } => picture(id, *area, description),
@@ -118,9 +126,9 @@ fn table(id: usize, rows: &[Vec<(Area, Text)>], description: &str) -> Markup {
             a:tblPr firstRow="1" {}
             a:tblGrid { @for (area, _) in &rows[0] { a:gridCol w=(emu(area.right - area.left)) {} } }
             @for (at, row) in rows.iter().enumerate() { a:tr h=(emu(row[0].0.bottom - row[0].0.top)) {
-                @for (area, text) in row { a:tc {
+                @for (_, text) in row { a:tc {
                     @let (across, down) = (emu(text.inset.0), emu(text.inset.1));
-                    a:txBody { a:bodyPr {} @if text.bar.is_empty() { (paragraphs(text)) } @else { (bar(*area, text)) } }
+                    a:txBody { a:bodyPr {} (paragraphs(text)) }
                     a:tcPr marL=(across) marR=(across) marT=(down) marB=(down) anchor=(if at == 0 { "b" } else { "ctr" }) {
                         a:lnL w="0" { a:noFill {} }
                         a:lnR w="0" { a:noFill {} }
@@ -134,66 +142,16 @@ fn table(id: usize, rows: &[Vec<(Area, Text)>], description: &str) -> Markup {
     } }
 }
 
-/// A bar is highlighted text in its cell, so that it moves with its row.
-fn bar(area: Area, text: &Text) -> Markup {
-    /// A little more than the width of `|` in Arial, so that the line is not broken.
-    const STROKE_WIDTH: f64 = 0.28 * BAR_SIZE;
-    let strokes = |share: f64| {
-        (share * (area.right - area.left - 2.0 * text.inset.0) / STROKE_WIDTH).round() as usize
+fn chart(id: usize, area: Area, description: &str) -> Markup {
+    let area = Area {
+        left: MARGIN,
+        right: area.right - MARGIN,
+        ..area
     };
-    html! { a:p { @for (color, [from, to]) in &text.bar { a:r {
-        a:rPr sz=(points(BAR_SIZE)) { (solid(*color)) a:highlight { a:srgbClr val=(hex(*color)) {} } a:latin typeface="Arial" {} }
-        a:t { ("|".repeat(strokes(*to) - strokes(*from))) }
-    } } } }
-}
-
-/// The box whose left or right side has this point: its id, the number of that side, and its name.
-fn box_at<'a>(page: &'a [Shape<'_>], (x, y): Pixel) -> Option<(usize, u8, &'a str)> {
-    (2..).zip(page).find_map(|(id, shape)| {
-        let Shape::Text(Role::Other, area, text) = shape else {
-            return None;
-        };
-        let (side, _) = [(1, area.left), (3, area.right)]
-            .into_iter()
-            .find(|(_, edge)| (edge - x).abs() < 1.0)?;
-        (area.top..area.bottom)
-            .contains(&y)
-            .then_some((id, side, &*text.paragraphs.first()?.text))
-    })
-}
-
-/// A straight arrow is a connector, which follows its boxes. One that bends around other boxes keeps its path.
-fn arrow(id: usize, points: &[Pixel], page: &[Shape<'_>]) -> Markup {
-    let mut area = around(points);
-    let ends = box_at(page, points[0]).zip(box_at(page, points[points.len() - 1]));
-    let name = html! { p:cNvPr id=(id) name={ "Arrow " (id) } descr=[ends.map(|(from, to)| format!("Arrow from {} to {}", from.2, to.2))] {} };
-    let line =
-        html! { a:ln w=(emu(1.5)) { (solid(Color::Grey.rgb())) a:tailEnd type="triangle" {} } };
-    if let (Some((from, to)), [start, end]) = (ends, points) {
-        return html! { p:cxnSp {
-            p:nvCxnSpPr { (name) p:cNvCxnSpPr { a:stCxn id=(from.0) idx=(from.1) {} a:endCxn id=(to.0) idx=(to.1) {} } p:nvPr {} }
-            p:spPr {
-                a:xfrm flipH=(u8::from(end.0 < start.0)) flipV=(u8::from(end.1 < start.1)) { (position(area)) }
-                a:prstGeom prst="straightConnector1" { a:avLst {} }
-                (line)
-            }
-        } };
-    }
-    // A path is scaled by its height, which must not be 0.
-    area.bottom += 1.0;
-    html! { p:sp {
-        p:nvSpPr { (name) p:cNvSpPr {} p:nvPr {} }
-        p:spPr {
-            a:xfrm { (position(area)) }
-            a:custGeom { a:pathLst { a:path w=(emu(area.right - area.left)) h=(emu(area.bottom - area.top)) fill="none" {
-                @for (at, (x, y)) in points.iter().enumerate() {
-                    @let point = html! { a:pt x=(emu(x - area.left)) y=(emu(y - area.top)) {} };
-                    @if at == 0 { a:moveTo { (point) } } @else { a:lnTo { (point) } }
-                }
-            } } }
-            a:noFill {}
-            (line)
-        }
+    html! { p:graphicFrame {
+        p:nvGraphicFramePr { p:cNvPr id=(id) name="Chart" descr=(description) {} p:cNvGraphicFramePr {} p:nvPr {} }
+        p:xfrm { (position(area)) }
+        a:graphic { a:graphicData uri=(CHART) { c:chart xmlns:c=(CHART) r:id="rId2" {} } }
     } }
 }
 
@@ -237,12 +195,23 @@ fn background(text: &Text) -> Markup {
     text.fill.map_or(html! { a:noFill {} }, solid)
 }
 
-/// The colours of the theme are named, so that they follow another theme.
 pub(super) fn solid(color: Rgb) -> Markup {
+    tinted(color, None)
+}
+
+/// The colours of the theme are named, so that they follow another theme.
+pub(super) fn tinted(color: Rgb, opacity: Option<u32>) -> Markup {
+    let alpha = html! { @if let Some(opacity) = opacity { a:alpha val=(opacity) {} } };
     let themed = [(TEXT, "tx1"), (SOFT, "tx2"), (STRIPE, "bg2")];
-    let name = themed.into_iter().find(|(own, _)| *own == color);
+    let accents = Color::OWN.map(Color::rgb).into_iter().zip([
+        "accent1", "accent2", "accent3", "accent4", "accent5", "accent6",
+    ]);
+    let name = themed
+        .into_iter()
+        .chain(accents)
+        .find(|(own, _)| *own == color);
     html! { a:solidFill {
-        @if let Some((_, name)) = name { a:schemeClr val=(name) {} } @else { a:srgbClr val=(hex(color)) {} }
+        @if let Some((_, name)) = name { a:schemeClr val=(name) { (alpha) } } @else { a:srgbClr val=(hex(color)) { (alpha) } }
     } }
 }
 

@@ -1,0 +1,290 @@
+//! The months of a forecast, as people write them. A month is a number here, which counts from January of the year 0.
+
+use super::cell::Cell;
+use crate::Error;
+use itertools::Itertools;
+use std::ops::RangeInclusive;
+
+/// In English, German, French, Spanish, Italian, Portuguese, Dutch, the Scandinavian languages, Polish, Turkish and Russian, unless a
+/// name is the beginning of another.
+const NAMES: [&str; 12] = [
+    "january januari jänner janvier enero gennaio janeiro styczeń ocak январь",
+    "february februari février fevrier febrero febbraio fevereiro luty şubat февраль",
+    "march märz maerz mrz mars marzo março maart mrt marts marzec март",
+    "aprile avril abril kwiecień nisan апрель",
+    "mayo maio maggio mei maj mayıs май",
+    "june junio juin giugno junho czerwiec haziran июнь",
+    "july julio juillet luglio julho lipiec temmuz июль",
+    "augustus augusti août aout agosto sierpień ağustos август",
+    "september septembre septiembre settembre setembro wrzesień eylül сентябрь",
+    "october oktober octobre octubre ottobre outubro październik ekim октябрь",
+    "november novembre noviembre novembro listopad kasım ноябрь",
+    "december dezember décembre decembre diciembre dicembre dezembro desember grudzień aralık декабрь",
+];
+/// The words of a date that say nothing about its month.
+const FILLERS: &str = "de del of st nd rd th er m 年 月 月份 日 년 월 일 г \
+    monday tuesday wednesday thursday friday saturday sunday mon tue wed thu fri sat sun";
+const SEPARATORS: &str = "-–/.,'’_*";
+const YEARS: RangeInclusive<u32> = 1900..=2199;
+/// Beside the name of a month, a lower number is a day: no forecast is for the years before 2020.
+const FIRST_SHORT_YEAR: u32 = 20;
+/// Without a year, a month follows the one above it by at most so many. More would as likely be a step back.
+const MAX_STEP_WITHOUT_YEAR: u32 = 6;
+const WRITE_IN_FULL: &str = "write the months as `2027-03`";
+
+/// What a cell says of its month. January is 1.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) enum Date {
+    Full {
+        year: u32,
+        month: u32,
+    },
+    /// `3/4/2027`: the day may be either number.
+    Numeric {
+        first: u32,
+        second: u32,
+        year: u32,
+    },
+    /// `Mar-27` and `1-Nov`: the number is a year or a day.
+    Short {
+        month: u32,
+        number: u32,
+    },
+    WithoutYear {
+        month: u32,
+    },
+}
+
+impl Date {
+    /// It ignores a time of the day, and a remark in brackets.
+    pub(super) fn of(text: &str) -> Option<Self> {
+        let text = text.split(['(', '（']).next()?;
+        let date = match text.split_once(':') {
+            Some((start, _)) => start.rsplit_once([' ', 'T'])?.0,
+            None => text,
+        };
+        let (mut name, mut numbers) = (None, Vec::new());
+        for word in words(&date.to_lowercase())? {
+            // Three digits follow a separator of thousands.
+            if let Some(number) = word.parse::<u32>().ok().filter(|_| word.len() != 3) {
+                numbers.push(number);
+            } else if !FILLERS.split_whitespace().any(|filler| filler == word)
+                && name.replace(named(&word)?).is_some()
+            {
+                return None;
+            }
+        }
+        let date = match name {
+            Some(month) => Self::with_name(month, &numbers),
+            None => Self::of_numbers(&numbers, date),
+        };
+        date.filter(|date| date.is_possible())
+    }
+
+    fn with_name(month: u32, numbers: &[u32]) -> Option<Self> {
+        Some(match *numbers {
+            [] => Self::WithoutYear { month },
+            [number @ ..100] => Self::Short { month, number },
+            [year] | [year @ (100..), ..=31] | [..=31, year] => Self::full(year, month),
+            _ => return None,
+        })
+    }
+
+    fn of_numbers(numbers: &[u32], text: &str) -> Option<Self> {
+        Some(match *numbers {
+            [month] if text.contains(['月', '월']) => Self::WithoutYear { month },
+            [digits @ 100_000..1_000_000] => Self::full(digits / 100, digits % 100),
+            [digits @ (10_000_000..)] => Self::full(digits / 10_000, digits / 100 % 100),
+            [year @ (100..), month] | [year @ (100..), month, ..=31] | [month, year @ (100..)] => {
+                Self::full(year, month)
+            }
+            // `12.25` is more likely a number of requests.
+            [month, number @ (FIRST_SHORT_YEAR..)] | [number @ (FIRST_SHORT_YEAR..), month]
+                if !text.contains(['.', ',']) =>
+            {
+                Self::Short { month, number }
+            }
+            [first @ ..=31, second @ ..=31, year] => Self::Numeric {
+                first,
+                second,
+                year: in_full(year),
+            },
+            _ => return None,
+        })
+    }
+
+    fn full(year: u32, month: u32) -> Self {
+        let year = in_full(year);
+        Self::Full { year, month }
+    }
+
+    fn is_possible(self) -> bool {
+        let (year, month) = match self {
+            Self::Full { year, month } => (Some(year), month),
+            Self::Numeric {
+                first,
+                second,
+                year,
+            } => (Some(year), first.min(second)),
+            Self::Short { month, .. } | Self::WithoutYear { month } => (None, month),
+        };
+        year.is_none_or(|year| YEARS.contains(&year)) && (1..=12).contains(&month)
+    }
+
+    /// A cell of a column of months, beside one of a column of years. That may be empty below its first month.
+    pub(super) fn beside_year(text: &str, year: Option<u32>) -> Option<Self> {
+        let month = match Self::of(text) {
+            Some(Self::WithoutYear { month }) => month,
+            _ => text.parse().ok().filter(|month| (1..=12).contains(month))?,
+        };
+        Some(year.map_or(Self::WithoutYear { month }, |year| Self::full(year, month)))
+    }
+}
+
+/// The runs of digits and of letters; `None` if the text has a sign that no date has.
+fn words(text: &str) -> Option<Vec<String>> {
+    let mut words = Vec::new();
+    let runs = text
+        .chars()
+        .chunk_by(|sign| (sign.is_ascii_digit(), sign.is_alphabetic()));
+    for ((is_digit, is_letter), mut signs) in &runs {
+        if is_digit || is_letter {
+            words.push(signs.collect());
+        } else if !signs.all(|sign| sign.is_whitespace() || SEPARATORS.contains(sign)) {
+            return None;
+        }
+    }
+    Some(words)
+}
+
+/// The only month whose name begins with a word of three letters or more.
+fn named(word: &str) -> Option<u32> {
+    let months = NAMES
+        .iter()
+        .positions(|names| names.split(' ').any(|name| name.starts_with(word)));
+    let month = months
+        .exactly_one()
+        .ok()
+        .filter(|_| word.chars().count() >= 3)?;
+    Some(month as u32 + 1)
+}
+
+fn in_full(year: u32) -> u32 {
+    if year < 100 { 2000 + year } else { year }
+}
+
+pub(super) fn year(text: &str) -> Option<u32> {
+    let digits = text.trim_end_matches(['年', '년']);
+    digits.parse().ok().filter(|year| YEARS.contains(year))
+}
+
+pub(super) fn count(year: u32, month: u32) -> u32 {
+    12 * year + month - 1
+}
+
+/// What may tell the year of a first month that has none.
+#[derive(Clone, Copy, Default)]
+pub(super) struct YearHints {
+    /// The month that the user has given as the start.
+    pub(super) start: Option<u32>,
+    /// The only year in the titles and headings.
+    pub(super) in_title: Option<u32>,
+}
+
+/// The month of each date, if they can be read in only one way.
+pub(super) fn months(dates: &[(&Cell, Date)], hints: YearHints) -> Result<Vec<u32>, Error> {
+    let is_day_first = is_day_first(dates)?;
+    let has_days = has_days(dates);
+    let mut months = Vec::<u32>::new();
+    for &(cell, date) in dates {
+        months.push(match date {
+            Date::Full { year, month } => count(year, month),
+            Date::Numeric { .. } => numeric(date, is_day_first).ok_or_else(|| {
+                cell.wrong("has its day and its month in another order than the other dates")
+                    .help(WRITE_IN_FULL)
+            })?,
+            Date::Short { month, number } if !has_days => count(in_full(number), month),
+            Date::Short { month, .. } | Date::WithoutYear { month } => {
+                let found = match months.last() {
+                    Some(last) => (last + 1..=last + MAX_STEP_WITHOUT_YEAR)
+                        .find(|later| later % 12 + 1 == month),
+                    None => hints.first_month(month, dates.len()),
+                };
+                found.ok_or_else(|| {
+                    cell.wrong("has no year").help(format!(
+                        "{WRITE_IN_FULL}, or give the first of them as `--start`"
+                    ))
+                })?
+            }
+        });
+    }
+    Ok(months)
+}
+
+impl YearHints {
+    fn first_month(self, month: u32, length: usize) -> Option<u32> {
+        // A fiscal year that spans two calendar years may be named after either.
+        let in_title = self.in_title.filter(|_| month as usize + length <= 13);
+        let start = self.start.filter(|start| start % 12 + 1 == month);
+        in_title.map(|year| count(year, month)).or(start)
+    }
+}
+
+/// Whether the numbers of short dates are days: one is too low for a year, or all are the last of their months.
+fn has_days(dates: &[(&Cell, Date)]) -> bool {
+    let mut short = dates.iter().filter_map(|(_, date)| match *date {
+        Date::Short { month, number } => Some((month, number)),
+        _ => None,
+    });
+    short.clone().any(|(_, number)| number < FIRST_SHORT_YEAR)
+        || short.all(|date| {
+            matches!(
+                date,
+                (2, 28 | 29) | (4 | 6 | 9 | 11, 30) | (1 | 3 | 5 | 7 | 8 | 10 | 12, 31)
+            )
+        })
+}
+
+/// `None` for other dates, and if the month would be beyond 12.
+fn numeric(date: Date, is_day_first: bool) -> Option<u32> {
+    let Date::Numeric {
+        first,
+        second,
+        year,
+    } = date
+    else {
+        return None;
+    };
+    let month = if is_day_first { second } else { first };
+    (month <= 12).then(|| count(year, month))
+}
+
+/// Of the two readings of `3/1/2027`, the right one gives each row a month of its own.
+fn is_day_first(dates: &[(&Cell, Date)]) -> Result<bool, Error> {
+    let dates = Vec::from_iter(
+        dates
+            .iter()
+            .filter(|(_, date)| matches!(date, Date::Numeric { .. })),
+    );
+    let [day_first, month_first] = [true, false].map(|is_day_first| {
+        Option::<Vec<u32>>::from_iter(dates.iter().map(|(_, date)| numeric(*date, is_day_first)))
+    });
+    let (Some(day_first), Some(month_first)) = (&day_first, &month_first) else {
+        return Ok(day_first.is_some());
+    };
+    let (is_day_first, monthly, other) = match day_first.iter().all_unique() {
+        _ if day_first == month_first => return Ok(true),
+        false => (false, month_first, day_first),
+        true => (true, day_first, month_first),
+    };
+    // Months are dated by their first day. The third of several months is as likely several days of March.
+    let may_be_days = other.iter().all_equal() && other[0] % 12 > 0;
+    if monthly.iter().all_unique() && (may_be_days || other.iter().all_unique()) {
+        let differing = (0..dates.len()).find(|at| day_first[*at] != month_first[*at]);
+        let (cell, _) = dates[differing.unwrap_or(0)];
+        return Err(cell
+            .wrong("may begin with its day or with its month")
+            .help(format!("{WRITE_IN_FULL}, with one line for each month")));
+    }
+    Ok(is_day_first)
+}

@@ -1,0 +1,151 @@
+//! The capacity of today's system under the conditions of the plan. Every title goes by this one.
+
+use super::dates;
+use super::words::{self, any_lost, times};
+use crate::units::{only_if, seconds};
+use study::internal::{outages_of, timeline_of};
+use study::review::{Case, Cell, Review};
+
+/// The highest steady load that meets the SLOs, once a loss has been noticed and autoscalers have acted.
+pub(super) struct Limit {
+    pub(super) load: f64,
+    /// `one zone lost`; `None` with everything up.
+    pub(super) loss: Option<String>,
+    /// Whether it is only the highest load that was tried.
+    pub(super) is_open: bool,
+    /// The months until the demand exceeds it.
+    pub(super) months: Option<f64>,
+}
+
+impl Limit {
+    /// `None` if no load meets the SLOs.
+    pub(super) fn all_up(record: &Review) -> Option<Self> {
+        let headroom = record.headroom.as_ref()?;
+        let is_open = headroom.is_open();
+        Some(Self {
+            load: headroom.limit()?,
+            loss: None,
+            is_open,
+            months: headroom.months.filter(|_| !is_open),
+        })
+    }
+
+    /// After the loss that the plan is for, if today's system survives that at some load.
+    pub(super) fn planned(record: &Review) -> Option<Self> {
+        let all_up = Self::all_up(record)?;
+        let has_loss = record
+            .plan
+            .as_ref()
+            .is_none_or(|plan| plan.survives.is_some());
+        Some(match words::main_loss(record).filter(|_| has_loss) {
+            // Only by chance can a loss leave more.
+            Some((loss, lost)) if loss.capacity >= all_up.load => Self {
+                loss: Some(lost),
+                ..all_up
+            },
+            Some((loss, lost)) => Self {
+                load: loss.capacity,
+                loss: Some(lost),
+                is_open: false,
+                months: loss.months,
+            },
+            None => all_up,
+        })
+    }
+
+    pub(super) fn case(&self) -> &str {
+        self.loss.as_deref().unwrap_or("everything up")
+    }
+
+    /// `87.8 req/s`.
+    pub(super) fn text(&self) -> String {
+        format!(
+            "{}{}",
+            only_if(self.is_open, "over "),
+            words::load(self.load)
+        )
+    }
+
+    /// Whether the demand exceeds it before the forecast ends.
+    pub(super) fn runs_out(&self, record: &Review) -> bool {
+        let loads =
+            dates::demand(record).unwrap_or(Vec::from_iter(record.peak().and_then(|row| row.load)));
+        !self.is_open && loads.iter().any(|rate| *rate > self.load)
+    }
+
+    /// `with one zone lost, capacity runs out in Apr 2027`.
+    pub(super) fn lasts(&self, record: &Review) -> String {
+        let factor = times(self.load / record.peak().and_then(|row| row.load).unwrap_or(self.load));
+        let reach = match (self.months, dates::demand(record)) {
+            (_, Some(loads)) if !self.runs_out(record) => format!(
+                "lasts at least to {}",
+                dates::month(record, loads.len() - 1)
+            ),
+            (Some(left), _) => format!("runs out {}", dates::when(record, left)),
+            (None, _) => format!("is {}{factor} today's peak", only_if(self.is_open, "over ")),
+        };
+        let loss = self.loss.as_ref().map(|lost| format!("with {lost}, "));
+        format!("{}capacity {reach}", loss.unwrap_or_default())
+    }
+}
+
+/// Whether a cell of today's peak misses the SLOs only because autoscalers have not yet replaced what was lost.
+pub(super) fn awaits_autoscaling(record: &Review, cell: &Cell) -> bool {
+    let Some(peak) = record
+        .peak()
+        .filter(|peak| peak.cells.iter().any(|own| std::ptr::eq(own, cell)))
+    else {
+        return false;
+    };
+    let mut losses = record
+        .headroom
+        .iter()
+        .flat_map(|headroom| &headroom.after_loss);
+    let is_enough = losses
+        .find(|loss| loss.case == cell.case)
+        .is_some_and(|loss| Some(loss.capacity) > peak.load);
+    is_enough && !cell.trial.holds && words::has_autoscalers(record)
+}
+
+/// What happens between the loss that the plan is for and the state that the capacity is about.
+pub(super) fn transition(record: &Review) -> Option<String> {
+    let kind = record.plan.as_ref()?.survives?.name();
+    let cell = record
+        .peak()?
+        .cells
+        .iter()
+        .find(|cell| cell.case.name() == kind)?;
+    if awaits_autoscaling(record, cell) {
+        return Some(format!(
+            "Today, with {}, the SLOs are missed until autoscalers have added instances.",
+            any_lost(kind)
+        ));
+    }
+    let recovery = timeline_of(record)?.recovery.as_ref()?;
+    Some(format!(
+        "With {}, today's system takes about {} to recover. The capacity and the plan are for the time after that.",
+        words::lost(&recovery.without),
+        rough_time(recovery.lasts_s?, f64::ceil)
+    ))
+}
+
+/// `recovers in about 45 s`, for a loss with which the SLOs are missed at today's peak.
+pub(super) fn recovery(record: &Review, case: Case) -> Option<String> {
+    let outage = outages_of(record)
+        .iter()
+        .find(|outage| outage.case == case)?;
+    match outage.lasts_s {
+        Some(..=0.0) => None,
+        Some(time) => Some(format!("recovers in about {}", rough_time(time, f64::ceil))),
+        None => Some(format!(
+            "no recovery within {}",
+            rough_time(outage.watched_s, f64::floor)
+        )),
+    }
+}
+
+/// Whole seconds, or whole minutes from two on.
+fn rough_time(time_s: f64, round: fn(f64) -> f64) -> String {
+    let unit_s = if time_s < 120.0 { 1.0 } else { 60.0 };
+    seconds(unit_s * round(time_s / unit_s))
+}

@@ -1,0 +1,166 @@
+//! The plan from month to month: what changes in each, and the capacity that this gives.
+
+use super::gauges::OfCapacity;
+use super::needs::stated_cores;
+use super::planner::Planner;
+use super::proposal::advice;
+use super::timeline::{PlanStep, PurchasedAmount, PurchasedUnit};
+use crate::StudyError;
+use crate::search::advice::latest;
+use itertools::Itertools;
+use model::{Model, Set};
+
+impl Planner<'_> {
+    /// One for each month whose system differs from that of the month before.
+    pub(super) fn steps(&self) -> Result<Vec<PlanStep>, StudyError> {
+        let (bill, mut steps) = (self.bill(), Vec::new());
+        let (mut before, mut earlier_factor) = (Vec::new(), 0.0);
+        for (month, &factor) in self.demand.iter().enumerate() {
+            let after = self.system(month);
+            if after != before {
+                let fixes = Vec::from_iter(self.additions.iter().filter_map(|addition| {
+                    let is_new = earlier_factor < addition.factor && addition.factor <= factor;
+                    addition.fix.as_ref().filter(|_| is_new)
+                }));
+                let undone = self.additions.iter().filter_map(|addition| {
+                    let is_over = factor < addition.factor && addition.factor <= earlier_factor;
+                    Some(format!(
+                        "no longer needed: {}",
+                        addition.fix.as_ref().filter(|_| is_over)?.words
+                    ))
+                });
+                // The words of a fix name the instances that it adds.
+                let fixed = latest(before.iter().chain(fixes.iter().flat_map(|fix| &fix.sets)));
+                let from = self
+                    .setup
+                    .model(&fixed)
+                    .map_or_else(|| self.setup.valid(&before), Ok)?;
+                let costs = bill.added_by_name((factor, &before), (factor, &after));
+                let cost = |amount: &PurchasedAmount| match amount.unit {
+                    // Instances may need the room of new nodes.
+                    PurchasedUnit::Nodes | PurchasedUnit::NodeCores => f64::INFINITY,
+                    _ => costs
+                        .iter()
+                        .find(|(name, _)| *name == amount.name)
+                        .and_then(|(_, cost)| *cost)
+                        .map_or(0.0, f64::abs),
+                };
+                let amounts = amounts(&from, &self.setup.valid(&after)?).into_iter();
+                steps.push(PlanStep {
+                    first: month,
+                    advice: advice(self.setup.file, &bill.priced(&after)),
+                    amounts: amounts
+                        .sorted_by(|a, b| cost(b).total_cmp(&cost(a)))
+                        .collect(),
+                    fixes: fixes
+                        .iter()
+                        .map(|fix| fix.words.clone())
+                        .chain(undone)
+                        .collect(),
+                    cost: bill.added((factor, &before), (factor, &after)),
+                });
+            }
+            (before, earlier_factor) = (after, factor);
+        }
+        Ok(steps)
+    }
+
+    /// The changes that a capacity depends on. It is measured with autoscalers at their maximum, whatever their minimum is.
+    pub(super) fn hardware(&self, sets: &[Set]) -> Vec<Set> {
+        let autoscaled = self
+            .setup
+            .model
+            .services
+            .iter()
+            .filter(|service| service.autoscale.is_some());
+        let minimums = Vec::from_iter(autoscaled.flat_map(|service| {
+            ["instances", "autoscale.min"].map(|key| format!("services.{}.{key}", service.name))
+        }));
+        sets.iter()
+            .filter(|set| !minimums.contains(&set.path))
+            .cloned()
+            .collect()
+    }
+
+    /// The highest load at which the runs of the plan have met the SLOs on some hardware; 0 without any.
+    pub(super) fn carried_by(&self, hardware: &[Set]) -> f64 {
+        let months = self.demand.iter().enumerate();
+        let met = months.filter(|(month, factor)| {
+            self.obstacle(**factor).is_none() && self.hardware(&self.system(*month)) == hardware
+        });
+        met.map(|(_, factor)| self.load(factor * (1.0 + self.margin)))
+            .fold(0.0, f64::max)
+    }
+
+    /// By month, after the loss that the plan is for. `today` is the capacity without any change.
+    pub(super) fn capacities(
+        &self,
+        gauge: &OfCapacity<'_>,
+        today: Option<f64>,
+    ) -> Result<Vec<Option<f64>>, StudyError> {
+        let each = self.demand.iter().enumerate().map(|(month, &factor)| {
+            let system = self.system(month);
+            match self.obstacle(factor) {
+                Some(_) => Ok(None),
+                None if self.hardware(&system).is_empty() => Ok(today),
+                None => self.capacity_after_loss(gauge, (factor, &system)),
+            }
+        });
+        each.collect()
+    }
+}
+
+/// The resources of which two systems have different amounts. The nodes of all zones are summed.
+fn amounts(before: &Model, after: &Model) -> Vec<PurchasedAmount> {
+    let new = resources(after);
+    let each = resources(before)
+        .into_iter()
+        .filter_map(|(name, unit, from)| {
+            let (.., to) = *new.iter().find(|new| new.0 == name && new.1 == unit)?;
+            (from != to).then_some(PurchasedAmount {
+                name,
+                unit,
+                from,
+                to,
+            })
+        });
+    each.collect()
+}
+
+fn resources(model: &Model) -> Vec<(String, PurchasedUnit, f64)> {
+    let nodes = model.limited_nodes().count() as f64;
+    let mut all = vec![(String::new(), PurchasedUnit::Nodes, nodes)];
+    for (id, zone) in model.zones.iter().enumerate() {
+        all.extend(
+            model
+                .node_size(id)
+                .cores
+                .map(|cores| (zone.name.clone(), PurchasedUnit::NodeCores, cores)),
+        );
+    }
+    for (id, service) in model.services.iter().enumerate() {
+        let counts = match &service.autoscale {
+            Some(scale) => vec![
+                (PurchasedUnit::AutoscalerMinimum, scale.min),
+                (PurchasedUnit::AutoscalerMaximum, scale.max),
+            ],
+            None => vec![(PurchasedUnit::Instances, service.instances)],
+        };
+        let counts = counts
+            .into_iter()
+            .chain([(PurchasedUnit::Workers, service.workers)]);
+        all.extend(counts.map(|(unit, count)| (service.name.clone(), unit, count.into())));
+        all.extend(
+            stated_cores(model, id)
+                .map(|cores| (service.name.clone(), PurchasedUnit::Cores, cores)),
+        );
+        all.extend(service.pools.iter().map(|pool| {
+            (
+                format!("{}.{}", service.name, pool.name),
+                PurchasedUnit::Connections,
+                pool.size.into(),
+            )
+        }));
+    }
+    all
+}
