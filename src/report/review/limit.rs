@@ -1,10 +1,10 @@
 //! The capacity of today's system under the conditions of the plan. Every title goes by this one.
 
 use super::dates;
-use super::words::{self, any_lost, times};
+use super::words::{self, times};
 use crate::units::{only_if, seconds};
 use study::internal::{outages_of, timeline_of};
-use study::review::{Case, Cell, Review};
+use study::review::{Case, Review};
 
 /// The highest steady load that meets the SLOs, once a loss has been noticed and autoscalers have acted.
 pub(super) struct Limit {
@@ -89,36 +89,31 @@ impl Limit {
     }
 }
 
-/// Whether a cell of today's peak misses the SLOs only because autoscalers have not yet replaced what was lost.
-pub(super) fn awaits_autoscaling(record: &Review, cell: &Cell) -> bool {
-    let Some(peak) = record
-        .peak()
-        .filter(|peak| peak.cells.iter().any(|own| std::ptr::eq(own, cell)))
-    else {
-        return false;
-    };
-    let mut losses = record
-        .headroom
+/// The kind of loss that the plan is for, if today's peak is within the capacity after it, but misses the SLOs because the
+/// autoscalers had not scaled out.
+pub(super) fn lacks_instances(record: &Review) -> Option<Case> {
+    let (kind, peak) = (record.plan.as_ref()?.survives?.name(), record.peak()?);
+    let cell = peak
+        .cells
         .iter()
-        .flat_map(|headroom| &headroom.after_loss);
-    let is_enough = losses
-        .find(|loss| loss.case == cell.case)
-        .is_some_and(|loss| Some(loss.capacity) > peak.load);
-    is_enough && !cell.trial.holds && words::has_autoscalers(record)
+        .find(|cell| cell.case.name() == kind && !cell.trial.holds)?;
+    let loss = record
+        .headroom
+        .as_ref()?
+        .after_loss
+        .iter()
+        .find(|loss| loss.case == cell.case)?;
+    (Some(loss.capacity) > peak.load && words::has_autoscalers(record)).then_some(cell.case)
 }
 
 /// What happens between the loss that the plan is for and the state that the capacity is about.
 pub(super) fn transition(record: &Review) -> Option<String> {
-    let kind = record.plan.as_ref()?.survives?.name();
-    let cell = record
-        .peak()?
-        .cells
-        .iter()
-        .find(|cell| cell.case.name() == kind)?;
-    if awaits_autoscaling(record, cell) {
+    if let Some(case) = lacks_instances(record) {
+        let outcome = recovery(record, case).map(|outcome| format!(" ({outcome})"));
         return Some(format!(
-            "Today, with {}, the SLOs are missed until autoscalers have added instances.",
-            any_lost(kind)
+            "The capacity needs autoscalers at their maximum. With the instances that run today, a lost {} breaks the SLOs{}.",
+            case.name(),
+            outcome.unwrap_or_default()
         ));
     }
     let recovery = timeline_of(record)?.recovery.as_ref()?;

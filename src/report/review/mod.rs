@@ -24,7 +24,7 @@ use crate::media::{Error, File};
 use crate::sections::advice::{PATCH, patches};
 use crate::style::{Style, Tone};
 
-use crate::units::{only_if, plural};
+use crate::units::{joined, only_if, plural};
 use crate::words::capital;
 use itertools::{Itertools, chain};
 use plan::Plan;
@@ -83,13 +83,17 @@ fn document(record: &Review, findings: usize, steps: usize) -> Document {
             doc.item(
                 Tone::Plain,
                 4,
-                &format!("{}: {} {}.", tile.name, tile.value, tile.notes.join("; ")),
+                &format!(
+                    "{}: {}.",
+                    tile.name,
+                    joined(&[tile.value, tile.notes.join("; ")], " ")
+                ),
             );
         }
         doc.gap();
         slo_table(record, doc);
         doc.gap();
-        if let Some(plan) = &plan {
+        if let Some(plan) = plan.as_ref().filter(|plan| !plan.steps().is_empty()) {
             let rows = plan.rows(steps, steps);
             let mut table = Table::of(&rows).column("The plan", |row| {
                 words::plain(&format!("{}: {}", row.when, row.what))
@@ -141,10 +145,15 @@ fn slo_table(record: &Review, doc: &mut Document) {
     for case in slides::objectives::cases(record) {
         table = table.column(&case.name().replace('_', " "), |row| {
             let (text, tone) = slides::objectives::verdict(record, row.row, case);
-            (format!("{} {text}", tone.sign()), tone)
+            let sign = if tone == Tone::Warning {
+                "?"
+            } else {
+                tone.sign()
+            };
+            (format!("{sign} {text}"), tone)
         });
     }
-    table.write(doc);
+    table.with_wrapped_names().write(doc);
 }
 
 /// `plan.csv` with a row for each purchase, and the patches that lead from today's model to each step.

@@ -46,7 +46,7 @@ impl Spend {
 pub(super) struct Bought {
     pub(super) instances: f64,
     pub(super) nodes: f64,
-    /// What single machines get on top.
+    /// The cores and workers that single machines get on top.
     pub(super) cores: f64,
     /// Of those that have a price.
     pub(super) cost: f64,
@@ -83,7 +83,7 @@ impl<'a> Plan<'a> {
     }
 
     pub(super) fn bought_for(&self, month: usize) -> Bought {
-        use PurchasedUnit::{AutoscaledInstances, Cores, Instances, NodeCores, Nodes};
+        use PurchasedUnit::{AutoscaledInstances, Cores, Instances, NodeCores, Nodes, Workers};
         let active = self.active(month);
         let count = |units: &[PurchasedUnit]| {
             let amounts = active
@@ -95,7 +95,7 @@ impl<'a> Plan<'a> {
         Bought {
             instances: count(&[Instances, AutoscaledInstances]),
             nodes: count(&[Nodes]),
-            cores: count(&[Cores, NodeCores]),
+            cores: count(&[Cores, NodeCores, Workers]),
             cost: active.iter().filter_map(|purchase| purchase.cost).sum(),
         }
     }
@@ -232,7 +232,9 @@ impl<'a> Plan<'a> {
                     "memory and disks are not simulated, and data may need them"
                 }
                 NotSizedReason::External => "external services are outside the plan and its sums",
-                NotSizedReason::Unprotected => "callers would not notice a lost instance",
+                NotSizedReason::Unprotected => {
+                    "with fewer instances, the loss of one would hurt more"
+                }
             };
             format!(
                 "No saving was sought for {}: {why}.",

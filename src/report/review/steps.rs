@@ -1,8 +1,8 @@
 //! The plan by month: what changes from the month before, why, and what that does to the bill.
 
+use super::costs;
 use super::plan::Plan;
 use super::words::{self, load};
-use super::{costs, dates};
 use crate::units::{amount, joined, only_if, plural};
 use crate::words::{by_key, capital};
 use itertools::{Itertools, chain};
@@ -51,26 +51,24 @@ impl Plan<'_> {
         (step.count() > 0).then_some(step)
     }
 
-    /// At most so many rows, each of which names at most so many changes. The last one may sum up the remaining months.
+    /// At most so many rows, each of which names at most so many changes. If there are more months, the first and the costliest
+    /// stay, and the last row sums up the others.
     pub(super) fn rows(&self, most: usize, named: usize) -> Vec<PlanRow> {
-        let steps = self.steps();
-        let (own, rest) = steps.split_at(if steps.len() > most {
-            most - 1
-        } else {
-            steps.len()
-        });
+        let (mut own, mut rest) = (self.steps(), Vec::new());
+        if own.len() > most {
+            let size = |step: &Step| step.cost.map_or(0.0, f64::abs);
+            own[1..].sort_by(|a, b| size(b).total_cmp(&size(a)));
+            rest = own.split_off(most - 1);
+            own.sort_by_key(|step| step.month);
+        }
         let own = own.iter().map(|step| PlanRow {
             when: capital(&self.date(step.month)),
             what: step.what(named),
             why: self.why(step),
             cost: self.cost(step.cost),
         });
-        let rest = rest.first().zip(rest.last()).map(|(first, last)| PlanRow {
-            when: if self.timeline.is_dated {
-                capital(&dates::span(self.record, first.month..last.month + 1))
-            } else {
-                "In all".to_owned()
-            },
+        let rest = rest.first().map(|_| PlanRow {
+            when: if most > 1 { "Other months" } else { "In all" }.to_owned(),
             what: plural(rest.iter().map(Step::count).sum::<usize>() as u64, "change"),
             why: String::new(),
             cost: self.cost(rest.iter().map(|step| step.cost).sum()),
@@ -86,9 +84,8 @@ impl Plan<'_> {
             .iter()
             .find(|purchase| purchase.first == month)?;
         Some(format!(
-            "`model.patch` also has what {} needs: {}.",
-            self.date(month),
-            self.step(month)?.what(usize::MAX)
+            "`model.patch` also has the purchases of {}.",
+            self.date(month)
         ))
     }
 
@@ -220,8 +217,8 @@ pub(super) fn resized(
     let (subject, noun) = match unit {
         PurchasedUnit::Instances => (own, "instances"),
         PurchasedUnit::AutoscaledInstances => (own, "autoscaled instances"),
-        PurchasedUnit::AutoscalerMinimum => (format!("{own} autoscaler minimum"), ""),
-        PurchasedUnit::AutoscalerMaximum => (format!("{own} autoscaler maximum"), ""),
+        PurchasedUnit::AutoscalerMinimum => (own, "as autoscaler minimum"),
+        PurchasedUnit::AutoscalerMaximum => (own, "as autoscaler maximum"),
         PurchasedUnit::Cores => (own, "cores"),
         PurchasedUnit::Workers => (own, "workers"),
         PurchasedUnit::Connections => (format!("pool {own}"), "connections"),

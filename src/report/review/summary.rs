@@ -50,6 +50,12 @@ pub(crate) fn headline(record: &Review) -> (Tone, String) {
             format!("{slos} are met{at} only by failing or degrading requests")
         }
         ReviewOutcome::Misses => format!("{slos} are missed{at}"),
+        _ if let Some(case) = limit::lacks_instances(record) => {
+            format!(
+                "{slos} are met today, but too few instances run to lose one {}",
+                case.name()
+            )
+        }
         _ if let Some(case) = missed_goal(record) => format!(
             "{slos} are met today, but not with {}",
             words::any_lost(case.name())
@@ -88,7 +94,7 @@ fn missed_goal(record: &Review) -> Option<Case> {
         .cells
         .iter()
         .find(|cell| cell.case.name() == goal.name())?;
-    (!cell.trial.holds && !limit::awaits_autoscaling(record, cell)).then_some(cell.case)
+    (!cell.trial.holds).then_some(cell.case)
 }
 
 /// What can be given back, if the plan pays for nothing else.
@@ -172,7 +178,7 @@ pub(super) fn expense(plan: &Plan<'_>) -> String {
                     words::hardware(bought.instances as u32, bought.nodes as u32, 0.0)
                 ),
                 None if bought.cores > 0.0 => "needs larger machines".to_owned(),
-                None => "changes only settings".to_owned(),
+                None => return "the plan needs no more instances, but other changes".to_owned(),
             };
             format!(
                 "the plan {need} {}{}",
@@ -291,11 +297,9 @@ pub(crate) fn tiles(record: &Review) -> Vec<Tile> {
 }
 
 /// `with one node or zone lost`: the losses of a row with which the SLOs hold, or do not.
-pub(crate) fn losses(record: &Review, row: &LoadRow, holds: bool) -> Option<String> {
+pub(crate) fn losses(row: &LoadRow, holds: bool) -> Option<String> {
     let cells = row.cells.iter().filter(|cell| {
-        !matches!(cell.case, Case::AllUp | Case::Deployment)
-            && cell.trial.holds == holds
-            && !limit::awaits_autoscaling(record, cell)
+        !matches!(cell.case, Case::AllUp | Case::Deployment) && cell.trial.holds == holds
     });
     let places = Vec::from_iter(cells.map(|cell| cell.case.name()));
     let (last, others) = places.split_last()?;
@@ -313,8 +317,8 @@ fn baseline(record: &Review) -> Option<Tile> {
         _ => words::verdict(cell),
     };
     let detail = if cell.trial.holds {
-        let missed = losses(record, row, false).map(|cases| format!("missed {cases}"));
-        missed.or(losses(record, row, true).map(|cases| format!("also {cases}")))
+        let missed = losses(row, false).map(|cases| format!("missed {cases}"));
+        missed.or(losses(row, true).map(|cases| format!("also {cases}")))
     } else {
         Some(words::cause(&cell.trial))
     };

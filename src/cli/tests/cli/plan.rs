@@ -164,6 +164,17 @@ fn what_falling_demand_does_not_need_is_given_back_by_month() {
     assert_eq!(found["settings"], json!({}));
 }
 
+/// Without a health check, an eighth of the requests goes to a lost instance. With four instances, it would be a quarter.
+#[test]
+fn nothing_is_given_back_where_a_loss_already_breaks_the_slos() {
+    let model = SHOP
+        .replace("instances: 3", "instances: 8")
+        .replace("health_check", "static");
+    let found = review(&model, "--growth  0%/month  --no-risks");
+    assert_eq!(steps(&found), json!([]));
+    assert_eq!(found["timeline"]["not_sized"][0]["reason"], "unprotected");
+}
+
 /// Twice 16 requests a second need five instances and one to lose, so only two can go before the peak.
 #[test]
 fn nothing_is_given_back_that_a_later_month_needs() {

@@ -4,7 +4,7 @@ use super::monthly::{Look, MonthlyChart, Series};
 use super::{Cell, Column, Content, Row, Slide};
 use crate::media::chart::plot::Color;
 use crate::review::dates;
-use crate::review::limit::Limit;
+use crate::review::limit::{self, Limit};
 use crate::review::plan::Plan;
 use crate::review::words::{self, load, times};
 use crate::style::Tone;
@@ -48,7 +48,12 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
     let forecast = loads
         .and(dates::forecast(record))
         .map(|text| capital(&text) + ".");
-    let notes = chain(forecast, words::fatal_losses(record).into_iter().take(1));
+    let sooner = limit::lacks_instances(record).and_then(|_| limit::transition(record));
+    let notes = chain!(
+        forecast,
+        sooner,
+        words::fatal_losses(record).into_iter().take(1)
+    );
     Some(
         Slide::new("demand", capital(&title), about, content)
             .with_notes(notes)

@@ -95,7 +95,7 @@ pub(crate) fn losses(record: &Review) -> Option<Slide> {
     let at = peak
         .load
         .map_or(String::new(), |rate| format!(" at {}", load(rate)));
-    let title = match summary::losses(record, peak, false) {
+    let title = match summary::losses(peak, false) {
         _ if !peak.cells.first()?.trial.holds => {
             format!("Today, the SLOs are missed{at} even with everything up")
         }
@@ -106,7 +106,7 @@ pub(crate) fn losses(record: &Review) -> Option<Slide> {
         None => joined(
             &[
                 format!("Today, the SLOs are met{at}"),
-                summary::losses(record, peak, true).unwrap_or_default(),
+                summary::losses(peak, true).unwrap_or_default(),
             ],
             " ",
         ),
@@ -160,7 +160,6 @@ pub(crate) fn verdict(record: &Review, row: &LoadRow, case: Case) -> (&'static s
         Some(_) if is_today && case == Case::AllUp && record.outcome == ReviewOutcome::Unclear => {
             ("unclear", Tone::Warning)
         }
-        Some(cell) if limit::awaits_autoscaling(record, cell) => ("missed at first", Tone::Bad),
         Some(cell) => words::verdict(cell),
     }
 }

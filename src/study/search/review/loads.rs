@@ -3,7 +3,7 @@
 use super::planner::Planner;
 use super::setup::Setup;
 use super::timeline::BusiestMonth;
-use super::{Case, Cell, DeploymentCause, Level, LoadRow, Review, ReviewPlan};
+use super::{Case, Cell, DeploymentCause, Level, LoadRow, Plan, Review, ReviewPlan};
 use crate::StudyError;
 use crate::measure::explain::explain_and_diagnose;
 use crate::record::{Verdict, edge};
@@ -77,11 +77,12 @@ pub(super) fn row(
     })
 }
 
-/// The SLOs in the month of the highest demand. Rows that the `record` has are not run again.
+/// The SLOs in the month of the highest demand. Rows that the `record` or the `plan` has are not run again.
 pub(super) fn busiest(
     planner: &Planner<'_>,
     months: usize,
     record: &Review,
+    plan: &Plan,
 ) -> Result<BusiestMonth, StudyError> {
     let month = planner.demand[..months]
         .iter()
@@ -96,14 +97,13 @@ pub(super) fn busiest(
             case != Case::Deployment
         }),
     };
-    let checked = record.plan.as_ref().and_then(|plan| plan.check.as_ref());
     Ok(BusiestMonth {
         month,
         today: (factor > 1.0)
             .then(|| row(record.loads.last(), &[]))
             .transpose()?,
         planned: (!system.is_empty())
-            .then(|| row(checked, &system))
+            .then(|| row(plan.check.as_ref(), &system))
             .transpose()?,
     })
 }

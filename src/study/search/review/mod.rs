@@ -208,9 +208,15 @@ fn fill(
         .map(|(usage, gauge)| add_plan(record, setup, plan, usage, gauge))
         .transpose()?;
     if let Some(found) = &record.headroom {
+        let busiest = record
+            .timeline
+            .iter()
+            .flat_map(|timeline| &timeline.busiest)
+            .flat_map(|month| &month.today);
+        let rows = Vec::from_iter(record.loads.iter().chain(busiest).cloned());
         record
             .warnings
-            .extend(headroom::contradiction(found, &record.loads, &setup.model));
+            .extend(headroom::contradiction(found, &rows, &setup.model));
     }
     let planned = planner
         .as_ref()
@@ -283,9 +289,13 @@ fn add_plan<'a>(
             &planner.system(last),
         )?);
     }
-    record.plan = Some(summary);
     let mut timeline = planner.timeline(plan, record)?;
-    timeline.busiest = Some(loads::busiest(&planner, timeline.budgeted(), record)?);
+    timeline.busiest = Some(loads::busiest(
+        &planner,
+        timeline.budgeted(),
+        record,
+        &summary,
+    )?);
     let after_loss = record
         .peak()
         .zip(planner.loss)
@@ -303,7 +313,7 @@ fn add_plan<'a>(
             month.capacity = capacity;
         }
     }
-    record.timeline = Some(timeline);
+    (record.plan, record.timeline) = (Some(summary), Some(timeline));
     record.needs = planner.bill().needs([
         (planner.demand[0], &planner.system(0)),
         (horizon, &planner.system(last)),

@@ -5,7 +5,7 @@
 use super::proposal::Proposal;
 use super::ramp::Rise;
 use super::setup::Setup;
-use super::{Ramp, Review, ReviewPlan};
+use super::{Case, Ramp, Review, ReviewPlan};
 use crate::StudyError;
 use crate::measure::exhausted::{NEARLY_ALL, SATURATED};
 use crate::search::advice::latest;
@@ -46,6 +46,8 @@ pub(super) struct Planner<'a> {
     pub(super) margin: f64,
     pub(super) loss: Option<Survive>,
     pub(super) spared: Vec<ServiceId>,
+    /// Whether a lost instance breaks the SLOs, with the plan as without it.
+    pub(super) is_unprotected: bool,
     /// By rising demand.
     pub(super) additions: Vec<Addition>,
     /// By month: what of today's system is given back.
@@ -66,6 +68,9 @@ impl<'a> Planner<'a> {
         record: &Review,
     ) -> Result<Self, StudyError> {
         let mut planner = Self::buying(setup, usage, plan, record)?;
+        let after_loss = record.peak().and_then(|row| row.cell(Case::Instance));
+        planner.is_unprotected =
+            planner.loss.is_none() && after_loss.is_some_and(|cell| !cell.trial.holds);
         planner.reductions = planner.find_reductions()?;
         Ok(planner)
     }
@@ -86,6 +91,7 @@ impl<'a> Planner<'a> {
                 margin,
                 loss,
                 spared,
+                is_unprotected: false,
                 additions: Vec::new(),
                 reductions: Vec::new(),
                 known_capacities: RefCell::default(),

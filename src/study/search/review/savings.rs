@@ -16,10 +16,11 @@ impl Planner<'_> {
     /// By month, what neither it nor a later one needs. Nothing is given back only to be bought again.
     pub(super) fn find_reductions(&self) -> Result<Vec<Vec<Set>>, StudyError> {
         let mut by_month = vec![Vec::new(); self.demand.len()];
-        if self
-            .demand
-            .iter()
-            .any(|factor| self.obstacle(*factor).is_some())
+        if self.is_unprotected
+            || self
+                .demand
+                .iter()
+                .any(|factor| self.obstacle(*factor).is_some())
         {
             return Ok(by_month);
         }
@@ -45,15 +46,25 @@ impl Planner<'_> {
             }
             let tester = Tester {
                 max_losses: 1,
-                ..self.tester(factor, &system)
+                ..self.tester_of_savings(factor, &system)
             };
             let found = tester.test(&[], Rigor::Quick, &self.usage.instances)?;
             if !found.is_some_and(|found| found.trial.holds) {
-                by_month[..=month].fill(Vec::new());
+                // They then wait for the highest month, with whose purchases they have been tested.
+                let until = (month..by_month.len()).find(|later| self.demand[*later] == highest);
+                by_month[..until.unwrap_or(month + 1)].fill(Vec::new());
             }
             tested.push(system);
         }
         Ok(by_month)
+    }
+
+    /// A saving must not cost the system its spare instances, even if the plan is for everything up.
+    fn tester_of_savings(&self, factor: f64, changes: &[Set]) -> Tester<'_> {
+        Tester {
+            survive: self.loss.or(Some(Survive::Instance)),
+            ..self.tester(factor, changes)
+        }
     }
 
     fn highest_from(&self, month: usize) -> f64 {
@@ -64,7 +75,7 @@ impl Planner<'_> {
     /// queue after the model's largest loss, so that no saving gives up what the plan was not asked for.
     fn fewer(&self, factor: f64, known: Vec<Set>) -> Result<Vec<Set>, StudyError> {
         let (model, planned) = (&self.setup.model, self.sets(factor));
-        let tester = self.tester(factor, &planned);
+        let tester = self.tester_of_savings(factor, &planned);
         let mut knobs = self.knobs(&tester, factor, |running| running.removals());
         let spared = Vec::from_iter(
             self.spared
@@ -170,7 +181,9 @@ impl Planner<'_> {
                     {
                         NotSizedReason::MayHoldData
                     }
-                    _ if self.spared.contains(&id) && service.max_instances() > 1 => {
+                    _ if (self.is_unprotected || self.spared.contains(&id))
+                        && service.max_instances() > 1 =>
+                    {
                         NotSizedReason::Unprotected
                     }
                     _ => return None,

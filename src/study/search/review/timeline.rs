@@ -79,7 +79,7 @@ keywords! {
     NotSizedReason {
         /// It holds data, or may do so. What it needs of memory and disks is not simulated.
         MayHoldData = "may_hold_data",
-        /// Its callers do not notice a lost instance.
+        /// A lost instance breaks the SLOs, or its callers would not notice one.
         Unprotected = "unprotected",
         /// It is external, so that its `price` is in no sum.
         External = "external",
