@@ -324,7 +324,7 @@ impl<'a> Table<'a> {
         }
         let warnings = [
             ("has no demand for", empty),
-            ("was read without these, as they are no months:", summaries),
+            ("was read without what looks like a total:", summaries),
         ];
         let warnings = warnings
             .into_iter()

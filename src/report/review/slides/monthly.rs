@@ -43,24 +43,27 @@ impl Series {
         }
     }
 
+    /// All but a line are steps that span their months.
     fn curve(&self) -> Curve {
-        let months = (0..self.values.len()).map(|month| month as f64);
-        let kind = match self.look {
-            Look::Line => {
-                return Curve::new(
-                    &self.name,
-                    self.color,
-                    CurveKind::Strong,
-                    self.values.clone(),
-                )
-                .at(months.collect());
-            }
-            Look::Level => CurveKind::Dash,
-            Look::Staircase | Look::Columns => CurveKind::Area,
+        let mut points = Vec::from_iter((0..).map(f64::from).zip(self.values.iter().copied()));
+        if self.look != Look::Line {
+            let steps = points.chunk_by(|a, b| a.1 == b.1);
+            points = steps
+                .flat_map(|step| {
+                    [
+                        (step[0].0 - 0.5, step[0].1),
+                        (step[step.len() - 1].0 + 0.5, step[0].1),
+                    ]
+                })
+                .collect();
+        }
+        let kind = if self.look == Look::Level {
+            CurveKind::Line
+        } else {
+            CurveKind::Strong
         };
-        let heights = self.values.iter().flat_map(|value| [*value; 2]);
-        let edges = months.flat_map(|month| [month - 0.5, month + 0.5]);
-        Curve::new(&self.name, self.color, kind, heights.collect()).at(edges.collect())
+        let (months, values) = points.into_iter().unzip();
+        Curve::new(&self.name, self.color, kind, values).at(months)
     }
 }
 

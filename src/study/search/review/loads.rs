@@ -37,7 +37,11 @@ pub(super) fn levels(setup: &Setup<'_>, plan: &ReviewPlan) -> Vec<(Level, f64)> 
     } else {
         vec![(Level::Today, 1.0)]
     };
-    let horizon = plan.demand().pop().filter(|factor| *factor != 1.0);
+    // The deck has the busiest month instead, so only the full study needs the horizon.
+    let horizon = plan
+        .demand()
+        .pop()
+        .filter(|factor| *factor != 1.0 && !(plan.skips_risks && plan.is_dated()));
     levels.extend(horizon.map(|factor| {
         (
             if plan.is_dated() {
@@ -100,7 +104,15 @@ pub(super) fn busiest(
     Ok(BusiestMonth {
         month,
         today: (factor > 1.0)
-            .then(|| row(record.loads.last(), &[]))
+            .then(|| {
+                row(
+                    record
+                        .loads
+                        .last()
+                        .filter(|row| matches!(row.level, Level::Grown | Level::More)),
+                    &[],
+                )
+            })
             .transpose()?,
         planned: (!system.is_empty())
             .then(|| row(plan.check.as_ref(), &system))

@@ -281,7 +281,7 @@ fn add_plan<'a>(
     if let Some(row) = record
         .loads
         .last()
-        .filter(|_| !planner.system(last).is_empty())
+        .filter(|_| !plan.skips_risks && !planner.system(last).is_empty())
     {
         summary.check = Some(loads::row(
             setup,

@@ -32,7 +32,7 @@ pub struct Plan {
     pub now: Milestone,
     /// For the last of `loads`. It includes what is needed now.
     pub horizon: Milestone,
-    /// The SLOs at the horizon with the system of that month, in the cases of `loads`; null without any change.
+    /// The SLOs at the horizon with the system of that month, in the cases of `loads`; null without any change, and with `no_risks`.
     pub check: Option<LoadRow>,
     /// What is not needed even at the horizon. The patches of the months give it back, and that of the review does not.
     pub savings: Vec<Saving>,
