@@ -204,6 +204,7 @@ impl World {
                 self.standbys.network_changed(core);
                 self.queues.review(core, None);
                 self.discovery.review_consul(core);
+                self.subchannels.watch_unreachable(core);
             }
             Notice::LeaderChanged => self.discovery.review_consul(core),
             Notice::LockHeld(id) => {
@@ -213,6 +214,7 @@ impl World {
             Notice::LockLost { service } => self.standbys.lock_changed(core, service, None),
             Notice::Wanted { service } => self.scaling.wanted(core, service),
             Notice::Connect(peers) => self.subchannels.connect_idle(core, peers),
+            Notice::ConnectionFailed(peers) => self.discovery.connection_failed(core, peers),
             Notice::Step(step) => self.step(step),
             Notice::AtReplica(root) => self.groups.request(core, root),
             Notice::Call => self.transactions.call_event(core),

@@ -34,6 +34,6 @@ pub mod internal {
     pub use crate::broker::backlog::{MessageWait, OpenMessage, sample_backlog};
     pub use crate::broker::coordinator::{Coordinator, GroupConfig, GroupEvent, GroupProtocol};
     pub use crate::broker::hosted::{
-        Position, forget_deliveries, lose_unwritten, truncate, uncommitted,
+        Position, cancel, forget_deliveries, lose_unwritten, renew, truncate, uncommitted,
     };
 }

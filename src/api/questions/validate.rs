@@ -50,6 +50,13 @@ const MODELS: &[(&str, &str)] = &[
     ),
     ("envoy", include_str!("../validation/envoy.yaml")),
     ("grpc", include_str!("../validation/grpc.yaml")),
+    ("grpc_dns", include_str!("../validation/grpc_dns.yaml")),
+    ("dubbo", include_str!("../validation/dubbo.yaml")),
+    ("seata", include_str!("../validation/seata.yaml")),
+    (
+        "rabbitmq_stop",
+        include_str!("../validation/rabbitmq_stop.yaml"),
+    ),
     ("kubernetes", include_str!("../validation/kubernetes.yaml")),
     ("tower", include_str!("../validation/tower.yaml")),
     ("kafka", include_str!("../validation/kafka.yaml")),

@@ -1,12 +1,34 @@
 //! A name that callers look up once per TTL, each at its own offset. It stands for the primary of a service with a
 //! standby, otherwise for the instances that are up; while there is none, it keeps its last answer.
 //!
-//! Only the first lookup after a change is an event.
+//! Only the first lookup after a change is an event. For a gRPC client, such a lookup only fills the DNS cache, which its
+//! [`Resolver`] reads after a connection has failed.
 
 use super::view::ViewSource;
 use super::{ServiceDiscovery, TimerKind, purpose};
-use crate::core::{Address, Core, InstanceId};
+use crate::core::{Address, Core, InstanceId, PeersId};
 use clock::{Duration, Instant};
+
+/// gRPC-Go's DNS resolver (`internal/resolver/dns`), which ignores the TTL.
+#[derive(Debug)]
+pub(super) struct Resolver {
+    interval: Duration,
+    /// By instance: whether the DNS cache has it. Empty before the first lookup.
+    cached: Box<[bool]>,
+    not_before: Instant,
+    is_requested: bool,
+}
+
+impl Resolver {
+    pub(super) fn new(interval: Duration) -> Self {
+        Self {
+            interval,
+            cached: Box::default(),
+            not_before: Instant::ZERO,
+            is_requested: false,
+        }
+    }
+}
 
 impl ServiceDiscovery {
     /// All callers know the first answer from the start.
@@ -64,6 +86,7 @@ impl ServiceDiscovery {
             let view = &self.views[view_id as usize];
             if view.has_dns() && view.address == Address::Instance(id) {
                 self.look_up(core, view_id);
+                self.resolve(core, view_id);
             }
         }
     }
@@ -74,10 +97,42 @@ impl ServiceDiscovery {
             return;
         }
         let name = self.names[&view.service].clone();
+        if let Some(resolver) = &mut self.views[view_id as usize].resolver {
+            let is_first = std::mem::replace(&mut resolver.cached, name.clone()).is_empty();
+            if !is_first {
+                return;
+            }
+        }
+        self.use_answer(core, view_id, &name);
+    }
+
+    /// A connection of a gRPC client has ended, or could not be opened.
+    pub(crate) fn connection_failed(&mut self, core: &mut Core, peers: PeersId) {
+        let Some(view_id) = self.views.iter().position(|view| view.peers == peers) else {
+            return;
+        };
+        if let Some(resolver) = &mut self.views[view_id].resolver
+            && !std::mem::replace(&mut resolver.is_requested, true)
+        {
+            let (at, view_id) = (resolver.not_before.max(core.now), view_id as u32);
+            self.set_timer(core, at, Address::Nowhere, TimerKind::Resolve { view_id });
+        }
+    }
+
+    pub(super) fn resolve(&mut self, core: &mut Core, view_id: u32) {
+        if let Some(resolver) = &mut self.views[view_id as usize].resolver {
+            resolver.is_requested = false;
+            resolver.not_before = core.now + resolver.interval;
+            let name = resolver.cached.clone();
+            self.use_answer(core, view_id, &name);
+        }
+    }
+
+    fn use_answer(&mut self, core: &mut Core, view_id: u32, name: &[bool]) {
         // The new ones first, so that the caller is never without any.
         for wanted in [true, false] {
             for (local, _) in (0..)
-                .zip(&name)
+                .zip(name)
                 .filter(|(_, is_listed)| **is_listed == wanted)
             {
                 self.set_alive(core, view_id, local, wanted);

@@ -78,6 +78,10 @@ pub(super) enum TimerKind {
     LookUp {
         view_id: u32,
     },
+    /// A gRPC client may resolve its name again.
+    Resolve {
+        view_id: u32,
+    },
     /// The list that a caller's balancer has cached expires.
     ExpireCache {
         view_id: u32,

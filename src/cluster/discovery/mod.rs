@@ -225,6 +225,7 @@ impl ServiceDiscovery {
             } => self.on_check_timer(core, view_id, local, timer),
             TimerKind::Fetch { view_id, timer } => self.on_fetch_timer(core, view_id, timer),
             TimerKind::LookUp { view_id } => self.look_up(core, view_id),
+            TimerKind::Resolve { view_id } => self.resolve(core, view_id),
             TimerKind::ExpireCache { view_id } => {
                 self.fill_balancer_cache(core, view_id, Duration::ZERO)
             }

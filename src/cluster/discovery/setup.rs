@@ -3,6 +3,7 @@
 use super::ServiceDiscovery;
 use super::cache::ResponseCache;
 use super::consul::Consul;
+use super::dns::Resolver;
 use super::endpoints::Endpoints;
 use super::eureka::BalancerCache;
 use super::gossip::GossipMember;
@@ -74,8 +75,12 @@ impl ServiceDiscovery {
                     }
                 }
                 Discovery::Dns { ttl } => {
+                    let channel = balancer_options(model, service).grpc();
+                    let interval = channel.and_then(|it| it.resolution_interval);
                     for caller in &callers {
-                        discovery.add_view(core, service, *caller, ViewSource::Dns { ttl: *ttl });
+                        let source = ViewSource::Dns { ttl: *ttl };
+                        let view = discovery.add_view(core, service, *caller, source);
+                        discovery.views[view as usize].resolver = interval.map(Resolver::new);
                     }
                     discovery.names.insert(service as u32, Box::default());
                 }
@@ -107,6 +112,7 @@ impl ServiceDiscovery {
             peers: caller.peers,
             source,
             balancer_cache: None,
+            resolver: None,
             unnoticed: Default::default(),
             known: vec![true; instances].into(),
             left_out: 0,

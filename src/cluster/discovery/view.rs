@@ -2,6 +2,7 @@
 
 use super::ServiceDiscovery;
 use super::delays::Unnoticed;
+use super::dns::Resolver;
 use super::eureka::BalancerCache;
 use super::events::EndpointState;
 use crate::core::{Address, Core, InstanceId, PeersId};
@@ -19,6 +20,8 @@ pub(super) struct View {
     pub(super) source: ViewSource,
     /// Only with `preset: eureka`.
     pub(super) balancer_cache: Option<BalancerCache>,
+    /// Only for a gRPC client with `dns`.
+    pub(super) resolver: Option<Resolver>,
     /// By instance of the service: whether the caller considers it alive.
     pub(super) known: Box<[bool]>,
     /// The number of instances that was last reported as left out.

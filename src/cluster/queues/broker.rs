@@ -82,6 +82,9 @@ impl Queues {
                 machine.reject(now, receipt, out);
             }
         });
+        for at in 0..self.closing.len() {
+            self.leave_if_finished(core, self.closing[at]);
+        }
     }
 
     /// Updates what depends on a broker after it was called.

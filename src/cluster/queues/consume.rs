@@ -179,7 +179,11 @@ impl Queues {
             _ if hosted.polls => self.polled_message_done(core, consumer, receipt, done),
             None => self.acknowledge_or_reject(core, queue, broker, receipt, done),
             Some(at) => {
-                let body = Body::Acknowledge { receipt, done };
+                let body = Body::Acknowledge {
+                    receipt,
+                    done,
+                    by: instance,
+                };
                 self.send(core, instance, at, queue, body);
             }
         }

@@ -20,7 +20,11 @@ pub(super) enum Body {
     /// To a consumer: process this message.
     Deliver(Delivery),
     /// To a broker: a message was processed, or could not be.
-    Acknowledge { receipt: Receipt, done: bool },
+    Acknowledge {
+        receipt: Receipt,
+        done: bool,
+        by: InstanceId,
+    },
     /// To a broker: store these messages.
     Batches(Box<[Publish]>),
 }

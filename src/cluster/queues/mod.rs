@@ -55,6 +55,8 @@ pub(crate) struct Queues {
     /// Handlers that have failed sooner than their consumers may answer, by number; and the last number.
     early_failures: OrderedMap<u32, Job>,
     failures: u32,
+    /// The instances that take no more messages, because they are stopping or drained.
+    closing: Vec<InstanceId>,
     /// The consumers that poll, of all queues.
     clients: Vec<Client>,
     senders: Vec<Sender>,
@@ -102,6 +104,7 @@ impl Queues {
             dead_letters: Vec::new(),
             early_failures: OrderedMap::new(),
             failures: 0,
+            closing: Vec::new(),
             clients: Vec::new(),
             senders: Vec::new(),
             batched: OrderedMap::new(),
@@ -160,7 +163,7 @@ impl Queues {
                 self.confirmed(core, queue, (Some(from), to), sequence, accepted);
             }
             Body::Deliver(delivery) => self.consume(core, queue, to, delivery),
-            Body::Acknowledge { receipt, done } => {
+            Body::Acknowledge { receipt, done, .. } => {
                 let broker = self.queues[queue as usize].broker_of(receipt.place.partition);
                 if self.host(queue, broker).instance == Some(to) {
                     self.acknowledge_or_reject(core, queue, broker, receipt, done);

@@ -1,13 +1,13 @@
 //! What crashes and restarts of instances mean for queues: a broker loses its memory and keeps its log; a
-//! consumer loses its connection, and connects again once it has started. One that is `drained` leaves its groups.
+//! consumer loses its connection, and connects again once it has started. One that stops or is `drained` finishes its messages, and then leaves its groups.
 
 use super::poll::Life;
-use super::{Queues, Work};
+use super::{Body, Packet, Queues, Work};
 use crate::core::{Core, InstanceId, OrderId, StepId};
 use crate::stations::Station;
 use clock::Instant;
 use protocol::broker::{Action, Broker, Consumer, Group};
-use protocol::internal::{forget_deliveries, lose_unwritten};
+use protocol::internal::{cancel, forget_deliveries, lose_unwritten, renew};
 
 impl Station for Queues {
     /// All running instances take part from the start, in groups that were formed long before: no partition
@@ -32,6 +32,11 @@ impl Station for Queues {
         self.set_life(core, id, Life::Stopped);
         self.drop_batches(id);
         self.drop_early_failures(id);
+        if self.closing.contains(&id) {
+            self.receive_last_answers(core, id);
+            self.leave_if_finished(core, id);
+            self.closing.retain(|other| *other != id);
+        }
         for (queue, broker) in self.brokers() {
             if self.host(queue, broker).instance == Some(id) {
                 self.broker_down(core, queue, broker);
@@ -110,23 +115,62 @@ impl Queues {
         self.do_work(core);
     }
 
-    /// The instance takes no more messages. It finishes those that it has polled; others go back to their brokers.
+    /// The instance takes no more messages, and finishes those that it has.
     fn leave_groups(&mut self, core: &mut Core, id: InstanceId) {
         self.set_life(core, id, Life::Closing);
+        if !self.closing.contains(&id) {
+            self.closing.push(id);
+        }
+        self.for_consumer_groups(core, id, |machine, group, consumer, _| {
+            cancel(machine, group, consumer);
+        });
+        self.leave_if_finished(core, id);
+    }
+
+    /// An instance that is closing leaves the groups in which it has no more messages.
+    pub(super) fn leave_if_finished(&mut self, core: &mut Core, id: InstanceId) {
         let now = core.now;
         self.for_consumer_groups(core, id, |machine, group, consumer, out| {
-            machine.leave(now, group, consumer, out);
+            if machine.unacknowledged(group, consumer) == 0 {
+                machine.leave(now, group, consumer, out);
+            }
         });
     }
 
-    fn join_groups(&mut self, core: &mut Core, id: InstanceId) {
-        if !core.instances[id].is_drained {
-            self.set_life(core, id, Life::Running);
-            let now = core.now;
-            self.for_consumer_groups(core, id, |machine, group, consumer, out| {
-                machine.connect(now, group, consumer, out);
+    /// The end of a connection arrives after what was sent on it, so brokers get the answers that are in transit first.
+    fn receive_last_answers(&mut self, core: &mut Core, id: InstanceId) {
+        let answers = core
+            .messages
+            .in_flight()
+            .filter_map(|message| match message {
+                crate::events::Message::Queue(Packet {
+                    queue,
+                    body: Body::Acknowledge { receipt, done, by },
+                }) if *by == id => Some((*queue, *receipt, *done)),
+                _ => None,
             });
+        for (queue, receipt, done) in Vec::from_iter(answers) {
+            let broker = self.queues[queue as usize].broker_of(receipt.place.partition);
+            if self.host(queue, broker).is_up {
+                self.acknowledge_or_reject(core, queue, broker, receipt, done);
+            }
         }
+    }
+
+    fn join_groups(&mut self, core: &mut Core, id: InstanceId) {
+        if core.instances[id].is_drained {
+            return;
+        }
+        self.set_life(core, id, Life::Running);
+        let was_closing = self.closing.contains(&id);
+        self.closing.retain(|other| *other != id);
+        let now = core.now;
+        self.for_consumer_groups(core, id, |machine, group, consumer, out| {
+            if was_closing {
+                renew(machine, now, group, consumer, out);
+            }
+            machine.connect(now, group, consumer, out);
+        });
     }
 
     /// All brokers, by the numbers of their queue and in it.
@@ -181,7 +225,7 @@ impl Queues {
         let hosted = &mut self.queues[queue as usize];
         let mut consumers = Vec::new();
         for (id, instance) in core.instances.entries() {
-            if instance.has_started() && !instance.is_drained {
+            if instance.has_started() && !instance.is_drained && !self.closing.contains(&id) {
                 let groups = hosted.groups_at(instance.service);
                 consumers.extend(groups.map(|group| (group, Consumer(id.into()))));
             }

@@ -42,4 +42,6 @@ pub(crate) enum Due {
     Ping,
     /// Its ping may have gone unanswered.
     PingTimeout,
+    /// A request on it may have gone unacknowledged by the host's machine.
+    UserTimeout,
 }

@@ -6,7 +6,7 @@
 pub(crate) mod events;
 mod keepalive;
 
-use crate::core::{Address, Connectivity, Core, InstanceId, PeersId, Subchannel};
+use crate::core::{Address, Connectivity, Core, InstanceId, Notice, PeersId, Subchannel};
 use crate::stations::Station;
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed, stream_key};
@@ -24,7 +24,7 @@ const NEXT_HOST_DELAY: Duration = Duration::from_millis(250);
 /// TCP's first retransmission timeout, which then doubles (RFC 6298).
 const FIRST_RETRANSMISSION: Duration = Duration::from_secs(1);
 
-/// The channels of all callers of services with `preset: grpc`.
+/// The channels of all callers of services with `preset: grpc` or `dubbo`.
 #[derive(Debug)]
 pub(crate) struct Subchannels {
     channels: BTreeMap<PeersId, Channel>,
@@ -149,6 +149,7 @@ impl Subchannels {
     }
 
     fn failed(&mut self, core: &mut Core, Phase { peers, host, .. }: Phase) {
+        core.notify(Notice::ConnectionFailed(peers));
         let failures = core.peers[peers].hosts.subchannel(host).failures;
         let pause = self.enter(
             core,
@@ -169,6 +170,7 @@ impl Subchannels {
 
     /// A connection has ended. The first attempt to replace it has no pause.
     fn closed(&mut self, core: &mut Core, peers: PeersId, host: u32) {
+        core.notify(Notice::ConnectionFailed(peers));
         core.peers[peers]
             .hosts
             .set_subchannel(host, Subchannel::IDLE);
@@ -203,6 +205,7 @@ impl Subchannels {
                 failures,
                 serial,
                 last_read,
+                unacknowledged_since: Instant::NEVER,
             },
         );
         Phase {
@@ -298,6 +301,7 @@ impl Subchannels {
             }
             Due::Ping => self.keep_alive(core, phase),
             Due::PingTimeout => self.ping_timeout(core, phase),
+            Due::UserTimeout => self.user_timeout(core, phase),
         }
     }
 }
@@ -331,7 +335,9 @@ impl Station for Subchannels {
     }
 
     fn crashed(&mut self, core: &mut Core, id: InstanceId) {
-        if !core.has_vanished(id) {
+        if core.has_vanished(id) {
+            self.watch_unreachable(core);
+        } else {
             self.close_all(core, id);
         }
     }

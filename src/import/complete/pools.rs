@@ -13,7 +13,8 @@ const SEE: &str = "pool_size + max_overflow, max, maximumPoolSize";
 /// Gives each service the pools that its steps hold, or that its files state.
 pub(super) fn add(flow: &Flow, system: &mut System) {
     let databases = system.names_of(Service::is_database);
-    let (mut notes, mut gaps) = (Vec::new(), Vec::new());
+    let limited = system.names_of(|service| service.runtime.max_connections.is_some());
+    let (mut notes, mut gaps, mut pooled) = (Vec::new(), Vec::new(), Vec::new());
     for service in &mut system.services {
         let mut guessed = hold_stated(service, &databases, &mut notes);
         let (name, held) = (service.name.clone(), held_stores(service));
@@ -37,8 +38,14 @@ pub(super) fn add(flow: &Flow, system: &mut System) {
             let held_per = guessed
                 .contains(store)
                 .then(|| holder(store).assume(service));
-            pools.push(pool(service, store, held_per.flatten()));
+            pools.push(pool(
+                service,
+                store,
+                held_per.flatten(),
+                limited.contains(store),
+            ));
         }
+        pooled.extend(held.iter().cloned());
         let limits = service.load.call_limits.iter().filter(|(pool, _)| {
             let mut steps = service
                 .endpoints
@@ -58,11 +65,22 @@ pub(super) fn add(flow: &Flow, system: &mut System) {
             ));
         }
     }
+    for store in limited.iter().filter(|store| pooled.contains(store)) {
+        limit_connections(system.service(store));
+    }
     for (service, text) in notes {
         system.note(service, text);
     }
     for (service, (kind, text)) in gaps {
         system.gap(kind, &service, text);
+    }
+}
+
+/// The model has one limit for all instances of a store.
+fn limit_connections(store: &mut Service) {
+    if let Some(each) = store.runtime.max_connections.clone() {
+        let max = each.value.saturating_mul(store.instance_count());
+        store.set("connections", format!("{{max: {max}}}"), each.origin);
     }
 }
 
@@ -150,7 +168,12 @@ fn hold_calls(steps: &mut Vec<Step>, store: &str) {
 }
 
 /// The entry of `pools` for a store. An instance has the connections of all its processes.
-fn pool(service: &Service, store: &str, held_per: Option<String>) -> (String, Origin) {
+fn pool(
+    service: &Service,
+    store: &str,
+    held_per: Option<String>,
+    is_limited: bool,
+) -> (String, Origin) {
     let pools = || service.runtime.pools_to(store);
     let processes = service.runtime.process_count();
     let mut stated = service.runtime.processes.iter();
@@ -203,7 +226,15 @@ fn pool(service: &Service, store: &str, held_per: Option<String>) -> (String, Or
         format!(", max_wait: {time}")
     });
     let held_per = held_per.map_or(String::new(), |scope| format!(", held_per: {scope}"));
-    (format!("{store}: {{size: {size}{wait}{held_per}}}"), origin)
+    let to = if is_limited {
+        format!(", to: {store}")
+    } else {
+        String::new()
+    };
+    (
+        format!("{store}: {{size: {size}{to}{wait}{held_per}}}"),
+        origin,
+    )
 }
 
 /// The entry of `pools` for a limit of calls.

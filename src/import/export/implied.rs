@@ -1,4 +1,5 @@
-//! What the files imply and a model need not say: the software that balances its calls, and that gRPC's `timeout` is a
+//! What the files imply and a model need not say: the software that balances its calls, a database's limit of
+//! connections, and that gRPC's `timeout` is a
 //! deadline. Models that earlier versions imported lack these, and a change may replace a balancer as a whole.
 
 use super::values::{Key, ORDER, Value, Values};
@@ -21,6 +22,11 @@ pub(super) fn complete(wanted: &mut Values, known: &Values) -> Vec<Key> {
                 }
                 let is_there = |(other, at): &Key| other == item && at.starts_with(owner);
                 wanted.keys().any(is_there).then(|| value.text.clone())
+            }
+            "connections.max" => Some(value.text.clone()),
+            name if name.starts_with("pools.") && name.ends_with(".to") => {
+                let size = beside(&format!("{}size", place.trim_end_matches("to")));
+                wanted.contains_key(&size).then(|| value.text.clone())
             }
             "deadline" => {
                 let timeout = beside(&place.replace("deadline", "timeout"));

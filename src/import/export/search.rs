@@ -425,7 +425,16 @@ impl Search<'_> {
                     || is_new && (comment.starts_with("default") || key.1.starts_with("requests."))
             });
             let is_code = !is_new && key.0.contains(".endpoints.");
-            !follows && !is_code && key.1 != ORDER && !self.is_near(new, key)
+            // A database's `max_connections` is both of these.
+            let is_connections = |it: &Value| {
+                it.owner == goal.owner && matches!(&*it.name, "workers" | "connections.max")
+            };
+            let is_twin = is_connections(goal)
+                && values
+                    .into_iter()
+                    .flatten()
+                    .any(|it| it.name != goal.name && is_connections(it));
+            !follows && !is_twin && !is_code && key.1 != ORDER && !self.is_near(new, key)
         };
         let differences = values::differences(&old.values, &new.values).into_iter();
         match Vec::from_iter(differences.filter(is_effect).cloned()) {

@@ -60,6 +60,12 @@ const SUPPORT: Words = Words(
 const REGISTRIES: Words =
     Words("zookeeper consul nacos-server seata-server etcd jhipster-registry");
 
+/// What a model lacks if a system has this software, for which there is no reader.
+pub(crate) const NACOS_DISCOVERY: &str = "discovery through Nacos is not modelled: callers can keep a stopped instance for \
+    35 s, so real rollouts lose more requests. docs/presets.md has the keys that imitate it";
+pub(crate) const ROCKETMQ: &str = "RocketMQ is not modelled: it retries a failed message only after 10 s or more, and a \
+    consumer has 20 threads, so real delays are longer. docs/presets.md has the keys that imitate it";
+
 /// What a container is for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) enum Role {
@@ -263,6 +269,11 @@ pub(crate) fn add_role(service: &str, image: &str, place: &str, system: &mut Sys
         let what = if is_broker { "broker" } else { "data store" };
         let origin = Origin::Declared(format!("{place}; the image of a {what}"));
         system.service(service).set_stateful(origin);
+    }
+    if name.starts_with("nacos") {
+        system.doubt(place, NACOS_DISCOVERY);
+    } else if is_broker && name.contains("rocketmq") {
+        system.doubt(place, ROCKETMQ);
     }
     if Words("redis valkey").occur_in(name) {
         let text = "may be a cache, a store or a queue: the model treats each use as a call";

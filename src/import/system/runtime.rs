@@ -26,6 +26,8 @@ pub(crate) struct Runtime {
     pub(crate) processes: Option<Sourced<u32>>,
     /// The requests that one process serves at a time. An event loop has no such limit, unless one is set.
     pub(crate) threads: Option<Sourced<u32>>,
+    /// The connections of applications that a database accepts.
+    pub(crate) max_connections: Option<Sourced<u32>>,
     /// The messages that an instance with an event loop takes from a queue at a time.
     pub(crate) jobs: Option<Sourced<u32>>,
     /// Whether a handler keeps its thread while it waits.

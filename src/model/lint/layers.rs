@@ -86,8 +86,14 @@ fn max_runs(attempts: u32, budget: Option<&RetryBudget>, options: LayerOptions) 
     }
 }
 
-pub(super) fn retry_runs(retry: &RetryConfig, options: LayerOptions) -> f64 {
-    max_runs(retry.attempts, retry.budget.as_ref(), options)
+/// `instances` are those of the callee.
+pub(super) fn retry_runs(retry: &RetryConfig, options: LayerOptions, instances: u32) -> f64 {
+    let most = if options.once_per_instance {
+        instances
+    } else {
+        u32::MAX
+    };
+    max_runs(retry.attempts.min(most), retry.budget.as_ref(), options)
 }
 
 pub(super) fn hedge_runs(hedge: &HedgeConfig, options: LayerOptions) -> f64 {

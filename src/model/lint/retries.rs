@@ -167,7 +167,7 @@ fn attempts(graph: &Graph<'_>, site: &CallSite, below: f64) -> Attempts {
             }
             _ => match retry(layer) {
                 Some(retry) => (
-                    retry_runs(retry, layer.options),
+                    retry_runs(retry, layer.options, graph.instances_called(site)),
                     is_retried(retry.retry_on, has_timeout),
                 ),
                 None => continue,

@@ -19,7 +19,7 @@ pub enum BalancerPreset {
         /// A change of health within this time after the last one waits for as long.
         merge_window: Duration,
     },
-    /// A channel of gRPC.
+    /// A channel of gRPC, or another client that uses only the instances to which it has a connection.
     Grpc(GrpcChannel),
 }
 
@@ -36,6 +36,9 @@ pub struct GrpcChannel {
     pub max_backoff: Duration,
     /// Without it, a connection to an unresponsive instance stays open.
     pub keepalive: Option<Keepalive>,
+    /// The least time between two lookups of a name, of which each follows a failed connection. Without it, the client
+    /// follows the name as others do.
+    pub resolution_interval: Option<Duration>,
 }
 
 /// The instances to which a gRPC client keeps a connection.

@@ -96,6 +96,8 @@ struct Member {
     was_busy: bool,
     /// The indices of the partitions that were last handed over to it. A rebalance may have stopped some.
     partitions: Vec<usize>,
+    /// Whether it takes no more messages.
+    is_cancelled: bool,
 }
 
 impl Members {
@@ -130,6 +132,7 @@ impl Members {
             next_commit,
             was_busy: false,
             partitions: Vec::new(),
+            is_cancelled: false,
         };
         self.commits.push(Reverse((next_commit, consumer)));
         self.present.insert(consumer, member);
@@ -139,6 +142,25 @@ impl Members {
     pub(super) fn leave(&mut self, consumer: Consumer) {
         self.available.remove(&consumer);
         self.present.remove(&consumer);
+    }
+
+    /// A member takes no more messages.
+    pub(super) fn cancel(&mut self, consumer: Consumer) {
+        if let Some(member) = self.present.get_mut(&consumer) {
+            member.is_cancelled = true;
+            self.available.remove(&consumer);
+        }
+    }
+
+    /// A member that was cancelled takes messages again.
+    pub(super) fn renew(&mut self, consumer: Consumer, prefetch: u32) {
+        if let Some(member) = self.present.get_mut(&consumer) {
+            member.is_cancelled = false;
+            if member.in_flight < prefetch {
+                self.available.insert(consumer);
+                self.changed.extend(&member.partitions);
+            }
+        }
     }
 
     /// The broker has crashed, and no longer knows which member has messages.
@@ -205,7 +227,7 @@ impl Members {
             && let Some(member) = self.present.get_mut(&consumer)
         {
             member.in_flight = member.in_flight.saturating_sub(1);
-            let was_full = self.available.insert(consumer);
+            let was_full = !member.is_cancelled && self.available.insert(consumer);
             let is_freed = polls && member.in_flight == 0;
             if is_freed {
                 self.freed.push(consumer);

@@ -97,6 +97,23 @@ pub fn uncommitted(broker: &Broker, group: Group, partition: u32) -> u64 {
         .len() as u64
 }
 
+/// A consumer gets no more messages, and keeps those that it has, as after AMQP's `basic.cancel`.
+pub fn cancel(broker: &mut Broker, group: Group, consumer: Consumer) {
+    broker.members[group.0 as usize].cancel(consumer);
+}
+
+/// Takes [`cancel`] back.
+pub fn renew(
+    broker: &mut Broker,
+    now: Instant,
+    group: Group,
+    consumer: Consumer,
+    out: &mut Vec<Action>,
+) {
+    broker.members[group.0 as usize].renew(consumer, broker.config.prefetch);
+    broker.advance(now, out);
+}
+
 /// One half of [`Broker::crash`]: the messages that are not written yet are lost.
 pub fn lose_unwritten(broker: &mut Broker, out: &mut Vec<Action>) {
     broker.lose_unwritten(out);

@@ -61,6 +61,8 @@ pub(crate) enum Notice {
     Wanted { service: u32 },
     /// A gRPC client may need another connection: its hosts have changed, or a request waits for one.
     Connect(PeersId),
+    /// A connection of such a client has ended, or could not be opened.
+    ConnectionFailed(PeersId),
     /// A request that only the leader of a group may serve has reached one of its replicas.
     AtReplica(TaskId),
     /// A task waits for a station to do its step.

@@ -32,6 +32,8 @@ pub(super) struct Server {
     pub(super) zero_is_all_cores: bool,
     /// The setting with the number of requests in a process above which it rejects new ones.
     pub(super) rejects_above: Words,
+    /// If its threads are connections, and it refuses further ones: how many of them it keeps for administrators.
+    pub(super) reserved_connections: Option<u32>,
     /// Whether options on its command line reach the application.
     pub(super) passes_options: bool,
     pub(super) see: &'static str,
@@ -135,7 +137,14 @@ impl Server {
             let text = format!("{{concurrency_limit: {{fixed: {}}}}}", all.min(1_000_000));
             system.set(&settings.program.service, "admission", text, limit.origin);
         }
+        let known = threads
+            .clone()
+            .filter(|threads| !threads.origin.is_assumed());
+        let max_connections = known.zip(self.reserved_connections).map(|(all, reserved)| {
+            Sourced::new(all.value.saturating_sub(reserved).max(1), all.origin)
+        });
         Runtime {
+            max_connections,
             processes,
             threads,
             blocks: Some(Sourced::new(

@@ -9,6 +9,7 @@ use crate::config::servers::is_about_load;
 use crate::notation::Words;
 use crate::notation::units::{is_same_name, nanos};
 use crate::system::System;
+use crate::system::roles::{NACOS_DISCOVERY, ROCKETMQ};
 
 /// Libraries that decide where a call goes and when it fails, and that have no reader.
 const UNKNOWN: Words = Words("zuul ribbon hystrix druid dubbo sentinel seata");
@@ -30,6 +31,21 @@ impl Application<'_> {
         }
         self.note_imports(system);
         self.note_connect_timeouts(system);
+        self.note_alibaba(system);
+    }
+
+    /// Nacos' `server-addr` counts for its registry and for its settings.
+    fn note_alibaba(&self, system: &mut System) {
+        let nacos = self.document.at("spring.cloud.nacos");
+        let settings = "the settings in Nacos were not read, and may override any timeout or pool. Import those settings, too";
+        for (part, text) in [("discovery", NACOS_DISCOVERY), ("config", settings)] {
+            let section = nacos.get(part).or(nacos.named("serverAddr"));
+            if section.get("enabled").peek() != "false" {
+                system.doubt_if_set(section, text);
+            }
+        }
+        let stream = self.document.at("spring.cloud.stream.rocketmq");
+        system.doubt_if_set(self.document.get("rocketmq").or(stream), ROCKETMQ);
     }
 
     fn note_imports(&self, system: &mut System) {

@@ -33,7 +33,7 @@ use crate::types::{Distribution, Policy};
 use clock::Duration;
 use policy::config::{
     BulkheadConfig, Extended, ExtendedPolicy, FallbackConfig, LayerConfig, LayerOptions,
-    PolicyConfig, Role, Scope, Span,
+    PolicyConfig, RetryConfig, Role, Scope, Span,
 };
 use policy::{Attempt, Outcome, OutcomeSet};
 
@@ -83,6 +83,18 @@ impl PolicyPreset {
         }
         Self(policy)
     }
+
+    /// Dubbo 3.3's cluster `failover`: two retries at other providers, after anything but an exception of the application.
+    fn dubbo() -> Self {
+        let failures = [Outcome::Timeout, Outcome::Rejected, Outcome::Unavailable];
+        // HAProxy's retry also goes to another instance, at once.
+        let mut retry = RetryConfig::haproxy();
+        retry.config.attempts = 3;
+        retry.config.retry_on = failures.into_iter().collect();
+        let timeout = LayerConfig::Timeout(Span::Constant(Duration::from_secs(1)));
+        let layers = vec![retry.map(LayerConfig::Retry), timeout.into()];
+        Self(ExtendedPolicy { layers })
+    }
 }
 
 words! {
@@ -106,6 +118,8 @@ words! {
         "opossum" => Self(ExtendedPolicy::opossum()),
         /// The retry that Apache HttpClient 5 makes by itself.
         "apache_httpclient" => Self(ExtendedPolicy::apache_httpclient()),
+        /// A reference of Apache Dubbo, with its defaults.
+        "dubbo" => Self::dubbo(),
     }
 }
 

@@ -1,4 +1,4 @@
-//! The `preset` of a `balancer`: callers that are an Envoy or a gRPC client.
+//! The `preset` of a `balancer`: callers that are an Envoy, or a client of gRPC or Dubbo.
 
 use super::balancer::{BalancerKey, BalancerShape};
 use crate::internal::{BalancerPreset, ConnectsTo, GrpcChannel, Keepalive};
@@ -12,12 +12,17 @@ const MERGE_WINDOW: Duration = Duration::from_secs(1);
 /// The first and the longest pause of gRPC's connection backoff (`doc/connection-backoff.md`).
 const INITIAL_BACKOFF: Duration = Duration::from_secs(1);
 const MAX_BACKOFF: Duration = Duration::from_secs(120);
+/// gRPC-Go's `MinResolutionInterval`.
+const RESOLUTION_INTERVAL: Duration = Duration::from_secs(30);
+/// Dubbo's `LEAST_RECONNECT_DURATION`.
+const DUBBO_RECONNECT: Duration = Duration::from_secs(60);
 
 /// The software that a `preset` names.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Software {
     Envoy,
     Grpc,
+    Dubbo,
 }
 
 words! {
@@ -27,6 +32,8 @@ words! {
         "envoy" => Self::Envoy,
         /// gRPC. It uses only instances to which it has a connection, and reconnects with a backoff.
         "grpc" => Self::Grpc,
+        /// Apache Dubbo. It skips an instance whose connection is closed, and reconnects once a minute.
+        "dubbo" => Self::Dubbo,
     }
 }
 
@@ -62,6 +69,7 @@ record! {
 pub(super) fn usual_kind(preset: &str) -> &'static str {
     match preset {
         "grpc" => "pick_first",
+        "dubbo" => "random",
         _ => "round_robin",
     }
 }
@@ -73,12 +81,19 @@ pub(super) fn resolve_preset(key: &BalancerKey, cx: &mut Reader<'_>) -> Option<B
         Software::Envoy => BalancerPreset::Envoy {
             merge_window: settings.merge_window.plain().unwrap_or(MERGE_WINDOW),
         },
-        Software::Grpc => BalancerPreset::Grpc(resolve_channel(key, cx)),
+        Software::Grpc => BalancerPreset::Grpc(resolve_channel(key, "grpc", cx)),
+        Software::Dubbo => BalancerPreset::Grpc(GrpcChannel {
+            initial_backoff: DUBBO_RECONNECT,
+            max_backoff: DUBBO_RECONNECT,
+            resolution_interval: None,
+            ..resolve_channel(key, "dubbo", cx)
+        }),
     })
 }
 
 fn resolve_channel(
     BalancerKey { kind, settings }: &BalancerKey,
+    preset: &str,
     cx: &mut Reader<'_>,
 ) -> GrpcChannel {
     let connects_to = match kind {
@@ -87,7 +102,7 @@ fn resolve_channel(
         }
         BalancerShape::PickFirst(_) => ConnectsTo::First,
         BalancerShape::PerConnection(shape) => {
-            cx.problem(shape.span, "`per_connection` does not work with `preset: grpc`")
+            cx.problem(shape.span, format!("`per_connection` does not work with `preset: {preset}`"))
                 .help("remove the preset if a layer-4 balancer picks the instances, and otherwise use `pick_first`");
             ConnectsTo::All
         }
@@ -107,6 +122,7 @@ fn resolve_channel(
             time: it.time.0,
             timeout: it.timeout.0,
         }),
+        resolution_interval: Some(RESOLUTION_INTERVAL),
     }
 }
 

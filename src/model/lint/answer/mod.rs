@@ -368,8 +368,11 @@ pub(super) fn through(
                 if let Some(retry) = retry(layer)
                     && retry.retry_on.contains(Outcome::Error)
                 {
-                    runs = rounds(1.0 - answer.ok, retry.attempts)
-                        .min(retry_runs(retry, layer.options));
+                    runs = rounds(1.0 - answer.ok, retry.attempts).min(retry_runs(
+                        retry,
+                        layer.options,
+                        u32::MAX,
+                    ));
                     answer.ok = (answer.ok * runs).min(1.0);
                     answer.typical *= runs;
                     answer.held *= runs;

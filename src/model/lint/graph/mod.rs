@@ -254,6 +254,11 @@ impl<'m> Graph<'m> {
         self.endpoints[site.target].target.service
     }
 
+    /// The most instances that a call can go to.
+    pub(super) fn instances_called(&self, site: &CallSite) -> u32 {
+        self.model.services[self.service_of(site)].max_instances()
+    }
+
     /// The layers around a call, outermost first.
     pub(super) fn layers(&self, site: &CallSite) -> &'m [Extended<LayerConfig>] {
         self.model.layers(site.policy)

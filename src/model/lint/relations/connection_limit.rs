@@ -12,17 +12,20 @@
 //! workloads: {users: {target: web.get, arrivals: {poisson: {rate: 20/s}}}}
 //! ```
 
-use super::{Conflict, Rule, path, set, surge};
+use super::{Conflict, Rule, path, set, strategies};
 use crate::internal::{Action, has_action};
 use crate::lint::pools::holds;
 use crate::types::actions::{version, versions};
-use crate::types::{Model, ServiceId, Threading};
+use crate::types::{Distribution, Model, ServiceId, Strategy, Threading};
 use std::collections::BTreeMap;
 
 pub(super) const RULE: Rule = Rule {
     problem: "The pools of all callers, at `autoscale.max` and during a rollout, may open more connections than `connections.max`",
     fix: "lower the `size` of the pools, or raise `connections.max`",
 };
+
+/// The advice leaves this many connections free, as PostgreSQL keeps them for superusers; of a small limit, a tenth.
+const RESERVED: u64 = 3;
 
 /// `in_use` gives the mean number of connections that a service holds of one copy of a pool.
 pub(super) fn check(model: &Model, in_use: impl Fn(ServiceId, usize) -> f64) -> Vec<Conflict> {
@@ -53,10 +56,11 @@ pub(super) fn check(model: &Model, in_use: impl Fn(ServiceId, usize) -> f64) -> 
             model.services[server].name,
             terms.join(", and ")
         );
+        let reserved = RESERVED.min(limit / 10);
         let smaller = demands.iter().map(|demand| {
             let Demand { caller, pool, .. } = *demand;
             let (size, own) = (
-                demand.size * limit / total,
+                demand.size * (limit - reserved) / total,
                 &model.services[caller].pools[pool],
             );
             let lower = |key| set(model, caller, &format!("pools.{}.{key}", own.name), size);
@@ -72,7 +76,12 @@ pub(super) fn check(model: &Model, in_use: impl Fn(ServiceId, usize) -> f64) -> 
                 .collect::<Option<Vec<_>>>()
                 .map(|sets| sets.concat()),
         );
-        fixes.push(vec![set(model, server, "connections.max", total)]);
+        fixes.push(vec![set(
+            model,
+            server,
+            "connections.max",
+            total + RESERVED,
+        )]);
         Some(Conflict::new(
             &RULE,
             path(model, server, "connections.max"),
@@ -83,11 +92,46 @@ pub(super) fn check(model: &Model, in_use: impl Fn(ServiceId, usize) -> f64) -> 
     conflicts.collect()
 }
 
+/// The most instances that run beyond the usual number during a rollout. Those that are stopping do not count towards
+/// `max_surge`, and while the database stalls they keep their connections for all of their grace period.
+fn extra_instances(model: &Model, caller: ServiceId, instances: u32) -> u32 {
+    let service = &model.services[caller];
+    let extra = strategies(model, caller).map(|strategy| match strategy {
+        Strategy::RollingUpdate {
+            max_surge,
+            max_unavailable,
+            min_ready,
+        } => {
+            let (surge, unavailable) = (
+                max_surge.rounded_up(instances),
+                max_unavailable.rounded_down(instances),
+            );
+            let batch_takes = match service.startup {
+                Distribution::Constant(time) => time.saturating_add(min_ready),
+                _ => min_ready,
+            };
+            let batches = service
+                .shutdown
+                .grace
+                .as_nanos()
+                .div_ceil(batch_takes.as_nanos().max(1));
+            let batch = surge.saturating_add(unavailable);
+            let started = batches.max(1).saturating_mul(batch.into());
+            started
+                .saturating_sub(unavailable.into())
+                .min(instances.into()) as u32
+        }
+        Strategy::BlueGreen => instances,
+        Strategy::AllAtOnce | Strategy::Rolling { .. } | Strategy::Canary { .. } => 0,
+    });
+    extra.max().unwrap_or(0)
+}
+
 /// The most connections that one pool of a service may open.
 struct Demand {
     caller: ServiceId,
     pool: usize,
-    /// The instances that have a copy of it, and those that a rollout adds.
+    /// The instances that have a copy of it, and those that run beside them during a rollout.
     instances: u32,
     surge: u32,
     /// The connections of one copy, as far as its workers can use them.
@@ -114,7 +158,7 @@ impl Demand {
         let (instances, surge) = if options.is_shared {
             (1, 0)
         } else {
-            (most, surge(model, caller, most))
+            (most, extra_instances(model, caller, most))
         };
         Self {
             caller,
@@ -135,7 +179,9 @@ impl Demand {
         match (self.copies(), self.surge) {
             (1, _) => format!("{size} from `{name}`"),
             (copies, 0) => format!("{copies} instances of `{name}` × {size}"),
-            (copies, _) => format!("{copies} instances of `{name}` × {size} during a rollout"),
+            (copies, _) => {
+                format!("{copies} instances of `{name}` × {size}, with the old ones of a rollout")
+            }
         }
     }
 }

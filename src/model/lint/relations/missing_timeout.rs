@@ -11,7 +11,7 @@
 //! ```
 
 use super::{Conflict, Rule, round_up};
-use crate::internal::{CallKind, Caller, balancer_options, far_above};
+use crate::internal::{CallKind, Caller, far_above};
 use crate::lint::answer::Answers;
 use crate::lint::flow::Flow;
 use crate::lint::format::format_ns;
@@ -200,7 +200,8 @@ fn unbounded_calls(graph: &Graph<'_>, service: &Service, ops: &[Op]) -> Vec<usiz
     calls.collect()
 }
 
-/// Whether something ends a call to an unresponsive service, or keeps some workers from making it.
+/// Whether something ends a call to an unresponsive service, or keeps some workers from making it. gRPC's `keepalive` does
+/// not, as pings are answered while a handler hangs.
 fn is_bounded(graph: &Graph<'_>, service: &Service, site: usize) -> bool {
     let site = &graph.sites[site];
     let spares_workers = graph.layers(site).iter().any(|layer| match &layer.config {
@@ -211,10 +212,8 @@ fn is_bounded(graph: &Graph<'_>, service: &Service, site: usize) -> bool {
         LayerConfig::ConcurrencyLimit(_) => true,
         other => max_concurrent_calls(other).is_some_and(|limit| limit < service.workers),
     });
-    let channel = balancer_options(graph.model, graph.service_of(site)).grpc();
     timeout_ns(graph, site).is_finite()
         || spares_workers
-        || channel.is_some_and(|channel| channel.keepalive.is_some() && !channel.wait_for_ready)
         // A transaction has timeouts of its own.
         || site.kind != CallKind::Direct
 }

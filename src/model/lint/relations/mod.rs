@@ -1,7 +1,7 @@
 //! Settings that are each reasonable, and together turn an ordinary fault or operation into an incident.
 //!
-//! One file has a rule's reason, example, condition and fix. `study/tests/study/relations.rs` runs each example with and
-//! without its fix. `check` shows the conflicts, and the search for fixes takes its amounts from them.
+//! One file has a rule's reason, example, condition and fix. `study/tests/study/relations` runs variants of each example
+//! with and without its fix. `check` shows the conflicts, and the search for fixes takes its amounts from them.
 
 mod connection_limit;
 mod deep_probe;
@@ -17,9 +17,9 @@ use super::flow::Flow;
 use super::graph::Graph;
 use super::outages::Outages;
 use super::rules::Rule;
-use crate::internal::{disruptions_of, reconciler_settings};
+use crate::internal::{balancer_options, disruptions_of, reconciler_settings};
 use crate::syntax::set::Set;
-use crate::types::{Model, ServiceId, Strategy};
+use crate::types::{Discovery, Model, ServiceId, Strategy};
 use clock::Duration;
 
 /// Settings that do not fit each other.
@@ -121,26 +121,23 @@ fn is_stopped(model: &Model, service: ServiceId) -> bool {
         || disruptions_of(model, service).next().is_some()
 }
 
-/// The most instances that a rollout of a service starts beside so many old ones.
-fn surge(model: &Model, service: ServiceId, instances: u32) -> u32 {
+/// The strategies of a service's deployments, and its usual one.
+fn strategies(model: &Model, service: ServiceId) -> impl Iterator<Item = Strategy> {
     let deployments = model
         .deployments
         .iter()
-        .filter(|own| own.service == service);
-    let usual = reconciler_settings(model, service)
-        .strategy
-        .map(|(strategy, _)| strategy);
-    let surges = deployments
+        .filter(move |own| own.service == service);
+    let usual = reconciler_settings(model, service).strategy;
+    deployments
         .map(|own| own.strategy)
-        .chain(usual)
-        .map(|strategy| match strategy {
-            Strategy::RollingUpdate { max_surge, .. } => {
-                max_surge.rounded_up(instances).min(instances)
-            }
-            Strategy::BlueGreen => instances,
-            Strategy::AllAtOnce | Strategy::Rolling { .. } | Strategy::Canary { .. } => 0,
-        });
-    surges.max().unwrap_or(0)
+        .chain(usual.map(|(strategy, _)| strategy))
+}
+
+/// Whether the callers of a service keep the addresses from its name until a connection fails, as gRPC does.
+fn resolves_on_failure(model: &Model, service: ServiceId) -> bool {
+    let channel = balancer_options(model, service).grpc();
+    matches!(model.services[service].discovery, Discovery::Dns { .. })
+        && channel.is_some_and(|channel| channel.resolution_interval.is_some())
 }
 
 #[cfg(test)]

@@ -13,7 +13,7 @@
 //! workloads: {users: {target: db.set, policy: command, arrivals: {poisson: {rate: 10/s}}}}
 //! ```
 
-use super::{Conflict, Rule, path, round_up, set};
+use super::{Conflict, Rule, path, resolves_on_failure, round_up, set};
 use crate::internal::{balancer_options, far_above, mean_time_ns, sources};
 use crate::lint::graph::Graph;
 use crate::lint::timeouts::timeout_ns;
@@ -44,10 +44,11 @@ pub(super) fn check(graph: &Graph<'_>) -> Vec<Conflict> {
         .iter()
         .enumerate()
         .filter_map(|(id, service)| {
-            let (standby, lifetime) = (service.standby.as_ref()?, service.connections?.lifetime);
+            let (standby, channel) = (service.standby.as_ref()?, balancer_options(model, id).grpc());
+            let lifetime = if channel.is_some() { None } else { service.connections?.lifetime };
             let how_long = match lifetime {
-                // gRPC leaves an address when the name no longer has it.
-                _ if balancer_options(model, id).grpc().is_some() => return None,
+                // A client that is told of changes leaves the old address.
+                _ if channel.is_some() && !resolves_on_failure(model, id) => return None,
                 None => "forever".to_owned(),
                 Some(time) if time > MAX_LIFETIME => format!("for up to {time}"),
                 Some(_) => return None,
@@ -57,7 +58,8 @@ pub(super) fn check(graph: &Graph<'_>) -> Vec<Conflict> {
                 .iter()
                 .filter(|site| graph.service_of(site) == id);
             let has_timeouts = calls.all(|site| timeout_ns(graph, site).is_finite());
-            let stays_if_lost = !(has_timeouts && model.service_options(id).closes_on_timeout);
+            let has_pings = channel.is_some_and(|channel| channel.keepalive.is_some());
+            let stays_if_lost = !(has_pings || has_timeouts && model.service_options(id).closes_on_timeout);
             let stays_if_back = !service.reconnect.on_read_only && standby.writes.contains(&true);
             let harm = match (stays_if_back, stays_if_lost) {
                 (true, true) => "writes fail if it returns, and all requests do if its machine is lost",
@@ -69,6 +71,9 @@ pub(super) fn check(graph: &Graph<'_>) -> Vec<Conflict> {
                 "after a failover, connections to `{}` can stay on the old primary {how_long}: {harm}",
                 service.name
             );
+            if channel.is_some() {
+                return Some(of_grpc(model, id, message, stays_if_back));
+            }
             let closes = [
                 ("close_on_read_only", stays_if_back),
                 ("close_on_timeout", stays_if_lost),
@@ -100,6 +105,29 @@ pub(super) fn check(graph: &Graph<'_>) -> Vec<Conflict> {
             Some(conflict)
         });
     conflicts.collect()
+}
+
+/// gRPC resolves a name again only after a connection has failed. Pings find a lost machine, but only a server can end a
+/// connection that works, and the preset has no key for that.
+fn of_grpc(model: &Model, id: ServiceId, message: String, stays_if_back: bool) -> Conflict {
+    let fix = if stays_if_back {
+        per_connection(model, id, [("lifetime", ADVISED_LIFETIME.to_string())])
+    } else {
+        vec![set(
+            model,
+            id,
+            "balancer.keepalive",
+            "{time: 10s, timeout: 2s}",
+        )]
+    };
+    let mut conflict = Conflict::new(&RULE, path(model, id, "balancer"), message, vec![fix]);
+    if stays_if_back {
+        conflict.help = format!(
+            "give gRPC's clients a keepalive, and its servers a `MAX_CONNECTION_AGE` of {ADVISED_LIFETIME}; to model both, {}",
+            conflict.help
+        );
+    }
+    conflict
 }
 
 /// Sets keys of `per_connection`, after spelling out a `pick_first` as that.

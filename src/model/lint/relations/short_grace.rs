@@ -10,13 +10,13 @@
 //! ```
 
 use super::short_pre_stop::discovery_delay;
-use super::{Conflict, Rule, is_stopped, path, round_up, set};
+use super::{Conflict, Rule, is_stopped, path, resolves_on_failure, round_up, set};
 use crate::internal::reconciler_settings;
 use crate::lint::format::format_ns;
 use crate::lint::graph::Graph;
 use crate::lint::tails::Tail;
 use crate::lint::timeouts::patience_ns;
-use crate::types::Shutdown;
+use crate::types::{Discovery, Shutdown};
 use clock::Duration;
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
@@ -59,7 +59,11 @@ pub(super) fn check(graph: &Graph<'_>) -> Vec<Conflict> {
                 return None;
             }
             let Shutdown { pre_stop, grace } = service.shutdown;
-            let left = grace.saturating_sub(pre_stop.min(discovery_delay(model, id)));
+            // Messages, and requests on open connections, keep coming during all of `pre_stop`.
+            let has_connections = service.connections.is_some() && matches!(service.discovery, Discovery::Dns { .. });
+            let is_fed = consumers.contains(&id) || has_connections || resolves_on_failure(model, id);
+            let last_work = if is_fed { pre_stop } else { pre_stop.min(discovery_delay(model, id)) };
+            let left = grace.saturating_sub(last_work);
             let longest = |times: &[f64]| {
                 let awaited = graph
                     .endpoints_of(id)

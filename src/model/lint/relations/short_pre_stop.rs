@@ -11,12 +11,12 @@
 //! deployments: [{service: api, at: 30s, strategy: {rolling: {batch: 1, pause: 10s}}}]
 //! ```
 
-use super::{Conflict, Rule, is_stopped, path, round_up, set, surge};
+use super::{Conflict, Rule, is_stopped, path, round_up, set, strategies};
 use crate::internal::{
     BalancerPreset, balancer_cache, balancer_options, call_sites, discovery_preset,
 };
 use crate::lint::tails::Tail;
-use crate::types::{Discovery, Distribution, Model, ServiceId};
+use crate::types::{Discovery, Distribution, Model, ServiceId, Strategy};
 use clock::Duration;
 
 pub(super) const RULE: Rule = Rule {
@@ -68,6 +68,16 @@ pub(super) fn check(model: &Model) -> Vec<Conflict> {
         Some(Conflict::new(&RULE, path(model, id, "discovery"), message, vec![sets]))
     });
     conflicts.collect()
+}
+
+/// The most instances that a rollout of a service starts beside so many old ones.
+fn surge(model: &Model, service: ServiceId, instances: u32) -> u32 {
+    let surges = strategies(model, service).map(|strategy| match strategy {
+        Strategy::RollingUpdate { max_surge, .. } => max_surge.rounded_up(instances).min(instances),
+        Strategy::BlueGreen => instances,
+        Strategy::AllAtOnce | Strategy::Rolling { .. } | Strategy::Canary { .. } => 0,
+    });
+    surges.max().unwrap_or(0)
 }
 
 /// How long callers may need to learn that an instance leaves, as far as that follows from the settings.

@@ -13,6 +13,9 @@ pub(crate) struct Subchannel {
     pub(crate) serial: u32,
     /// When the caller last heard from the host.
     pub(crate) last_read: Instant,
+    /// When it sent its first request since the host's machine is unreachable; [`Instant::NEVER`] if it has sent none.
+    /// Only valid while that is so.
+    pub(crate) unacknowledged_since: Instant,
 }
 
 /// gRPC's connectivity states.
@@ -33,6 +36,7 @@ impl Subchannel {
         failures: 0,
         serial: 0,
         last_read: Instant::ZERO,
+        unacknowledged_since: Instant::NEVER,
     };
 }
 

@@ -261,6 +261,10 @@ impl Hosts {
     /// An attempt sets out to a host.
     #[inline]
     pub(super) fn sent(&mut self, now: Instant, host: u32) {
+        if self.is_grpc() {
+            let since = &mut self.subchannel_mut(host).unacknowledged_since;
+            *since = now.min(*since);
+        }
         if let Some(detector) = &mut self.detector {
             detector.sent(now + self.phase, host);
         }

@@ -1,6 +1,8 @@
 //! The advice of `check` holds in a run: the example of each rule suffers the harm that it names, and does not after any
 //! of its fixes. Where a rule is silent about a variant of its example, that variant suffers no harm.
 
+mod generated;
+
 use model::internal::conflicts;
 use model::{Loaded, Set};
 use stormglass_study::record::RunRecord;
@@ -88,14 +90,14 @@ fn pools_beyond_the_connection_limit() {
         trigger: &[DB_HANGS],
         harm: failed,
     };
-    // The 40 connections are divided among 4 instances, and then among 8.
-    assert_eq!(example.is_fixed(&[]), "10");
+    // Of the 40 connections, 37 are divided among 4 instances, and then among 8.
+    assert_eq!(example.is_fixed(&[]), "9");
     let fits = "services.web.pools.db.size=10";
     for more in [
         "services.web.autoscale={min: 4, max: 8, utilization: 20%}",
         "deployments=[{service: web, at: 45s, strategy: blue_green}]",
     ] {
-        assert_eq!(example.is_fixed(&[fits, more]), "5");
+        assert_eq!(example.is_fixed(&[fits, more]), "4");
     }
     example.is_fixed(&["services.web.pools.db.min_size=20"]);
     example.is_fixed(&[
@@ -267,7 +269,7 @@ fn connections_that_stay_on_an_old_primary() {
         example.is_fixed(&[]);
         example.is_fixed(&["services.db.balancer=pick_first"]);
         example.is_fixed(&["services.db.balancer.per_connection.lifetime=30m"]);
-        example.is_safe(&["services.db.balancer={preset: grpc}"]);
+        example.is_fixed(&["services.db.balancer={preset: grpc}"]);
     }
 }
 
