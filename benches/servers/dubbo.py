@@ -18,7 +18,7 @@ from .summary import Figures, latencies, repeat, side_by_side
 SOURCES = Path(__file__).parent / "dubbo"
 JARS = INSTALLED / "dubbo"
 JAVA = [
-    *("java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", f"{JARS}:{JARS}/*"),
+    *("java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", f"{SOURCES}:{JARS}:{JARS}/*"),
     *(f"-Duser.home={JARS}", f"-Djdk.net.hosts.file={SOURCES}/hosts"),
     *("-Djava.net.preferIPv4Stack=true", "-Ddubbo.application.logger=jdk"),
     *(f"-Djava.util.logging.config.file={SOURCES}/logging.properties", "Rig"),

@@ -204,11 +204,12 @@ fn suite(progress: &Progress) -> Result<Answer<Agreement>, Error> {
     Ok(Answer::plain(agreement))
 }
 
-/// Turns an availability above a half into the share that fails. Otherwise 99 % would be within 10 % of 91 %.
+/// Turns an availability or a commit rate above a half into the share that fails. Otherwise 99 % would be within 10 % of 91 %.
 fn by_failures(mut figure: CheckedFigure) -> CheckedFigure {
     let known = &mut figure.known;
     if known.group == "server"
-        && Figure::of_metric(&known.metric) == Some(Figure::Availability)
+        && (Figure::of_metric(&known.metric) == Some(Figure::Availability)
+            || known.metric.ends_with(".commit_rate"))
         && known.expected > 0.5
     {
         known.metric = format!("1 - {}", known.metric);

@@ -1,5 +1,5 @@
 # Seata's client 2.2.0 in AT mode, with its server 1.4.2 and PostgreSQL 15. A global transaction updates one hot row with
-# autocommit, and then works for 150 ms. With `on_conflict: race`, the update is inside a local transaction.
+# autocommit, and then works for 150 ms. With `on_conflict: race` and no `lock_timeout`, the update is inside a local transaction.
 name: seata
 run: {duration: 60s, warmup: 0s, seed: 1, replications: 20}
 services:

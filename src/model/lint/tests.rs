@@ -431,3 +431,16 @@ fn the_page_of_warnings_lists_the_rules() {
         "docs/lint.md needs these rows:\n{table}"
     );
 }
+
+#[test]
+fn nginx_tries_each_instance_once() {
+    for (instances, warnings) in [(2, 0), (9, 1)] {
+        let text = format!(
+            "policies: {{up: [preset: nginx]}}\n\
+             services: {{app: {{instances: {instances}, endpoints: {{get: []}}}}}}\n\
+             workloads: {{w: {{target: app.get, policy: up, arrivals: {{poisson: {{rate: 1/s}}}}}}}}"
+        );
+        let loaded = read(&text, "model.yaml", &(), &[]).unwrap();
+        assert_eq!(super::lint(&loaded).len(), warnings);
+    }
+}

@@ -12,8 +12,13 @@ def length(departures: deque[float], time: float) -> int:
 
 
 def mean_time(
-    servers: int, load: float, choices: int, period: float,
-    duration: float, warmup: float, seed: int,
+    servers: int,
+    load: float,
+    choices: int,
+    period: float,
+    duration: float,
+    warmup: float,
+    seed: int,
 ) -> float:
     """Mean time in the system of the jobs that arrive between `warmup` and `duration`.
 

@@ -7,7 +7,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-
 from bulletin_board import mean_time
 from conftest import Command
 

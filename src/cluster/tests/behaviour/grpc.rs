@@ -102,18 +102,47 @@ fn pick_first_passes_over_a_host_that_does_not_answer() {
 
 #[test]
 fn keepalive_closes_the_connection_to_an_unresponsive_host() {
-    let keys = "instances: 2, balancer: {preset: grpc, keepalive: {time: 10s, timeout: 2s}}";
-    for fault in [
-        "pause: {instance: s-1}",
-        "crash: {instance: s-1, mode: blackhole}",
-        "partition: {groups: [[w], [s-1]]}",
+    let keys = "instances: 2, balancer: {preset: grpc, keepalive: {time: 10s, timeout: 2050ms}}";
+    // The last response came at 5001 ms, and a ping follows 10 s later. A machine that is out of reach does not even
+    // acknowledge the request of 5100 ms.
+    for (fault, closed, timeouts) in [
+        ("pause: {instance: s-1}", 17_051.0, 110),
+        ("crash: {instance: s-1, mode: blackhole}", 7150.0, 11),
+        ("partition: {groups: [[w], [s-1]]}", 7150.0, 11),
     ] {
         let log = calling("1s", keys, &format!("{{at: 5050ms, {fault}}}"));
-        // The last response came at 5001 ms. The ten requests in flight 12 s later fail with the connection.
-        assert_eq!(failures(&log).last(), Some(&17_001.0), "{fault}");
+        // The ten requests in flight fail with the connection.
+        assert_eq!(failures(&log).last(), Some(&closed), "{fault}");
         assert_eq!(log.count("w->s.e", Unavailable), 10, "{fault}");
-        assert_eq!(log.count("w->s.e", Timeout), 110, "{fault}");
+        assert_eq!(log.count("w->s.e", Timeout), timeouts, "{fault}");
     }
+}
+
+#[test]
+fn a_name_is_resolved_after_a_connection_has_failed_and_at_most_every_30_s() {
+    let keys = "instances: 2, replication: {protocol: standby, promotion: 10s}, discovery: {dns: {ttl: 1s}}, \
+                balancer: {preset: grpc}";
+    // The lookup at the crash still gives the old primary.
+    let log = calling("1s", keys, "{at: 5050ms, crash: {leader: s}}");
+    assert_eq!(failures(&log).last(), Some(&35_000.0));
+    let log = calling(
+        "1s",
+        keys,
+        "{at: 5050ms, crash: {leader: s, mode: blackhole}}",
+    );
+    assert!(failures(&log).last() > Some(&59_000.0));
+}
+
+#[test]
+fn dubbo_skips_a_closed_connection_and_reconnects_after_a_minute() {
+    let model = "
+services:
+  s: {instances: 2, balancer: {preset: dubbo}, endpoints: {e: []}}
+workloads: {w: {target: s.e, arrivals: {deterministic: {rate: 10/s}}}}
+faults: [{at: 1050ms, for: 5s, crash: {instance: s-1}}, {at: 30050ms, crash: {instance: s-2}}]
+";
+    let failed = failures(&run_for("70s", model));
+    assert_eq!((failed[0], failed[failed.len() - 1]), (30_100.0, 61_000.0));
 }
 
 #[test]

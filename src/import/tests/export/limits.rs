@@ -298,3 +298,26 @@ fn a_number_that_a_store_shares_is_in_no_diff() {
     let exported = export(&[("a.yaml", compose)], sets);
     assert_eq!((&*exported.diff, exported.by_hand.len()), ("", 2));
 }
+
+/// PostgreSQL keeps three connections for superusers.
+#[test]
+fn max_connections_is_a_limit_and_both_of_its_keys_lead_back() {
+    let compose = "\
+services:
+  web:
+    image: web
+    scale: 5
+    environment: {DATABASE_URL: 'postgres://db/shop', DB_POOL_SIZE: 20}
+  db: {image: 'postgres:17', command: postgres -c max_connections=100}
+";
+    let files = [("compose.yaml", compose)];
+    let (model, _) = crate::common::imported(&files);
+    let loaded = model::read(&model, "m.yaml", &(), &[]).unwrap();
+    let found = model::internal::conflicts(&loaded.model);
+    assert_eq!(found[0].path, "services.db.connections.max");
+    assert_eq!(loaded.sources.json(&found[0].path), Some(97.into()));
+    for set in ["services.db.connections.max=197", "services.db.workers=200"] {
+        let edited = applied(files[0], &export(&files, set).diff);
+        assert_eq!(edited, compose.replace("=100", "=200"), "{set}");
+    }
+}

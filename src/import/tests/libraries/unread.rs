@@ -56,3 +56,24 @@ fn what_may_be_a_secret_is_not_shown() {
         "{notes}"
     );
 }
+
+#[test]
+fn nacos_and_rocketmq_are_doubts() {
+    for (settings, doubts) in [
+        ("spring.cloud.nacos.discovery.server-addr=nacos:8848", 1),
+        ("spring.cloud.nacos.config.server-addr=nacos:8848", 1),
+        ("spring.cloud.nacos.server-addr=nacos:8848", 2),
+        ("spring.cloud.nacos.discovery.enabled=false", 0),
+        ("rocketmq.name-server=namesrv:9876", 1),
+    ] {
+        let text = format!("spring.application.name=web\n{settings}\n");
+        let (model, _) = imported(&[("application.properties", &text)]);
+        let loaded = model::read(&model, "m.yaml", &(), &[]).unwrap();
+        let at_the_key = |doubt: &&String| doubt.contains("application.properties:2");
+        assert_eq!(
+            model::doubts([&loaded]).iter().filter(at_the_key).count(),
+            doubts,
+            "{model}"
+        );
+    }
+}

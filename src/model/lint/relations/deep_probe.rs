@@ -28,7 +28,7 @@ pub(super) const READINESS: Rule = Rule {
     fix: "probe an endpoint without calls",
 };
 
-pub(super) fn liveness(graph: &Graph<'_>) -> Vec<Conflict> {
+pub(super) fn liveness(graph: &Graph<'_>, outages: &Outages<'_>) -> Vec<Conflict> {
     let conflicts = graph
         .model
         .services
@@ -36,10 +36,11 @@ pub(super) fn liveness(graph: &Graph<'_>) -> Vec<Conflict> {
         .enumerate()
         .filter_map(|(service, own)| {
             let endpoint = own.liveness?.endpoint?;
-            let handler = &graph.endpoints[graph.endpoint(Target { service, endpoint })];
-            let site = graph.sites[handler.sites.clone()]
+            let probe = graph.endpoint(Target { service, endpoint });
+            let needed = Vec::from_iter(outages.needed_by(probe));
+            let site = graph.sites[graph.endpoints[probe].sites.clone()]
                 .iter()
-                .find(|site| !site.optional)?;
+                .find(|site| !site.optional && needed.contains(&graph.service_of(site)))?;
             let message = format!(
                 "the liveness probe of `{}` calls `{}`: if that fails, healthy instances restart",
                 own.name,

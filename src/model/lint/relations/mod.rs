@@ -90,7 +90,7 @@ pub(super) fn check(graph: &Graph<'_>, answers: &Answers, flow: &Flow) -> Vec<Co
         short_pre_stop::check(graph.model),
         short_grace::check(graph),
         fast_redelivery::check(graph, &outages),
-        deep_probe::liveness(graph),
+        deep_probe::liveness(graph, &outages),
         deep_probe::readiness(graph, &outages),
         missing_timeout::check(graph, answers, flow, &outages),
     ]
@@ -159,6 +159,7 @@ mod tests {
             old_primary::READ_ONLY,
             deep_probe::LIVENESS,
             short_pre_stop::RULE,
+            short_pre_stop::FAST_ROLLOUT,
         ] {
             let row = format!("| {} | {} |", rule.problem, rule.fix);
             assert!(page.contains(&row), "docs/lint.md needs this row:\n{row}");

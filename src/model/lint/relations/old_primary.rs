@@ -13,6 +13,7 @@
 //! workloads: {users: {target: db.set, policy: command, arrivals: {poisson: {rate: 10/s}}}}
 //! ```
 
+use super::short_pre_stop::discovery_delay;
 use super::{Conflict, Rule, path, resolves_on_failure, round_up, set};
 use crate::internal::{balancer_options, far_above, mean_time_ns, sources};
 use crate::lint::graph::Graph;
@@ -60,7 +61,11 @@ pub(super) fn check(graph: &Graph<'_>) -> Vec<Conflict> {
             let has_timeouts = calls.all(|site| timeout_ns(graph, site).is_finite());
             let has_pings = channel.is_some_and(|channel| channel.keepalive.is_some());
             let stays_if_lost = !(has_pings || has_timeouts && model.service_options(id).closes_on_timeout);
-            let stays_if_back = !service.reconnect.on_read_only && standby.writes.contains(&true);
+            // gRPC resolves the name when its connection closes, and once more after it has failed to reconnect.
+            let moves_after = standby.promotion.typical_ns() + discovery_delay(model, id).as_nanos() as f64;
+            let interval = channel.and_then(|channel| channel.resolution_interval);
+            let sees_move = interval.is_some_and(|interval| moves_after < interval.as_nanos() as f64);
+            let stays_if_back = !service.reconnect.on_read_only && !sees_move && standby.writes.contains(&true);
             let harm = match (stays_if_back, stays_if_lost) {
                 (true, true) => "writes fail if it returns, and all requests do if its machine is lost",
                 (true, false) => "writes fail if it returns",

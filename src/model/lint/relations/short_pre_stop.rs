@@ -24,6 +24,11 @@ pub(super) const RULE: Rule = Rule {
     fix: "make `shutdown.pre_stop` longer than callers need to learn of it, and shorten a long DNS `ttl`",
 };
 
+pub(super) const FAST_ROLLOUT: Rule = Rule {
+    problem: "A rollout stops all old instances before clients of gRPC or Dubbo know a new one",
+    fix: "make `shutdown.pre_stop` longer than callers need to learn of a change",
+};
+
 /// Every batch of a rollout waits for `pre_stop`, so a longer `ttl` is shortened instead of waited for.
 const MAX_TTL: Duration = Duration::from_secs(60);
 
@@ -37,15 +42,21 @@ pub(super) fn check(model: &Model) -> Vec<Conflict> {
         let delay = discovery_delay(model, id);
         let callers = balancer_options(model, id);
         // gRPC leaves an instance that closes its connection, provided that it still knows another one.
-        let moves_on = || callers.grpc().is_some() && surge(model, id, service.instances).max(1) < service.instances;
+        let overlap = callers.grpc().and_then(|_| overlap(model, id));
+        let moves_on = overlap.is_some_and(|overlap| overlap.saturating_add(pre_stop) >= delay);
         let is_called = || calls.iter().any(|call| call.target.service == id && call.kind.queue().is_none());
-        if pre_stop >= delay || service.standby.is_some() || !is_stopped(model, id) || moves_on() || !is_called() {
+        if pre_stop >= delay || service.standby.is_some() || !is_stopped(model, id) || moves_on || !is_called() {
             return None;
         }
-        let message = format!(
-            "a stopping instance refuses requests after `pre_stop: {pre_stop}`, but callers may need {delay} to \
-             learn of it: requests fail"
-        );
+        let (rule, message) = match overlap {
+            Some(_) => (&FAST_ROLLOUT, format!(
+                "a rollout can stop all old instances within the {delay} that callers need to learn of a new one: requests fail"
+            )),
+            None => (&RULE, format!(
+                "a stopping instance refuses requests after `pre_stop: {pre_stop}`, but callers may need {delay} to \
+                 learn of it: requests fail"
+            )),
+        };
         let mut sets = Vec::new();
         let mut needed = match &service.discovery {
             Discovery::Dns { ttl } if *ttl > MAX_TTL => {
@@ -65,19 +76,39 @@ pub(super) fn check(model: &Model) -> Vec<Conflict> {
                 sets.push(set(model, id, "shutdown.grace", needed.saturating_add(grace)));
             }
         }
-        Some(Conflict::new(&RULE, path(model, id, "discovery"), message, vec![sets]))
+        Some(Conflict::new(rule, path(model, id, "discovery"), message, vec![sets]))
     });
     conflicts.collect()
 }
 
-/// The most instances that a rollout of a service starts beside so many old ones.
-fn surge(model: &Model, service: ServiceId, instances: u32) -> u32 {
-    let surges = strategies(model, service).map(|strategy| match strategy {
-        Strategy::RollingUpdate { max_surge, .. } => max_surge.rounded_up(instances).min(instances),
-        Strategy::BlueGreen => instances,
-        Strategy::AllAtOnce | Strategy::Rolling { .. } | Strategy::Canary { .. } => 0,
+/// The least time from when the first new instance of a rollout is ready until the last old one is told to stop, which is
+/// endless if each is replaced in its place. `None` if all stop at once.
+fn overlap(model: &Model, id: ServiceId) -> Option<Duration> {
+    let service = &model.services[id];
+    let instances = service.instances;
+    let in_place = (instances > 1).then_some(Duration::MAX);
+    let overlaps = strategies(model, id).map(|strategy| match strategy {
+        Strategy::RollingUpdate {
+            max_surge,
+            max_unavailable,
+            min_ready,
+        } => {
+            let surge = max_surge.rounded_up(instances);
+            if surge == 0 {
+                return in_place;
+            }
+            let unavailable = max_unavailable.rounded_down(instances);
+            let batches = instances
+                .saturating_sub(unavailable)
+                .div_ceil(surge.saturating_add(unavailable));
+            let startup = Duration::from_nanos_f64(service.startup.typical_ns());
+            let each = startup.saturating_add(min_ready);
+            (surge < instances).then(|| each.saturating_mul(batches.saturating_sub(1).into()))
+        }
+        Strategy::BlueGreen => None,
+        Strategy::AllAtOnce | Strategy::Rolling { .. } | Strategy::Canary { .. } => in_place,
     });
-    surges.max().unwrap_or(0)
+    overlaps.fold(in_place, Ord::min)
 }
 
 /// How long callers may need to learn that an instance leaves, as far as that follows from the settings.

@@ -51,7 +51,7 @@ impl Variant {
     }
 }
 
-/// The advice as changes. That about a timeout is only in the text, as it needs a policy.
+/// The advice as changes. That about a timeout is only in the text, as it needs a policy of the call.
 fn advice(example: &Example, sets: &[&str]) -> Option<Vec<Vec<Set>>> {
     let loaded = example.load(sets, &[]);
     let found = conflicts(&loaded.model);
@@ -66,10 +66,7 @@ fn advice(example: &Example, sets: &[&str]) -> Option<Vec<Vec<Set>>> {
         .filter_map(|it| it.help())
         .flat_map(|help| help.split('`'));
     let layers = quoted.find(|part| part.starts_with('[')).unwrap();
-    Some(vec![vec![
-        Set::new("policies.advised", layers),
-        Set::new("services.web.endpoints.order.0.policy", "advised"),
-    ]])
+    Some(vec![vec![Set::new("policies.query", layers)]])
 }
 
 #[track_caller]
@@ -221,9 +218,9 @@ fn fast_redelivery() {
     holds("fast_redelivery", dead, |it| {
         // The database is away for as long as the rule takes a restart to last.
         let startup = it.draw("services.db.startup=#s", 0..=60);
+        let down_ms = (1000 * 29_u64.saturating_sub(startup)).max(1);
         it.set(format!(
-            "faults=[{{at: 30s, for: {}s, crash: {{service: db}}}}]",
-            29_u64.saturating_sub(startup).max(1)
+            "faults=[{{at: 30s, for: {down_ms}ms, crash: {{service: db}}}}]"
         ));
         it.set("workloads.users.arrivals.poisson.rate=2/s");
         it.draw("queues.jobs.max_deliveries=#", 2..=8);
@@ -299,25 +296,26 @@ fn missing_timeout() {
         let workers = it.draw("services.web.workers=#", 8..=40);
         it.draw("workloads.buyers.arrivals.poisson.rate=#/s", 2..=20);
         it.draw("services.db.endpoints.query=[compute: #ms]", 1..=30);
+        it.set("policies={query: [], client: []}");
+        it.set("services.web.endpoints.order.0.policy=query");
+        it.set("workloads.buyers.policy=client");
         let limit = it.number(workers / 2..=2 * workers);
-        let bulkhead = format!(
-            "services.web.endpoints.order.0.policy=[bulkhead: {{max_concurrent: {limit}}}]"
-        );
+        let bulkhead = format!("policies.query=[bulkhead: {{max_concurrent: {limit}}}]");
         it.choose(&[
             "",
             &bulkhead,
             "services.db.balancer={preset: grpc, keepalive: {time: 10s, timeout: 2s}}",
             "services.web.threading=async",
-            "workloads.buyers.policy=[deadline: 100ms]",
-            "workloads.buyers.policy=[timeout: 1s]",
+            "policies.client=[deadline: 100ms]",
+            "policies.client=[timeout: 1s]",
         ]);
     });
 }
 
 /// A failover, which lies in the warm-up.
 fn failover(it: &mut Variant, balancers: &[&str]) {
-    it.set("run={duration: 200s, warmup: 160s, replications: 1}");
-    it.draw("services.db.replication.promotion=#s", 5..=30);
+    it.set("run={duration: 200s, warmup: 160s, replications: 4}");
+    it.draw("services.db.replication.promotion=#s", 5..=45);
     it.draw("services.db.discovery.dns.ttl=#s", 1..=30);
     it.draw("workloads.users.arrivals.poisson.rate=#/s", 2..=10);
     let balancer = it.one_of(balancers);
@@ -354,7 +352,6 @@ fn old_primary_that_returns() {
                 "{per_connection: {close_on_read_only: true, close_on_timeout: true}}",
                 "{per_connection: {lifetime: 30s}}",
                 "{per_connection: {lifetime: 30m}}",
-                "{preset: grpc}",
                 "{preset: grpc, keepalive: {time: 10s, timeout: 2s}}",
             ],
         );

@@ -12,6 +12,7 @@ const DB_HANGS: &str = "faults=[{at: 30s, for: 1m, pause: {service: db}}]";
 const DB_RESTARTS: &str = "faults=[{at: 30s, for: 29s, crash: {service: db}}]";
 
 /// The example at the top of a rule's file.
+#[derive(Clone, Copy)]
 struct Example {
     rule: &'static str,
     /// The sets that bring the harm about.
@@ -269,8 +270,13 @@ fn connections_that_stay_on_an_old_primary() {
         example.is_fixed(&[]);
         example.is_fixed(&["services.db.balancer=pick_first"]);
         example.is_fixed(&["services.db.balancer.per_connection.lifetime=30m"]);
-        example.is_fixed(&["services.db.balancer={preset: grpc}"]);
     }
+    // gRPC resolves the name again at once, and after 30 s.
+    let with_pings = "services.db.balancer={preset: grpc, keepalive: {time: 10s, timeout: 2s}}";
+    lost.is_fixed(&["services.db.balancer={preset: grpc}"]);
+    lost.is_safe(&[with_pings]);
+    returns.is_safe(&[with_pings]);
+    returns.is_fixed(&[with_pings, "services.db.replication.promotion=40s"]);
 }
 
 #[test]
