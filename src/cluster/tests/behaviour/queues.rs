@@ -430,9 +430,9 @@ workloads: {w: {target: p.e, batch: {size: 100}}}
 #[test]
 fn a_drained_consumer_gets_no_messages_until_it_is_back() {
     let pushes = "config: {pushes: [{at: 10ms, set: {services.post.drained: [post-1]}}, {at: 50ms, back_to: 0}]}";
-    // As at a shutdown, the message that it has at 10 goes back to the queue. The second is published at 21, and waits.
+    // As at a shutdown, it finishes the message that it has at 10. The second is published at 21, and waits.
     let log = shop("ack_timeout: 1s", "0 20", "compute: 20ms", pushes);
     assert_eq!(log.messages("mail", FIRST), [1.0, 50.0]);
-    assert_eq!(log.messages("mail", AGAIN), [50.0]);
-    assert_eq!(log.messages("mail", Acknowledged), [70.0, 70.0]);
+    assert!(log.messages("mail", AGAIN).is_empty());
+    assert_eq!(log.messages("mail", Acknowledged), [21.0, 70.0]);
 }

@@ -40,7 +40,9 @@ impl Application<'_> {
         let settings = "the settings in Nacos were not read, and may override any timeout or pool. Import those settings, too";
         for (part, text) in [("discovery", NACOS_DISCOVERY), ("config", settings)] {
             let section = nacos.get(part).or(nacos.named("serverAddr"));
-            if section.get("enabled").peek() != "false" {
+            if section.get("enabled").peek() == "false" {
+                section.dismiss_all();
+            } else {
                 system.doubt_if_set(section, text);
             }
         }
