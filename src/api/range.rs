@@ -195,10 +195,10 @@ impl CapacityRange {
     }
 
     /// The recording that would narrow a wide range most, with its command. `import` is the command that made the `model`.
-    pub(crate) fn next_recording(&self, import: &str, model: &str) -> Option<String> {
+    pub(crate) fn next_recording(&self, model: &str) -> Option<String> {
         self.is_wide().then(|| {
             if self.needs_cpu_metrics {
-                return format!("to narrow the range, add CPU metrics: `{import} http://PROMETHEUS:9090`");
+                return "to narrow the range, import again with CPU metrics: add `http://PROMETHEUS:9090` to the command".to_owned();
             }
             if let Some(overload) = self.evidence.overload.filter(|overload| *overload < self.as_assumed) {
                 return format!("the model does not explain the overload at {}: import CPU metrics of that test, and state the cores with `--set`", rate(overload));
@@ -233,7 +233,7 @@ pub(crate) fn warnings(
     let Some(range) = range else {
         return doubts([loaded]);
     };
-    let next = range.next_recording("stormglass import …", &input.file.display().to_string());
+    let next = range.next_recording(&input.file.display().to_string());
     let own = range.doubt(loaded, "").into_iter().chain(next);
     own.chain(model::doubts([loaded])).collect()
 }

@@ -5,6 +5,7 @@ use clock::Duration;
 use policy::Outcome;
 use policy::config::ExtendedPolicy;
 
+pub use crate::language::doubts::{INCOMPLETE, OPEN_QUESTION, incomplete};
 pub use crate::language::experiment::design::{StatedDesign, stated_design};
 pub use crate::language::policies::effective::{effective_layers, layers_in};
 pub use crate::language::policies::element::CANCELS;

@@ -102,6 +102,14 @@ pub mod internal {
     pub use crate::weakest::verbose_weakest_document;
 
     use crate::media::document::Document;
+
+    /// Those of a model's doubts that lead every page, as the terminal shows them.
+    pub fn open_questions(doubts: &[String], style: &crate::Style) -> String {
+        let leading = doubts
+            .iter()
+            .filter(|it| crate::words::doubts::is_leading(it));
+        Document::write(|doc| leading.for_each(|it| doc.warning(it))).page(style)
+    }
     use crate::media::page::Page;
     use crate::style::{Style, Tone};
     use study::fit::FittedValue;

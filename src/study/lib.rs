@@ -100,6 +100,7 @@ pub mod internal {
     pub use crate::trials::ranking::{Criterion, Evidence, Lead, Rationale};
     pub use crate::trials::trace::follow::is_lost_in_network;
     pub use model::DOUBT;
+    pub use model::internal::{INCOMPLETE, OPEN_QUESTION};
 
     /// Tells the host what is being done, in work whose number of runs is not known in advance.
     pub fn begin_open_part(progress: &crate::Progress, what: &str) {

@@ -72,9 +72,14 @@ fn find(folder: &Path, found: &mut Vec<PathBuf>) -> Result<(), Error> {
         if name.starts_with('.') && !NAMES.contains(&&*name) || is_skipped || is_built {
             continue;
         }
+        // The image of nginx fills in the variables of `*.conf.template`.
+        let name = name
+            .strip_suffix(".template")
+            .filter(|rest| rest.ends_with(".conf"))
+            .unwrap_or(&name);
         let ending = name.rsplit_once('.').map(|(_, ending)| ending);
         let is_known =
-            ending.is_some_and(|ending| ENDINGS.contains(&ending)) || NAMES.contains(&&*name);
+            ending.is_some_and(|ending| ENDINGS.contains(&ending)) || NAMES.contains(&name);
         if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
             find(&path, found)?;
         } else if path.is_file() && is_known {

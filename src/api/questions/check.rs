@@ -36,6 +36,8 @@ pub struct CheckResult {
     /// Where its instances run; only if that was requested.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub places: Vec<PlacedInstance>,
+    #[serde(skip)]
+    doubts: Vec<String>,
 }
 
 /// An instance, and where it runs.
@@ -136,6 +138,7 @@ impl CheckResult {
             see: one.see.clone(),
         };
         self.valid = true;
+        self.doubts = model::doubts([&loaded]);
         self.warnings = diagnostics(&model::lint(&loaded));
         self.assumptions = loaded.sources.assumptions().iter().map(assumed).collect();
         self.scenarios = scenarios.into_iter().map(|one| one.name).collect();
@@ -158,7 +161,7 @@ fn is_experiment(text: &str) -> bool {
 
 /// The verdict and the assumptions; for an invalid model, a line for each error.
 impl Render for CheckResult {
-    fn page(&self, _: &Style) -> String {
+    fn page(&self, style: &Style) -> String {
         if !self.valid {
             return self.errors.iter().map(|one| format!("{one}\n")).collect();
         }
@@ -182,6 +185,10 @@ impl Render for CheckResult {
         let widths = self.places.iter().map(|one| one.instance.len());
         let width = widths.max().unwrap_or(0);
         let places: String = self.places.iter().map(|one| one.line(width)).collect();
-        format!("{}: valid{warnings}\n{places}{assumed}{lines}", self.file)
+        let open = report::internal::open_questions(&self.doubts, style);
+        format!(
+            "{open}{}: valid{warnings}\n{places}{assumed}{lines}",
+            self.file
+        )
     }
 }

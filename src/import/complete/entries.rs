@@ -3,6 +3,7 @@
 use crate::notation::names;
 use crate::system::roles::is_front;
 use crate::system::{Origin, Service, Step, System};
+use std::collections::BTreeMap;
 
 /// The evidence that users call a service that no other service calls, from the weakest to the strongest.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -53,7 +54,10 @@ pub(super) fn plays_user(caller: &Service, callee: &str, system: &System) -> boo
 pub(super) fn remove_unused_third_parties(system: &mut System) {
     let is_used = |name: &String| {
         system.is_named(name)
-            || system.faults.iter().any(|fault| fault.value.contains(name))
+            || system
+                .injected
+                .iter()
+                .any(|fault| fault.value.contains(name))
             || system.settings.iter().any(|calls| {
                 calls.to == *name
                     && calls
@@ -120,18 +124,65 @@ pub(super) fn mark_users(service: &mut Service) {
     service.assumed_users = Some(Origin::assumed(why));
 }
 
-/// Asks for the callers of these services before all else, as a service without requests has no effect on any result.
-pub(super) fn ask_for_callers(mut services: Vec<String>, system: &mut System) {
-    services.retain(|name| {
-        system.find(name).is_some_and(|service| {
-            service.is_application() || service.keeps_data() && !service.is_registry()
-        })
-    });
-    services.sort_by_key(|name| !system.find(name).is_some_and(Service::is_application));
-    if !services.is_empty() {
+/// Asks for the callers of services before all else, as one that is `idle` has no effect on any result. The others have
+/// users by a guess.
+pub(super) fn ask_for_callers(idle: &[String], guessed: &[String], system: &mut System) {
+    let all = [idle, guessed]
+        .into_iter()
+        .flatten()
+        .filter_map(|name| system.find(name));
+    let all = all.filter(|it| it.is_application() || it.keeps_data() && !it.is_registry());
+    let (robots, mut others): (Vec<_>, Vec<_>) = all
+        .cloned()
+        .partition(|it| it.is_unexposed && !it.callees.is_empty());
+    for Service { name, .. } in robots {
+        let how = "It has no port, so nothing can call it. If it makes calls by itself, give it a workload.";
+        system.ask(&format!("Is {name} a source of load?"), how);
+    }
+    others.sort_by_key(|service| !service.is_application());
+    let mut names = Vec::from_iter(others.into_iter().map(|service| service.name));
+    if !names.is_empty() {
         let how = "No file shows it. Import traces or metrics, too, or add the calls to the model.";
-        system.ask(&format!("Who calls {}?", names::listed(&services)), how);
-        system.questions.rotate_right(1);
+        system.ask_first(&format!("Who calls {}?", names::listed(&names)), how);
+    }
+    names.retain(|name| idle.contains(name));
+    if !names.is_empty() {
+        system.open[0] = model::internal::incomplete(&names);
+    }
+}
+
+/// Says what configuration cannot show, or which calls no recording has shown.
+pub(super) fn ask_about_guesses(system: &mut System) {
+    let mut calls = BTreeMap::new();
+    for from in &system.services {
+        calls.extend(
+            from.calls()
+                .map(|(to, _)| ((&from.name, to), from.assumed_calls.contains_key(to))),
+        );
+    }
+    let (guessed, all) = (
+        calls.values().filter(|is_guess| **is_guess).count(),
+        calls.len(),
+    );
+    let some = format!("{guessed} of {all} calls");
+    if system.workloads.is_empty() {
+        let guesses = if guessed > 0 {
+            some + " and all times"
+        } else {
+            "all times".into()
+        };
+        let how = format!(
+            "Configuration does not show it, so {guesses} are guesses. Traces would help most: import them, too."
+        );
+        system.ask_first(
+            "Which calls are made, how long do they take, and which policies are in the code?",
+            &how,
+        );
+    } else if guessed > 0 {
+        let how = format!(
+            "No recording shows {some}, so the model has a guess. Remove the calls that are not made."
+        );
+        system.ask("Which addresses are used?", &how);
     }
 }
 

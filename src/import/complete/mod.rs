@@ -57,13 +57,6 @@ pub(crate) fn complete(rate: Option<f64>, workers: Option<u32>, system: &mut Sys
             }
         }
     }
-    if system.workloads.is_empty() {
-        let text = "no trace shows how long requests take: each service is assumed to work 10 ms, or less if its \
-                    CPU limit is below a core; import traces for measured times";
-        system.note("times", text);
-        let how = "No file shows it, so each service is assumed to work for 10 ms. Import traces or metrics, too.";
-        system.ask("How long do requests take?", how);
-    }
     entries::ask_about_calls(system);
     let cluster = kafka::find_cluster(system);
     let producers = brokers::add_queues(system);
@@ -77,6 +70,7 @@ pub(crate) fn complete(rate: Option<f64>, workers: Option<u32>, system: &mut Sys
     }
     backlogs::find_queues(system);
     http_check::find_endpoints(system);
+    entries::ask_about_guesses(system);
     workloads(rate, system);
     splits::apply(system);
     rates::apply(system);
@@ -106,13 +100,7 @@ fn configured_services(system: &mut System) {
     for at in &silent {
         let service = &mut system.services[*at];
         let cores = (service.cores.as_ref()).map_or(1.0, |cores| cores.value.min(1.0));
-        let assumed = service
-            .callees
-            .iter()
-            .filter(|callee| callee.origin.is_assumed());
-        service
-            .assumed_calls
-            .extend(assumed.map(|callee| (callee.value.clone(), callee.origin.clone())));
+        service.mark_guesses(|_| true);
         let is_proxy = !service.routes.is_empty();
         let work = if is_proxy { proxied::WORK_NS } else { WORK_NS };
         let endpoints = &mut service.endpoints;
@@ -197,8 +185,19 @@ fn workloads(rate: Option<f64>, system: &mut System) {
     for (service, _) in system.queues.iter().flat_map(|queue| &queue.consumers) {
         called.insert(service.clone());
     }
+    // The routes of a mesh's gateway are settings of users.
+    let routed = system
+        .settings
+        .iter()
+        .filter(|calls| calls.from.as_deref() == Some(""));
+    let routed = Vec::from_iter(
+        routed
+            .map(|calls| &calls.to)
+            .filter(|to| system.find(to).is_some_and(|to| to.entry)),
+    );
     let uncalled = system.services.iter().filter(|service| {
-        !called.contains(&service.name) && !service.endpoints.is_empty() && !service.is_broker
+        let has_users = routed.contains(&&service.name) || !called.contains(&service.name);
+        has_users && !service.endpoints.is_empty() && !service.is_broker
     });
     let (mut asked, idle) = entries::divide(uncalled.collect(), system);
     let users = std::mem::take(&mut system.users);
@@ -266,5 +265,5 @@ fn workloads(rate: Option<f64>, system: &mut System) {
     system.note_list(&at_start, text);
     let text = "no file shows their callers: import traces to find them";
     system.note_list(&idle, text);
-    entries::ask_for_callers([idle, guessed].concat(), system);
+    entries::ask_for_callers(&idle, &guessed, system);
 }

@@ -75,6 +75,20 @@ impl Configuration {
             .proxies
             .retain(|proxy| !unused.contains(&self.files.names[proxy.file]));
         self.compose.join_projects(&unused, system);
+        let mut chosen = descriptions
+            .iter()
+            .filter(|one| !unused.contains(&one.file) && !one.containers.is_empty());
+        if !self.compose.is_empty() && chosen.all(|one| one.platform != Platform::Kubernetes) {
+            let is_of_mesh = |object: &mut Node| {
+                Words("istio.io linkerd.io").occur_in(object.get("apiVersion").peek())
+            };
+            for rule in self.manifests.objects.extract_if(.., is_of_mesh) {
+                system.doubt_if_set(
+                    &rule,
+                    "the rules of a mesh are left out, as Compose describes the system",
+                );
+            }
+        }
     }
 
     /// Refuses a kustomization that is named, or that is all there is. Others leave their resources as they are.

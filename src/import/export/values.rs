@@ -144,11 +144,24 @@ pub(super) fn of(sources: &Sources) -> Values {
             }
         }
     }
-    for kind in ["workloads", "faults"] {
-        for (name, keys) in entries(&section(kind)) {
+    // Earlier versions imported injected faults into the model itself.
+    let injected = format!("scenarios.{}.faults", crate::write::INJECTED);
+    for (kind, path) in [
+        ("workloads", "workloads"),
+        ("faults", &injected),
+        ("faults", "faults"),
+    ] {
+        for (name, keys) in entries(&section(path)) {
             let (item, mut keys) = (format!("{kind}.{name}"), keys.clone());
             take_calls(&mut keys, calls.entry(String::new()).or_default());
-            add(&item, "", "", &keys, &at(&item, ""), &mut all);
+            add(
+                &item,
+                "",
+                "",
+                &keys,
+                &at(&format!("{path}.{name}"), ""),
+                &mut all,
+            );
         }
     }
     for kind in ["network", "stores", "config", "deployments"] {

@@ -1,7 +1,7 @@
 //! One series: its labels, and what it has counted between any two times.
 
 use super::families::{OF_ERROR, OF_FAILURE, OF_GRPC_STATUS, OF_HTTP_STATUS};
-use crate::notation::{Words, median};
+use crate::notation::{Words, median, status};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
@@ -163,26 +163,21 @@ impl Series {
 
     /// Whether it counts requests that have failed through no fault of their sender.
     pub(super) fn is_of_failures(&self) -> bool {
-        /// The codes of gRPC that OpenTelemetry's conventions count as errors of a server.
-        const GRPC: Words = Words(
-            "2 4 12 13 14 15 UNKNOWN DEADLINE_EXCEEDED UNIMPLEMENTED INTERNAL UNAVAILABLE DATA_LOSS Unknown \
-             DeadlineExceeded Unimplemented Internal Unavailable DataLoss",
-        );
-        let has =
-            |label: &str, values: Words| self.labels.get(label).is_some_and(|it| values.has(it));
-        let mut status = self
-            .values(OF_HTTP_STATUS)
-            .filter_map(|code| code.replace("xx", "00").parse::<u16>().ok());
-        let by_status = match status.next() {
-            // Istio writes 0 if no answer came.
-            Some(code) => code == 0 || code >= 500,
-            None => {
-                self.labels.contains_key(OF_ERROR) && self.values(OF_GRPC_STATUS).next().is_none()
-            }
+        let has = |(label, values): &(&str, Words)| {
+            self.labels.get(*label).is_some_and(|it| values.has(it))
         };
-        by_status
-            || OF_GRPC_STATUS.iter().any(|label| has(label, GRPC))
-            || OF_FAILURE.iter().any(|(label, values)| has(label, *values))
+        let http =
+            (self.values(OF_HTTP_STATUS)).find_map(|code| code.replace("xx", "00").parse().ok());
+        // Istio writes 0 if no answer came.
+        let is_marked =
+            http == Some(0) || self.labels.contains_key(OF_ERROR) || OF_FAILURE.iter().any(has);
+        status::is_failure(http, self.rpc_status(), is_marked)
+    }
+
+    pub(super) fn rpc_status(&self) -> Option<&str> {
+        OF_GRPC_STATUS
+            .iter()
+            .find_map(|label| self.labels.get(label).map(String::as_str))
     }
 }
 

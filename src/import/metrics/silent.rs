@@ -165,6 +165,11 @@ impl Callees {
 
     /// Gives the callees their load, and adds the workers. `from_outside` is the number of requests of users.
     pub(super) fn finish(self, evidence: &Evidence<'_>, from_outside: f64, system: &mut System) {
+        for (caller, callees) in &self.of {
+            system
+                .service(caller)
+                .mark_guesses(|callee| callees.iter().any(|it| it == callee));
+        }
         for (callee, time) in &self.times {
             let service = system.service(callee);
             let seconds = time / 1e9 / from_outside.max(1.0);

@@ -6,6 +6,7 @@ use super::named::NamedMetric;
 use super::series::{Form, LONGEST, Labels, Series};
 use super::tally::bound;
 use super::{guess, labels, targets};
+use crate::notation::status;
 use crate::system::{Gap, GapKind, Note, System};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -125,6 +126,13 @@ impl Store {
                     "has more than 100 million requests a second: these series are left out",
                 );
             } else if is_chosen(&series) {
+                let is_unknown = |code| status::of_rpc(code).is_none() && !series.is_of_failures();
+                if is_load && series.rpc_status().is_some_and(is_unknown) {
+                    system.doubt(
+                        &*series.file,
+                        "requests with an unknown RPC status count as successes",
+                    );
+                }
                 all.entry(metric).or_default().push(series);
             }
         }

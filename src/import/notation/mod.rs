@@ -8,6 +8,7 @@ pub(crate) mod names;
 mod numbers;
 pub(crate) mod requests;
 mod settings;
+pub(crate) mod status;
 pub(crate) mod units;
 mod words;
 

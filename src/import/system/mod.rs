@@ -77,6 +77,8 @@ pub(crate) struct System {
     /// What spans say about calls: the caller, the service that answered, and the host that was asked.
     pub(crate) hosts_called: Vec<[String; 3]>,
     pub(crate) faults: Vec<Sourced<String>>,
+    /// The faults that proxies inject, which become a scenario.
+    pub(crate) injected: Vec<Sourced<String>>,
     pub(crate) splits: Vec<Split>,
     /// Services that load generators call, with the number of users.
     pub(crate) users: Vec<(String, Sourced<u32>)>,
@@ -89,6 +91,8 @@ pub(crate) struct System {
     pub(crate) doubts: Vec<Note>,
     /// What only the user can say, the most important first.
     pub(crate) questions: Vec<Question>,
+    /// The same as doubts of the model.
+    pub(crate) open: Vec<String>,
     pub(crate) code_names: CodeNames,
     /// Caller and callee, where the evidence is too weak for a call.
     pub(crate) possible_calls: BTreeSet<(String, String)>,
@@ -152,6 +156,12 @@ pub(crate) struct Service {
     pub(crate) entry: bool,
     /// Whether nothing but a port on its machine shows that.
     pub(crate) has_only_port: bool,
+    /// Whether nothing can call it, as it has no port.
+    pub(crate) is_unexposed: bool,
+    /// Whether its settings have the address of another application.
+    pub(crate) has_addresses: bool,
+    /// Why it is in the model, if only an address names it.
+    pub(crate) guess: Option<Origin>,
     /// Why it has a workload, if that is a guess.
     pub(crate) assumed_users: Option<Origin>,
     pub(crate) role: roles::Role,
@@ -279,6 +289,15 @@ impl Service {
         let configured = self.callees.iter().map(|to| &*to.value);
         let all = BTreeSet::from_iter(configured.chain(self.calls().map(|(to, _)| to)));
         all.into_iter().map(str::to_owned).collect()
+    }
+
+    /// Marks the calls of those of these callees that are guesses.
+    pub(crate) fn mark_guesses(&mut self, is_called: impl Fn(&str) -> bool) {
+        for Sourced { value, origin } in &self.callees {
+            if origin.is_assumed() && is_called(value) {
+                self.assumed_calls.insert(value.clone(), origin.clone());
+            }
+        }
     }
 
     /// Whether its configuration names this service.

@@ -149,7 +149,16 @@ impl System {
 
     pub(crate) fn ask(&mut self, text: &str, how: &str) {
         let (text, how) = (shown(text), shown(how));
+        self.open
+            .push(format!("{}{text} {how}", model::internal::OPEN_QUESTION));
         self.questions.push(Question { text, how });
+    }
+
+    /// Asks before all that was asked so far.
+    pub(crate) fn ask_first(&mut self, text: &str, how: &str) {
+        self.ask(text, how);
+        self.open.rotate_right(1);
+        self.questions.rotate_right(1);
     }
 
     pub(crate) fn note(&mut self, about: impl Into<String>, text: impl Into<String>) {

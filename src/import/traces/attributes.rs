@@ -18,6 +18,7 @@ const KNOWN: &[&str] = &[
     "db.system.name",
     "db.type",
     "error",
+    "error.type",
     "grpc.path",
     "grpc.status_code",
     "host.name",

@@ -130,7 +130,7 @@ impl SpanFields {
             peer: spans.names.number(&peer),
             queue: spans.names.number(operation::queue(tags)),
             kind,
-            failed: (self.failed || operation::failed(tags)) && !operation::is_client_error(tags),
+            failed: operation::failed(tags, self.failed),
             answered: operation::status(tags).is_some(),
             store: operation::is_store(name, tags),
             effect: operation::effect(name, tags),

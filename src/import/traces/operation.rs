@@ -276,37 +276,21 @@ pub(super) fn queue(tags: &Attributes) -> &str {
     tags.any(&QUEUE).unwrap_or_default()
 }
 
-/// Whether the tags report a failure: OpenTracing's `error`, Zipkin's (which has the message), Micrometer's
-/// `outcome`, a status of 500 and above.
-pub(super) fn failed(tags: &Attributes) -> bool {
-    let error = tags
-        .known
-        .iter()
-        .any(|(key, value)| *key == "error" && value != "false");
-    let said = tags.any(&["otel.status_code"]) == Some("ERROR")
-        || tags.any(&["outcome"]) == Some("SERVER_ERROR");
-    error || said || status(tags).is_some_and(|status| status >= 500)
-}
-
-/// Whether the response says that the request was wrong. Clients mark that as an error, but the callee has worked.
-pub(super) fn is_client_error(tags: &Attributes) -> bool {
-    const KEYS: [&str; 4] = [
+/// Whether a span is that of a failure. `is_marked` is what its own status says.
+pub(super) fn failed(tags: &Attributes, is_marked: bool) -> bool {
+    const OF_RPC: [&str; 4] = [
         "rpc.status_code",
         "rpc.response.status_code",
         "rpc.grpc.status_code",
         "grpc.status_code",
     ];
-    // `CANCELLED` and `RESOURCE_EXHAUSTED` are not among them: like 408 and 429, they come of timeouts and overload.
-    const GRPC: Words = Words(
-        "3 5 6 7 9 10 11 16 invalidargument notfound alreadyexists permissiondenied failedprecondition aborted \
-         outofrange unauthenticated",
-    );
-    match tags.any(&KEYS) {
-        Some(code) => GRPC.has(&code.replace('_', "").to_ascii_lowercase()),
-        None => {
-            status(tags).is_some_and(|status| status / 100 == 4 && !matches!(status, 408 | 429))
-        }
-    }
+    let is_error =
+        |(key, value): &(&str, String)| matches!(*key, "error" | "error.type") && value != "false";
+    let is_marked = is_marked
+        || tags.known.iter().any(is_error)
+        || tags.any(&["otel.status_code"]) == Some("ERROR")
+        || tags.any(&["outcome"]) == Some("SERVER_ERROR");
+    crate::notation::status::is_failure(status(tags), tags.any(&OF_RPC), is_marked)
 }
 
 /// The status of HTTP. Proxies write 0 if there was none.

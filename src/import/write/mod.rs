@@ -15,6 +15,9 @@ use crate::system::{
 use policies::{Policies, Policy};
 use std::collections::BTreeSet;
 
+/// The name of the scenario with the faults that proxies inject.
+pub(crate) const INJECTED: &str = "injected";
+
 const ADVICE: &str = "# Comments say whether a value is measured, declared in a file, a default of the software, or assumed.\n\
                       # Where you know an assumed value, replace its `{assumed: …}` with the real one.";
 
@@ -51,14 +54,23 @@ pub(crate) fn write(
     for fault in &system.faults {
         out.known(1, format!("- {}", fault.value), &fault.origin);
     }
-    let doubts = system.joined_doubts();
+    if !system.injected.is_empty() {
+        out.section(&format!("scenarios:\n  {INJECTED}:\n    faults:"));
+    }
+    for fault in &system.injected {
+        out.known(3, format!("- {}", fault.value), &fault.origin);
+    }
+    let doubts = system
+        .joined_doubts()
+        .into_iter()
+        .map(|Note { about, text }| format!("{about}: {text}"));
+    let doubts = Vec::from_iter(system.open.iter().cloned().chain(doubts));
     if is_rate_guessed || !doubts.is_empty() {
         // Last, so that the check of the model can add its own doubt.
         out.section("doubts:");
     }
-    for Note { about, text } in doubts {
-        let quoted = serde_json::Value::from(format!("{about}: {text}"));
-        out.line(1, format!("- {quoted}"));
+    for doubt in doubts {
+        out.line(1, format!("- {}", serde_json::Value::from(doubt)));
     }
     if is_rate_guessed {
         let advice = "Write the real rates into `workloads`, then remove this line of `doubts`";
@@ -273,7 +285,7 @@ impl Writer<'_> {
         let key = format!("{}:", service.name);
         match self.system.originals.get(&service.name) {
             Some(original) => self.commented(1, key, original),
-            None => self.line(1, key),
+            None => self.part(1, key, service.guess.clone()),
         }
         if let Some(Sourced { value, origin }) = &service.instances {
             let is_scaled = service.autoscaler.is_some();

@@ -5,13 +5,37 @@ use crate::language::load_level::LoadLevel;
 use crate::language::reader::{List, Reader, Value};
 use crate::syntax::text::sanitized;
 use crate::syntax::tree::{Node, NodeKind};
-use crate::types::Loaded;
+use crate::types::{Loaded, Model};
 use serde_json::{Value as Json, json};
 
 /// How every warning of [`doubts`] begins.
 pub const DOUBT: &str = "doubt about ";
 /// How a doubt begins that does not apply where `run.load` is a rate.
 pub const GUESSED_RATE: &str = "the request rate is a guess";
+
+/// How a doubt begins that is a question of the import. Commands repeat these before all else.
+pub const OPEN_QUESTION: &str = "open question: ";
+/// How a doubt begins that lists services without requests. Each counts until a request can reach it.
+pub const INCOMPLETE: &str = "the model is incomplete, as no request reaches ";
+
+/// The doubt about these services without requests.
+pub fn incomplete(services: &[String]) -> String {
+    let names = services.join(", ");
+    format!("{INCOMPLETE}{names}. Add their callers, or remove this line of `doubts`")
+}
+
+/// A doubt as far as it still holds.
+fn current(text: &str, model: &Model) -> Option<String> {
+    let Some((names, _)) = text
+        .strip_prefix(INCOMPLETE)
+        .and_then(|rest| rest.split_once(". "))
+    else {
+        return Some(text.to_owned());
+    };
+    let mut unreached = crate::lint::unreached_services(model);
+    unreached.retain(|service| names.split(", ").any(|name| name == service));
+    (!unreached.is_empty()).then(|| incomplete(&unreached))
+}
 
 /// A list of sentences, or nothing: that is left when the last line has been removed.
 pub(crate) struct Doubts;
@@ -40,7 +64,7 @@ pub fn doubts<'a>(models: impl IntoIterator<Item = &'a Loaded>) -> Vec<String> {
         let Some(NodeKind::List(items)) = list.map(|list| &list.kind) else {
             continue;
         };
-        for text in items.iter().map(Node::text) {
+        for text in items.iter().filter_map(|item| current(item.text(), model)) {
             let warning = format!("{DOUBT}{}: {text}", model.name);
             let warning = Vec::from_iter(sanitized(&warning).split_whitespace()).join(" ");
             if !(has_rate && text.starts_with(GUESSED_RATE) || warnings.contains(&warning)) {

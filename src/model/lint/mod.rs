@@ -44,7 +44,7 @@ mod unused_settings;
 mod warnings;
 
 use crate::syntax::report::Diagnostic;
-use crate::types::Loaded;
+use crate::types::{Loaded, Model};
 use answer::Answers;
 use flow::Flow;
 use graph::Graph;
@@ -66,6 +66,15 @@ pub fn lint(loaded: &Loaded) -> Vec<Diagnostic> {
         }
     }
     found
+}
+
+/// The names of the services that no request of a workload can reach.
+pub(crate) fn unreached_services(model: &Model) -> Vec<String> {
+    let graph = Graph::new(model);
+    let reached = graph.reached(&|_| true);
+    let services = model.services.iter().enumerate();
+    let unreached = services.filter(|(id, _)| !reached[graph.endpoints_of(*id)].contains(&true));
+    unreached.map(|(_, service)| service.name.clone()).collect()
 }
 
 /// Whether a warning is about a risk in the modelled system that `check --strict` lets pass.

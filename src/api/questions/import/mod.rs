@@ -25,12 +25,10 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use std::io::{self, BufRead, Read};
 use std::path::{Path, PathBuf};
+use study::TimeLimit;
 use study::assumptions::{Assumed, Ranges};
 use study::internal::{Limits, begin_open_part, why_stopped};
-use study::{TimeLimit, shell_line};
 
-/// In the commands that are suggested, `…` stands for longer arguments, which would not fit the screen.
-const MAX_ARGUMENTS_WIDTH: usize = 100;
 /// The lines of a screen of 24 that are left for the summary and the questions.
 const MAX_LINES: usize = 19;
 
@@ -202,32 +200,6 @@ fn alias(text: &str) -> Result<(String, String), Error> {
     Ok((name.to_owned(), service.to_owned()))
 }
 
-impl ImportRequest {
-    /// The command that repeats this import, and prints the model.
-    fn command(&self, project: &Project) -> String {
-        let mut words = Vec::from_iter(self.files.iter().map(|file| file.display().to_string()));
-        words.extend(self.rate.iter().map(|rate| format!("--rate={rate}")));
-        words.extend(self.workers.map(|count| format!("--workers={count}")));
-        for (flag, values) in [
-            ("namespace", &self.namespaces),
-            ("metric", &self.metrics),
-            ("alias", &self.aliases),
-        ] {
-            words.extend(values.iter().map(|value| format!("--{flag}={value}")));
-        }
-        words.extend(self.set.iter().map(|set| format!("--set={set}")));
-        let arguments = shell_line(words.iter().map(String::as_str));
-        // A shell cannot name what was given in memory, such as the responses of Prometheus.
-        let is_given =
-            self.files.is_empty() || project.names().any(|name| self.files.contains(name));
-        let is_shown = !is_given && (self.verbose || arguments.len() <= MAX_ARGUMENTS_WIDTH);
-        format!(
-            "stormglass import {}",
-            if is_shown { &arguments } else { "…" }
-        )
-    }
-}
-
 impl Question for ImportRequest {
     type Result = ImportResult;
 
@@ -271,7 +243,7 @@ impl Question for ImportRequest {
             let why = "the generated model cannot be read; please report this, with the files if you may share them";
             Error::new(ErrorKind::Bug, why).followed_by(&report)
         };
-        let (command, time) = (self.command(project), self.time.as_deref().copied());
+        let time = self.time.as_deref().copied();
         let file = self
             .name
             .as_ref()
@@ -350,7 +322,7 @@ impl Question for ImportRequest {
                 .metrics
                 .as_ref()
                 .map_or(&[][..], |metrics| &metrics.gaps);
-            let questions = questions::all(asked, gaps, (range.as_ref(), &effects), &command);
+            let questions = questions::all(asked, gaps, (range.as_ref(), &effects));
             let doubts = check.doubts(is_unchecked);
             if !doubts.is_empty() && loaded.sources.value("doubts").is_none() {
                 model += "\ndoubts:\n";
@@ -376,7 +348,7 @@ impl Question for ImportRequest {
                     .map_or(0, |(_, list)| list.lines().count()),
                 verbose: self.verbose,
                 assumptions,
-                next_recording: range.and_then(|range| range.next_recording(&command, &file)),
+                next_recording: range.and_then(|range| range.next_recording(&file)),
                 stopped: progress
                     .is_stopped()
                     .then(|| format!("the check was {}", why_stopped(progress))),

@@ -35,7 +35,6 @@ pub(super) fn all(
     asked: Vec<import::internal::Question>,
     gaps: &[Gap],
     (range, effects): (Option<&CapacityRange>, &[(&Assumption, [f64; 2])]),
-    import: &str,
 ) -> Vec<OpenQuestion> {
     let plain = |text, how| OpenQuestion {
         text,
@@ -71,9 +70,7 @@ pub(super) fn all(
     );
     effects.retain(|(_, [low, high])| *high >= MIN_RANGE * low);
     effects.sort_by(|(_, a), (_, b)| (b[1] / b[0]).total_cmp(&(a[1] / a[0])));
-    let assumed = effects
-        .iter()
-        .filter_map(|effect| of_assumption(effect, import));
+    let assumed = effects.iter().filter_map(of_assumption);
     (serious.iter().map(of_gap))
         .chain(
             asked
@@ -86,10 +83,7 @@ pub(super) fn all(
 }
 
 /// `None` for the drift of a processor's speed, which nobody can look up.
-fn of_assumption(
-    (assumption, range): &(&Assumption, [f64; 2]),
-    import: &str,
-) -> Option<OpenQuestion> {
+fn of_assumption((assumption, range): &(&Assumption, [f64; 2])) -> Option<OpenQuestion> {
     let path = assumption.path();
     let text = match *Vec::from_iter(path.split('.')) {
         ["run", "work"] => return None,
@@ -120,10 +114,9 @@ fn of_assumption(
         }
         _ => format!("What is {path}?"),
     };
-    let command = format!("`{import} --set {path}=VALUE`");
     let how = match &assumption.see {
-        Some(see) => format!("See {see}, and run {command}."),
-        None => format!("Run {command}."),
+        Some(see) => format!("See {see}, and import again with `--set {path}=VALUE`."),
+        None => format!("Import again with `--set {path}=VALUE`."),
     };
     Some(OpenQuestion {
         text,

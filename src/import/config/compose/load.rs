@@ -286,7 +286,17 @@ impl Loader<'_> {
                 format!("cannot be read ({why})")
             }),
         };
-        let text = format!("this file {why}: the services and settings in it are missing");
+        let name = crate::config::files::file_name(path.str());
+        let has_example = self
+            .compose
+            .texts
+            .contains_key(&format!("{}.example", resolved(path.str(), path.file())));
+        let hint = if has_example {
+            format!(". Copy `{name}.example` to it")
+        } else {
+            String::new()
+        };
+        let text = format!("`{name}` {why}, so the services and settings in it are missing{hint}");
         self.system.doubt_at(path, text);
         None
     }

@@ -112,13 +112,13 @@ impl Reader<'_> {
             let share = percentage(abort.get("percentage"));
             let fault = notation::error_fault(self.from, share);
             system
-                .faults
+                .injected
                 .extend(fault.map(|fault| abort.declares(fault)));
         }
         let add = time(delay.get("fixed_delay")).map(|time| time.value);
         let fault = notation::delay_fault(self.from, add, percentage(delay.get("percentage")));
         system
-            .faults
+            .injected
             .extend(fault.map(|fault| delay.declares(fault)));
     }
 }

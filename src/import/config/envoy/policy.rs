@@ -206,10 +206,6 @@ impl Conditions {
     }
 
     /// Leaves out the failures of handlers.
-    pub(crate) fn without_errors(&mut self) {
-        self.outcomes.retain(|outcome| *outcome != ERROR);
-    }
-
     /// The list for `retry_on`; `None` if nothing is retried.
     pub(crate) fn outcomes(&self, place: &Node, system: &mut System) -> Option<String> {
         if !self.others.is_empty() {

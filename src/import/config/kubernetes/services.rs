@@ -97,6 +97,9 @@ fn add_service(
     service.instances = Some(instances);
     service.autoscaler = autoscaler;
     service.role = first.role;
+    service.is_unexposed = versions
+        .iter()
+        .all(|workload| workload.hosts.len() == 1 && !has_port(workload));
     service.entry |= versions.iter().any(|workload| workload.is_open);
     if running
         .iter()
@@ -252,4 +255,8 @@ impl Workload<'_> {
             service.set_stateless(image(self).unwrap_or_default(), origin);
         }
     }
+}
+
+fn has_port(workload: &Workload<'_>) -> bool {
+    super::pods::containers(workload).any(|container| container.get("ports").exists())
 }

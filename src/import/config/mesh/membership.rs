@@ -67,9 +67,14 @@ fn has_istio_sidecar(pod: &Node, space: Option<&Node>) -> Option<bool> {
     });
     let [label, annotation] = ["metadata.labels", "metadata.annotations"]
         .map(|path| pod.at(path).get("sidecar.istio.io/inject"));
+    // Istio's webhooks select by labels alone. The annotation can only turn an injection off.
+    let has_label = label.is_true() || pod.at("metadata.labels").get("istio.io/rev").exists();
     match (by_namespace, label.or(annotation)) {
         (Some(false), _) => Some(false),
-        (_, own) if own.exists() => Some(own.is_true()),
+        (_, own) if own.exists() && !own.is_true() => Some(false),
+        _ if has_label => Some(true),
+        // Without its Namespace, a pod that asks for a sidecar is taken to get one.
+        (None, own) if own.exists() => Some(space.is_none()),
         (by_namespace, _) => by_namespace,
     }
 }

@@ -52,7 +52,10 @@ pub(super) fn add(objects: &Objects, files: &mut Files, system: &mut System) {
     let cluster = Cluster::new(objects, has_services, files, system);
     let istio = Istio::new(&cluster, system);
     let mut routes = Routes::default();
-    for rule in cluster.of_kind("VirtualService") {
+    // Of two rules for one host, that with a fault is more likely to be an experiment.
+    let mut rules = Vec::from_iter(cluster.of_kind("VirtualService"));
+    rules.sort_by_key(|rule| !rule.find_all("fault").is_empty());
+    for rule in rules {
         istio.virtual_service(rule, &mut routes, system);
     }
     gateway_api::add(&cluster, &istio, &mut routes, system);
@@ -102,7 +105,7 @@ fn enter(routes: &[Route<'_>], cluster: &Cluster<'_>, system: &mut System) {
         if route
             .faults
             .iter()
-            .any(|fault| !system.faults.contains(fault))
+            .any(|fault| !system.injected.contains(fault))
         {
             let text = "applies to some paths only: its faults are left out";
             system.note_at(route.node, text);
@@ -145,8 +148,8 @@ fn reroute(host: &str, own: &[Route<'_>], callers: &[String], files: &Files, sys
 fn add_effects(route: &Route<'_>, to: &str, files: &Files, system: &mut System) {
     split::among_versions(route, to, files, system);
     for fault in &route.faults {
-        if !system.faults.contains(fault) {
-            system.faults.push(fault.clone());
+        if !system.injected.contains(fault) {
+            system.injected.push(fault.clone());
         }
     }
 }

@@ -24,10 +24,8 @@ pub(crate) struct Mention<'a> {
 pub(crate) enum Source<'a> {
     /// In a variable of its container.
     Variable,
-    /// In a list of addresses that several services get.
-    SharedVariable {
-        is_likely_user: bool,
-    },
+    /// In a list of addresses that several services get, and that was likely written for another one.
+    SharedVariable,
     Argument,
     /// In a file of this name whose format is unknown.
     Mounted(&'a str),
@@ -39,9 +37,11 @@ pub(crate) enum Source<'a> {
     StartOrder,
 }
 
+/// Why a call is a guess, however plain its address is.
+const KNOWS_ADDRESS: &str = "it has the address, which it may not use";
+
 /// What becomes of one address.
 enum Verdict {
-    Declared(String),
     /// The service, and the reason.
     Assumed(String, &'static str),
     /// Too weak for a call of this host.
@@ -110,7 +110,6 @@ impl Mention<'_> {
 
     fn apply(&self, verdict: Verdict, system: &mut System) -> Option<String> {
         let (to, origin) = match verdict {
-            Verdict::Declared(to) => (to, self.place.origin()),
             Verdict::Assumed(to, why) => (to, self.assumed(why)),
             Verdict::Question(to) => {
                 let text = format!(
@@ -126,15 +125,10 @@ impl Mention<'_> {
             }
             Verdict::Nothing => return None,
         };
-        if system.add_call(self.from, &to, origin) && self.source == Source::StartOrder {
-            system.note_at(
-                self.place,
-                format!(
-                    "`{}` says only what starts first; it is treated as calls",
-                    self.key
-                ),
-            );
-        }
+        let is_application = system.find(&to).is_some_and(Service::is_application);
+        system.service(self.from).has_addresses |=
+            is_application && self.source != Source::StartOrder;
+        system.add_call(self.from, &to, origin);
         Some(to)
     }
 
@@ -150,13 +144,9 @@ impl Mention<'_> {
 
     fn awaited(&self, to: &str, system: &System) -> Verdict {
         let is_application = |name: &str| system.find(name).is_some_and(Service::is_application);
-        let mut known = system
-            .find(self.from)
-            .into_iter()
-            .flat_map(|from| &from.callees);
         // A service that is told some addresses would be told this one, too.
-        let has_addresses =
-            known.any(|callee| callee.origin.is_declared() && is_application(&callee.value));
+        let has_addresses = (system.find(self.from))
+            .is_some_and(|from| from.has_addresses || !from.routes.is_empty());
         let is_backwards = roles::is_gateway(to) && !roles::is_front(self.from);
         if roles::is_called_at_startup(to)
             || system.find(to).is_some_and(Service::is_registry)
@@ -181,14 +171,8 @@ impl Mention<'_> {
         }
         match self.source {
             _ if to == self.from || self.points_outwards(to) => Verdict::Nothing,
-            Source::SharedVariable {
-                is_likely_user: true,
-            } => Verdict::Assumed(to.to_owned(), "several services get this address"),
-            Source::SharedVariable { .. } => Verdict::Question(to.to_owned()),
-            _ if system.find(to).is_some_and(|to| to.role == Role::Support) => {
-                Verdict::Assumed(to.to_owned(), "only some requests may need it")
-            }
-            _ => Verdict::Declared(to.to_owned()),
+            Source::SharedVariable => Verdict::Question(to.to_owned()),
+            _ => Verdict::Assumed(to.to_owned(), KNOWS_ADDRESS),
         }
     }
 
@@ -268,23 +252,16 @@ impl Mention<'_> {
             return Verdict::Question(host.to_owned());
         }
         let name = names::service(inner_name.as_deref().unwrap_or(host));
-        let role = if inner_name.is_some() {
-            "a service of the system"
-        } else {
+        self.add_unknown(&name, software, system);
+        if inner_name.is_none() {
             system.set(
                 &name,
                 "external",
                 "true",
                 self.assumed("no file describes this host"),
             );
-            "a third-party service"
-        };
-        system.note_at(
-            self.place,
-            format!("no file describes `{host}`: it is treated as {role}"),
-        );
-        self.add_software(&name, software, system);
-        Verdict::Declared(name)
+        }
+        Verdict::Assumed(name, KNOWS_ADDRESS)
     }
 
     /// Decides about an address such as `localhost:5432`, which says what is called, but not where it runs.
@@ -317,10 +294,7 @@ impl Mention<'_> {
             None => published.or_else(|| most_like(self.label()?, self.from, files, system)),
         };
         if let Some(to) = found {
-            return match self.known(&to, system) {
-                Verdict::Declared(to) => Verdict::Assumed(to, "no other service fits this address"),
-                verdict => verdict,
-            };
+            return self.known(&to, system);
         }
         let Some(label) = self
             .label()
@@ -348,7 +322,7 @@ impl Mention<'_> {
             Some(known) => known.name.clone(),
             None => label.to_owned(),
         };
-        self.add_software(&name, software, system);
+        self.add_unknown(&name, software, system);
         Verdict::Assumed(name, "the service is named after its setting")
     }
 
@@ -374,8 +348,11 @@ impl Mention<'_> {
             .or_else(|| only(all().filter(|server| likeness(server, self.from).is_some())))
     }
 
-    /// Makes a store or a broker of a service that is known only by its address.
-    fn add_software(&self, name: &str, software: Option<&str>, system: &mut System) {
+    /// Adds a service that is known only by its address, which may show that it is a store or a broker.
+    fn add_unknown(&self, name: &str, software: Option<&str>, system: &mut System) {
+        if system.find(name).is_none() {
+            system.service(name).guess = Some(self.assumed("only an address names it"));
+        }
         let Some(software) = software else { return };
         let service = system.service(name);
         service.is_broker |= Role::of("", software) == Role::Broker;

@@ -8,7 +8,7 @@
 //! | [`Mention`] | whether one service calls another |
 //! | [`Backend`] | which service is behind a route |
 //!
-//! What a file says is declared. What follows from a likeness of names, ports or kinds is assumed. Weaker evidence adds
+//! A route or a client's declaration is declared. A call that follows from an address, or from a likeness of names, is assumed. Weaker evidence adds
 //! nothing to the model, and becomes a question.
 
 mod applications;

@@ -55,18 +55,6 @@ pub(crate) fn report_variables(
                 users.insert(variable, callers.clone());
             }
         }
-        // Where many get the addresses of several stores, each may use only some.
-        if holders.len() > 2
-            && stores
-                .iter()
-                .any(|(_, store)| store.name != stores[0].1.name)
-        {
-            users.extend(
-                stores
-                    .iter()
-                    .map(|(variable, _)| (*variable, holders.clone())),
-            );
-        }
         // Of several databases, `orders-db` is that of `orders`.
         stores.retain(|(_, store)| store.is_database());
         let are_several = stores
@@ -84,10 +72,8 @@ pub(crate) fn report_variables(
     }
     for (from, (key, value, place)) in all {
         let source = match users.get(&(&**key, &**value)) {
-            Some(users) => Source::SharedVariable {
-                is_likely_user: users.contains(from),
-            },
-            None => Source::Variable,
+            Some(users) if !users.contains(from) => Source::SharedVariable,
+            _ => Source::Variable,
         };
         report(
             &Mention {

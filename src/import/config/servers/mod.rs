@@ -78,6 +78,9 @@ fn add_program(
     );
     match server.clone() {
         Some((server, sure)) => {
+            if server.reserved_connections.is_some() {
+                system.service(&program.service).set_stateful(sure.clone());
+            }
             system.service(&program.service).runtime = server.runtime(&settings, sure, system);
         }
         None => add_cores_of_go(&settings, system),

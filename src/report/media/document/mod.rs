@@ -15,7 +15,7 @@ pub(crate) use table::{Cell, Table};
 use crate::media::chart::Picture;
 use crate::media::page::{Page, more};
 use crate::style::{Style, Tone};
-use crate::words::doubts::by_kind;
+use crate::words::doubts::{by_kind, is_incomplete, is_leading};
 use maud::Markup;
 use table::Grid;
 
@@ -121,7 +121,33 @@ impl Document {
             is_comment: false,
         };
         write(&mut document);
+        document.lead_with_open_questions();
         document
+    }
+
+    /// Moves what the model leaves open to the top of the terminal. If it is incomplete, nothing gets a tick.
+    fn lead_with_open_questions(&mut self) {
+        let mut open = Vec::new();
+        for (media, block) in &mut self.blocks {
+            if let Block::Text(text) = block
+                && text.role == Role::Warning
+                && is_leading(&text.words)
+                && media.has(Media::TERMINAL)
+            {
+                media.0 &= !Media::TERMINAL.0;
+                open.push(text.words.clone());
+            }
+        }
+        if open.iter().any(|warning| is_incomplete(warning)) {
+            self.blocks
+                .iter_mut()
+                .for_each(|(_, block)| block.remove_ticks());
+        }
+        let rest = std::mem::take(&mut self.blocks);
+        self.only(Media::TERMINAL, |doc| {
+            by_kind(&open).iter().for_each(|text| doc.warning(text))
+        });
+        self.blocks.extend(rest);
     }
 
     /// The first of ever shorter layouts that has at most so many lines on a usual terminal, or else the last.
@@ -290,6 +316,31 @@ impl Document {
     pub(crate) fn embed(&mut self, markup: Markup) {
         self.add(Block::Html(markup));
     }
+}
+
+impl Block {
+    fn remove_ticks(&mut self) {
+        match self {
+            Self::Text(text) if text.tone == Tone::Good => {
+                text.tone = Tone::Plain;
+                text.words = without_tick(&text.words);
+                if let Role::Verdict(sign) = &mut text.role {
+                    *sign = Tone::Plain.sign();
+                }
+            }
+            Self::Table(grid) => {
+                let cells = grid.columns.iter_mut().flat_map(|column| &mut column.cells);
+                for cell in cells.filter(|cell| cell.tone == Tone::Good) {
+                    (cell.text, cell.tone) = (without_tick(&cell.text), Tone::Plain);
+                }
+            }
+            _ => {}
+        }
+    }
+}
+
+fn without_tick(text: &str) -> String {
+    text.replacen(Tone::Good.sign(), Tone::Plain.sign(), 1)
 }
 
 impl Text {

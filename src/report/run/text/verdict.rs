@@ -4,6 +4,7 @@ use super::orders;
 use crate::media::document::{Document, Role, Table};
 use crate::style::Tone;
 use crate::units::{availability, count, joined, only_if, percent, plural, seconds, three_digits};
+use crate::words::doubts::is_incomplete;
 use crate::words::slo::{LOST_MESSAGES, harm, label, measured, target};
 use itertools::Itertools;
 use study::Unit;
@@ -165,6 +166,11 @@ pub(crate) fn headline(record: &RunRecord) -> (String, Tone) {
         )
     } else if does_harm {
         ("does lasting harm".to_owned(), Tone::Bad)
+    } else if record.warnings.iter().any(|warning| is_incomplete(warning)) {
+        (
+            "is incomplete, and has no verdict".to_owned(),
+            Tone::Heading,
+        )
     } else if !harms.is_empty() {
         ("may do lasting harm".to_owned(), Tone::Warning)
     } else if unclear > 0 && judged.filter(|slo| slo.depends()).count() == unclear {

@@ -8,8 +8,8 @@ use crate::config::proxies::routes::{Route, Target};
 use crate::notation;
 use crate::system::{Sourced, System};
 
-/// The policy for a route's `retries`. If the route `aborts` requests, those are not retried.
-pub(super) fn retries(node: &Node, aborts: bool, system: &mut System) -> Policy {
+/// The policy for a route's `retries`.
+pub(super) fn retries(node: &Node, system: &mut System) -> Policy {
     let mut policy = Policy::default();
     if !node.exists() {
         policy.retry = Some(Retry::preset("istio", by_default()));
@@ -36,9 +36,6 @@ pub(super) fn retries(node: &Node, aborts: bool, system: &mut System) -> Policy 
         }
         let mut conditions = Conditions::named(&names.join(","));
         conditions.add_statuses(codes.into_iter());
-        if aborts {
-            conditions.without_errors();
-        }
         on = conditions.outcomes(named, system);
         if on.is_none() {
             return policy;
@@ -76,9 +73,9 @@ pub(super) fn doubt_dead_application(service: &str, policy: &Policy, system: &mu
 pub(super) struct Fault<'a> {
     node: &'a Node,
     /// The time, and the percentage of requests.
-    pub(super) delay: Option<(String, f64)>,
+    delay: Option<(String, f64)>,
     /// The percentage of requests.
-    pub(super) aborted: f64,
+    aborted: f64,
 }
 
 impl<'a> Fault<'a> {
@@ -95,11 +92,6 @@ impl<'a> Fault<'a> {
             share.unwrap_or(0.0)
         };
         let (delayed, aborted) = (share(delay), share(abort));
-        if aborted > 0.0 {
-            let text = "Istio fails these requests at the caller, and does not retry them; in the model the callee \
-                        fails them, and none of its errors is retried";
-            system.note_at(abort, text);
-        }
         let time = time(delay.get("fixedDelay")).filter(|_| delayed > 0.0);
         Self {
             node,

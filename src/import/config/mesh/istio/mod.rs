@@ -124,7 +124,7 @@ impl<'a> Istio<'a> {
 
     /// The policy of a route that sets nothing.
     pub(super) fn default_policy(&self, system: &mut System) -> Policy {
-        retries(&self.retries, false, system)
+        retries(&self.retries, system)
     }
 
     /// A service, or a subset of it, with the layers of a route's policy and of its DestinationRule.
@@ -194,6 +194,13 @@ impl<'a> Istio<'a> {
                     "another rule has routes for {host}; sidecars use one only, so this is left out"
                 );
                 system.doubt_at(rule, text);
+                let routes = self.routes(rule, true, &mut system.clone());
+                system.injected.extend(
+                    routes
+                        .into_iter()
+                        .filter(Route::is_for_all)
+                        .flat_map(|route| route.faults),
+                );
             } else {
                 all.inside
                     .entry(host)
@@ -220,12 +227,11 @@ impl<'a> Istio<'a> {
             node.dismiss("mirrorPercent*");
             let fault = Fault::read(node.get("fault"), system);
             let own = node.get("retries").or(&self.retries);
-            let mut policy = retries(own, fault.aborted > 0.0, system);
+            let mut policy = retries(own, system);
             policy.timeout = time(node.get("timeout"));
-            if fault.delay.is_some() {
-                let text = "this timeout begins after the injected delay; in the model it would not, so it is left out";
-                system.doubt_if_set(node.get("timeout").or(own.get("perTryTimeout")), text);
-                (policy.timeout, policy.attempt_timeout) = (None, None);
+            if node.get("fault").exists() && node.get("timeout").or(node.get("retries")).exists() {
+                let text = "Istio applies no timeout and no retry to the faults that it injects, but the scenario `injected` does";
+                system.doubt_at(node.get("fault"), text);
             }
             let targets = self.targets(rule, node, &policy, system);
             for target in &targets {
