@@ -164,25 +164,24 @@ pub(super) fn ask_about_guesses(system: &mut System) {
         calls.values().filter(|is_guess| **is_guess).count(),
         calls.len(),
     );
-    let some = format!("{guessed} of {all} calls");
+    let asked = format!("Are the guessed calls made ({guessed} of {all})");
     if system.workloads.is_empty() {
-        let guesses = if guessed > 0 {
-            some + " and all times"
+        let asked = if guessed > 0 {
+            &asked
         } else {
-            "all times".into()
+            "Are calls missing"
         };
-        let how = format!(
-            "Configuration does not show it, so {guesses} are guesses. Traces would help most: import them, too."
-        );
+        let text =
+            format!("{asked}, how long do requests take, and which policies are in the code?");
         system.ask_first(
-            "Which calls are made, how long do they take, and which policies are in the code?",
-            &how,
+            &text,
+            "Traces would help most. Configuration cannot show it.",
         );
     } else if guessed > 0 {
-        let how = format!(
-            "No recording shows {some}, so the model has a guess. Remove the calls that are not made."
+        system.ask(
+            &(asked + "?"),
+            "No recording shows them. Remove any that are not.",
         );
-        system.ask("Which addresses are used?", &how);
     }
 }
 

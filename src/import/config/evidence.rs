@@ -78,7 +78,8 @@ impl Configuration {
         let mut chosen = descriptions
             .iter()
             .filter(|one| !unused.contains(&one.file) && !one.containers.is_empty());
-        if !self.compose.is_empty() && chosen.all(|one| one.platform != Platform::Kubernetes) {
+        if chosen.clone().next().is_some() && chosen.all(|one| one.platform != Platform::Kubernetes)
+        {
             let is_of_mesh = |object: &mut Node| {
                 Words("istio.io linkerd.io").occur_in(object.get("apiVersion").peek())
             };

@@ -3,7 +3,7 @@
 use super::{ComposeServices, Service, hosts};
 use crate::config::document::Value;
 use crate::config::files::Files;
-use crate::config::parts::{self, Mention, Source};
+use crate::config::parts::{Mention, Source};
 use crate::system::System;
 use std::collections::BTreeMap;
 
@@ -58,14 +58,8 @@ impl Service {
             for other in names {
                 // In `db:database`, the second name is an alias.
                 let other = other.split(':').next().unwrap_or_default();
-                let mention = Mention {
-                    from: model_name,
-                    source: Source::StartOrder,
-                    key,
-                    value: other,
-                    place: depends,
-                };
-                parts::report(&mention, files, system);
+                Mention::new(model_name, Source::StartOrder, key, other, depends)
+                    .report(files, system);
             }
         }
     }

@@ -287,16 +287,11 @@ impl Loader<'_> {
             }),
         };
         let name = crate::config::files::file_name(path.str());
-        let has_example = self
-            .compose
-            .texts
-            .contains_key(&format!("{}.example", resolved(path.str(), path.file())));
-        let hint = if has_example {
-            format!(". Copy `{name}.example` to it")
-        } else {
-            String::new()
-        };
-        let text = format!("`{name}` {why}, so the services and settings in it are missing{hint}");
+        let example = resolved(&format!("{}.example", path.str()), path.file());
+        let mut text = format!("`{name}` {why}, so the services and settings in it are missing");
+        if self.compose.is_found(&example) {
+            text += &format!(". Copy `{name}.example` to it");
+        }
         self.system.doubt_at(path, text);
         None
     }

@@ -244,17 +244,7 @@ impl ComposeServices {
                 .flat_map(|key| node.get(key).items())
             {
                 let (source, value) = (Source::Argument, place.str());
-                parts::report(
-                    &Mention {
-                        from,
-                        source,
-                        key: "",
-                        value,
-                        place,
-                    },
-                    files,
-                    system,
-                );
+                Mention::new(from, source, "", value, place).report(files, system);
             }
         }
     }

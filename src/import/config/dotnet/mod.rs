@@ -159,17 +159,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
         let source = Source::Settings {
             label: Some(&label),
         };
-        let to = parts::report(
-            &Mention {
-                from: &from,
-                source,
-                key,
-                value,
-                place,
-            },
-            files,
-            system,
-        );
+        let to = Mention::new(&from, source, key, value, place).report(files, system);
         super::servers::add_connection(&from, to.as_deref(), value, place, files, system);
         callees.extend(to.map(|to| (*section, to)));
     }

@@ -30,17 +30,7 @@ impl Manifests {
         for workload in workloads {
             let from = &workload.service;
             let report = |source, key, value: &str, place: &Node, system: &mut System| {
-                parts::report(
-                    &Mention {
-                        from,
-                        source,
-                        key,
-                        value,
-                        place,
-                    },
-                    files,
-                    system,
-                );
+                Mention::new(from, source, key, value, place).report(files, system);
             };
             let arguments =
                 |container| arguments(container, &objects.variables(workload, container));

@@ -11,12 +11,12 @@ use crate::system::{Origin, Service, System};
 /// A text in the files of a service that may name another one.
 #[derive(Clone, Copy)]
 pub(crate) struct Mention<'a> {
-    pub(crate) from: &'a str,
-    pub(crate) source: Source<'a>,
+    from: &'a str,
+    source: Source<'a>,
     /// The name of the setting; empty if it has none.
-    pub(crate) key: &'a str,
-    pub(crate) value: &'a str,
-    pub(crate) place: &'a Node,
+    key: &'a str,
+    value: &'a str,
+    place: &'a Node,
 }
 
 /// Where a mention is.
@@ -51,51 +51,62 @@ enum Verdict {
     Nothing,
 }
 
-/// Adds the calls that follow from a mention, and returns the last of the callees.
-pub(crate) fn report(mention: &Mention<'_>, files: &Files, system: &mut System) -> Option<String> {
-    let Mention {
-        from,
-        key,
-        value,
-        place,
-        source,
-    } = *mention;
-    if !mention.may_be_call(system) {
-        return None;
-    }
-    if source == Source::StartOrder {
-        let to = files.called_by(from, value)?;
-        return mention.apply(mention.awaited(to, system), system);
-    }
-    if value.trim().is_empty() && keys::names_address(key) {
-        system.note_at(place, keys::empty_address(key));
-    } else if keys::names_queue(key, value) {
-        let text = "names a queue or a channel: import traces to find its producers and consumers";
-        system.note_at(place, text);
-    }
-    let mut callee = None;
-    for line in keys::by_line(key, &keys::with_port(value)) {
-        let mut is_clear = !line.iter().any(|one| one.is_marked && !one.is_safe);
-        for address in line {
-            let verdict = match files.called_by(from, address.text) {
-                Some(to) => mention.known(to, system),
-                None if files.is_left_out(address.host()) => Verdict::Nothing,
-                None if address.is_safe => mention.unknown(address, files, system),
-                None => continue,
-            };
-            is_clear = true;
-            callee = mention.apply(verdict, system).or(callee);
+impl<'a> Mention<'a> {
+    pub(crate) fn new(
+        from: &'a str,
+        source: Source<'a>,
+        key: &'a str,
+        value: &'a str,
+        place: &'a Node,
+    ) -> Self {
+        Self {
+            from,
+            source,
+            key,
+            value,
+            place,
         }
-        if !is_clear {
-            let text = "the host of this address cannot be told apart from a secret, so the call is left out; \
-                        write `@`, `/`, `#` and `?` in passwords as `%40`, `%2F`, `%23` and `%3F`";
+    }
+
+    /// Adds the calls that follow from it, and returns the last of the callees.
+    pub(crate) fn report(&self, files: &Files, system: &mut System) -> Option<String> {
+        let (from, key, value, place) = (self.from, self.key, self.value, self.place);
+        if !self.may_be_call(system) {
+            return None;
+        }
+        if self.source == Source::StartOrder {
+            let to = files.called_by(from, value)?;
+            return self.apply(self.awaited(to, system), system);
+        }
+        if value.trim().is_empty() && keys::names_address(key) {
+            system.note_at(place, keys::empty_address(key));
+        } else if keys::names_queue(key, value) {
+            let text =
+                "names a queue or a channel: import traces to find its producers and consumers";
             system.note_at(place, text);
         }
+        let mut callee = None;
+        for line in keys::by_line(key, &keys::with_port(value)) {
+            let mut is_clear = !line.iter().any(|one| one.is_marked && !one.is_safe);
+            for address in line {
+                let verdict = match files.called_by(from, address.text) {
+                    Some(to) => self.known(to, system),
+                    None if files.is_left_out(address.host()) => Verdict::Nothing,
+                    None if address.is_safe => self.unknown(address, files, system),
+                    None => continue,
+                };
+                is_clear = true;
+                callee = self.apply(verdict, system).or(callee);
+            }
+            if !is_clear {
+                let text = "the host of this address cannot be told apart from a secret, so the call is left out; \
+                        write `@`, `/`, `#` and `?` in passwords as `%40`, `%2F`, `%23` and `%3F`";
+                system.note_at(place, text);
+            }
+        }
+        callee
     }
-    callee
-}
 
-impl Mention<'_> {
     fn may_be_call(&self, system: &System) -> bool {
         const DATA: Words = Words(".sql .cql .csv .md .txt .html .css .svg .ldif .pem .crt");
         // Stores, brokers and registries know their peers, but do not call them for a request.

@@ -22,7 +22,7 @@ mod shared;
 
 pub(super) use applications::{Application, place_applications, runs_proxy};
 pub(super) use backends::Backend;
-pub(super) use calls::{Mention, Source, report};
+pub(super) use calls::{Mention, Source};
 pub(super) use containers::{Running, admit};
 pub(super) use descriptions::{Description, Platform, Purpose, alternatives, leave_out};
 pub(super) use likeness::without_version;

@@ -1,6 +1,6 @@
 //! The services that the sections of an application's settings stand for.
 
-use super::calls::{Mention, Source, report};
+use super::calls::{Mention, Source};
 use super::likeness::most_like;
 use crate::config::document::Node;
 use crate::config::files::Files;
@@ -43,17 +43,7 @@ pub(crate) fn report_spring(
         };
         let (key, value) = (&format!("{name}.{key}"), &files.expanded(&text));
         let source = Source::Settings { label: None };
-        report(
-            &Mention {
-                from,
-                source,
-                key,
-                value,
-                place,
-            },
-            files,
-            system,
-        );
+        Mention::new(from, source, key, value, place).report(files, system);
     }
 }
 

@@ -1,6 +1,6 @@
 //! The variables of containers. A list of addresses that several services share does not say who calls whom.
 
-use super::calls::{Mention, Source, report};
+use super::calls::{Mention, Source};
 use super::likeness::likeness;
 use crate::config::document::Node;
 use crate::config::files::Files;
@@ -75,16 +75,6 @@ pub(crate) fn report_variables(
             Some(users) if !users.contains(from) => Source::SharedVariable,
             _ => Source::Variable,
         };
-        report(
-            &Mention {
-                from,
-                source,
-                key,
-                value,
-                place,
-            },
-            files,
-            system,
-        );
+        Mention::new(from, source, key, value, place).report(files, system);
     }
 }
