@@ -2,7 +2,7 @@
 //!
 //! The crates' own code decides. An adapter gives it the time and the random numbers of the pipeline, translates the
 //! common settings, and refuses those that the crate does not have. It corrects nothing: where a crate departs from the
-//! usual meaning of a setting, so does the layer. `docs/plugins.md` lists these departures.
+//! usual meaning of a setting, so does the layer. `plugins/README.md` lists these departures.
 //!
 //! [`registry`] has the implementations that are compiled in:
 //!

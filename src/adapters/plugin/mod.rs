@@ -1,4 +1,5 @@
-//! Programs that decide for a `custom` layer or balancer, over their standard input and output. docs/plugins.md has the protocol.
+//! Programs that decide for a `custom` layer or balancer, over their standard input and output.
+//! plugins/README.md has the protocol.
 //!
 //! Each thread has its own process, and each layer or balancer its own object in one of these. Neither has a way to return an error, and
 //! a made-up decision could end in a stored result. So a plugin that fails unwinds the stack, with a [`Failure`] as payload.

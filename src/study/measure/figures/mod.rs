@@ -102,7 +102,7 @@ mod tests {
             }
             only = row.only();
             if row.is_share() && !matches!(row.aggregation, table::Aggregation::Mean) {
-                table.push_str(". The metric is the share");
+                table.push_str(". Its metric is a fraction");
             } else if row.is_metric() && row.name != builder::without_units(&row.key) {
                 write!(table, ". The metric is `{}`", row.name).unwrap();
             }

@@ -78,7 +78,7 @@ pub(super) fn kind() -> ComponentKind {
          have waited for twice as long as any response took, or longer than the mean latency where requests pile up",
     );
     t.share("lost_work", Less, Workload::lost_work)
-        .help("The share of requests that are not served in time: failed, unanswered or late. Late is above the highest latency SLO beyond the median; without one, above ten times the time on an idle system, and at least 1 s")
+        .help("The share of requests that are not served in time: failed, unanswered or late. Late is above the highest latency SLO beyond the median; without one, above 20 times the time on an idle system, and at least 1 s")
         .estimated()
         .total();
     t.mean("throughput", PerSecond, More, |w| {

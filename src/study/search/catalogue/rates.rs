@@ -14,8 +14,12 @@ const MINUTE: f64 = 60.0;
 /// The section of a model.
 pub(crate) const SECTION: &str = "failure_rates";
 
-/// The defaults: key, `mtbf`, `mttr`, and the source of those that have one. The others are guesses, which docs/weakest.md
-/// compares with published figures. Other faults happen only if they are stated.
+/// The defaults: key, `mtbf`, `mttr`, and the source of those that have one. The others are guesses.
+/// Other faults happen only if they are stated.
+///
+/// `node.refusing` is near Ford et al. (OSDI 2010), as others quote them: a storage node is out for 15 min or more every
+/// 4.3 months, including planned reboots. `bad_push` is one in ten weekly deployments; in summaries of DORA 2024, only the
+/// best teams recover within an hour.
 const DEFAULTS: &[(&str, f64, f64, Option<&str>)] = &[
     ("instance.refusing", 30.0 * DAY, 5.0 * MINUTE, None),
     ("instance.silent", YEAR, 15.0 * MINUTE, None),

@@ -1,4 +1,7 @@
 //! Which metrics of a case are judged, and what the judge of regressions says of each.
+//!
+//! A case is the same if all differences are within their tolerances with 95 % confidence. One that is neither better,
+//! worse nor the same is unclear, and gets more replications.
 
 use super::cases::counterparts;
 use super::record::{ChangeOutcome, ChangedFigure};

@@ -1,4 +1,6 @@
 //! The fixes of a model that misses its SLOs as it is written: sought on a screen of its incidents, and confirmed on fresh seeds.
+//!
+//! The checks with slower work and with other assumed values may cover only the incident, and not the whole run.
 
 use super::change::{Lever, Standing};
 use super::decision::Decision;

@@ -1,4 +1,6 @@
 //! What a change costs. A search exploits whatever is free, so all that makes a machine larger has a price.
+//!
+//! Outside of `explain`, a cost includes only those nodes of `node_startup` that the initial instances need.
 
 use crate::measure::explain::Price;
 use crate::search::price;

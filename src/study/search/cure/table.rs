@@ -1,4 +1,6 @@
 //! Completes the table of the fixes: today's row, what the fault alone costs, and the file that repeats it.
+//!
+//! `compare` takes a fix that changes a workload or an SLO for a scenario, so `today.yaml` does not repeat its row.
 
 use super::trial::{Fix, Trial};
 use crate::StudyError;

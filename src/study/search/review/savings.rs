@@ -1,4 +1,7 @@
 //! What can be given back: instances and nodes, from the month on after which no demand needs them.
+//!
+//! Machines are never made smaller, nor are services that may hold data, or those for which a lost instance already
+//! breaks the SLOs.
 
 use super::Saving;
 use super::planner::Planner;

@@ -1,4 +1,8 @@
 //! Finds out what one set of faults does: whether it hurts, and what it costs.
+//!
+//! A set is a weakness if it breaks an SLO after callers and autoscalers have had time to react, if the system does not
+//! recover after it, or if it does lasting harm. A single fault that only costs requests until it is noticed is
+//! tolerated.
 
 use super::course::{Courses, Scale};
 use super::minutes::Odds;

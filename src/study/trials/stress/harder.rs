@@ -1,4 +1,6 @@
 //! A model's own incident with larger or smaller triggers, and under another load.
+//!
+//! A config change, a recorded load or delay, and a crash without an end have no size, and so do not get harder.
 
 use crate::trials::bench::Bench;
 use crate::trials::conditions::{Conditions, LoadLevel};

@@ -8,6 +8,12 @@
 //!   trace of 2022 (Du et al., "A Microservice Graph Generator with Production Characteristics", ICS 2025).
 //! - **Winchester**: Winchester et al., "Complexity at Scale", arXiv 2504.13141v2, Table 1.
 //! - **chosen**: nothing published was found. The text of the SoCC paper itself could not be read, only its abstract.
+//!
+//! Published and generated figures, for 10,000 services and averaged over several seeds:
+//! - Erms: requests with at most 6 calls 53 % and 53 %, with more than 41 calls 10 % and 9 %; mean depth 3.2 and 3.2;
+//!   calls to caches 59 % and 57 %, to databases 10 % and 10 %.
+//! - Winchester: entry services 13 % and 17 %; leaf services 39 % and 45 %.
+//! - DGG: requests of the 10 most frequent types 62 % and 59 %.
 
 use engine::{Keyed, stream_key};
 use rand_distr::weighted::WeightedIndex;
