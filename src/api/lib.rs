@@ -5,6 +5,19 @@
 //! [`Project::ask_json`] does the same with JSON. A [`Progress`] shows how far the work is, and stops it.
 //!
 //! Work runs on the current rayon pool. Without the feature `files`, nothing touches a disk or a clock.
+//!
+//! Each command has a request type; start from its `default()`. [`RankRequest`] is `compare`, of which [`CompareRequest`]
+//! has only the pairs, and [`ChangeRequest`] is `compare --under-faults`. Values are parsed from the same text as on the
+//! command line. In JSON, the command `explain` is the request `diagnose`, and a binary file is `{"base64": …}`. Use a
+//! new [`Progress`] for each request.
+//!
+//! `ask` is short for `request.prepare(&project)?.answer(&progress)`. To save results as a command does, call
+//! `job.destination.open` between the two steps, and `disk::Saved::save` afterwards.
+//!
+//! Cargo.toml describes the features. Without `files`, the crate compiles for `wasm32-unknown-unknown`, as in `src/wasm`.
+//! All work then runs on one thread, and `wall_s` is 0 without `Progress::with_clock`. The feature `raft` needs a source
+//! from `getrandom::register_custom_getrandom!` (0.2), whose values affect no result. The imports of wasm-bindgen are
+//! never called.
 
 #[cfg(feature = "files")]
 pub mod disk;
@@ -16,6 +29,7 @@ mod project;
 mod question;
 mod questions;
 mod range;
+mod real_code;
 mod render;
 mod request;
 mod values;
@@ -44,6 +58,11 @@ pub const STARTER: [(&str, &str); 2] = [
 /// What only the other crates of stormglass need. It may change in any release.
 #[doc(hidden)]
 pub mod internal {
+    /// Which libraries or plugins decide in the models of a run or a comparison, as sentences.
+    pub fn real_code<R>(job: &crate::Job<R>) -> &[String] {
+        &job.real_code
+    }
+
     /// A comparison as tables for a paper.
     pub fn comparison_latex(result: &crate::RankedComparison) -> report::internal::Latex {
         result.latex()

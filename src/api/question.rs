@@ -25,6 +25,8 @@ pub struct Job<R> {
     pub destination: Destination,
     /// Whether it can use more than one thread.
     pub is_parallel: bool,
+    /// Which libraries or plugins decide in its models, as sentences.
+    pub(crate) real_code: Vec<String>,
     work: Box<Work<R>>,
 }
 
@@ -68,6 +70,7 @@ impl<R: 'static> Job<R> {
             warnings,
             destination,
             is_parallel: true,
+            real_code: Vec::new(),
             work: Box::new(work),
         }
     }
@@ -123,6 +126,7 @@ impl<R: 'static> Job<R> {
         let work = move |progress: &Progress| Ok((self.work)(progress)?.map(change));
         Job {
             is_parallel: self.is_parallel,
+            real_code: self.real_code,
             ..Job::new(self.warnings, self.destination, work)
         }
     }

@@ -21,6 +21,9 @@ pub(crate) fn ask<Q: Question<Result: Send + 'static>>(
 pub(crate) fn prepare<Q: Question>(project: &Project, request: Q) -> Result<Job<Q::Result>, Exit> {
     let job = request.prepare(project)?;
     warn(&job.warnings);
+    for sentence in api::internal::real_code(&job) {
+        crate::terminal::eprint(&format!("note: {sentence}\n"));
+    }
     Ok(job)
 }
 

@@ -113,7 +113,8 @@ impl CompareRequest {
         let (destination, doubts) = (destination(&inputs, &wanted), crate::range::doubts(&loaded));
         let warnings = inputs.iter().flat_map(Input::warnings).collect();
         let time = self.time.as_deref().copied();
-        Ok(Job::new(warnings, destination, move |progress| {
+        let real_code = crate::real_code::of(loaded.iter().map(|it| &it.model));
+        let mut job = Job::new(warnings, destination, move |progress| {
             let (mut settings, mut assumed) = (Vec::new(), Vec::new());
             for (one, loaded) in wanted.into_iter().zip(loaded) {
                 let input = &inputs[one.input];
@@ -141,7 +142,9 @@ impl CompareRequest {
                 },
             ))
         })
-        .within(time))
+        .within(time);
+        job.real_code = real_code;
+        Ok(job)
     }
 }
 

@@ -166,6 +166,7 @@ impl Question for RunRequest {
         } = self.choose(project)?;
         let warnings = [input.warnings(), diagnostics(&model::lint_effects(&loaded))].concat();
         let doubts = crate::range::doubts([&loaded]);
+        let real_code = crate::real_code::of([&loaded.model]);
         let Loaded { mut model, sources } = loaded;
         let text = sources.text().to_owned();
         let (file, program) = (project.file.clone(), project.program.clone());
@@ -211,6 +212,7 @@ impl Question for RunRequest {
             Ok(Answer::new(violations, true, RunResult(run)))
         });
         job.is_parallel = is_parallel;
+        job.real_code = real_code;
         Ok(job)
     }
 }

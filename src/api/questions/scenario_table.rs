@@ -1,4 +1,7 @@
 //! Turns the settings of a comparison and the scenarios of its model into the rows and columns of one table.
+//!
+//! A scenario that changes faults, the network, deployments, load, SLOs or the duration is a row, and any other is a
+//! column. If the settings are given as variants or as files, all scenarios are rows.
 
 use super::RankedComparison;
 use super::compare::{CompareRequest, Wanted, check_names, destination, wanted};
@@ -101,11 +104,12 @@ impl CompareRequest {
             });
             models.push(loaded);
         }
+        let real_code = crate::real_code::of(models.iter().flatten().map(|it| &it.model));
         let (warnings, time) = (
             inputs.iter().flat_map(Input::warnings).collect(),
             self.time.as_deref().copied(),
         );
-        let job = Job::new(warnings, destination, move |progress| {
+        let mut job = Job::new(warnings, destination, move |progress| {
             let mut table = ScenarioTable::of(&planned, &plan, may_add, progress)?;
             for ((row, cells), loaded) in table.scenarios.iter_mut().zip(&cells).zip(&models) {
                 let assumed = cells.iter().zip(loaded).map(|(cell, loaded)| {
@@ -137,6 +141,7 @@ impl CompareRequest {
                 },
             ))
         });
+        job.real_code = real_code;
         Ok(job.within(time))
     }
 }

@@ -1,19 +1,13 @@
-//! Tests that hold the generated files fresh. Both follow from the command line and from the schema of the requests.
+//! A test that holds the Python methods fresh. They follow from the command line and from the schema of the requests.
 
-mod options;
 mod python;
 
 use crate::help;
 use std::fs;
 use std::path::Path;
 
-/// Writes both files anew.
+/// Writes them anew.
 const REFRESH: &str = "INSTA_UPDATE=always cargo test --workspace --lib generated";
-
-#[test]
-fn the_tables_of_options_are_fresh() {
-    assert_fresh("docs/options.md", &options::page(&help::command()));
-}
 
 #[test]
 fn the_python_methods_are_fresh() {

@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 use study::{Options, Progress};
 
 /// How much of a model is run: its main fault is in it, and less than 100 000 requests.
-const DURATIONS: [(&str, &str); 32] = [
+const DURATIONS: [(&str, &str); 33] = [
     ("bad_config", "6m"),
     ("bad_tenant", "20s"),
     ("bookshop", "30s"),
@@ -33,6 +33,7 @@ const DURATIONS: [(&str, &str); 32] = [
     ("poison_message", "5m"),
     ("proxy_memory", "130s"),
     ("queue_backlog", "5m"),
+    ("rate_limit", "60s"),
     ("registries", "12m"),
     ("rolling_update", "3m"),
     ("saga", "195s"),

@@ -146,6 +146,9 @@ fn gather(schema: &serde_json::Value, words: &mut BTreeSet<String>) {
 fn links_lead_somewhere() {
     let mut pages = pages();
     pages.extend(["ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md"].map(str::to_owned));
+    pages.extend(
+        ["models", "experiments", "notebooks", "output"].map(|it| format!("{it}/README.md")),
+    );
     let mut count = 0;
     for page in pages {
         let text = read(&page);
@@ -171,6 +174,35 @@ fn links_lead_somewhere() {
         }
     }
     assert!(count > 20, "only {count} links were found");
+}
+
+#[test]
+fn each_example_is_in_the_readme_of_its_folder() {
+    for folder in ["models", "experiments", "notebooks"] {
+        let readme = read(&format!("{folder}/README.md"));
+        for entry in fs::read_dir(root().join(folder)).unwrap() {
+            let name = entry.unwrap().file_name().into_string().unwrap();
+            let is_generated = name.starts_with(['.', '_']) || name == "output";
+            let is_listed = name == "README.md" || readme.contains(&format!("]({name}"));
+            assert!(is_generated || is_listed, "{folder}/README.md lacks {name}");
+        }
+    }
+}
+
+#[test]
+fn a_run_names_the_library_that_decides() {
+    let command = "stormglass run models/rate_limit.yaml --duration 40s --format json";
+    let [own, real] = ["", " --scenario governor"].map(|more| {
+        run(
+            &root(),
+            &format!("{command}{more}"),
+            "models/rate_limit.yaml",
+        )
+    });
+    assert!(
+        !own.contains("`governor`") && real.contains("`governor`"),
+        "{real}"
+    );
 }
 
 /// The anchor that a heading gets.

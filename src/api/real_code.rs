@@ -1,0 +1,42 @@
+//! Where the code of a library or of a plugin decides in a model, and not the simulator's own.
+
+use model::Model;
+use model::internal::call_sites;
+use policy::config::LayerConfig;
+use std::collections::BTreeSet;
+
+/// One sentence for each implementation and place.
+pub(crate) fn of<'a>(models: impl IntoIterator<Item = &'a Model>) -> Vec<String> {
+    let mut found = BTreeSet::new();
+    for model in models {
+        let calls = call_sites(model);
+        for policy in calls.iter().filter_map(|call| call.policy_in(model)) {
+            for layer in &policy.config.layers {
+                if let LayerConfig::Custom(custom) = &layer.config {
+                    found.insert(sentence(custom.maker.name(), "in the policy", &policy.name));
+                }
+            }
+        }
+        for (id, service) in model.services.iter().enumerate() {
+            if let Some(balancer) = model.custom_balancer(id) {
+                found.insert(sentence(
+                    &balancer.name,
+                    "in the balancer of",
+                    &service.name,
+                ));
+            }
+            if let Some(custom) = &model.service_options(id).custom_admission {
+                found.insert(sentence(
+                    custom.maker.name(),
+                    "in the admission of",
+                    &service.name,
+                ));
+            }
+        }
+    }
+    Vec::from_iter(found)
+}
+
+fn sentence(implementation: &str, place: &str, name: &str) -> String {
+    format!("the real code of `{implementation}` decides {place} `{name}`")
+}
