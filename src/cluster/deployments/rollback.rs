@@ -1,5 +1,8 @@
 //! Rollbacks: queues stop, stores are restored, the previous version or configuration is deployed and probed,
 //! and queues are replayed.
+//!
+//! After a rolling or canary deployment, the previous version returns in batches. The queues resume from the oldest
+//! message that was unfinished when the deployment began.
 
 use super::{ChangeTarget, Deployments, Phase, Timer, standby};
 use crate::core::{Core, InstanceId, Notice, QueueControl};

@@ -3,6 +3,9 @@
 //! The rules are in [`protocol::deploy`]; the service's reconciler in `deployments` starts and stops the instances.
 //!
 //! As in KEDA, the step to and from zero is apart from these rules: it only depends on whether there is any work.
+//!
+//! Instances that are starting or down count as idle when scaling up, and are ignored when scaling down. For CPU and
+//! utilization, so are those that became ready during the last interval.
 
 pub(crate) mod events;
 

@@ -1,4 +1,7 @@
 //! The role of the primary in one service, and the phases in which it passes to a standby.
+//!
+//! A failover loses the writes that were acknowledged within `lag` before the primary failed or was cut off, while the
+//! promoted standby was down or cut off, and by the old primary after the promotion.
 
 use super::events::Timer;
 use super::old_primaries::OldPrimaries;

@@ -1,4 +1,7 @@
 //! Pages in Prometheus' text format, as `/metrics` serves them. A page has totals, so it takes two to show what happened.
+//!
+//! The time between two pages comes from their `Date` headers, their timestamps, Micrometer's uptime, or Unix seconds in
+//! the names of their files.
 
 use super::meaning::Description;
 use super::series::{Labels, extent};

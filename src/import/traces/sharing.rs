@@ -1,5 +1,8 @@
 //! Finds what services on one machine did to each other: how many cores they had, if no file says it, how much of their
 //! own time needs one, and how long their work would have taken alone.
+//!
+//! A few hundred requests at a quarter of the capacity are enough to detect one shared core. The replay assumes that cores
+//! were shared evenly, whatever the services request.
 
 use super::Traces;
 use super::contention::{Dependence, Piece, REFUTED, SURE};

@@ -1,4 +1,7 @@
 //! What the breakers of single libraries do beyond the common settings. A plain breaker comes here only for a cancelled call.
+//!
+//! Hystrix allows one trial call in each `open_for`, even while the last one hangs. It opens with the first call after a
+//! bad snapshot, and its snapshots count from its last closing. In gobreaker, the first failed trial call opens it again.
 
 use super::{CircuitBreaker, Permit, State};
 use crate::config::{BreakerConfig, Counts, Extended, Judged, Library, Opens, Window as Calls};

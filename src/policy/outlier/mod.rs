@@ -8,6 +8,9 @@
 //! origin (all failures are of one kind here), the jitter of the ejection time (0 by default), and monitors from extensions.
 //!
 //! Instances are identified by their index.
+//!
+//! grpc-go ejects until the maximum is reached, so its last ejection may exceed it. Its failure rate must be strictly
+//! above the threshold.
 
 use crate::balance::Usable;
 use crate::config::{

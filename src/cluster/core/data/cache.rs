@@ -3,6 +3,8 @@
 //! Each `cache` step has its own cache at each instance, which a crash empties and a push of configuration does not. A
 //! lookup takes no time; the model says what a miss costs. With `grace`, an expired entry is still a hit while a job
 //! refreshes it.
+//!
+//! An entry keeps the mark of a degraded response, so its hits are degraded. A cache with only a hit ratio has no entries.
 
 use crate::core::{InstanceId, Keys, Origin, Pc, Program, TaskId, sampler};
 use clock::{Duration, Instant};

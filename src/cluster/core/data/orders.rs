@@ -6,6 +6,9 @@
 //!
 //! Work for a transaction carries a number of its own in the place of the order's, and passes it on to its branches
 //! and calls. So each write finds its transaction, however deep or late it is.
+//!
+//! A transaction that does not commit also undoes the writes that happen after its abort, and those in a participant's
+//! parallel branches, calls and nested transactions. For `once`, another transaction's write is there when it commits.
 
 use crate::core::handler::task::TaskState;
 use crate::core::{Core, OrderId, Program, Table, TaskId, Writes};

@@ -3,6 +3,10 @@
 //!
 //! The policies are the same code as in a live service. Every admitted request is returned to them exactly
 //! once, however it ends.
+//!
+//! A request that a later check rejects gives back its slot in earlier concurrency limits, but not its token in earlier
+//! rate limits. As in Sentinel's `ThrottlingController.java`, a paced request that is cancelled does not free its place in
+//! the schedule.
 
 use super::Instance;
 use super::custom_admission::CustomAdmission;

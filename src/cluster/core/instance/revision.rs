@@ -2,6 +2,9 @@
 //!
 //! Requests in progress keep their revision; those that arrive later are served by the new one. The instance keeps
 //! the state of all that does not change.
+//!
+//! When a policy changes, calls in flight stay in its old bulkheads and concurrency limits, and do not count against the
+//! new ones. Its hedges and custom layers are reset.
 
 use super::admission::Guard;
 use crate::core::handler::step_key;

@@ -2,6 +2,8 @@
 //!
 //! Each message is a single segment on an open connection of its own, and counts as in transit while it waits. The limits
 //! are Linux's defaults, and `benches/servers/tcp.py` measures the schedule.
+//!
+//! No ACK is lost, and only gRPC's subchannels have a handshake with SYN backoff.
 
 use super::location::Location;
 use crate::core::id::SegmentId;

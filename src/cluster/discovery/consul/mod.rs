@@ -3,6 +3,9 @@
 //!
 //! Each part keeps its deadlines, and has a `review` that does whatever is due. A timer only asks for a review, so none
 //! is ever cancelled.
+//!
+//! A change that found no leader is sent within 3 s of the election. Queries at a frozen leader hang until their
+//! connection's keepalive fails, which takes 10 to 40 s.
 
 mod catalog;
 mod check;

@@ -1,4 +1,7 @@
 //! The routes of Ocelot (25).
+//!
+//! Without a balancer, Ocelot sends every request to the first host. Its breaker counts consecutive failures, or the
+//! failure rate if `FailureRatio` or Polly is used.
 
 use super::Routes;
 use crate::config::document::Node;

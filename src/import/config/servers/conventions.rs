@@ -1,5 +1,7 @@
 //! Variables that an application reads itself, and whose names say what they are by convention: `DB_POOL_SIZE`,
 //! `CATALOG_TIMEOUT_MS`, `WORKERS`.
+//!
+//! Retries are assumed to follow every failure except a rejection, with a constant backoff.
 
 use super::Images;
 use super::names::{DATABASES, Kind, Naming, STORES, Target, Variable, is_about_load};

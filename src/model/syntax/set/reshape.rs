@@ -1,4 +1,7 @@
 //! Sets that do more than replace a value: they remove one, or add a name, a layer or an element of a list.
+//!
+//! An added policy layer goes to its usual place. From the outside in, the order is `fallback`, then `retry` or `hedge`,
+//! then any other layer, and `timeout` last.
 
 use super::path::{holds_names, keys, put, unknown, value_at};
 use crate::internal::CANCELS;

@@ -1,5 +1,8 @@
 //! Istio's VirtualService and ServiceEntry, and what a mesh does without them (networking.istio.io v1; `route.go` and
 //! `retry.go` of Istio 1.32).
+//!
+//! The protocol of a call comes from the name or the `appProtocol` of the Service's first port. Of two rules for one host,
+//! the one without a fault applies.
 
 mod destination;
 mod failures;
