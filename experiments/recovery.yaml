@@ -1,8 +1,10 @@
 # Where does the database of models/metastable.yaml recover from its pause? Load × attempts × queue discipline.
 #
 # With `fifo`, the database keeps serving requests whose callers have given up. It recovers only while load × attempts stays
-# below its capacity of 300/s. With `lifo` it serves fresh requests first, and with `codel` it drops stale ones.
-# Look at recovery.png for the map, and at lines.png for the goodput.
+# below its capacity of 300 req/s: never from 160 req/s on with two attempts, and never from 120 req/s on with three. With
+# `lifo` it serves fresh requests first, and with `codel` it drops stale ones. Both recover within seconds at every load.
+#
+# The rows with `fifo` come last. recovery.png shows the whole table as a map.
 name: recovery
 model: ../models/metastable.yaml
 set:
@@ -15,4 +17,9 @@ vary:
   policies.client.retry.attempts: [1, 2, 3]
   services.db.queue.discipline: [fifo, lifo, codel]
 replications: 4
-metrics: [users.goodput, users.time_to_recover, cascade.amplification]
+metrics: [users.time_to_recover]
+figure:
+  x: workloads.users.arrivals.poisson.rate
+  lines: policies.client.retry.attempts
+  panels: services.db.queue.discipline
+  labels: {users.time_to_recover: time to recover}

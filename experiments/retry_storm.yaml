@@ -1,13 +1,11 @@
 # How many attempts are too many? The checkout meets its payment slowdown with one to five attempts per call
-# at the gateway, at a quarter to twice the load of the model. What usually limits a retry storm is off: there
-# is no retry budget, no breaker and no bounded queue in front of payment, and orders hold no worker while
-# they wait.
+# at the gateway, at half to twice the load of the model. What usually limits a retry storm is off or loose: the retry
+# budget is 100 %, there is no breaker and no bounded queue in front of payment, and orders hold no worker while they wait.
 #
-# Each retry repeats everything below it, including the order's own second attempt at payment, so attempts
-# multiply down the chain. Every charge that has timed out is still computed. Look for two loads: the one at
-# which more attempts stop helping, and the one at which the shop does not recover in the minute and a half
-# after payment is fast again (a metastable failure: Bronson et al., HotOS 2021). There availability collapses
-# between one attempt and two.
+# Here, two are too many. Each retry repeats everything below it, including the order's own second attempt at payment, and
+# every charge that has timed out is still computed. So a second attempt lowers availability at every load. From 250 req/s on,
+# it falls to 43 %, because the shop does not recover in the minute and a half after payment is fast again (a metastable
+# failure: Bronson et al., HotOS 2021). No number of attempts meets the SLOs.
 name: retry-storm
 model: ../models/checkout.yaml
 set:
@@ -21,4 +19,4 @@ vary:
   workloads.shoppers.arrivals.poisson.rate: {from: 100/s, to: 400/s, steps: 7}
 sampling: grid
 replications: {min: 4, max: 8, until: {metric: shoppers.availability, half_width: 0.5%}}
-metrics: [shoppers.availability, shoppers.latency.p99, calls.gateway->order.create.amplification]
+metrics: [shoppers.availability, shoppers.latency.p99, shoppers.time_to_recover]

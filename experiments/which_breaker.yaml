@@ -1,15 +1,13 @@
 # The same slow callee behind eight circuit breakers: none (it would open after a million failures in a row),
-# three libraries' defaults, and two settings chosen by hand, each with our breaker and with that of the crate
-# `failsafe`.
+# three libraries' defaults, and two settings of our own, each with our breaker and with that of the crate `failsafe`.
 #
-# Look at three columns together. `bystanders.latency.p99` shows whether the breaker protects other requests,
-# `users.availability` what it costs, and `calls.caller->callee.work.amplification` how much still reached the
-# callee, in attempts per call (1 without a breaker). `wasted` is the share of the callee's work whose caller
-# had already given up.
+# Only the two that open after five failures in a row meet the SLOs. How fast a breaker opens decides the p99 of `bystanders`,
+# which never need the callee: 32 ms and 90 ms with those two, but 550 ms or more with a time window, which must first fill
+# with slow failures. How long it stays open decides the availability of `users`: 55 % with Resilience4j, whose second minute
+# mostly falls after the fault, and about 73 % with the other breakers.
 #
-# How fast a breaker opens decides how well it protects `bystanders`, and a time window must first fill with slow
-# failures. How long it stays open decides the availability of `users`: Resilience4j's second minute mostly falls
-# after the fault. docs/plugins.md says where failsafe departs from its own settings.
+# The last column is the share of the callee's work whose caller had already given up. plugins/README.md says where failsafe
+# departs from its own settings.
 name: which_breaker
 model: ../models/which_breaker.yaml
 vary:
@@ -26,10 +24,10 @@ sampling: grid
 replications: {min: 8, max: 8}
 metrics:
   - users.availability
-  - users.latency.p99
-  - bystanders.availability
   - bystanders.latency.p99
-  - calls.caller->callee.work.amplification
-  - calls.caller->callee.work.failed
-  - services.callee.utilization
   - services.callee.wasted
+figure:
+  labels:
+    users.availability: users available
+    bystanders.latency.p99: bystanders p99
+    services.callee.wasted: callers gone
