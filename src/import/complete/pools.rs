@@ -232,7 +232,7 @@ fn pool(
         String::new()
     };
     (
-        format!("{store}: {{size: {size}{to}{wait}{held_per}}}"),
+        format!("{store}: {{size: {size}{wait}{held_per}{to}}}"),
         origin,
     )
 }

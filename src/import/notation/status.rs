@@ -31,3 +31,29 @@ pub(crate) fn is_failure(http: Option<u32>, rpc: Option<&str>, is_marked_as_erro
         _ => is_marked_as_error,
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn overload_is_a_failure_and_a_wrong_request_is_none() {
+        assert_eq!(
+            [200, 404, 408, 429, 503].map(|code| is_failure(Some(code), None, code > 400)),
+            [false, false, true, true, true]
+        );
+        for code in [
+            "8",
+            "RESOURCE_EXHAUSTED",
+            "unavailable",
+            "SERVER_THREADPOOL_EXHAUSTED_ERROR",
+        ] {
+            assert!(is_failure(Some(200), Some(code), false), "{code}");
+        }
+        assert!(!is_failure(None, Some("NotFound"), true));
+        assert_eq!(
+            [false, true].map(|is_marked| is_failure(None, Some("odd"), is_marked)),
+            [false, true]
+        );
+    }
+}

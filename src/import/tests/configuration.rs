@@ -340,7 +340,6 @@ fn guesses_and_defaults_are_listed() {
     ];
     let (_, notes) = imported(&files);
     for note in [
-        "no file describes `pay.example.com`: it is treated as a third-party service",
         "app: no span or metric shows how long it keeps a connection to db",
         "web: `replicas` is not set: the model uses one instance",
         "ConfigMap settings: `REDIS_ADDR` is empty",

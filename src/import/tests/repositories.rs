@@ -40,7 +40,7 @@ fn check(files: &[(&str, &str)], expected: &str) -> Parts {
     let (mut all, mut from) = (BTreeSet::new(), "");
     for line in section(&model, "services:") {
         if !line.starts_with("   ") {
-            from = line.trim().trim_end_matches(':');
+            from = line.trim().split(':').next().unwrap();
             all.insert(from.to_owned());
         }
         all.extend(
@@ -550,4 +550,40 @@ fn the_timeout_of_a_proxy_beside_its_application_is_not_dropped_silently() {
         "server {\nlocation /export {\nproxy_pass http://web:81;\nproxy_read_timeout 7s;\n}\n}";
     let manifests = deployment("web", "a", "") + &config_map("web", "nginx.conf", proxy);
     check(&[("k8s.yaml", &manifests)], "web users>web").has("doubts:", "/export");
+}
+
+#[test]
+fn an_address_is_a_guess_and_a_route_is_a_fact() {
+    let compose = "services: {edge: {image: nginx, volumes: ['./nginx.conf:/etc/nginx/conf.d/a.conf']}, \
+        web: {image: a, environment: {STOCK_URL: 'http://stock', PAY_URL: 'http://pay'}}, stock: {image: b}}";
+    let nginx = "server { location / { proxy_pass http://web; } }";
+    let parts = check(
+        &[("compose.yaml", compose), ("nginx.conf", nginx)],
+        "edge web stock pay users>edge edge>web web>stock web>pay",
+    );
+    let is_guess = |part| {
+        parts
+            .model
+            .lines()
+            .find(|line| line.contains(part))
+            .unwrap()
+            .contains("# assumed")
+    };
+    assert_eq!(
+        ["call: web.", "call: stock.", "  stock:", "  pay:"].map(is_guess),
+        [false, true, false, true]
+    );
+}
+
+#[test]
+fn rules_of_a_mesh_do_not_apply_to_compose() {
+    let compose = "services: {web: {image: a, depends_on: [pay]}, pay: {image: b}}";
+    let rule = "{apiVersion: networking.istio.io/v1, kind: VirtualService, metadata: {name: pay}, \
+        spec: {hosts: [pay], http: [{route: [{destination: {host: pay}}], timeout: 1s}]}}";
+    let parts = check(
+        &[("compose.yaml", compose), ("pay.yaml", rule)],
+        "web pay users>web web>pay",
+    );
+    assert!(!parts.model.contains("policies:"), "{}", parts.model);
+    parts.has("doubts:", "pay.yaml:1");
 }

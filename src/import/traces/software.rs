@@ -1,5 +1,5 @@
 //! What the language of a service and the libraries that recorded its spans say about its threads and pools. The names
-//! are those of OpenTelemetry's instrumentation; docs/import/servers.md has the versions.
+//! are those of OpenTelemetry's instrumentation.
 
 use super::requests::Requests;
 use super::span::{Name, SpanKind, Spans};

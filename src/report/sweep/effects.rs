@@ -109,8 +109,8 @@ impl<'a> EffectTable<'a> {
     }
 
     fn write(&self, doc: &mut Document) {
-        doc.section("effects", TITLE);
         if !self.columns.is_empty() {
+            doc.section("effects", TITLE);
             let axes = Names::stated(self.outline, self.record).axes;
             let names = self.names(&axes);
             let mut table = Table::of(0..names.len())
@@ -131,7 +131,7 @@ impl<'a> EffectTable<'a> {
             MAX_METRICS,
         ) {
             doc.note(&format!(
-                "A metric that is constant, or that some runs lack, has no shares: {names}."
+                "It is not known which factors matter for a metric that is constant, or that some runs lack: {names}."
             ));
         }
     }

@@ -156,7 +156,7 @@ fn the_command_of_a_question_answers_it() {
     };
     let question = about_cores(ask(&dir, IMPORT, 0)).unwrap();
     let command = question["how"].as_str().unwrap().split('`').nth(1).unwrap();
-    let line = command.replace("stormglass ", "").replace("VALUE", "1");
+    let line = format!("{IMPORT} {}", command.replace("VALUE", "1"));
     assert_eq!(about_cores(ask(&dir, &line, 0)), None);
 }
 
@@ -170,6 +170,28 @@ fn an_answer_reaches_what_is_derived_from_it() {
         0,
     );
     assert!(model.contains("compute: {assumed: 5ms,"), "{model}");
+}
+
+#[test]
+fn a_model_is_incomplete_until_requests_reach_its_services() {
+    let compose = "services: {web: {image: a, ports: ['80:80']}, stock: {image: b}}";
+    let dir = folder(&[("compose.yaml", compose)]);
+    stormglass(dir.path(), "import compose.yaml --rate 5/s --out m.yaml", 0);
+    let run = "run m.yaml --as-assumed --duration 20s --set slo.availability=90%";
+    let (page, _) = stormglass(dir.path(), run, 0);
+    assert!(
+        page.lines().next().unwrap().contains("stock") && !page.contains('✓'),
+        "{page}"
+    );
+    let file = dir.path().join("m.yaml");
+    let text = std::fs::read_to_string(&file).unwrap();
+    std::fs::write(
+        file,
+        text.replacen("- compute:", "- call: stock.request\n        - compute:", 1),
+    )
+    .unwrap();
+    let (page, _) = stormglass(dir.path(), run, 0);
+    assert!(!page.contains("incomplete") && page.contains('✓'), "{page}");
 }
 
 #[test]

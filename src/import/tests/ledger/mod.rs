@@ -41,14 +41,16 @@ impl Folder {
         self.0.sources.value(path).expect(path)
     }
 
+    /// Without the open questions, which every model of configuration has.
     fn doubts(&self) -> Vec<String> {
-        serde_json::from_value(
-            self.0
-                .sources
-                .json("doubts")
-                .unwrap_or(Value::Array(Vec::new())),
-        )
-        .unwrap()
+        let all = self
+            .0
+            .sources
+            .json("doubts")
+            .unwrap_or(Value::Array(Vec::new()));
+        let mut all: Vec<String> = serde_json::from_value(all).unwrap();
+        all.retain(|doubt| !doubt.starts_with(model::internal::OPEN_QUESTION));
+        all
     }
 
     /// The files and lines that the doubts are about.

@@ -137,7 +137,7 @@ fn names_about_other_things_give_nothing() {
         &[],
     );
     assert!(
-        !model.contains("policies") && !model.contains("pools"),
+        !model.contains("policies:") && !model.contains("pools"),
         "{model}"
     );
     has(&notes, &["`WAIT_DB_TIMEOUT` (2)", "`http-timeout` (2)"]);

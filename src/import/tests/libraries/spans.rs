@@ -89,7 +89,7 @@ fn all_spans_of_otelsql_are_about_one_database() {
         &model,
         &[
             "threading: async",
-            "{web-store: {size: 4}}",
+            "{web-store: {size: 4, to: web-store}}",
             "workers: 100  # default: PostgreSQL",
         ],
     );

@@ -262,7 +262,7 @@ fn warmup_is_read_and_locality_is_noted() {
 }
 
 #[test]
-fn injected_faults_need_a_percentage_and_are_not_retried() {
+fn injected_faults_need_a_percentage_and_are_a_scenario() {
     let (model, _) = with(
         &shop(),
         &route("timeout: 2s, fault: {abort: {httpStatus: 503}, delay: {fixedDelay: 5s}}"),
@@ -279,9 +279,11 @@ fn injected_faults_need_a_percentage_and_are_not_retried() {
             "latency: {to: api, add: 5s}",
         ],
     );
-    let retry =
-        "retry: {preset: istio, attempts: 2, retry_on: [timeout, rejected_by_callee, unavailable]}";
-    assert_eq!(layers(&model, CALL), [retry]);
+    let loaded = model::read(&model, "m.yaml", &(), &[]).unwrap();
+    assert!(loaded.model.faults.is_empty());
+    assert!(loaded.sources.json("scenarios.injected.faults.1").is_some());
+    let retry = "retry: {preset: istio, attempts: 2, retry_on: [timeout, rejected_by_callee, unavailable, error]}";
+    assert_eq!(layers(&model, CALL), ["timeout: 2s", retry]);
 }
 
 #[test]

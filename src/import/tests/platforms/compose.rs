@@ -59,7 +59,7 @@ fn missing_files_and_circles_are_noted() {
     has(&model, &["  a:", "  b:"]);
     has(
         &notes,
-        &["compose.yaml:1: this file is not among", "or itself"],
+        &["compose.yaml:1: `gone.yaml` is not among", "or itself"],
     );
 }
 

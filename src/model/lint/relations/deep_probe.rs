@@ -13,10 +13,12 @@
 //! ```
 
 use super::{Conflict, Rule, path, set};
-use crate::internal::{balancer_options, discovery_preset};
-use crate::lint::graph::Graph;
+use crate::internal::{CallKind, balancer_options, discovery_preset};
+use crate::lint::graph::{CallSite, Graph};
 use crate::lint::outages::Outages;
+use crate::lint::timeouts::timeout_ns;
 use crate::types::{Discovery, Model, ServiceId, Target};
+use clock::Duration;
 
 pub(super) const LIVENESS: Rule = Rule {
     problem: "A liveness probe calls other services, so their failure restarts healthy instances",
@@ -28,6 +30,23 @@ pub(super) const READINESS: Rule = Rule {
     fix: "probe an endpoint without calls",
 };
 
+pub(super) const SLOW_LIVENESS: Rule = Rule {
+    problem: "A liveness probe waits for an optional call for longer than its own `timeout`, so a callee that hangs restarts healthy instances",
+    fix: "probe an endpoint without calls",
+};
+
+/// The calls of a probe's endpoint that can outlast its timeout, even if their failure is no failure of the probe.
+fn slow_calls<'g>(
+    graph: &'g Graph<'_>,
+    probe: usize,
+    timeout: Duration,
+) -> impl Iterator<Item = &'g CallSite> {
+    let sites = graph.sites[graph.endpoints[probe].sites.clone()].iter();
+    sites.filter(move |site| {
+        site.kind == CallKind::Direct && timeout_ns(graph, site) >= timeout.as_nanos() as f64
+    })
+}
+
 pub(super) fn liveness(graph: &Graph<'_>, outages: &Outages<'_>) -> Vec<Conflict> {
     let conflicts = graph
         .model
@@ -38,21 +57,23 @@ pub(super) fn liveness(graph: &Graph<'_>, outages: &Outages<'_>) -> Vec<Conflict
             let endpoint = own.liveness?.endpoint?;
             let probe = graph.endpoint(Target { service, endpoint });
             let needed = Vec::from_iter(outages.needed_by(probe));
-            let site = graph.sites[graph.endpoints[probe].sites.clone()]
+            let failing = graph.sites[graph.endpoints[probe].sites.clone()]
                 .iter()
-                .find(|site| !site.optional && needed.contains(&graph.service_of(site)))?;
+                .find(|site| !site.optional && needed.contains(&graph.service_of(site)));
+            let (site, rule, harm) = match failing {
+                Some(site) => (site, &LIVENESS, "fails"),
+                None => (
+                    slow_calls(graph, probe, own.liveness?.timeout).next()?,
+                    &SLOW_LIVENESS,
+                    "hangs",
+                ),
+            };
             let message = format!(
-                "the liveness probe of `{}` calls `{}`: if that fails, healthy instances restart",
+                "the liveness probe of `{}` calls `{}`: if that {harm}, healthy instances restart",
                 own.name,
                 graph.name(site.target)
             );
-            Some(conflict(
-                &LIVENESS,
-                graph.model,
-                service,
-                "liveness",
-                message,
-            ))
+            Some(conflict(rule, graph.model, service, "liveness", message))
         });
     conflicts.collect()
 }
@@ -60,10 +81,10 @@ pub(super) fn liveness(graph: &Graph<'_>, outages: &Outages<'_>) -> Vec<Conflict
 pub(super) fn readiness(graph: &Graph<'_>, outages: &Outages<'_>) -> Vec<Conflict> {
     let model = graph.model;
     let conflicts = model.services.iter().enumerate().filter_map(|(service, own)| {
-        let (key, endpoint, interval, failures) = match &own.discovery {
+        let (key, endpoint, timeout, noticed_after) = match &own.discovery {
             Discovery::Kubernetes(kubernetes) => {
                 let probe = kubernetes.readiness?;
-                ("discovery.kubernetes.readiness", probe.endpoint?, probe.interval, probe.failures)
+                ("discovery.kubernetes.readiness", probe.endpoint?, probe.timeout, probe.interval.saturating_mul(probe.failures.into()))
             }
             Discovery::HealthCheck(check) => {
                 let ejection = own.outlier_ejection.as_ref().filter(|_| balancer_options(model, service).is_envoy());
@@ -72,17 +93,18 @@ pub(super) fn readiness(graph: &Graph<'_>, outages: &Outages<'_>) -> Vec<Conflic
                     return None;
                 }
                 let key = discovery_preset(model, service).map_or("discovery.health_check", |_| "discovery.check");
-                (key, check.endpoint?, check.interval, check.unhealthy)
+                (key, check.endpoint?, check.timeout, check.interval.saturating_mul(check.unhealthy.into()))
             }
             _ => return None,
         };
+        let probe = graph.endpoint(Target { service, endpoint });
         let (needed, bystander) = outages
-            .needed_by(graph.endpoint(Target { service, endpoint }))
+            .needed_by(probe)
+            .chain(slow_calls(graph, probe, timeout).map(|site| graph.service_of(site)))
             .find_map(|needed| Some((&model.services[needed].name, outages.bystander(needed, service, false)?)))?;
         let message = format!(
-            "if `{needed}` is down for {}, this probe takes all instances of `{}` out of rotation: `{}` then fails even \
+            "if `{needed}` is down or hangs for {noticed_after}, this probe takes all instances of `{}` out of rotation: `{}` then fails even \
              where it does not need `{needed}`",
-            interval.saturating_mul(failures.into()),
             own.name,
             graph.name(bystander)
         );

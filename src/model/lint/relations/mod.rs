@@ -160,6 +160,7 @@ mod tests {
             deep_probe::LIVENESS,
             short_pre_stop::RULE,
             short_pre_stop::FAST_ROLLOUT,
+            deep_probe::SLOW_LIVENESS,
         ] {
             let row = format!("| {} | {} |", rule.problem, rule.fix);
             assert!(page.contains(&row), "docs/lint.md needs this row:\n{row}");

@@ -39,10 +39,16 @@ pub(super) fn check(model: &Model) -> Vec<Conflict> {
     let calls = std::cell::LazyCell::new(|| call_sites(model));
     let conflicts = model.services.iter().enumerate().filter_map(|(id, service)| {
         let (pre_stop, grace) = (service.shutdown.pre_stop, service.shutdown.grace);
-        let delay = discovery_delay(model, id);
         let callers = balancer_options(model, id);
         // gRPC leaves an instance that closes its connection, provided that it still knows another one.
         let overlap = callers.grpc().and_then(|_| overlap(model, id));
+        let delay = match &service.discovery {
+            // What counts then is how soon it learns of a new one.
+            Discovery::HealthCheck(check) if overlap.is_some() && discovery_preset(model, id).is_none() => {
+                check.interval.saturating_mul(check.healthy.into())
+            }
+            _ => discovery_delay(model, id),
+        };
         let moves_on = overlap.is_some_and(|overlap| overlap.saturating_add(pre_stop) >= delay);
         let is_called = || calls.iter().any(|call| call.target.service == id && call.kind.queue().is_none());
         if pre_stop >= delay || service.standby.is_some() || !is_stopped(model, id) || moves_on || !is_called() {

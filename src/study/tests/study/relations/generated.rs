@@ -243,9 +243,11 @@ fn fast_redelivery() {
 fn outage_behind_a_probe(it: &mut Variant) {
     it.set("run.duration=150s");
     it.draw(
-        "faults=[{at: 20s, for: #s, crash: {service: db}}]",
+        "faults=[{at: 20s, for: #s, crash: {service: db, mode: blackhole}}]",
         70..=100,
     );
+    it.set("services.web.workers=50");
+    it.choose(&["", "", "policies.query=[timeout: 2s]"]);
     it.draw("services.web.instances=#", 1..=5);
     it.draw("services.web.startup=#s", 5..=20);
     it.choose(&[
