@@ -21,7 +21,7 @@
 #   stormglass run models/which_breaker.yaml --scenario hystrix
 #   stormglass run models/which_breaker.yaml --set 'policies.guarded.circuit_breaker={window: {consecutive: 5}, open_for: 5s, implementation: failsafe}'
 #       # the crate `failsafe`, which does not limit the number of probes
-#   stormglass sweep experiments/which_breaker.yaml                  #
+#   stormglass sweep experiments/which_breaker.yaml
 name: which_breaker
 run: {duration: 5m, warmup: 30s, seed: 7}
 slo: {availability: 72%, latency: {p99: 200ms}}

@@ -338,7 +338,7 @@ impl<'a> Mention<'a> {
     }
 
     /// The services that run a store or a broker.
-    fn servers<'a>(software: &'a str, files: &'a Files) -> impl Iterator<Item = &'a str> {
+    fn servers<'s>(software: &'s str, files: &'s Files) -> impl Iterator<Item = &'s str> {
         let programs = files.programs.iter();
         let running =
             programs.filter(move |program| roles::runs(&program.service, &program.image, software));

@@ -1,5 +1,4 @@
-//! What the spans of each language's instrumentation say about threads and pools. Their names and attributes are those
-//! of the versions in docs/import/servers.md.
+//! What the spans of each language's instrumentation say about threads and pools.
 
 use super::has;
 use crate::common::imported;
