@@ -69,7 +69,7 @@ fn section<'a>(model: &'a str, key: &'a str) -> impl Iterator<Item = &'a str> {
     let lines = model
         .lines()
         .filter(|line| !line.is_empty())
-        .skip_while(move |line| *line != key);
+        .skip_while(move |line| line.split("  #").next() != Some(key));
     lines
         .skip(1)
         .take_while(move |line| depth(line) > depth(key))
@@ -561,18 +561,9 @@ fn an_address_is_a_guess_and_a_route_is_a_fact() {
         &[("compose.yaml", compose), ("nginx.conf", nginx)],
         "edge web stock pay users>edge edge>web web>stock web>pay",
     );
-    let is_guess = |part| {
-        parts
-            .model
-            .lines()
-            .find(|line| line.contains(part))
-            .unwrap()
-            .contains("# assumed")
-    };
-    assert_eq!(
-        ["call: web.", "call: stock.", "  stock:", "  pay:"].map(is_guess),
-        [false, true, false, true]
-    );
+    let guesses =
+        ["call: web.", "call: stock.", "  stock:", "  pay:"].map(|part| parts.assumes(part));
+    assert_eq!(guesses, [false, true, false, true]);
 }
 
 #[test]

@@ -156,7 +156,9 @@ fn the_command_of_a_question_answers_it() {
     };
     let question = about_cores(ask(&dir, IMPORT, 0)).unwrap();
     let command = question["how"].as_str().unwrap().split('`').nth(1).unwrap();
-    let line = format!("{IMPORT} {}", command.replace("VALUE", "1"));
+    let line = format!("{IMPORT} {command}")
+        .replace("VALUE", "1")
+        .replace("shop.yaml", "again.yaml");
     assert_eq!(about_cores(ask(&dir, &line, 0)), None);
 }
 

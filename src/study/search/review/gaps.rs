@@ -59,7 +59,7 @@ pub(super) fn lacks(own: &Loaded, record: &Review, plan: &ReviewPlan) -> Vec<Str
         ),
         (
             has_rate && is_steady && plan.forecast.file.is_none(),
-            "a peak load: the load is steady, and counts as the peak. If the real one is higher, set it with `--load`",
+            "a load profile: the load is steady, and counts as today's peak. If the real one is higher, set it with `--load`",
         ),
         (
             has_rate && !plan.is_dated(),

@@ -365,7 +365,12 @@ fn quantities_have_one_value(subject: &Subject, findings: &mut Findings) {
     for (command, value, unit) in quantities.into_iter().filter(|(_, value, _)| *value > 0.0) {
         subject.shell(&format!("stormglass report {command}"), None);
         let page = subject.read(&format!("{command}/report.html"));
-        for (place, text) in [("terminal", &subject.ask(command).text), ("page", &page)] {
+        let places = [("terminal", &subject.ask(command).text), ("page", &page)];
+        // The fixes of a review are only on its page.
+        for (place, text) in places
+            .into_iter()
+            .skip(usize::from(value == number(planned)))
+        {
             let is_shown = numbers_before(text, unit)
                 .iter()
                 .any(|digits| is_rounded(digits, value));

@@ -7,7 +7,7 @@ services:
     instances: 2
     workers: 100
     cores: 1
-    balancer: {round_robin: {}, preset: grpc}
+    balancer: round_robin
     discovery: {dns: {ttl: 1h}}
     autoscale: {min: 2, max: 10, utilization: 40%}
     endpoints: {get: [{compute: 50ms}]}
