@@ -194,7 +194,7 @@ impl CapacityRange {
         }
     }
 
-    /// The recording that would narrow a wide range most, with its command. `import` is the command that made the `model`.
+    /// The recording that would narrow a wide range most, with its command.
     pub(crate) fn next_recording(&self, model: &str) -> Option<String> {
         self.is_wide().then(|| {
             if self.needs_cpu_metrics {

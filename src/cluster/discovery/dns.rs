@@ -9,7 +9,7 @@ use super::{ServiceDiscovery, TimerKind, purpose};
 use crate::core::{Address, Core, InstanceId, PeersId};
 use clock::{Duration, Instant};
 
-/// gRPC-Go's DNS resolver (`internal/resolver/dns`), which ignores the TTL.
+/// gRPC-Go's DNS resolver (`internal/resolver/dns`), which does not look a name up again when its TTL ends.
 #[derive(Debug)]
 pub(super) struct Resolver {
     interval: Duration,

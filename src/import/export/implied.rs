@@ -1,6 +1,6 @@
 //! What the files imply and a model need not say: the software that balances its calls, a database's limit of
-//! connections, and that gRPC's `timeout` is a
-//! deadline. Models that earlier versions imported lack these, and a change may replace a balancer as a whole.
+//! connections, and that gRPC's `timeout` is a deadline. Models that earlier versions imported lack these, and a change
+//! may replace a balancer as a whole.
 
 use super::values::{Key, ORDER, Value, Values};
 

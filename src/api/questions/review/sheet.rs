@@ -17,7 +17,7 @@ const SUMMARIES: [&str; 14] = [
     "总计", "合計", "平均",
 ];
 /// A total may differ by this share from the sum of its rounded parts.
-const ROUNDING: f64 = 0.002;
+const MAX_ROUNDING_OF_TOTAL: f64 = 0.002;
 
 /// The demand of a month, which is counted from the year 0.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -385,7 +385,7 @@ fn is_total(load: f64, above: &[Row]) -> bool {
     ];
     sums.skip(1)
         .chain(of_all.into_iter().filter(|_| above.len() > 1))
-        .any(|total| (load / total - 1.0).abs() <= ROUNDING)
+        .any(|total| (load / total - 1.0).abs() <= MAX_ROUNDING_OF_TOTAL)
 }
 
 #[cfg(test)]

@@ -205,7 +205,6 @@ impl Conditions {
         }
     }
 
-    /// Leaves out the failures of handlers.
     /// The list for `retry_on`; `None` if nothing is retried.
     pub(crate) fn outcomes(&self, place: &Node, system: &mut System) -> Option<String> {
         if !self.others.is_empty() {

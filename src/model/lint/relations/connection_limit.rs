@@ -25,7 +25,7 @@ pub(super) const RULE: Rule = Rule {
 };
 
 /// The advice leaves this many connections free, as PostgreSQL keeps them for superusers; of a small limit, a tenth.
-const RESERVED: u64 = 3;
+const RESERVED_CONNECTIONS: u64 = 3;
 
 /// `in_use` gives the mean number of connections that a service holds of one copy of a pool.
 pub(super) fn check(model: &Model, in_use: impl Fn(ServiceId, usize) -> f64) -> Vec<Conflict> {
@@ -56,7 +56,7 @@ pub(super) fn check(model: &Model, in_use: impl Fn(ServiceId, usize) -> f64) -> 
             model.services[server].name,
             terms.join(", and ")
         );
-        let reserved = RESERVED.min(limit / 10);
+        let reserved = RESERVED_CONNECTIONS.min(limit / 10);
         let smaller = demands.iter().map(|demand| {
             let Demand { caller, pool, .. } = *demand;
             let (size, own) = (
@@ -80,7 +80,7 @@ pub(super) fn check(model: &Model, in_use: impl Fn(ServiceId, usize) -> f64) -> 
             model,
             server,
             "connections.max",
-            total + RESERVED,
+            total + RESERVED_CONNECTIONS,
         )]);
         Some(Conflict::new(
             &RULE,

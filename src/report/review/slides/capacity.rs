@@ -17,7 +17,7 @@ use study::review::{Case, Headroom, Review};
 /// From this utilization on, queueing delay rises steeply.
 const HIGH_UTILIZATION: f64 = 0.7;
 /// A capacity is accurate to about this share.
-const NOISE: f64 = 0.05;
+const CAPACITY_ERROR_SHARE: f64 = 0.05;
 
 fn utilized(share: f64) -> Cell {
     let tone = match words::rounded(share) {
@@ -96,7 +96,7 @@ pub(crate) fn utilization(record: &Review, most: usize) -> Option<Slide> {
     });
     let sooner = fullest
         .iter()
-        .find(|fill| Some(fill.full_at * (1.0 + NOISE)) < headroom.limit());
+        .find(|fill| Some(fill.full_at * (1.0 + CAPACITY_ERROR_SHARE)) < headroom.limit());
     let sooner = sooner.map(|fill| format!("By extrapolation, `{}` is full below that capacity, which may thus be too high for a long peak.", resource(&fill.used).0));
     let hidden = fullest
         .iter()

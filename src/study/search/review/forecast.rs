@@ -3,7 +3,7 @@
 use super::{Growth, ReviewPlan};
 
 /// The months ahead that a review looks, unless a forecast or a peak says otherwise.
-pub(super) const HORIZON: usize = 12;
+pub(super) const HORIZON_MONTHS: usize = 12;
 /// Without any forecast, it looks at this multiple of the peak.
 const MORE: f64 = 1.5;
 /// The usual reserve. Short runs tell a capacity only to about so much.
@@ -65,7 +65,7 @@ impl ReviewPlan {
         let horizon = peaks
             .iter()
             .map(|(month, _)| month + 1)
-            .fold(HORIZON, usize::max);
+            .fold(HORIZON_MONTHS, usize::max);
         let usual = match file {
             _ if !self.is_dated() => vec![1.0, MORE],
             Some(file) => file.factors.clone(),

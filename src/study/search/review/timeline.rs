@@ -2,7 +2,7 @@
 //!
 //! Months are counted from the review's `start`, which is month 0. Costs are per month, in the model's `currency`.
 
-use super::forecast::HORIZON;
+use super::forecast::HORIZON_MONTHS;
 use super::{Case, LoadRow, Month, Recommendation, Review, ReviewPlan};
 use crate::record::keywords::keywords;
 use crate::search::advice::Advice;
@@ -48,7 +48,7 @@ impl PlanTimeline {
     /// The number of months that a budget is for. Without a file, the month a year ahead already belongs to the next one.
     pub fn budgeted(&self) -> usize {
         match self.months.len() {
-            count if count == HORIZON + 1 && self.demand_file.is_none() => HORIZON,
+            count if count == HORIZON_MONTHS + 1 && self.demand_file.is_none() => HORIZON_MONTHS,
             count => count,
         }
     }

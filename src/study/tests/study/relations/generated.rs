@@ -10,7 +10,7 @@ use std::ops::RangeInclusive;
 use stormglass_study::record::RunRecord;
 
 /// The variants with a warning that each rule is tested on, and the most without one.
-const VARIANTS: usize = 30;
+const MODELS_PER_RULE: usize = 30;
 const MAX_SEEDS: u64 = 500;
 
 /// A random variant, with its fault.
@@ -86,7 +86,7 @@ fn holds(rule: &'static str, harm: fn(&RunRecord) -> u64, generate: fn(&mut Vari
         generate(&mut variant);
         let sets = Vec::from_iter(variant.sets.iter().map(String::as_str));
         match advice(&example, &sets) {
-            None if silent == VARIANTS => {}
+            None if silent == MODELS_PER_RULE => {}
             None => {
                 silent += 1;
                 if example.harm(&sets, &[]) > 0 {
@@ -106,7 +106,7 @@ fn holds(rule: &'static str, harm: fn(&RunRecord) -> u64, generate: fn(&mut Vari
                 }
             }
         }
-        if warned == VARIANTS {
+        if warned == MODELS_PER_RULE {
             break;
         }
     }
@@ -120,7 +120,7 @@ fn holds(rule: &'static str, harm: fn(&RunRecord) -> u64, generate: fn(&mut Vari
         "no harm:\n{}",
         false_alarms.join("\n")
     );
-    assert!(warned == VARIANTS && silent > 0);
+    assert!(warned == MODELS_PER_RULE && silent > 0);
 }
 
 #[test]
