@@ -12,7 +12,8 @@ use study::internal::SweepDesign;
 use study::sweep::{Cell, CellStore, Outline};
 use study::{Contents, OutDir, PlannedOutput, ResultKind, WrittenFiles};
 
-/// The most tasks of a plan for schedulers, unless their number is given.
+/// The most tasks of a plan for schedulers, unless their number is given. Every task first checks all cells,
+/// so thousands of cells need few, large tasks.
 const MAX_TASKS: usize = 1000;
 
 /// A result that has a folder.

@@ -10,7 +10,7 @@ use crate::core::{Core, InstanceId, Kill};
 use clock::{Duration, Instant};
 
 /// The kubelet's back-off: the second restart waits for the first of these, and none for more than the second. It
-/// is reset after twice that time without a restart.
+/// is reset after twice that time without a restart (`pkg/kubelet/kubelet.go` in Kubernetes at commit 000d954).
 const INITIAL_BACKOFF: Duration = Duration::from_secs(10);
 const MAX_BACKOFF: Duration = Duration::from_secs(300);
 

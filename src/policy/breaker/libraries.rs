@@ -2,6 +2,8 @@
 //!
 //! Hystrix allows one trial call in each `open_for`, even while the last one hangs. It opens with the first call after a
 //! bad snapshot, and its snapshots count from its last closing. In gobreaker, the first failed trial call opens it again.
+//!
+//! A race in Hystrix can put the success that closes the breaker into a bucket of its own. That is not modelled.
 
 use super::{CircuitBreaker, Permit, State};
 use crate::config::{BreakerConfig, Counts, Extended, Judged, Library, Opens, Window as Calls};

@@ -1,4 +1,6 @@
 //! `replication`: the instances of a service are replicas of one log, with a leader, or a primary and its standbys.
+//!
+//! The defaults of `failover_buffer` cover two or three elections at 1,000 requests per second.
 
 use super::consul::GossipLanShape;
 use crate::language::defs::Defs;

@@ -179,7 +179,7 @@ impl<'a> Spread<'a> {
     }
 
     /// The requests of a span as a multiple of those before: `of_all` workloads, unless one has clearly grown more. That one
-    /// may cause all of a load.
+    /// may cause all of a load. So the amplification is understated while one of several workloads surges.
     fn steepest_growth(&self, workloads: &[usize], span: &Range<usize>, of_all: f64) -> f64 {
         let growth = |workload: &usize| {
             let [before, now] =
