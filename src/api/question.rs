@@ -3,6 +3,7 @@
 use crate::{Diagnostic, Error, Progress, Project};
 use schemars::JsonSchema;
 use serde::Serialize;
+use std::collections::BTreeSet;
 use std::path::Path;
 
 /// A request.
@@ -26,7 +27,7 @@ pub struct Job<R> {
     /// Whether it can use more than one thread.
     pub is_parallel: bool,
     /// Which libraries or plugins decide in its models, as sentences.
-    pub(crate) real_code: Vec<String>,
+    pub(crate) real_code: BTreeSet<String>,
     work: Box<Work<R>>,
 }
 
@@ -70,7 +71,7 @@ impl<R: 'static> Job<R> {
             warnings,
             destination,
             is_parallel: true,
-            real_code: Vec::new(),
+            real_code: BTreeSet::new(),
             work: Box::new(work),
         }
     }
@@ -94,6 +95,10 @@ impl<R: 'static> Job<R> {
             stopped: answer.stopped || progress.is_stopped(),
             ..answer
         })
+    }
+
+    pub(crate) fn with_real_code(self, real_code: BTreeSet<String>) -> Self {
+        Self { real_code, ..self }
     }
 
     /// The same job for a request with the key `time`.

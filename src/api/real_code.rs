@@ -6,7 +6,7 @@ use policy::config::LayerConfig;
 use std::collections::BTreeSet;
 
 /// One sentence for each implementation and place.
-pub(crate) fn of<'a>(models: impl IntoIterator<Item = &'a Model>) -> Vec<String> {
+pub(crate) fn of<'a>(models: impl IntoIterator<Item = &'a Model>) -> BTreeSet<String> {
     let mut found = BTreeSet::new();
     for model in models {
         let calls = call_sites(model);
@@ -34,7 +34,7 @@ pub(crate) fn of<'a>(models: impl IntoIterator<Item = &'a Model>) -> Vec<String>
             }
         }
     }
-    Vec::from_iter(found)
+    found
 }
 
 fn sentence(implementation: &str, place: &str, name: &str) -> String {

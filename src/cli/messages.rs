@@ -52,3 +52,8 @@ pub(crate) fn warn(warnings: &[Diagnostic]) {
         terminal::eprint(&format!("warning: {line}\n"));
     }
 }
+
+/// Prints a remark on standard error.
+pub(crate) fn note(text: &str) {
+    terminal::eprint(&format!("note: {text}\n"));
+}

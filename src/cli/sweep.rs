@@ -5,7 +5,7 @@ use crate::args::{Changes, Format, Threads, input_file, print_latex};
 use crate::exit::Exit;
 use crate::files::{open, save};
 use crate::host::Dask;
-use crate::messages::warn;
+use crate::messages::{note, warn};
 use crate::plugins::Plugins;
 use crate::program::program;
 use crate::progress::{rough_duration, with_progress};
@@ -149,6 +149,7 @@ fn plan(args: &SweepArgs, project: &Project) -> Result<PlannedSweep, Exit> {
     let plan = || PlannedSweep::new(project, &progress);
     let planned = with_progress(&progress, "checked", || pool.install(plan))?;
     warn(&planned.warnings);
+    api::internal::real_code_of_sweep(&planned).for_each(|sentence| note(sentence));
     Ok(planned)
 }
 

@@ -2,7 +2,7 @@
 
 use crate::exit::Exit;
 use crate::interrupt;
-use crate::messages::warn;
+use crate::messages::{note, warn};
 use crate::progress::with_progress;
 use api::{Answer, Job, Progress, Project, Question};
 use rayon::ThreadPool;
@@ -21,9 +21,7 @@ pub(crate) fn ask<Q: Question<Result: Send + 'static>>(
 pub(crate) fn prepare<Q: Question>(project: &Project, request: Q) -> Result<Job<Q::Result>, Exit> {
     let job = request.prepare(project)?;
     warn(&job.warnings);
-    for sentence in api::internal::real_code(&job) {
-        crate::terminal::eprint(&format!("note: {sentence}\n"));
-    }
+    api::internal::real_code(&job).for_each(|sentence| note(sentence));
     Ok(job)
 }
 

@@ -10,6 +10,7 @@ use crate::{
 use report::Document;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 use study::capacity::Capacity;
 
@@ -84,6 +85,7 @@ impl Question for CapacitiesRequest {
             .take(1 + self.others.len())
             .flat_map(|job| job.warnings.clone())
             .collect();
+        let real_code = BTreeSet::from_iter(jobs.iter().flat_map(|job| job.real_code.clone()));
         Ok(Job::new(warnings, destination, move |progress| {
             let (mut all, mut violations, mut is_precise) = (Vec::<Design>::new(), 0, true);
             for (design, job) in wanted.into_iter().map(|design| design.name).zip(jobs) {
@@ -112,6 +114,7 @@ impl Question for CapacitiesRequest {
                 },
             ))
         })
+        .with_real_code(real_code)
         .within(time))
     }
 }

@@ -87,6 +87,7 @@ impl Question for CapacityRequest {
         };
         let destination = Destination::new(format!("{}-capacity", loaded.model.name), &input.file);
         let time = self.time.as_deref().copied();
+        let real_code = crate::real_code::of([&loaded.model]);
         Ok(Job::new(input.warnings(), destination, move |progress| {
             let range = (!self.as_assumed)
                 .then(|| CapacityRange::of(&input, &sets, &loaded, progress))
@@ -123,6 +124,7 @@ impl Question for CapacityRequest {
                 .splice(..0, range::warnings(range.as_ref(), &input, &loaded));
             Ok(Answer::new(record.violations, is_precise, record))
         })
+        .with_real_code(real_code)
         .within(time))
     }
 }

@@ -62,6 +62,7 @@ impl Question for ChangeRequest {
         let warnings = inputs.iter().flat_map(Input::warnings).collect();
         let files = destination.from.clone();
         let time = self.time.as_deref().copied();
+        let real_code = crate::real_code::of(loaded.iter().map(|it| &it.model));
         Ok(Job::new(warnings, destination, move |progress| {
             let versions = [0, 1].map(|side| {
                 let (one, input) = (&wanted[side], wanted[side].input);
@@ -72,6 +73,7 @@ impl Question for ChangeRequest {
             record.warnings.splice(..0, crate::range::doubts(&loaded));
             Ok(Answer::new(record.violations, true, record))
         })
+        .with_real_code(real_code)
         .within(time))
     }
 }

@@ -114,7 +114,7 @@ impl CompareRequest {
         let warnings = inputs.iter().flat_map(Input::warnings).collect();
         let time = self.time.as_deref().copied();
         let real_code = crate::real_code::of(loaded.iter().map(|it| &it.model));
-        let mut job = Job::new(warnings, destination, move |progress| {
+        Ok(Job::new(warnings, destination, move |progress| {
             let (mut settings, mut assumed) = (Vec::new(), Vec::new());
             for (one, loaded) in wanted.into_iter().zip(loaded) {
                 let input = &inputs[one.input];
@@ -142,9 +142,8 @@ impl CompareRequest {
                 },
             ))
         })
-        .within(time);
-        job.real_code = real_code;
-        Ok(job)
+        .with_real_code(real_code)
+        .within(time))
     }
 }
 

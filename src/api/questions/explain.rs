@@ -136,6 +136,7 @@ impl ExplainRequest {
             folder(&run.destination.name, &project),
         );
         let time = self.time.as_deref().copied();
+        let real_code = run.real_code.clone();
         let work = move |progress: &Progress| {
             self.answer(
                 run.answer(progress)?.result,
@@ -145,7 +146,9 @@ impl ExplainRequest {
                 progress,
             )
         };
-        Ok(Job::new(warnings, destination, work).within(time))
+        Ok(Job::new(warnings, destination, work)
+            .with_real_code(real_code)
+            .within(time))
     }
 
     fn job_of_run(

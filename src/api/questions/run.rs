@@ -212,8 +212,7 @@ impl Question for RunRequest {
             Ok(Answer::new(violations, true, RunResult(run)))
         });
         job.is_parallel = is_parallel;
-        job.real_code = real_code;
-        Ok(job)
+        Ok(job.with_real_code(real_code))
     }
 }
 

@@ -109,7 +109,7 @@ impl CompareRequest {
             inputs.iter().flat_map(Input::warnings).collect(),
             self.time.as_deref().copied(),
         );
-        let mut job = Job::new(warnings, destination, move |progress| {
+        let job = Job::new(warnings, destination, move |progress| {
             let mut table = ScenarioTable::of(&planned, &plan, may_add, progress)?;
             for ((row, cells), loaded) in table.scenarios.iter_mut().zip(&cells).zip(&models) {
                 let assumed = cells.iter().zip(loaded).map(|(cell, loaded)| {
@@ -141,8 +141,7 @@ impl CompareRequest {
                 },
             ))
         });
-        job.real_code = real_code;
-        Ok(job.within(time))
+        Ok(job.with_real_code(real_code).within(time))
     }
 }
 

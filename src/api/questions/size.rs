@@ -66,6 +66,7 @@ impl Question for SizeRequest {
         let destination = Destination::new(format!("{}-size", loaded.model.name), &input.file);
         let project = project.clone();
         let time = self.time.as_deref().copied();
+        let real_code = crate::real_code::of([&loaded.model]);
         Ok(Job::new(input.warnings(), destination, move |progress| {
             let range = (!plan.as_assumed)
                 .then(|| CapacityRange::of(&input, &sets, &loaded, progress))
@@ -89,6 +90,7 @@ impl Question for SizeRequest {
                 .splice(..0, range::warnings(range.as_ref(), &input, &loaded));
             Ok(Answer::new(record.violations, true, record))
         })
+        .with_real_code(real_code)
         .within(time))
     }
 }

@@ -64,6 +64,7 @@ impl Question for StabilityRequest {
         }
         let destination = Destination::new(format!("{}-stability", first.model.name), &input.file);
         let time = self.time.as_deref().copied();
+        let real_code = crate::real_code::of(settings.iter().map(|(_, model)| model));
         Ok(Job::new(input.warnings(), destination, move |progress| {
             let located = |error| Error::located(error, &input.file, &first);
             let load = Load::of(&first.model, self.workload.as_deref()).map_err(located)?;
@@ -87,6 +88,7 @@ impl Question for StabilityRequest {
                 .splice(..0, crate::range::doubts_at(&first, totals));
             Ok(Answer::new(record.violations, true, record))
         })
+        .with_real_code(real_code)
         .within(time))
     }
 }

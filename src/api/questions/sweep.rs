@@ -8,7 +8,7 @@ use crate::{Answer, Destination, Diagnostic, Error, ErrorKind, File, Job};
 use crate::{Progress, Project, Question, Render, Set, Style};
 use schemars::JsonSchema;
 use serde::{Serialize, Serializer};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, PoisonError};
 use study::Options;
@@ -48,6 +48,7 @@ pub struct PlannedSweep {
     plan: SweepPlan,
     pub(crate) design: SweepDesign,
     doubts: Vec<String>,
+    pub(crate) real_code: BTreeSet<String>,
     /// The model file, then the files that the models of the cells name.
     pub(super) files: Vec<PathBuf>,
 }
@@ -104,6 +105,8 @@ impl PlannedSweep {
             models.extend(all.find(|loaded| range.contains_load_of(loaded)));
         }
         let doubts = crate::range::doubts(&models);
+        let samples = Vec::from_iter(cells_with_new_words(outline).flat_map(model_of));
+        let real_code = crate::real_code::of(models.iter().chain(&samples).map(|it| &it.model));
         let warnings = diagnostics(&unscaled);
         let design = SweepDesign::new(&experiment);
         let mut files = vec![experiment.model];
@@ -113,6 +116,7 @@ impl PlannedSweep {
             plan,
             design,
             doubts,
+            real_code,
             files,
         })
     }
@@ -166,6 +170,18 @@ impl PlannedSweep {
         answer.warnings.clone_from(&self.warnings);
         Ok(answer)
     }
+}
+
+/// The first cell with each value that is no number. Only such a value can name a library.
+fn cells_with_new_words(outline: &Outline) -> impl Iterator<Item = &Cell> {
+    let mut seen = BTreeSet::new();
+    outline.cells.iter().filter(move |cell| {
+        let known = seen.len();
+        let sets = outline.sets(cell).into_iter();
+        let words = sets.filter(|set| !set.value.starts_with(|c: char| c.is_ascii_digit()));
+        seen.extend(words.map(|set| (set.path, set.value)));
+        seen.len() > known
+    })
 }
 
 impl Destination {

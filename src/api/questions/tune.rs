@@ -72,6 +72,7 @@ impl Question for TuneRequest {
         let destination = Destination::new(format!("{folder}-tune"), &main);
         let project = project.clone();
         let time = self.time.as_deref().copied();
+        let real_code = crate::real_code::of([&loaded.model]);
         Ok(Job::new(input.warnings(), destination, move |progress| {
             let (template, file) = (&input.template, ModelFile::new(&name, &loaded, &sets));
             let record = match &experiment {
@@ -90,6 +91,7 @@ impl Question for TuneRequest {
             record.warnings.splice(..0, crate::range::doubts([&loaded]));
             Ok(Answer::new(record.violations, true, record))
         })
+        .with_real_code(real_code)
         .within(time))
     }
 }

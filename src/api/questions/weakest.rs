@@ -67,6 +67,7 @@ impl Question for WeakestRequest {
         plan.as_assumed = self.as_assumed;
         let destination = Destination::new(format!("{}-weakest", loaded.model.name), &input.file);
         let time = self.time.as_deref().copied();
+        let real_code = crate::real_code::of([&loaded.model]);
         Ok(Job::new(input.warnings(), destination, move |progress| {
             let name = input.file.display().to_string();
             let file = ModelFile::new(&name, &loaded, &sets);
@@ -76,6 +77,7 @@ impl Question for WeakestRequest {
             record.warnings.splice(..0, crate::range::doubts([&loaded]));
             Ok(Answer::new(record.violations, true, record))
         })
+        .with_real_code(real_code)
         .within(time))
     }
 }

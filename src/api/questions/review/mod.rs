@@ -102,6 +102,7 @@ impl Question for ReviewRequest {
         let destination = Destination::new(format!("{}-review", loaded.model.name), &input.file);
         let project = project.clone();
         let time = self.time.as_deref().copied();
+        let real_code = crate::real_code::of([&loaded.model]);
         Ok(Job::new(input.warnings(), destination, move |progress| {
             let range = (!plan.as_assumed)
                 .then(|| CapacityRange::of(&input, &sets, &loaded, progress))
@@ -143,6 +144,7 @@ impl Question for ReviewRequest {
             );
             Ok(Answer::new(record.violations, true, record))
         })
+        .with_real_code(real_code)
         .within(time))
     }
 }

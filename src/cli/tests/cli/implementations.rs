@@ -50,6 +50,38 @@ fn results_are_the_same_with_any_number_of_threads() {
 }
 
 #[test]
+fn commands_name_the_library_that_decides() {
+    let model = "
+run: {duration: 5s}
+slo: {availability: 90%}
+policies: {client: [retry: {attempts: 2, backoff: 5ms}, timeout: 1s]}
+services: {shop: {endpoints: {buy: [compute: 20ms]}}}
+workloads: {shoppers: {target: shop.buy, policy: client, arrivals: {poisson: {rate: 20/s}}}}
+";
+    // The library is in neither the first nor the last cell.
+    let experiment = "
+model: model.yaml
+vary:
+  policies.client.retry: [{attempts: 1}, {attempts: 2, implementation: backon}, {attempts: 3}]
+";
+    let dir = folder(&[("model.yaml", model), ("sweep.yaml", experiment)]);
+    let names_it = |args: &str| {
+        let output = command(dir.path(), args).output().unwrap();
+        assert_eq!(output.status.code(), Some(0), "{}", printed(&output));
+        String::from_utf8_lossy(&output.stderr).contains("`backon`")
+    };
+    assert!(names_it("sweep sweep.yaml"));
+    assert!(!names_it("explain model.yaml"));
+    for question in ["explain", "capacity", "size"] {
+        let set = "--set policies.client.retry.implementation=backon";
+        assert!(
+            names_it(&format!("{question} model.yaml {set}")),
+            "{question}"
+        );
+    }
+}
+
+#[test]
 fn a_setting_that_a_crate_lacks_is_a_mistake_at_its_place() {
     let wrong = MODEL.replace("open_for: 1s", "half_open_calls: 3");
     let output = stormglass("check model.yaml", &wrong);
