@@ -20,7 +20,7 @@ metrics:
   - transactions.order.create.longest_half_done
 figure:
   labels:
-    transactions.order.create.commit_rate: committed
+    transactions.order.create.commit_rate: committed of those begun
     transactions.order.create.in_doubt.max: longest in doubt
     transactions.order.create.anomalies: anomalies
     transactions.order.create.longest_half_done: longest half done

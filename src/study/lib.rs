@@ -72,6 +72,7 @@ pub mod internal {
     pub use crate::record::mechanism::Mechanism;
     pub use crate::record::profile::Population;
     pub use crate::record::replication::of_maximum;
+    pub use crate::record::settings::utilized_resource;
     pub use crate::search::assumptions::limit::{FirstLimit, Limits, first_limit};
     pub use crate::search::bottleneck::is_short;
     pub use crate::search::capacity::question::CapacityQuestion;

@@ -1,6 +1,6 @@
 //! What the mean of a metric hides: the worst of the runs, and how many of them had something.
 
-use crate::units::column::{ColumnFormat, in_runs};
+use crate::units::column::{ColumnFormat, in_runs, zero_in_runs};
 use crate::words::metric::is_maximum;
 use study::Unit;
 use study::compare::Comparison;
@@ -38,7 +38,9 @@ impl Shown {
                 in_runs(count(&|value| value >= AS_BAD * worst), runs.len()),
             ),
             Some(worst) if is_maximum(metric) => (worst, String::new()),
-            _ if unit == Unit::Count => (mean, in_runs(count(&|value| value > 0.0), runs.len())),
+            _ if unit == Unit::Count => {
+                (mean, zero_in_runs(count(&|value| value == 0.0), runs.len()))
+            }
             _ => (mean, String::new()),
         };
         Self { value, remark }

@@ -104,10 +104,17 @@ fn story<'a>(diagnosis: &'a Diagnosis, incidents: &[&'a Incident], depth: Depth)
     let mut paragraphs = Vec::new();
     for (position, (key, own)) in parts.iter().enumerate() {
         let (mut sentences, mut noticed) = (Vec::new(), symptom(own, tail_of(own[0])));
+        // Outside of a burst, the count is that of the whole run, and the span leaves out its ends.
+        let is_spread = own
+            .iter()
+            .any(|it| has_times(it) && it.burst.is_none() && it.span_s.is_some());
+        let mostly = only_if(is_spread, "mostly ");
         if let Some(([from, to], [start, end])) = span_s(own).zip(whole)
             && to - from < MIN_OF_SPAN * (end - start)
         {
-            noticed = format!("from {} to {}, {noticed}", clock(from), clock(to));
+            noticed = format!("{mostly}from {} to {}, {noticed}", clock(from), clock(to));
+        } else if is_spread {
+            noticed = format!("mostly in this time, {noticed}");
         }
         let mut events = triggers(own[0])
             .into_iter()

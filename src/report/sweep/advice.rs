@@ -46,6 +46,7 @@ pub(super) fn write(
         sweep.others_that_meet(best),
         sweep.set(best),
         sweep.misses(best),
+        sweep.further_misses(best),
         sweep.meets(best),
         sweep.unwatched(best),
     ];
@@ -115,8 +116,14 @@ impl Sweep<'_> {
         let counts = counts
             .map(|(verdict, words)| format!("{words} {}", units::count(count(*verdict) as u64)))
             .join(", ");
+        let cells = all[1..].iter().flatten();
+        let missed = cells
+            .flat_map(|cell| objectives(self.record, *cell))
+            .filter(|one| one.verdict == Verdict::Missed);
+        let missed = listed(missed.map(|one| metric(&one.objective)).unique());
+        let missed = missed.map_or(String::new(), |names| format!(" ({names})"));
         (self.ranking.has_slos && self.verdict(best) == Verdict::Met && all.len() > 2)
-            .then(|| format!("Among the other settings, the SLOs are {counts}."))
+            .then(|| format!("Among the other settings, the SLOs are {counts}{missed}."))
     }
 
     /// The weakest verdict of a setting's cells.
@@ -189,6 +196,13 @@ impl Sweep<'_> {
             [] => format!("it misses: {missed}"),
             axes => format!("at {} it misses: {missed}", self.names.of_cell(cell, axes)),
         })
+    }
+
+    /// The other conditions under which it misses an objective.
+    fn further_misses(&self, setting: &[usize]) -> Option<String> {
+        let cells = self.cells(setting, Verdict::Missed).skip(1);
+        let missed = listed(cells.map(|cell| self.names.of_cell(cell, &self.ranking.conditions)))?;
+        Some(format!("it also misses an SLO at {missed}"))
     }
 
     /// The conditions under which it meets the objectives, if it does not under all.

@@ -7,7 +7,7 @@ use super::names::heading;
 use super::{Names, Ranking, objectives};
 use crate::media::document::{Document, Role, Table, WIDE};
 use crate::style::{Style, Tone, verdict_mark};
-use crate::units::column::{ColumnFormat, in_runs};
+use crate::units::column::{ColumnFormat, zero_in_runs};
 use crate::units::{listed, only_if, plural, recovery_time};
 use crate::words::metric::is_maximum;
 use crate::words::shorten::{broken, distinct};
@@ -331,13 +331,13 @@ pub(super) fn shown(
         text
     };
     let result = &record.results[cell];
-    let with_any = result
+    let zeros = result
         .observations(place)
-        .filter(|value| *value > 0.0)
+        .filter(|value| *value == 0.0)
         .count();
     let runs = only_if(
         record.figures[at].unit == Unit::Count,
-        in_runs(with_any, result.values.len()),
+        zero_in_runs(zeros, result.values.len()),
     );
     format!("{text}{runs}")
 }

@@ -125,7 +125,11 @@ pub(crate) fn details(record: &Tune) -> Vec<String> {
                     if *labels == today.labels {
                         "the baseline".to_owned()
                     } else {
-                        changed_labels(record, labels, answer)
+                        let changes = changed_labels(record, labels, answer);
+                        format!(
+                            "the same with {}",
+                            changes.as_deref().unwrap_or("fewer changes")
+                        )
                     }
                 }),
                 &[],
@@ -233,14 +237,14 @@ pub(crate) fn names(record: &Tune) -> Vec<String> {
 
 /// The values of a setting that another does not have: `timeout 40ms, attempts 4`.
 pub(crate) fn changes(record: &Tune, own: &Tested, other: &Tested) -> String {
-    changed_labels(record, &own.labels, other)
+    changed_labels(record, &own.labels, other).unwrap_or_else(|| "the baseline".to_owned())
 }
 
-fn changed_labels(record: &Tune, own: &[Option<String>], other: &Tested) -> String {
+fn changed_labels(record: &Tune, own: &[Option<String>], other: &Tested) -> Option<String> {
     let all = names(record).into_iter().zip(own.iter().zip(&other.labels));
     let new = all.filter(|(_, (own, other))| own != other);
     let new = new.filter_map(|(name, (own, _))| Some(format!("{name} {}", own.as_ref()?)));
-    listed(new, MAX_LISTED, ", ").unwrap_or_else(|| "the baseline".to_owned())
+    listed(new, MAX_LISTED, ", ")
 }
 
 pub(crate) fn best_heading(record: &Tune) -> &'static str {

@@ -75,6 +75,12 @@ pub(crate) fn in_runs(with_it: usize, all: usize) -> String {
     )
 }
 
+/// ` (0 in 4 of 10 runs)`, after a mean of all runs; nothing if it is 0 in all or none of them.
+pub(crate) fn zero_in_runs(zeros: usize, all: usize) -> String {
+    let runs = in_runs(zeros, all);
+    super::only_if(!runs.is_empty(), format!(" (0{runs})"))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

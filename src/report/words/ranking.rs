@@ -94,6 +94,9 @@ fn with_evidence(
                 key.component
             )
         }
+        (None, _) if *criterion == Criterion::Recovery => {
+            format!("It is ahead of {over}, mainly because more of its runs recover{condition}.")
+        }
         (None, _) => format!("It is ahead of {over}, mainly in {what}{condition}."),
     }
 }

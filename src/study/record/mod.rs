@@ -18,7 +18,7 @@ mod objectives;
 pub(crate) mod profile;
 pub(crate) mod replication;
 mod series;
-mod settings;
+pub(crate) mod settings;
 mod topology;
 pub(crate) mod unit;
 mod usage;

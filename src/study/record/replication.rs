@@ -30,7 +30,7 @@ pub(crate) fn summary(runs: &[ReplicationResult], metric: usize) -> Summary {
 /// The words after a maximum in a sentence. Of several runs, a record has only the mean of their maxima.
 pub fn of_maximum(record: &RunRecord) -> &'static str {
     if record.replications > 1 {
-        " in the average run"
+        " (the mean of each run's maximum)"
     } else {
         ""
     }

@@ -139,3 +139,17 @@ impl Settings {
         format!("{label} at {from_s:.3} s")
     }
 }
+
+/// Whether the utilization of a service counts `cores` or `workers`; `None` in a folder that has no settings.
+pub fn utilized_resource(record: &super::RunRecord, service: &str) -> Option<&'static str> {
+    let features = &record
+        .causes
+        .settings
+        .as_ref()?
+        .services
+        .get(service)?
+        .features;
+    let counts_cores =
+        features.contains(&Feature::Cores) && !features.contains(&Feature::SpareCores);
+    Some(if counts_cores { "cores" } else { "workers" })
+}

@@ -22,8 +22,8 @@ faults: [{at: 3s, for: 2s, slow: {service: notify, factor: 50}}, {at: 20s, for: 
     );
     let dir = folder(&[("m.yaml", model)]);
     let (page, _) = stormglass(dir.path(), "explain m.yaml --no-fixes --out o", 0);
-    // 50 a second, for 30 s.
-    assert!(page.contains("1,500 requests of `payers`"), "{page}");
+    // 50 a second from 20 s to 50 s, with one at each end.
+    assert!(page.contains("1,501 requests of `payers`"), "{page}");
     assert!(!dir.path().join("o/slow_requests.png").exists());
 }
 

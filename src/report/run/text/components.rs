@@ -6,7 +6,8 @@ use crate::units::{count, milliseconds, only_if, percent, three_digits};
 use itertools::{Itertools, chain};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
-use study::record::Entry;
+use study::internal::utilized_resource;
+use study::record::{Entry, RunRecord};
 
 type Entries = BTreeMap<String, Entry>;
 
@@ -23,17 +24,26 @@ const MIN_WAIT: f64 = 0.05;
 const MIN_IMBALANCE: f64 = 0.05;
 
 /// The three services with the highest utilization.
-pub(super) fn busiest(services: &Entries) -> String {
+pub(super) fn busiest(record: &RunRecord) -> String {
+    let services = &record.services;
     let all = services
         .iter()
         .filter_map(|(name, service)| Some((name, service.mean("utilization")?)));
-    let mut busiest = all
-        .sorted_by(|a, b| b.1.total_cmp(&a.1))
-        .take(3)
-        .map(|(name, busy)| format!("{name} {}", share(busy)));
+    let busiest = Vec::from_iter(all.sorted_by(|a, b| b.1.total_cmp(&a.1)).take(3));
+    let mut resources = busiest
+        .iter()
+        .map(|(name, _)| utilized_resource(record, name));
+    let common = resources.all_equal_value().ok().flatten();
+    let mut parts = busiest.iter().map(|(name, busy)| {
+        match utilized_resource(record, name).filter(|_| common.is_none()) {
+            Some(resource) => format!("{name} {} of {resource}", share(*busy)),
+            None => format!("{name} {}", share(*busy)),
+        }
+    });
+    let of = common.map_or(String::new(), |resource| format!(" of {resource}"));
     only_if(
         !services.is_empty(),
-        format!("Highest mean utilization: {}", busiest.join(", ")),
+        format!("Highest mean utilization{of}: {}", parts.join(", ")),
     )
 }
 

@@ -94,10 +94,12 @@ fn stale_reads(name: &str, group: &Entry, mean: &str) -> Option<String> {
 }
 
 fn rollback(change: &Entry) -> Option<String> {
-    let [alarm, end] = [change.mean("detect_s")?, change.mean("total_s")?].map(seconds);
+    let alarm_s = change.mean("detect_s")?;
+    let restored_s = alarm_s + change.mean("react_s")? + change.mean("execute_s")?;
+    let [alarm, end] = [alarm_s, restored_s].map(seconds);
     (change.count("rolled_back") > 0).then(|| {
         format!(
-            "`{}` raises an alarm {alarm} after its start, and is rolled back after {end}",
+            "counted from its start, `{}` raises an alarm after {alarm}, and is rolled back on all instances after {end}",
             change.label()
         )
     })
@@ -109,7 +111,7 @@ fn orders(orders: &Entry, mean: &str) -> Option<String> {
         milliseconds(orders.mean("completion_ms.max")?),
     );
     (orders.count("wrong") == 0).then(|| {
-        format!("none of {placed} orders ends wrong, and the slowest takes {slowest}{mean}")
+        format!("none of the {placed} orders of the whole run ends wrong, and the slowest takes {slowest}{mean}")
     })
 }
 
@@ -164,7 +166,7 @@ fn detection(record: &RunRecord) -> impl Iterator<Item = String> {
         .unique_by(|(_, kind, _)| *kind);
     longest.map(|(name, kind, ms)| {
         format!(
-            "callers drop a dead instance of `{name}` after up to {}{} (`{kind}`)",
+            "with `{kind}` discovery, callers drop a dead instance of `{name}` after up to {}{}",
             milliseconds(ms),
             of_maximum(record)
         )
@@ -176,7 +178,7 @@ fn throttling(name: &str, service: &Entry) -> Option<String> {
         service.count("quota.throttled") as f64 / service.count("quota.periods").max(1) as f64;
     (share >= MIN_THROTTLED).then(|| {
         format!(
-            "`{name}` reaches its CPU limit in {} of the periods in which it computes",
+            "`{name}` is throttled by its CPU limit in {} of its CFS periods",
             percent(share)
         )
     })
@@ -194,8 +196,14 @@ fn tenants(record: &RunRecord) -> impl Iterator<Item = String> {
         let affected = workload
             .mean("keys.hurt")
             .filter(|share| has_shards && *share > 0.0)?;
+        let mut slos = record.slo.iter();
+        let harm = if slos.any(|slo| slo.workload == *name && slo.objective == "availability") {
+            "miss the availability SLO on their own requests"
+        } else {
+            "have a failed request"
+        };
         Some(format!(
-            "{} of the tenants of `{name}` are affected",
+            "{} of the tenants of `{name}` {harm}",
             percent(affected)
         ))
     })

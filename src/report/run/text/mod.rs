@@ -157,7 +157,7 @@ fn layout(
         }
         doc.gap();
         if !room.is_verbose() {
-            doc.item(Tone::Plain, 0, &components::busiest(&record.services));
+            doc.item(Tone::Plain, 0, &components::busiest(record));
         }
         if !stories.is_empty() {
             let command = format!(
@@ -212,9 +212,12 @@ fn other_failures(record: &RunRecord, diagnosis: &Diagnosis, doc: &mut Document)
     let text = match all.saturating_sub(told) {
         others if told == 0 || others == 0 => return,
         1 => "One more request fails.".to_owned(),
-        others => format!("{} more requests fail.", count(others)),
+        others => format!(
+            "{} more requests fail, too few at a time to stand out.",
+            count(others)
+        ),
     };
-    doc.text(Role::Entry("Other times".to_owned()), Tone::Plain, 0, &text);
+    doc.text(Role::Entry("Besides".to_owned()), Tone::Plain, 0, &text);
 }
 
 /// The list of a run's files: the folder as it is to be shown, and their names. Names that differ only in their

@@ -169,7 +169,7 @@ fn workload(series: &WorkloadSeries, layout: Layout, page: &mut Page) {
     layout.row("availability", &drawn, &range, page);
     // Unlike the table, the windows cannot count the requests that are still waiting.
     let name = if series.failed.contains_key(study::record::UNANSWERED) {
-        "finished p99"
+        "answered p99"
     } else {
         "p99"
     };

@@ -55,13 +55,17 @@ pub(super) fn summary(record: &RunRecord, most: usize, doc: &mut Document) {
             format!("… and {} more.", all.len().saturating_sub(most)),
         ),
         only_if(
+            columns.iter().any(|(_, key)| *key == "unanswered"),
+            "Unanswered requests still wait at the end, and count as failed.".to_owned(),
+        ),
+        only_if(
             record.replications > 1,
             format!("Counts are sums over {} runs.", record.replications),
         ),
         only_if(
             record.warmup_s > 0.0,
             format!(
-                "The warm-up of {} does not count.",
+                "The table leaves out the warm-up of {}.",
                 seconds(record.warmup_s)
             ),
         ),
@@ -77,9 +81,8 @@ pub(super) fn recovery(record: &RunRecord, doc: &mut Document) {
         .column("workload or queue", |(subject, _)| {
             Kind::of_subject(subject).1
         })
-        .column("time to recover", |(_, own)| match own.time_ms {
-            None => "not in this run".to_owned(),
-            Some(ms) => recovery_time(Some(milliseconds(ms)), Some(own.share)),
+        .column("time to recover", |(_, own)| {
+            recovery_time(own.time_ms.map(milliseconds), Some(own.share))
         })
         .section("Recovery", doc);
     if !all.is_empty() {

@@ -114,7 +114,7 @@ fn overload(case: &Case<'_>) -> Option<String> {
     Some(sentences(format!("{state}: {}", case.holders()), further))
 }
 
-/// What a service is asked for and what it can serve, in requests per second.
+/// What the callers of a service need and what it can serve, in requests per second.
 #[derive(Clone, Copy)]
 pub(super) struct Rates {
     pub(super) demand: f64,
@@ -164,7 +164,7 @@ impl Rates {
         let when = if self.is_at_first { "at first, " } else { "" };
         let [capacity, demand] = [self.capacity, self.demand].map(figure);
         Some(format!(
-            "{when}`{service}` can serve about {capacity} req/s, but is asked for {demand}"
+            "{when}`{service}` can serve about {capacity} req/s, but its callers need {demand}"
         ))
     }
 }

@@ -159,7 +159,7 @@ fn stale_endpoints(case: &Case<'_>) -> Option<String> {
         Some("lease") => ", until the leases and lists of the registry catch up",
         Some("eureka") => ", until the leases and caches of Eureka catch up",
         Some("consul") => ", until Consul tells them",
-        Some("kubernetes") => ", until the endpoints of Kubernetes reach them",
+        Some("kubernetes") => ", until Kubernetes has updated their lists of endpoints",
         Some("dns") => ", until their DNS records change",
         Some("gossip") => ", until gossip tells them",
         Some("health_check") => ", until health checks remove them",

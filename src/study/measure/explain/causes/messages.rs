@@ -43,7 +43,7 @@ pub(super) const RULES: &[Rule] = &[
     Rule::new(
         M::Broker,
         K::QueueFull,
-        "the broker of {at} takes or delivers no messages",
+        "the queue {at} is paused or unavailable",
     )
     .told(with_reason),
     Rule::new(

@@ -136,7 +136,7 @@ fn cache_misses(case: &Case<'_>) -> Option<String> {
         Some(&above.rev().find(|link| link.what == CauseKind::Missed)?.at)
     })?;
     let what = if case.mechanism.grows_with_load() {
-        "that load comes"
+        "the load comes"
     } else {
         "these calls come"
     };

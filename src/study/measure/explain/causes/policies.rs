@@ -44,7 +44,7 @@ pub(super) const RULES: &[Rule] = &[
     Rule::new(
         M::AbandonedWork,
         K::Limit,
-        "{at} works for callers that have gone",
+        "{at} still works on requests whose callers have given up",
     ),
     Rule::new(
         M::RateLimit,

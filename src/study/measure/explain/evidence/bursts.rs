@@ -234,8 +234,8 @@ pub(crate) fn divide<'a>(
     (inside, outside)
 }
 
-/// Failures of one event may be too thin to stand out all the time. If those `outside` of bursts would be an incident of their own,
-/// they join the nearest burst of their event.
+/// Failures of one event may be too thin to stand out all the time. Those `outside` of bursts join the nearest burst of their
+/// event if they border on it, or if together they would be an incident of their own.
 pub(crate) fn add_stragglers<'a>(
     record: &RunRecord,
     ranges: &mut [Range<usize>],
@@ -265,7 +265,10 @@ pub(crate) fn add_stragglers<'a>(
         let own = events
             .iter()
             .positions(|main| main.is_some() && *main == event(row));
-        own.min_by_key(|&burst| ranges[burst].start.abs_diff(row.window as usize))
+        own.min_by_key(|&burst| {
+            let (Range { start, end }, window) = (&ranges[burst], row.window as usize);
+            start.abs_diff(window).min(end.abs_diff(window))
+        })
     }));
     let moved: u64 = outside
         .iter()
@@ -273,15 +276,17 @@ pub(crate) fn add_stragglers<'a>(
         .filter_map(|(row, home)| home.map(|_| row.count))
         .sum();
     let quiet = causes.ended_in(|window| ranges.iter().all(|range| !range.contains(&window)));
-    if (moved as f64) < MIN_STEADY_SHARE * quiet as f64 {
-        return;
-    }
+    let are_many = moved as f64 >= MIN_STEADY_SHARE * quiet as f64;
+    let borders =
+        Vec::from_iter(ranges.iter().map(|range| {
+            range.start.saturating_sub(MAX_QUIET_WINDOWS)..range.end + MAX_QUIET_WINDOWS
+        }));
     for (row, home) in std::mem::take(outside).into_iter().zip(homes) {
-        let Some(burst) = home else {
+        let window = row.window as usize;
+        let Some(burst) = home.filter(|&burst| are_many || borders[burst].contains(&window)) else {
             outside.push(row);
             continue;
         };
-        let window = row.window as usize;
         ranges[burst] = ranges[burst].start.min(window)..ranges[burst].end.max(window + 1);
         inside[burst].push(row);
     }

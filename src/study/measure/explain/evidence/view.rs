@@ -4,6 +4,7 @@ use crate::measure::exhausted::SATURATED;
 use crate::measure::figures::busiest::stands_out;
 use crate::record::limits::Limit;
 use crate::record::profile::{Fate, ProfileRow};
+use crate::record::settings::utilized_resource;
 use crate::record::{
     CallSettings, FaultSpan, Feature, NodeKind, RunRecord, ServiceSeries, ServiceSettings,
     Topology, edge,
@@ -62,12 +63,21 @@ impl<'a> View<'a> {
             .events
             .iter()
             .map(|span| (span.from_s / self.record.series.window_s) as usize);
-        let end = starts
+        let first_event = starts
             .filter(|start| *start > 0)
-            .fold(self.windows.start / 2, usize::min);
+            .min()
+            .unwrap_or(usize::MAX);
+        // In the warm-up, caches fill. It is used only if nothing else comes before the trouble.
+        let series = &self.record.series;
+        let warm = (series.warmup_s / series.window_s).ceil() as usize;
+        let from = if warm + 1 < first_event.min(self.windows.start) {
+            warm
+        } else {
+            0
+        };
         Self {
             record: self.record,
-            windows: 0..end,
+            windows: from..from.midpoint(self.windows.start).min(first_event),
         }
     }
 
@@ -459,11 +469,7 @@ impl<'a> View<'a> {
 
     /// Whether the utilization of a service counts `cores` or `workers`.
     pub(crate) fn scarce(&self, service: &str) -> &'static str {
-        if self.has(service, Feature::Cores) && !self.has(service, Feature::SpareCores) {
-            "cores"
-        } else {
-            "workers"
-        }
+        utilized_resource(self.record, service).unwrap_or("workers")
     }
 
     pub(crate) fn service(&self, name: &str) -> Option<&'a ServiceSettings> {

@@ -104,3 +104,21 @@ fn a_transaction_is_aborted_for_what_its_participant_met() {
         RootKind::Capacity
     );
 }
+
+/// It is the first half of the ten seconds between the warm-up and the crash, in windows of half a second.
+#[test]
+fn the_time_before_an_incident_leaves_out_the_warm_up() {
+    let (record, _) = explained_with(
+        "
+services: {s: {endpoints: {e: [{compute: 1ms}]}}}
+workloads: {u: {target: s.e, arrivals: {deterministic: {rate: 100/s}}}}
+faults: [{at: 40s, for: 5s, crash: {service: s}}]
+",
+        &["run.warmup=30s"],
+    );
+    let incident = evidence::view::View {
+        record: &record,
+        windows: 80..90,
+    };
+    assert_eq!(incident.before().windows, 60..70);
+}

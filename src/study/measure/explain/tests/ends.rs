@@ -263,3 +263,18 @@ workloads:
     );
     rooted(&it, RootKind::Deadlock, "deadlock of s.db", 1.0);
 }
+
+/// A third of the requests fail while the instance is down. The 10 ms in the first window, of half a second, are too few to stand out.
+#[test]
+fn the_thin_edge_of_an_incident_belongs_to_it() {
+    let (record, _) = explained(
+        "
+services: {s: {instances: 3, endpoints: {e: []}}}
+workloads: {u: {target: s.e, arrivals: {deterministic: {rate: 1000/s}}}}
+faults: [{at: 19.99s, for: 2s, crash: {instance: s-1}}]
+",
+    );
+    let incident = &incidents::diagnose(&record).incidents[0];
+    assert_eq!(incident.affected, record.workloads["u"].failed());
+    assert_eq!(incident.span_s, Some([19.5, 22.0]));
+}

@@ -6,7 +6,7 @@ workloads: {u: {target: db.get, arrivals: {deterministic: {rate: 100/s}}}}
 faults: [{at: 30s, slow: {service: db, factor: 4}}]
 
 #> explain
-#~ can serve about 50 req/s, but is asked for 100
+#~ can serve about 50 req/s, but its callers need 100
 
 #> explain
 # Four instances are half busy, and requests still queue.
