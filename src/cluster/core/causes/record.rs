@@ -34,7 +34,7 @@ impl Core {
                 let mut others = core.instances_of(service).filter(|id| *id != instance);
                 others.any(|id| core.instances[id].has_started() && !core.instances[id].terminating)
             };
-            let detail = match core.failover_at(service) {
+            let detail = match core.failover_for(root) {
                 _ if was_there => Some(Detail::InFlight),
                 None if has_alternative() => Some(Detail::StaleEndpoint),
                 failover => failover,

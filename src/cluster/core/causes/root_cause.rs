@@ -41,11 +41,18 @@ impl Core {
         }
     }
 
-    /// Whether a service that should have a leader has none.
-    pub(super) fn failover_at(&self, service: u32) -> Option<Detail> {
+    /// Whether a task needs the leader of its service, and there is none.
+    pub(super) fn failover_for(&self, id: TaskId) -> Option<Detail> {
+        let service = self.service_of(id);
         let state = &self.services[service as usize];
         let first = &self.instances[self.first_instances[service as usize]];
-        let needs_leader = !state.writes.is_empty() || first.replica != ReplicaId::NONE;
+        let needs_leader = if first.replica == ReplicaId::NONE {
+            !state.writes.is_empty()
+        } else {
+            // A read that any replica serves does not wait for an election.
+            let entry = self.endpoint_of(id);
+            entry == NONE || self.program.needs_leader(entry)
+        };
         (needs_leader && state.leader.is_none()).then_some(Detail::Failover)
     }
 

@@ -43,7 +43,7 @@ impl CauseTracker {
         );
         if instance.pauses > 0 && task.state != TaskState::Lost {
             let why = core.paused_by(task.instance);
-            let (link, failover) = (Link::Paused { service, why }, core.failover_at(service));
+            let (link, failover) = (Link::Paused { service, why }, core.failover_for(id));
             return self.chains.push_with(link, failover, ChainId::EMPTY);
         }
         if on_the_way || task.state == TaskState::Lost {

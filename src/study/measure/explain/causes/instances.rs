@@ -165,10 +165,9 @@ fn stale_endpoints(case: &Case<'_>) -> Option<String> {
         Some("health_check") => ", until health checks remove them",
         _ => "",
     };
-    Some(sentences(
-        format!("{}{why}", case.clause),
-        [long_failover(case)],
-    ))
+    // Among replicas, a request that waits for an election has that as its own cause.
+    let promotion = long_failover(case).filter(|_| view.has(service, Feature::Standby));
+    Some(sentences(format!("{}{why}", case.clause), [promotion]))
 }
 
 fn no_endpoints(case: &Case<'_>) -> Option<String> {
@@ -279,27 +278,32 @@ fn read_only(case: &Case<'_>) -> Option<String> {
     has_connections.then(|| format!("{}, because open connections stay there", case.clause))
 }
 
-/// How a service was without a leader, and what ended that.
+/// How a service was without a leader, and what ended that, if it is known.
 fn failover(view: &View<'_>, service: &str) -> Option<String> {
     let (group, record) = (view.record.groups.get(service)?, view.record);
     let is_standby = view.has(service, Feature::Standby);
     let mut spans = view.leaderless(service);
-    let end = match (group.count("elections"), is_standby) {
+    // The counts are of the whole run after its warm-up. They tell how this outage ended only if all ended alike.
+    let outages = group.count("leaderless_ms.count");
+    let end = match group.count("elections") {
         _ if spans.any(|span| span.to_s >= record.simulated_s && span.from_s < view.end_s()) => {
-            "the run ends"
+            ", until the run ends"
         }
-        (0, _) => "the same one is back",
-        (_, true) => "a standby is promoted",
-        (_, false) => "another is elected",
+        _ if outages == 0 => "",
+        0 => ", until the same one is back",
+        elections if elections < outages => "",
+        _ if is_standby => ", until a standby is promoted",
+        // The old leader can win, too.
+        _ => ", until one is elected",
     };
     let role = if is_standby { "primary" } else { "leader" };
     let time = duration(1e3 * view.leaderless_s(service)?);
     let mean = of_maximum(record);
     Some(match view.lost_leader(service).count() {
         1 if record.replications == 1 => {
-            format!("`{service}` has no {role} for {time}, until {end}")
+            format!("`{service}` has no {role} for {time}{end}")
         }
-        0 | 1 => format!("`{service}` has no {role} for up to {time}{mean}, until {end}"),
+        0 | 1 => format!("`{service}` has no {role} for up to {time}{mean}{end}"),
         _ => format!(
             "`{service}` loses its {role} again and again, for up to {time} at a time{mean}"
         ),

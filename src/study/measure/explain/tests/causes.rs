@@ -122,3 +122,48 @@ faults: [{at: 40s, for: 5s, crash: {service: s}}]
     };
     assert_eq!(incident.before().windows, 60..70);
 }
+
+/// The leader is back after 2 s, and no election begins before 3 s. So no request fails after another has taken over.
+#[test]
+fn only_requests_that_need_a_leader_fail_for_its_lack() {
+    for (reads, expected) in [
+        ("any", Mechanism::StaleEndpoints),
+        ("leader", Mechanism::Failover),
+    ] {
+        let service = format!(
+            "instances: 3, workers: 100, replication: {{protocol: raft, reads: {reads}, \
+             election_timeout: {{uniform: {{low: 3s, high: 5s}}}}}}"
+        );
+        let crash = "stores: {books: {owner: s}}\nfaults: [{at: 20s, for: 2s, crash: {leader: s}}]";
+        let (record, _) = explained(&model(WAIT, &service, "{read: books.entries}", crash));
+        let diagnosis = incidents::diagnose(&record);
+        let mut incidents = diagnosis.incidents.iter();
+        let crashed = incidents.find(|it| !it.triggers.is_empty()).unwrap();
+        assert_eq!(crashed.root_causes[0].mechanism, expected, "{reads}");
+    }
+}
+
+/// The run begins with an election. A leader that is paused for less than the election timeout goes on without another.
+#[test]
+fn an_election_at_another_time_does_not_end_an_outage() {
+    let service = "instances: 3, workers: 500, replication: {protocol: raft, election_timeout: {uniform: {low: 3s, high: 5s}}}";
+    for (seconds, has_election) in [(2, false), (15, true)] {
+        let pause = format!("faults: [{{at: 20s, for: {seconds}s, pause: {{leader: s}}}}]");
+        let (record, _) = explained(&model(WAIT, service, "{replicate: 1}", &pause));
+        assert_eq!(record.groups["s"].count("elections") > 1, has_election);
+        let diagnosis = incidents::diagnose(&record);
+        let paused = diagnosis
+            .incidents
+            .iter()
+            .filter(|it| !it.triggers.is_empty());
+        let mut causes = paused.flat_map(|it| &it.root_causes);
+        let failover = causes
+            .find(|it| it.mechanism == Mechanism::Failover)
+            .unwrap();
+        assert_eq!(
+            failover.words.contains("elected"),
+            has_election,
+            "{failover:?}"
+        );
+    }
+}
