@@ -3,7 +3,7 @@
 
 use crate::args::{Format, Output};
 use crate::exit::Exit;
-use crate::{terminal, work};
+use crate::{messages, terminal, work};
 use api::disk::Saved;
 use api::{Answer, Destination, File, Job, Project, Question, Render};
 use std::fs;
@@ -77,7 +77,7 @@ pub(crate) fn open<R: Saved>(
     }
     let out_dir = destination.open::<R>(out)?;
     if let Some(note) = &out_dir.note {
-        terminal::eprint(&format!("note: {note}\n"));
+        messages::note(note);
     }
     Ok(out_dir)
 }
@@ -119,7 +119,7 @@ pub(crate) fn save_and(
             Err(Exit::Failed(format!("{why}; the files are in `{folder}`")))
         }
         Some(why) => {
-            terminal::eprint(&format!("note: {why}\n"));
+            messages::note(&why);
             Ok(())
         }
         None => Ok(()),

@@ -2,7 +2,7 @@
 
 use crate::args::{Format, Threads, Values, input_file, with_stdin};
 use crate::exit::Exit;
-use crate::{terminal, work};
+use crate::{messages, terminal, work};
 use api::{FitRequest, FitResult};
 use std::path::PathBuf;
 
@@ -42,8 +42,8 @@ pub(crate) fn fit(args: FitArgs) -> Result<Exit, Exit> {
     let result = work::ask(&project, args.request, args.threads.threads)?.result;
     let FitResult { fit, assumed, .. } = &result;
     if !has_unknowns && fit.found.len() < *assumed {
-        terminal::eprint(&format!(
-            "note: fitting {} of {assumed} assumed values, those that matter most; the others stay as assumed\n",
+        messages::note(&format!(
+            "fitting {} of {assumed} assumed values, those that matter most; the others stay as assumed",
             fit.found.len()
         ));
     }

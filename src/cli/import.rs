@@ -3,7 +3,7 @@
 use crate::args::{Format, number, with_stdin};
 use crate::exit::Exit;
 use crate::prometheus::{PrometheusArgs, is_address};
-use crate::{interrupt, terminal, work};
+use crate::{interrupt, messages, terminal, work};
 use api::{ImportRequest, Project, Rate, Render, Set, Written, limits};
 use import::internal::NamedMetric;
 use std::fs;
@@ -152,7 +152,7 @@ pub(crate) fn import(args: ImportArgs) -> Result<Exit, Exit> {
         }
     }
     for note in notes.iter().filter(|_| args.verbose) {
-        terminal::eprint(&format!("note: {}: {}\n", note.about, note.text));
+        messages::note(&format!("{}: {}", note.about, note.text));
     }
     Ok(Exit::after(&answer))
 }

@@ -1,7 +1,7 @@
 //! `stormglass report`: a result as one HTML page.
 
 use crate::exit::Exit;
-use crate::terminal;
+use crate::{messages, terminal};
 use std::path::{Path, PathBuf};
 use study::CommentSyntax;
 use study::folder::results;
@@ -44,8 +44,8 @@ pub(crate) fn report(args: ReportArgs) -> Result<Exit, Exit> {
         && !others.is_empty()
     {
         let others: Vec<&str> = others.iter().map(|kind| kind.command()).collect();
-        terminal::eprint(&format!(
-            "note: the report is of the newest result, from `stormglass {}`; the folder also has one from `{}`\n",
+        messages::note(&format!(
+            "the report is of the newest result, from `stormglass {}`; the folder also has one from `{}`",
             newest.command(),
             others.join("`, `")
         ));

@@ -41,10 +41,12 @@ impl Question for TraceRequest {
             workload: self.workload,
         };
         let destination = Destination::new(format!("{}-trace", loaded.model.name), &input.file);
+        let real_code = crate::real_code::of([&loaded.model]);
         Ok(Job::new(input.warnings(), destination, move |progress| {
             let traces = study::trace::trace(&loaded.model, &options, progress);
             let traces = traces.map_err(|error| Error::located(error, &input.file, &loaded))?;
             Ok(Answer::plain(traces))
-        }))
+        })
+        .with_real_code(real_code))
     }
 }

@@ -107,6 +107,7 @@ impl Question for ValidateRequest {
         let model = input.model(&project.sets)?.model;
         let (traced, steps) = measurements(&model, project, &self.against)?;
         let tested = input.model(&project.sets_and(steps.sets(&model)))?.model;
+        let real_code = crate::real_code::of([&model]);
         Ok(Job::unsaved(input.warnings(), move |progress| {
             let loads = Vec::from_iter(
                 steps
@@ -130,7 +131,8 @@ impl Question for ValidateRequest {
                 return Err(Error::new(ErrorKind::TooFewRequests, why));
             }
             Ok(Answer::plain(found))
-        }))
+        })
+        .with_real_code(real_code))
     }
 }
 

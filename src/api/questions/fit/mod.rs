@@ -98,6 +98,7 @@ impl Question for FitRequest {
         check(&unknowns, project, &input)?;
         let ([fitted, held_back], steps) = figures(project, &self.to, &model)?;
         let time = self.time.as_deref().copied();
+        let real_code = crate::real_code::of([&model]);
         Ok(Job::unsaved(input.warnings(), move |progress| {
             let tested = [own.clone(), steps.sets(&model)].concat();
             let model_with = |sets: &[Set]| input.template.assuming(&[&tested, sets].concat());
@@ -136,6 +137,7 @@ impl Question for FitRequest {
                 command: study::run_command(&file, &[own, sets].concat(), &[]),
             }))
         })
+        .with_real_code(real_code)
         .within(time))
     }
 }

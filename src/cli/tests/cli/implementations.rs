@@ -141,3 +141,19 @@ fn a_name_alone_is_enough() {
         printed(&output)
     );
 }
+
+#[test]
+fn a_trace_and_a_fit_name_the_libraries_that_decide() {
+    let measured = "metric,value\nshoppers.availability,0.9\n";
+    let dir = folder(&[("model.yaml", MODEL), ("measured.csv", measured)]);
+    for args in [
+        "trace model.yaml",
+        "fit model.yaml --to measured.csv --unknown services.shop.workers=3..4",
+    ] {
+        let output = command(dir.path(), args).output().unwrap();
+        let notes = String::from_utf8_lossy(&output.stderr);
+        for library in ["backon", "failsafe", "governor"] {
+            assert!(notes.contains(library), "{args}: {notes}");
+        }
+    }
+}
