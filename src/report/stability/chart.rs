@@ -44,7 +44,7 @@ pub(crate) fn picture(record: &Stability) -> Picture {
         key: None,
     };
     let title = format!("Time to recover after {}", record.trigger.join(" and "));
-    let about = "full: overloaded without a trigger · vertical lines: hidden capacity";
+    let about = "never: not within the run · full: overloaded without a trigger · vertical lines: hidden capacity";
     Picture::new("stability", &title, about, Body::Maps(maps)).with_source(&record.model)
 }
 

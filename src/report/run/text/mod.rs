@@ -212,10 +212,7 @@ fn other_failures(record: &RunRecord, diagnosis: &Diagnosis, doc: &mut Document)
     let text = match all.saturating_sub(told) {
         others if told == 0 || others == 0 => return,
         1 => "One more request fails.".to_owned(),
-        others => format!(
-            "{} more requests fail, too few at a time to stand out.",
-            count(others)
-        ),
+        others => format!("{} more requests fail.", count(others)),
     };
     doc.text(Role::Entry("Besides".to_owned()), Tone::Plain, 0, &text);
 }
