@@ -44,7 +44,7 @@ fn main() -> Result<()> {
 fn name_section(mut code: &[u8], imported: usize) -> Vec<u8> {
     let count = read_number(&mut code);
     let bodies = Vec::from_iter((0..count).map(|_| read_bytes(&mut code)));
-    // Copies differ early, in their locals and the size of their frame, so they are compared from the end.
+    // Sorted by their ends, the bodies compress better than by their beginnings or their lengths.
     let mut order = Vec::from_iter(0..count);
     order.sort_by(|a, b| bodies[*a].iter().rev().cmp(bodies[*b].iter().rev()));
     let mut ranks = Vec::from_iter(order.into_iter().zip(0..));

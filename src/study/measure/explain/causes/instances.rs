@@ -128,7 +128,7 @@ fn drain(case: &Case<'_>) -> Option<String> {
 fn in_flight(case: &Case<'_>) -> Option<String> {
     Some(sentences(
         case.clause.clone(),
-        [scale_down(case), long_failover(case)],
+        [scale_down(case), long_promotion(case)],
     ))
 }
 
@@ -165,9 +165,10 @@ fn stale_endpoints(case: &Case<'_>) -> Option<String> {
         Some("health_check") => ", until health checks remove them",
         _ => "",
     };
-    // Among replicas, a request that waits for an election has that as its own cause.
-    let promotion = long_failover(case).filter(|_| view.has(service, Feature::Standby));
-    Some(sentences(format!("{}{why}", case.clause), [promotion]))
+    Some(sentences(
+        format!("{}{why}", case.clause),
+        [long_promotion(case)],
+    ))
 }
 
 fn no_endpoints(case: &Case<'_>) -> Option<String> {
@@ -283,18 +284,17 @@ fn failover(view: &View<'_>, service: &str) -> Option<String> {
     let (group, record) = (view.record.groups.get(service)?, view.record);
     let is_standby = view.has(service, Feature::Standby);
     let mut spans = view.leaderless(service);
-    // The counts are of the whole run after its warm-up. They tell how this outage ended only if all ended alike.
-    let outages = group.count("leaderless_ms.count");
+    let lasts = spans.any(|span| span.to_s >= record.simulated_s && span.from_s < view.end_s());
+    // Counts tell how an outage ended only if it is the only one, and after the warm-up. Replicas also begin with one.
+    let runs = u64::from(record.replications);
+    let is_only = is_standby
+        && view.leaderless(service).count() == 1
+        && group.count("leaderless_ms.count") == runs;
     let end = match group.count("elections") {
-        _ if spans.any(|span| span.to_s >= record.simulated_s && span.from_s < view.end_s()) => {
-            ", until the run ends"
-        }
-        _ if outages == 0 => "",
-        0 => ", until the same one is back",
-        elections if elections < outages => "",
-        _ if is_standby => ", until a standby is promoted",
-        // The old leader can win, too.
-        _ => ", until one is elected",
+        _ if lasts => ", until the run ends",
+        0 if is_only => ", until the same one is back",
+        promotions if is_only && promotions == runs => ", until a standby is promoted",
+        _ => "",
     };
     let role = if is_standby { "primary" } else { "leader" };
     let time = duration(1e3 * view.leaderless_s(service)?);
@@ -317,4 +317,9 @@ fn long_failover(case: &Case<'_>) -> Option<String> {
     view.leaderless_s(service)
         .filter(|seconds| *seconds >= MIN_LEADERLESS * (view.end_s() - view.start_s()))?;
     failover(view, service)
+}
+
+/// The same only for a standby. Among replicas, a request that waits for an election has that as its own cause.
+fn long_promotion(case: &Case<'_>) -> Option<String> {
+    long_failover(case).filter(|_| case.view.has(case.service(), Feature::Standby))
 }

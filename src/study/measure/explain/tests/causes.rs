@@ -143,27 +143,44 @@ fn only_requests_that_need_a_leader_fail_for_its_lack() {
     }
 }
 
-/// The run begins with an election. A leader that is paused for less than the election timeout goes on without another.
+/// Short reads fail at the dead leader, and long ones are lost with it. Neither waits for the election.
 #[test]
-fn an_election_at_another_time_does_not_end_an_outage() {
+fn the_cause_of_a_failed_read_is_told_alike_for_any_election_timeout() {
+    let crash = "stores: {books: {owner: s}}\nfaults: [{at: 20s, for: 2s, crash: {leader: s}}]";
+    for (wait, expected) in [
+        ("1ms", Mechanism::StaleEndpoints),
+        ("4s", Mechanism::InFlight),
+    ] {
+        let steps = format!("{{read: books.entries}}, {{wait: {wait}}}");
+        let [short, long] = ["low: 3s, high: 5s", "low: 6s, high: 9s"].map(|timeout| {
+            let service = format!(
+                "instances: 3, workers: 900, replication: {{protocol: raft, reads: any, \
+                 election_timeout: {{uniform: {{{timeout}}}}}}}"
+            );
+            let (record, _) = explained(&model("{timeout: 9s}", &service, &steps, crash));
+            let mut incidents = incidents::diagnose(&record).incidents.into_iter();
+            let mut crashed = incidents.find(|it| !it.triggers.is_empty()).unwrap();
+            crashed.root_causes.remove(0)
+        });
+        assert_eq!(short.mechanism, expected);
+        assert_eq!(short.words, long.words);
+    }
+}
+
+/// A leader that is paused for less than the election timeout goes on without an election.
+#[test]
+fn a_later_election_does_not_change_how_an_outage_is_told() {
     let service = "instances: 3, workers: 500, replication: {protocol: raft, election_timeout: {uniform: {low: 3s, high: 5s}}}";
-    for (seconds, has_election) in [(2, false), (15, true)] {
-        let pause = format!("faults: [{{at: 20s, for: {seconds}s, pause: {{leader: s}}}}]");
-        let (record, _) = explained(&model(WAIT, service, "{replicate: 1}", &pause));
-        assert_eq!(record.groups["s"].count("elections") > 1, has_election);
-        let diagnosis = incidents::diagnose(&record);
-        let paused = diagnosis
-            .incidents
-            .iter()
-            .filter(|it| !it.triggers.is_empty());
-        let mut causes = paused.flat_map(|it| &it.root_causes);
-        let failover = causes
-            .find(|it| it.mechanism == Mechanism::Failover)
-            .unwrap();
-        assert_eq!(
-            failover.words.contains("elected"),
-            has_election,
-            "{failover:?}"
-        );
+    for warmup in ["run.warmup=10s", "run.warmup=30s"] {
+        let [alone, followed] = ["", ", {at: 40s, for: 15s, crash: {leader: s}}"].map(|later| {
+            let faults = format!("faults: [{{at: 20s, for: 2s, pause: {{leader: s}}}}{later}]");
+            let (record, _) =
+                explained_with(&model(WAIT, service, "{replicate: 1}", &faults), &[warmup]);
+            let mut incidents = incidents::diagnose(&record).incidents.into_iter();
+            let paused = incidents.find(|it| it.triggers.iter().any(|it| it.start_s == Some(20.0)));
+            paused.unwrap().root_causes.remove(0)
+        });
+        assert_eq!(alone.mechanism, Mechanism::Failover);
+        assert_eq!(alone.words, followed.words, "{warmup}");
     }
 }
