@@ -10,7 +10,7 @@ use crate::{
     RunRequest, RunResult, Set, Style, Variant, Written,
 };
 use itertools::Itertools;
-use model::Loaded;
+use model::{Loaded, Scenario};
 use schemars::JsonSchema;
 use serde::Serialize;
 use study::StudyError;
@@ -204,10 +204,13 @@ impl ExplainRequest {
                 return Ok(Answer::plain(result));
             }
         };
+        // A scenario can remove what `sets` change. The explanation does not depend on it.
+        let scenarios = input.template.scenarios(&loaded);
         let given = if self.no_cures {
             Vec::new()
         } else {
-            given(&self.with, &input, &loaded, &sets)?
+            let scenarios = scenarios.as_deref().unwrap_or_default();
+            given(&self.with, scenarios, &input, &loaded, &sets)?
         };
         // Without a search, further replications are only worth their time while a verdict lacks confidence.
         let is_fixed = self.run.replications.is_some();
@@ -275,6 +278,13 @@ impl ExplainRequest {
                 let warning = "your changes were not tested, as nothing needs a fix; `stormglass compare` tests them";
                 search.warnings.push(warning.to_owned());
             }
+            if let Err(report) = scenarios
+                && search.outcome != CureOutcome::NotNeeded
+            {
+                let why = report.diagnostics()[0].message();
+                let warning = format!("no scenario was tested as a fix ({why})");
+                search.warnings.push(warning);
+            }
             let advice = cures.iter_mut().map(|cure| &mut cure.advice);
             super::export::add_to(advice, project, &input, &sets);
             violations = search.violations;
@@ -294,6 +304,7 @@ impl ExplainRequest {
 /// The user's own changes by their names: those of `with`, and the scenarios of the model that only change settings.
 fn given(
     with: &[Written<Variant>],
+    scenarios: &[Scenario],
     input: &Input,
     loaded: &Loaded,
     sets: &[Set],
@@ -313,8 +324,8 @@ fn given(
         }
         all.push((name, variant.sets));
     }
-    for scenario in input.template.scenarios(loaded)? {
-        let own = changes(&scenario);
+    for scenario in scenarios {
+        let own = changes(scenario);
         let is_known = own.iter().all(|set| sets.contains(set));
         if !is_known && !changes_conditions(&loaded.model, &scenario.model, own) {
             all.push((scenario.name.clone(), own.to_vec()));

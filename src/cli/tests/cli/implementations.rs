@@ -157,3 +157,29 @@ fn a_trace_and_a_fit_name_the_libraries_that_decide() {
         }
     }
 }
+
+/// One scenario selects a library for the layer that the other removes.
+#[test]
+fn a_scenario_that_conflicts_with_the_settings_does_not_stop_an_explanation() {
+    let model = "
+policies: {limited: [rate_limit: {gcra: {rate: 80/s, burst: 10}}, timeout: 1s]}
+services: {shop: {workers: 4, endpoints: {buy: [compute: 1ms]}}}
+workloads: {shoppers: {target: shop.buy, policy: limited, arrivals: {poisson: {rate: 100/s}}}}
+run: {duration: 20s}
+slo: {availability: 99%}
+scenarios:
+  unlimited: {set: {policies.limited.rate_limit: null}}
+  real: {set: {policies.limited.rate_limit.implementation: governor}}
+";
+    for (args, is_left_out) in [
+        ("", false),
+        (" --scenario real", true),
+        (" --set policies.limited.rate_limit.gcra.rate=70/s", true),
+    ] {
+        let output = stormglass(&format!("explain model.yaml --format json{args}"), model);
+        assert!(output.status.success(), "{}", printed(&output));
+        let answer: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+        let warnings = answer["search"]["warnings"].to_string();
+        assert_eq!(warnings.contains("unlimited"), is_left_out, "{warnings}");
+    }
+}
