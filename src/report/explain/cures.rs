@@ -102,7 +102,6 @@ pub(super) fn write_short(cures: &[Cure], search: &CureSearch, doc: &mut Documen
     }
     if search.outcome == CureOutcome::Unfinished {
         doc.facts(&tried(search));
-        doc.warnings(&search.warnings);
     } else if declined(search).is_empty() && fixes.iter().all(|fix| row_of(fix).name.is_none()) {
         doc.text(
             Role::Command,
@@ -111,6 +110,7 @@ pub(super) fn write_short(cures: &[Cure], search: &CureSearch, doc: &mut Documen
             "Test your own: add --with 'NAME: PATH=VALUE'",
         );
     }
+    doc.warnings(&search.warnings);
 }
 
 /// What the cells of a fix do not show: the other SLOs that it misses, its hardware, and what else gets worse.

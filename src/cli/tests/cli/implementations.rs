@@ -181,5 +181,9 @@ scenarios:
         let answer: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
         let warnings = answer["search"]["warnings"].to_string();
         assert_eq!(warnings.contains("unlimited"), is_left_out, "{warnings}");
+        if is_left_out {
+            let text = printed(&stormglass(&format!("explain model.yaml{args}"), model));
+            assert!(text.contains("`unlimited`"), "{text}");
+        }
     }
 }
