@@ -40,10 +40,11 @@ const OTHERS: [&str; 18] = [
     "平均",
     "容量",
 ];
-/// With one of these, its numbers would have to be converted.
-const OTHER_UNITS: [&str; 13] = [
-    "/min", "rpm", "per min", "per_min", "/h", "per hour", "per_hour", "/day", "per day",
-    "per_day", "thousand", "million", "(k",
+/// With one of these as a whole word or its plural, its numbers would have to be converted.
+#[rustfmt::skip]
+const OTHER_UNITS: [&str; 20] = [
+    "/min", "/minute", "/h", "/hr", "/hour", "/day", "per min", "per minute", "per hour", "per day", "rpm", "krpm",
+    "thousand", "million", "millionen", "(k", "(krps", "(kqps", "(ktps", "(kreq",
 ];
 /// An error names at most so many columns.
 const MAX_NAMED: usize = 8;
@@ -71,6 +72,20 @@ impl Column<'_> {
     fn says(&self, words: &[&str]) -> bool {
         let heading = self.name().to_lowercase();
         words.iter().any(|word| heading.contains(word))
+    }
+
+    fn has_other_unit(&self) -> bool {
+        let heading = self.name().to_lowercase().replace('_', " ");
+        let mut found = OTHER_UNITS
+            .iter()
+            .flat_map(|unit| heading.match_indices(unit));
+        found.any(|(at, unit)| {
+            let (before, after) = (&heading[..at], &heading[at + unit.len()..]);
+            let after = after.strip_prefix('s').unwrap_or(after);
+            let is_within_word =
+                unit.starts_with(char::is_alphabetic) && before.ends_with(char::is_alphabetic);
+            !is_within_word && !after.starts_with(char::is_alphanumeric)
+        })
     }
 
     fn is_per_second(&self) -> bool {
@@ -146,7 +161,7 @@ pub(super) fn demand<'c, 'a>(
                 })?
         }
     };
-    if found.says(&OTHER_UNITS) {
+    if found.has_other_unit() {
         let error = found.heading.wrong("is not in requests per second");
         return Err(error.help("convert its numbers, and name it `peak req/s`"));
     }

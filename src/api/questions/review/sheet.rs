@@ -485,6 +485,38 @@ mod tests {
     }
 
     #[test]
+    fn only_a_whole_word_is_another_unit() {
+        let read = |heading| of(&format!("month,{heading}\n2027-03,980\n2027-04,1050"));
+        for heading in [
+            "peak req/s (k8s)",
+            "peak req/s api/http",
+            "Spitze (Kunden-API)",
+            "peak rps (Küche)",
+            "peak rps s3/minio",
+            "peak rps corpmail",
+            "peak rps super minis",
+        ] {
+            assert_eq!(
+                months(&read(heading).unwrap()),
+                MARCH_AND_APRIL,
+                "{heading}"
+            );
+        }
+        for heading in [
+            "peak req/h",
+            "peak req/hour",
+            "peak_rpm",
+            "requests_per_minute",
+            "peak (k)",
+            "peak (k req/s)",
+            "peak (krps)",
+            "peak in thousands",
+        ] {
+            assert!(read(heading).is_err(), "{heading}");
+        }
+    }
+
+    #[test]
     fn a_row_that_is_left_out_is_named() {
         for row in [
             "Total,7",
