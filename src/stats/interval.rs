@@ -54,10 +54,6 @@ impl Summary {
         (self.count > 1).then(|| self.squares / (self.count - 1) as f64)
     }
 
-    pub(crate) fn set_variance(&mut self, variance: f64) {
-        self.squares = variance * (self.count - 1) as f64;
-    }
-
     /// The half-width of Student's t interval of the mean at `confidence` (0.95); `None` below two
     /// observations.
     pub fn half_width(&self, confidence: f64) -> Option<f64> {

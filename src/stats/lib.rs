@@ -36,11 +36,6 @@ pub mod internal {
     pub use crate::transient::{Reading, Transient};
     pub use crate::variance_shares::{Factor, Share, variance_shares};
 
-    /// The same pairs, with the spread of a single run without a difference if all their differences are equal.
-    pub fn never_certain(pairs: crate::Paired) -> crate::Paired {
-        pairs.never_certain()
-    }
-
     /// The sum of the values of a histogram that are above this one, to within 0.1 %.
     pub fn sum_above(histogram: &crate::Histogram, value: u64) -> u128 {
         histogram.sum_above(value)

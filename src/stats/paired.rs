@@ -79,20 +79,6 @@ impl Paired {
         (paired > 0.0).then(|| apart / paired)
     }
 
-    /// A few runs of counts can all differ by the same amount by chance, and the next one may not differ at all. So equal
-    /// differences get the standard error that they would have if one of them were zero: their size ÷ their number.
-    pub(crate) fn never_certain(mut self) -> Self {
-        /// A smaller spread, as a share of the difference, comes from rounding.
-        const ROUNDING: f64 = 1e-9;
-        if let Some((mean, error)) = self.difference.mean().zip(self.standard_error())
-            && error <= ROUNDING * mean.abs()
-        {
-            self.difference
-                .set_variance(mean * mean / self.difference.count() as f64);
-        }
-        self
-    }
-
     fn standard_error(&self) -> Option<f64> {
         let variance = self.difference.variance()?;
         Some(libm::sqrt(variance / self.difference.count() as f64))
@@ -137,16 +123,6 @@ mod tests {
         assert_eq!(shifted.p_value(), Some(0.0));
         let one: Paired = [(1.0, 3.0)].into_iter().collect();
         assert_eq!((one.p_value(), one.detectable(0.95, 0.8)), (None, None));
-    }
-
-    /// With the standard error `d ÷ n`, t is `n`. For one degree of freedom, p is `1 - 2 atan(t) ÷ π`.
-    #[test]
-    fn two_equal_differences_prove_nothing() {
-        let pairs = Paired::from_iter([(20.3, 20.4), (20.5, 20.6)]).never_certain();
-        let expected = 1.0 - 2.0 * libm::atan(2.0) / std::f64::consts::PI;
-        assert!((pairs.p_value().unwrap() - expected).abs() < 1e-9);
-        let unequal = Paired::from_iter([(1.0, 2.0), (1.0, 2.5)]);
-        assert_eq!(unequal.never_certain(), unequal);
     }
 
     #[test]

@@ -98,7 +98,9 @@ pub mod internal {
         AsWritten, BlamedSetting, TippingDetail, TippingRelief, detail, unmeasured,
     };
     pub use crate::trials::fairness::changes_conditions;
-    pub use crate::trials::ranking::{Criterion, Evidence, Lead, Rationale};
+    pub use crate::trials::ranking::{
+        Criterion, Evidence, Lead, Placing, RankInput, Rationale, TradeOff,
+    };
     pub use crate::trials::trace::follow::is_lost_in_network;
     pub use model::DOUBT;
     pub use model::internal::{INCOMPLETE, OPEN_QUESTION};

@@ -205,12 +205,11 @@ impl ExplainRequest {
             }
         };
         // A scenario can remove what `sets` change. The explanation does not depend on it.
-        let scenarios = input.template.scenarios(&loaded);
+        let (scenarios, invalid) = model::internal::valid_scenarios(&input.template, &loaded);
         let given = if self.no_cures {
             Vec::new()
         } else {
-            let scenarios = scenarios.as_deref().unwrap_or_default();
-            given(&self.with, scenarios, &input, &loaded, &sets)?
+            given(&self.with, &scenarios, &input, &loaded, &sets)?
         };
         // Without a search, further replications are only worth their time while a verdict lacks confidence.
         let is_fixed = self.run.replications.is_some();
@@ -278,12 +277,10 @@ impl ExplainRequest {
                 let warning = "your changes were not tested, as nothing needs a fix; `stormglass compare` tests them";
                 search.warnings.push(warning.to_owned());
             }
-            if let Err(report) = scenarios
-                && search.outcome != CureOutcome::NotNeeded
-            {
-                let why = report.diagnostics()[0].message();
-                let warning = format!("no scenario was tested as a fix ({why})");
-                search.warnings.push(warning);
+            if search.outcome != CureOutcome::NotNeeded {
+                search.warnings.extend(invalid.iter().map(|(name, why)| {
+                    format!("the scenario `{name}` cannot run, and was not tested as a fix: {why}")
+                }));
             }
             let advice = cures.iter_mut().map(|cure| &mut cure.advice);
             super::export::add_to(advice, project, &input, &sets);

@@ -2,7 +2,7 @@
 
 use crate::language::file::{Ends, drop_extensions, read_tree, read_with};
 use crate::language::root;
-use crate::language::variants::{Scenario, read_scenarios};
+use crate::language::variants::{Scenario, read_each, read_scenarios};
 use crate::syntax::files::{Files, Folder, MAX_FILE};
 use crate::syntax::report::Report;
 use crate::syntax::set::{self, Set};
@@ -129,6 +129,17 @@ impl Template {
     pub fn scenarios(&self, loaded: &Loaded) -> Result<Vec<Scenario>, Report> {
         read_scenarios(loaded, &self.files, &self.registry)
     }
+}
+
+/// The scenarios that can run, and the name of each other one with its first error.
+pub fn valid_scenarios(
+    template: &Template,
+    loaded: &Loaded,
+) -> (Vec<Scenario>, Vec<(String, String)>) {
+    let (scenarios, mut problems) = read_each(loaded, &template.files, &template.registry);
+    problems.dedup_by(|a, b| a.0 == b.0);
+    let errors = problems.into_iter().map(|(name, it)| (name, it.message));
+    (scenarios, errors.collect())
 }
 
 /// Files that are each read once.

@@ -49,6 +49,20 @@ pub fn read_scenarios(
     files: &dyn Files,
     registry: &Registry,
 ) -> Result<Vec<Scenario>, Report> {
+    let (scenarios, problems) = read_each(loaded, files, registry);
+    if problems.is_empty() {
+        return Ok(scenarios);
+    }
+    let problems = problems.into_iter().map(|(_, problem)| problem);
+    Err(loaded.sources.report(problems.collect()))
+}
+
+/// The valid scenarios, and the problems of the others after their names.
+pub(super) fn read_each(
+    loaded: &Loaded,
+    files: &dyn Files,
+    registry: &Registry,
+) -> (Vec<Scenario>, Vec<(String, Problem)>) {
     let sources = &loaded.sources;
     let entries = sources.scenarios.as_ref().map_or(&[][..], Node::entries);
     let mut problems = Vec::new();
@@ -77,14 +91,14 @@ pub fn read_scenarios(
                     sets,
                 });
             }
-            _ => problems.extend(cx.problems.into_iter().map(|p| placed(p, name, changes))),
+            _ => problems.extend(
+                cx.problems
+                    .into_iter()
+                    .map(|p| (name.text.clone(), placed(p, name, changes))),
+            ),
         }
     }
-    if problems.is_empty() {
-        Ok(scenarios)
-    } else {
-        Err(sources.report(problems))
-    }
+    (scenarios, problems)
 }
 
 /// Names the scenario in a problem that is reported outside of it.

@@ -321,7 +321,12 @@ fn curve<'a>(record: &Capacity, case: &'a Case) -> Table<&'a LoadRecord> {
             let missed = (record.objectives.iter().zip(&point.objectives))
                 .filter(|(objective, found)| !is_own(objective) && found.verdict == Verdict::Missed)
                 .map(|(objective, _)| objective);
-            point.cut.clone().or(listed(record, missed))
+            let mut all = record.objectives.iter().zip(&point.objectives);
+            let lacks_runs = point.verdict == Verdict::Unclear
+                && all.all(|(slo, found)| found.value.mean.is_some_and(|mean| slo.is_met_by(mean)));
+            let doubt = lacks_runs
+                .then(|| "the means meet the SLOs, but these runs cannot prove it".to_owned());
+            point.cut.clone().or(listed(record, missed)).or(doubt)
         })
         .optional(&optional)
 }

@@ -8,18 +8,19 @@ use crate::media::chart::slide;
 use crate::media::data::DataTable;
 use crate::media::document::{Cell, Document, Media, Table};
 use crate::media::{Error, File};
+use crate::sections::criteria::{self, SHORTFALL, shortfalls};
 use crate::style::{Tone, verdict_mark};
 use crate::units::only_if;
 use crate::units::{figure, listed, plural, recovered_of, recovery_time};
 use crate::words::metric::metric;
-use crate::words::ranking::reasons;
+use crate::words::ranking::{Conditions, choice, reasons};
 use crate::words::shorten::broken;
 use itertools::Itertools;
 use std::collections::BTreeMap;
 use study::Better;
 use study::compare::{Comparison, Difference, SettingRecord, Verdict};
 use study::internal::Statistic;
-use study::internal::{Figure, Kind, MetricKey};
+use study::internal::{Criterion, Figure, Kind, MetricKey};
 use study::internal::{RankedSetting, Ranking};
 use study::objectives::Verdict as Slos;
 
@@ -29,7 +30,7 @@ const MAX_WARNINGS: usize = 2;
 const MAX_EFFECTS: usize = 3;
 /// The first screen leaves out warnings and then metrics until it has so many lines, without the list of files.
 const MAX_LINES: usize = 35;
-const MIN_METRICS: usize = 8;
+const MIN_METRICS: usize = 5;
 /// A heading is broken into lines of about so many letters.
 pub(super) const HEADING_WIDTH: usize = 10;
 pub(super) const NO_ADVICE: &str = "No setting is advised: they differ in their load, faults, SLOs or duration, or a run did not finish";
@@ -101,6 +102,7 @@ pub fn ranking_tables(record: &Comparison, ranking: &Ranking) -> Result<Vec<File
         .estimate("mean", |(.., value)| value);
     let mut files = super::tables(&[(None, record)])?;
     files.push(table.csv("ranking")?);
+    files.extend(criteria::file(&ranking.decision.standings, &[])?);
     Ok(files)
 }
 
@@ -183,18 +185,13 @@ impl Ranked<'_> {
             .iter()
             .flat_map(|of| &of.objectives)
             .any(|slo| slo.objective.period_s.is_some());
-        let verb = if own.name == baseline.name {
-            "Keep"
-        } else {
-            "Take"
-        };
         let (tone, slos) = match own.objectives.as_ref().map(|of| of.verdict) {
             Some(Slos::Met) if has_period => {
                 (Tone::Good, "; it meets its SLOs over their `period`")
             }
             Some(Slos::Met) => (Tone::Good, "; it meets its SLOs"),
             Some(Slos::Unclear) => (Tone::Warning, "; it is unclear whether it meets its SLOs"),
-            Some(Slos::Missed) => (Tone::Warning, ", but it misses an SLO"),
+            Some(Slos::Missed) => (Tone::Warning, "; it misses an SLO"),
             None => (Tone::Good, ""),
         };
         let effects = |own: &SettingRecord, is_wanted: fn(&Difference) -> bool| {
@@ -222,6 +219,8 @@ impl Ranked<'_> {
         let before = self.ranked(baseline).instances;
         if best.instances > before {
             costs.insert(0, format!("instances {before} → {}", best.instances));
+        } else {
+            costs.splice(..0, self.added_resources());
         }
         let costs = listed(costs, MAX_EFFECTS, "; ")
             .unwrap_or_else(|| "no metric in the table gets worse".to_owned());
@@ -235,11 +234,34 @@ impl Ranked<'_> {
             gains.map(|gains| format!("gain: {gains}")),
             (own.name != baseline.name).then(|| format!("cost: {costs}")),
         ];
-        let reasons = reasons(&ranking.decision.map(|name| format!("`{name}`")), &[]);
+        let decision = ranking.decision.map(|name| format!("`{name}`"));
+        let reasons = reasons(&decision, &Conditions::default());
         doc.verdict(
-            (tone, format!("{verb} `{}`{slos}", own.name)),
-            &Vec::from_iter(reasons.chain(details.into_iter().flatten())),
+            (
+                tone,
+                choice(&ranking.decision, &own.name, &baseline.name) + slos,
+            ),
+            &Vec::from_iter(reasons.into_iter().chain(details.into_iter().flatten())),
         );
+    }
+
+    /// The workers, cores and nodes of which the first setting needs more than the baseline.
+    fn added_resources(&self) -> Vec<String> {
+        let all = &self.ranking.decision.standings;
+        let baseline = all
+            .iter()
+            .find(|own| own.setting == self.record.settings[0].name);
+        let [before, after] = [baseline, all.first()].map(|own| {
+            let inputs = own.into_iter().flat_map(|own| &own.inputs);
+            inputs.filter(|input| input.criterion == Criterion::Cost)
+        });
+        Vec::from_iter(before.zip(after).filter_map(|(before, after)| {
+            let (old, new) = before
+                .loss
+                .zip(after.loss)
+                .filter(|(old, new)| new.round() > old.round())?;
+            Some(format!("{} {old:.0} → {new:.0}", after.metric))
+        }))
     }
 
     /// A difference for each metric of the table, and how many more there are. Each kind gets its turn before any gets a second.
@@ -324,6 +346,8 @@ impl Ranked<'_> {
                     .collect(),
             ));
         }
+        let totals = shortfalls(&self.ranking.decision.standings);
+        lines.extend(totals.map(|cells| (SHORTFALL.to_owned(), cells)));
         lines.extend(metrics.iter().map(|d| {
             (
                 metric(&d.metric, several(self.record)),

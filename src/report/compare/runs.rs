@@ -61,7 +61,11 @@ impl Shown {
     }
 }
 
-fn runs<'r>(record: &'r Comparison, setting: &str, metric: &str) -> Option<&'r [Option<f64>]> {
+pub(super) fn runs<'r>(
+    record: &'r Comparison,
+    setting: &str,
+    metric: &str,
+) -> Option<&'r [Option<f64>]> {
     let at = record.settings.iter().position(|own| own.name == setting)?;
     let (_, values) = record.values.iter().find(|(name, _)| name == metric)?;
     Some(values.get(at)?)

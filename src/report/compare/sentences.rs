@@ -104,12 +104,15 @@ pub(super) fn is_load(record: &Comparison, d: &Difference) -> bool {
         })
 }
 
-/// Whether a latency is that of a setting in which more requests fail.
+/// Whether a latency, or the peak load of a cascade, is that of a setting in which more requests fail.
 fn has_fewer_successes(record: &Comparison, d: &Difference) -> bool {
-    matches!(key(d).figure, Figure::Latency(_))
-        && beside(record, d).any(|(figure, other)| {
-            figure == Figure::Availability && other.verdict == Verdict::Worse
-        })
+    let own = key(d);
+    let is_peak = (own.kind, own.figure) == (Kind::Cascade, Figure::Amplification);
+    record.differences.iter().any(|other| {
+        (&other.setting, key(other).figure, other.verdict)
+            == (&d.setting, Figure::Availability, Verdict::Worse)
+            && (is_peak || own.is_latency() && own.component == key(other).component)
+    })
 }
 
 /// The verdict on one difference of a comparison, and what has to be known about it.

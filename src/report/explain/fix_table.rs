@@ -3,11 +3,14 @@
 use super::cures::{price_of, title};
 use crate::media::document::{Document, Table};
 use crate::sections::slo_cells::{marked, short_percent, signs, slo_cell};
-use crate::units::{NOTHING, joined, listed, milliseconds, only_if};
+use crate::units::{NOTHING, joined, listed};
+use crate::words::ranking::{Conditions, lead};
 use crate::words::slo::label_of;
 use itertools::{Itertools, chain};
 use study::explain::{Cure, CureSearch};
-use study::internal::{FixTable, Stress, StressResult, at_stake, declined, row_of, table_of};
+use study::internal::{
+    Criterion, FixTable, Stress, StressResult, at_stake, declined, row_of, table_of,
+};
 use study::objectives::{Objective, Verdict};
 
 /// Below this share of a loss, readers see a difference.
@@ -126,10 +129,10 @@ fn lost_work(result: &StressResult) -> String {
 
 fn ties(fix: &Cure) -> Option<String> {
     listed(&row_of(fix).ties, usize::MAX, "; ")
-        .map(|changes| format!("other changes that tie with it: {changes}"))
+        .map(|changes| format!("other changes that these runs cannot tell from it: {changes}"))
 }
 
-/// What the cells do not show of the order: the ties, and where lost work has decided.
+/// What the cells do not show of the order: the ties, and the first place that the SLOs have not decided.
 fn order(fixes: &[&Cure], table: &FixTable) -> String {
     let mut ranks = Vec::<Vec<usize>>::new();
     for (number, fix) in (1..).zip(fixes) {
@@ -141,45 +144,31 @@ fn order(fixes: &[&Cure], table: &FixTable) -> String {
     let ties = ranks.iter().filter_map(|rank| {
         let (last, others) = rank.split_last().filter(|_| rank.len() > 1)?;
         Some(format!(
-            "Fixes {} and {last} are tied.",
+            "These runs cannot rank fixes {} and {last}.",
             others.iter().format(", ")
         ))
     });
-    let behind = (1..)
-        .zip(fixes.windows(2))
-        .find(|(_, pair)| row_of(pair[1]).loses_more_work);
-    let lead = behind.map(|(number, pair)| {
-        let [less, more] = [pair[0], pair[1]].map(mean_lost_work);
-        let shares = only_if(
-            less < more,
-            format!(
-                " ({} against {} over all columns)",
-                short_percent(less),
-                short_percent(more)
-            ),
-        );
-        let limits = table
-            .default_limits_ms
-            .iter()
-            .map(|limit| milliseconds(*limit));
-        let limits = listed(limits.dedup(), 2, " or ")
-            .map(|limits| format!(" Without an SLO for that, we count it as late after {limits}."));
-        format!(
-            "Fix {number} is ahead of fix {} because less work fails or is late{shares}.{}",
-            number + 1,
-            limits.unwrap_or_default()
-        )
-    });
-    ties.chain(lead).join(" ")
-}
-
-fn mean_lost_work(fix: &Cure) -> f64 {
-    let cells = &row_of(fix).results;
-    cells
+    let columns = table
+        .today
         .iter()
-        .filter_map(|cell| cell.lost_work.mean)
-        .sum::<f64>()
-        / cells.len() as f64
+        .map(|cell| heading(cell.condition, table));
+    let columns = Conditions::scenarios(columns);
+    let reason = (1..)
+        .zip(&fixes[1.min(fixes.len())..])
+        .find_map(|(above, fix)| {
+            let (row, number) = (row_of(fix), above + 1);
+            let is_visible = |it: &Criterion| matches!(it, Criterion::Slos | Criterion::Shortfall);
+            let behind = row
+                .behind
+                .as_ref()
+                .filter(|it| !is_visible(it.probable.as_ref().unwrap_or(&it.criterion)))?;
+            Some(lead(
+                &format!("Fix {above}"),
+                &behind.named(format!("fix {number}")),
+                &columns,
+            ))
+        });
+    ties.chain(reason).join(" ")
 }
 
 /// A row of that table in one line.

@@ -5,7 +5,7 @@ use super::{Ranking, objectives};
 use crate::media::document::Document;
 use crate::style::Tone;
 use crate::units::{self, figure, only_if, percent, required};
-use crate::words::ranking::reasons;
+use crate::words::ranking::{Conditions, reasons};
 use crate::words::search::metric;
 use itertools::Itertools;
 use study::internal::{Figure, MetricKey};
@@ -50,15 +50,14 @@ pub(super) fn write(
         sweep.meets(best),
         sweep.unwatched(best),
     ];
-    let conditions = Vec::from_iter(
-        ranking
-            .of_conditions
-            .iter()
-            .map(|cell| sweep.condition(*cell)),
-    );
-    let reasons = reasons(&ranking.decision.map(|cell| sweep.name(*cell)), &conditions);
-    let details = Vec::from_iter(reasons.chain(details.into_iter().flatten()));
-    doc.verdict(sweep.headline(best), &details);
+    let cells = ranking.of_conditions.iter();
+    let conditions = Conditions {
+        preposition: "at",
+        names: cells.map(|cell| sweep.condition(*cell)).collect(),
+    };
+    let mut all = reasons(&ranking.decision.map(|cell| sweep.name(*cell)), &conditions);
+    all.extend(details.into_iter().flatten());
+    doc.verdict(sweep.headline(best), &all);
 }
 
 impl Sweep<'_> {
@@ -159,14 +158,11 @@ impl Sweep<'_> {
         self.names.of_cell(cell, &self.ranking.choices)
     }
 
-    /// `at rate 80/s`.
+    /// `rate 80/s`.
     fn condition(&self, cell: usize) -> String {
         let axes = self.ranking.conditions.iter();
-        format!(
-            "at {}",
-            axes.map(|&axis| format!("{} {}", self.names.axes[axis], self.names.label(cell, axis)))
-                .join(", ")
-        )
+        axes.map(|&axis| format!("{} {}", self.names.axes[axis], self.names.label(cell, axis)))
+            .join(", ")
     }
 
     /// The whole values, where names leave something out.

@@ -5,6 +5,7 @@ use super::effects::EffectTable;
 use crate::media::chart::Chart;
 use crate::media::data::{Cells, DataTable, Values};
 use crate::media::{Error, File};
+use itertools::Itertools;
 use study::internal::CellDifference;
 use study::sweep::{Method, Outline, SweepRecord, ValueType};
 
@@ -19,12 +20,29 @@ pub fn sweep_files(outline: &Outline, record: &SweepRecord) -> Result<Vec<File>,
     let mut files = cells?;
     files.extend(replications?);
     files.extend(differences(outline, record)?);
+    files.extend(criteria(outline, record)?);
     if let Ok(effects) = EffectTable::of(outline, record) {
         files.extend(effects.data().files("effects", &about(outline))?);
     }
     files.extend(charts?.into_iter().flat_map(Chart::files));
     files.extend(chart::paper_figures(outline, record));
     Ok(files)
+}
+
+/// It names settings and conditions by their values: `PATH=VALUE; PATH=VALUE`.
+fn criteria(outline: &Outline, record: &SweepRecord) -> Result<Option<File>, Error> {
+    let ranking = super::Ranking::of(outline, record);
+    let name = |cell: &usize, axes: &[usize]| {
+        let (values, axes) = (&outline.cells[*cell].values, axes.iter());
+        axes.map(|at| format!("{}={}", outline.axes[*at].path, values[*at]))
+            .join("; ")
+    };
+    let conditions = ranking
+        .of_conditions
+        .iter()
+        .map(|cell| name(cell, &ranking.conditions));
+    let decision = ranking.decision.map(|cell| name(cell, &ranking.choices));
+    crate::sections::criteria::file(&decision.standings, &conditions.collect_vec())
 }
 
 /// The metadata of a typed file: the plan, and the paths of the axes' columns.

@@ -38,7 +38,7 @@ fn the_page_says_which_setting_to_take_and_names_it_in_every_table() {
     let (head, tables) = page.split_once("\n\n").unwrap();
     let head = Vec::from_iter(head.split_whitespace()).join(" ");
     for says in [
-        "6 cells of 3 runs, best first ✓ take `consecutive 5, half_open_calls 1`: it meets the SLOs It is ahead of `consecutive 5, failsafe`, mainly in p99 of bystanders.",
+        "6 cells of 3 runs, best first ✓ take `consecutive 5, half_open_calls 1`: it meets the SLOs It is ahead of `consecutive 5, failsafe` because it has a lower p99, mainly for `bystanders`.",
         "--set 'policies.guarded.circuit_breaker={window: {consecutive: 5}, open_for: 5s, half_open_calls: 1}'",
     ] {
         assert!(head.contains(says), "no {says:?} in\n{page}");
@@ -110,6 +110,11 @@ fn of_instances_the_fewest_that_are_enough_are_taken() {
     );
     let (outline, mut record) = grid(&[instances]);
     judged(&mut record, &[("users.availability", 0.97)]);
+    // Four instances meet the SLO, but serve two points fewer of the requests.
+    assert_eq!(Ranking::of(&outline, &record).order(), [0, 1, 2]);
+    for run in &mut record.results[1].values {
+        run[0] = Some(0.995);
+    }
     assert_eq!(Ranking::of(&outline, &record).order(), [1, 0, 2]);
 }
 

@@ -9,7 +9,9 @@ use crate::media::document::{Cell, Document, Media, Table};
 use crate::media::html::About;
 use crate::media::{Error, File};
 use crate::sections::advice::to_try;
+use crate::sections::criteria;
 use crate::style::{Style, verdict_mark};
+use itertools::Itertools;
 use study::tune::{Tested, Tune};
 use words::{advice, best_heading, details, facts, headline, names, title, value, warnings};
 
@@ -108,6 +110,15 @@ pub fn tune_files(record: &Tune) -> Result<Vec<File>, Error> {
     files.push(data(record, &record.tried).csv("tune")?);
     if !record.front.is_empty() {
         files.push(data(record, &record.front).csv("front")?);
+    }
+    if let Some(decision) = study::internal::decision_of(record) {
+        let named = decision.map(|labels| {
+            let values = record.paths.iter().zip(labels);
+            values
+                .filter_map(|(it, label)| Some(format!("{}={}", it.path, label.as_ref()?)))
+                .join("; ")
+        });
+        files.extend(criteria::file(&named.standings, &record.cases)?);
     }
     files.extend(chart::draw(record)?.into_iter().flat_map(Chart::files));
     Ok(files)

@@ -7,7 +7,7 @@ use crate::sweep::ending;
 use crate::units::amount::Amount;
 use crate::units::interval::{figure_within, half_width};
 use crate::units::{bound, count, figure, listed, only_if, plural};
-use crate::words::ranking::reasons;
+use crate::words::ranking::{Conditions, reasons};
 use crate::words::search::{assumed_stateless, measured, metric, other_answer, setting};
 use itertools::Itertools;
 use study::advice::Advice;
@@ -51,7 +51,9 @@ pub(crate) fn headline(record: &Tune) -> (Tone, String) {
         };
         return (
             Tone::Warning,
-            format!("take the model's scenario `{name}`. The best tuned setting is {tuned}:"),
+            format!(
+                "the model's scenario `{name}` ranks first. The best tuned setting is {tuned}:"
+            ),
         );
     }
     match record.outcome {
@@ -124,6 +126,8 @@ pub(crate) fn details(record: &Tune) -> Vec<String> {
                 &decision.map(|labels| {
                     if *labels == today.labels {
                         "the baseline".to_owned()
+                    } else if *labels == answer.labels {
+                        "this setting".to_owned()
                     } else {
                         let changes = changed_labels(record, labels, answer);
                         format!(
@@ -132,7 +136,12 @@ pub(crate) fn details(record: &Tune) -> Vec<String> {
                         )
                     }
                 }),
-                &[],
+                &Conditions::scenarios(
+                    record
+                        .cases
+                        .iter()
+                        .map(|name| if name.is_empty() { "no scenario" } else { name }),
+                ),
             ),
         );
     }

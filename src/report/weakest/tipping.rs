@@ -147,6 +147,13 @@ pub(super) fn write(tipping: &Tipping, (extent, has_doubts): (Extent, bool), doc
             doc.command(&point.command);
         }
     }
+    if distinct
+        .iter()
+        .take(extent.named)
+        .any(|(_, point)| detail(point).avoidable.or(detail(point).lost).is_some())
+    {
+        doc.note("Needlessly is beyond what the fault itself must cost. That rest stays with a fix, and may miss an SLO.");
+    }
     let open = [
         (
             distinct.len().saturating_sub(extent.named),

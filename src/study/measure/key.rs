@@ -5,6 +5,7 @@
 use super::figures::times::Statistic;
 use super::figures::{ComponentKind, Row, kinds_of_metrics};
 use crate::record::{Harm, ObjectiveRecord};
+use model::LatencyQuantile;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::LazyLock;
@@ -43,12 +44,14 @@ pub enum Kind {
 }
 
 macro_rules! figures {
-    (values { $($value:ident = $name:literal,)* } times { $($time:ident = $stem:literal,)* }) => {
+    (values { $($value:ident = $name:literal,)* } times { $($time:ident = $stem:literal,)* }
+     percentiles { $($percentile:ident = $prefix:literal,)* }) => {
         /// The figures that code reads. Several kinds of components may have the same one.
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
         pub enum Figure {
             $(#[doc = $name] $value,)*
             $(#[doc = $stem] $time(Statistic),)*
+            $(#[doc = $prefix] $percentile(LatencyQuantile),)*
             /// A figure that only users ask for, by the name of its row.
             Other(&'static str),
         }
@@ -60,6 +63,9 @@ macro_rules! figures {
                 for statistic in Statistic::ALL {
                     $(all.push((format!("{}.{}", $stem, statistic.name()), Self::$time(statistic)));)*
                 }
+                for at in LatencyQuantile::ALL {
+                    $(all.push((Self::$percentile(at).to_string(), Self::$percentile(at)));)*
+                }
                 all
             }
         }
@@ -69,6 +75,7 @@ macro_rules! figures {
                 match self {
                     $(Self::$value => f.write_str($name),)*
                     $(Self::$time(statistic) => write!(f, "{}.{}", $stem, statistic.name()),)*
+                    $(Self::$percentile(at) => write!(f, "{}.{}", $prefix, at.name()),)*
                     Self::Other(name) => f.write_str(name),
                 }
             }
@@ -82,6 +89,7 @@ figures! {
         Anomalies = "anomalies",
         Arrivals = "arrivals",
         Availability = "availability",
+        AvailabilityOverPeriod = "availability_over_period",
         BulkheadUtilization = "bulkhead.utilization",
         BusiestInstanceUtilization = "busiest_instance.utilization",
         BusiestPartitionShare = "busiest_partition.share",
@@ -92,6 +100,7 @@ figures! {
         CpuUsed = "cpu.used",
         CpuWait = "cpu.wait",
         Degraded = "degraded",
+        DegradedOverPeriod = "degraded_over_period",
         Everywhere = "everywhere",
         FinalDepth = "depth.end",
         Goodput = "goodput",
@@ -133,6 +142,10 @@ figures! {
         Completion = "completion",
         Delay = "delay",
         Latency = "latency",
+    }
+    percentiles {
+        AboveSlo = "above_slo",
+        CompletionAboveSlo = "completion_above_slo",
     }
 }
 

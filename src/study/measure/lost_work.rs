@@ -2,6 +2,7 @@
 //!
 //! The limit follows from the model, and not from a run. No policy can therefore raise it by letting all work wait.
 
+use crate::measure::figures::queue::delay_slos;
 use clock::Duration;
 use itertools::Itertools;
 use model::internal::{far_above, mean_time_ns};
@@ -23,7 +24,7 @@ pub(crate) fn request_limit(model: &Model, workload: usize) -> Duration {
 
 /// The delay above which a message of this queue is late.
 pub(crate) fn message_limit(model: &Model, queue: usize) -> Duration {
-    stated_delay(model, queue).unwrap_or_else(|| {
+    tail_limit(delay_slos(model, queue)).unwrap_or_else(|| {
         let queue = &model.queues[queue];
         let handlers = queue
             .consumers
@@ -38,14 +39,9 @@ pub(crate) fn message_limit(model: &Model, queue: usize) -> Duration {
 pub(crate) fn default_limits(model: &Model) -> Vec<Duration> {
     let workloads = (0..model.workloads.len())
         .filter(|id| tail_limit(&model.slo.of_workload(*id).latency).is_none());
-    let queues = (0..model.queues.len()).filter(|id| stated_delay(model, *id).is_none());
+    let queues = (0..model.queues.len()).filter(|id| tail_limit(delay_slos(model, *id)).is_none());
     let limits = workloads
         .map(|id| request_limit(model, id))
         .chain(queues.map(|id| message_limit(model, id)));
     limits.sorted().dedup().collect()
-}
-
-fn stated_delay(model: &Model, queue: usize) -> Option<Duration> {
-    let (_, slos) = model.slo.queues.iter().find(|(of, _)| *of == queue)?;
-    tail_limit(slos)
 }

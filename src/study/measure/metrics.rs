@@ -217,6 +217,8 @@ impl Metric {
                 Kind::Workload,
                 Figure::KeysHurt | Figure::KeysDown | Figure::Growth | Figure::Hanging,
             ) => Basis::Other,
+            (_, Figure::AvailabilityOverPeriod | Figure::DegradedOverPeriod) => Basis::Other,
+            (_, Figure::AboveSlo(_)) => Basis::Other,
             (Kind::Workload, _) if self.unit == Unit::Ratio => Basis::Share(Some(latency)),
             (Kind::Queue, Figure::Delay(statistic)) => {
                 Basis::Time(Timed::Delay(self.number), statistic)

@@ -21,7 +21,7 @@ use crate::measure::figures::queue::Queue;
 use crate::measure::figures::service::{Service, ServiceSize};
 use crate::measure::figures::store::{Store, StoreReads};
 use crate::measure::figures::tenants::{HurtKeys, Messages};
-use crate::measure::figures::times::Times;
+use crate::measure::figures::times::{AboveSlo, Times, above_slo};
 use crate::measure::figures::transaction::Transaction;
 use crate::measure::figures::workload::{Overdue, Workload};
 use crate::measure::recorder::Measured;
@@ -172,6 +172,8 @@ impl Observed {
                 unanswered: measured.unanswered[w].count,
                 overdue: measured.overdue[w],
                 latency: Times::of(latency),
+                above_slo: above_slo(latency, &parts.model.slo.of_workload(w).latency),
+                rest: (it.phases.get(w)).and_then(|phases| phases.rest(parts.model, seconds)),
                 seconds,
             });
         }
@@ -209,6 +211,8 @@ impl Observed {
             growth: 0.0,
             hanging: None,
             latency: *latency,
+            above_slo: AboveSlo::default(),
+            rest: None,
             seconds,
         });
         let calls = section.edges.iter().map(|counts| Call {

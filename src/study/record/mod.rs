@@ -16,6 +16,7 @@ pub(crate) mod limits;
 pub(crate) mod mechanism;
 mod objectives;
 pub(crate) mod profile;
+pub(crate) mod ranking;
 pub(crate) mod replication;
 mod series;
 pub(crate) mod settings;

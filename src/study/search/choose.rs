@@ -4,7 +4,7 @@ use crate::StudyError;
 use crate::trials::bench::{Bench, OVERHEAD};
 use crate::trials::conditions::Conditions;
 use crate::trials::effort::Effort;
-use crate::trials::ranking::{Criterion, Ranks, contenders, deciding_criterion};
+use crate::trials::ranking::{Lead, RankInput, Ranks, contenders};
 use crate::trials::stress::{Row, StressTest};
 use itertools::Itertools;
 use model::Set;
@@ -18,12 +18,14 @@ const EVENTS_OF_A_SIDE_CHOICE: u64 = 1_000_000;
 pub(crate) struct Finalist<'a, T> {
     pub(crate) change: T,
     pub(crate) row: Row<'a>,
-    /// 1 and the number of finalists that are better.
-    rank: u32,
+    /// Its place in the ranking.
+    place: usize,
+    /// What that follows from.
+    pub(crate) inputs: Vec<RankInput>,
     /// Its place in the order in which they were proposed.
     proposed: usize,
     /// By that place: what puts each of the others ahead of it, if anything does.
-    beaten_by: Vec<Option<Criterion>>,
+    beaten_by: Vec<Option<Lead<()>>>,
 }
 
 impl<'a, T> Finalist<'a, T> {
@@ -31,14 +33,15 @@ impl<'a, T> Finalist<'a, T> {
         Self {
             change,
             row,
-            rank: 1,
+            place: 0,
+            inputs: Vec::new(),
             proposed: 0,
             beaten_by: Vec::new(),
         }
     }
 
     /// What puts another finalist ahead of it; `None` if the runs do not show that.
-    pub(crate) fn behind(&self, other: &Self) -> Option<&Criterion> {
+    pub(crate) fn behind(&self, other: &Self) -> Option<&Lead<()>> {
         self.beaten_by.get(other.proposed)?.as_ref()
     }
 
@@ -57,7 +60,7 @@ impl<'a, T> Finalist<'a, T> {
     }
 }
 
-/// Sorts finalists that have passed the `test`, the best first. A tie keeps the order in which they were proposed.
+/// Sorts finalists that have passed the `test`, the best first. Of tied ones that are as close to the SLOs, the first proposed leads.
 ///
 /// Those that are undecided get twice the runs, the leading ones first, as far as so many `events` pay for that.
 /// After an error, they are sorted by the runs so far.
@@ -84,23 +87,21 @@ pub(crate) fn choose<'a, T>(
             .filter(|(at, _)| group.contains(at));
         result = test.extend(open.map(|(_, finalist)| &mut finalist.row), runs);
     }
-    finalists.sort_by_key(|finalist| finalist.rank);
+    finalists.sort_by_key(|finalist| finalist.place);
     result
 }
 
-/// Gives each finalist its rank. Returns the positions of each tie that more runs may settle.
+/// Gives each finalist its place. Returns the positions of each tie that more runs may settle.
 fn rank<T>(finalists: &mut [Finalist<'_, T>]) -> Vec<Vec<usize>> {
     let settings = finalists
         .iter()
         .map(|finalist| Vec::from_iter(finalist.row.outcomes().map(|outcome| &outcome.variant)));
     let all = contenders(&Vec::from_iter(settings), &[]);
-    let ranks = Ranks::of(&all);
-    for (rank, at) in ranks.numbered() {
-        let criteria = all
-            .iter()
-            .map(|other| deciding_criterion(other, &all[at]).cloned());
-        let finalist = &mut finalists[at];
-        (finalist.rank, finalist.proposed, finalist.beaten_by) = (rank, at, criteria.collect());
+    let ranks = Ranks::nearest_first(&all);
+    for (place, own) in ranks.decision.standings.into_iter().enumerate() {
+        let (at, finalist) = (own.setting, &mut finalists[own.setting]);
+        (finalist.place, finalist.proposed, finalist.inputs) = (place, at, own.inputs);
+        finalist.beaten_by = all.iter().map(|it| it.lead_over(&all[at])).collect();
     }
     let mut groups = ranks.groups;
     groups.retain(|group| {

@@ -1,7 +1,7 @@
 //! The bench of all searches: it tests a choice under some [`Conditions`] with some [`Effort`], and counts the work.
 
 use crate::StudyError;
-use crate::measure::objectives::{Judgement, Verdict};
+use crate::measure::objectives::{Judged, Judgement, Verdict};
 use crate::measure::wanted::Wanted;
 use crate::record::RunRecord;
 use crate::trials::baseline::Baseline;
@@ -214,6 +214,24 @@ impl<'a, T: Clone> Bench<'a, T> {
             }
         }
         result
+    }
+
+    /// Doubles the replications up to the `most` while an SLO seems to be missed, even if another one has decided the verdict.
+    pub(crate) fn settle_misses(
+        &self,
+        outcome: &mut Outcome<'_>,
+        most: u32,
+    ) -> Result<(), StudyError> {
+        let may_miss =
+            |it: &Judged| !it.is_implied && it.margin < 0.0 && it.one.verdict == Verdict::Unclear;
+        while outcome.replications() < most
+            && (outcome.judgement.verdict == Verdict::Unclear
+                || outcome.judgement.each.iter().any(may_miss))
+        {
+            let count = (2 * outcome.replications()).min(most);
+            self.extend([&mut *outcome], count)?;
+        }
+        Ok(())
     }
 
     /// Adds replications until the verdict is clear, the effort is spent, or the search knows enough.

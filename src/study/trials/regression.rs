@@ -241,7 +241,7 @@ fn failed([available, issued, hanging]: [Option<f64>; 3]) -> Option<f64> {
 }
 
 /// By how much the mean of a few pairs may be off. Each has at least this variance, which a single one cannot show.
-pub(super) fn noise(pairs: &Paired, least: f64) -> f64 {
+fn noise(pairs: &Paired, least: f64) -> f64 {
     let variance = pairs
         .difference()
         .variance()

@@ -27,11 +27,18 @@ keywords! {
     }
 }
 
+/// Whether the pairs count among the tests of a comparison. Those that never differ cannot give a false finding, and would
+/// only weaken the others.
+pub(crate) fn is_tested(pairs: &Paired) -> bool {
+    let difference = pairs.difference();
+    difference.count() > 1 && (difference.mean(), difference.variance()) != (Some(0.0), Some(0.0))
+}
+
 pub(crate) fn verdict(better: Better, pairs: &Paired, p_adjusted: Option<f64>) -> Verdict {
     let (Some(p), Some(mean)) = (p_adjusted, pairs.difference().mean()) else {
         return Verdict::Unknown;
     };
-    if mean == 0.0 && pairs.difference().variance() == Some(0.0) {
+    if !is_tested(pairs) {
         return Verdict::Same;
     }
     if p > 1.0 - CONFIDENCE {

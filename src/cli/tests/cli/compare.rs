@@ -49,7 +49,7 @@ fn the_page_and_the_files() {
         0,
     );
     assert!(page.contains("b against a\n  b.yaml\n"), "{page}");
-    assert!(page.contains("5 differences were tested"), "{page}");
+    assert!(page.contains("2 differences were tested"), "{page}");
     assert_fits_80_columns(&page);
     let out = dir.path().join("output/b-against-a");
     let rows = |name: &str| fs::read_to_string(out.join(name)).unwrap().lines().count();

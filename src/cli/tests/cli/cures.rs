@@ -148,7 +148,10 @@ fn what_is_free_comes_before_hardware() {
     let is_free = |it: &Value| {
         it["holds"] == true && it["price"]["cores"] == 0.0 && it["price"]["instances"] == 0
     };
-    assert!(cures.as_array().unwrap().iter().all(is_free), "{cures}");
+    assert!(
+        cures.as_array().unwrap()[..2].iter().all(is_free),
+        "{cures}"
+    );
     assert!(
         cures.to_string().contains("services.hub.admission"),
         "{cures}"

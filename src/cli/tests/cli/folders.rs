@@ -92,7 +92,7 @@ fn folders_without_a_list_of_files_still_work() {
         assert!(old.get("folder").is_none());
         // No version that wrote format 1 drew figures for papers, ranked settings, or wrote the differences of a sweep.
         for name in names.iter().filter(|name| {
-            ["figure-", "ranking.", "settings."]
+            ["figure-", "ranking.", "settings.", "criteria."]
                 .iter()
                 .any(|new| name.starts_with(new))
                 || args.starts_with("sweep") && name.starts_with("differences.")

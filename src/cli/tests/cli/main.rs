@@ -8,6 +8,7 @@ mod assumptions;
 mod capacity;
 mod cascades;
 mod change;
+mod choices;
 mod compare;
 mod compare_tables;
 mod cures;
@@ -60,6 +61,7 @@ mod scenarios;
 mod shards;
 #[cfg(unix)]
 mod shop;
+mod shortfall;
 mod size;
 mod software;
 mod stability;

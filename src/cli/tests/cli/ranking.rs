@@ -32,7 +32,7 @@ fn a_breaker_does_not_win_by_skipping_the_call() {
     );
     let ranking = &compared["ranking"];
     assert_eq!(ranking["settings"][0]["name"], "B");
-    assert_eq!(ranking["decision"]["lead"]["criterion"], "degraded");
+    assert_eq!(ranking["decision"]["lead"]["criterion"], "served");
     assert!(ranking["settings"][1]["metrics"]["users.degraded"]["mean"].as_f64() > Some(0.5));
 
     let experiment = "replications: 4\nvary: {policies.p.circuit_breaker.open_for: [60s, 5s]}";
@@ -42,10 +42,10 @@ fn a_breaker_does_not_win_by_skipping_the_call() {
         "tune e.yaml --maximize users.availability",
     );
     assert_eq!(tuned["best"]["labels"], json!(["5s"]));
-    assert_eq!(tuned["decision"]["lead"]["criterion"], "degraded");
+    assert_eq!(tuned["decision"]["lead"]["criterion"], "served");
     let descended = answer(FRAUD, "", "tune m.yaml");
     assert_eq!(descended["outcome"], "found");
-    assert_eq!(descended["decision"]["lead"]["criterion"], "degraded");
+    assert_eq!(descended["decision"]["lead"]["criterion"], "served");
     let swept = ask(FRAUD, experiment, "sweep e.yaml --format markdown");
     assert!(
         swept.find("| 5s |").unwrap() < swept.find("| 60s |").unwrap(),
@@ -74,10 +74,7 @@ faults: [{at: 20s, for: 10s, pause: {service: db}}]";
         ["missed"; 2]
     );
     assert_eq!(result["ranking"]["settings"][0]["name"], "B");
-    assert_eq!(
-        result["ranking"]["decision"]["lead"]["criterion"],
-        "lost_work"
-    );
+    assert_eq!(result["ranking"]["decision"]["lead"]["criterion"], "served");
 }
 
 /// Without a failure, it takes ln(0.025) ÷ ln(0.9975) = 1,474 requests to show 99.75 %. A replication has 100.

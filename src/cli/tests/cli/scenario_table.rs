@@ -63,7 +63,7 @@ fn faults_and_load_are_the_rows_and_the_other_scenarios_the_columns() {
         json!(["no fault", "vendor down", "pay | down", "sale"])
     );
     assert_eq!(names(&table["settings"]), json!(["failover", "skip", "m"]));
-    assert_eq!(table["decision"]["lead"]["criterion"], "degraded");
+    assert_eq!(table["decision"]["lead"]["criterion"], "served");
     for (row, setting, lost, degraded) in [
         (0, "m", 0.0, 0.0),
         (1, "m", 0.25, 0.0),

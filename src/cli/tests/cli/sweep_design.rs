@@ -240,7 +240,7 @@ fn a_latin_hypercube_has_each_whole_number_equally_often() {
 
 /// Without queueing, each run is slower by exactly the further service time, and has the same failures.
 #[test]
-fn equal_differences_have_no_interval_of_zero_width() {
+fn an_exact_difference_is_a_difference() {
     let experiment =
         "{model: m.yaml, replications: 2, metrics: [users.latency.mean, users.availability],
         vary: {services.db.endpoints.get.0.compute: [1us, 2us]}}";
@@ -248,8 +248,12 @@ fn equal_differences_have_no_interval_of_zero_width() {
     stormglass(dir.path(), "sweep e.yaml --out o", 0);
     let rows = table(&dir, "o/differences.csv");
     let [low, high] = ["low", "high"].map(|end| rows[0][end].parse::<f64>().unwrap());
-    assert!(low < 0.0 && high > 0.001, "{:?}", rows[0]);
-    assert_eq!(rows[0]["verdict"], "indistinguishable");
+    assert!(
+        (low - 0.001).abs() < 1e-9 && (high - 0.001).abs() < 1e-9,
+        "{:?}",
+        rows[0]
+    );
+    assert_eq!(rows[0]["verdict"], "worse");
     assert_eq!(
         ["verdict", "low", "high"].map(|key| &*rows[1][key]),
         ["same", "", ""]

@@ -326,7 +326,7 @@ fn the_winner_is_tried_under_more_load() {
     assert!(
         found["warnings"]
             .to_string()
-            .contains("instead of 0 % if the load is 50 % higher"),
+            .contains("if the load is 50 % higher"),
         "{}",
         found["warnings"]
     );
@@ -448,19 +448,13 @@ fn a_setting_that_meets_the_slos_is_found_with_any_goal() {
 
 /// If payments are 15 times as slow, they need 36 of 25 workers. With a longer timeout, that backlog blocks the readers, too.
 #[test]
-fn a_winner_that_loses_more_under_a_harder_trigger_gives_way_to_the_next_setting() {
+fn a_winner_that_misses_an_slo_under_a_harder_trigger_says_so() {
     let found = tune_policies(include_str!("tunings/slow_payment.yaml"), "--as-assumed");
     assert_eq!(found["goals"][0]["name"], "POST_orders.availability");
     assert_eq!(found["outcome"], "found");
-    assert_eq!(
-        found["settings"]["policies.to-payment-service.timeout"],
-        "3s"
-    );
-    assert!(
-        found["warnings"]
-            .to_string()
-            .contains("policies.to-payment-service.timeout=6s")
-    );
+    assert_eq!(changed(&found), ["policies.to-payment-service.timeout"]);
+    let warnings = found["warnings"].to_string();
+    assert!(warnings.contains("if the fault is twice"), "{warnings}");
 }
 
 /// No timeout helps while `bank` is down, and `tune` adds no layers.

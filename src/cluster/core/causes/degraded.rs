@@ -12,6 +12,16 @@ impl CauseTracker {
         recorded(&self.degraded, root.index(), core.tasks[root].key)
     }
 
+    /// Why a task is in the fallback of a `try`; empty if it is in none.
+    fn fallback_cause(&self, core: &Core, id: TaskId) -> ChainId {
+        let (task, mut fallbacks) = (&core.tasks[id], core.program.fallbacks.iter());
+        if fallbacks.any(|steps| steps.contains(&task.pc)) {
+            self.degraded_cause(core, task.root)
+        } else {
+            ChainId::EMPTY
+        }
+    }
+
     /// A task goes on without a full answer to one of its calls, if it does not fail.
     pub(super) fn set_degraded_cause(&mut self, core: &Core, id: TaskId, chain: ChainId) {
         let root = core.tasks[id].root;
@@ -44,16 +54,24 @@ impl Core {
     pub(in crate::core) fn record_fail_step_cause(&mut self, id: TaskId) {
         self.record_failure_cause(id);
         self.with_causes(|tracker, core| {
-            let earlier = tracker.degraded_cause(core, core.tasks[id].root);
-            if earlier != ChainId::EMPTY
-                && core
-                    .program
-                    .fallbacks
-                    .iter()
-                    .any(|it| it.contains(&core.tasks[id].pc))
-            {
+            let earlier = tracker.fallback_cause(core, id);
+            if earlier != ChainId::EMPTY {
                 tracker.set_task_cause(core, id, earlier);
             }
+        });
+    }
+
+    /// A `crash` step has struck. In the fallback of a `try`, the instance exits because of the failure before it.
+    #[cold]
+    pub(in crate::core) fn record_crash_step_cause(&mut self, id: TaskId) {
+        self.with_causes(|tracker, core| {
+            let earlier = tracker.fallback_cause(core, id);
+            set(
+                &mut tracker.exits,
+                core.service_of(id),
+                earlier,
+                ChainId::EMPTY,
+            );
         });
     }
 

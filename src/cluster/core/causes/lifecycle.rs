@@ -69,12 +69,20 @@ impl Core {
 }
 
 impl CauseTracker {
+    /// Empty unless a service is down because it exits after a failure.
+    pub(super) fn exit_cause(&self, service: u32, why: RootCause) -> ChainId {
+        let known = self.exits.get(service as usize).copied();
+        known
+            .filter(|_| why == RootCause::HandlerCrash)
+            .unwrap_or(ChainId::EMPTY)
+    }
+
     /// The chain for a link at which an instance of a service is missing: if it has run out of memory, the chain goes on
-    /// to what filled that.
+    /// to what filled that, and if it has exited, to the failure that made it.
     pub(super) fn missing_cause(&mut self, service: u32, link: Link) -> ChainId {
         match self.out_of_memory.get(service as usize) {
             Some(&chain) if link.why() == RootCause::Memory && chain != ChainId::EMPTY => chain,
-            _ => self.single(link),
+            _ => self.chains.push(link, self.exit_cause(service, link.why())),
         }
     }
 }

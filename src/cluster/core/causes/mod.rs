@@ -46,6 +46,8 @@ pub(crate) struct CauseTracker {
     was_down_by: Vec<(RootCause, Instant)>,
     /// By service: why the last of its instances ran out of memory.
     out_of_memory: Vec<ChainId>,
+    /// By service: the failure after which a handler has last made one of its instances exit.
+    exits: Vec<ChainId>,
     /// By instance: why the last job has failed there.
     jobs: Vec<ChainId>,
     /// By instance: why its probes have failed, and whether they still do.

@@ -42,7 +42,9 @@ impl Core {
             let link = Link::Down { service, why };
             match why {
                 RootCause::Memory => tracker.missing_cause(service, link),
-                _ => tracker.chains.push_with(link, detail, ChainId::EMPTY),
+                _ => tracker
+                    .chains
+                    .push_with(link, detail, tracker.exit_cause(service, why)),
             }
         });
     }

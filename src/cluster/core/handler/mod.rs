@@ -101,6 +101,7 @@ impl Core {
                 Op::Try { timeout, .. } => return self.begin_try(id, timeout),
                 Op::Crash { ratio } if step_bits(task).unit() < ratio => {
                     let instance = task.instance;
+                    self.record_crash_step_cause(id);
                     self.notify(Notice::Kill(instance, Kill::Crash));
                     return self.await_kill(id);
                 }

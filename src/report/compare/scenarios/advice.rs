@@ -5,17 +5,15 @@ use crate::compare::changes;
 use crate::media::document::Document;
 use crate::style::Tone;
 use crate::units::{listed, only_if, quoted};
-use crate::words::ranking::reasons;
+use crate::words::ranking::{Conditions, choice, reasons};
 use itertools::{Itertools, chain};
 use study::internal::{Figure, ScenarioTable, TableRow};
 use study::objectives::Verdict;
 
 /// The most settings, scenarios or changes that a sentence names.
 const MAX_NAMED: usize = 3;
-/// The advice mentions degraded or lost work from this share on; the table has all.
+/// The advice mentions degraded responses from this share on; the table has all.
 const NOTABLE: f64 = 0.01;
-/// It warns if the best setting loses so many times as much as another.
-const FAR_MORE: f64 = 1.5;
 
 pub(super) fn write(table: &ScenarioTable, doc: &mut Document) {
     if !table.is_fair {
@@ -32,10 +30,7 @@ pub(super) fn write(table: &ScenarioTable, doc: &mut Document) {
     let has_slos = slos.any(|slo| slo.objective.harm().is_none());
     let choice = only_if(
         settings.len() > 1,
-        format!(
-            "{} `{best}`. ",
-            if best == baseline { "Keep" } else { "Take" }
-        ),
+        choice(&table.decision, best, baseline) + ". ",
     );
     let [own, before] = [best, baseline].map(|name| standing(table, name));
     let is_always_met = TableCell::all(table)
@@ -61,27 +56,12 @@ pub(super) fn write(table: &ScenarioTable, doc: &mut Document) {
     let change = own
         .and_then(|own| listed(changes(own, &settings[0]), MAX_NAMED, "; "))
         .map(|changes| format!("change: {changes}"));
-    let mut rivals = Vec::from_iter(
-        table
-            .scenarios
-            .iter()
-            .filter_map(|row| better_rival(table, row)),
-    );
-    if !rivals.is_empty() && settings.len() > 2 {
-        rivals.push(
-            "No setting is best everywhere, so try one that combines their changes.".to_owned(),
-        );
-    }
-    let scenarios = Vec::from_iter(
-        table
-            .scenarios
-            .iter()
-            .map(|row| format!("in `{}`", row.name)),
-    );
-    let reasons = reasons(&table.decision.map(|name| format!("`{name}`")), &scenarios);
+    let scenarios = Conditions::scenarios(table.scenarios.iter().map(|row| &*row.name));
+    let decision = table.decision.map(|name| format!("`{name}`"));
+    let reasons = reasons(&decision, &scenarios);
     doc.verdict(
         headline,
-        &Vec::from_iter(chain!(against, reasons, degradation(table), rivals, change)),
+        &Vec::from_iter(chain!(against, reasons, degradation(table), change)),
     );
 }
 
@@ -109,34 +89,6 @@ fn standing(table: &ScenarioTable, setting: &str) -> String {
             .map(|(verdict, count)| format!("{verdict} in {count}"))
             .join(" and ")
     )
-}
-
-/// Names a setting that meets the SLOs in a scenario in which the best one does not, or else loses far less.
-fn better_rival(table: &ScenarioTable, row: &TableRow) -> Option<String> {
-    let others = || TableCell::of_row(table, row).skip(1);
-    let best = TableCell::of_row(table, row)
-        .next()
-        .filter(|best| best.verdict() != Some(Verdict::Met))?;
-    let meeting = others().filter(|cell| {
-        (best.verdict(), cell.verdict()) == (Some(Verdict::Missed), Some(Verdict::Met))
-    });
-    if let Some(names) = quoted(meeting.map(|cell| &cell.column.name), MAX_NAMED) {
-        return Some(format!(
-            "In `{}`, it misses the SLOs, which are met by {names}.",
-            row.name
-        ));
-    }
-    let losses = others().filter_map(|cell| Some((cell.highest(Figure::LostWork)?, cell)));
-    let (least, rival) = losses.min_by(|a, b| a.0.total_cmp(&b.0))?;
-    (best.highest(Figure::LostWork)? > FAR_MORE * least + NOTABLE).then(|| {
-        format!(
-            "In `{}`, it loses {} of the work, and `{}` only {}.",
-            row.name,
-            best.lost_work(),
-            rival.column.name,
-            rival.lost_work()
-        )
-    })
 }
 
 /// The price of a fallback in the best setting, where it is highest.

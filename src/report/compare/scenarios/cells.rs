@@ -1,5 +1,6 @@
 //! One setting in one scenario.
 
+use crate::compare::runs::runs;
 use crate::sections::slo_cells::{self, short_percent, slo_cell};
 use crate::units::{NOTHING, joined, only_if};
 use crate::words::metric::metric;
@@ -9,6 +10,10 @@ use study::Unit;
 use study::internal::{Figure, Kind, MetricKey, ScenarioTable, TableColumn, TableRow, at_stake};
 use study::objectives::{Compliance, Objective, ObjectiveVerdict, Verdict};
 use study::record::Estimate;
+
+/// A run has collapsed if it loses so many times the work of the best run, and this share more. Noise stays below that.
+const COLLAPSE_FACTOR: f64 = 3.0;
+const COLLAPSE_SHARE: f64 = 0.1;
 
 #[derive(Clone, Copy)]
 pub(super) struct TableCell<'a> {
@@ -71,7 +76,7 @@ impl<'a> TableCell<'a> {
         )
     }
 
-    pub(super) fn lost_work(self) -> String {
+    fn lost_work(self) -> String {
         self.highest(Figure::LostWork)
             .map_or(NOTHING.into(), short_percent)
     }
@@ -81,6 +86,29 @@ impl<'a> TableCell<'a> {
         self.highest(Figure::Degraded)
             .filter(|share| *share > 0.0)
             .map(short_percent)
+    }
+
+    /// In how many of its runs it collapses, unless that is all or none: ` [2/6]`.
+    pub(super) fn split(self) -> Option<String> {
+        let record = &self.row.comparison;
+        let counts = self
+            .metrics()
+            .filter_map(|(name, value)| match Figure::of_metric(name)? {
+                Figure::Recovered => {
+                    Some(((1.0 - value.mean?) * f64::from(record.replications)).round() as u32)
+                }
+                Figure::LostWork => {
+                    let losses = runs(record, &self.column.name, name)?.iter().flatten();
+                    let limit = COLLAPSE_FACTOR * losses.clone().copied().reduce(f64::min)?
+                        + COLLAPSE_SHARE;
+                    Some(losses.filter(|lost| **lost > limit).count() as u32)
+                }
+                _ => None,
+            });
+        let count = counts
+            .filter(|count| (1..record.replications).contains(count))
+            .max()?;
+        Some(format!(" [{count}/{}]", record.replications))
     }
 
     pub(super) fn compliance(self) -> Option<&'a Compliance> {

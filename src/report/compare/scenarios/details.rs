@@ -142,7 +142,7 @@ fn value(table: &ScenarioTable, cell: TableCell<'_>, key: MetricKey<'_>) -> Cell
     let recovered = cell
         .mean(key.with(Figure::Recovered))
         .filter(|_| key.figure == Figure::TimeToRecover);
-    // Unless the user has named the metrics, the share of runs that recover has a row of its own.
+    // Unless the user has named the metrics, the table above has the share of runs that recover.
     marked(
         recovery_time(text, recovered.filter(|share| is_named || *share == 0.0)),
         slo.map(|slo| slo.verdict),
@@ -188,9 +188,9 @@ pub(super) fn shown<'a>(
         // For requests, the availability and the p99 show it.
         Figure::LostWork => differs(*key) && key.kind == Kind::Queue,
         Figure::TimeToRecover => differs(*key) || differs(key.with(Figure::Recovered)),
-        Figure::Recovered => cells()
-            .filter_map(|cell| cell.mean(*key))
-            .any(|share| 0.0 < share && share < 1.0),
+        // The table above has the runs that collapse.
+        Figure::Recovered => false,
+        Figure::Amplification if key.kind == Kind::Call => differs(*key),
         _ => {
             differs(*key)
                 && (is_missed(*key)

@@ -10,6 +10,7 @@ use crate::media::chart::slide;
 use crate::media::data::DataTable;
 use crate::media::document::{Cell, Document, Media, Table};
 use crate::media::{Error, File};
+use crate::sections::criteria::{self, SHORTFALL, shortfalls};
 use crate::sections::slo_cells::marked;
 use crate::units::{joined, only_if, plural, quoted};
 use crate::words::shorten::broken;
@@ -78,6 +79,8 @@ pub fn scenarios_tables(table: &ScenarioTable) -> Result<Vec<File>, Error> {
     );
     let mut files = vec![metrics.csv("scenarios")?];
     files.extend(super::tables(&comparisons)?);
+    let names = Vec::from_iter(table.scenarios.iter().map(|row| row.name.clone()));
+    files.extend(criteria::file(&table.decision.standings, &names)?);
     Ok(files)
 }
 
@@ -132,7 +135,9 @@ fn with_settings<R: Copy>(
 fn overview(table: &ScenarioTable, doc: &mut Document) {
     let is_degraded = TableCell::all(table).any(|cell| cell.degraded().is_some());
     let stakes = cells::stakes(table);
-    let (metric, names) = cells::labels(table, &stakes);
+    let (metric, mut names) = cells::labels(table, &stakes);
+    let totals = shortfalls(&table.decision.standings);
+    names.extend(totals.iter().map(|_| SHORTFALL.to_owned()));
     let heading = broken(
         &format!("{metric}{}", only_if(is_degraded, " (degraded)")),
         MAX_METRIC_WIDTH,
@@ -142,13 +147,17 @@ fn overview(table: &ScenarioTable, doc: &mut Document) {
         .column(&heading, |row| &*names[row]);
     doc.gap();
     with_settings(start, table, |row, at| {
+        if let Some(totals) = totals.as_ref().filter(|_| row == table.scenarios.len()) {
+            return totals[at].clone();
+        }
         let cell = TableCell {
             row: &table.scenarios[row],
             column: &table.settings[at],
         };
         let (text, verdict) = cell.text(stakes[row].as_ref());
         let degraded = cell.degraded().map(|share| format!(" ({share})"));
-        marked(text + &degraded.unwrap_or_default(), verdict)
+        let split = cell.split().unwrap_or_default();
+        marked(text + &degraded.unwrap_or_default() + &split, verdict)
     })
     .with_wrapped_names()
     .write(doc);
@@ -160,6 +169,14 @@ fn overview(table: &ScenarioTable, doc: &mut Document) {
         ),
         only_if(!is_degraded, "No response is degraded."),
         &signs,
+        only_if(
+            TableCell::all(table).any(|cell| cell.split().is_some()),
+            "[k/n] collapses in k of n runs.",
+        ),
+        only_if(
+            totals.is_some(),
+            "Points short are the bad requests beyond what the SLOs allow, in all scenarios.",
+        ),
     ];
     doc.note(&joined(&legend, " "));
 }

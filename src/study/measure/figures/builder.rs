@@ -2,7 +2,7 @@
 
 use super::ModelParts;
 use super::table::{Aggregation, Condition, Getter, LabelGetter, Row};
-use super::times::{Statistic, Times};
+use super::times::{AboveSlo, Statistic, Times};
 use crate::measure::counters::Ended;
 use crate::measure::exhausted::Owner;
 use crate::measure::key::Figure;
@@ -10,6 +10,7 @@ use crate::measure::metrics::Better::Less;
 use crate::measure::metrics::{Better, Unit};
 use crate::measure::observed::Observed;
 use crate::record::Resource;
+use model::{LatencyQuantile, Model, QuantileLimits};
 use policy::Outcome;
 
 /// Rows that are being declared; `S` is what one replication measured of a component.
@@ -164,6 +165,25 @@ impl<S: 'static> Table<S> {
         self.distribution(key, statistics, Aggregation::Pooled, times)
     }
 
+    /// For each percentile that has one of these `limits`: the share of the times above that.
+    pub(super) fn above_slo(
+        &mut self,
+        figure: fn(LatencyQuantile) -> Figure,
+        limits: fn(&Model, usize) -> QuantileLimits,
+        shares: fn(&S) -> &AboveSlo,
+    ) {
+        for quantile in LatencyQuantile::ALL {
+            let key = figure(quantile).to_string();
+            let share = move |s: &S| shares(s)[quantile as usize];
+            self.row(&key, Unit::Ratio, Less, Aggregation::Mean, share)
+                .help("The share of the times that are above the SLO's limit for this percentile")
+                .only("with that SLO", move |parts, at| {
+                    limits(parts.model, at).iter().any(|slo| slo.0 == quantile)
+                })
+                .total();
+        }
+    }
+
     fn distribution(
         &mut self,
         key: &str,
@@ -248,9 +268,12 @@ impl Declared<'_> {
     pub(super) fn only(
         self,
         words: &'static str,
-        is_there: fn(&ModelParts<'_>, usize) -> bool,
+        is_there: impl Fn(&ModelParts<'_>, usize) -> bool + Copy + Send + Sync + 'static,
     ) -> Self {
-        self.each(|row| row.only = Some(Condition { words, is_there }))
+        self.each(|row| {
+            let is_there = Box::new(is_there);
+            row.only = Some(Condition { words, is_there });
+        })
     }
 
     /// It is absent from the JSON if nothing was measured. `words` says when something is.

@@ -2,8 +2,9 @@
 //!
 //! This includes those of the warm-up, so that no order is missing.
 
-use super::times::{Statistic, Times, for_ever};
+use super::times::{AboveSlo, Statistic, Times, above_slo, for_ever};
 use super::{ComponentKind, Table};
+use crate::measure::key::Figure;
 use crate::measure::metrics::Better::{Less, More, Neither};
 use crate::measure::metrics::Unit::Ratio;
 use crate::measure::observed::per;
@@ -19,6 +20,7 @@ pub(crate) struct Orders {
     /// How many are in each state, in the order of [`OrderState::ALL`].
     states: [u64; OrderState::ALL.len()],
     completion: Option<Times>,
+    above_slo: AboveSlo,
 }
 
 impl Orders {
@@ -41,8 +43,12 @@ impl Orders {
             };
             times.add(time.as_nanos());
         }
-        let completion = Times::of(&times);
-        (Self { states, completion }, times)
+        let orders = Self {
+            states,
+            completion: Times::of(&times),
+            above_slo: above_slo(&times, &model.slo.completion),
+        };
+        (orders, times)
     }
 
     fn count(&self, state: OrderState) -> u64 {
@@ -104,6 +110,11 @@ pub(super) fn kind() -> ComponentKind {
     t.times("completion_ms", &Statistic::ALL, |orders| orders.completion).help(
         "From placing an order after the warm-up until all its effects were there. Open and lost orders count as in a \
          queue's `delay_ms`; failed ones do not count",
+    );
+    t.above_slo(
+        Figure::CompletionAboveSlo,
+        |model, _| model.slo.completion.clone(),
+        |orders| &orders.above_slo,
     );
     ComponentKind {
         key: "orders",

@@ -3,11 +3,12 @@
 //! A message counts if it was published after the warm-up, with all its later events. With several groups of
 //! consumers, its events in each of them count.
 
-use super::times::{Statistic, Times};
+use super::times::{AboveSlo, Statistic, Times, above_slo};
 use super::{ComponentKind, Table, busiest, named};
 use crate::measure::counters::counters;
 use crate::measure::drain::{Consumers, Draining};
 use crate::measure::growth::Growth;
+use crate::measure::key::Figure;
 use crate::measure::lost_work::message_limit;
 use crate::measure::metrics::Better::{Less, Neither};
 use crate::measure::metrics::Unit::{Count, Ratio};
@@ -34,8 +35,8 @@ pub(crate) struct QueueRecorder {
     in_queue: u64,
     /// See [`cluster::internal::truncated_messages`].
     pub(crate) truncated: u64,
-    /// The highest of the [`delay_limits`].
-    late_after: Option<Duration>,
+    /// Its [`delay_limits`].
+    limits: model::QuantileLimits,
     /// The messages that came back, and can be lost again, including those of the warm-up.
     replayed: u64,
     /// See [`cluster::World::messages_never_stored`].
@@ -126,7 +127,7 @@ impl QueueRecorder {
         let consumers = Consumers::of(model, queue);
         Self {
             groups: queue.consumers.len() as u64,
-            late_after: delay_limits(model, at).last().map(|(_, limit)| *limit),
+            limits: delay_limits(model, at).to_vec(),
             draining: Draining::new(consumers.at_once(counters)),
             unhandled: queue
                 .polls
@@ -142,7 +143,7 @@ impl QueueRecorder {
     /// A message of this age is handled, which may be one of the warm-up.
     pub(crate) fn handled(&mut self, age: Duration) {
         self.totals.overdue += u64::from(age.as_nanos() > self.overdue_after.as_nanos());
-        if let Some(limit) = self.late_after
+        if let Some((_, limit)) = self.limits.last()
             && age.as_nanos() > limit.as_nanos()
         {
             self.totals.late += 1;
@@ -281,11 +282,13 @@ impl QueueRecorder {
             [&self.times, &self.ages].map(|times| times.count_above(self.overdue_after.as_nanos()));
         let unserved =
             overdue + self.never_handled.count() + never_stored + self.counts.refused * self.groups;
+        let delays = self.delays();
         Queue {
             lost_work: (unserved + late, unserved + self.times.count()),
             counts: self.counts,
             time: Times::of(&self.times),
-            delay: Times::of(&self.delays()),
+            delay: Times::of(&delays),
+            above_slo: above_slo(&delays, &self.limits),
             in_queue: self.in_queue,
             lost_after_publish: self.never_stored + self.truncated,
             lost: (
@@ -338,8 +341,12 @@ pub(crate) fn delay_limits(model: &Model, queue: usize) -> &[(model::LatencyQuan
 
 /// The delay of a lost message.
 pub(crate) fn for_ever(model: &Model, queue: usize) -> Duration {
+    super::times::for_ever(model, delay_slos(model, queue))
+}
+
+pub(crate) fn delay_slos(model: &Model, queue: usize) -> &[(model::LatencyQuantile, Duration)] {
     let own = model.slo.queues.iter().find(|(of, _)| *of == queue);
-    super::times::for_ever(model, own.map_or(&[], |(_, limits)| limits))
+    own.map_or(&[], |(_, limits)| limits)
 }
 
 /// A queue in one replication.
@@ -348,6 +355,7 @@ pub(crate) struct Queue {
     counts: QueueCounts,
     time: Option<Times>,
     delay: Option<Times>,
+    above_slo: AboveSlo,
     in_queue: u64,
     lost_after_publish: u64,
     /// The lost messages, and all that were due, from the start of the run.
@@ -413,6 +421,11 @@ pub(super) fn kind() -> ComponentKind {
     t.times("delay_ms", &Statistic::ALL, |q| q.delay).help(
         "From the start of `publish` until a handler has first finished the message; messages left at the end count with their age, and lost ones with the \
          length of the run, or twice the SLO's limit if that is longer. SLOs and the summary use this metric",
+    );
+    t.above_slo(
+        Figure::AboveSlo,
+        |model, q| delay_slos(model, q).to_vec(),
+        |q| &q.above_slo,
     );
     t.time("drain.time_ms", |q| {
         q.drain.map(|(time, _)| time.as_millis_f64())

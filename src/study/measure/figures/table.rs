@@ -55,11 +55,12 @@ pub struct Row {
 }
 
 pub(super) type Getter = Box<dyn Fn(&Observed, usize) -> Option<f64> + Send + Sync>;
+pub(super) type IsThere = Box<dyn Fn(&ModelParts<'_>, usize) -> bool + Send + Sync>;
 pub(super) type LabelGetter = fn(&ModelParts<'_>, &Observed, usize) -> Option<record::Value>;
 
 pub(super) struct Condition {
     pub(super) words: &'static str,
-    pub(super) is_there: fn(&ModelParts<'_>, usize) -> bool,
+    pub(super) is_there: IsThere,
 }
 
 /// How the values of replications are combined in the JSON.

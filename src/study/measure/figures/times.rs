@@ -1,5 +1,6 @@
 //! The figures of a distribution of times: the same ones wherever times are measured.
 
+use crate::measure::observed::per;
 use clock::Duration;
 use model::{LatencyQuantile, Model};
 use stats::Histogram;
@@ -99,6 +100,18 @@ impl Times {
             max: millis(histogram.max()?),
         })
     }
+}
+
+/// By percentile: the share of the times above the limit of its SLO.
+pub(crate) type AboveSlo = [Option<f64>; LatencyQuantile::ALL.len()];
+
+pub(crate) fn above_slo(times: &Histogram, limits: &[(LatencyQuantile, Duration)]) -> AboveSlo {
+    let mut shares = AboveSlo::default();
+    for (quantile, limit) in limits {
+        let above = times.count_above(limit.as_nanos());
+        shares[*quantile as usize] = per(above as f64, times.count() as f64);
+    }
+    shares
 }
 
 /// Converts nanoseconds to milliseconds.

@@ -1,12 +1,14 @@
 //! The requests of workloads, as their clients see them.
 
 use super::call::CallCounts;
-use super::times::{Statistic, Times};
+use super::times::{AboveSlo, Statistic, Times};
 use super::{ComponentKind, Table, named, tenants};
+use crate::measure::key::Figure;
 use crate::measure::lost_work::tail_limit;
 use crate::measure::metrics::Better::{Less, More, Neither};
 use crate::measure::metrics::Unit::{PerSecond, Ratio};
 use crate::measure::observed::per;
+use crate::measure::sample::RestOfPeriod;
 use model::Model;
 use model::Source;
 
@@ -21,6 +23,9 @@ pub(crate) struct Workload {
     pub(crate) overdue: Overdue,
     /// The latencies of successful requests, with the ages of the unanswered ones.
     pub(crate) latency: Option<Times>,
+    pub(crate) above_slo: AboveSlo,
+    /// With `slo.period`: the rest of that period, if it differs from the run.
+    pub(crate) rest: Option<RestOfPeriod>,
     pub(crate) growth: f64,
     /// Only for users who wait for their answers.
     pub(crate) hanging: Option<f64>,
@@ -53,6 +58,11 @@ impl Workload {
 
     fn availability(&self) -> Option<f64> {
         per(self.requests.succeeded() as f64, self.judged() as f64)
+    }
+
+    fn degraded(&self) -> Option<f64> {
+        let requests = &self.requests;
+        per(requests.degraded() as f64, requests.all_ended() as f64)
     }
 }
 
@@ -97,6 +107,11 @@ pub(super) fn kind() -> ComponentKind {
         "Latency of succeeded requests as the client sees it, retries and back-off included; \
              unanswered requests count with their age, unless most requests that took as long have failed",
     );
+    t.above_slo(
+        Figure::AboveSlo,
+        |model, w| model.slo.of_workload(w).latency,
+        |w| &w.above_slo,
+    );
     error_budgets(&mut t);
     t.extend(tenants::of_workloads());
     t.mean("growth", Ratio, Less, |w| Some(w.growth))
@@ -118,30 +133,46 @@ pub(super) fn kind() -> ComponentKind {
     }
 }
 
-/// What the page reports as "this run used …" of the error budget of a period.
+/// What the page reports as "this run used …" of the error budget of a period, and the shares over that period.
 fn error_budgets(t: &mut Table<Workload>) {
+    let first = t.len();
     t.time("error_budget_used_ms", |w| {
         Some((1.0 - w.availability()?) * w.seconds * 1e3)
     })
-    .help("Error budget used, as time of complete outage: (1 − availability) × measured time")
-    .only(
+    .help("Error budget used, as time of complete outage: (1 − availability) × measured time");
+    t.mean("availability_over_period", Ratio, More, |w| {
+        let run = w.availability()?;
+        Some(
+            w.rest
+                .map_or(run, |rest| rest.mixed(run, rest.availability)),
+        )
+    })
+    .help(
+        "The availability over the period, if the rest of it is like the run after its incidents",
+    );
+    t.from(first).total().only(
         "with `slo.period` and an SLO for `availability`",
         |parts, w| {
             let slo = &parts.model.slo;
             slo.period.is_some() && slo.of_workload(w).availability.is_some()
         },
-    )
-    .total();
+    );
+    let first = t.len();
     t.time("degraded_budget_used_ms", |w| {
-        let (degraded, ended) = (w.requests.degraded(), w.requests.all_ended());
-        Some(per(degraded as f64, ended as f64)? * w.seconds * 1e3)
+        Some(w.degraded()? * w.seconds * 1e3)
     })
-    .help("Error budget used by degraded responses: their share × measured time")
-    .only("with `slo.period` and an SLO for `degraded`", |parts, w| {
-        let slo = &parts.model.slo;
-        slo.period.is_some() && slo.of_workload(w).degraded.is_some()
+    .help("Error budget used by degraded responses: their share × measured time");
+    t.mean("degraded_over_period", Ratio, Less, |w| {
+        let run = w.degraded()?;
+        Some(w.rest.map_or(run, |rest| rest.mixed(run, rest.degraded)))
     })
-    .total();
+    .help("The share of degraded responses over the period");
+    t.from(first)
+        .total()
+        .only("with `slo.period` and an SLO for `degraded`", |parts, w| {
+            let slo = &parts.model.slo;
+            slo.period.is_some() && slo.of_workload(w).degraded.is_some()
+        });
 }
 
 /// The latency above which a response misses its SLO.

@@ -107,8 +107,8 @@ impl Judgement {
                 .all(|it| it.one.verdict == Verdict::Met || it.margin >= margin)
     }
 
-    /// How far all objectives together are from being met.
-    pub(crate) fn shortfall(&self) -> f64 {
+    /// How far all objectives together are from being met, in logarithms of their margins. It guides searches, and does not rank.
+    pub(crate) fn gap(&self) -> f64 {
         let each = self.margins().map(|it| libm::log1p(-it.min(0.0)));
         each.sum::<f64>().abs()
     }
@@ -118,7 +118,7 @@ impl Judgement {
         if self.holds() {
             0.0
         } else {
-            self.shortfall().max(1e-3)
+            self.gap().max(1e-3)
         }
     }
 

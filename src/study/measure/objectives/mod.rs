@@ -104,6 +104,29 @@ impl Objective {
         )
     }
 
+    /// Whether a model states it, and allows a share of bad requests or of a harm.
+    pub(crate) fn has_budget(&self) -> bool {
+        self.harm().is_none() || self.can_be_stated() && self.target > 0.0
+    }
+
+    /// The metric from which its share of bad requests follows, and the share that it allows.
+    pub(crate) fn bad_requests(&self) -> (MetricKey<'_>, f64) {
+        let figure = match self.key().figure {
+            Figure::Latency(Statistic::Quantile(at)) | Figure::Delay(Statistic::Quantile(at)) => {
+                Figure::AboveSlo(at)
+            }
+            Figure::Completion(Statistic::Quantile(at)) => Figure::CompletionAboveSlo(at),
+            Figure::Availability if self.period_s.is_some() => Figure::AvailabilityOverPeriod,
+            Figure::Degraded if self.period_s.is_some() => Figure::DegradedOverPeriod,
+            share => share,
+        };
+        let allowed = match figure {
+            Figure::AboveSlo(at) | Figure::CompletionAboveSlo(at) => 1.0 - at.probability(),
+            _ => self.bad_share(self.target),
+        };
+        (self.key().with(figure), allowed)
+    }
+
     /// Where a model states it.
     pub(crate) fn path(&self) -> String {
         let section = match self.key().kind {

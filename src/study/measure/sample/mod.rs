@@ -15,7 +15,7 @@ mod warm_up;
 
 pub use ceiling::latency_ceiling;
 pub(crate) use faults::{ENOUGH_STRIKES, Recurring};
-pub(crate) use period::Phases;
+pub(crate) use period::{Phases, RestOfPeriod};
 pub(crate) use tally::Tally;
 
 use crate::measure::figures::times::Statistic;

@@ -41,7 +41,34 @@ struct Requests {
     degraded: u64,
 }
 
+/// A period beyond the run of one replication, if it goes on as that does after its incidents.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub(crate) struct RestOfPeriod {
+    /// The share of the period that the run takes.
+    run_share: f64,
+    pub(crate) availability: f64,
+    pub(crate) degraded: f64,
+}
+
+impl RestOfPeriod {
+    /// A share over the whole period.
+    pub(crate) fn mixed(self, run: f64, rest: f64) -> f64 {
+        rest + self.run_share * (run - rest)
+    }
+}
+
 impl Phases {
+    /// `None` if a run of these seconds covers the period, or has no requests after its incidents.
+    pub(crate) fn rest(&self, model: &Model, seconds: f64) -> Option<RestOfPeriod> {
+        let after = self.after;
+        let all = (after.ended + after.unanswered) as f64;
+        Some(RestOfPeriod {
+            run_share: per(seconds, model.slo.period?.as_secs_f64()).filter(|it| *it < 1.0)?,
+            availability: per(after.succeeded as f64, all)?,
+            degraded: after.degraded as f64 / all,
+        })
+    }
+
     /// By workload. Empty without a period, and if nothing is scheduled in the measured time.
     pub(crate) fn all(model: &Model, schedule: &Schedule, windows: &Windows) -> Vec<Self> {
         let events = model.slo.period.iter().flat_map(|_| timeline(model));

@@ -6,11 +6,10 @@ use crate::measure::figures::times::{Statistic, millis};
 use crate::measure::metrics::Basis;
 use crate::measure::sample::Sample;
 use crate::record::replication::{ReplicationResult, summary};
-use crate::trials::verdict::{CONFIDENCE, Verdict, verdict};
+use crate::trials::verdict::{CONFIDENCE, Verdict, is_tested, verdict};
 use itertools::Itertools;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use stats::internal::never_certain;
 use stats::{Paired, bonferroni, holm, share_interval};
 use std::iter::zip;
 
@@ -49,9 +48,8 @@ pub(super) fn judge(
     samples: &[Sample<'_>],
     correction: Correction,
 ) -> Vec<Difference> {
-    let measured = Vec::from_iter(pairings.iter().map(|p| paired(p, done)));
-    let pairs = Vec::from_iter(measured.iter().copied().map(never_certain));
-    let tested = Vec::from_iter(pairs.iter().positions(|it| it.difference().count() > 1));
+    let pairs = Vec::from_iter(pairings.iter().map(|p| paired(p, done)));
+    let tested = Vec::from_iter(pairs.iter().positions(is_tested));
     let p: Vec<f64> = tested.iter().filter_map(|i| pairs[*i].p_value()).collect();
     let adjusted = match correction {
         Correction::Holm => holm(&p),
@@ -61,8 +59,7 @@ pub(super) fn judge(
     let mut all = Vec::new();
     for (i, (pairing, pairs)) in pairings.iter().zip(&pairs).enumerate() {
         let adjusted = tested.binary_search(&i).ok().map(|at| adjusted[at]);
-        let mut found = difference(pairing, pairs, level, adjusted);
-        found.variance_ratio = measured[i].variance_ratio();
+        let mut found = difference(pairing, pairs, level, adjusted.or(pairs.p_value()));
         found.full = full_answers(pairing, done, level);
         let sides = [done[0], done[pairing.of]];
         if sides.into_iter().flatten().any(|run| run.cut.is_some()) {
@@ -80,7 +77,7 @@ pub(super) fn judge(
             widen(&mut found, samples[0].tally.trials(pairing.here), level);
         }
         // No run has differed, which does not show by how much another one may.
-        if found.half_width == Some(0.0) {
+        if (found.mean, found.half_width) == (Some(0.0), Some(0.0)) {
             (found.low, found.high, found.half_width) = (None, None, None);
         }
         all.push(found);
@@ -196,7 +193,7 @@ fn full_answers(
     });
     let is_any = shares.clone().any(|(_, (a, b))| a > 0.0 || b > 0.0);
     let full = shares.map(|(all, degraded)| (all.0 - degraded.0, all.1 - degraded.1));
-    let pairs = never_certain(full.collect());
+    let pairs = Paired::from_iter(full);
     let mean = pairs.difference().mean().filter(|_| is_any)?;
     Some(FullAnswers {
         mean,
@@ -238,7 +235,7 @@ fn difference(
         detectable: pairs.detectable(level, POWER),
         p: pairs.p_value(),
         p_adjusted,
-        variance_ratio: None,
+        variance_ratio: pairs.variance_ratio(),
         verdict: verdict(metric.better, pairs, p_adjusted),
         full: None,
     }

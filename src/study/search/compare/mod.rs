@@ -215,7 +215,10 @@ fn measure<'a>(
         replications: done[0].len() as u32,
         confidence: crate::trials::verdict::CONFIDENCE,
         correction: plan.correction,
-        family: differences.iter().filter(|d| d.p.is_some()).count() as u32,
+        family: differences
+            .iter()
+            .filter(|d| d.p.is_some() && d.verdict != Verdict::Same)
+            .count() as u32,
         precise: plan.precision.as_ref().map(|_| is_precise),
         settings: settings.iter().zip(&variants).map(recorded).collect(),
         differences,

@@ -153,7 +153,12 @@ fn estimates(variant: &Variant<'_>, named: &[String]) -> BTreeMap<String, Estima
         .into_iter()
         .flat_map(|compliance| compliance.objectives);
     let further = chain(
-        slos.map(|slo| slo.objective.metric()),
+        slos.flat_map(|slo| {
+            [
+                slo.objective.metric(),
+                slo.objective.bad_requests().0.to_string(),
+            ]
+        }),
         named.iter().cloned(),
     );
     let positions = chain(

@@ -39,7 +39,7 @@ fn found<'a>(record: &'a Comparison, metric: &str) -> &'a Difference {
 #[test]
 fn a_model_is_the_same_as_itself() {
     let record = of(&[setting("a", QUEUE), setting("b", QUEUE)], &plan());
-    assert_eq!((record.family, record.differences.len()), (5, 5));
+    assert_eq!((record.family, record.differences.len()), (0, 5));
     for difference in &record.differences {
         assert_eq!((difference.mean, difference.p), (Some(0.0), Some(1.0)));
         assert_eq!(difference.verdict, Verdict::Same, "{}", difference.metric);

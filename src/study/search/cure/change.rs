@@ -365,6 +365,20 @@ impl Change {
         self.caveats().contains(&Caveat::Hides)
     }
 
+    /// Why it may lose data, if it goes on without calls that are not known to only read.
+    pub(crate) fn skips_a_write(&self) -> Option<String> {
+        let hiding = self
+            .levers()
+            .filter(|lever| lever.caveats.contains(&Caveat::Hides));
+        hiding.flat_map(|lever| &lever.caveats).find_map(|caveat| match caveat {
+            Caveat::Unknown(Fact::Reads, names) => Some(format!(
+                "it skips calls of `{}`, which may write; if they only read, say so in `endpoint_kinds`",
+                names.join("`, `")
+            )),
+            _ => None,
+        })
+    }
+
     /// Its sets, merged so that none lies within another: those would have no patch.
     pub(crate) fn folded(&self, bench: &Bench<'_>) -> Vec<Set> {
         let (all, mut sets) = (self.sets(), self.sets());

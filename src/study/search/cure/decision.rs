@@ -2,7 +2,7 @@
 
 use crate::StudyError;
 use crate::measure::key::MetricKey;
-use crate::measure::objectives::{Judged, Verdict};
+use crate::measure::objectives::Verdict;
 use crate::measure::wanted::Wanted;
 use crate::record::RunRecord;
 use crate::trials::baseline::Baseline;
@@ -58,17 +58,7 @@ impl<'a> Decision<'a> {
         let mut today = measuring.test_model(model.clone(), &Conditions::default(), first)?;
         bench.baseline = Baseline::for_fixes(&today.variant);
         today.judgement = bench.judge(&today.variant);
-        // The headline names each SLO that seems to be missed, even if another one has decided the verdict.
-        let may_miss = |judged: &Judged| {
-            !judged.is_implied && judged.margin < 0.0 && judged.one.verdict == Verdict::Unclear
-        };
-        while today.replications() < most
-            && (today.judgement.verdict == Verdict::Unclear
-                || today.judgement.each.iter().any(may_miss))
-        {
-            let count = (2 * today.replications()).min(most);
-            bench.extend([&mut today], count)?;
-        }
+        bench.settle_misses(&mut today, most)?;
         Ok(Self { bench, today })
     }
 

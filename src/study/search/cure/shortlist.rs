@@ -181,8 +181,9 @@ impl<'a> Shortlist<'a> {
             // A finalist without a row may have set it back, which says nothing about the rows above it.
             cure.row.is_tied = tie.iter().any(|above| entry.behind(above).is_none());
             if !cure.row.is_tied {
-                cure.row.loses_more_work =
-                    tie.last().and_then(|above| entry.behind(above)) == Some(&Criterion::LostWork);
+                cure.row.behind = tie.last().and_then(|above| entry.behind(above)).cloned();
+                let criterion = cure.row.behind.as_ref().map(|lead| &lead.criterion);
+                cure.row.loses_more_work = criterion == Some(&Criterion::LostWork);
                 tie.clear();
             }
             tie.push(entry);

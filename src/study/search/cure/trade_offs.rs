@@ -1,6 +1,6 @@
 //! What a change makes worse, with or without an SLO for it. Every fix is checked here, and by the same rules.
 
-use super::change::Change;
+use super::change::{Change, Id};
 use super::changes::values_within;
 use super::price;
 use crate::measure::figures::times::Statistic;
@@ -23,6 +23,10 @@ const MORE_ATTEMPTS: f64 = 1.25;
 /// An autoscaler that runs so many more instances on average makes a change cost them.
 const MORE_INSTANCES: f64 = 0.25;
 
+const UNFINISHED_RELEASE: &str = "a release does not reach all instances within the run";
+const BEYOND_THE_RUN: &str =
+    "its time is longer than the run, which cannot show what happens after it";
+
 /// What the runs with a change show against those of today.
 pub(crate) fn measured(today: &Variant<'_>, changed: &Variant<'_>) -> Vec<String> {
     let (model, mut all) = (&today.model, Vec::new());
@@ -42,8 +46,8 @@ pub(crate) fn measured(today: &Variant<'_>, changed: &Variant<'_>) -> Vec<String
         let name = &workload.name;
         let p99 = Figure::Latency(Statistic::P99).of(workload);
         // A lasting session is not slow, and a late response is no worse than the failure that it replaces.
-        let had_failures = today.mean(Figure::Availability.of(workload)) < Some(1.0 - TOLERANCE);
-        let replaces_failures = had_failures
+        let failures = judge.failures([Figure::Availability.of(workload); 2]);
+        let replaces_failures = failures.is_some_and(|it| it.after + TOLERANCE < it.before)
             && rise(Figure::LostWork.of(workload), |old| {
                 (1.0 + UNNOTICED) * old + TOLERANCE
             })
@@ -93,14 +97,31 @@ pub(crate) fn measured(today: &Variant<'_>, changed: &Variant<'_>) -> Vec<String
         }
     }
     if stops_a_release(today, changed) {
-        all.push("a release does not reach all instances within the run".to_owned());
+        all.push(UNFINISHED_RELEASE.to_owned());
     }
 
     all
 }
 
+/// How a change only moves the trigger beyond the end of the run, if it does.
+pub(super) fn postponed(
+    loaded: &Loaded,
+    change: &Change,
+    today: &Variant<'_>,
+    changed: &Variant<'_>,
+) -> Option<String> {
+    let changes_a_wait = change.levers().any(|lever| match &lever.id {
+        Id::Raise(_) => !lever.is_resource,
+        id => *id == Id::Lower("startup.timeout".to_owned()),
+    });
+    if changes_a_wait && stops_a_release(today, changed) {
+        return Some(UNFINISHED_RELEASE.to_owned());
+    }
+    outlasts_the_run(loaded, change).then(|| BEYOND_THE_RUN.to_owned())
+}
+
 /// Whether a release stops short that is not rolled back for being bad.
-pub(super) fn stops_a_release(today: &Variant<'_>, changed: &Variant<'_>) -> bool {
+fn stops_a_release(today: &Variant<'_>, changed: &Variant<'_>) -> bool {
     let [old, new] = [today, changed].map(|variant| {
         variant
             .model
@@ -161,9 +182,8 @@ impl Scaling {
     }
 }
 
-/// The ways in which a change may work only because the run does not show what it does.
-pub(super) fn unseen(today: &Loaded, change: &Change, changed: &Model) -> Vec<String> {
-    let (Loaded { model, sources }, sets, mut all) = (today, change.sets(), Vec::new());
+/// Whether a change raises a time from within the length of the run to beyond it.
+fn outlasts_the_run(Loaded { model, sources }: &Loaded, change: &Change) -> bool {
     let longest = |value: &str| {
         let quantities = value
             .split([' ', ',', '{', '}', '[', ']'])
@@ -179,14 +199,24 @@ pub(super) fn unseen(today: &Loaded, change: &Change, changed: &Model) -> Vec<St
         .iter()
         .filter(|step| step.edit().reach > 1.0)
         .flat_map(|step| &step.edit().sets);
-    if moved.any(|set| {
+    moved.any(|set| {
         longest(&set.value) >= run_ms
             && sources
                 .value(&set.path)
                 .is_some_and(|old| longest(&old) < run_ms)
-    }) {
+    })
+}
+
+/// The ways in which a change may work only because the run does not show what it does.
+pub(super) fn unseen(today: &Loaded, change: &Change, changed: &Model) -> Vec<String> {
+    let (Loaded { model, sources }, sets) = (today, change.sets());
+    let mut all =
+        Vec::from_iter(outlasts_the_run(today, change).then(|| BEYOND_THE_RUN.to_owned()));
+    let opens_more = |id: &Id| matches!(id, Id::Raise(key) if key.ends_with("connections"));
+    if change.levers().any(|lever| opens_more(&lever.id)) {
         all.push(
-            "its time is longer than the run, which cannot show what happens after it".to_owned(),
+            "each instance of a caller keeps that many open, at a cost that the run leaves out"
+                .to_owned(),
         );
     }
     let lists = ["config.pushes", "deployments", "faults"].map(|path| sources.json(path));

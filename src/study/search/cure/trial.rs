@@ -170,9 +170,9 @@ impl<'a> Trial<'a> {
         let hardware = self.hardware(&change, &outcome).size;
         let row = if change.standing() == Standing::Mitigation {
             // It gives up work by design, so only lasting harm rules it out.
-            let holds = of_slos(&outcome).holds();
             Row {
-                objection: lasting_harm(&self.today().variant, &outcome.variant, holds),
+                objection: lasting_harm(&self.today().variant, &outcome.variant),
+                daily_price: None,
                 cells: vec![(Stress::AsWritten, outcome)],
             }
         } else {
@@ -198,75 +198,29 @@ impl<'a> Trial<'a> {
         Hardware::between(self.loaded, &outcome.variant.model, &change.sharing_cores())
     }
 
-    /// Why the runs of the incident as it is written show that a change does not clearly help.
-    fn objection(
-        &self,
-        Tested {
-            change, outcome, ..
-        }: &Tested<'_>,
-    ) -> Option<String> {
+    /// Why a change does not clearly help in the incident as it is written, or only seems to.
+    fn objection(&self, tested: &Tested<'_>) -> Option<String> {
+        let (change, outcome) = (&tested.change, &tested.outcome);
         let (today, variant) = (self.today(), &outcome.variant);
         let [old, new] = [today, outcome].map(of_slos);
         let has_stated_miss = old
             .each
             .iter()
             .any(|slo| !slo.is_implied && slo.margin < 0.0);
-        let closer = Vec::from_iter(old.beside(&new).filter(|(before, after)| {
+        let is_closer = old.beside(&new).any(|(before, after)| {
             before.is_implied != has_stated_miss
                 && before.margin < 0.0
                 && after.margin > MAX_GAP_LEFT * before.margin
                 && !self.is_unchanged(variant, after)
-        }));
-        let limits = today.judgement.beside(&outcome.judgement);
-        let mut broken = limits.filter(|(before, after)| {
-            after.is_limit() && before.margin >= 0.0 && after.margin < 0.0
         });
-        let degraded = [&today.variant, variant].map(|runs| runs.share(Figure::Degraded));
-        let changes_a_wait = change.levers().any(|lever| match &lever.id {
-            Id::Raise(_) => !lever.is_resource,
-            id => *id == Id::Lower("startup.timeout".to_owned()),
-        });
-        let why = if closer.is_empty() && !new.holds() {
-            "it brings no SLO clearly closer"
-        } else if !closer.is_empty() && closer.iter().all(|(slo, _)| self.only_waits(variant, slo))
-        {
-            "requests only wait instead of failing"
-        } else if new.harm() >= old.harm() {
-            "it breaks another SLO"
-        } else if changes_a_wait && trade_offs::stops_a_release(&today.variant, variant) {
-            "a release does not finish"
-        } else if let Some((_, limit)) = broken.next() {
-            return Some(format!(
-                "more requests of `{}` fail",
-                limit.one.objective.workload
-            ));
-        } else if change.hides() && degraded[1] <= degraded[0] {
-            "work stays undone, and no user is told"
-        } else {
-            return None;
-        };
-        Some(why.to_owned())
-    }
-
-    /// Whether nearly all requests that no longer fail are late instead.
-    fn only_waits(&self, changed: &Variant<'_>, slo: &Judged) -> bool {
-        let key = slo.one.objective.key();
-        let both = |figure| {
-            self.today()
-                .variant
-                .mean(key.with(figure))
-                .zip(changed.mean(key.with(figure)))
-        };
-        if key.figure != Figure::Availability {
-            return false;
+        if !is_closer && !new.holds() {
+            return Some("it brings no SLO clearly closer".to_owned());
         }
-        both(Figure::Availability)
-            .zip(both(Figure::LostWork))
-            .is_some_and(|(available, lost)| {
-                let saved = available.1 - available.0;
-                // Beside far more late requests, the few that have failed would be lost in the noise.
-                saved > (1.0 - HELPS) * lost.0 && lost.0 - lost.1 < (1.0 - HELPS) * saved
-            })
+        if new.harm() >= old.harm() {
+            return Some("it breaks another SLO".to_owned());
+        }
+        let postponed = trade_offs::postponed(self.loaded, change, &today.variant, variant);
+        (tested.fails_later.clone().or(postponed)).or_else(|| change.skips_a_write())
     }
 
     /// Whether `check` has no new warning with it.
@@ -353,7 +307,10 @@ impl<'a> Trial<'a> {
     pub(super) fn describe(
         &self,
         Finalist {
-            change: fix, row, ..
+            change: fix,
+            row,
+            inputs,
+            ..
         }: &mut Entry<'_>,
     ) {
         let (today, outcome, change) = (self.today(), row.as_written(), &fix.change);
@@ -393,6 +350,7 @@ impl<'a> Trial<'a> {
         let drawbacks = chain!(
             fix.fails_later.clone(),
             trade_offs::measured(&today.variant, variant),
+            row.daily_price.clone(),
             trade_offs::unseen(self.loaded, change, &variant.model),
             (!change.sharing_cores().is_empty()).then(|| {
                 "tested with `cores` held as they are, which the command does not set".to_owned()
@@ -426,6 +384,7 @@ impl<'a> Trial<'a> {
             figures: figures.collect(),
             row: FixRow {
                 results: self.stress.results(row),
+                inputs: inputs.clone(),
                 ..std::mem::take(&mut fix.cure.row)
             },
             replications: outcome.replications(),

@@ -432,7 +432,7 @@ fn tested(case: &Outcome<'_>) -> Result<Tested, StudyError> {
     Ok(Tested {
         margin: judgement.margin(),
         seconds: variant.measured_seconds() * runs.len() as f64,
-        shortfall: judgement.shortfall(),
+        shortfall: judgement.gap(),
         harm: judgement.harm(),
         demand: Demand::of(variant),
         busiest: busiest(variant),

@@ -5,10 +5,9 @@ use crate::measure::key::MetricKey;
 use crate::record::Estimate;
 use crate::record::unit::Better;
 use crate::trials::difference::paired;
-use crate::trials::verdict::{CONFIDENCE, Verdict, verdict};
+use crate::trials::verdict::{CONFIDENCE, Verdict, is_tested, verdict};
 use itertools::{Itertools, iproduct};
 use stats::Paired;
-use stats::internal::never_certain;
 use std::collections::BTreeMap;
 
 /// A metric in one cell, minus that in the baseline under the same conditions.
@@ -57,16 +56,15 @@ impl CellDifference {
         );
         let family = all
             .iter()
-            .filter(|(.., pairs)| pairs.difference().count() > 1)
+            .filter(|(.., pairs)| is_tested(pairs))
             .count()
             .max(1) as f64;
         let judged = |(cell, baseline, figure, pairs): (_, _, usize, Paired)| {
             let row = MetricKey::parse(&record.figures[figure].name).and_then(MetricKey::row);
-            let pairs = never_certain(pairs);
             let interval = pairs
                 .difference()
                 .interval(1.0 - (1.0 - CONFIDENCE) / family)
-                .filter(|interval| interval.low < interval.high);
+                .filter(|interval| (interval.low, interval.high) != (0.0, 0.0));
             let p = pairs.p_value();
             let p_adjusted = p.map(|p| (p * family).min(1.0));
             Self {

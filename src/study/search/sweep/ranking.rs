@@ -111,7 +111,13 @@ impl SweepRanking {
         let mut keys = BTreeMap::new();
         Vec::from_iter(settings.iter().map(|cells| {
             let scores = goals.iter().map(|(at, goal)| {
-                Score::of_goal(goal, cells.iter().map(|cell| record.column(*cell, *at)))
+                Score::of_goal(
+                    goal,
+                    cells
+                        .iter()
+                        .map(|cell| record.column(*cell, *at))
+                        .enumerate(),
+                )
             });
             let resources = self.choices.iter().filter_map(|&axis| {
                 let (path, value) = (

@@ -174,7 +174,7 @@ fn runner_up(search: &Field<'_>, entrants: &[Point], refused: &[Point]) -> Optio
         izip!(point, other, today).all(|(own, other, today)| own == other || other == today)
     };
     search.ranked().into_iter().find(|point| {
-        search.judgement(point).shortfall() < search.judgement(today).shortfall()
+        search.judgement(point).gap() < search.judgement(today).gap()
             && !entrants.contains(point)
             && !refused.iter().any(|other| repeats(point, other))
     })
@@ -234,6 +234,7 @@ fn rank(field: &Field<'_>, entrants: &[Point], goals: usize) -> (Vec<Point>, Rat
         Some(Lead {
             over,
             criterion: Criterion::Slos,
+            probable: None,
             difference: Estimate::default(),
             evidence: None,
         })

@@ -99,7 +99,7 @@ fn best(field: &Field<'_>, goal: usize, points: Vec<Point>) -> Option<Point> {
 fn order(field: &Field<'_>, goal: usize, a: &Point, b: &Point) -> Ordering {
     let key = |point: &Point| {
         (
-            field.judgement(point).shortfall(),
+            field.judgement(point).gap(),
             field.found[point].losses[goal],
             field.found[point].unserved,
         )
@@ -121,8 +121,7 @@ fn helps(field: &Field<'_>, goal: usize, new: &Point, old: &Point) -> bool {
         (false, false) => {
             // Coming nearer to one SLO is no reason to give up another.
             let baseline = field.judgement(&field.problem.today);
-            own.shortfall() + NOTICEABLE_SHORTFALL < other.shortfall()
-                && missed(own) <= missed(baseline)
+            own.gap() + NOTICEABLE_SHORTFALL < other.gap() && missed(own) <= missed(baseline)
         }
         (holds, _) => holds,
     }

@@ -6,7 +6,7 @@ use super::space::Point;
 use super::{GoalDifference, Tested};
 use crate::StudyError;
 use crate::measure::key::Figure;
-use crate::measure::objectives::{Judged, Judgement, Objective};
+use crate::measure::objectives::{Judged, Judgement, Objective, Verdict, objectives_of};
 use crate::measure::wanted::Wanted;
 use crate::record::Estimate;
 use crate::search::advice::settings;
@@ -86,12 +86,20 @@ impl<'a> Field<'a> {
             return Ok(None);
         }
         field.run(today, problem.replications)?;
+        let all = field.outcomes.values().flatten();
+        let mut verdicts = all.filter_map(|(outcome, _)| outcome.variant.compliance());
+        let needs_change = verdicts.any(|own| own.verdict != Verdict::Met);
         for (bench, (outcome, _)) in zip(&mut field.benches, field.outcomes.values_mut().flatten())
         {
             let variant = &outcome.variant;
             bench.baseline = Baseline::of(variant);
+            let slos = objectives_of(&variant.model);
             bench.baseline.lift(&variant.model, |limit| {
-                problem.goals.iter().any(|goal| goal.name == limit.metric())
+                // A workload without an SLO may pay for those of others.
+                let may_pay = needs_change
+                    && !slos.is_empty()
+                    && slos.iter().all(|slo| slo.workload != limit.workload);
+                may_pay || problem.goals.iter().any(|goal| goal.name == limit.metric())
             });
             outcome.judgement = bench.judge(variant);
             field.warmups.push(variant.warmup());
@@ -235,7 +243,7 @@ impl<'a> Field<'a> {
                 Some(each.sum::<Option<f64>>()? / cases.len() as f64)
             };
             let each = Vec::from_iter((0..count).map(mean));
-            let mut score = Score::of_goal(&problem.goals[goal], [each.clone()]);
+            let mut score = Score::of_goal(&problem.goals[goal], [(0, each.clone())]);
             score.is_exact = cases.iter().all(|(_, of)| of[goal].is_exact());
             Values { each, score }
         }));
@@ -300,7 +308,7 @@ impl<'a> Field<'a> {
     /// The settings of the space that were measured: by how far they miss, then by their goals, then by their margin.
     pub(super) fn ranked(&self) -> Vec<Point> {
         let mut all = Vec::from_iter(self.found.keys().filter(|it| !it.is_empty()).cloned());
-        let shortfall = |point: &Point| self.judgement(point).shortfall();
+        let shortfall = |point: &Point| self.judgement(point).gap();
         all.sort_by(|a, b| {
             shortfall(a)
                 .total_cmp(&shortfall(b))
@@ -345,7 +353,7 @@ impl<'a> Field<'a> {
         self.found.get(own).is_some_and(|found| {
             let mut goals = zip(&found.values, &self.found[other].values);
             goals.any(|(own, other)| zip(&own.each, &other.each).any(|(a, b)| a != b))
-                || found.all.shortfall() != self.found[other].all.shortfall()
+                || found.all.gap() != self.found[other].all.gap()
                 || self.serves_more(own, other)
         })
     }
@@ -398,6 +406,6 @@ impl<'a> Field<'a> {
             }
             contender
         };
-        Ranks::of(&points.iter().map(contender).collect_vec())
+        Ranks::nearest_first(&points.iter().map(contender).collect_vec())
     }
 }

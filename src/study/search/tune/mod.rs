@@ -222,6 +222,7 @@ fn side_effects(problem: &Problem<'_>, sets: &[Set]) -> Result<Vec<String>, Stud
     let worse = row.and_then(|row| {
         let case = row.fails_if(|outcome| of_slos(outcome).holds());
         row.objection
+            .or(row.daily_price)
             .or(case.map(|case| format!("an SLO is missed if {case}")))
     });
     let mut all = Vec::from_iter(worse.map(|worse| format!("with this setting, {worse}")));

@@ -88,9 +88,14 @@ impl Cost {
         resource.or_default().measured.add(instances);
     }
 
-    /// A number that is lowest for the setting that seems cheapest.
-    pub(super) fn total(&self) -> f64 {
-        self.0.values().map(Resource::amount).sum()
+    /// The paths of the resources in which any of these settings differ.
+    pub(super) fn differing<'a>(all: &[&'a Self]) -> Vec<&'a String> {
+        let paths = all.iter().flat_map(|cost| cost.0.keys()).unique();
+        Vec::from_iter(paths.filter(|path| !all.iter().map(|cost| cost.amount(path)).all_equal()))
+    }
+
+    pub(super) fn amount(&self, path: &str) -> f64 {
+        self.0.get(path).map_or(0.0, Resource::amount)
     }
 
     fn savings(&self, other: &Self) -> Vec<Saving> {

@@ -1,57 +1,29 @@
 //! What makes one setting better than another, and by how much it must differ.
 
-use crate::measure::figures::times::Statistic;
-use crate::measure::key::{Figure, Kind, MetricKey};
+use crate::measure::key::MetricKey;
+use crate::record::ranking::{Criterion, Goal};
 use crate::record::unit::{Better, Unit};
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
-use stats::Paired;
 
 /// Users do not notice a difference below this share of a value.
 pub(crate) const UNNOTICED: f64 = 0.03;
 /// A user who names a goal cares about a smaller share of it, unless it is a time.
 const NEGLIGIBLE_IN_A_GOAL: f64 = 0.002;
-
-/// A reason to prefer one setting. The first in this order that differs decides.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "snake_case")]
-pub enum Criterion {
-    /// The number of conditions under which the SLOs are met.
-    Slos,
-    /// A metric or a goal that the user has named.
-    Goal(Goal),
-    /// Whether workloads and queues recover from the faults.
-    Recovery,
-    /// Lasting harm, such as lost messages or a backlog that grows.
-    Harm,
-    /// Instances, workers, cores and nodes, or their prices, if both settings always meet the SLOs.
-    Cost,
-    /// The share of requests and messages that are not served in time.
-    LostWork,
-    /// The share of degraded responses.
-    Degraded,
-    /// The time to recover.
-    TimeToRecover,
-    /// The p99 of latencies, delays and orders.
-    TailLatency,
-}
-
-/// What is made small or large.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
-pub struct Goal {
-    /// A metric, a path, or `cost`.
-    pub name: String,
-    /// Whether more is better.
-    pub maximize: bool,
-    /// The unit of its values.
-    pub unit: Unit,
-}
+/// Just below half of the runs of one condition. Rarer collapses count by their shortfall.
+const NEGLIGIBLE_COLLAPSES: f64 = 0.499;
+/// Harm comes before the shortfall, so it must differ by a larger share.
+const NEGLIGIBLE_IN_HARM: f64 = 0.1;
+/// Users notice one point of their requests, so that is worth more hardware.
+const NEGLIGIBLE_BEFORE_COST: f64 = 0.01;
+/// Smaller differences in a share without an SLO are a few requests, which would hide the criteria after it.
+const NEGLIGIBLE_SHARE: f64 = 0.001;
+/// The same for the time to recover, which is measured in whole windows.
+const NEGLIGIBLE_RECOVERY_MS: f64 = 1e3;
 
 impl Criterion {
-    pub(super) const AFTER_GOALS: [Self; 7] = [
-        Self::Recovery,
-        Self::Harm,
+    pub(super) const BEFORE_GOALS: [Self; 4] =
+        [Self::Slos, Self::Recovery, Self::Harm, Self::Shortfall];
+    pub(super) const AFTER_GOALS: [Self; 6] = [
+        Self::Served,
         Self::Cost,
         Self::LostWork,
         Self::Degraded,
@@ -59,18 +31,21 @@ impl Criterion {
         Self::TailLatency,
     ];
 
-    /// The criterion of which a metric is a term.
-    pub(super) fn of(key: MetricKey<'_>) -> Option<Self> {
-        Some(match (key.kind, key.figure) {
-            (_, Figure::Recovered) => Self::Recovery,
-            (_, Figure::LostWork) => Self::LostWork,
-            (Kind::Workload, Figure::Degraded) => Self::Degraded,
-            (_, Figure::TimeToRecover) => Self::TimeToRecover,
-            (Kind::Workload, Figure::Latency(Statistic::P99))
-            | (Kind::Queue, Figure::Delay(Statistic::P99))
-            | (Kind::Orders, Figure::Completion(Statistic::P99)) => Self::TailLatency,
-            _ => return key.harm().and(Some(Self::Harm)),
-        })
+    /// Its name in results.
+    pub fn name(&self) -> &'static str {
+        match self {
+            Self::Slos => "slos",
+            Self::Recovery => "recovery",
+            Self::Harm => "harm",
+            Self::Shortfall => "shortfall",
+            Self::Goal(_) => "goal",
+            Self::Served => "served",
+            Self::Cost => "cost",
+            Self::LostWork => "lost_work",
+            Self::Degraded => "degraded",
+            Self::TimeToRecover => "time_to_recover",
+            Self::TailLatency => "tail_latency",
+        }
     }
 
     /// The unit of its values.
@@ -79,7 +54,7 @@ impl Criterion {
             Self::Goal(goal) => goal.unit,
             Self::Slos | Self::Cost => Unit::Count,
             Self::TimeToRecover | Self::TailLatency => Unit::Milliseconds,
-            Self::Recovery | Self::Harm | Self::LostWork | Self::Degraded => Unit::Ratio,
+            _ => Unit::Ratio,
         }
     }
 
@@ -88,14 +63,17 @@ impl Criterion {
         !matches!(self, Self::Goal(_)) && self.unit() == Unit::Ratio
     }
 
-    /// The largest difference between these losses that decides nothing.
-    pub(super) fn tolerance(&self, losses: &Paired) -> f64 {
-        let share = match self {
-            Self::Goal(goal) if goal.unit != Unit::Milliseconds => NEGLIGIBLE_IN_A_GOAL,
-            _ => UNNOTICED,
-        };
-        let means = losses.first().mean().zip(losses.second().mean());
-        means.map_or(0.0, |(first, second)| share * first.abs().min(second.abs()))
+    /// The largest difference that decides nothing, given the smaller of two losses.
+    pub(super) fn tolerance(&self, loss: f64) -> f64 {
+        match self {
+            Self::Recovery => NEGLIGIBLE_COLLAPSES,
+            Self::Harm => (NEGLIGIBLE_IN_HARM * loss).max(NEGLIGIBLE_SHARE),
+            Self::Goal(goal) if goal.unit != Unit::Milliseconds => NEGLIGIBLE_IN_A_GOAL * loss,
+            Self::Served => NEGLIGIBLE_BEFORE_COST,
+            Self::LostWork | Self::Degraded => (UNNOTICED * loss).max(NEGLIGIBLE_SHARE),
+            Self::TimeToRecover => (UNNOTICED * loss).max(NEGLIGIBLE_RECOVERY_MS),
+            _ => UNNOTICED * loss,
+        }
     }
 }
 

@@ -1,6 +1,6 @@
 //! The one test of a fix: the incident as it is written, with harder triggers, and with more load.
 //!
-//! A change that loses more work than today under one of these, or does harm without any fault, is no fix. The others
+//! A change is no fix if it falls further short of the SLOs than the baseline, or breaks one without any fault. The others
 //! are finalists, which `search::choose` ranks.
 
 mod border;
@@ -21,7 +21,7 @@ use crate::trials::bench::Bench;
 use crate::trials::conditions::Conditions;
 use crate::trials::effort::Effort;
 use crate::trials::outcome::Outcome;
-use crate::trials::regression::{Rules, regressions};
+use crate::trials::regression::{Regression, Rules, Worse, regressions};
 use crate::trials::times::Times;
 use crate::trials::variant::Variant;
 use model::internal::{has_faults, without_faults};
@@ -49,6 +49,8 @@ pub(crate) struct Row<'a> {
     pub(crate) cells: Vec<(Stress, Outcome<'a>)>,
     /// Why it is no fix.
     pub(crate) objection: Option<String>,
+    /// What it makes worse without any fault, within the SLOs.
+    pub(crate) daily_price: Option<String>,
 }
 
 /// The reason of a change whose runs cannot be finished.
@@ -118,19 +120,22 @@ impl<'a> StressTest<'a> {
             let Some(own) =
                 known.unwrap_or_else(|| self.run(sets, &today.conditions, self.effort))?
             else {
-                row.objection.get_or_insert(EXPLODES.to_owned());
-                break;
+                row.objection = Some(EXPLODES.to_owned());
+                return Ok(row);
             };
-            let holds = of_slos(&own).holds();
-            let why = losses::greater_loss(&today.variant, &own.variant, holds);
-            row.objection = row.objection.or(match stress {
-                Stress::AsWritten => why,
-                _ => why.map(|why| format!("{why} if {}", stress.clause())),
-            });
             row.cells.push((*stress, own));
         }
-        if row.objection.is_none() {
-            row.objection = self.harm_without_faults(sets)?;
+        let (today, own) = (self.today.as_written(), row.as_written());
+        row.objection = lasting_harm(&today.variant, &own.variant)
+            .or_else(|| losses::greater_shortfall(&self.today, &row));
+        if row.objection.is_none()
+            && let Some(worse) = self.harm_without_faults(sets)?
+        {
+            let words = Some(format!("{worse} even without a fault"));
+            match worse.kind {
+                Worse::MissedSlo => row.objection = words,
+                _ => row.daily_price = words,
+            }
         }
         Ok(row)
     }
@@ -149,7 +154,7 @@ impl<'a> StressTest<'a> {
     }
 
     /// A gain in an incident can hide a small loss on all other days.
-    fn harm_without_faults(&self, sets: &[Set]) -> Result<Option<String>, StudyError> {
+    fn harm_without_faults(&self, sets: &[Set]) -> Result<Option<Regression>, StudyError> {
         let run = |sets: &[Set]| {
             let calm = Conditions::of(without_faults(&self.loaded.model));
             let Some(model) = self
@@ -183,9 +188,7 @@ impl<'a> StressTest<'a> {
         let mut found = both
             .into_iter()
             .flat_map(|(today, own)| regressions(today, &own, Rules::WITHOUT_FAULTS));
-        Ok(found
-            .find(|worse| !worse.is_offset)
-            .map(|worse| format!("{worse} even without a fault")))
+        Ok(found.find(|worse| !worse.is_offset))
     }
 
     /// The cells of a row. All have the lost work of the same runs, although a verdict may have needed more.
@@ -247,9 +250,13 @@ impl<'a> StressTest<'a> {
         effort: Effort,
     ) -> Result<Option<Outcome<'a>>, StudyError> {
         let model = self.bench.model(&[&conditions.sets(), sets].concat());
-        let outcome = model
+        let mut outcome = model
             .map(|model| self.bench.test_model(model, conditions, effort))
             .transpose()?;
+        if let Some(outcome) = &mut outcome {
+            let (_, most) = effort.replications(outcome.events_per_run());
+            self.bench.settle_misses(outcome, most)?;
+        }
         Ok(outcome.filter(|outcome| outcome.variant.is_finished()))
     }
 }

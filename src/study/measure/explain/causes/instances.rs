@@ -215,10 +215,22 @@ fn restarts(case: &Case<'_>) -> Option<String> {
 
 fn exits(case: &Case<'_>) -> Option<String> {
     let service = case.service();
+    let failed_call = case.most(|witness| {
+        let link = witness.behind().first()?;
+        (link.what == CauseKind::Failed).then_some((edge::target(&link.at), link.how.as_deref()))
+    });
     Some(match case.view.poisonous_queue(service) {
         Some(queue) => format!(
             "poison messages of `{queue}` crash the instances of `{service}` to which they are delivered"
         ),
+        None if let Some((target, how)) = failed_call => {
+            let ending = if how == Some("timeout") {
+                "times out"
+            } else {
+                "fails"
+            };
+            format!("{} when their call of `{target}` {ending}", case.clause)
+        }
         None => case
             .due_to()?
             .strip_suffix(service)

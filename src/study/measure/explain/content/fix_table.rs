@@ -4,6 +4,7 @@ use crate::measure::objectives::{ObjectiveVerdict, Verdict};
 use crate::record::Estimate;
 use crate::record::advice::Unsaved;
 use crate::record::keywords::keywords;
+use crate::record::ranking::{Lead, RankInput};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -81,6 +82,10 @@ pub struct FixRow {
     pub ties: Vec<String>,
     /// Whether lost work has put it behind the fix before it.
     pub loses_more_work: bool,
+    /// What has put it behind the fix before it; null if the runs do not show that.
+    pub behind: Option<Lead<()>>,
+    /// What its rank follows from.
+    pub inputs: Vec<RankInput>,
     /// Why it is no fix; null if it is one.
     pub objection: Option<String>,
 }

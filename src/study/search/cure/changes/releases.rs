@@ -101,8 +101,8 @@ pub(super) fn revert(site: &Site<'_>) -> Option<Lever> {
             )
         }
     };
-    let lever = site.switch("revert", "", sets);
-    can_be_bad(site).then(|| lever.but(Caveat::Drops("it only undoes the trigger")))
+    let lever = site.switch("do not make", "", sets);
+    can_be_bad(site).then(|| lever.but(Caveat::Drops("it only leaves out the trigger")))
 }
 
 /// Pauses that recur, as those of a garbage collector do.

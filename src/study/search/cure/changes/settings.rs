@@ -39,6 +39,8 @@ pub(super) fn levers(site: &Site<'_>) -> Vec<Lever> {
     let code = settings.iter().filter(|setting| {
         matches!(setting.role, Role::Cost | Role::Defect)
             && !matches!(site.owner.part, Part::ThirdParty(_))
+            // A crash in the fallback of a `try` is a deliberate exit, such as that of a leader without its lease.
+            && !(setting.key == "crash" && setting.path.contains(".fallback."))
     });
     let by_key = code
         .sorted_by_key(|setting| setting.key.clone())

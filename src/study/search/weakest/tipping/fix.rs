@@ -243,7 +243,8 @@ impl<'a> Fixer<'a> {
             changes,
             sets,
         )?;
-        Ok(ranked.into_iter().next().map(|(change, _)| change))
+        let changes = ranked.into_iter().map(|(change, _)| change);
+        Ok(changes.min_by_key(|change| change.skips_a_write().is_some()))
     }
 
     /// Adds what is avoidable at the tipping point without and with a change, on the same seed.

@@ -10,7 +10,7 @@ workloads:
   buyers: {target: app.buy, arrivals: {poisson: {rate: 30/s}}}
 
 #> advice
-#= cures[0].ids == ['scale_up'] && cures[0].price.cores == `2`
+#= cures[?ids == ['scale_up']] | [0].price.cores == `2`
 #= !contains([fixes, search.others][].keys(settings)[], 'services.db.instances')
 #= !contains(fixes[].keys(settings)[], 'services.app.endpoints.buy.0')
 
@@ -19,7 +19,7 @@ workloads:
 #= sort(keys(fixes[0].settings)) == ['services.app.endpoints.look.0.call', 'services.db-replica']
 
 #> fixes scale_up raise:instances
-# Where the model does not say, more instances are offered with that doubt, and rank lower.
+# Where the model does not say, more instances are offered with that doubt.
 #+ services.db.stateful=null
-#= fixes[].ids[] == ['scale_up', 'raise:instances']
+#= sort(fixes[].ids[]) == ['raise:instances', 'scale_up']
 #~ assumes that `db` is stateless

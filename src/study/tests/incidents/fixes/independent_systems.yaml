@@ -5,7 +5,7 @@ slo: {availability: 99%}
 services:
   one: {endpoints: {get: [call: x.get]}}
   two: {endpoints: {get: [call: y.get]}}
-  x: {external: true, endpoints: {get: [fail: 4%]}}
+  x: {external: true, endpoint_kinds: {get: read}, endpoints: {get: [fail: 4%]}}
   y: {external: true, endpoint_kinds: {get: write}, endpoints: {get: [fail: 4%]}}
 workloads:
   a: {target: one.get, arrivals: {poisson: {rate: 40/s}}}

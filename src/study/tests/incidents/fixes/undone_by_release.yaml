@@ -3,7 +3,7 @@ run: {duration: 20s}
 slo: {availability: 99%}
 services:
   web: {endpoints: {get: [call: far.get]}}
-  far: {external: true, endpoints: {get: [fail: 20%]}}
+  far: {external: true, endpoint_kinds: {get: read}, endpoints: {get: [fail: 20%]}}
 workloads: {u: {target: web.get, arrivals: {deterministic: {rate: 20/s}}}}
 deployments: [{service: web, at: 10s, change: {set: {services.web.endpoints.get: [compute: 1ms, call: far.get]}}}]
 

@@ -1,4 +1,4 @@
-# Refusing the batch loses more than the conflicts do. The dead letters have not waited for minutes.
+# The batch has no SLO, so refusing it is a fix with a price. The dead letters have not waited for minutes.
 run: {duration: 3m}
 slo: {queues: {replies: {delay: {p99: 1m}, lost: 0.1%}}}
 stores: {state: {owner: saga}}
@@ -16,6 +16,6 @@ workloads:
 #> explain
 #= diagnosis.incidents[].symptom == ['dead_letters'] && max(diagnosis.tails[].slow.mean_ms) < `10000`
 #> fixes concurrency_limit
-#= fixes == `[]` && length(search.table.rejected) > `0`
+#= length(fixes[0].drawbacks[?contains(@, '`campaign` fail')]) == `1`
 #> advice
 #= contains(fixes[?holds].ids[], 'single_writer')

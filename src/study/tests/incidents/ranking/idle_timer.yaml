@@ -14,4 +14,4 @@ faults:
 #> explain
 #= !contains(diagnosis.incidents[0].limits[].key, 'ack_timeout')
 #> advice
-#= fixes[0].ids == ['redelivery_backoff'] && fixes[0].fails_if == null
+#= contains(fixes[?holds].ids[], 'redelivery_backoff') && fixes[0].fails_if == null

@@ -16,8 +16,8 @@ faults: [{at: 60s, for: 3m, errors: {instance: vendor-1, ratio: 100%}}]
 #> advice
 #= fixes[0].ids == ['set:circuit_breaker.scope'] && fixes[0].results[].verdict == ['met', 'met', 'met']
 #= length(fixes[?ids == ['breaker_ignores_errors'] && drawbacks == `[]`]) == `0`
-# Requests that wait a minute for their retry are lost as much as those that fail.
+# Requests that wait a minute for their retry meet the SLO, but come last.
 #> fixes set:circuit_breaker.scope raise:retry.backoff
 #+ policies.out.timeout=null
 #+ faults.0.for=60s
-#= fixes[].ids[] == ['set:circuit_breaker.scope'] && length(search.table.rejected) == `1`
+#= fixes[].ids[] == ['set:circuit_breaker.scope', 'raise:retry.backoff']

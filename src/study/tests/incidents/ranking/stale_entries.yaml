@@ -12,5 +12,5 @@ workloads:
 faults: [{at: 30s, for: 2m, pause: {service: cms}}]
 
 #> advice
-#= fixes[].ids[] == ['serve_stale'] && fixes[0].results[0].lost_work.mean < `0.001`
+#= fixes[].ids[] == ['serve_stale', 'raise:timeout'] && fixes[0].results[0].lost_work.mean < `0.001`
 #= contains(search.table.tried[?result == 'meets'].change, 'raise `timeout` of policy `out` from 2s to 2m')

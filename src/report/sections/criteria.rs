@@ -1,0 +1,51 @@
+//! What a ranking follows from: as a row of a table, and as a file.
+
+use crate::media::data::DataTable;
+use crate::media::document::Cell;
+use crate::media::{Error, File};
+use crate::units::three_digits;
+use study::internal::{Criterion, Placing};
+
+/// The heading of the [`shortfalls`].
+pub(crate) const SHORTFALL: &str = "points short";
+
+/// A cell for each setting; `None` if none falls short.
+pub(crate) fn shortfalls<S>(settings: &[Placing<S>]) -> Option<Vec<Cell>> {
+    let points = settings.iter().map(|own| {
+        let terms = own
+            .inputs
+            .iter()
+            .filter(|it| it.criterion == Criterion::Shortfall);
+        terms
+            .filter_map(|it| it.loss)
+            .fold(0.0, |sum, loss| sum + 100.0 * loss)
+    });
+    let cells = points.clone().map(|own| Cell::number(three_digits, own));
+    points.clone().any(|own| own > 0.0).then(|| cells.collect())
+}
+
+/// `criteria.csv`, with a row for each setting and term; nothing without a ranking.
+pub(crate) fn file(
+    settings: &[Placing<String>],
+    conditions: &[String],
+) -> Result<Option<File>, Error> {
+    let rows = settings
+        .iter()
+        .flat_map(|own| own.inputs.iter().map(move |input| (own, input)));
+    let table = DataTable::of(rows)
+        .text("setting", |(own, _)| &own.setting)
+        .integer("rank", |(own, _)| own.rank.into())
+        .text("condition", |(_, it)| {
+            it.condition
+                .and_then(|at| conditions.get(at))
+                .map_or("", |name| name)
+        })
+        .text("criterion", |(_, it)| it.criterion.name())
+        .text("metric", |(_, it)| &it.metric)
+        .number("mean", |(_, it)| it.mean)
+        .number("allowed", |(_, it)| it.allowed)
+        .number("loss", |(_, it)| it.loss);
+    (!settings.is_empty())
+        .then(|| table.csv("criteria"))
+        .transpose()
+}
