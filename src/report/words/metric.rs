@@ -35,6 +35,17 @@ fn words(key: MetricKey<'_>) -> Option<String> {
         (Kind::Orders, Figure::Completion(statistic)) => {
             &format!("{} order completion", part(statistic))
         }
+        (Kind::Workload, Figure::AboveSlo(it)) => {
+            &format!("responses above the {} SLO", part(Statistic::Quantile(it)))
+        }
+        (_, Figure::AboveSlo(it)) => {
+            &format!("delays above the {} SLO", part(Statistic::Quantile(it)))
+        }
+        (_, Figure::CompletionAboveSlo(it)) => {
+            &format!("orders above the {} SLO", part(Statistic::Quantile(it)))
+        }
+        (_, Figure::AvailabilityOverPeriod) => "availability over the period",
+        (_, Figure::DegradedOverPeriod) => "degraded responses over the period",
         (Kind::Queue, Figure::Other("depth.max")) => "peak backlog",
         (Kind::Orders, Figure::Wrong) => "wrong orders",
         (Kind::Call, Figure::Amplification) => "attempts per call",

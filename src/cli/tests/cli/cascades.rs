@@ -93,12 +93,12 @@ fn five_settings_are_ranked_on_one_screen() {
             setting["rank"].as_u64().unwrap(),
         )
     }));
-    // Two meet the SLOs, and `once` needs fewer instances. Of the others, only `patient` recovers.
+    // Two meet the SLOs, and `larger` serves far more requests in time. Of the others, only `patient` recovers.
     assert_eq!(
         ranks,
         [
-            ("once", 1),
-            ("larger", 2),
+            ("larger", 1),
+            ("once", 2),
             ("patient", 3),
             ("m", 4),
             ("same", 4)

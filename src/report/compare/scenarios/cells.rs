@@ -91,8 +91,20 @@ impl<'a> TableCell<'a> {
     /// In how many of its runs it collapses, unless that is all or none: ` [2/6]`.
     pub(super) fn split(self) -> Option<String> {
         let record = &self.row.comparison;
+        let slos = self.compliance().map_or(&[][..], |it| &it.objectives);
+        let promised = Vec::from_iter(slos.iter().map(|slo| slo.objective.metric()));
+        // As in the ranking, work without an SLO does not count beside work that has one.
+        let subject = |name: &str| {
+            MetricKey::parse(name)
+                .filter(|key| key.harm().is_none())
+                .map(MetricKey::subject)
+        };
+        let promised = Vec::from_iter(promised.iter().filter_map(|name| subject(name)));
         let counts = self
             .metrics()
+            .filter(|(name, _)| {
+                promised.is_empty() || subject(name).is_some_and(|it| promised.contains(&it))
+            })
             .filter_map(|(name, value)| match Figure::of_metric(name)? {
                 Figure::Recovered => {
                     Some(((1.0 - value.mean?) * f64::from(record.replications)).round() as u32)
