@@ -15,7 +15,7 @@
 #
 # Try
 #   stormglass run models/saga.yaml --set services.order.endpoints.create.1.transaction.protocol=tcc
-#       # reservations are invisible to others; those of a crashed instance expire after 10 s
+#       # reserved items stay locked; what a crashed coordinator has reserved expires after 10 s
 #   stormglass run models/saga.yaml --set services.order.endpoints.create.1.transaction.protocol=two_phase_commit
 #   stormglass sweep experiments/transactions.yaml      # these and `xa`, side by side
 #   stormglass run models/saga.yaml --set services.order.endpoints.create.1.transaction.keys.zipf=0

@@ -162,6 +162,7 @@ impl World {
         let core = &mut self.core;
         match notice {
             Notice::Crashed(id) => self.each_station(|station, core| station.crashed(core, id)),
+            Notice::Removed(id) => self.transactions.removed(core, id),
             Notice::Started(id) => self.each_station(|station, core| station.started(core, id)),
             Notice::PauseChanged(id) => {
                 self.each_station(|station, core| station.pause_changed(core, id))
@@ -461,8 +462,9 @@ impl World {
     /// The same orders one by one.
     pub fn placed_orders(&self) -> Option<impl Iterator<Item = crate::PlacedOrder>> {
         let stations = self.audited().into_iter();
+        let in_progress = stations.flat_map(|station| station.orders(&self.core));
         self.core
-            .orders(stations.flat_map(|station| station.orders(&self.core)))
+            .orders(in_progress, self.transactions.stuck_orders())
     }
 
     /// By service: the number of instances that are in none of these places, including those that can be

@@ -54,6 +54,8 @@ pub struct TransactionOptions {
     pub is_xa: bool,
     /// `on_conflict: race`: keys are locked as PostgreSQL locks rows.
     pub has_row_locks: bool,
+    /// TCC with `fence: false`: a try still reserves after its cancel.
+    pub lacks_fence: bool,
     /// Only for `xa`.
     pub recovery: Option<RecoveryJob>,
     /// By participant: the keys that it has instead of those of the transaction.

@@ -79,8 +79,9 @@ pub(crate) use causes::{Obstacle, Sampled, Snapshot};
 pub use causes::{ProfilePlan, ProfileSums, Subject};
 pub(crate) use compact::Compact;
 pub(crate) use data::dirty_keys::DirtyWrite;
-pub(crate) use data::orders::{Effect, Write as EffectWrite};
+pub(crate) use data::orders::Effect;
 pub(crate) use data::store::Record;
+pub(crate) use data::writes::ReplicatedEffect;
 pub(crate) use event::{Event, Rare, SLOT_BITS};
 pub(crate) use fast::Exit;
 pub(crate) use handler::program::{Op, Pc, Program};
@@ -244,7 +245,8 @@ impl Core {
         let program = Program::compile(model);
         let placed = model.placed();
         let mut instances = instance::instances(model, &placed);
-        instance::held::track_participants(&program, &mut instances);
+        let data = Data::new(model, &program, seed, replication);
+        instance::held::track_participants(&program, &data.compensations, &mut instances);
         let workloads: Vec<_> = (0..model.workloads.len())
             .map(|number| Workload::new(model, number, seed, replication))
             .collect();
@@ -286,7 +288,7 @@ impl Core {
             sites: Table::new(),
             channels: Table::new(),
             peers: Table::new(),
-            data: Data::new(model, &program, seed, replication),
+            data,
             call_graph: CallGraph::new(model, &program, seed, replication),
             program,
             messages,

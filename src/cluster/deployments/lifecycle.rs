@@ -136,6 +136,7 @@ impl Deployments {
         self.set_lifecycle(core, id, Lifecycle::Standby);
         self.pod_mut(id).drained_by = None;
         core.give_up_node(id);
+        core.notify(Notice::Removed(id));
     }
 
     fn stop_accepting(&mut self, core: &mut Core, id: InstanceId) {

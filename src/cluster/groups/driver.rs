@@ -291,19 +291,8 @@ impl Groups {
         let index = replica.applied + 1;
         let logged = group.log.at(index);
         replica.applied = index;
-        if let Some((effect, once)) = group.log.first_effect(index, logged)
-            && !(once && core.data.orders.exists(effect))
-        {
-            let (is_corrupt, part) = (false, None);
-            core.data.orders.add(
-                core.now,
-                crate::core::EffectWrite {
-                    effect,
-                    is_corrupt,
-                    once,
-                    part,
-                },
-            );
+        if let Some(effect) = group.log.first_effect(index, logged) {
+            core.apply_replicated(effect);
         }
         let mut waiting = None;
         let mut lost: Vec<StepId> = Vec::new();

@@ -23,7 +23,6 @@ impl Groups {
                 if_unchanged,
                 once,
             } => {
-                let effect = core.data.orders.effect(task.origin.order, table);
                 let (root, record) = (task.root, (table, task.origin.record()));
                 let request = core.request_id(root);
                 let seen = core.data.stores.read_version(request, table);
@@ -31,7 +30,7 @@ impl Groups {
                     record,
                     by: request.key,
                     unchanged_since: seen.filter(|_| if_unchanged),
-                    effect: effect.map(|effect| (effect, once)),
+                    effect: core.propose_effect(root, table, once),
                 };
                 self.replicate(core, step, write);
             }

@@ -158,19 +158,21 @@ impl Probes {
             );
         }
         match entry {
-            Some(entry) => core.run_job(NewJob {
-                job: crate::events::Job::Probe(job),
-                instance,
-                entry,
-                key: Keyed::child(Keyed::child(self.key, number.into()), job.number.into()),
-                origin: Origin::NONE,
-                cause: if prober.purpose == Purpose::Work {
-                    JobTrigger::Refresh
-                } else {
-                    JobTrigger::Probe
-                },
-                writes: Writes::Final,
-            }),
+            Some(entry) => {
+                _ = core.run_job(NewJob {
+                    job: crate::events::Job::Probe(job),
+                    instance,
+                    entry,
+                    key: Keyed::child(Keyed::child(self.key, number.into()), job.number.into()),
+                    origin: Origin::NONE,
+                    cause: if prober.purpose == Purpose::Work {
+                        JobTrigger::Refresh
+                    } else {
+                        JobTrigger::Probe
+                    },
+                    writes: Writes::Final,
+                })
+            }
             None if core.instances[instance].pauses == 0 => self.answered(core, job, true),
             None => {}
         }

@@ -63,9 +63,7 @@ impl ProducerState {
 impl Queues {
     /// A task waits at a `publish` step.
     pub(crate) fn step(&mut self, core: &mut Core, step: StepId, queue: u32) {
-        let (instance, key, mut origin) = core.step_context(step);
-        // No abort takes a message back.
-        origin.order = core.data.orders.order_of(origin.order);
+        let (instance, key, origin) = core.step_context(step);
         let hosted = &self.queues[queue as usize];
         let message = self
             .ledger

@@ -2,13 +2,13 @@
 //!
 //! Work is idempotent. The instances of a service share their data, so an attempt that finds the work running or done
 //! only waits for its result. The exception is a hedge at another instance, which races the first attempt unless that
-//! holds locks. Only the writes of the winner count.
+//! holds locks. Only the winner's local transaction commits.
 
 use super::Transactions;
 use super::events::{JobKind, Message, TimerKind};
 use super::locks::Claim;
-use super::transaction::{Few, NOWHERE, Part, SiteState, Stage};
-use crate::core::{Core, InstanceId, OrderId, TaskRef};
+use super::transaction::{Few, NOWHERE, Part, Stage};
+use crate::core::{Core, InstanceId, TaskRef};
 use policy::Outcome;
 use protocol::transaction::Site;
 
@@ -17,7 +17,7 @@ use protocol::transaction::Site;
 pub(super) struct Attempt {
     pub(super) task: TaskRef,
     pub(super) kind: JobKind,
-    instance: InstanceId,
+    pub(super) instance: InstanceId,
     pub(super) state: AttemptState,
 }
 
@@ -25,21 +25,21 @@ pub(super) struct Attempt {
 pub(super) enum AttemptState {
     /// For keys, for the state machine, or for the result of another attempt.
     Waiting,
-    /// Its handler runs, and writes under this number.
-    Working(OrderId),
+    /// Its handler runs.
+    Working,
     /// Its handler has succeeded, and the record of that is not stable yet.
     Served,
 }
 
 impl Attempt {
     pub(super) fn is_working(&self) -> bool {
-        matches!(self.state, AttemptState::Working(_))
+        self.state == AttemptState::Working
     }
 }
 
 impl Part {
     /// The position of the oldest attempt of a kind that waits.
-    fn first_waiting(&self, kind: JobKind) -> Option<usize> {
+    pub(super) fn first_waiting(&self, kind: JobKind) -> Option<usize> {
         let mut attempts = self.attempts.iter();
         attempts.position(|it| it.kind == kind && it.state == AttemptState::Waiting)
     }
@@ -49,7 +49,7 @@ impl Part {
         attempts.filter(|attempt| attempt.kind == JobKind::Work && attempt.is_working())
     }
 
-    /// What the attempts that work still do has no effect.
+    /// The local transactions of the attempts that work will roll back.
     pub(super) fn dismiss_workers(&mut self) {
         (self.attempts).retain(|attempt| attempt.kind != JobKind::Work || !attempt.is_working());
     }
@@ -63,8 +63,9 @@ impl Transactions {
         kind: JobKind,
         (task, instance): (TaskRef, InstanceId),
     ) {
+        let is_pinned = self.plan(txn).is_pinned();
         let transaction = &mut self.ongoing[txn];
-        let (from, is_sequential) = (transaction.coordinator, transaction.is_sequential());
+        let from = transaction.coordinator;
         let part = &mut transaction.parts[number as usize];
         let state = AttemptState::Waiting;
         part.attempts.push(Attempt {
@@ -74,7 +75,11 @@ impl Transactions {
             state,
         });
         let (to, request) = (part.site, part.exchange(kind).request.clone());
-        if kind == JobKind::Work && is_sequential {
+        if kind != JobKind::Work {
+            self.completion_arrived(core, claim, kind);
+            return self.offer_completion(core, claim);
+        }
+        if !is_pinned {
             if self.may_race(core, claim, instance) {
                 let last = self.ongoing[txn].parts[number as usize].attempts.len() - 1;
                 self.serve(core, claim, last);
@@ -93,21 +98,21 @@ impl Transactions {
             );
             self.apply_actions(core);
         }
-        if kind == JobKind::Work {
-            self.offer_work(core, claim);
-        }
+        self.offer_work(core, claim);
     }
 
     /// Whether an attempt that arrives at an instance is a hedge that can run beside the attempts before it.
     fn may_race(&self, core: &Core, (txn, number): Claim, instance: InstanceId) -> bool {
         let part = &self.ongoing[txn].parts[number as usize];
         let is_rival = |other: &Attempt| other.instance != instance && core.is_awaited(other.task);
-        part.stage == Stage::Working && part.keys.is_empty() && part.workers().all(is_rival)
+        let is_open = part.stage == Stage::Working && !part.step.refuses_work(self.plan(txn));
+        is_open && part.keys.is_empty() && part.workers().all(is_rival)
     }
 
     /// Begins the work of a participant if an attempt waits for that, or answers from what is known.
     pub(super) fn offer_work(&mut self, core: &mut Core, claim @ (txn, number): Claim) {
         let transaction = &mut self.ongoing[txn];
+        let plan = &self.plans[transaction.step as usize];
         let site = transaction.parts[number as usize].site;
         let is_asked = transaction.site(site).is_some_and(|state| state.is_working);
         let part = &transaction.parts[number as usize];
@@ -124,29 +129,34 @@ impl Transactions {
             for attempt in &part.attempts {
                 core.queue_attempt_behind(attempt.task, worker.task);
             }
-        } else if !transaction.is_sequential() {
+        } else if plan.is_pinned() {
             if is_asked && is_idle {
                 self.begin_part(core, claim);
             }
-        } else if transaction.progress.outcome.is_some() || transaction.concluded {
+        } else if part.step.refuses_work(plan)
+            || transaction.xa.is_some()
+                && (transaction.progress.outcome.is_some() || transaction.concluded)
+        {
             self.answer_waiting(core, claim, JobKind::Work, Outcome::Aborted);
-        } else if part.is_dirty || transaction.xa.is_some() && part.stage == Stage::Done(true) {
+        } else if part.step.is_done
+            || part.stage == Stage::Done(true) && (transaction.xa.is_some() || part.step.is_hanging)
+        {
             self.answer_waiting(core, claim, JobKind::Work, Outcome::Success);
         } else if is_idle {
-            let is_saga = transaction.is_saga();
+            let is_step = transaction.xa.is_none();
             let site = self.move_part(core, claim, instance);
             if !self.sites[site].is_up(core) {
                 self.answer_waiting(core, claim, JobKind::Work, Outcome::Unavailable);
                 return;
             }
-            if is_saga {
+            self.begin_part(core, claim);
+            if is_step && self.ongoing[txn].parts[number as usize].stage == Stage::Waiting {
                 self.set_work_timeout(core, txn, site);
             }
-            self.begin_part(core, claim);
         }
     }
 
-    /// A step of a saga or an XA branch is at this instance from now on. Returns its site.
+    /// A participant that is not pinned works at this instance from now on. Returns its site.
     pub(super) fn move_part(
         &mut self,
         core: &mut Core,
@@ -158,12 +168,9 @@ impl Transactions {
         let part = &mut transaction.parts[number as usize];
         let before = std::mem::replace(&mut part.site, site);
         part.instance = instance;
-        if transaction.is_saga() && transaction.site(site).is_none() {
-            transaction.sites.push((site, SiteState::default()));
-        }
         if before != site && before != NOWHERE {
-            use TimerKind::{DeadlockCheck, LockTimeout, WorkTimeout};
-            for kind in [WorkTimeout, LockTimeout(number), DeadlockCheck(number)] {
+            use TimerKind::{DeadlockCheck, LockTimeout};
+            for kind in [LockTimeout(number), DeadlockCheck(number)] {
                 self.cancel_timer(core, txn, before, kind);
             }
         }
@@ -179,43 +186,37 @@ impl Transactions {
         first.is_some()
     }
 
-    fn serve(&mut self, core: &mut Core, (txn, number): Claim, position: usize) {
-        let transaction = &mut self.ongoing[txn];
-        let Attempt { task, kind, .. } = transaction.parts[number as usize].attempts[position];
-        let order = if kind == JobKind::Work {
-            let own = core.data.orders.begin_transaction(transaction.origin.order);
-            transaction
-                .attempt_orders
-                .extend((own != OrderId::NONE).then_some(own));
-            own
+    fn serve(&mut self, core: &mut Core, claim @ (txn, number): Claim, position: usize) {
+        let service = self.participation(claim).service;
+        let part = &mut self.ongoing[txn].parts[number as usize];
+        let attempt = &mut part.attempts[position];
+        attempt.state = AttemptState::Working;
+        let (task, kind) = (attempt.task, attempt.kind);
+        if kind == JobKind::Work {
+            part.step.has_begun = true;
         } else {
-            transaction.completion_origin(number, kind).order
-        };
-        transaction.parts[number as usize].attempts[position].state = AttemptState::Working(order);
+            part.step.host = self.sites.of_participant(service, attempt.instance);
+            (part.step.completer, part.step.has_job) = (Some(task), false);
+        }
+        let order = self.ongoing[txn].order_of(core, number, kind);
         core.serve_attempt(task, order);
     }
 
     /// The handler of an attempt has succeeded.
     pub(super) fn attempt_served(&mut self, core: &mut Core, claim: Claim, task: TaskRef) {
-        let transaction = &mut self.ongoing[claim.0];
-        let is_sequential = transaction.is_sequential();
-        let part = &mut transaction.parts[claim.1 as usize];
+        let is_pinned = self.plan(claim.0).is_pinned();
+        let part = &mut self.ongoing[claim.0].parts[claim.1 as usize];
         let known = part.attempts.iter_mut().find(|it| it.task == task);
         let Some(attempt) = known else {
             core.answer_attempt(task, Outcome::Aborted);
-            return core.release_branch(task);
+            return core.roll_back_locally(task);
         };
-        let Attempt {
-            kind,
-            instance,
-            state,
-            ..
-        } = *attempt;
+        let Attempt { kind, instance, .. } = *attempt;
         attempt.state = AttemptState::Served;
-        if let (JobKind::Work, AttemptState::Working(order)) = (kind, state) {
-            (part.order, part.served_by) = (order, Some(task));
+        if kind == JobKind::Work {
+            part.served_by = Some(task);
             part.dismiss_workers();
-            if is_sequential {
+            if !is_pinned {
                 self.move_part(core, claim, instance);
             }
             self.work_done(core, claim);
@@ -232,17 +233,17 @@ impl Transactions {
         task: TaskRef,
         is_answered: bool,
     ) {
-        let transaction = &mut self.ongoing[claim.0];
-        let is_sequential = transaction.is_sequential();
-        let part = &mut transaction.parts[claim.1 as usize];
-        if part.served_by != Some(task) {
-            core.release_branch(task);
+        let is_pinned = self.plan(claim.0).is_pinned();
+        let part = &mut self.ongoing[claim.0].parts[claim.1 as usize];
+        if ![part.served_by, part.step.completer].contains(&Some(task)) {
+            core.roll_back_locally(task);
         }
         let Some(position) = part.attempts.iter().position(|it| it.task == task) else {
             return;
         };
         let attempt = part.attempts.remove(position);
-        let is_up = self.sites[part.site].is_up(core);
+        let site = part.site;
+        part.step.is_uncertain |= attempt.is_working() && !is_answered;
         let rival = part.workers().next().map(|rival| rival.instance);
         let is_unwanted = part.stage == Stage::Waiting
             && !part.is_undoing
@@ -251,12 +252,13 @@ impl Transactions {
             self.count_message(core, claim, attempt.instance);
         }
         match (attempt.kind, rival) {
-            (JobKind::Work, Some(instance)) if is_sequential => {
+            (JobKind::Work, Some(instance)) if !is_pinned => {
                 self.move_part(core, claim, instance);
             }
-            // The crash of its site follows.
-            _ if !is_up => {}
-            (JobKind::Work, _) if attempt.is_working() || is_unwanted => {
+            // If its site is down, the crash of that follows.
+            (JobKind::Work, _)
+                if (attempt.is_working() || is_unwanted) && self.sites[site].is_up(core) =>
+            {
                 self.work_failed(core, claim)
             }
             (JobKind::Work, _) => {}

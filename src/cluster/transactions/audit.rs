@@ -85,7 +85,7 @@ impl Transactions {
             return Vec::new();
         }
         let mut found = Vec::new();
-        for transaction in self.ongoing.iter() {
+        for transaction in self.ongoing.iter().filter(|it| it.is_two_phase()) {
             let plan = &self.plans[transaction.step as usize];
             let retry = plan.retry.as_nanos().saturating_mul(STUCK_AFTER_RETRIES);
             let patience = Duration::from_nanos(retry).saturating_add(plan.timeout);
@@ -103,11 +103,7 @@ impl Transactions {
                 .sites
                 .iter()
                 .any(|(site, _)| self.sites[*site].awaits_promotion);
-            if !transaction.is_two_phase()
-                || transaction.messages > 0
-                || is_writing
-                || is_failing_over
-            {
+            if transaction.messages > 0 || is_writing || is_failing_over {
                 continue;
             }
             for (site, state) in transaction.sites.iter().filter(|(_, state)| !state.decided) {
@@ -139,7 +135,7 @@ impl Transactions {
                 errors.push(format!("{txn} counts {counted} messages, and has {actual}"));
             }
             for timer in &transaction.timers {
-                let owner = self.sites[timer.site].address();
+                let owner = self.sites.owner_of_timers(timer.site);
                 if !core.messages.is_set(timer.handle, owner) {
                     errors.push(format!("{txn} counts on a timer that is not set"));
                 }

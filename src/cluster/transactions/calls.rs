@@ -1,23 +1,20 @@
 //! The coordinator's side of the calls to participants. Whatever makes a participant run an endpoint is a call, with the
 //! balancer, the policy and the metrics of any other.
 //!
-//! The call carries the request of the protocol, and its answer carries the reply. A saga and XA need neither for their
-//! work, so each attempt may go to another instance. Two-phase commit and TCC must know their sites before they call.
+//! The call carries the request of the protocol, and its answer carries the reply. Only the work of two-phase commit must know
+//! its sites beforehand. Each attempt of any other call may go to another instance.
 
 use super::events::{Body, Job, JobKind, Message, TimerKind};
 use super::locks::Claim;
 use super::machines::Input;
-use super::plan::{pick_at, purpose};
 use super::transaction::{Few, NOWHERE, Stage};
 use super::{Transactions, Txn};
 use crate::core::{CallEvent, Core, InstanceId, Obstacle, StationCall, TaskRef};
 use crate::facts::TransactionFact;
 use crate::span::JobTrigger;
-use engine::Keyed;
 use policy::Outcome;
 use protocol::transaction::Site;
 use protocol::two_phase_commit::{Message as TwoPhase, Vote};
-use protocol::{saga, tcc};
 
 /// The calls of one kind to a participant: for its work, or for what undoes or confirms it.
 #[derive(Debug, Default)]
@@ -27,96 +24,69 @@ pub(super) struct Exchange {
     /// What each attempt tells the participant's state machine.
     pub(super) request: Option<Body>,
     /// What the answer tells the coordinator's, and whether that answer is a success.
-    reply: Option<(Body, bool)>,
+    pub(super) reply: Option<(Body, bool)>,
 }
 
-/// What a message is to the calls of its participants.
-enum Role {
-    Request,
-    /// With whether the participant has done what was asked.
-    Reply(bool),
+impl Exchange {
+    /// Times out a call whose request or answer is lost. Returns whether no call is in progress afterwards.
+    pub(super) fn end_if_lost(&mut self, core: &mut Core) -> bool {
+        if let Some(call) = self.call.take_if(|call| core.has_lost_attempt(*call)) {
+            core.time_out_station_call(call);
+        }
+        self.call.is_none()
+    }
 }
 
-impl Body {
-    /// `None` if no call ever carries it.
-    fn role(&self) -> Option<(JobKind, Role)> {
-        use JobKind::{Confirm, Undo, Work};
-        Some(match *self {
-            Self::TwoPhase(TwoPhase::Prepare { .. }, _) => (Work, Role::Request),
-            Self::TwoPhase(TwoPhase::Vote { vote, .. }, _) => (Work, Role::Reply(vote != Vote::No)),
-            Self::Saga(saga::Message::Undo(_)) => (Undo, Role::Request),
-            Self::Saga(saga::Message::Undone(_)) => (Undo, Role::Reply(true)),
-            Self::Tcc(ref message) => match *message {
-                tcc::Message::Try(_) => (Work, Role::Request),
-                tcc::Message::Tried { reserved, .. } => (Work, Role::Reply(reserved)),
-                tcc::Message::Confirm(_) => (Confirm, Role::Request),
-                tcc::Message::Confirmed(_) => (Confirm, Role::Reply(true)),
-                tcc::Message::Refused(_) => (Confirm, Role::Reply(false)),
-                tcc::Message::Cancel(_) => (Undo, Role::Request),
-                tcc::Message::Cancelled(_) => (Undo, Role::Reply(true)),
-            },
-            _ => return None,
-        })
+/// The outcome of a call whose participant has done what was asked, or not.
+pub(super) fn answer(ok: bool) -> Outcome {
+    if ok {
+        Outcome::Success
+    } else {
+        Outcome::Aborted
     }
 }
 
 impl Transactions {
-    /// Sends a message by calls or their answers, if that is its way. Returns whether it did.
+    /// Sends a message of two-phase commit by the calls for work or their answers, if that is its way. Returns whether it did.
     pub(super) fn send_by_call(&mut self, core: &mut Core, message: &Message) -> bool {
         let (txn, body) = (message.txn, &message.body);
         let transaction = &self.ongoing[txn];
-        let Some((kind, role)) = body.role().filter(|_| transaction.xa.is_none()) else {
-            return false;
-        };
-        let parts = match (body, &role) {
-            (Body::Saga(message), _) => Few::from_slice(&[message.step().step]),
-            (_, Role::Request) => transaction.parts_at(message.to),
-            (_, Role::Reply(_)) => transaction.parts_at(message.from),
-        };
         let mut is_carried = false;
-        let Role::Reply(ok) = role else {
-            for part in parts {
-                is_carried |= self.request(core, (txn, part), kind, body);
+        match *body {
+            _ if transaction.xa.is_some() => {}
+            Body::TwoPhase(TwoPhase::Prepare { .. }, _) => {
+                for part in transaction.parts_at(message.to) {
+                    is_carried |= self.request(core, (txn, part), JobKind::Work, body);
+                }
             }
-            return is_carried;
-        };
-        let outcome = if ok {
-            Outcome::Success
-        } else {
-            Outcome::Aborted
-        };
-        for &part in &parts {
-            is_carried |= self.answer_all(core, (txn, part), kind, outcome);
-        }
-        // The policy of the work may still make an attempt that fetches the reply.
-        let mut is_kept = false;
-        for part in parts
-            .into_iter()
-            .filter(|_| is_carried || kind == JobKind::Work)
-        {
-            let exchange = self.ongoing[txn].parts[part as usize].exchange(kind);
-            if exchange.call.is_some() && exchange.request.is_some() {
-                (exchange.reply, is_kept) = (Some((body.clone(), ok)), true);
+            Body::TwoPhase(TwoPhase::Vote { vote, .. }, _) => {
+                for part in transaction.parts_at(message.from) {
+                    self.answer_all(core, (txn, part), JobKind::Work, answer(vote != Vote::No));
+                    // The policy of the work may still make an attempt that fetches the reply.
+                    let work = &mut self.ongoing[txn].parts[part as usize].work;
+                    if work.call.is_some() && work.request.is_some() {
+                        (work.reply, is_carried) = (Some((body.clone(), vote != Vote::No)), true);
+                    }
+                }
             }
+            _ => {}
         }
-        is_kept
+        is_carried
     }
 
-    /// Calls a participant with a request, unless it has no endpoint for that, or is still serving the same request.
-    /// Returns whether it did.
-    fn request(&mut self, core: &mut Core, claim: Claim, kind: JobKind, body: &Body) -> bool {
-        if self.participation(claim).target(kind).is_none() {
+    /// Calls a participant with a request, unless it is still serving the same request. Returns whether it did.
+    pub(super) fn request(
+        &mut self,
+        core: &mut Core,
+        claim: Claim,
+        kind: JobKind,
+        body: &Body,
+    ) -> bool {
+        let exchange = self.ongoing[claim.0].parts[claim.1 as usize].exchange(kind);
+        if !exchange.end_if_lost(core) {
             return false;
         }
-        let part = &mut self.ongoing[claim.0].parts[claim.1 as usize];
-        if let Some(call) = part.exchange(kind).call {
-            if !core.has_lost_attempt(call) {
-                return false;
-            }
-            part.failed_undos += u32::from(!self.sites[part.site].is_up(core));
-            core.time_out_station_call(call);
-        }
-        part.exchange(kind).request = Some(body.clone());
+        exchange.request = Some(body.clone());
         self.call(core, claim, kind);
         true
     }
@@ -136,13 +106,9 @@ impl Transactions {
     /// Calls an endpoint of a participant.
     pub(super) fn call(&mut self, core: &mut Core, claim @ (txn, number): Claim, kind: JobKind) {
         let (from, participation) = (self.caller(claim), self.participation(claim));
+        let to = self.pinned_instance(core, claim, from);
         let (transaction, is_work) = (&mut self.ongoing[txn], kind == JobKind::Work);
         let (key, origin) = (transaction.next_key(number, kind), transaction.origin);
-        let site = transaction.parts[number as usize].site;
-        // Only discovery tells a caller which instance of a service with a standby is the primary.
-        let follows_primary = self.sites.replicated(participation.service) == Some(site)
-            && core.instances[from].service != participation.service;
-        let is_balanced = is_work && (site == NOWHERE || follows_primary);
         let target = participation.target(kind).expect("it has this endpoint");
         let call = core.start_station_call(StationCall {
             job: Job {
@@ -153,7 +119,7 @@ impl Transactions {
             },
             from,
             site: core.participant_site(from, target, participation.policy.filter(|_| is_work)),
-            to: (!is_balanced).then(|| self.sites[site].instance),
+            to,
             key,
             origin,
             has_deadline: is_work && transaction.has_deadline,
@@ -162,13 +128,26 @@ impl Transactions {
                 undoes: kind == JobKind::Undo,
                 endpoint: None,
             },
-            writes: transaction.writes(number, kind),
+            writes: transaction.writes(),
         });
         let exchange = transaction.parts[number as usize].exchange(kind);
         (exchange.call, exchange.reply) = (Some(call), None);
         if is_work {
             core.record_obstacle(transaction.waiting, Obstacle::Work(call));
             self.watch_calls(core, txn, from.into());
+        }
+    }
+
+    /// The instance that gets all attempts of a call; `None` if the balancer picks them.
+    fn pinned_instance(&self, core: &Core, claim: Claim, from: InstanceId) -> Option<InstanceId> {
+        let (transaction, service) = (&self.ongoing[claim.0], self.participation(claim).service);
+        let part = &transaction.parts[claim.1 as usize];
+        let is_own = core.instances[from].service == service;
+        match self.sites.replicated(service) {
+            // Only discovery tells another service which instance is the primary.
+            Some(site) => is_own.then(|| self.sites[site].instance),
+            None if transaction.is_two_phase() => (part.site != NOWHERE).then_some(part.instance),
+            None => is_own.then_some(from),
         }
     }
 
@@ -203,19 +182,15 @@ impl Transactions {
         ) = core.take_call_event();
         if self.ongoing.get(txn).is_none() {
             core.answer_attempt(task, Outcome::Aborted);
-            return core.release_branch(task);
+            return core.roll_back_locally(task);
         }
         let claim = (txn, part);
         match event {
             CallEvent::Sent(to) => {
                 self.count_message(core, claim, to);
-                // If nothing comes back, that is where a saga's step may have been done.
-                let transaction = &self.ongoing[txn];
-                if transaction.is_saga()
-                    && kind == JobKind::Work
-                    && transaction.parts[part as usize].is_idle()
-                {
-                    self.move_part(core, claim, to);
+                let transaction = &mut self.ongoing[txn];
+                if kind == JobKind::Work && !transaction.is_two_phase() {
+                    transaction.parts[part as usize].step.sent.push(task);
                 }
             }
             CallEvent::Arrived(at) => self.attempt_arrived(core, claim, kind, (task, at)),
@@ -252,17 +227,12 @@ impl Transactions {
         }
         let reply = exchange.reply.take().filter(|(_, is_yes)| *is_yes == ok);
         let is_asked = exchange.request.is_some();
-        // The calls to one site share its reply.
-        let is_saga = transaction.is_saga();
-        let mut here = transaction
-            .parts
-            .iter_mut()
-            .filter(|part| part.site == from);
-        let is_last = is_saga || here.all(|part| part.exchange(kind).call.is_none());
+        // In two-phase commit, the calls to one site share its reply.
+        let is_step = !transaction.is_two_phase();
+        let mut here = transaction.parts.iter().filter(|part| part.site == from);
+        let is_last = is_step || here.all(|part| part.work.call.is_none());
         if kind == JobKind::Work {
             transaction.work_ended(core, call, outcome);
-        } else if outcome == Outcome::Unavailable {
-            transaction.parts[number as usize].failed_undos += 1;
         }
         if let Some((body, _)) = reply.filter(|_| is_last || !ok) {
             self.receive(
@@ -277,13 +247,14 @@ impl Transactions {
         }
         let transaction = &self.ongoing[txn];
         match kind {
-            JobKind::Work if is_saga => self.step_ended(core, claim, outcome),
+            JobKind::Work if is_step => self.step_ended(core, claim, outcome),
             JobKind::Work if transaction.xa.is_some() && ok => {
                 self.request_work(core, txn, number + 1)
             }
             JobKind::Work if !ok && (is_asked || transaction.xa.is_some()) => self.abort(core, txn),
             // The handler's instance works before its coordinator knows of the transaction, and votes unasked.
             JobKind::Work if !ok => self.vote_no(core, claim),
+            JobKind::Undo if !ok => _ = self.gives_up_undo(core, claim),
             _ => {}
         }
     }
@@ -319,21 +290,8 @@ impl Transactions {
                 core.cancel_station_call(call);
             }
             if transaction.xa.is_some() && matches!(part.stage, Stage::Waiting | Stage::Working) {
-                self.release_part(core, (txn, number));
-                self.answer_all(core, (txn, number), JobKind::Work, Outcome::Aborted);
+                self.abort_work(core, (txn, number));
             }
-        }
-    }
-
-    /// An orchestrator that has lost its memory also compensates steps that it has never called.
-    pub(super) fn place_uncalled(&mut self, core: &mut Core, claim @ (txn, number): Claim) {
-        let transaction = &self.ongoing[txn];
-        if transaction.parts[number as usize].site == NOWHERE {
-            let (from, service) = (self.caller(claim), self.participation(claim).service);
-            let key = Keyed::child(transaction.key ^ purpose::PICK, number.into());
-            let picked = pick_at(core, service, key, transaction.origin, from);
-            let first = core.first_instances[service as usize];
-            self.move_part(core, claim, picked.unwrap_or(first));
         }
     }
 }

@@ -25,7 +25,8 @@ pub(crate) enum Record {
 pub(crate) enum Forced {
     TwoPhase(two_phase::Record, two_phase::Token),
     Saga(saga::Record, saga::Token),
-    Tcc(tcc::Record, tcc::Token),
+    /// With the number of the participant, unless it is the coordinator's.
+    Tcc(tcc::Record, tcc::Token, Option<u32>),
 }
 
 impl Forced {
@@ -34,15 +35,24 @@ impl Forced {
         match self {
             Self::TwoPhase(record, _) => record.txn(),
             Self::Saga(record, _) => record.txn(),
-            Self::Tcc(record, _) => record.txn(),
+            Self::Tcc(record, ..) => record.txn(),
         }
     }
 
-    fn record(&self) -> Record {
+    /// The step of a saga or of TCC whose record it is. That is kept with the step, and only takes the disk's time.
+    pub(super) fn part(&self) -> Option<u32> {
+        match self {
+            Self::Saga(saga::Record::Done(id) | saga::Record::Undone(id), _) => Some(id.step),
+            Self::Tcc(.., part) => *part,
+            Self::Saga(..) | Self::TwoPhase(..) => None,
+        }
+    }
+
+    pub(super) fn record(&self) -> Record {
         match self {
             Self::TwoPhase(record, _) => Record::TwoPhase(record.clone()),
             Self::Saga(record, _) => Record::Saga(record.clone()),
-            Self::Tcc(record, _) => Record::Tcc(record.clone()),
+            Self::Tcc(record, ..) => Record::Tcc(record.clone()),
         }
     }
 }
@@ -72,17 +82,20 @@ pub(crate) struct Disk {
 
 impl Disk {
     /// Appends a record that no state machine waits for.
-    pub(crate) fn append(&mut self, txn: Txn, record: Record) -> u64 {
+    pub(crate) fn append(&mut self, txn: Txn, record: Record) {
         let position = self.next;
         self.next += 1;
         self.log.get_or_default(txn).push((position, record));
-        position
     }
 
     /// Appends a record that must become stable, which takes this time if the disk is free. Returns that time
     /// if the write starts now, otherwise `None`.
     pub(crate) fn force(&mut self, txn: Txn, forced: Forced, time: Duration) -> Option<Duration> {
-        let position = self.append(txn, forced.record());
+        let position = self.next;
+        match forced.part() {
+            Some(_) => self.next += 1,
+            None => self.append(txn, forced.record()),
+        }
         self.queue.push_back(Write {
             position,
             time,

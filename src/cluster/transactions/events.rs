@@ -22,8 +22,8 @@ pub(super) enum Body {
     TwoPhase(two_phase_commit::Message, Option<two_phase_commit::Stamp>),
     /// Between those of a saga.
     Saga(protocol::saga::Message),
-    /// Between those of TCC.
-    Tcc(protocol::tcc::Message),
+    /// Between those of TCC, to or from the participant with this number.
+    Tcc(u32, protocol::tcc::Message),
     /// The connection to a peer was refused, or has broken.
     Reset,
     /// XA: the connection to the coordinator has broken.
@@ -51,8 +51,12 @@ pub(crate) enum TimerKind {
     TwoPhase(two_phase_commit::Wait),
     /// One of an orchestrator of sagas.
     Saga(saga::Wait),
-    /// One of a state machine of TCC.
+    /// One of a coordinator of TCC.
     Tcc(tcc::Wait),
+    /// One of the participant of TCC with this number.
+    Reservation(u32, tcc::Wait),
+    /// A transaction that is over checks whether work is still on its way.
+    LateWork,
     /// The work at a site has taken too long.
     WorkTimeout,
     /// The participant with this number has waited for its keys as long as it may.
@@ -91,7 +95,7 @@ pub(crate) struct Job {
     /// The number of the participant in the transaction.
     pub(super) part: u32,
     pub(super) kind: JobKind,
-    /// For a job: that of its site when it began.
+    /// For a job: that of its step when it began.
     pub(super) epoch: u16,
 }
 

@@ -11,12 +11,13 @@ use std::collections::VecDeque;
 pub(super) const VALID: &str = "intervals of a checked model are above 0";
 pub(super) const UNIQUE: &str = "a transaction begins once at each site";
 
-/// The coordinator and the participant of one site, for the transactions of one step of the model.
+/// The coordinator of one site, for the transactions of one step of the model, with the site's participant in two-phase commit.
+/// In a saga and in TCC, each participant of a transaction has a machine of its own.
 pub(super) trait Machines: std::fmt::Debug + Send {
     fn handle(&mut self, now: Instant, of: (Txn, Site), input: Input, all: &mut Actions);
 
     /// Nothing more will happen to a transaction.
-    fn forget(&mut self, txn: Txn);
+    fn forget(&mut self, _: Txn) {}
 }
 
 /// What happens to a transaction at a site.
@@ -34,7 +35,7 @@ pub(super) enum Input {
     Timer(TimerKind),
     /// A forced record is stable.
     Forced(Forced),
-    /// The jobs of the site have ended, successfully or not. In a saga, the job of this step has.
+    /// A handler of the participant with this number has ended, successfully or not. In two-phase commit, all of its site have.
     Done(JobKind, u32, bool),
 }
 

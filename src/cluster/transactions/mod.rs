@@ -1,13 +1,15 @@
 //! Transactions in the simulated world.
 //!
 //! `plan` has the participating services, `transaction` the state of each transaction. `coordinator` connects the
-//! handler with the coordinator, which `calls` the participants. Their `attempts` do the `work`. `sites`, `transport`,
+//! handler with the coordinator, which `calls` the participants. Their `attempts` do the `work`. In a saga and in TCC,
+//! that is a step of `steps`, which `completions` undo or confirm. `sites`, `transport`,
 //! `locks` and `disk` are shared by all. Each protocol has a file of its own, behind `machines`. `recovery` handles
 //! crashes and restarts, and `audit` checks the records.
 
 mod attempts;
 mod audit;
 mod calls;
+mod completions;
 mod coordinator;
 mod disk;
 pub(crate) mod events;
@@ -18,6 +20,7 @@ mod plan;
 mod recovery;
 mod saga;
 mod sites;
+mod steps;
 mod tcc;
 mod transaction;
 mod transport;
@@ -34,16 +37,16 @@ use audit::Checkers;
 use clock::Instant;
 use disk::Forced;
 use engine::{Bits, Keyed, stream_key};
-use events::{Body, Job, JobKind, Timer, TimerKind};
+use events::{Body, Timer, TimerKind};
 use locks::{Claim, Locks};
 use machines::{Actions, Asker, Input, Machines, Role};
-use model::Model;
+use model::{Model, TransactionProtocol};
 pub use overdue::OverdueTransactions;
 pub use plan::TransactionStep;
 use plan::{Participation, Plan, purpose};
 use policy::Outcome;
 use protocol::ordered_map::OrderedMap;
-use protocol::transaction::{Outcome as Decision, Site, Txn};
+use protocol::transaction::{Site, Txn};
 use sites::Sites;
 use transaction::{Few, NOWHERE, OpenTransactions, Progress, SiteState, SiteTimer, Transaction};
 pub use unfinished::UnfinishedTransaction;
@@ -113,7 +116,7 @@ impl Transactions {
     /// A task waits at the `transaction` step of this number.
     pub(crate) fn step(&mut self, core: &mut Core, waiting: StepId, step: u32) {
         let now = core.now;
-        let (handler, key, mut origin) = core.step_context(waiting);
+        let (handler, key, origin) = core.step_context(waiting);
         if core.reporter.details {
             let what = span::Activity::Transaction { step };
             core.reporter.activity(waiting.task, what);
@@ -138,15 +141,15 @@ impl Transactions {
             core.end_step(waiting, Outcome::Aborted);
             return;
         };
-        // A site joins an XA transaction when it has done its work.
-        let known = parts
-            .iter()
-            .filter(|part| part.site != NOWHERE && !plan.options.is_xa);
-        let sites = known.map(|part| (part.site, SiteState::default()));
-        let mut sites = Few::from_iter(sites);
-        sites.sort_unstable_by_key(|(site, _)| *site);
-        sites.dedup_by_key(|(site, _)| *site);
-        origin.order = core.data.orders.begin_transaction(origin.order);
+        let mut sites = match plan.protocol {
+            TransactionProtocol::Tcc { .. } => Few::from_iter((0..parts.len() as u32).map(Site)),
+            // A site joins an XA transaction when it has done its work.
+            _ if plan.is_pinned() => Few::from_iter(parts.iter().map(|part| part.site)),
+            _ => Few::new(),
+        };
+        sites.sort_unstable();
+        sites.dedup();
+        let sites = Few::from_iter(sites.into_iter().map(|site| (site, SiteState::default())));
         let txn = self.ongoing.insert(|txn| Transaction {
             txn,
             step,
@@ -163,7 +166,6 @@ impl Transactions {
             coordinator: coordinator.into(),
             xa: plan.options.is_xa.then(Box::default),
             has_deadline: core.has_deadline(waiting),
-            attempt_orders: Vec::new(),
             unsent: Vec::new(),
             progress: Progress::default(),
             sites,
@@ -206,6 +208,10 @@ impl Transactions {
                     TimerKind::StatementTimeout => self.roll_back(core, txn),
                     TimerKind::Recovery => self.run_recovery(core, txn, site),
                     TimerKind::RetransmitCalls => self.retransmit_calls(core, txn, site),
+                    TimerKind::LateWork => {}
+                    TimerKind::Reservation(part, _) => {
+                        self.step_input(core, (txn, part), Input::Timer(kind))
+                    }
                     TimerKind::TwoPhase(_) | TimerKind::Saga(_) | TimerKind::Tcc(_) => {
                         self.input(core, txn, site, Input::Timer(kind))
                     }
@@ -224,7 +230,7 @@ impl Transactions {
             return;
         }
         let timer = crate::events::Timer::Transaction(Timer::Transaction(txn, site, kind));
-        let owner = self.sites[site].address();
+        let owner = self.sites.owner_of_timers(site);
         let handle = match kind {
             // Its length varies.
             TimerKind::Recovery => core.set_timer(at, owner, timer),
@@ -285,9 +291,12 @@ impl Transactions {
         match &forced {
             Forced::TwoPhase(record, _) => self.two_phase_forced(site, record),
             Forced::Saga(record, _) => self.saga_forced(core, record),
-            Forced::Tcc(record, _) => self.tcc_forced(site, record),
+            Forced::Tcc(record, _, part) => self.tcc_forced(core, part.map_or(site, Site), record),
         }
-        self.input(core, txn, site, Input::Forced(forced));
+        match forced.part() {
+            Some(part) => self.step_forced(core, (txn, part), forced),
+            None => self.input(core, txn, site, Input::Forced(forced)),
+        }
         Some(txn)
     }
 
@@ -329,7 +338,15 @@ impl Transactions {
 
     #[inline(always)]
     fn drop_if_over(&mut self, core: &mut Core, txn: Txn) {
-        if self.ongoing.get(txn).is_some_and(Transaction::is_over) {
+        let Some(transaction) = self.ongoing.get(txn).filter(|it| it.is_over()) else {
+            return;
+        };
+        let (plan, has_committed) = (self.plan(txn), transaction.has_committed());
+        // The work of a step may be on its way although its caller has given it up.
+        if !has_committed && (transaction.parts.iter()).any(|it| it.step.expects_work(core, plan)) {
+            let again = core.now + plan.retry;
+            self.set_timer(core, again, (txn, NOWHERE), TimerKind::LateWork);
+        } else {
             self.remove(core, txn);
         }
     }
@@ -349,8 +366,12 @@ impl Transactions {
             for attempt in &part.attempts {
                 core.answer_attempt(attempt.task, Outcome::Aborted);
             }
+            if let Some(attempt) = part.served_by {
+                core.roll_back_locally(attempt);
+            }
         }
         let sites = transaction.sites.iter().map(|(site, _)| *site);
+        let sites = sites.filter(|_| transaction.is_two_phase());
         for site in sites.chain([transaction.coordinator]) {
             if let Some(machines) = self.machines.get_mut(&(site, transaction.step)) {
                 machines.forget(txn);
@@ -361,15 +382,10 @@ impl Transactions {
         if transaction.has_deadline {
             self.under_deadline.remove(&transaction.waiting);
         }
-        let committed = transaction.progress.outcome == Some(Decision::Commit);
+        let committed = transaction.has_committed();
         if !committed {
             core.reporter.abort_finished(transaction.step as usize);
         }
-        let orders = &mut core.data.orders;
-        for &order in &transaction.attempt_orders {
-            let counts = transaction.parts.iter().any(|part| part.order == order);
-            orders.end_transaction(core.now, order, counts);
-        }
-        orders.end_transaction(core.now, transaction.origin.order, committed);
+        (core.data.orders).transaction_ended(transaction.origin.order, committed);
     }
 }

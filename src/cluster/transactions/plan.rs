@@ -146,6 +146,11 @@ impl Plan {
         }
     }
 
+    /// Whether its instances are chosen before they are called, as *Prepare* names all of them.
+    pub(super) fn is_pinned(&self) -> bool {
+        matches!(self.protocol, TransactionProtocol::TwoPhaseCommit { .. }) && !self.options.is_xa
+    }
+
     /// Whether lost messages are sent again.
     pub(crate) fn retransmits(&self) -> bool {
         self.options.is_xa || self.timeout == Duration::MAX
@@ -172,7 +177,7 @@ impl Plan {
     }
 
     /// The participants of a new transaction. For the handler's own service, the handler's instance takes part. In
-    /// two-phase commit and TCC, the coordinator's balancers pick the others now; `None` if one knows no instance.
+    /// two-phase commit, the coordinator's balancers pick the others now; `None` if one knows no instance.
     pub(super) fn pick_parts(
         &self,
         core: &mut Core,
@@ -180,14 +185,13 @@ impl Plan {
         (key, origin): (u64, Origin),
         [handler, coordinator]: [InstanceId; 2],
     ) -> Option<Vec<Part>> {
-        let is_sequential = self.options.is_xa || self.protocol == TransactionProtocol::Saga;
         let parts = (0..)
             .zip(&self.parts)
             .map(|(number, &Participation { service, .. })| {
                 let keys = self.keys(key, number, origin);
                 let instance = if service == core.instances[handler].service {
                     handler
-                } else if is_sequential {
+                } else if !self.is_pinned() {
                     return Some(Part::new(InstanceId::NONE, NOWHERE, keys));
                 } else {
                     let key = Keyed::child(key ^ purpose::PICK, number);

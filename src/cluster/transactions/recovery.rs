@@ -43,13 +43,25 @@ impl Station for Transactions {
         {
             self.depose(core, site);
         }
-        self.crash_site(core, instance.into());
+        for site in self.sites.run_by(core, instance) {
+            self.crash_site(core, site);
+        }
     }
 
     fn started(&mut self, core: &mut Core, instance: InstanceId) {
-        if !self.plans.is_empty() {
-            self.restart_site(core, instance.into());
+        if self.plans.is_empty() {
+            return;
         }
+        // A new instance in the place of one that was removed takes its site back.
+        let own = Site::from(instance);
+        if self.sites[own].instance != instance {
+            self.crash_site(core, own);
+        }
+        (self.sites[own].instance, self.sites[own].is_orphaned) = (instance, false);
+        for site in self.sites.run_by(core, instance) {
+            self.restart_site(core, site);
+        }
+        self.adopt_orphans(core, instance);
     }
 
     fn step_stopped(&mut self, core: &mut Core, step: StepId) {
@@ -67,8 +79,8 @@ impl Station for Transactions {
     }
 
     fn orders(&self, _: &Core) -> Vec<OrderId> {
-        let ongoing = self.ongoing.iter();
-        ongoing
+        let unsettled = self.ongoing.iter().filter(|it| !it.is_settled());
+        unsettled
             .map(|transaction| transaction.origin.order)
             .collect()
     }
@@ -79,6 +91,29 @@ impl Station for Transactions {
 }
 
 impl Transactions {
+    /// An instance will not start again, so others must finish its transactions.
+    pub(crate) fn removed(&mut self, core: &mut Core, instance: InstanceId) {
+        if self.plans.is_empty() || !core.instances[instance].is_standby {
+            return;
+        }
+        for site in self.sites.run_by(core, instance) {
+            self.sites[site].is_orphaned = true;
+        }
+        let mut all = core.instances_of(core.instances[instance].service);
+        if let Some(successor) = all.find(|other| core.instances[*other].has_started()) {
+            self.adopt_orphans(core, successor);
+        }
+    }
+
+    fn adopt_orphans(&mut self, core: &mut Core, successor: InstanceId) {
+        for site in (core.instances_of(core.instances[successor].service)).map(Site::from) {
+            if std::mem::take(&mut self.sites[site].is_orphaned) {
+                self.sites[site].instance = successor;
+                self.restart_site(core, site);
+            }
+        }
+    }
+
     /// A service with a standby has a primary again, which takes over its site.
     pub(crate) fn promoted(&mut self, core: &mut Core, service: u32) {
         let Some((site, primary)) = self
@@ -122,7 +157,6 @@ impl Transactions {
                 self.coordinator_down(core, txn);
             }
         }
-        self.sites[site].epoch = self.sites[site].epoch.wrapping_add(1);
         for txn in all {
             self.process(core, txn);
         }
@@ -185,7 +219,7 @@ impl Transactions {
     /// Whatever a transaction had at this instance is lost, except for what is stable.
     fn site_down(&mut self, core: &mut Core, txn: Txn, site: Site) {
         let transaction = &mut self.ongoing[txn];
-        let (is_saga, progress) = (transaction.is_saga(), &mut transaction.progress);
+        let progress = &mut transaction.progress;
         let is_committed = progress.outcome == Some(Outcome::Commit);
         if transaction.coordinator == site && progress.begun && !is_committed {
             // It forgets the transaction, which then aborts. Only a saga that it has logged is taken up again.
@@ -193,13 +227,16 @@ impl Transactions {
             progress.outcome = Some(Outcome::Abort);
             progress.ended |= !self.sites[site].disk.stable_of(txn).any(is_begun);
         }
+        if !transaction.is_two_phase() {
+            return self.steps_down(core, txn, site);
+        }
+        let is_retried = transaction.xa.is_none() && transaction.handler != site;
         let is_kept = transaction.site(site).is_some_and(|state| {
-            (state.running, state.failed) = (0, false);
-            state.prepared && !is_saga
+            // *Prepare* carries the work, so a retry can do that again.
+            state.enlisted &= state.prepared || state.decided || !is_retried;
+            state.prepared
         });
         for number in transaction.parts_at(site) {
-            let part = &mut self.ongoing[txn].parts[number as usize];
-            part.was_interrupted |= !part.is_idle();
             self.answer(core, (txn, number), |_| true, Unavailable);
         }
         if !is_kept {

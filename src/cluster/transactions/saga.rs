@@ -9,84 +9,107 @@ use super::events::{Body, JobKind, TimerKind};
 use super::locks::Claim;
 use super::machines::{Actions, Asker, Input, Machines, UNIQUE, VALID};
 use super::plan::Plan;
-use super::transaction::NOWHERE;
 use crate::core::{Core, DirtyWrite};
-use crate::facts::TransactionFact;
 use clock::Instant;
 use protocol::saga::{
-    Action, Message, Orchestrator, OrchestratorConfig, Participant, Record as LogRecord, StepId,
-    TimerId,
+    Action, Checker, Message, Orchestrator, OrchestratorConfig, Participant, Record as LogRecord,
+    StepId, TimerId,
 };
 use protocol::transaction::{Outcome, Site, Txn};
 
-/// The state machines of an instance, after this log.
+/// The orchestrator of an instance, after this log.
 pub(super) fn recover(
     (site, plan): (Site, &Plan),
     now: Instant,
     log: Vec<Record>,
     out: &mut Actions,
 ) -> Box<dyn Machines> {
-    let log = Vec::from_iter(log.into_iter().filter_map(|record| match record {
-        Record::Saga(record) => Some(record),
-        _ => None,
-    }));
     let config = OrchestratorConfig {
         step_timeout: plan.timeout,
         retry_interval: plan.retry,
     };
-    let orchestrator = Orchestrator::recover(config, now, &log, &mut out.saga.list).expect(VALID);
+    let orchestrator =
+        Orchestrator::recover(config, now, records(&log), &mut out.saga.list).expect(VALID);
     out.note(site, Asker::Saga);
-    Box::new((orchestrator, Participant::recover(&log)))
+    Box::new(orchestrator)
 }
 
-impl Machines for (Orchestrator, Participant) {
+/// The state machine of a step, after these records.
+pub(super) fn participant(log: &[Record]) -> Box<dyn Machines> {
+    Box::new(Participant::recover(records(log)))
+}
+
+fn records(log: &[Record]) -> impl Iterator<Item = &LogRecord> {
+    log.iter().filter_map(|record| match record {
+        Record::Saga(record) => Some(record),
+        _ => None,
+    })
+}
+
+/// What the call for the work of a step asks.
+pub(super) fn request((txn, step): Claim) -> Body {
+    Body::Saga(Message::Do(StepId { txn, step }))
+}
+
+/// What its outcome tells the orchestrator.
+pub(super) fn reply((txn, step): Claim, done: bool) -> Body {
+    let step = StepId { txn, step };
+    Body::Saga(Message::Answer { step, done })
+}
+
+impl Machines for Orchestrator {
     fn handle(&mut self, now: Instant, (txn, site): (Txn, Site), input: Input, all: &mut Actions) {
-        let (orchestrator, participant) = self;
         let out = &mut all.saga.list;
-        let id = |step| StepId { txn, step };
         match input {
-            Input::Begin(sites) => orchestrator.begin(now, txn, &sites, out).expect(UNIQUE),
-            Input::Abort => orchestrator.abort(now, txn, out),
-            Input::Message(from, Body::Saga(message)) => {
-                if message.to_orchestrator() {
-                    orchestrator.on_message(now, Site(message.step().step), message, out)
-                } else {
-                    participant.on_message(from, message, out)
-                }
+            Input::Begin(sites) => self.begin(now, txn, &sites, out).expect(UNIQUE),
+            Input::Abort => self.abort(now, txn, out),
+            Input::Message(_, Body::Saga(message)) => {
+                self.on_message(now, Site(message.step().step), message, out)
             }
-            Input::Timer(TimerKind::Saga(wait)) => {
-                orchestrator.on_timer(now, TimerId { txn, wait }, out)
-            }
-            Input::Forced(Forced::Saga(_, token)) => {
-                orchestrator.on_forced(now, token, out);
-                participant.on_forced(token, out);
-            }
-            Input::Done(JobKind::Work, step, ok) => participant.on_done(id(step), ok, out),
-            Input::Done(_, step, ok) => participant.on_undone(id(step), ok, out),
-            other => unreachable!("{other:?} belongs to another protocol"),
+            Input::Timer(TimerKind::Saga(wait)) => self.on_timer(now, TimerId { txn, wait }, out),
+            Input::Forced(Forced::Saga(_, token)) => self.on_forced(now, token, out),
+            other => unreachable!("{other:?} is not for an orchestrator"),
         }
         all.note(site, Asker::Saga);
     }
+}
 
-    fn forget(&mut self, txn: Txn) {
-        self.1.forget(txn);
+impl Machines for Participant {
+    fn handle(&mut self, _: Instant, (txn, site): (Txn, Site), input: Input, all: &mut Actions) {
+        let out = &mut all.saga.list;
+        match input {
+            Input::Message(from, Body::Saga(message)) => self.on_message(from, message, out),
+            Input::Forced(Forced::Saga(_, token)) => self.on_forced(token, out),
+            Input::Done(JobKind::Work, step, ok) => self.on_done(StepId { txn, step }, ok, out),
+            Input::Done(_, step, ok) => self.on_undone(StepId { txn, step }, ok, out),
+            other => unreachable!("{other:?} is not for a step of a saga"),
+        }
+        all.note(site, Asker::Saga);
     }
 }
 
 impl Transactions {
+    /// A saga that has given up an undo breaks the rules on purpose.
+    fn saga_checker(&mut self, txn: Txn) -> Option<&mut Checker> {
+        (!self.ongoing[txn].progress.has_given_up).then_some(&mut self.checkers.saga)
+    }
+
     /// A forced record is stable.
     pub(super) fn saga_forced(&mut self, core: &mut Core, record: &LogRecord) {
-        self.checkers.saga.stable(record);
-        if let LogRecord::Done(step) | LogRecord::Undone(step) = *record {
-            let is_done = matches!(record, LogRecord::Done(_));
-            if self.set_dirty(core, step, is_done) && !is_done {
-                self.ongoing[step.txn].report(core, TransactionFact::Compensated);
+        if let Some(checker) = self.saga_checker(record.txn()) {
+            checker.stable(record);
+        }
+        match *record {
+            LogRecord::Done(id) => {
+                self.set_dirty(core, id, true);
+                self.commit_work(core, (id.txn, id.step));
+                self.release_part(core, (id.txn, id.step));
             }
-            let claim = (step.txn, step.step);
-            self.release_part(core, claim);
-            if !is_done {
-                self.answer_all(core, claim, JobKind::Work, policy::Outcome::Aborted);
+            LogRecord::Undone(id) => {
+                self.set_dirty(core, id, false);
+                self.close_step(core, (id.txn, id.step), JobKind::Undo);
             }
+            _ => {}
         }
     }
 
@@ -94,8 +117,17 @@ impl Transactions {
     pub(super) fn apply_saga_action(&mut self, core: &mut Core, site: Site, action: Action) {
         match action {
             Action::Send(to, message) => {
-                self.checkers.saga.sent(site, to, &message);
-                self.saga_send(core, (site, to), message);
+                let StepId { txn, step } = message.step();
+                if let Some(checker) = self.saga_checker(txn) {
+                    checker.sent(site, to, &message);
+                }
+                let (claim, body) = ((txn, step), Body::Saga(message));
+                match message {
+                    Message::Do(_) => self.call(core, claim, JobKind::Work),
+                    Message::Answer { done, .. } => self.answer_work(core, claim, done),
+                    Message::Undo(_) => self.ask_to_complete(core, claim, JobKind::Undo, body),
+                    Message::Undone(_) => self.reply(core, claim, (JobKind::Undo, true), body),
+                }
             }
             Action::SetTimer(TimerId { txn, wait }, at) => {
                 self.set_timer(core, at, (txn, site), TimerKind::Saga(wait))
@@ -104,40 +136,31 @@ impl Transactions {
                 self.cancel_timer(core, txn, site, TimerKind::Saga(wait))
             }
             Action::Force(record, token) => {
-                let key = match record {
-                    LogRecord::Begun { .. } => (3, 0),
-                    LogRecord::Done(step) => (4, step.step),
-                    LogRecord::Undone(step) => (5, step.step),
-                    _ => (6, 0),
+                let kind = match record {
+                    LogRecord::Begun { .. } => 3,
+                    LogRecord::Done(_) => 4,
+                    LogRecord::Undone(_) => 5,
+                    _ => 6,
                 };
-                self.force(core, site, key, Forced::Saga(record, token));
+                let forced = Forced::Saga(record, token);
+                match forced.part() {
+                    Some(step) => self.force_step(core, (forced.txn(), step), kind, forced),
+                    None => self.force(core, site, (kind, 0), forced),
+                }
             }
             Action::Write(record) => {
                 self.sites[site]
                     .disk
                     .append(record.txn(), Record::Saga(record));
             }
-            // An attempt has done the work already, so that one that fails leaves no record, and can be retried.
             Action::Do(StepId { txn, step }) => {
-                self.input(core, txn, site, Input::Done(JobKind::Work, step, true));
+                self.step_input(core, (txn, step), Input::Done(JobKind::Work, step, true));
             }
-            Action::Undo(StepId { txn, step }) => {
-                if self.gives_up_undo(core, txn, step)
-                    || self
-                        .participation((txn, step))
-                        .target(JobKind::Undo)
-                        .is_none()
-                {
-                    self.input(core, txn, site, Input::Done(JobKind::Undo, step, true));
-                } else if self.plan(txn).options.has_row_locks {
-                    self.ongoing[txn].parts[step as usize].is_undoing = true;
-                    self.begin_part(core, (txn, step));
-                } else {
-                    self.undo_or_confirm(core, (txn, step), JobKind::Undo);
-                }
-            }
+            Action::Undo(StepId { txn, step }) => self.undo_step(core, (txn, step)),
             Action::Decided(txn, outcome) => {
-                self.checkers.saga.decided(txn, outcome);
+                if let Some(checker) = self.saga_checker(txn) {
+                    checker.decided(txn, outcome);
+                }
                 if outcome == Outcome::Commit {
                     for step in 0..self.ongoing[txn].parts.len() as u32 {
                         self.set_dirty(core, StepId { txn, step }, false);
@@ -146,92 +169,47 @@ impl Transactions {
                 self.coordinator_decided(core, txn, outcome);
             }
             Action::Ended(txn) => {
-                self.checkers.saga.ended(txn);
+                if let Some(checker) = self.saga_checker(txn) {
+                    checker.ended(txn);
+                }
                 self.ongoing[txn].progress.ended = true;
             }
         }
     }
 
-    fn saga_send(&mut self, core: &mut Core, (from, to): (Site, Site), message: Message) {
-        let StepId { txn, step } = message.step();
-        let claim = (txn, step);
-        match message {
-            Message::Do(_) => self.call(core, claim, JobKind::Work),
-            Message::Answer { done: true, .. } => {
-                self.answer_all(core, claim, JobKind::Work, policy::Outcome::Success);
-            }
-            Message::Answer { done: false, .. } => {
-                self.release_part(core, claim);
-                self.answer_all(core, claim, JobKind::Work, policy::Outcome::Aborted);
-            }
-            Message::Undo(_) => {
-                self.place_uncalled(core, claim);
-                let to = self.ongoing[txn].parts[step as usize].site;
-                self.send(core, txn, from, to, Body::Saga(message));
-            }
-            Message::Undone(_) => self.send(core, txn, from, to, Body::Saga(message)),
+    /// With row locks, a compensation locks the rows of its step first.
+    fn undo_step(&mut self, core: &mut Core, claim @ (txn, step): Claim) {
+        let has_handler = self.participation(claim).target(JobKind::Undo).is_some();
+        if !has_handler || !self.plan(txn).options.has_row_locks {
+            return self.undo_or_confirm(core, claim, JobKind::Undo);
         }
+        let part = &mut self.ongoing[txn].parts[step as usize];
+        part.is_undoing = true;
+        let instance = self.sites[part.step.host].instance;
+        self.move_part(core, claim, instance);
+        self.begin_part(core, claim);
     }
 
-    /// An attempt has done the work of a step, which its site now logs.
-    pub(super) fn step_done(&mut self, core: &mut Core, (txn, step): Claim) {
-        let saga = &self.ongoing[txn];
-        let (site, from) = (saga.parts[step as usize].site, saga.coordinator);
-        self.cancel_timer(core, txn, site, TimerKind::WorkTimeout);
-        let request = Body::Saga(Message::Do(StepId { txn, step }));
-        self.input(core, txn, site, Input::Message(from, request));
-    }
-
-    /// The call of a step has ended. A step that has failed is compensated too, if it may have been done.
-    pub(super) fn step_ended(
-        &mut self,
-        core: &mut Core,
-        (txn, step): Claim,
-        outcome: policy::Outcome,
-    ) {
-        let (saga, done) = (&self.ongoing[txn], outcome.is_success());
-        let part = &saga.parts[step as usize];
-        let is_uncertain =
-            outcome == policy::Outcome::Timeout || part.was_interrupted || !part.is_idle();
-        let input = if !done && is_uncertain && part.site != NOWHERE {
-            Input::Abort
-        } else {
-            let id = StepId { txn, step };
-            Input::Message(Site(step), Body::Saga(Message::Answer { step: id, done }))
-        };
-        self.input(core, txn, saga.coordinator, input);
-    }
-
-    /// An attempt to compensate a step has ended.
-    pub(super) fn undo_ended(&mut self, core: &mut Core, txn: Txn, step: u32, ok: bool) {
-        if !ok {
-            self.ongoing[txn].parts[step as usize].failed_undos += 1;
-            self.release_part(core, (txn, step));
-        }
-        let is_over = ok || self.gives_up_undo(core, txn, step);
-        let site = self.ongoing[txn].parts[step as usize].site;
-        self.input(core, txn, site, Input::Done(JobKind::Undo, step, is_over));
-    }
-
-    /// Leaves a step done if its undo has failed as often as it may; returns whether it did. The protocol is then told that
-    /// the step needs no more undoing, so that it goes on to the steps before it.
-    fn gives_up_undo(&mut self, core: &mut Core, txn: Txn, step: u32) -> bool {
+    /// Leaves a step as it is if the orchestrator has tried to undo it as often as it may; returns whether it did. The
+    /// orchestrator then goes on to the steps before it.
+    pub(super) fn gives_up_undo(&mut self, core: &mut Core, (txn, step): Claim) -> bool {
         let saga = &mut self.ongoing[txn];
         let limit = core.program.transaction_options[saga.step as usize].undo_attempts;
-        if limit.is_none_or(|limit| saga.parts[step as usize].failed_undos < limit) {
+        if limit.is_none_or(|limit| saga.parts[step as usize].step.tries < limit) {
             return false;
         }
-        saga.progress.failures = 0;
-        core.data.orders.give_up_undo(saga.origin.order);
-        saga.progress.has_given_up = true;
+        (saga.progress.failures, saga.progress.has_given_up) = (0, true);
         self.given_up
             .insert(txn, (saga.step as usize, saga.started));
-        self.set_dirty(core, StepId { txn, step }, false);
+        let (orchestrator, id) = (saga.coordinator, StepId { txn, step });
+        self.set_dirty(core, id, false);
+        let reply = Body::Saga(Message::Undone(id));
+        self.input(core, txn, orchestrator, Input::Message(Site(step), reply));
         true
     }
 
-    /// Sets whether the keys of a step are dirty; returns whether that is a change.
-    fn set_dirty(&mut self, core: &mut Core, id: StepId, marked: bool) -> bool {
+    /// Sets whether the keys of a step are dirty.
+    fn set_dirty(&mut self, core: &mut Core, id: StepId, marked: bool) {
         let transaction = &mut self.ongoing[id.txn];
         let (txn, step, started) = (id.txn, transaction.step, transaction.started);
         let service = self.plans[step as usize].parts[id.step as usize].service;
@@ -253,6 +231,5 @@ impl Transactions {
                 core.data.dirty_keys.remove(service, key, txn)
             }
         }
-        is_change
     }
 }

@@ -1,10 +1,12 @@
 //! Where the state machines of transactions run.
 //!
 //! Each instance is a site. A participating service with a standby is one more: its log is replicated synchronously,
-//! so the site moves to each new primary with its prepared transactions.
+//! so the site moves to each new primary with its prepared transactions. The site of an instance that was removed moves to
+//! another instance of its service, which finds the log in their database.
 
 use super::disk::Disk;
 use super::plan::Plan;
+use super::transaction::Few;
 use crate::core::{Address, Core, InstanceId};
 use model::Model;
 use protocol::transaction::Site;
@@ -24,8 +26,8 @@ pub(super) struct Host {
     pub(super) instance: InstanceId,
     /// Whether that instance was the primary when it crashed, and no other one has been promoted yet.
     pub(super) awaits_promotion: bool,
-    /// Changes with each crash or failover, so that work from before has no effect.
-    pub(super) epoch: u16,
+    /// Whether that instance was removed, and no other one has taken over yet.
+    pub(super) is_orphaned: bool,
     pub(super) disk: Disk,
 }
 
@@ -49,10 +51,24 @@ impl Sites {
         self.hosts.push(Host {
             instance,
             awaits_promotion: false,
-            epoch: 0,
+            is_orphaned: false,
             disk: Disk::default(),
         });
         Site(self.hosts.len() as u32 - 1)
+    }
+
+    /// Timers at no site belong to the data of a service, which outlives its instances.
+    pub(super) fn owner_of_timers(&self, site: Site) -> Address {
+        (self.hosts.get(site.0 as usize)).map_or(Address::Nowhere, Host::address)
+    }
+
+    /// The sites of the instances of its service that an instance runs, which is usually its own.
+    pub(super) fn run_by(&self, core: &Core, instance: InstanceId) -> Few<Site> {
+        let all = core.instances_of(core.instances[instance].service);
+        Few::from_iter(
+            all.map(Site::from)
+                .filter(|site| self[*site].instance == instance),
+        )
     }
 
     /// The site of a service with a standby.

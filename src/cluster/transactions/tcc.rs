@@ -1,15 +1,16 @@
 //! TCC in the simulated world: carries out the actions of its state machines.
 //!
-//! A participant is an instance, with all its parts of the transaction. It holds their keys from the try until
-//! it is released, so that other transactions cannot use what is reserved.
+//! The protocol knows each participant by its number. It holds its keys from the try until it is released, so that other
+//! transactions cannot use what is reserved.
 
 use super::Transactions;
 use super::disk::{Forced, Record};
 use super::events::{Body, JobKind, TimerKind};
+use super::locks::Claim;
 use super::machines::{Actions, Asker, Input, Machines, UNIQUE, VALID};
 use super::plan::Plan;
-use super::transaction::SiteState;
-use crate::core::{Core, OrderId};
+use super::transaction::{NOWHERE, SiteState};
+use crate::core::Core;
 use crate::facts::TransactionFact;
 use clock::{Duration, Instant};
 use protocol::tcc::{
@@ -18,63 +19,95 @@ use protocol::tcc::{
 };
 use protocol::transaction::{Site, Txn};
 
-/// The state machines of an instance, after this log.
+/// The coordinator of an instance, after this log.
 pub(super) fn recover(
     (site, plan): (Site, &Plan),
     now: Instant,
     log: Vec<Record>,
     out: &mut Actions,
 ) -> Box<dyn Machines> {
-    let log = Vec::from_iter(log.into_iter().filter_map(|record| match record {
-        Record::Tcc(record) => Some(record),
-        _ => None,
-    }));
     let config = CoordinatorConfig {
         try_timeout: plan.timeout,
         retry_interval: plan.retry,
     };
-    let coordinator = Coordinator::recover(config, now, &log, &mut out.tcc.list).expect(VALID);
+    let coordinator = Coordinator::recover(config, now, records(&log), &mut out.tcc.list);
+    out.note(site, Asker::Tcc);
+    Box::new(coordinator.expect(VALID))
+}
+
+/// The state machine of the participant with this number, after these records.
+pub(super) fn participant(
+    (number, plan): (u32, &Plan),
+    now: Instant,
+    log: &[Record],
+    out: &mut Actions,
+) -> Box<dyn Machines> {
     let config = ParticipantConfig {
         reserved_for: plan.reserved_for.unwrap_or(Duration::MAX),
         retry_interval: plan.retry,
     };
-    let participant = Participant::recover(config, now, &log, &mut out.tcc.list).expect(VALID);
-    out.note(site, Asker::Tcc);
-    Box::new((coordinator, participant))
+    let participant = Participant::recover(config, now, records(log), &mut out.tcc.list);
+    out.note(Site(number), Asker::Tcc);
+    Box::new(participant.expect(VALID))
 }
 
-impl Machines for (Coordinator, Participant) {
+fn records(log: &[Record]) -> impl Iterator<Item = &LogRecord> {
+    log.iter().filter_map(|record| match record {
+        Record::Tcc(record) => Some(record),
+        _ => None,
+    })
+}
+
+/// What the call for the work of a participant asks.
+pub(super) fn request((txn, part): Claim) -> Body {
+    Body::Tcc(part, Message::Try(txn))
+}
+
+/// What its outcome tells the coordinator.
+pub(super) fn reply((txn, part): Claim, reserved: bool) -> Body {
+    Body::Tcc(part, Message::Tried { txn, reserved })
+}
+
+impl Machines for Coordinator {
     fn handle(&mut self, now: Instant, (txn, site): (Txn, Site), input: Input, all: &mut Actions) {
-        let (coordinator, participant) = self;
         let out = &mut all.tcc.list;
         match input {
-            Input::Begin(sites) => coordinator.begin(now, txn, &sites, out).expect(UNIQUE),
-            Input::Abort => coordinator.abort(now, txn, out),
-            Input::Message(from, Body::Tcc(message)) => {
-                if message.to_coordinator() {
-                    coordinator.on_message(now, from, message, out)
-                } else {
-                    participant.on_message(now, from, message, out)
-                }
+            Input::Begin(sites) => self.begin(now, txn, &sites, out).expect(UNIQUE),
+            Input::Abort => self.abort(now, txn, out),
+            Input::Message(_, Body::Tcc(part, message)) => {
+                self.on_message(now, Site(part), message, out)
             }
-            Input::Timer(TimerKind::Tcc(wait)) => match wait {
-                Wait::Tries | Wait::Acks => coordinator.on_timer(now, TimerId { txn, wait }, out),
-                Wait::Expiry | Wait::Retry => participant.on_timer(now, TimerId { txn, wait }, out),
-            },
-            Input::Forced(Forced::Tcc(_, token)) => {
-                coordinator.on_forced(now, token, out);
-                participant.on_forced(now, token, out);
-            }
-            Input::Done(JobKind::Work, _, ok) => participant.on_tried(now, txn, ok, out),
-            Input::Done(JobKind::Confirm, _, ok) => participant.on_confirmed(txn, ok, out),
-            Input::Done(JobKind::Undo, _, ok) => participant.on_cancelled(now, txn, ok, out),
-            other => unreachable!("{other:?} belongs to another protocol"),
+            Input::Timer(TimerKind::Tcc(wait)) => self.on_timer(now, TimerId { txn, wait }, out),
+            Input::Forced(Forced::Tcc(_, token, _)) => self.on_forced(now, token, out),
+            other => unreachable!("{other:?} is not for a coordinator of TCC"),
         }
         all.note(site, Asker::Tcc);
     }
+}
 
-    fn forget(&mut self, txn: Txn) {
-        self.1.forget(txn);
+impl Machines for Participant {
+    fn handle(&mut self, now: Instant, (txn, site): (Txn, Site), input: Input, all: &mut Actions) {
+        let out = &mut all.tcc.list;
+        match input {
+            Input::Message(from, Body::Tcc(_, message)) => self.on_message(now, from, message, out),
+            Input::Timer(TimerKind::Reservation(_, wait)) => {
+                self.on_timer(now, TimerId { txn, wait }, out)
+            }
+            Input::Forced(Forced::Tcc(_, token, _)) => self.on_forced(now, token, out),
+            Input::Done(JobKind::Work, _, ok) => self.on_tried(now, txn, ok, out),
+            Input::Done(JobKind::Confirm, _, ok) => self.on_confirmed(txn, ok, out),
+            Input::Done(JobKind::Undo, _, ok) => self.on_cancelled(now, txn, ok, out),
+            other => unreachable!("{other:?} is not for a participant of TCC"),
+        }
+        all.note(site, Asker::Tcc);
+    }
+}
+
+/// The site and the kind of a timer. A reservation expires whatever happens to the instance that has made it.
+fn timer(site: Site, wait: Wait) -> (Site, TimerKind) {
+    match wait {
+        Wait::Tries | Wait::Acks => (site, TimerKind::Tcc(wait)),
+        Wait::Expiry | Wait::Retry => (NOWHERE, TimerKind::Reservation(site.0, wait)),
     }
 }
 
@@ -85,47 +118,45 @@ impl Transactions {
     }
 
     /// A forced record is stable.
-    pub(super) fn tcc_forced(&mut self, site: Site, record: &LogRecord) {
+    pub(super) fn tcc_forced(&mut self, core: &mut Core, site: Site, record: &LogRecord) {
         self.checkers.tcc.stable(site, record);
-        if let LogRecord::Reserved { .. } = record {
-            self.tcc_site(record.txn(), site).prepared = true;
+        if let LogRecord::Reserved { txn, .. } = *record {
+            self.tcc_site(txn, site).open = true;
+            self.ongoing[txn].voted(core, site);
+            self.commit_work(core, (txn, site.0));
         }
     }
 
-    /// Carries out an action of a state machine.
+    /// Carries out an action of the coordinator at a site, or of the participant with that number.
     pub(super) fn apply_tcc_action(&mut self, core: &mut Core, site: Site, action: Action) {
         match action {
             Action::Send(to, message) => {
-                let txn = message.txn();
                 self.checkers.tcc.sent(site, to, &message);
-                match message {
-                    Message::Tried { reserved: true, .. } => self.ongoing[txn].voted(core, site),
-                    Message::Tried { .. } if !self.tcc_site(txn, site).prepared => {
-                        self.close_site(core, txn, site)
-                    }
-                    _ => {}
-                }
-                self.send(core, txn, site, to, Body::Tcc(message));
+                let part = if message.to_coordinator() { site } else { to };
+                self.tcc_send(core, (message.txn(), part.0), message);
             }
             Action::SetTimer(TimerId { txn, wait }, at) => {
-                self.set_timer(core, at, (txn, site), TimerKind::Tcc(wait))
+                let (site, kind) = timer(site, wait);
+                self.set_timer(core, at, (txn, site), kind)
             }
             Action::CancelTimer(TimerId { txn, wait }) => {
-                self.cancel_timer(core, txn, site, TimerKind::Tcc(wait))
+                let (site, kind) = timer(site, wait);
+                self.cancel_timer(core, txn, site, kind)
+            }
+            Action::Force(record @ LogRecord::Confirm { .. }, token) => {
+                self.force(core, site, (7, site.0), Forced::Tcc(record, token, None));
             }
             Action::Force(record, token) => {
-                let number = match record {
-                    LogRecord::Confirm { .. } => 7,
+                let kind = match record {
                     LogRecord::Reserved { .. } => 8,
                     LogRecord::Confirmed(_) => 9,
                     _ => 10,
                 };
-                if let LogRecord::Cancelled(txn) = record {
-                    // Also if nothing was tried: a tombstone.
-                    self.tcc_site(txn, site).open = true;
-                }
-                let forced = Forced::Tcc(record, token);
-                self.force(core, site, (number, site.0), forced);
+                let claim = (record.txn(), site.0);
+                self.force_step(core, claim, kind, Forced::Tcc(record, token, Some(site.0)));
+            }
+            Action::Write(record @ LogRecord::Expired(txn)) => {
+                self.step_mut((txn, site.0)).log.push(Record::Tcc(record));
             }
             Action::Write(record) => {
                 self.sites[site]
@@ -133,23 +164,22 @@ impl Transactions {
                     .append(record.txn(), Record::Tcc(record));
             }
             Action::Try(txn) => {
-                self.tcc_site(txn, site).open = true;
-                self.work_at(core, txn, site);
+                self.step_input(
+                    core,
+                    (txn, site.0),
+                    Input::Done(JobKind::Work, site.0, true),
+                );
             }
-            Action::Confirm(txn) => self.confirm_or_cancel_site(core, txn, site, JobKind::Confirm),
-            Action::Cancel(txn) => self.confirm_or_cancel_site(core, txn, site, JobKind::Undo),
+            Action::Confirm(txn) => self.end_reservation(core, (txn, site.0), JobKind::Confirm),
+            Action::Cancel(txn) => self.end_reservation(core, (txn, site.0), JobKind::Undo),
             Action::Released(txn, release) => {
-                self.cancel_timer(core, txn, site, TimerKind::WorkTimeout);
-                let reserved = std::mem::take(&mut self.tcc_site(txn, site).prepared);
-                if reserved && release != Release::Confirmed {
-                    let transaction = &mut self.ongoing[txn];
-                    transaction.report(core, TransactionFact::Compensated);
-                    // The others may still commit, if this reservation has only expired.
-                    for part in transaction.parts_at(site) {
-                        transaction.parts[part as usize].order = OrderId::NONE;
-                    }
-                }
-                self.close_site(core, txn, site);
+                self.tcc_site(txn, site).open = false;
+                let kind = match release {
+                    Release::Confirmed => JobKind::Confirm,
+                    Release::Cancelled | Release::Expired => JobKind::Undo,
+                };
+                self.close_step(core, (txn, site.0), kind);
+                self.offer_completion(core, (txn, site.0));
             }
             Action::Decided(txn, outcome) => {
                 self.checkers.tcc.decided(site, txn, outcome);
@@ -165,31 +195,25 @@ impl Transactions {
         }
     }
 
-    /// A site confirms or cancels its reservation: all its parts at the same time.
-    fn confirm_or_cancel_site(&mut self, core: &mut Core, txn: Txn, site: Site, kind: JobKind) {
-        self.cancel_timer(core, txn, site, TimerKind::WorkTimeout);
-        if let Some(since) = self.tcc_site(txn, site).voted.take() {
-            self.ongoing[txn].doubt_ends(core, since);
-        }
-        let mut jobs = self.ongoing[txn].parts_at(site);
-        jobs.retain(|part| self.undo_or_confirm(core, (txn, *part), kind));
-        let state = self.tcc_site(txn, site);
-        (state.open, state.running, state.failed) = (true, jobs.len() as u32, false);
-        if jobs.is_empty() {
-            self.input(core, txn, site, Input::Done(kind, 0, true));
+    fn tcc_send(&mut self, core: &mut Core, claim: Claim, message: Message) {
+        use JobKind::{Confirm, Undo, Work};
+        let body = Body::Tcc(claim.1, message);
+        match message {
+            Message::Try(_) => self.call(core, claim, Work),
+            Message::Tried { reserved, .. } => self.answer_work(core, claim, reserved),
+            Message::Confirm(_) => self.ask_to_complete(core, claim, Confirm, body),
+            Message::Confirmed(_) => self.reply(core, claim, (Confirm, true), body),
+            Message::Refused(_) => self.reply(core, claim, (Confirm, false), body),
+            Message::Cancel(_) => self.ask_to_complete(core, claim, Undo, body),
+            Message::Cancelled(_) => self.reply(core, claim, (Undo, true), body),
         }
     }
 
-    /// One part at a site was confirmed or cancelled. After the last one, returns whether all have succeeded.
-    pub(super) fn confirm_or_cancel_done(
-        &mut self,
-        txn: Txn,
-        site: Site,
-        ok: bool,
-    ) -> Option<bool> {
-        let state = self.tcc_site(txn, site);
-        state.failed |= !ok;
-        state.running = state.running.saturating_sub(1);
-        (state.running == 0).then_some(!state.failed)
+    /// A participant begins to confirm or to cancel its reservation.
+    fn end_reservation(&mut self, core: &mut Core, claim @ (txn, part): Claim, kind: JobKind) {
+        if let Some(since) = self.tcc_site(txn, Site(part)).voted.take() {
+            self.ongoing[txn].doubt_ends(core, since);
+        }
+        self.undo_or_confirm(core, claim, kind);
     }
 }

@@ -4,6 +4,7 @@ use super::attempts::Attempt;
 use super::calls::Exchange;
 use super::events::{JobKind, Message, TimerKind};
 use super::plan::purpose;
+use super::steps::Step;
 use super::xa::Statements;
 use crate::core::{
     Core, InstanceId, NONE, Obstacle, OrderId, Origin, Slab, StepId, TaskRef, TimerHandle, Writes,
@@ -20,7 +21,7 @@ use std::ops::{Index, IndexMut};
 /// A list that needs no allocation in most transactions.
 pub(crate) type Few<T> = SmallVec<[T; 4]>;
 
-/// The site of a step of a saga, or of an XA branch, that has not been called yet.
+/// The site of a participant that has not begun its work, unless that is chosen beforehand.
 pub(super) const NOWHERE: Site = Site(NONE);
 
 /// A transaction in progress.
@@ -46,8 +47,6 @@ pub(crate) struct Transaction {
     pub(super) xa: Option<Box<Statements>>,
     /// Whether a deadline covers its handler, and so its work.
     pub(super) has_deadline: bool,
-    /// Each attempt that has worked writes under a number of its own, within that of the transaction.
-    pub(super) attempt_orders: Vec<OrderId>,
     /// In the order of the model.
     pub(crate) parts: Vec<Part>,
     /// Timers that are set.
@@ -55,7 +54,7 @@ pub(crate) struct Transaction {
     pub(crate) protocol: TransactionProtocol,
     pub(crate) coordinator: Site,
     pub(crate) progress: Progress,
-    /// The participating sites, each once.
+    /// The participating sites, each once. In TCC they are the numbers of the participants, and a saga needs none.
     pub(crate) sites: Few<(Site, SiteState)>,
 }
 
@@ -82,16 +81,16 @@ pub(crate) struct Progress {
     pub(super) has_given_up: bool,
 }
 
-/// The state of a transaction at one of its sites. Sagas need none: all their work is acknowledged before they end.
+/// The state of a transaction at one of its sites.
 #[derive(Debug, Default)]
 pub(crate) struct SiteState {
     /// Whether there may be something left to do here.
     pub(crate) open: bool,
-    /// Two-phase commit and TCC: whether its state machine has asked for the work, and not given it up.
+    /// Two-phase commit: whether its state machine has asked for the work, and not given it up.
     pub(super) is_working: bool,
     /// Since when it has been in doubt.
     pub(crate) voted: Option<Instant>,
-    /// Whether its vote or its reservation is stable.
+    /// Whether its vote is stable.
     pub(crate) prepared: bool,
     /// Two-phase commit: whether *Prepare* has arrived, or the work was begun without it.
     pub(crate) enlisted: bool,
@@ -99,9 +98,6 @@ pub(crate) struct SiteState {
     pub(crate) decided: bool,
     /// XA: whether its commit was sent, or waits for its turn.
     pub(crate) has_commit: bool,
-    /// TCC: the jobs in progress for the current confirm or cancel, and whether one has failed.
-    pub(crate) running: u32,
-    pub(crate) failed: bool,
 }
 
 /// A participant, and the progress of its work.
@@ -115,11 +111,10 @@ pub(crate) struct Part {
     pub(super) completion: Exchange,
     /// Their attempts that have arrived, the oldest first.
     pub(super) attempts: Vec<Attempt>,
-    /// The attempt that has done its work, and the number under which that has written.
+    /// The attempt that has done its work.
     pub(super) served_by: Option<TaskRef>,
-    pub(super) order: OrderId,
-    /// Whether a crash has interrupted its work, so that its caller cannot know the result.
-    pub(super) was_interrupted: bool,
+    /// Only in a saga and in TCC.
+    pub(super) step: Step,
     /// The keys that it must lock, each once.
     pub(crate) keys: Few<u32>,
     /// The number of keys that it holds, which are the first ones.
@@ -131,8 +126,6 @@ pub(crate) struct Part {
     pub(crate) is_undoing: bool,
     /// The number of its compensations or confirmations, successful or not.
     pub(crate) rounds: u32,
-    /// In a saga: how often its undo has failed, or found its instance down.
-    pub(crate) failed_undos: u32,
     /// Sagas: its work is done and not undone, so its keys are dirty.
     pub(crate) is_dirty: bool,
 }
@@ -231,16 +224,27 @@ impl Transaction {
     pub(crate) fn is_over(&self) -> bool {
         let is_coordinated = self.progress.begun && !self.progress.ended;
         let is_open = self.sites.iter().any(|(_, state)| state.open);
-        self.messages == 0 && self.concluded && !is_coordinated && !is_open
+        let is_needed = self.messages > 0 || !self.concluded || is_coordinated || is_open;
+        !is_needed && (self.is_two_phase() || !self.parts.iter().any(Part::is_busy))
+    }
+
+    /// Whether its participants have carried out the decision, even if its coordinator never learns that.
+    pub(super) fn is_settled(&self) -> bool {
+        if self.is_two_phase() {
+            let is_undecided = |(_, state): &(Site, SiteState)| state.open && !state.decided;
+            return self.progress.outcome.is_some() && !self.sites.iter().any(is_undecided);
+        }
+        let is_owed = |part: &Part| part.step.has_begun && !part.step.is_closed;
+        let is_undone = self.progress.outcome.is_some() && !self.parts.iter().any(is_owed);
+        (self.has_committed() || is_undone) && !self.parts.iter().any(Part::is_busy)
+    }
+
+    pub(super) fn has_committed(&self) -> bool {
+        self.progress.outcome == Some(Outcome::Commit)
     }
 
     pub(crate) fn is_saga(&self) -> bool {
         matches!(self.protocol, TransactionProtocol::Saga)
-    }
-
-    /// Whether its participants work one after the other, each wherever its call arrives.
-    pub(super) fn is_sequential(&self) -> bool {
-        self.is_saga() || self.xa.is_some()
     }
 
     pub(crate) fn is_two_phase(&self) -> bool {
@@ -252,10 +256,10 @@ impl Transaction {
         found.map(|(_, state)| state)
     }
 
-    /// The participants as the protocol knows them: each site once. Those of a saga are the numbers of its steps, as a
-    /// retry may move a step to another site.
+    /// The participants as the protocol knows them: each site once. Those of a saga and of TCC are their numbers, as any
+    /// instance of a service may get the next call.
     pub(crate) fn participants(&self) -> Few<Site> {
-        if self.is_saga() {
+        if !self.is_two_phase() {
             (0..self.parts.len() as u32).map(Site).collect()
         } else {
             self.sites.iter().map(|&(site, _)| site).collect()
@@ -321,23 +325,19 @@ impl Transaction {
         )
     }
 
-    pub(super) fn writes(&self, part: u32, kind: JobKind) -> Writes {
-        match kind {
-            JobKind::Undo => Writes::Undo(self.txn),
-            _ if self.xa.is_some() => Writes::Branch(self.txn, part),
-            _ => Writes::Provisional(self.txn, part),
+    pub(super) fn writes(&self) -> Writes {
+        if self.xa.is_some() {
+            Writes::Branch(self.txn)
+        } else {
+            Writes::Local(self.txn)
         }
     }
 
-    /// That of a compensation or a confirmation. What a confirmation writes belongs to the work.
-    pub(super) fn completion_origin(&self, part: u32, kind: JobKind) -> Origin {
-        let order = match kind {
-            JobKind::Confirm => self.parts[part as usize].order,
-            _ => self.origin.order,
-        };
-        Origin {
-            order,
-            ..self.origin
+    /// The order of a participant's handler, as its calls and messages carry it.
+    pub(super) fn order_of(&self, core: &mut Core, part: u32, kind: JobKind) -> OrderId {
+        match kind {
+            JobKind::Undo => core.begin_compensation(self.origin.order, (self.step, part)),
+            JobKind::Work | JobKind::Confirm => self.origin.order,
         }
     }
 
@@ -371,14 +371,12 @@ impl Part {
             completion: Exchange::default(),
             attempts: Vec::new(),
             served_by: None,
-            order: OrderId::NONE,
-            was_interrupted: false,
+            step: Step::default(),
             keys,
             held: 0,
             held_since: Instant::ZERO,
             stage: Stage::Idle,
             rounds: 0,
-            failed_undos: 0,
             is_dirty: false,
         }
     }
@@ -392,7 +390,12 @@ impl Part {
 
     /// Whether its work is neither in progress nor done.
     pub(super) fn is_idle(&self) -> bool {
-        matches!(self.stage, Stage::Idle | Stage::Released) && !self.is_dirty
+        matches!(self.stage, Stage::Idle | Stage::Released) && !self.step.is_done
+    }
+
+    /// Whether a step runs a handler, waits for a disk, or holds a reservation.
+    fn is_busy(&self) -> bool {
+        !matches!(self.stage, Stage::Idle | Stage::Released) || self.step.is_busy()
     }
 
     /// It holds one more of its keys.

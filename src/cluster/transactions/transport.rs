@@ -11,7 +11,6 @@ use crate::core::{Address, Core, InstanceId};
 use crate::facts::TransactionFact;
 use protocol::transaction::{Outcome as Decision, Site, Txn};
 use protocol::two_phase_commit::Message as TwoPhase;
-use protocol::{saga, tcc};
 
 impl Transactions {
     /// A site sends a message: over the network, or directly to itself, which does not count.
@@ -90,7 +89,10 @@ impl Transactions {
                 self.before_message(core, (from, to), message);
                 self.input(core, txn, to, Input::Message(from, body));
             }
-            Body::Saga(_) | Body::Tcc(_) => self.input(core, txn, to, Input::Message(from, body)),
+            Body::Saga(_) | Body::Tcc(..) => match body.completion() {
+                Some((part, kind)) => self.message_to_step(core, (txn, part), (kind, to), body),
+                None => self.input(core, txn, to, Input::Message(from, body)),
+            },
             Body::Reset => self.connection_failed(core, txn, from),
             Body::Closed => self.input(core, txn, to, Input::Done(JobKind::Work, 0, false)),
         }
@@ -115,9 +117,6 @@ impl Transactions {
     fn refuse(&mut self, core: &mut Core, at: InstanceId, message: Message) {
         let Message { txn, from, to, .. } = message;
         let transaction = &mut self.ongoing[txn];
-        if let Body::Saga(saga::Message::Undo(id)) = message.body {
-            transaction.parts[id.step as usize].failed_undos += 1;
-        }
         if core.has_vanished(at) {
             return self.lost(core, message);
         }
@@ -205,8 +204,7 @@ impl Message {
             Body::TwoPhase(message, _) => {
                 !matches!(message, TwoPhase::Prepare { .. } | TwoPhase::Vote { .. })
             }
-            Body::Saga(_) => true,
-            Body::Tcc(message) => !matches!(message, tcc::Message::Tried { .. }),
+            Body::Saga(_) | Body::Tcc(..) => true,
             Body::Reset | Body::Closed => false,
         }
     }

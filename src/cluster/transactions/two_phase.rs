@@ -10,7 +10,7 @@ use super::events::{Body, JobKind, TimerKind};
 use super::machines::{Actions, Asker, Input, Machines, Role, UNIQUE, VALID};
 use super::plan::Plan;
 use crate::core::Core;
-use clock::Instant;
+use clock::{Duration, Instant};
 use protocol::transaction::{Outcome, Site, Txn};
 use protocol::two_phase_commit::{
     Action, Coordinator, CoordinatorConfig, Message, Participant, ParticipantConfig,
@@ -34,14 +34,14 @@ pub(super) fn recover(
     };
     let coordinator =
         Coordinator::recover(config, now, &log, &mut out.coordinator.list).expect(VALID);
-    // In XA, a participant stays unprepared during the work of all, and their votes.
-    let phases = if plan.options.is_xa {
-        plan.parts.len() + 1
+    // A database never ends a session that is idle in a transaction.
+    let work_timeout = if plan.options.is_xa {
+        Duration::MAX
     } else {
-        1
+        plan.timeout
     };
     let config = ParticipantConfig {
-        work_timeout: plan.timeout.saturating_mul(phases as u64),
+        work_timeout,
         inquiry_interval: plan.retry,
         cooperative: plan.cooperative,
     };
@@ -243,6 +243,12 @@ impl Transactions {
             state.open &= outcome != Outcome::Abort;
             if let (false, Some(at)) = (std::mem::replace(&mut state.decided, true), state.voted) {
                 transaction.doubt_ends(core, at);
+            }
+        }
+        let here = transaction.parts.iter().filter(|part| part.site == site);
+        for attempt in here.filter_map(|part| part.served_by) {
+            if outcome == Outcome::Commit {
+                core.commit_locally(attempt);
             }
         }
         self.cancel_timer(core, txn, site, TimerKind::WorkTimeout);

@@ -1,6 +1,8 @@
 //! The transactions that are not over when a run ends.
 
 use super::Transactions;
+use super::transaction::Transaction;
+use crate::core::OrderId;
 use clock::Instant;
 use protocol::transaction::Outcome;
 
@@ -41,17 +43,29 @@ impl Transactions {
         ongoing.chain(given_up)
     }
 
-    /// The step and the start of each transaction whose undo or confirmation has failed more often than any that succeeded
-    /// in the end. None unless one of them has failed more often than chance explains. Sagas that have given up an undo
-    /// always count.
-    pub(crate) fn stuck(&self) -> impl Iterator<Item = (usize, Instant)> {
+    /// Those whose undo or confirmation has failed more often than any that succeeded in the end, if one of them has failed more
+    /// often than chance explains. So do those with a reservation that nothing will release.
+    fn hopeless(&self) -> impl Iterator<Item = &Transaction> {
         let usual = self.most_failures;
         let is_any = (self.ongoing.iter()).any(|it| it.progress.failures > (2 * usual).max(3));
-        let stuck = (self.ongoing.iter()).filter(move |it| is_any && it.progress.failures > usual);
-        let stuck = stuck.filter(|it| !self.given_up.contains_key(&it.txn));
+        self.ongoing.iter().filter(move |it| {
+            is_any && it.progress.failures > usual
+                || it.parts.iter().any(|part| part.step.is_hanging)
+        })
+    }
+
+    /// The step and the start of each of them, and of each saga that has given up an undo.
+    pub(crate) fn stuck(&self) -> impl Iterator<Item = (usize, Instant)> {
+        let stuck = self.hopeless().filter(|it| !it.progress.has_given_up);
         let given_up = self.given_up.iter().map(|(_, saga)| *saga);
         stuck
             .map(|it| (it.step as usize, it.started))
             .chain(given_up)
+    }
+
+    /// The orders of those that have aborted.
+    pub(crate) fn stuck_orders(&self) -> impl Iterator<Item = OrderId> {
+        let aborted = self.hopeless().filter(|it| !it.has_committed());
+        aborted.map(|it| it.origin.order)
     }
 }

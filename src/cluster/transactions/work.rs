@@ -1,15 +1,14 @@
 //! The work of participants: locking the keys, running a handler at their instance, and releasing the keys once
 //! the outcome is known.
 
-use super::events::TimerKind;
+use super::events::{JobKind, TimerKind};
 use super::locks::Claim;
 use super::machines::Input;
 use super::plan::purpose;
 use super::transaction::Stage;
-use super::{Job, JobKind, Transactions, Txn};
-use crate::core::{Core, NewJob};
+use super::{Transactions, Txn};
+use crate::core::Core;
 use crate::facts::TransactionFact;
-use crate::span::JobTrigger;
 use engine::Keyed;
 use model::OnConflict;
 use policy::Outcome;
@@ -34,16 +33,15 @@ impl Transactions {
         self.set_timer(core, late, (txn, site), TimerKind::WorkTimeout);
     }
 
-    /// The work at a site has taken too long.
+    /// The work at a site has taken too long. A step then stops waiting for locks, but nothing stops its handler.
     pub(crate) fn work_timed_out(&mut self, core: &mut Core, txn: Txn, site: Site) {
-        if !self.ongoing[txn].is_saga() {
+        if self.ongoing[txn].is_two_phase() {
             return self.input(core, txn, site, Input::Done(JobKind::Work, 0, false));
         }
         for step in self.ongoing[txn].parts_at(site) {
             let part = &self.ongoing[txn].parts[step as usize];
-            if matches!(part.stage, Stage::Waiting | Stage::Working) && !part.is_undoing {
-                self.release_part(core, (txn, step));
-                self.answer_all(core, (txn, step), JobKind::Work, Outcome::Aborted);
+            if part.stage == Stage::Waiting && !part.is_undoing {
+                self.abort_work(core, (txn, step));
             }
         }
     }
@@ -104,7 +102,7 @@ impl Transactions {
         let part = &mut self.ongoing[txn].parts[number as usize];
         if part.is_undoing {
             self.answer_waiting(core, claim, JobKind::Undo, Outcome::Conflict);
-            self.undo_ended(core, txn, number, false);
+            self.completion_failed(core, claim, JobKind::Undo);
         } else {
             self.answer_waiting(core, claim, JobKind::Work, Outcome::Conflict);
             self.work_failed(core, claim);
@@ -114,8 +112,9 @@ impl Transactions {
     /// The work of a participant has failed. Its site votes no, unless another attempt may follow.
     pub(super) fn work_failed(&mut self, core: &mut Core, claim: Claim) {
         self.release_part(core, claim);
-        if self.participation(claim).policy.is_some() || self.ongoing[claim.0].is_sequential() {
+        if self.participation(claim).policy.is_some() || !self.plan(claim.0).is_pinned() {
             self.offer_work(core, claim);
+            self.offer_completion(core, claim);
         } else {
             self.vote_no(core, claim);
         }
@@ -129,92 +128,20 @@ impl Transactions {
         self.input(core, txn, site, Input::Done(JobKind::Work, number, false));
     }
 
-    /// A participant has done its work. In two-phase commit and TCC, its site votes once all have.
+    /// A participant has done its work. In two-phase commit, its site votes once all have.
     pub(super) fn work_done(&mut self, core: &mut Core, claim @ (txn, number): Claim) {
         let transaction = &mut self.ongoing[txn];
         let part = &mut transaction.parts[number as usize];
         part.stage = Stage::Done(true);
         let site = part.site;
         let mut here = transaction.parts.iter().filter(|part| part.site == site);
-        if transaction.is_saga() {
+        if !transaction.is_two_phase() {
             self.step_done(core, claim);
         } else if transaction.xa.is_some() {
             self.statement_done(core, claim);
         } else if here.all(|part| part.stage == Stage::Done(true)) {
             self.cancel_timer(core, txn, site, TimerKind::WorkTimeout);
             self.input(core, txn, site, Input::Done(JobKind::Work, number, true));
-        }
-    }
-
-    /// A participant begins a compensation or a confirmation. Returns `false` if it has no endpoint for that.
-    ///
-    /// If no call waits for it, as when a reservation expires, its site runs the handler as a job.
-    pub(super) fn undo_or_confirm(&mut self, core: &mut Core, claim: Claim, kind: JobKind) -> bool {
-        let Some(target) = self.participation(claim).target(kind) else {
-            return false;
-        };
-        if !self.serve_next(core, claim, kind) {
-            let (txn, part) = claim;
-            let transaction = &mut self.ongoing[txn];
-            let host = &self.sites[transaction.parts[part as usize].site];
-            let epoch = host.epoch;
-            // A replica leaves the work to its leader, as it does with a call.
-            let leader = core.services[target.service].leader;
-            core.run_job(NewJob {
-                job: crate::events::Job::Transaction(Job {
-                    txn,
-                    part,
-                    kind,
-                    epoch,
-                }),
-                instance: leader.unwrap_or(host.instance),
-                entry: core.program.entries[target.service][target.endpoint],
-                key: transaction.next_key(part, kind),
-                origin: transaction.completion_origin(part, kind),
-                cause: JobTrigger::Transaction {
-                    transaction: txn.0,
-                    undoes: kind == JobKind::Undo,
-                    endpoint: None,
-                },
-                writes: transaction.writes(part, kind),
-            });
-        }
-        true
-    }
-
-    /// Such a job has ended, or is lost. Nothing happens if the transaction no longer waits for it.
-    pub(crate) fn job_ended(&mut self, core: &mut Core, job: Job, outcome: Outcome) {
-        let transaction = self.ongoing.get(job.txn);
-        let site = transaction.map(|transaction| transaction.parts[job.part as usize].site);
-        let host = site.map(|site| &self.sites[site]);
-        if host.is_some_and(|host| host.epoch == job.epoch && host.is_up(core)) {
-            self.completion_ended(core, (job.txn, job.part), job.kind, outcome.is_success());
-            self.process(core, job.txn);
-        }
-    }
-
-    /// The handler of a compensation or a confirmation has ended.
-    pub(super) fn completion_ended(
-        &mut self,
-        core: &mut Core,
-        claim: Claim,
-        kind: JobKind,
-        ok: bool,
-    ) {
-        let (txn, part) = claim;
-        let transaction = &mut self.ongoing[txn];
-        let (site, is_saga) = (transaction.parts[part as usize].site, transaction.is_saga());
-        let failures = &mut transaction.progress.failures;
-        if ok {
-            self.most_failures = self.most_failures.max(std::mem::take(failures));
-        } else {
-            *failures += 1;
-            self.answer_waiting(core, claim, kind, Outcome::Aborted);
-        }
-        if is_saga {
-            self.undo_ended(core, txn, part, ok);
-        } else if let Some(all) = self.confirm_or_cancel_done(txn, site, ok) {
-            self.input(core, txn, site, Input::Done(kind, part, all));
         }
     }
 
@@ -232,12 +159,17 @@ impl Transactions {
             state.is_working = false;
         }
         for part in self.ongoing[txn].parts_at(site) {
-            self.release_part(core, (txn, part));
-            self.answer_all(core, (txn, part), JobKind::Work, Outcome::Aborted);
+            self.abort_work(core, (txn, part));
         }
     }
 
-    /// A participant releases its keys and its connections, whatever it is doing; what it still does has no effect.
+    /// A participant is released, and the attempts that wait for its work fail.
+    pub(super) fn abort_work(&mut self, core: &mut Core, claim: Claim) {
+        self.release_part(core, claim);
+        self.answer_all(core, claim, JobKind::Work, Outcome::Aborted);
+    }
+
+    /// A participant releases its keys and its connections, whatever it is doing. What it has not committed rolls back.
     pub(crate) fn release_part(&mut self, core: &mut Core, claim: Claim) {
         let (txn, number) = claim;
         let transaction = &mut self.ongoing[txn];
@@ -250,7 +182,7 @@ impl Transactions {
         part.stage = Stage::Released;
         part.dismiss_workers();
         if let Some(attempt) = part.served_by.take() {
-            core.release_branch(attempt);
+            core.roll_back_locally(attempt);
         }
         let held = std::mem::take(&mut part.held) as usize;
         if held == 0 {

@@ -65,9 +65,7 @@ impl Transactions {
             Some(state) if state.open => {}
             Some(_) => {
                 // The site has lost its earlier work.
-                self.release_part(core, claim);
-                self.answer_all(core, claim, JobKind::Work, policy::Outcome::Aborted);
-                return;
+                return self.abort_work(core, claim);
             }
             None => {
                 transaction.sites.push((site, SiteState::default()));

@@ -58,7 +58,7 @@ record! {
         /// For `two_phase_commit`: whether participants in doubt also ask each other; false when absent.
         #[role(Tuning)]
         optional cooperative: bool,
-        /// For `saga`: how often the undo of a step may fail before the step is left as it is; no limit when absent.
+        /// For `saga`: how often the orchestrator tries to undo a step before it leaves it as it is; no limit when absent.
         #[role(Tuning)]
         #[limit(not_undone: low bound)]
         optional undo_attempts: Count<1, 1_000_000>,
@@ -66,6 +66,9 @@ record! {
         #[role(Threshold)]
         #[limit(aborted: low bound, lapsed: low bound, undecided: high delay)]
         optional reserved_for: PositiveDuration,
+        /// For `tcc`: whether a participant refuses a try that arrives after its cancel; true when absent.
+        #[role(Tuning)]
+        optional fence: bool,
         /// For `xa`: a job that ends transactions in doubt; when absent the coordinator does, once it is up. The other
         /// protocols ignore it.
         optional recovery: RecoveryShape,
@@ -142,8 +145,8 @@ record! {
         /// The endpoint, as SERVICE.ENDPOINT, that does the work: before the vote, as a saga's step, or as a
         /// try.
         required work: String,
-        /// The endpoint that undoes the work after an abort, in `saga` and `tcc`; undoing takes no work when
-        /// absent. The other protocols ignore it.
+        /// The endpoint that undoes the work after an abort, in `saga` and `tcc`. When absent, a message undoes only
+        /// the participant's own writes. The other protocols ignore it.
         optional undo: String,
         /// The endpoint that confirms the work, in `tcc`; confirming takes no work when absent. The other
         /// protocols ignore it.
@@ -258,6 +261,7 @@ fn options(
     });
     TransactionOptions {
         is_xa,
+        lacks_fence: shape.fence.is_some_and(|key| !key.value),
         has_row_locks: conflict_mode == ConflictMode::Race,
         recovery: shape
             .recovery
@@ -348,6 +352,7 @@ fn check_protocol(
         CommitProtocol::Tcc,
         "tcc",
     );
+    check("fence", shape.fence.span(), CommitProtocol::Tcc, "tcc");
 }
 
 fn participant(part: ParticipantKey, names: &Names, cx: &mut Reader<'_>) -> Option<Participant> {

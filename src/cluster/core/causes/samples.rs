@@ -11,7 +11,7 @@ use super::waits::MAX_QUEUES;
 use crate::cause::{ChainId, Detail, Link};
 use crate::core::handler::task::TaskState;
 use crate::core::id::ChannelId;
-use crate::core::{CallId, Core, InstanceId, Pc, TaskId};
+use crate::core::{CallId, Core, InstanceId, TaskId};
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed};
 
@@ -27,8 +27,6 @@ pub(super) struct Samples {
     resources: Vec<Resource>,
     /// The number of events at the last inspection, and its time.
     inspected_at: (u64, Instant),
-    /// The first operation of each handler, in order, with the number of its endpoint; filled when it is first needed.
-    handlers: Vec<(Pc, Option<u32>)>,
     /// The number of inspections.
     inspections: u64,
     /// An inspection is in progress: the tasks found are followed, instead of using what was recorded about
@@ -120,7 +118,7 @@ impl CauseTracker {
         } else {
             chain
         };
-        match self.samples.endpoint_at(core, task.pc) {
+        match core.program.endpoint_at(task.pc) {
             Some(endpoint) if chain != ChainId::EMPTY => {
                 self.chains.note(Detail::HeldBy(service, endpoint), chain)
             }
@@ -183,21 +181,6 @@ fn first_pool(core: &Core) -> usize {
 }
 
 impl Samples {
-    /// The endpoint whose handler has an operation; `None` for the steps of a start.
-    fn endpoint_at(&mut self, core: &Core, pc: Pc) -> Option<u32> {
-        let program = &core.program;
-        if self.handlers.is_empty() {
-            let entries = program.entries.iter().chain(&program.revisions);
-            let endpoints = entries.flat_map(|own| own.iter().copied().zip((0..).map(Some)));
-            let startups =
-                (program.startups.iter().flatten()).chain(program.revised_startups.values());
-            self.handlers = Vec::from_iter(endpoints.chain(startups.map(|pc| (*pc, None))));
-            self.handlers.sort_unstable();
-        }
-        let begun = self.handlers.partition_point(|(entry, _)| *entry <= pc);
-        self.handlers[..begun].last()?.1
-    }
-
     /// Keeps a sample of the tasks found, each with the same probability.
     fn offer(&mut self, resource: usize, id: TaskId) {
         let of = self.inspections;

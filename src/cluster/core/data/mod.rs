@@ -3,21 +3,25 @@
 
 mod cache;
 mod coalescing;
+pub(super) mod compensations;
 pub(super) mod dirty_keys;
 pub(super) mod orders;
 mod read_replicas;
 pub(super) mod store;
+pub(super) mod writes;
 
 use crate::core::handler::step_key;
 use crate::core::{CacheKey, Core, Op, Pc, Program, TaskId};
 use crate::span::{Note, SpanFact};
 use cache::{Caches, Lookup};
 use coalescing::Misses;
+use compensations::Compensations;
 use dirty_keys::DirtyKeys;
 use model::Model;
 use orders::Orders;
 use read_replicas::ReadReplicas;
 use store::{RequestId, Stores};
+use writes::Uncommitted;
 
 /// The data that handlers read and write.
 pub(crate) struct Data {
@@ -26,6 +30,8 @@ pub(crate) struct Data {
     pub(crate) caches: Caches,
     pub(crate) misses: Misses,
     pub(crate) orders: Orders,
+    pub(super) compensations: Compensations,
+    uncommitted: Uncommitted,
     pub(crate) dirty_keys: DirtyKeys,
 }
 
@@ -41,6 +47,8 @@ impl Data {
             ),
             misses: Misses::default(),
             orders: Orders::new(model, program),
+            compensations: Compensations::new(model, program),
+            uncommitted: Uncommitted::default(),
             dirty_keys: DirtyKeys::new(model.services.len()),
         }
     }
@@ -82,36 +90,6 @@ impl Core {
             .record_read(self.request_id(root), table, version);
         let store = self.data.read_replicas.store_of(table);
         self.reporter.replica_read(store, missed);
-    }
-
-    /// A task writes a record. Returns `false` if the record must be unchanged since it was read, and is not.
-    /// An effect that an order must have once is not repeated.
-    pub(super) fn write(&mut self, id: TaskId, table: u32, if_unchanged: bool, once: bool) -> bool {
-        let task = &mut self.tasks[id];
-        let (root, record) = (task.root, (table, task.origin.record()));
-        let (pc, order) = (task.pc, task.origin.order);
-        task.pc += 1;
-        let effect = self.data.orders.effect(order, table);
-        if once && effect.is_some_and(|effect| self.data.orders.exists(effect)) {
-            return true;
-        }
-        if !self
-            .data
-            .stores
-            .write(self.request_id(root), record, if_unchanged)
-        {
-            self.record_conflict_cause(id);
-            return false;
-        }
-        if self.data.read_replicas.any {
-            let version = self.data.stores.version(record);
-            self.data.read_replicas.written(self.now, record, version);
-        }
-        let is_corrupt = self.data.stores.is_logged() && self.log_write(id, pc, record, effect);
-        if let Some(effect) = effect {
-            self.effect_done(id, effect, is_corrupt, once);
-        }
-        true
     }
 
     /// A task looks up a key in a cache: it continues at `hit` if the key is there, otherwise with the steps

@@ -4,19 +4,17 @@
 //! on three things: how often each effect is there, what its client was told, and whether anything is still in
 //! progress for it.
 //!
-//! Work for a transaction carries a number of its own in the place of the order's, and passes it on to its branches
-//! and calls. So each write finds its transaction, however deep or late it is.
-//!
-//! A transaction that does not commit also undoes the writes that happen after its abort, and those in a participant's
-//! parallel branches, calls and nested transactions. For `once`, another transaction's write is there when it commits.
+//! A compensation carries a number of its own in the place of the order's, and passes it on to its calls and messages.
+//! So they can take effects back, and what they write is no effect.
 
+use super::compensations::Effects;
 use crate::core::handler::task::TaskState;
-use crate::core::{Core, OrderId, Program, Table, TaskId, Writes};
+use crate::core::interface::attempts::Progress;
+use crate::core::{Core, OrderId, Program, Table};
 use clock::Instant;
 use model::Model;
 use policy::Outcome;
-use protocol::ordered_map::OrderedMap;
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 /// The state of an order. Every order is in exactly one of them.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -31,8 +29,8 @@ pub enum OrderState {
     Corrupt,
     /// The client was told that it is done, but effects are missing.
     Lost,
-    /// The client was told that it failed; some effects are there, others are not, and nothing will change
-    /// that.
+    /// The client was told that it failed; some effects are there, or all although its transaction has aborted. Nothing
+    /// will change that.
     Stuck,
     /// The client was told that it failed; effects were there, and have been undone.
     Compensated,
@@ -87,13 +85,12 @@ pub struct PlacedOrder {
 /// One effect of one order.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Effect {
-    /// The order, or the transaction for it.
     order: OrderId,
     number: u8,
 }
 
-/// The numbers from here on stand for transactions. No run has so many orders.
-const FIRST_TRANSACTION: u32 = 1 << 31;
+/// The numbers from here on stand for compensations. No run has so many orders.
+const FIRST_COMPENSATION: u32 = 1 << 31;
 
 /// All orders of a run.
 #[derive(Debug)]
@@ -106,18 +103,8 @@ pub(crate) struct Orders {
     orders: Table<OrderId, Order>,
     /// By order and effect.
     counts: Vec<EffectCount>,
-    /// From [`FIRST_TRANSACTION`] on.
-    transactions: Vec<Transaction>,
-    /// By order: the writes of transactions in progress. They count when these commit.
-    provisional: OrderedMap<OrderId, Vec<Write>>,
-}
-
-#[derive(Clone, Copy, Debug)]
-struct Transaction {
-    /// The order, or the transaction in whose work it runs.
-    within: OrderId,
-    /// `None` while it is in progress.
-    committed: Option<bool>,
+    /// From [`FIRST_COMPENSATION`] on: the order of each, and the effects that its requests take back.
+    compensations: Vec<(OrderId, Effects)>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -125,8 +112,8 @@ struct Order {
     answer: ClientAnswer,
     /// Whether one of its effects was undone.
     undone: bool,
-    /// Whether a saga has given up undoing one of its steps.
-    has_leftover: bool,
+    /// Whether one of its transactions has committed; `None` if none has ended.
+    has_committed: Option<bool>,
     placed: Instant,
     /// When an effect that was missing was last written.
     advanced: Instant,
@@ -146,15 +133,23 @@ struct EffectCount {
     corrupt: u32,
 }
 
-/// The write of an effect.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Write {
-    pub(crate) effect: Effect,
-    pub(crate) is_corrupt: bool,
-    /// Whether it is left out if the effect is there.
-    pub(crate) once: bool,
-    /// The participant whose own handler makes it.
-    pub(crate) part: Option<u32>,
+impl EffectCount {
+    fn of(&mut self, is_corrupt: bool) -> &mut u32 {
+        if is_corrupt {
+            &mut self.corrupt
+        } else {
+            &mut self.correct
+        }
+    }
+}
+
+/// What still happens for an order.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Activity {
+    None,
+    InProgress,
+    /// A transaction has aborted, and will never be undone.
+    Stuck,
 }
 
 impl Orders {
@@ -172,8 +167,7 @@ impl Orders {
             effects: effects.len(),
             orders: Table::new(),
             counts: Vec::new(),
-            transactions: Vec::new(),
-            provisional: OrderedMap::new(),
+            compensations: Vec::new(),
         }
     }
 
@@ -189,7 +183,7 @@ impl Orders {
         let order = self.orders.push(Order {
             answer: ClientAnswer::None,
             undone: false,
-            has_leftover: false,
+            has_committed: None,
             placed: now,
             advanced: now,
         });
@@ -208,143 +202,82 @@ impl Orders {
         };
     }
 
-    /// The effect that a write of a table has for an order.
-    pub(crate) fn effect(&self, order: OrderId, table: u32) -> Option<Effect> {
+    /// The effect that a write of a table has for an order. The writes of a compensation have none.
+    pub(super) fn effect(&self, order: OrderId, table: u32) -> Option<Effect> {
         let number = *self.numbers.get(table as usize)?;
-        (order != OrderId::NONE).then_some(Effect {
+        (order.index() < self.orders.len()).then_some(Effect {
             order,
             number: number?,
         })
     }
 
-    fn transaction(&self, id: OrderId) -> Option<Transaction> {
-        let number = u32::from(id).checked_sub(FIRST_TRANSACTION)?;
-        self.transactions.get(number as usize).copied()
+    fn compensation(&self, id: OrderId) -> Option<(OrderId, Effects)> {
+        let number = u32::from(id).checked_sub(FIRST_COMPENSATION)?;
+        self.compensations.get(number as usize).copied()
     }
 
-    /// A number, and those that it is within; the order is the last.
-    fn outwards(&self, id: OrderId) -> impl Iterator<Item = OrderId> {
-        std::iter::successors(Some(id), |id| Some(self.transaction(*id)?.within))
+    /// The order that a number stands for.
+    pub(super) fn order_of(&self, id: OrderId) -> OrderId {
+        self.compensation(id).map_or(id, |(order, _)| order)
     }
 
-    /// The order that a number stands for, outside of all transactions.
-    #[inline]
-    pub(crate) fn order_of(&self, mut id: OrderId) -> OrderId {
-        while let Some(transaction) = self.transaction(id) {
-            id = transaction.within;
+    /// What the requests with this number take back; `None` unless it is that of a compensation.
+    pub(super) fn compensated_by(&self, id: OrderId) -> Option<Effects> {
+        self.compensation(id).map(|(_, effects)| effects)
+    }
+
+    /// Returns the number of a new compensation.
+    pub(super) fn begin_compensation(&mut self, id: OrderId, effects: Effects) -> OrderId {
+        if id == OrderId::NONE {
+            return id;
         }
-        id
+        self.compensations.push((self.order_of(id), effects));
+        OrderId::new(FIRST_COMPENSATION) + (self.compensations.len() as u32 - 1)
     }
 
     fn count(&mut self, effect: Effect) -> &mut EffectCount {
-        let order = self.order_of(effect.order);
-        &mut self.counts[order.index() * self.effects + usize::from(effect.number)]
+        &mut self.counts[effect.order.index() * self.effects + usize::from(effect.number)]
     }
 
-    /// Whether an effect is there for its writer, who cannot rely on other transactions.
-    pub(crate) fn exists(&mut self, effect: Effect) -> bool {
-        let is_own = |write: &Write| {
-            let mut own = self.outwards(effect.order);
-            write.effect.number == effect.number && own.any(|id| id == write.effect.order)
-        };
-        let provisional = self.provisional.get(&self.order_of(effect.order));
-        provisional.is_some_and(|writes| writes.iter().any(is_own))
-            || *self.count(effect) != EffectCount::default()
+    pub(super) fn exists(&self, effect: Effect) -> bool {
+        self.counts(effect.order)[usize::from(effect.number)] != EffectCount::default()
     }
 
-    /// Adds an effect. In a transaction it is provisional, or undone at once if that has aborted.
-    pub(crate) fn add(&mut self, now: Instant, mut write: Write) {
-        let order = self.order_of(write.effect.order);
-        while let Some(transaction) = self.transaction(write.effect.order) {
-            match transaction.committed {
-                Some(true) => (write.effect.order, write.part) = (transaction.within, None),
-                Some(false) => return self.orders[order].undone = true,
-                None => {
-                    let writes = self.provisional.get_or_default(order);
-                    // A confirmation that is repeated has the same effect.
-                    let is_same = |it: &Write| (it.effect, it.part) == (write.effect, write.part);
-                    if write.part.is_none() || !writes.iter().any(is_same) {
-                        writes.push(write);
-                    }
-                    return;
-                }
-            }
+    /// A store has an effect once more.
+    pub(super) fn add(&mut self, now: Instant, effect: Effect, is_corrupt: bool) {
+        if !self.exists(effect) {
+            let order = &mut self.orders[effect.order];
+            order.advanced = now.max(order.advanced);
         }
-        if *self.count(write.effect) == EffectCount::default() {
-            self.orders[order].advanced = now.max(self.orders[order].advanced);
-        } else if write.once {
-            return;
-        }
-        let count = self.count(write.effect);
-        if write.is_corrupt {
-            count.corrupt += 1;
-        } else {
-            count.correct += 1;
-        }
+        *self.count(effect).of(is_corrupt) += 1;
     }
 
-    /// Removes an effect, as its store is restored.
-    pub(crate) fn undo(&mut self, effect: Effect, wrong: bool) {
-        let order = self.order_of(effect.order);
-        self.orders[order].undone = true;
-        let is_it = |write: &Write| {
-            let mut own = self.outwards(effect.order);
-            (write.effect.number, write.is_corrupt) == (effect.number, wrong)
-                && own.any(|id| id == write.effect.order)
-        };
-        let provisional = self.provisional.get(&order);
-        let at = provisional.and_then(|writes| writes.iter().position(is_it));
-        let mut around = self
-            .outwards(effect.order)
-            .filter_map(|id| self.transaction(id));
-        let has_counted = around.all(|transaction| transaction.committed == Some(true));
-        drop(around);
-        if let Some(at) = at {
-            self.provisional.get_or_default(order).remove(at);
-        } else if has_counted {
-            let count = self.count(effect);
-            let standing = if wrong {
-                &mut count.corrupt
-            } else {
-                &mut count.correct
-            };
-            *standing = standing.saturating_sub(1);
-        }
+    /// A store has it once less.
+    pub(super) fn undo(&mut self, effect: Effect, is_corrupt: bool) {
+        self.rolled_back(effect);
+        let count = self.count(effect).of(is_corrupt);
+        *count = count.saturating_sub(1);
     }
 
-    /// A transaction begins for an order, or within another one. Returns the number that its work carries.
-    #[inline]
-    pub(crate) fn begin_transaction(&mut self, within: OrderId) -> OrderId {
-        if within == OrderId::NONE {
-            return within;
-        }
-        let id = OrderId::new(FIRST_TRANSACTION) + self.transactions.len() as u32;
-        let committed = None;
-        self.transactions.push(Transaction { within, committed });
-        id
+    /// Removes one write of an effect. Returns whether that was corrupt; `None` if there is none.
+    pub(super) fn take_back(&mut self, effect: Effect) -> Option<bool> {
+        let is_corrupt = self
+            .exists(effect)
+            .then(|| self.count(effect).corrupt > 0)?;
+        self.undo(effect, is_corrupt);
+        Some(is_corrupt)
     }
 
-    /// The saga with this number leaves a step done that it had to undo.
-    pub(crate) fn give_up_undo(&mut self, id: OrderId) {
-        if id != OrderId::NONE {
-            let order = self.order_of(id);
-            self.orders[order].has_leftover = true;
-        }
+    /// The write of an effect has not lasted.
+    pub(super) fn rolled_back(&mut self, effect: Effect) {
+        self.orders[effect.order].undone = true;
     }
 
-    /// The transaction with this number is over.
-    pub(crate) fn end_transaction(&mut self, now: Instant, id: OrderId, committed: bool) {
-        if id == OrderId::NONE {
-            return;
-        }
-        self.transactions[id.index() - FIRST_TRANSACTION as usize].committed = Some(committed);
-        for write in self
-            .provisional
-            .remove(&self.order_of(id))
-            .into_iter()
-            .flatten()
-        {
-            self.add(now, write);
+    /// A transaction for the order with this number is over.
+    pub(crate) fn transaction_ended(&mut self, id: OrderId, has_committed: bool) {
+        if id.index() < self.orders.len() {
+            let order = &mut self.orders[id];
+            order.has_committed = order.has_committed.max(Some(has_committed));
         }
     }
 
@@ -356,25 +289,25 @@ impl Orders {
         !self.counts(id).contains(&EffectCount::default())
     }
 
-    fn state(&self, id: OrderId, in_progress: bool) -> OrderState {
+    fn state(&self, id: OrderId, activity: Activity) -> OrderState {
         let (order, counts) = (self.orders[id], self.counts(id));
         let times = |count: &EffectCount| count.correct + count.corrupt;
-        if order.answer == ClientAnswer::None || in_progress {
+        let has_aborted = !order.has_committed.unwrap_or(activity != Activity::Stuck);
+        if order.answer == ClientAnswer::None || activity == Activity::InProgress {
             OrderState::Open
-        } else if counts.iter().any(|count| times(count) > 1)
-            || order.has_leftover && self.is_complete(id)
-        {
+        } else if counts.iter().any(|count| times(count) > 1) {
             OrderState::Duplicated
         } else if counts.iter().any(|count| count.corrupt > 0) {
             OrderState::Corrupt
         } else if counts.iter().all(|count| times(count) == 1) {
             match order.answer {
                 ClientAnswer::Success => OrderState::Confirmed,
+                _ if has_aborted => OrderState::Stuck,
                 _ => OrderState::Unacknowledged,
             }
         } else if order.answer == ClientAnswer::Success {
             OrderState::Lost
-        } else if counts.iter().any(|count| times(count) > 0) || order.has_leftover {
+        } else if counts.iter().any(|count| times(count) > 0) {
             OrderState::Stuck
         } else if order.undone {
             OrderState::Compensated
@@ -386,17 +319,24 @@ impl Orders {
 
 impl Core {
     /// All orders so far; `None` if the model follows none. `elsewhere` has the orders for which a station is still
-    /// working.
+    /// working, and `stuck` those for which that leads nowhere.
     pub(crate) fn orders(
         &self,
         elsewhere: impl Iterator<Item = OrderId>,
+        stuck: impl Iterator<Item = OrderId>,
     ) -> Option<impl Iterator<Item = PlacedOrder>> {
         let all = &self.data.orders;
         let in_progress = (all.effects > 0).then(|| self.orders_in_progress(elsewhere))?;
-        Some(all.orders.entries().map(move |(id, order)| PlacedOrder {
-            state: all.state(id, in_progress.contains(&id)),
-            placed: order.placed,
-            completed: all.is_complete(id).then_some(order.advanced),
+        let mut activities = BTreeMap::from_iter(in_progress.map(|id| (id, Activity::InProgress)));
+        activities.extend(stuck.map(|id| (all.order_of(id), Activity::Stuck)));
+        Some(all.orders.entries().map(move |(id, order)| {
+            let state = all.state(id, activities.get(&id).copied().unwrap_or(Activity::None));
+            let is_complete = all.is_complete(id) && state != OrderState::Stuck;
+            PlacedOrder {
+                state,
+                placed: order.placed,
+                completed: is_complete.then_some(order.advanced),
+            }
         }))
     }
 
@@ -434,43 +374,31 @@ impl Core {
     }
 
     /// The orders of `elsewhere`, and those with a call or a task in progress.
-    fn orders_in_progress(&self, elsewhere: impl Iterator<Item = OrderId>) -> BTreeSet<OrderId> {
-        let calls = self.live_calls().map(|call| self.calls[call].origin);
-        let tasks = self.tasks.ids().map(|id| &self.tasks[id]);
+    fn orders_in_progress(
+        &self,
+        elsewhere: impl Iterator<Item = OrderId>,
+    ) -> impl Iterator<Item = OrderId> {
+        // A coordinator may repeat a call for ever, so its transaction says whether that can still change anything.
+        let calls = self.live_calls().map(|call| &self.calls[call]);
+        let calls = calls
+            .filter(|call| !self.sites[call.site].is_of_station)
+            .map(|call| call.origin);
+        let tasks = self
+            .tasks
+            .ids()
+            .filter(|id| matches!(self.progress(*id), None | Some(Progress::Working)));
+        let tasks = tasks.map(|id| &self.tasks[id]);
         let idle = [
             TaskState::Free,
             TaskState::Zombie,
             TaskState::Stopped,
             TaskState::Lost,
         ];
-        let working = tasks.filter(|task| !idle.contains(&task.state));
+        let working = tasks.filter(move |task| !idle.contains(&task.state));
         let working = working.map(|task| task.origin);
         let here = calls.chain(working).map(|origin| origin.order);
-        let all = here
-            .chain(elsewhere)
-            .map(|id| self.data.orders.order_of(id));
-        let mut in_progress: BTreeSet<OrderId> = all.collect();
-        in_progress.remove(&OrderId::NONE);
-        in_progress
-    }
-
-    /// A task has written a table.
-    #[cold]
-    pub(super) fn effect_done(&mut self, id: TaskId, effect: Effect, is_corrupt: bool, once: bool) {
-        let part = match self.writes_of(self.tasks[id].root) {
-            Writes::Final => None,
-            Writes::Provisional(_, part) | Writes::Branch(_, part) => Some(part),
-            Writes::Undo(_) => return,
-        };
-        self.data.orders.add(
-            self.now,
-            Write {
-                effect,
-                is_corrupt,
-                once,
-                part,
-            },
-        );
+        here.chain(elsewhere)
+            .map(|id| self.data.orders.order_of(id))
     }
 }
 
@@ -481,16 +409,6 @@ mod tests {
     const NOW: Instant = Instant::ZERO;
     const FIRST: OrderId = OrderId::new(0);
 
-    fn write(effect: Effect, is_corrupt: bool) -> Write {
-        let (once, part) = (false, Some(0));
-        Write {
-            effect,
-            is_corrupt,
-            once,
-            part,
-        }
-    }
-
     fn orders() -> Orders {
         let mut orders = Orders {
             workload: 0,
@@ -498,8 +416,7 @@ mod tests {
             effects: 2,
             orders: Table::new(),
             counts: Vec::new(),
-            transactions: Vec::new(),
-            provisional: OrderedMap::new(),
+            compensations: Vec::new(),
         };
         orders.begin(NOW);
         orders
@@ -512,7 +429,7 @@ mod tests {
         let effects = [effect(0), effect(2)];
         done(&mut orders, effects);
         orders.client_answered(FIRST, answer);
-        orders.state(FIRST, false)
+        orders.state(FIRST, Activity::None)
     }
 
     #[test]
@@ -520,68 +437,48 @@ mod tests {
         use OrderState::*;
         let (well, badly) = (Outcome::Success, Outcome::Timeout);
         let whole = |orders: &mut Orders, [a, b]: [Effect; 2]| {
-            orders.add(NOW, write(a, false));
-            orders.add(NOW, write(b, false));
+            orders.add(NOW, a, false);
+            orders.add(NOW, b, false);
         };
         assert_eq!(state(whole, well), Confirmed);
         assert_eq!(state(whole, badly), Unacknowledged);
-        let half = |orders: &mut Orders, [a, _]: [Effect; 2]| orders.add(NOW, write(a, false));
+        let half = |orders: &mut Orders, [a, _]: [Effect; 2]| orders.add(NOW, a, false);
         assert_eq!(state(half, well), Lost);
         assert_eq!(state(half, badly), Stuck);
         let none = |_: &mut Orders, _: [Effect; 2]| {};
         assert_eq!(state(none, well), Lost);
         assert_eq!(state(none, badly), Refused);
         let undone = |orders: &mut Orders, [a, _]: [Effect; 2]| {
-            orders.add(NOW, write(a, false));
+            orders.add(NOW, a, false);
             orders.undo(a, false);
         };
         assert_eq!(state(undone, badly), Compensated);
         assert_eq!(state(undone, well), Lost);
         let twice = |orders: &mut Orders, [a, b]: [Effect; 2]| {
-            orders.add(NOW, write(a, false));
-            orders.add(NOW, write(a, true));
-            orders.add(NOW, write(b, false));
+            orders.add(NOW, a, false);
+            orders.add(NOW, a, true);
+            orders.add(NOW, b, false);
         };
         assert_eq!(state(twice, well), Duplicated);
         let wrong = |orders: &mut Orders, [a, b]: [Effect; 2]| {
-            orders.add(NOW, write(a, true));
-            orders.add(NOW, write(b, false));
+            orders.add(NOW, a, true);
+            orders.add(NOW, b, false);
         };
         assert_eq!(state(wrong, well), Corrupt);
         let mended = |orders: &mut Orders, [a, b]: [Effect; 2]| {
-            orders.add(NOW, write(a, true));
-            orders.add(NOW, write(b, false));
+            orders.add(NOW, a, true);
+            orders.add(NOW, b, false);
             orders.undo(a, true);
-            orders.add(NOW, write(a, false));
+            orders.add(NOW, a, false);
         };
         assert_eq!(state(mended, well), Confirmed);
     }
 
     #[test]
-    fn a_transaction_that_does_not_commit_leaves_nothing() {
-        for (committed, expected) in [
-            (true, OrderState::Unacknowledged),
-            (false, OrderState::Compensated),
-        ] {
-            let done = |orders: &mut Orders, [a, b]: [Effect; 2]| {
-                let order = orders.begin_transaction(FIRST);
-                let [a, b] = [a, b].map(|effect| write(Effect { order, ..effect }, false));
-                orders.add(NOW, a);
-                // After a crash it does its work again.
-                orders.add(NOW, a);
-                orders.end_transaction(NOW, order, committed);
-                // A write may come late.
-                orders.add(NOW, b);
-            };
-            assert_eq!(state(done, Outcome::Aborted), expected);
-        }
-    }
-
-    #[test]
     fn while_anything_is_under_way_an_order_is_open() {
         let mut orders = orders();
-        assert_eq!(orders.state(FIRST, false), OrderState::Open);
+        assert_eq!(orders.state(FIRST, Activity::None), OrderState::Open);
         orders.client_answered(FIRST, Outcome::Success);
-        assert_eq!(orders.state(FIRST, true), OrderState::Open);
+        assert_eq!(orders.state(FIRST, Activity::InProgress), OrderState::Open);
     }
 }

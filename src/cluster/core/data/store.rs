@@ -39,6 +39,7 @@ struct UndoLog {
     /// By store: its first table; and the number of all tables.
     tables: Vec<u32>,
     entries: Vec<UndoEntry>,
+    taken_back: Vec<TakenBack>,
     /// By store.
     snapshots: Vec<Snapshots>,
 }
@@ -85,6 +86,15 @@ struct UndoEntry {
     is_corrupt: bool,
     /// Its effect on an order.
     effect: Option<Effect>,
+}
+
+/// An effect that a compensation has taken back.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct TakenBack {
+    pub(super) at: Instant,
+    pub(super) table: u32,
+    pub(super) effect: Effect,
+    pub(super) is_corrupt: bool,
 }
 
 /// What one handler has read. The next handler in the same slot has another key, and starts again, so that
@@ -137,7 +147,7 @@ impl Stores {
         }
         self.log.is_retained = is_retained;
         if !is_retained {
-            self.log.entries = Vec::new();
+            (self.log.entries, self.log.taken_back) = (Vec::new(), Vec::new());
         }
     }
 
@@ -161,6 +171,12 @@ impl Stores {
         }
     }
 
+    pub(super) fn log_compensation(&mut self, taken_back: TakenBack) {
+        if self.log.is_retained {
+            self.log.taken_back.push(taken_back);
+        }
+    }
+
     /// The time to restore a store from its snapshot to the time at which the log began to be kept.
     pub(crate) fn restore_time(&self, store: u32) -> Duration {
         let store = &self.log.snapshots[store as usize];
@@ -173,6 +189,11 @@ impl Stores {
     /// orders are updated, too.
     pub(crate) fn restore(&mut self, store: u32, from: Instant, orders: &mut Orders) -> (u64, u64) {
         let tables = self.log.tables[store as usize]..self.log.tables[store as usize + 1];
+        // The compensations since then are undone, too.
+        let is_concerned = |it: &mut TakenBack| it.at >= from && tables.contains(&it.table);
+        for taken_back in self.log.taken_back.extract_if(.., is_concerned) {
+            orders.add(taken_back.at, taken_back.effect, taken_back.is_corrupt);
+        }
         let versions = &mut self.versions;
         let (mut undone, mut is_corrupt) = (0, 0);
         self.log.entries.retain(|entry| {
@@ -212,6 +233,17 @@ impl Stores {
         }
         self.versions.insert(record, version + 1);
         true
+    }
+
+    /// Whether a record has another version than the one that a handler has read.
+    pub(super) fn has_changed(&mut self, request: RequestId, record: Record) -> bool {
+        let version = self.version(record);
+        (self.read_version(request, record.0)).is_some_and(|seen| seen != version)
+    }
+
+    /// A local transaction commits its write of a record.
+    pub(super) fn commit(&mut self, record: Record) {
+        *self.versions.get_or_default(record) += 1;
     }
 
     /// A handler has read a version of a record that is stored elsewhere.

@@ -40,6 +40,12 @@ impl Core {
         let instance = &self.instances[task.instance];
         let (open, service) = (instance.open, instance.service as usize);
         let is_tracked = instance.is_tracked;
+        // A fault fails the response after the work is done.
+        if is_tracked && outcome.is_success() {
+            self.serve_compensation(root);
+        }
+        let task = &self.tasks[root];
+        let instance = &self.instances[task.instance];
         if instance.error_ratio > 0.0
             && outcome.is_success()
             && let drawn = Keyed::new(task.key ^ FAULT).unit()

@@ -2,6 +2,7 @@
 //! follow them. Only instances that are `is_tracked` count them.
 
 use super::Instance;
+use crate::core::data::compensations::Compensations;
 use crate::core::{Core, InstanceId, Kill, NONE, Notice, Program, TaskId};
 use engine::{Bits, Keyed};
 use model::internal::{Action, has_action};
@@ -24,15 +25,18 @@ pub(in crate::core) fn is_tracked(model: &Model, number: usize) -> bool {
         || service.standby.is_some()
 }
 
-/// The instances of participants look at each request, too: it may belong to a transaction.
-pub(in crate::core) fn track_participants(program: &Program, instances: &mut [Instance]) {
-    for (_, transaction) in &program.transactions {
-        for part in &transaction.participants {
-            let is_own = |instance: &&mut Instance| instance.service as usize == part.work.service;
-            for instance in instances.iter_mut().filter(is_own) {
-                instance.is_tracked = true;
-                instance.update_flags();
-            }
+/// The instances of participants look at each request, too: it may belong to a transaction. So do those that serve compensations.
+pub(in crate::core) fn track_participants(
+    program: &Program,
+    compensations: &Compensations,
+    instances: &mut [Instance],
+) {
+    let parts = (program.transactions.iter()).flat_map(|(_, it)| &it.participants);
+    let services = parts.map(|part| part.work.service);
+    for service in services.chain(compensations.services()) {
+        for instance in (instances.iter_mut()).filter(|it| it.service as usize == service) {
+            instance.is_tracked = true;
+            instance.update_flags();
         }
     }
 }

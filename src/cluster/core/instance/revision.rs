@@ -9,7 +9,7 @@
 use super::admission::Guard;
 use crate::core::handler::step_key;
 use crate::core::id::RevisionId;
-use crate::core::{Core, Effect, InstanceId, Notice, Pc, Program, Record, Table, TaskId};
+use crate::core::{Core, InstanceId, Notice, Pc, Program, Table, TaskId};
 use crate::facts::DeploymentFact;
 use engine::{Bits, Keyed};
 use model::{Model, Service, ServiceOptions, Step};
@@ -318,24 +318,14 @@ impl Core {
         self.push_config(self.revisions.before);
     }
 
-    /// A task has written a record at its step `pc`. Returns whether the write is corrupt, as those of some
-    /// versions are.
+    /// Whether the write of a task at its step `pc` is corrupt, as those of some versions are.
     #[cold]
-    pub(in crate::core) fn log_write(
-        &mut self,
-        id: TaskId,
-        pc: u32,
-        record: Record,
-        effect: Option<Effect>,
-    ) -> bool {
+    pub(in crate::core) fn corrupts(&mut self, id: TaskId, pc: u32) -> bool {
         let task = &self.tasks[id];
         let instance = &self.instances[task.instance];
         let corrupt = self.revisions.corrupt(instance.revision);
         let mut bits = Keyed::new(step_key(task.key, pc) ^ CORRUPT);
         let is_corrupt = corrupt > 0.0 && bits.unit() < corrupt;
-        self.data
-            .stores
-            .log_write(self.now, record, is_corrupt, effect);
         if is_corrupt {
             let version = (instance.service, self.revisions.version(task.instance));
             if let Some(&change) = self.revisions.introduced_by.get(&version) {

@@ -4,6 +4,7 @@
 //! Only instances that are `is_tracked` look for such attempts.
 
 use super::calls::{CallEvent, TaskRef};
+use crate::core::handler::task::TaskState;
 use crate::core::{CallId, Core, InstanceId, OrderId, TaskId, Writes};
 use crate::transactions::events::Job;
 use model::Abandoned;
@@ -95,7 +96,7 @@ impl Core {
         (known.key == self.tasks[id].key).then_some(known)
     }
 
-    pub(super) fn station_task_mut(&mut self, id: TaskId) -> &mut StationTask {
+    pub(in crate::core) fn station_task_mut(&mut self, id: TaskId) -> &mut StationTask {
         let known = self.station_calls.tasks[id.index()].as_mut();
         known.expect("the task belongs to a station's call")
     }
@@ -202,6 +203,14 @@ impl Core {
             self.trace_loss(root);
         }
         is_awaited
+    }
+
+    /// Whether an attempt is on its way to the station.
+    pub(crate) fn is_arriving(&self, attempt: TaskRef) -> bool {
+        use TaskState::{RequestInTransit, Unaccepted};
+        let is_under_way = matches!(self.tasks[attempt.id].state, RequestInTransit | Unaccepted);
+        self.is_at(attempt, Progress::Arrived)
+            || is_under_way && self.is_at(attempt, Progress::Sent)
     }
 
     /// Whether the caller of an attempt has not given it up.

@@ -4,7 +4,7 @@
 
 use crate::core::handler::task::{Task, TaskState};
 use crate::core::id::JobId;
-use crate::core::{AgendaItem, CallId, Core, InstanceId, Notice, Origin, TaskId};
+use crate::core::{AgendaItem, CallId, Core, InstanceId, Notice, Origin, TaskId, TaskRef};
 use crate::events::Job;
 use crate::span::JobTrigger;
 use policy::Outcome;
@@ -24,25 +24,25 @@ pub(crate) struct NewJob {
     pub(crate) writes: Writes,
 }
 
-/// What happens to the writes of a job.
+/// What happens to the writes that a handler makes itself.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Writes {
     /// They are final.
     Final,
-    /// They are final if the transaction commits; the number is that of the participant.
-    Provisional(Txn, u32),
+    /// They belong to the local transaction of a participant.
+    Local(Txn),
     /// The same in an XA branch, which also keeps its connections until the transaction is decided.
-    Branch(Txn, u32),
-    /// They undo a part of a transaction.
-    Undo(Txn),
+    Branch(Txn),
+    /// Its local transaction has rolled back, but branches of the handler still run.
+    RolledBack,
 }
 
 impl Writes {
-    /// The transaction for which the job runs.
+    /// The transaction for which the handler runs.
     pub(in crate::core) fn txn(self) -> Option<Txn> {
         match self {
-            Self::Final => None,
-            Self::Provisional(txn, _) | Self::Branch(txn, _) | Self::Undo(txn) => Some(txn),
+            Self::Final | Self::RolledBack => None,
+            Self::Local(txn) | Self::Branch(txn) => Some(txn),
         }
     }
 }
@@ -58,7 +58,7 @@ pub(crate) struct RunningJob {
 
 impl Core {
     /// Starts a job. A crash of its instance ends it without an outcome.
-    pub(crate) fn run_job(&mut self, new: NewJob) {
+    pub(crate) fn run_job(&mut self, new: NewJob) -> TaskRef {
         let running = self.jobs.insert(RunningJob {
             job: new.job,
             cause: new.cause,
@@ -76,6 +76,7 @@ impl Core {
         task.origin = new.origin;
         task.set_job(running);
         self.agenda.push(AgendaItem::Deliver(slot));
+        self.task_ref(slot)
     }
 
     /// The jobs in progress, each with its root task.

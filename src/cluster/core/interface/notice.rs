@@ -10,6 +10,8 @@ use crate::core::{Core, InstanceId, PeersId, StepId, TaskId};
 pub(crate) enum Notice {
     /// An instance has crashed: what was in its memory is gone.
     Crashed(InstanceId),
+    /// An instance is down, and will not start again in its place.
+    Removed(InstanceId),
     /// An instance has started.
     Started(InstanceId),
     /// An instance is up, and runs its start-up steps.

@@ -1,4 +1,4 @@
-//! Random transactions without faults: each order is complete or leaves nothing.
+//! Random transactions without faults, whose participants write their own stores: each order is complete or leaves nothing.
 
 use crate::log::run_for;
 use crate::orders::states;
@@ -6,19 +6,9 @@ use proptest::prelude::*;
 use proptest::sample::select;
 use stormglass_cluster::OrderState::{Compensated, Confirmed, Refused, Unacknowledged};
 
-/// The steps of a participant: `WRITE` is its write, and `OWN` its service. It has written if it succeeds, or does so
-/// later.
+/// The steps of a participant: `WRITE` is its write, which it has made if it succeeds.
 fn work() -> impl Strategy<Value = String> {
-    let writes = select(
-        &[
-            "WRITE",
-            "parallel: [[TIME, WRITE], [TIME, FAIL]]",
-            "{parallel: [[TIME, WRITE], [TIME]], require: 1}",
-            "call: OWN.inner",
-            "{call: OWN.inner, policy: short}",
-            "transaction: {protocol: two_phase_commit, keys: {count: 1000000}, participants: [OWN.inner]}",
-        ][..],
-    );
+    let writes = select(&["WRITE", "parallel: [[TIME, WRITE], [TIME, FAIL]]"][..]);
     let time = (select(&["compute", "wait"][..]), 1..40);
     (writes, time, select(&[0, 0, 10, 50][..])).prop_map(|(writes, (step, mean), fails)| {
         format!("TIME, FAIL, {writes}, FAIL")
@@ -42,8 +32,9 @@ proptest! {
         abandoned in select(&["serve", "cancel"][..]),
         client in select(&["", "timeout: 50ms", "RETRY", "RETRY, timeout: 50ms"][..]),
     ) {
-        // A client that tries again needs idempotent writes.
+        // A client that tries again needs idempotent writes. It also needs isolation, or a late compensation undoes those.
         let once = client.contains("RETRY");
+        prop_assume!(!once || matches!(protocol, "two_phase_commit" | "xa"));
         let client = client.replace("RETRY", "retry: {attempts: 3, retry_on: [aborted, timeout]}");
         let each = |text: &str| {
             let all = works.iter().enumerate().map(|(n, work)| {
@@ -54,7 +45,7 @@ proptest! {
             Vec::from_iter(all).join(", ")
         };
         let services = each(
-            "OWN: {instances: 2, workers: 4, threading: async, endpoints: {work: [WORK], inner: [wait: 15ms, WRITE], \
+            "OWN: {instances: 2, workers: 4, threading: async, endpoints: {work: [WORK], \
              undo: [wait: 5ms, fail: 20%], confirm: [wait: 5ms, fail: 20%]}}",
         );
         let parts = each("{work: OWN.work, undo: OWN.undo, confirm: OWN.confirm}");
@@ -63,7 +54,7 @@ proptest! {
         let text = format!(
             "
 network: {{within_zone: {{latency: {latency}ms}}}}
-policies: {{client: [{client}], short: [timeout: 18ms]}}
+policies: {{client: [{client}]}}
 services: {{{services}, shop: {{workers: 99, abandoned: {abandoned}, endpoints: {{book: [transaction: {{{keys}
   protocol: {protocol}, prepare_timeout: {timeout}ms, force: {force}ms, participants: [{parts}]}}]}}}}}}
 stores: {{{stores}}}

@@ -20,6 +20,7 @@ mod degrade;
 mod deployments;
 mod detached;
 mod discovery;
+mod effects;
 mod ejection;
 mod endpoints;
 mod envoy;

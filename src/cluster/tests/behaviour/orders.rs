@@ -220,24 +220,33 @@ workloads: {{w: {{target: shop.book, AT(0)}}}}
 }
 
 #[test]
-fn a_write_in_a_transaction_is_undone_however_late_or_deep_it_is() {
+fn only_the_writes_of_a_participant_itself_roll_back() {
     for protocol in ["two_phase_commit", "saga", "tcc"] {
-        for hold in [
-            "wait: 50ms, write: seats.held",
-            "parallel: [[wait: 50ms, write: seats.held], [wait: 1ms]]",
-            "{parallel: [[wait: 50ms, write: seats.held], [wait: 1ms]], require: 1}",
-            "call: seat.inner",
-            "transaction: {protocol: saga, participants: [seat.inner]}",
+        for (hold, aborted) in [
+            ("wait: 50ms, write: seats.held", Compensated),
+            (
+                "parallel: [[wait: 50ms, write: seats.held], [wait: 1ms]]",
+                Compensated,
+            ),
+            ("call: seat.inner", Stuck),
+            (
+                "transaction: {protocol: saga, participants: [seat.inner]}",
+                Stuck,
+            ),
         ] {
             let book = |charge| booking(protocol, hold, charge);
             assert_eq!(book("wait: 5ms"), [(Confirmed, 1)], "{protocol}: {hold}");
             for charge in ["wait: 5ms, fail: 1", "wait: 1s"] {
-                assert_eq!(
-                    book(charge),
-                    [(Compensated, 1)],
-                    "{protocol}: {hold}; {charge}"
-                );
+                assert_eq!(book(charge), [(aborted, 1)], "{protocol}: {hold}; {charge}");
             }
         }
     }
+}
+
+#[test]
+fn a_branch_that_outlives_its_local_transaction_shares_its_fate() {
+    let hold = "{parallel: [[wait: 50ms, write: seats.held], [wait: 1ms]], require: 1}";
+    let book = |charge| booking("two_phase_commit", hold, charge);
+    assert_eq!(book("wait: 5ms"), [(Confirmed, 1)]);
+    assert_eq!(book("wait: 5ms, fail: 1"), [(Compensated, 1)]);
 }

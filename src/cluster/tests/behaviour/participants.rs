@@ -4,11 +4,11 @@ use crate::log::{Log, assert_agrees, measure, run};
 use crate::orders::states;
 use crate::transactions::ended;
 use policy::Outcome::{Error, Rejected, Success, Timeout};
-use stormglass_cluster::OrderState::{Compensated, Confirmed};
+use stormglass_cluster::OrderState::{Compensated, Confirmed, Duplicated};
 
 const ALL: [&str; 4] = ["saga", "xa", "two_phase_commit", "tcc"];
 /// Those whose attempts each go where the balancer sends them.
-const SEQUENTIAL: [&str; 2] = ["saga", "xa"];
+const UNPINNED: [&str; 3] = ["saga", "xa", "tcc"];
 const EDGE: &str = "shop->bank.charge";
 
 /// A step that reaches `bank.charge` with the policy `p`: a `call`, or a transaction of this protocol.
@@ -144,14 +144,18 @@ fn a_timeout_closes_the_connection() {
 }
 
 #[test]
-fn a_hedge_overtakes_slow_work_and_writes_once() {
-    for protocol in SEQUENTIAL {
+fn a_hedge_overtakes_slow_work_and_only_its_own_store_is_written_once() {
+    let effects = [("bank.paid", Confirmed), ("log.noted", Duplicated)];
+    for (protocol, (effect, state)) in UNPINNED
+        .into_iter()
+        .flat_map(|it| effects.map(|effect| (it, effect)))
+    {
         let log = run(&format!(
             "
 network: {{within_zone: {{latency: 1ms}}}}
 policies: {{p: [hedge: {{delay: 20ms}}]}}
 stores: {{bank: {{owner: bank}}, log: {{owner: log}}}}
-orders: {{workload: w, effects: [bank.paid, log.noted]}}
+orders: {{workload: w, effects: [{effect}]}}
 services:
   shop: {{workers: 9, endpoints: {{buy: [{}]}}}}
   bank:
@@ -167,14 +171,14 @@ faults: [{{at: 0s, slow: {{instance: bank-1, factor: 50}}}}]
         // The hedge leaves at 21, computes from 22 to 32, and has the answer of `log` at 34.
         assert_eq!(log.calls(EDGE), [(1.0, 35.0, Success)], "{protocol}");
         assert_eq!(log.completed("bank"), [34.0, 504.0], "{protocol}");
-        assert_eq!(states(&log), [(Confirmed, 1)], "{protocol}");
+        assert_eq!(states(&log), [(state, 1)], "{protocol}");
     }
 }
 
 #[test]
 fn a_call_starts_the_first_instance() {
     let bank = "instances: 0, startup: 200ms, autoscale: {min: 0, max: 1, concurrency: 1}";
-    for protocol in ["call"].into_iter().chain(SEQUENTIAL) {
+    for protocol in ["call"].into_iter().chain(UNPINNED) {
         let log = shop(protocol, ["", ""], bank, "0", "");
         assert_eq!(log.calls(EDGE), [(1.0, 303.0, Success)], "{protocol}");
     }

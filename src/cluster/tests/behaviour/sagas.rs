@@ -132,13 +132,13 @@ fn a_compensation_is_retried_until_it_succeeds() {
 }
 
 #[test]
-fn a_step_that_is_late_is_never_done() {
+fn a_step_that_is_late_is_done_and_then_undone() {
     let keys = format!("{SAGA}, prepare_timeout: 4500us, keys: {{count: 1}}");
     let log = shop(&keys, "0", "");
-    // The timeout ends at 5.5; `stock` stops on its own at 6.5, and has nothing to undo.
+    // The timeout ends at 5.5; the compensation waits from 6.5 until the work ends at 7, and takes 2 ms.
     assert_eq!(ended(&log), [(5.5, false)]);
-    assert_eq!(compensated(&log), NEVER);
-    assert_eq!(locked(&log), [(6.5, 4.5)]);
+    assert_eq!(compensated(&log), [9.0]);
+    assert_eq!(locked(&log), [(7.0, 5.0)]);
 }
 
 #[test]
@@ -222,11 +222,11 @@ fn tcc_reserves_and_confirms_at_the_same_time_everywhere() {
 fn a_failed_reservation_cancels_the_others() {
     let keys = format!("protocol: tcc, participants: [{TAKE}, money.refuse]");
     let log = shop(&keys, "0", "");
-    // `money` refuses at 2; `stock` is told at 4, during its work, and has nothing to give back.
+    // `money` refuses at 2; `stock` is told at 4, works until 7, and has given that back at 9.
     assert_eq!(ended(&log), [(3.0, false)]);
-    let sent = [1.0, 1.0, 2.0, 3.0, 4.0];
+    let sent = [1.0, 1.0, 2.0, 3.0, 9.0];
     assert_eq!(when(&log, TransactionFact::Message), sent);
-    assert_eq!(compensated(&log), NEVER);
+    assert_eq!(compensated(&log), [9.0]);
     // When the timeout ends at 6.5, `money` has reserved, and at 7 `stock`, too.
     let log = shop(&format!("{TCC}, prepare_timeout: 5500us"), "0", "");
     assert_eq!(ended(&log), [(6.5, false)]);
@@ -274,12 +274,13 @@ fn a_confirm_that_comes_too_late_is_an_anomaly() {
 #[test]
 fn tcc_decisions_and_reservations_survive_a_crash() {
     // Decided at 8. After its crash, the coordinator repeats its decision at 18.5; both have confirmed already.
+    // Before that, there were four messages for the tries, two requests to confirm, and the reply of `money`.
     let crash = "faults: [{at: 8500us, for: 10ms, crash: {service: order}}]";
     let log = shop(TCC, "0", crash);
     assert_eq!(ended(&log), [(8.0, true)]);
     assert_eq!(in_doubt(&log), [(9.0, 2.0), (9.0, 4.0)]);
     assert_eq!(
-        when(&log, TransactionFact::Message)[8..],
+        when(&log, TransactionFact::Message)[7..],
         [18.5, 18.5, 19.5, 19.5]
     );
     assert_eq!(compensated(&log), NEVER);

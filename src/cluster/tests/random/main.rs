@@ -1,6 +1,7 @@
 //! Random small models with all features of the language, run with every checker.
 
 mod check;
+mod effects;
 mod figures;
 mod found;
 mod generator;

@@ -41,6 +41,11 @@ pub(super) fn resolve_standby(
     let has_write = |endpoint: &Endpoint| has(endpoint, |step| matches!(step, Step::Write { .. }));
     let has_read = |endpoint: &Endpoint| has(endpoint, |step| matches!(step, Step::Read { .. }));
     let mut writes = Vec::from_iter(endpoints.iter().map(|it| has_write(it) || !has_read(it)));
+    for &(number, kind) in &cx.service.endpoint_kinds {
+        if let Some(endpoint) = endpoints.get(number) {
+            writes[number] = has_write(endpoint) || kind != crate::types::state::EndpointKind::Read;
+        }
+    }
     for word in shape.read_only.iter().flat_map(|list| &list.value.0) {
         let found = probed_endpoint(Some(word), service, names, cx);
         let Some(number) = found.filter(|number| *number < endpoints.len()) else {

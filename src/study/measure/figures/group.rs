@@ -250,11 +250,11 @@ pub(super) fn kind() -> ComponentKind {
     t.share("lost_writes.share", Less, |g| {
         (
             g.counts.lost_writes,
-            g.counts.acknowledged.max(g.counts.lost_writes),
+            g.counts.acknowledged.max(g.counts.lost_writes).max(1),
         )
     })
     .named("lost_writes")
-    .help("Their share of all acknowledged writes")
+    .help("Their share of all acknowledged writes; 0 without any")
     .estimated()
     .total()
     .only("with `lag`", has_lag);

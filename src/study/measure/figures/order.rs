@@ -86,11 +86,13 @@ pub(super) fn kind() -> ComponentKind {
     t.sum("lost", Less, |orders| orders.count(S::Lost))
         .help("The client saw success, but effects are missing");
     t.sum("stuck", Less, |orders| orders.count(S::Stuck))
-        .help("The client saw a failure, and only some effects were applied, permanently");
+        .help("The client saw a failure, and effects stay for good: only some, or all although the transaction aborted");
     t.sum("compensated", Neither, |orders| {
         orders.count(S::Compensated)
     })
-    .help("The client saw a failure, and all effects were undone");
+    .help(
+        "The client saw a failure, and all effects were undone, or rolled back before their commit",
+    );
     t.sum("refused", Neither, |orders| orders.count(S::Refused))
         .help("The client saw a failure, and no effect was applied");
     t.sum("open", Neither, |orders| orders.count(S::Open)).help(

@@ -88,6 +88,11 @@ impl Program {
                 .revised_startups
                 .extend(entry.map(|entry| (number, entry)));
         }
+        let entries = program.entries.iter().chain(&program.revisions);
+        let endpoints = entries.flat_map(|own| own.iter().copied().zip((0..).map(Some)));
+        let startups = (program.startups.iter().flatten()).chain(program.revised_startups.values());
+        program.handlers = Vec::from_iter(endpoints.chain(startups.map(|pc| (*pc, None))));
+        program.handlers.sort_unstable();
         program.station_call = program.here();
         program.ops.extend([Op::ReturnToStation; 2]);
         program
@@ -143,9 +148,13 @@ impl Program {
             let original = known
                 .get(&(service, 0, endpoint))
                 .map(|it| it.caches[0].clone());
+            let versions = known.range((service, 0, 0)..(service + 1, 0, 0));
+            let versions = versions.filter(|((.., own), _)| *own == endpoint);
+            self.known_transactions = versions
+                .flat_map(|(_, it)| it.transactions.clone())
+                .collect();
             let known = known.entry((service, version, endpoint)).or_default();
             let (caches, transactions) = (self.caches.len(), self.transactions.len());
-            self.known_transactions.clone_from(&known.transactions);
             self.body(Target { service, endpoint }, &steps);
             let caches = caches..self.caches.len();
             self.share_caches(caches.clone(), &known.caches);
@@ -318,7 +327,7 @@ impl Program {
                 transaction,
                 options,
             } => {
-                // A step that a push does not change keeps its number, and so its figures.
+                // A step that a push or a version does not change keeps its number, and so its figures.
                 let mut known = self.known_transactions.iter();
                 let is_same = |&it: &usize| {
                     self.transactions[it].1 == **transaction

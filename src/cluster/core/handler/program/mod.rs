@@ -178,8 +178,10 @@ pub(crate) struct Program {
     pub(crate) revision_policies: Vec<ExtendedPolicy>,
     /// By revision: the number of each policy there.
     policy_numbers: Vec<Vec<PolicyId>>,
-    /// While an endpoint is compiled: its `transaction` steps in earlier configurations that it has not used again.
+    /// While an endpoint is compiled: its `transaction` steps in earlier revisions that it has not used again.
     known_transactions: Vec<usize>,
+    /// The first operation of each handler, in order, with its endpoint.
+    handlers: Vec<(Pc, Option<u32>)>,
     /// By store: the number of its first table, and its owner.
     stores: Vec<(u32, ServiceId)>,
     /// By store: whether services other than its owner read at replicas.
@@ -233,5 +235,11 @@ impl Program {
 
     pub(crate) fn table(&self, table: model::Table) -> u32 {
         self.stores[table.store].0 + table.table as u32
+    }
+
+    /// The endpoint whose handler has an operation; `None` for the steps of a start.
+    pub(crate) fn endpoint_at(&self, pc: Pc) -> Option<u32> {
+        let begun = self.handlers.partition_point(|(entry, _)| *entry <= pc);
+        self.handlers[..begun].last()?.1
     }
 }

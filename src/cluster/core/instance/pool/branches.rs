@@ -21,7 +21,7 @@ impl Core {
     fn branch_of(&self, id: TaskId) -> Option<Txn> {
         let attempt = self.station_task(self.tasks[id].root)?;
         match (attempt.writes, attempt.progress) {
-            (Writes::Branch(txn, _), Progress::Working) => Some(txn),
+            (Writes::Branch(txn), Progress::Working) => Some(txn),
             _ => None,
         }
     }
@@ -59,7 +59,7 @@ impl Core {
     }
 
     /// The work of an attempt is committed or rolled back.
-    pub(crate) fn release_branch(&mut self, attempt: TaskRef) {
+    pub(in crate::core) fn release_branch(&mut self, attempt: TaskRef) {
         while let Some(at) = (self.pools.kept.iter()).position(|kept| kept.attempt == attempt) {
             let Kept { pool, count, .. } = self.pools.kept.remove(at);
             self.release_connection(pool, count, true);
