@@ -6,9 +6,14 @@
 # rollback before all have it. The rollback spreads by the same polls. Faster polls spread the error faster,
 # and its correction, too.
 #
+# In the scenario `canary`, only one instance gets the value, and the alarm keeps it from the others. That saves
+# little beside an automatic rollback, as the polls are stages of a kind. While a person takes minutes to roll
+# back, it saves three quarters of the failures.
+#
 # The numbers are plausible, not measured.
 #
 # Try
+#   stormglass compare models/bad_config.yaml --scenario all --set 'config.pushes.0.rollback.mode={manual: {}}'
 #   stormglass run models/bad_config.yaml --set config.propagation.poll.interval=5s
 #   stormglass run models/bad_config.yaml --set 'config.propagation={watch: {latency: 100ms}}'
 #   stormglass run models/bad_config.yaml --set 'config.pushes.0.rollback.mode={manual: {}}'
@@ -49,3 +54,6 @@ config:
         mode: automatic
         detect: {latency: {p90: 400ms}, over: 20s}
         verify: {for: 10s, interval: 1s}
+
+scenarios:
+  canary: {set: {config.pushes.0.strategy: {canary: {share: 25%, for: 2m}}}}

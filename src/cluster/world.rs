@@ -250,8 +250,10 @@ impl World {
                 self.scaling.pushed(core);
                 self.deployments.publish_drained(core);
             }
-            Notice::PlannedPush { config, before } => {
-                self.deployments.pushed(core, config, before);
+            Notice::PlannedPush(push) => self.deployments.pushed(core, push),
+            Notice::StageOver(push) => {
+                self.deployments.stage_over(core, push);
+                self.config.publish_stage(core, push);
             }
             Notice::Scale { service, instances } => {
                 self.deployments.scale(core, service, instances);

@@ -24,10 +24,12 @@ pub use crate::types::balancer_options::{
     BalancerOptions, BalancerPreset, ConnectsTo, GrpcChannel, Keepalive,
 };
 pub use crate::types::calls::{
-    CallKind, CallSite, Caller, call_sites, calls_behind, participant_calls, written_calls,
+    CallKind, CallSite, Caller, call_sites, calls_behind, consumers_of, participant_calls,
+    written_calls,
 };
 pub use crate::types::holding::with_wider_holds;
 pub use crate::types::mean_time::{far_above, mean_time_ns};
+pub use crate::types::pushes::PushPlan;
 pub use crate::types::queue_settings::{
     Acks, BatchingProducer, Fetching, Partitioner, PollLoop, QueueSettings, Replicas,
     queue_settings,

@@ -70,6 +70,12 @@ mod vectors;
 mod walk;
 mod window;
 
+/// What only the other crates of stormglass need. It may change in any release.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::handover::{retire, swap_layer};
+}
+
 pub use adaptive::AdaptiveRateLimiter;
 pub use admission::{Admission, Admitted, Arriving};
 pub use balance::{Balancer, Usable, Zones};

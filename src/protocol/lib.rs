@@ -36,4 +36,5 @@ pub mod internal {
     pub use crate::broker::hosted::{
         Position, cancel, forget_deliveries, lose_unwritten, renew, truncate, uncommitted,
     };
+    pub use crate::broker::recovery::{replay, set_stopped};
 }

@@ -5,8 +5,12 @@
 pub(crate) enum Timer {
     /// The push with this number is due.
     Push(u32),
-    /// An instance learns of a push: the configuration, and the number of pushes before it.
-    Learn { config: u32, pushes: u32 },
+    /// Checks whether the instances of its latest stage have it.
+    CheckStage(u32),
+    /// They have had it for as long as its strategy says.
+    EndStage(u32),
+    /// An instance learns of the configuration that the centre had for it at this serial number.
+    Learn { config: u32, serial: u32 },
     /// An instance polls.
     Poll,
 }

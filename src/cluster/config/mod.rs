@@ -1,9 +1,10 @@
 //! The configuration centre, from which instances learn of pushed configurations, by notifications or by
 //! polling.
 //!
-//! It never fails. A configuration is only a number here.
+//! It never fails. A configuration is only a number here. `stages` decides which instances a push reaches when.
 
 pub(crate) mod events;
+mod stages;
 
 use crate::core::{Address, Core, InstanceId, Notice, TimerHandle, sampler};
 use crate::stations::Station;
@@ -16,10 +17,9 @@ use model::Model;
 #[derive(Debug)]
 pub(crate) struct ConfigServer {
     propagation: Propagation,
-    /// The time and the configuration of each; faults make their own pushes.
-    pushes: Vec<(Option<Instant>, u32)>,
-    /// By instance: the number of the newest push that it knows, and the time of its next poll.
-    known_pushes: Vec<u32>,
+    /// The pushes whose latest stage is about to be announced.
+    staged: Vec<u32>,
+    /// By instance: the time of its next poll.
     polls: Vec<Option<TimerHandle>>,
     key: u64,
 }
@@ -36,8 +36,6 @@ enum Propagation {
 impl ConfigServer {
     pub(crate) fn new(model: &Model, core: &Core, seed: u64, replication: u32) -> Self {
         let centre = model.config.as_ref();
-        let pushes = centre.map_or(&[][..], |centre| &centre.pushes);
-        let pushes = pushes.iter();
         Self {
             propagation: match centre.map(|centre| &centre.propagation) {
                 Some(model::Propagation::Watch { latency }) => {
@@ -46,10 +44,7 @@ impl ConfigServer {
                 Some(model::Propagation::Poll { interval }) => Propagation::Poll(*interval),
                 None => Propagation::Watch(Sampler::Constant(0)),
             },
-            pushes: pushes
-                .map(|push| (push.fault.is_none().then_some(push.at), push.config))
-                .collect(),
-            known_pushes: vec![0; core.instances.len()],
+            staged: Vec::new(),
             polls: vec![None; core.instances.len()],
             key: stream_key(seed, replication, "config", "propagation"),
         }
@@ -78,24 +73,35 @@ impl ConfigServer {
         self.polls[id.index()] = Some(handle);
     }
 
+    /// An instance asks for its configuration, and polls from then on, even while its start-up steps still fail.
     pub(crate) fn fetch(&mut self, core: &mut Core, id: InstanceId) {
-        let (newest, pushes) = core.revisions.newest();
-        self.known_pushes[id.index()] = pushes;
-        core.set_config(id, newest);
+        if core.revisions.has_revisions(core.instances[id].service) {
+            core.learn_config(id, core.pushes.config_for(Some(id)), core.pushes.serial);
+        }
+        self.poll_after(core, id, |interval, _| interval);
     }
 
-    /// A configuration is the newest from now on: notifies the instances, if they are notified.
+    /// What the centre holds has changed.
     pub(crate) fn pushed(&mut self, core: &mut Core) {
+        self.notify_instances(core);
+        // After the notifications, of which some take no time.
+        for push in self.staged.drain(..) {
+            set_timer(core, core.now, Timer::CheckStage(push));
+        }
+    }
+
+    fn notify_instances(&self, core: &mut Core) {
         let Propagation::Watch(latency) = &self.propagation else {
             return;
         };
-        let (config, pushes) = core.revisions.newest();
-        let key = Keyed::child(self.key, pushes.into());
+        let serial = core.pushes.serial;
+        let key = Keyed::child(self.key, serial.into());
         for id in core.instances.ids() {
             if core.revisions.has_revisions(core.instances[id].service) {
                 let mut bits = Keyed::new(Keyed::child(key, id.into()));
                 let at = core.now + latency.sample(&mut bits);
-                let timer = crate::events::Timer::Config(Timer::Learn { config, pushes });
+                let config = core.pushes.config_for(Some(id));
+                let timer = crate::events::Timer::Config(Timer::Learn { config, serial });
                 core.set_timer(at, Address::Instance(id), timer);
             }
         }
@@ -103,24 +109,19 @@ impl ConfigServer {
 
     pub(crate) fn timer(&mut self, core: &mut Core, owner: Address, timer: Timer) {
         match (timer, owner) {
-            (Timer::Push(number), _) => {
-                let config = self.pushes[number as usize].1;
-                let (before, _) = core.revisions.newest();
-                core.push_config(config);
-                core.notify(Notice::PlannedPush { config, before });
+            (Timer::Push(push), _) => {
+                core.begin_push(push as usize);
+                self.publish_stage(core, push);
+                core.notify(Notice::PlannedPush(push));
             }
-            (Timer::Learn { config, pushes }, Address::Instance(id)) => {
-                // A later push may arrive first.
-                let known = &mut self.known_pushes[id.index()];
-                if *known < pushes {
-                    *known = pushes;
-                    core.set_config(id, config);
-                }
+            (Timer::CheckStage(push), _) => self.check_stage(core, push),
+            (Timer::EndStage(push), _) => core.notify(Notice::StageOver(push)),
+            (Timer::Learn { config, serial }, Address::Instance(id)) => {
+                core.learn_config(id, config, serial);
             }
             (Timer::Poll, Address::Instance(id)) => {
                 self.polls[id.index()] = None;
                 self.fetch(core, id);
-                self.poll_after(core, id, |interval, _| interval);
             }
             _ => {}
         }
@@ -130,10 +131,11 @@ impl ConfigServer {
 impl Station for ConfigServer {
     /// Schedules the planned pushes and the first polls.
     fn start(&mut self, core: &mut Core) {
-        for (number, (at, _)) in (0..).zip(&self.pushes) {
-            if let Some(at) = at {
-                let timer = crate::events::Timer::Config(Timer::Push(number));
-                core.set_timer(*at, Address::Nowhere, timer);
+        for number in 0..core.pushes.plan.pushes().len() {
+            let push = &core.pushes.plan.pushes()[number];
+            // Faults make their own pushes.
+            if push.fault.is_none() {
+                set_timer(core, push.at, Timer::Push(number as u32));
             }
         }
         for id in core.instances.ids() {
@@ -144,6 +146,9 @@ impl Station for ConfigServer {
     /// An instance that has started fetches the newest configuration.
     fn started(&mut self, core: &mut Core, id: InstanceId) {
         self.fetch(core, id);
-        self.poll_after(core, id, |interval, _| interval);
     }
+}
+
+fn set_timer(core: &mut Core, at: Instant, timer: Timer) {
+    core.set_timer(at, Address::Nowhere, crate::events::Timer::Config(timer));
 }

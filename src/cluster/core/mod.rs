@@ -53,6 +53,7 @@ use instance::admission::Permits;
 use instance::batching::Batches;
 use instance::held::Held;
 use instance::pool::Pools;
+use instance::pushes::Pushes;
 use instance::revision::Revisions;
 use instance::{Instance, ServiceState};
 use interface::attempts::StationCalls;
@@ -81,7 +82,7 @@ pub(crate) use compact::Compact;
 pub(crate) use data::dirty_keys::DirtyWrite;
 pub(crate) use data::orders::Effect;
 pub(crate) use data::store::Record;
-pub(crate) use data::writes::ReplicatedEffect;
+pub(crate) use data::writes::ReplicatedWrite;
 pub(crate) use event::{Event, Rare, SLOT_BITS};
 pub(crate) use fast::Exit;
 pub(crate) use handler::program::{Op, Pc, Program};
@@ -175,6 +176,7 @@ pub(crate) struct Core {
     /// By service: its instance 0.
     pub(crate) first_instances: Vec<InstanceId>,
     pub(crate) revisions: Revisions,
+    pub(crate) pushes: Pushes,
     pools: Pools,
     nodes: Nodes,
     /// Only of instances that compute in batches.
@@ -276,6 +278,7 @@ impl Core {
             stride: 1,
             services: instance::services(model),
             faults: faults::faults(model, &instances, seed, replication),
+            pushes: Pushes::new(model, instances.len()),
             revisions: Revisions::new(model, &program, instances.len()),
             down: instances.iter().filter(|i| !i.is_up()).count() as u32,
             pools: Pools::new(model, &instances, seed, replication),

@@ -88,12 +88,13 @@ impl Paths {
 }
 
 impl Core {
-    /// Whether the fast path may take the next events: no observer follows single requests, and nothing is paused or
-    /// urgent.
+    /// Whether the fast path may take the next events: neither an observer nor an alert follows single requests, and nothing
+    /// is paused or urgent.
     #[inline]
     pub(super) fn may_run_fast(&self) -> bool {
         self.paths.fastest != Path::General
             && !self.reporter.details
+            && !self.detectors.is_watching()
             && self.paused == 0
             && !self.urgent
             && self.limits.steps_at_one_instant > 1

@@ -4,6 +4,7 @@ use super::{ChangeTarget, Deployments, Operator, Phase, Timer};
 use crate::core::Core;
 use crate::facts::DeploymentFact;
 use clock::{Duration, Instant};
+use model::Strategy;
 use protocol::deploy::{Delay, Plan, Rollback};
 
 impl Deployments {
@@ -40,6 +41,21 @@ impl Deployments {
         }
     }
 
+    fn is_canary(&self, core: &Core, number: u32) -> bool {
+        let strategy = match self.changes[number as usize].target {
+            ChangeTarget::Version { strategy, .. } => strategy,
+            ChangeTarget::Push(push) => core.pushes.plan.strategy(push as usize),
+        };
+        matches!(strategy, Strategy::Canary { .. })
+    }
+
+    /// The time of a stage is over. A canary that crashes gets too few requests for any window, so it is judged by all of them.
+    pub(super) fn judge_canary(&mut self, core: &mut Core, number: u32) {
+        if self.is_canary(core, number) && core.detectors.has_failed(number) {
+            self.raise_alarm(core, number);
+        }
+    }
+
     fn raise_alarm(&mut self, core: &mut Core, number: u32) {
         let change = &mut self.changes[number as usize];
         let (harmless, is_ignored) = (change.harmless, matches!(change.mode, Operator::None));
@@ -47,6 +63,11 @@ impl Deployments {
         core.detectors.unwatch(number);
         self.report(core, number, DeploymentFact::Alarm { harmless });
         if !is_ignored {
+            if let ChangeTarget::Push(push) = self.changes[number as usize].target
+                && self.is_canary(core, number)
+            {
+                core.pushes.hold(push as usize);
+            }
             self.begin_rollback(core, number, false);
         }
     }
@@ -83,21 +104,10 @@ impl Deployments {
     /// The earliest time since which an instance with the change has been down or not ready.
     fn unhealthy_since(&self, core: &Core, number: u32) -> Option<Instant> {
         let change = &self.changes[number as usize];
-        let changed = core.instances.entries().filter(|(id, instance)| {
-            let (version, config) = core.revisions.of(*id);
-            !instance.is_standby
-                && match change.target {
-                    ChangeTarget::Version {
-                        service,
-                        version: new,
-                        ..
-                    } => (instance.service, version) == (service, new),
-                    ChangeTarget::Push { config: new } => {
-                        core.revisions.has_revisions(instance.service) && config == new
-                    }
-                }
-        });
-        let since = changed.filter_map(|(id, _)| self.pod(id).unhealthy_since);
+        let all = change.services.iter().flat_map(|it| core.instances_of(*it));
+        let changed = all
+            .filter(|id| !core.instances[*id].is_standby && core.has_change(change.watched(), *id));
+        let since = changed.filter_map(|id| self.pod(id).unhealthy_since);
         Some(since.min()?.max(change.began_at))
     }
 }

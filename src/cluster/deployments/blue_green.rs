@@ -24,7 +24,7 @@ impl Deployments {
         }
     }
 
-    /// Callers switch to the new instances once all of them consider these alive. They switch together, as an
+    /// Callers switch to the new instances once these are available, and all callers consider them alive. They switch together, as an
     /// operator would check this before.
     pub(super) fn switch_when_discovered(&mut self, core: &mut Core, number: u32) {
         let change = &self.changes[number as usize];
@@ -32,7 +32,9 @@ impl Deployments {
             return;
         };
         let spare = standby(core, service);
-        if !core.are_known(service, &spare) {
+        if !core.are_known(service, &spare)
+            || !spare.iter().all(|id| self.pod(*id).is_available(core.now))
+        {
             let change = number;
             self.set_timer(
                 core,

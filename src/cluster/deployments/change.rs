@@ -2,12 +2,13 @@
 
 use super::replica_sets::SetId;
 use super::verification::Verification;
-use crate::core::{InstanceId, sampler};
+use crate::core::{InstanceId, WatchTarget, sampler};
 use clock::Instant;
 use engine::Sampler;
-use model::internal::DeploymentOptions;
+use model::internal::{DeploymentOptions, PushPlan, consumers_of};
 use model::{Detector, Model, RollbackMode, Strategy, Verify};
 use protocol::deploy::{Rollback, Signal};
+use std::collections::BTreeSet;
 
 /// A deployment or a configuration push.
 #[derive(Debug)]
@@ -17,8 +18,10 @@ pub(super) struct Change {
     pub(super) at: Option<Instant>,
     pub(super) mode: Operator,
     pub(super) signals: Vec<Signal>,
-    /// The queues to stop and replay, and the stores to restore.
-    pub(super) replay: Vec<u32>,
+    /// The services that get it.
+    pub(super) services: Vec<u32>,
+    /// The queues to stop and replay, each with the consumer groups of what is rolled back, and the stores to restore.
+    pub(super) replay: Vec<(u32, u64)>,
     pub(super) restore: Vec<u32>,
     pub(super) restore_time: Sampler,
     pub(super) verify: Option<Verify>,
@@ -31,7 +34,7 @@ pub(super) struct Change {
     pub(super) has_late_effects: bool,
     pub(super) phase: Phase,
     pub(super) began_at: Instant,
-    /// The set of instances, or the configuration, that it replaces.
+    /// The set of instances that it replaces.
     pub(super) previous: u32,
     /// Counts up to make earlier timers invalid.
     pub(super) round: u32,
@@ -56,9 +59,8 @@ pub(super) enum ChangeTarget {
         version: u32,
         strategy: Strategy,
     },
-    Push {
-        config: u32,
-    },
+    /// By its number among all pushes.
+    Push(u32),
 }
 
 #[derive(Clone, Debug)]
@@ -88,8 +90,25 @@ impl Change {
     pub(super) fn service(&self) -> Option<u32> {
         match self.target {
             ChangeTarget::Version { service, .. } => Some(service),
-            ChangeTarget::Push { .. } => None,
+            ChangeTarget::Push(_) => None,
         }
+    }
+
+    pub(super) fn watched(&self) -> WatchTarget {
+        match self.target {
+            ChangeTarget::Version { version, .. } => WatchTarget::Version(version),
+            ChangeTarget::Push(push) => WatchTarget::Push(push),
+        }
+    }
+
+    /// Whether each of its alerts has seen a whole window.
+    pub(super) fn has_been_judged(&self, now: Instant) -> bool {
+        self.signals.iter().all(|signal| match *signal {
+            Signal::ErrorRate { over, .. }
+            | Signal::Latency { over, .. }
+            | Signal::BurnRate { short: over, .. }
+            | Signal::Health { over } => now.since(self.began_at) > over,
+        })
     }
 
     /// Whether the instances that it restores now are to be probed.
@@ -149,10 +168,22 @@ impl Change {
                     Strategy::RollingUpdate { .. } | Strategy::BlueGreen
                 ) || model.services[service as usize].warm_up.is_some()
             }
-            ChangeTarget::Push { .. } => false,
+            ChangeTarget::Push(_) => false,
         };
+        let services = match target {
+            ChangeTarget::Version { service, .. } => BTreeSet::from([service as usize]),
+            ChangeTarget::Push(push) => PushPlan::of(model).services(push as usize),
+        };
+        let owners = rollback
+            .restore
+            .iter()
+            .map(|store| model.stores[*store].owner);
+        let rolled_back = BTreeSet::from_iter(owners.chain(services.clone()));
+        let replay = (rollback.replay.iter())
+            .map(|&queue| (queue as u32, consumers_of(model, queue, &rolled_back)));
         Self {
             target,
+            services: services.iter().map(|&service| service as u32).collect(),
             has_late_effects,
             at: None,
             mode: match &rollback.mode {
@@ -164,7 +195,7 @@ impl Change {
                 },
             },
             signals: signals.collect(),
-            replay: rollback.replay.iter().map(|&queue| queue as u32).collect(),
+            replay: replay.collect(),
             restore: rollback.restore.iter().map(|&store| store as u32).collect(),
             restore_time: sampler::lower(&rollback.restore_time),
             verify: rollback.verify,

@@ -21,8 +21,12 @@ pub(crate) enum Timer {
     Restored { change: u32 },
     /// Probes are due.
     Probe { change: u32, round: u32 },
-    /// Checks whether all instances have a restored configuration.
-    CheckPropagation { change: u32, round: u32 },
+    /// Checks whether all instances have learned of the revert with this serial number.
+    CheckPropagation {
+        change: u32,
+        round: u32,
+        serial: u32,
+    },
     /// Checks whether callers know the instances to which they are to switch.
     CheckDiscovered { change: u32, round: u32 },
     /// An instance of a service may now have been ready for the required time.

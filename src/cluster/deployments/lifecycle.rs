@@ -153,7 +153,7 @@ impl Deployments {
         if core.instances[id].killed.is_some() {
             core.end_pauses(id);
         }
-        self.pod_mut(id).available_at = None;
+        self.pod_mut(id).lose_readiness(core.now);
         core.instances[id].crash_mode = core.crash_mode(id);
     }
 
@@ -178,6 +178,7 @@ impl Deployments {
         }
         if is_replaced {
             self.pod_mut(id).unhealthy_since = Some(core.now);
+            core.revisions.set_started(id, None);
         }
         core.set_version(id, version);
         self.set_lifecycle(core, id, Lifecycle::Starting);
@@ -207,7 +208,7 @@ impl Deployments {
 
     /// Informs all callers of a service which instances serve it.
     pub(super) fn publish_rotation(&self, core: &mut Core, service: u32) {
-        let drained = [core.revisions.newest().0, 0]
+        let drained = [core.pushes.config_for(None), 0]
             .into_iter()
             .find_map(|config| self.drained.get(&(service, config)));
         for id in core.instances_of(service) {

@@ -100,10 +100,8 @@ impl Deployments {
                 }
             });
         let pushes = model.config.iter().flat_map(|centre| &centre.pushes);
-        let pushes = pushes.filter_map(|push| {
-            let target = ChangeTarget::Push {
-                config: push.config,
-            };
+        let pushes = pushes.zip(0..).filter_map(|(push, number)| {
+            let target = ChangeTarget::Push(number);
             Some(Change::new(model, target, push.rollback.as_ref()?, false))
         });
         let changes: Vec<Change> = versions.chain(pushes).collect();
@@ -208,7 +206,7 @@ impl Deployments {
         match timer {
             Timer::Batch { change, round }
             | Timer::Probe { change, round }
-            | Timer::CheckPropagation { change, round }
+            | Timer::CheckPropagation { change, round, .. }
             | Timer::CheckDiscovered { change, round }
             | Timer::OperatorReady { change, round }
                 if is_stale(change, round) => {}
@@ -227,8 +225,11 @@ impl Deployments {
                 self.reconcile(core, core.instances[id].service);
             }
             Timer::Kill(instance, why) => self.kill(core, instance, why),
-            Timer::Batch { change, .. } => {
-                if let Some(service) = self.changes[change as usize].service() {
+            Timer::Batch { change, round } => {
+                self.judge_canary(core, change);
+                // The rollback of an alarm has a rollout of its own.
+                let own = &self.changes[change as usize];
+                if let Some(service) = own.service().filter(|_| own.round == round) {
                     self.resume_rollout(core, service);
                 }
             }
@@ -241,7 +242,9 @@ impl Deployments {
             }
             Timer::Restored { change } => self.store_restored(core, change),
             Timer::Probe { change, .. } => self.send_probes(core, change),
-            Timer::CheckPropagation { change, .. } => self.await_propagation(core, change),
+            Timer::CheckPropagation { change, serial, .. } => {
+                self.await_propagation(core, change, serial)
+            }
             Timer::CheckDiscovered { change, .. } => self.switch_when_discovered(core, change),
             Timer::CheckSettled { change, was_quiet } => {
                 self.check_settled(core, change, was_quiet)

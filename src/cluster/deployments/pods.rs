@@ -19,6 +19,8 @@ pub(super) struct Pod {
     pub(super) set: SetId,
     /// Whether it has not been ready since it got that version.
     pub(super) is_new: bool,
+    /// Whether it has stopped being ready before it was available.
+    has_failed_early: bool,
     /// `None`: nothing is about to happen to it.
     pub(super) lifecycle: Option<Lifecycle>,
     /// From when it is available; `None`: it is not ready.
@@ -42,6 +44,7 @@ impl Pod {
         Self {
             set: 0,
             is_new: false,
+            has_failed_early: false,
             lifecycle: (!runs).then_some(Lifecycle::Standby),
             available_at: runs.then_some(Instant::ZERO),
             unhealthy_since: None,
@@ -63,7 +66,16 @@ impl Pod {
 
     /// Whether a batch still has to wait for it.
     pub(super) fn is_unproven(&self, now: Instant) -> bool {
-        self.is_new || self.available_at > Some(now)
+        self.is_new
+            || self
+                .available_at
+                .map_or(self.has_failed_early, |at| at > now)
+    }
+
+    pub(super) fn lose_readiness(&mut self, now: Instant) {
+        if let Some(available_at) = self.available_at.take() {
+            self.has_failed_early = available_at > now;
+        }
     }
 }
 
@@ -74,7 +86,7 @@ impl Deployments {
             return;
         };
         if !is_ready {
-            pod.available_at = None;
+            pod.lose_readiness(core.now);
             pod.unhealthy_since.get_or_insert(core.now);
         } else if core.instances[id].has_started()
             && matches!(pod.lifecycle, None | Some(Lifecycle::Starting))

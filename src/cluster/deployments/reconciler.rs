@@ -259,7 +259,9 @@ impl Deployments {
     /// An instance starts with the version of a set, after it has stopped if it runs.
     pub(super) fn assign(&mut self, core: &mut Core, id: InstanceId, set: SetId) {
         let pod = self.pod_mut(id);
-        (pod.set, pod.is_new) = (set, true);
+        // A new pod has none of the back-off of the one in its place.
+        (pod.set, pod.is_new, pod.restarts) = (set, true, None);
+        core.instances[id].killed = None;
         let version = self.service_of(core, id).sets.all[set].version;
         self.replace(core, id, Some(version));
     }

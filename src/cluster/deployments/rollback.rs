@@ -77,13 +77,13 @@ impl Deployments {
         core: &mut Core,
         change: u32,
         place: u32,
-        control: QueueControl,
+        control: fn(u64) -> QueueControl,
     ) {
-        let queue = self.changes[change as usize].replay[place as usize];
+        let (queue, groups) = self.changes[change as usize].replay[place as usize];
         core.notify(Notice::Queue {
             queue,
             change,
-            control,
+            control: control(groups),
         });
     }
 
@@ -139,12 +139,10 @@ impl Deployments {
         change.round += 1;
         let before = change.previous;
         match change.target {
-            ChangeTarget::Push { config } => {
-                if core.revisions.newest().0 == config {
-                    core.push_config(before);
-                }
-                self.await_propagation(core, number);
+            ChangeTarget::Push(push) if core.revert_push(push as usize) => {
+                self.await_propagation(core, number, core.pushes.serial);
             }
+            ChangeTarget::Push(_) => self.rollback_step_done(core, number, false),
             ChangeTarget::Version {
                 service,
                 strategy: Strategy::BlueGreen,
@@ -182,22 +180,24 @@ impl Deployments {
         }
     }
 
-    /// Waits until all running instances have the restored configuration.
-    pub(super) fn await_propagation(&mut self, core: &mut Core, number: u32) {
+    /// Waits until the running instances of its services have learned of the revert of a push, which has this serial number.
+    pub(super) fn await_propagation(&mut self, core: &mut Core, number: u32, serial: u32) {
         let change = &self.changes[number as usize];
-        let round = change.round;
-        let (newest, _) = core.revisions.newest();
-        let instances = core.instances.entries();
-        let affected = instances
-            .filter(|(_, i)| core.revisions.has_revisions(i.service) && i.is_up())
-            .map(|(id, _)| id);
-        let affected: Vec<InstanceId> = affected.collect();
-        if affected.iter().any(|&id| core.revisions.of(id).1 != newest) {
-            let change = number;
+        let all = change.services.iter().flat_map(|it| core.instances_of(*it));
+        // One that the push has crashed starts with the revert, and is waited for.
+        let is_affected =
+            |id: &InstanceId| core.instances[*id].is_up() || core.instances[*id].killed.is_some();
+        let affected = Vec::from_iter(all.filter(is_affected));
+        if !affected.iter().all(|id| core.pushes.knows(*id, serial)) {
+            let (change, round) = (number, change.round);
             self.set_timer(
                 core,
                 core.now + PROPAGATION_CHECK,
-                Timer::CheckPropagation { change, round },
+                Timer::CheckPropagation {
+                    change,
+                    round,
+                    serial,
+                },
             );
             return;
         }
@@ -225,7 +225,7 @@ impl Deployments {
         let (target, failed) = (change.target, change.failed);
         let more = self.rollout_of(number).is_some();
         match target {
-            ChangeTarget::Push { .. } => {}
+            ChangeTarget::Push(_) => {}
             ChangeTarget::Version {
                 strategy: Strategy::BlueGreen,
                 ..

@@ -1,7 +1,7 @@
 //! The beginning and the end of a deployment or a configuration push.
 
 use super::{ChangeTarget, Deployments, Phase, Timer};
-use crate::core::{Core, InstanceId, QueueControl, WatchTarget};
+use crate::core::{Core, InstanceId, QueueControl};
 use crate::facts::DeploymentFact;
 use clock::Duration;
 use model::Strategy;
@@ -56,23 +56,40 @@ impl Deployments {
         self.begin_rollout(core, number, (service, set), (strategy, options.strategy));
     }
 
-    /// A planned push of configuration was made: the previous push is no longer watched, and this one may be.
-    pub(crate) fn pushed(&mut self, core: &mut Core, config: u32, before: u32) {
-        let mut pushed = None;
+    fn change_of(&self, push: u32) -> Option<u32> {
+        let mut all = self.changes.iter();
+        let found = all.position(|it| matches!(it.target, ChangeTarget::Push(own) if own == push));
+        found.map(|number| number as u32)
+    }
+
+    /// A planned push was made, and is watched if it has a rollback.
+    ///
+    /// Earlier ones stay watched, unless it has removed their values. Its alerts also take over from those that have seen a whole
+    /// window of the same services, or its failures would be blamed on both.
+    pub(crate) fn pushed(&mut self, core: &mut Core, push: u32) {
+        let own = self.change_of(push);
+        let watched = own.map_or(Vec::new(), |it| self.changes[it as usize].services.clone());
         for number in 0..self.changes.len() as u32 {
-            let change = &mut self.changes[number as usize];
-            let ChangeTarget::Push { config: of } = change.target else {
-                continue;
-            };
-            if change.phase == Phase::Active {
-                change.round += 1;
+            let change = &self.changes[number as usize];
+            if let (ChangeTarget::Push(earlier), Phase::Active) = (change.target, change.phase)
+                && let earlier = earlier as usize
+                && (!core.pushes.is_in_effect(earlier)
+                    || change.has_been_judged(core.now)
+                        && !core.pushes.goes_on(earlier)
+                        && change.services.iter().all(|it| watched.contains(it)))
+            {
                 self.set_phase(core, number, Phase::Finished);
-            } else if of == config && change.phase == Phase::Pending && pushed.is_none() {
-                pushed = Some(number);
             }
         }
-        if let Some(number) = pushed {
-            self.begin_change(core, number, before);
+        if let Some(number) = own {
+            self.begin_change(core, number, 0);
+        }
+    }
+
+    /// The instances of a stage have had a push for as long as its strategy says.
+    pub(crate) fn stage_over(&mut self, core: &mut Core, push: u32) {
+        if let Some(number) = self.change_of(push) {
+            self.judge_canary(core, number);
         }
     }
 
@@ -80,19 +97,15 @@ impl Deployments {
         let change = &mut self.changes[number as usize];
         (change.began_at, change.previous) = (core.now, before);
         for place in 0..change.replay.len() as u32 {
-            self.control_queue(core, number, place, QueueControl::Mark);
+            self.control_queue(core, number, place, |_| QueueControl::Mark);
         }
         self.set_phase(core, number, Phase::Active);
         self.update_undo_log(core);
         let change = &self.changes[number as usize];
-        let changed = match change.target {
-            ChangeTarget::Version {
-                service, version, ..
-            } => WatchTarget::Version { service, version },
-            ChangeTarget::Push { config } => WatchTarget::Config { config },
-        };
-        let signals = &change.signals;
-        let intervals = core.detectors.watch(core.now, number, changed, signals);
+        let (changed, signals) = ((number, change.watched()), &change.signals);
+        let intervals = core
+            .detectors
+            .watch(core.now, changed, &change.services, signals);
         for (watch, interval) in (0..).zip(intervals) {
             let change = number;
             self.set_timer(core, core.now + interval, Timer::Evaluate { change, watch });

@@ -1,7 +1,7 @@
 //! How a reconciler moves its instances to the target set: in batches that are replaced in place, or by a rolling update.
 
 use super::replica_sets::SetId;
-use super::{Deployments, Timer, current, standby};
+use super::{Deployments, Phase, Timer, current, standby};
 use crate::core::{Core, InstanceId};
 use clock::{Duration, Instant};
 use model::Strategy;
@@ -89,7 +89,6 @@ impl Deployments {
         let own = &mut self.services[service as usize];
         if let Some(rollout) = &mut own.rollout {
             (rollout.step, rollout.progressed_at) = (Step::Due, core.now);
-            own.canary_traffic = None;
             self.reconcile(core, service);
         }
     }
@@ -124,7 +123,9 @@ impl Deployments {
             Strategy::Canary { share, .. } if rollout.batches == 0 => {
                 self.replace_batch(core, service, canaries(replicas as usize, share));
             }
+            Strategy::Canary { .. } if self.holds_canary(core, service, change) => return,
             Strategy::Canary { .. } | Strategy::AllAtOnce => {
+                self.services[service as usize].canary_traffic = None;
                 self.replace_batch(core, service, usize::MAX);
             }
         }
@@ -132,6 +133,14 @@ impl Deployments {
             rollout.batches += u32::from(rollout.step == Step::Due);
             rollout.step = Step::Replacing;
         }
+    }
+
+    /// Whether an alarm, or a canary that is not available, keeps a version from the other instances.
+    fn holds_canary(&self, core: &Core, service: u32, change: u32) -> bool {
+        let target = self.services[service as usize].sets.target;
+        let mut pods = current(core, service).into_iter().map(|id| self.pod(id));
+        self.changes[change as usize].phase == Phase::Alarmed
+            || pods.any(|pod| pod.set == target && !pod.is_available(core.now))
     }
 
     fn replace_batch(&mut self, core: &mut Core, service: u32, size: usize) {

@@ -4,7 +4,7 @@
 //! the log alone decides whether a conditional write succeeds, so that all replicas decide alike. So each entry is
 //! applied once, when it is committed, and the state of a replica is only its index.
 
-use crate::core::{Record, ReplicatedEffect};
+use crate::core::{Record, ReplicatedWrite};
 use clock::Instant;
 use protocol::ordered_map::OrderedMap;
 use std::collections::VecDeque;
@@ -55,7 +55,7 @@ pub(super) enum Operation {
         by: u64,
         /// Only if no other handler has written it since this version.
         unchanged_since: Option<u64>,
-        effect: Option<ReplicatedEffect>,
+        effect: Option<ReplicatedWrite>,
     },
 }
 
@@ -155,7 +155,7 @@ impl GroupLog {
         &mut self,
         index: u64,
         logged: Option<IndexedEntry>,
-    ) -> Option<ReplicatedEffect> {
+    ) -> Option<ReplicatedWrite> {
         if index <= self.effects_up_to {
             return None;
         }

@@ -30,7 +30,7 @@ impl Groups {
                     record,
                     by: request.key,
                     unchanged_since: seen.filter(|_| if_unchanged),
-                    effect: core.propose_effect(root, table, once),
+                    effect: core.propose_write(step.task, record, once),
                 };
                 self.replicate(core, step, write);
             }

@@ -222,10 +222,10 @@ impl Queues {
                         .message(number, published, MessageFact::Replayed);
                 }
                 // Otherwise only the commit was lost, and handling the message again is a duplicate.
-                if self.is_rolling_back {
+                // A consumer that remembers the message will skip it.
+                let memory = &mut self.queues[number].groups[group as usize].deduplicator;
+                if self.is_rolling_back && !memory.knows(core.now, message) {
                     self.ledger.replayed(message, group);
-                    let group = &mut self.queues[number].groups[group as usize];
-                    group.deduplicator.forget(message);
                 }
             }
         }

@@ -244,5 +244,6 @@ impl Queues {
             core.cancel_timer(timer);
             self.force_log(core, queue, broker);
         }
+        self.replay(core, queue, broker);
     }
 }

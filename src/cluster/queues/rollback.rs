@@ -1,9 +1,9 @@
-//! The instructions of a rollback for a queue: to stop deliveries for a while, and to replay. They reach the
-//! brokers at once, even those that are down, since they are stored with their logs.
+//! The instructions of a rollback for a queue: to stop the deliveries to some consumer groups for a while, and to replay them.
+//! A broker that is down carries a replay out when it is back.
 
 use super::Queues;
 use crate::core::{Core, QueueControl};
-use protocol::broker::{Action, Broker};
+use protocol::internal::{replay, set_stopped};
 
 impl Queues {
     /// An instruction for a queue, from a deployment or configuration push, or from its rollback.
@@ -25,32 +25,44 @@ impl Queues {
                 hosted.replay_from.insert(change, mark);
             }
             // New messages are still accepted, and delivered ones can still be acknowledged.
-            QueueControl::Stop => {
-                hosted.stop(true);
-                self.with_brokers(core, queue, |machine, _| machine.stop());
+            QueueControl::Stop(groups) => {
+                for host in &mut hosted.brokers {
+                    set_stopped(&mut host.machine, &mut host.checker, groups, true);
+                }
             }
             // Logs keep processed messages only for queues that a rollback of the model replays.
-            QueueControl::Replay => {
+            QueueControl::Replay(groups) => {
                 let from = hosted.replay_from.get(&change).copied().unwrap_or(now);
-                self.is_rolling_back = true;
-                self.with_brokers(core, queue, |machine, out| machine.replay(now, from, out));
-                self.is_rolling_back = false;
-                self.queues[queue as usize].stop(false);
-                self.with_brokers(core, queue, |machine, out| machine.resume(now, out));
-                self.wake_clients(queue);
+                for broker in 0..hosted.brokers.len() as u32 {
+                    let host = &mut self.queues[queue as usize].brokers[broker as usize];
+                    host.replays.push((from, groups));
+                    if host.is_up {
+                        self.replay(core, queue, broker);
+                    }
+                }
             }
         }
         self.do_work(core);
     }
 
-    fn with_brokers(
-        &mut self,
-        core: &mut Core,
-        queue: u32,
-        call: impl Fn(&mut Broker, &mut Vec<Action>),
-    ) {
-        for broker in 0..self.queues[queue as usize].brokers.len() as u32 {
-            self.with_broker(core, queue, broker, &call);
+    /// A broker that is up carries out the replays that it was asked for, and resumes their deliveries.
+    pub(super) fn replay(&mut self, core: &mut Core, queue: u32, broker: u32) {
+        let (now, hosted) = (core.now, &mut self.queues[queue as usize]);
+        let has_log = !hosted.settings.deletes_acknowledged;
+        for (from, groups) in std::mem::take(&mut hosted.brokers[broker as usize].replays) {
+            // The groups are rewound while they are stopped, so that nothing is delivered before its ledger is ready.
+            self.is_rolling_back = true;
+            let rewound = if has_log { groups } else { 0 };
+            self.with_broker(core, queue, broker, |machine, out| {
+                replay(machine, now, from, rewound, out)
+            });
+            self.is_rolling_back = false;
+            let host = &mut self.queues[queue as usize].brokers[broker as usize];
+            set_stopped(&mut host.machine, &mut host.checker, groups, false);
+            self.with_broker(core, queue, broker, |machine, out| {
+                replay(machine, now, from, 0, out)
+            });
+            self.wake_clients(queue);
         }
     }
 }

@@ -85,6 +85,8 @@ pub(super) struct BrokerHost {
     /// The instance that leads; `None`: it has no location, and never fails.
     pub(super) instance: Option<InstanceId>,
     pub(super) is_up: bool,
+    /// The replays that wait until it is up: from when, and for which groups.
+    pub(super) replays: Vec<(Instant, u64)>,
     /// When it has to be called next, at the latest.
     pub(super) due_timer: Option<(Instant, TimerHandle)>,
     /// The end of the current forced write.
@@ -166,6 +168,7 @@ impl HostedQueue {
                 checker: Checker::new(config).with_options(options),
                 instance: homes.get(broker as usize).copied(),
                 is_up: true,
+                replays: Vec::new(),
                 due_timer: None,
                 disk_timer: None,
             }
@@ -279,13 +282,6 @@ impl HostedQueue {
 
     pub(super) fn is_poison(&self, key: u64) -> bool {
         self.poison > 0.0 && Keyed::new(key ^ POISON).unit() < self.poison
-    }
-
-    /// Stops or resumes deliveries.
-    pub(super) fn stop(&mut self, is_stopped: bool) {
-        for host in &mut self.brokers {
-            host.checker.stopped(is_stopped);
-        }
     }
 
     /// The duration of the next forced write.

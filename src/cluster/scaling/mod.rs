@@ -113,7 +113,7 @@ impl Scaling {
 
     /// A configuration is the newest from now on.
     pub(crate) fn pushed(&mut self, core: &mut Core) {
-        let config = core.revisions.newest().0 as usize;
+        let config = core.pushes.config_for(None) as usize;
         for it in &mut self.list {
             if let Some(&new) = it.configs.get(config).filter(|new| **new != it.counts) {
                 let is_stated = new.instances != it.counts.instances;

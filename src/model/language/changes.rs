@@ -10,8 +10,11 @@ use crate::language::reader::{Reader, Value};
 use crate::syntax::set::{expand_presets, put};
 use crate::syntax::suggest::did_you_mean;
 use crate::syntax::tree::{Key, Node, NodeKind, truncated};
+use crate::types::calls::call_sites;
+use crate::types::pushes::PushPlan;
 use crate::types::{Model, Policy, Revision, Service, ServiceId};
 use serde_json::Value as Json;
+use std::collections::BTreeSet;
 
 /// New values by path, in the order of the file.
 #[derive(Clone)]
@@ -183,6 +186,26 @@ impl Changes {
         }
     }
 
+    /// The services whose keys change, or that call with a policy which does.
+    fn services(&self, model: &Model) -> BTreeSet<ServiceId> {
+        let policies = self.0.iter();
+        let policies =
+            policies.filter_map(|(key, _)| key.text.strip_prefix("policies.")?.split('.').next());
+        let policies = Vec::from_iter(policies);
+        let sites = if policies.is_empty() {
+            Vec::new()
+        } else {
+            call_sites(model)
+        };
+        let users = sites.iter().filter(|site| {
+            (site.policy_in(model)).is_some_and(|policy| policies.contains(&policy.name.as_str()))
+        });
+        let named = (0..model.services.len()).filter(|it| self.concerns(&model.services[*it].name));
+        named
+            .chain(users.filter_map(|site| site.caller.service()))
+            .collect()
+    }
+
     fn concerns_policies(&self) -> bool {
         self.0
             .iter()
@@ -238,6 +261,12 @@ pub(crate) fn revisions(
     if !cx.problems.is_empty() {
         return;
     }
+    let configs = PushPlan::of(model).all_configs();
+    let trees = Vec::from_iter(
+        configs
+            .iter()
+            .map(|changes| configured(&plain, pushes, changes, read_changed, cx)),
+    );
     let mut made = Vec::new();
     for service in 0..model.services.len() {
         let name = model.services[service].name.clone();
@@ -246,16 +275,13 @@ pub(crate) fn revisions(
         if own.is_empty() && !of_policies && !pushes.iter().any(|push| push.concerns(&name)) {
             continue;
         }
-        for config in 0..=pushes.len() {
+        for (config, tree) in trees.iter().enumerate() {
             for version in 0..=own.len() {
                 if (config, version) == (0, 0) {
                     continue;
                 }
                 let version_of = version.checked_sub(1).map(|v| own[v]);
-                let mut changed = plain.clone();
-                for push in &pushes[..config] {
-                    push.apply(&mut changed, cx);
-                }
+                let mut changed = tree.clone();
                 if let Some(changes) = version_of.and_then(|v| v.changes.as_ref()) {
                     changes.apply(&mut changed, cx);
                 }
@@ -290,4 +316,29 @@ pub(crate) fn revisions(
         }
     }
     model.revisions = made;
+    model.options.pushes.configs = configs;
+    model.options.pushes.services = Vec::from_iter(pushes.iter().map(|push| push.services(model)));
+}
+
+/// The tree with these changes. One that builds on a change which is missing is left out with it.
+fn configured(
+    plain: &Node,
+    pushes: &[Changes],
+    changes: &[u32],
+    read_changed: fn(&Node, &mut Reader<'_>) -> Option<Changeable>,
+    cx: &mut Reader<'_>,
+) -> Node {
+    let mut tree = plain.clone();
+    for (position, &change) in (1..).zip(changes) {
+        let before = (change > position).then(|| (tree.clone(), cx.problems.len()));
+        pushes[change as usize - 1].apply(&mut tree, cx);
+        if let Some((before, problems)) = before {
+            cx.steps = 0;
+            if read_changed(&tree, cx).is_none() || !cx.clean_since(problems) {
+                cx.problems.truncate(problems);
+                tree = before;
+            }
+        }
+    }
+    tree
 }

@@ -3,12 +3,12 @@
 use crate::language::changes::Changes;
 use crate::language::deployments::{RollbackShape, resolve_config_rollback};
 use crate::language::names::Names;
-use crate::language::quantity::{Count, PositiveDuration};
+use crate::language::quantity::{Count, PositiveDuration, PositiveRatio};
 use crate::language::reader::{List, Reader, Spanned};
 use crate::language::shape::{choice, record};
 use crate::syntax::problem::Span;
 use crate::types::timeline::WrittenPush;
-use crate::types::{ConfigCentre, Distribution, Propagation, Push};
+use crate::types::{ConfigCentre, Distribution, Propagation, Push, Strategy};
 use clock::{Duration, Instant};
 
 record! {
@@ -61,10 +61,52 @@ record! {
         optional set: Changes,
         /// Goes back to the configuration after this many config changes; 0 is the model's own.
         optional back_to: Count<0, 1_000>,
+        /// In which stages it reaches the instances of each service.
+        default strategy: StagesShape = "all_at_once",
         /// How a bad change is detected and rolled back; never when absent.
         optional rollback: RollbackShape,
     }
     one_of { "set", "back_to" }
+}
+
+choice! {
+    /// In which stages a config change reaches the instances of each service.
+    "a strategy for a config change": StagesShape {
+        /// All at the same time.
+        "all_at_once" => AllAtOnce,
+        /// A batch at a time.
+        "rolling" => Rolling(BatchesShape),
+        /// A few first, and the rest when these have run well for a while.
+        "canary" => Canary(FirstStageShape),
+    }
+}
+
+record! {
+    /// A batch of instances at a time.
+    BatchesShape {
+        /// The number of instances in a batch.
+        #[role(Tuning)]
+        #[limit(released: high detail)]
+        default batch: Count<1, 10_000> = "1",
+        /// The pause after a batch has the change.
+        #[role(Tuning)]
+        #[limit(released: low detail)]
+        default pause: Duration = "0s",
+    }
+}
+
+record! {
+    /// A few instances first.
+    FirstStageShape {
+        /// The share of instances that go first, rounded up.
+        #[role(Threshold)]
+        #[limit(released: high bound)]
+        default share: PositiveRatio = "10%",
+        /// How long they are watched.
+        #[role(Tuning)]
+        #[limit(released: low detail)]
+        default r#for: PositiveDuration = "1m",
+    }
 }
 
 record! {
@@ -90,6 +132,7 @@ struct PlannedPush {
     at: Duration,
     span: Span,
     change: Change,
+    strategy: Strategy,
     rollback: Option<RollbackShape>,
 }
 
@@ -129,6 +172,7 @@ pub(crate) fn resolve(
             at: bad.at,
             span: bad.set.span,
             change: Change::Bad(bad.set.value, bad.fault, bad.lasts),
+            strategy: Strategy::AllAtOnce,
             rollback: None,
         });
     }
@@ -166,6 +210,7 @@ pub(crate) fn resolve(
             }),
             goes_back: back_to.is_some(),
         });
+        cx.options.pushes.strategies.push(push.strategy);
         pushes.push(Push {
             at: Instant::ZERO + push.at,
             config: back_to.unwrap_or(changes.len() as u32),
@@ -199,6 +244,17 @@ fn plan((position, push): (usize, PushShape)) -> Option<PlannedPush> {
         at: push.at.value,
         span: push.at.span,
         change,
+        strategy: match push.strategy.value {
+            StagesShape::AllAtOnce => Strategy::AllAtOnce,
+            StagesShape::Rolling(rolling) => Strategy::Rolling {
+                batch: rolling.batch.0,
+                pause: rolling.pause.value,
+            },
+            StagesShape::Canary(canary) => Strategy::Canary {
+                share: canary.share.0,
+                watch: canary.r#for.0,
+            },
+        },
         rollback: push.rollback.map(|rollback| rollback.value),
     })
 }

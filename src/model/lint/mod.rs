@@ -157,6 +157,7 @@ fn without_effect(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     unused_changes::replaced_instances(graph, out);
     rollouts::late_rollbacks(graph, out);
     unused_changes::policies(graph, out);
+    unused_changes::replays(graph, out);
     unused_changes::corrupt_without_writes(graph, out);
     presets::check(graph, out);
 }

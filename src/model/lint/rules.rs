@@ -176,6 +176,9 @@ rules! {
     ROLLBACK_TOO_LATE:
         "The time of a rollback is after the next deployment of its service, or after the end of the run",
         "choose an earlier time, or move the `rollback` to the later deployment";
+    NOTHING_TO_REPLAY:
+        "A rollback replays a queue of SQS or RabbitMQ, which delete a message at its acknowledgement, so a `restore` loses its effects",
+        "keep the messages in a log, as with `preset: kafka`, or remove the queue from `replay`";
     BUDGET_BLOCKS_DRAINS:
         "A disruption budget needs all instances of its service, so no drain can evict one",
         "add an instance, or use `max_unavailable: 1`";

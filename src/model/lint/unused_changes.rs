@@ -5,6 +5,7 @@ use super::rules;
 use super::warnings::Warnings;
 use crate::types::actions::{Action, has_action};
 use crate::types::calls::call_sites;
+use crate::types::queue_settings::queue_settings;
 use crate::types::reconciler::deployment_options;
 use crate::types::timeline::{EventId, fault_events, timeline};
 use crate::types::{Deployment, Model, Place, RollbackMode, Strategy};
@@ -118,6 +119,29 @@ pub(super) fn policies(graph: &Graph<'_>, out: &mut Warnings<'_>) {
                 ),
             };
             out.warn(&rules::CHANGE_MISSES_CALLERS, &path, message, None);
+        }
+    }
+}
+
+/// Warns of rollbacks that replay a queue whose messages are gone.
+pub(super) fn replays(graph: &Graph<'_>, out: &mut Warnings<'_>) {
+    let model = graph.model;
+    for event in timeline(model) {
+        let rollback = match (event.id, &model.config) {
+            (EventId::Deployment(number), _) => Some(&model.deployments[number].rollback),
+            (EventId::Push(number), Some(centre)) => centre.pushes[number].rollback.as_ref(),
+            _ => None,
+        };
+        let queues = rollback.iter().flat_map(|it| &it.replay);
+        for queue in queues.map(|queue| &model.queues[*queue]) {
+            if queue_settings(model, queue).deletes_acknowledged {
+                let message = format!(
+                    "`{}` deletes a message at its acknowledgement, so the rollback replays none of them",
+                    queue.name
+                );
+                let path = format!("{}.rollback.replay", event.path);
+                out.warn(&rules::NOTHING_TO_REPLAY, &path, message, None);
+            }
         }
     }
 }

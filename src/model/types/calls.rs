@@ -152,6 +152,18 @@ pub fn calls_behind(model: &Model, callers: impl IntoIterator<Item = Caller>) ->
     sites
 }
 
+/// The consumer groups of a queue whose messages can reach one of these services, with a bit for each group.
+pub fn consumers_of(model: &Model, queue: QueueId, services: &BTreeSet<ServiceId>) -> u64 {
+    let groups = (0..)
+        .zip(&model.queues[queue].consumers)
+        .filter(|(_, consumer)| {
+            let behind = calls_behind(model, [Caller::Endpoint(**consumer)]);
+            let mut reached = behind.iter().map(|site| site.target.service);
+            services.contains(&consumer.service) || reached.any(|it| services.contains(&it))
+        });
+    groups.fold(0, |all, (group, _): (u32, _)| all | 1 << group)
+}
+
 /// The service that calls a participant for a handler of `service`, and the endpoints that its protocol may call, the work
 /// first. The handler's instance does its own work, unless a standby may have to take that over.
 pub fn participant_calls(

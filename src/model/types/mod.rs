@@ -21,6 +21,7 @@ pub(crate) mod moments;
 mod network;
 pub(crate) mod options;
 mod placement;
+pub(crate) mod pushes;
 pub(crate) mod queue_settings;
 mod queues;
 pub(crate) mod reconciler;

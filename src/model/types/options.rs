@@ -27,6 +27,7 @@ pub struct ModelOptions {
     pub(crate) revisions: Vec<ServiceOptions>,
     /// By deployment.
     pub(crate) deployments: Vec<DeploymentOptions>,
+    pub(crate) pushes: super::pushes::PushOptions,
     /// The `stop` and `drain` faults, by their numbers.
     pub(crate) disruptions: BTreeMap<usize, Disruption>,
     /// The calls of fallbacks, each once, by their numbers in policies.

@@ -11,6 +11,8 @@ const RECORD_OVERHEAD: u64 = 10;
 pub struct QueueSettings {
     /// Whether it has `preset: kafka`.
     pub is_kafka: bool,
+    /// Whether its broker deletes a message at its acknowledgement, so that nothing can be replayed.
+    pub deletes_acknowledged: bool,
     /// The bytes of a message's key and value.
     pub message_size: u64,
     /// The copies of each partition.

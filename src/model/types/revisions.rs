@@ -58,8 +58,8 @@ pub enum Propagation {
 pub struct Push {
     /// When it is pushed.
     pub at: Instant,
-    /// The configuration that is then the latest. A new one has all changes of those before it; an earlier one reverts
-    /// everything since.
+    /// The configuration that is then the latest. A new one has the changes before it that were not reverted; an earlier one
+    /// reverts everything since.
     pub config: u32,
     /// A label for results: `services.payment.workers = 2`, `back to 1`.
     pub label: String,

@@ -73,7 +73,7 @@ fn wait(broker: &Broker, partition: &Partition, group: usize, offset: u64) -> Me
         Some(delivery) if delivery.consumer.is_some() => MessageWait::Acknowledgement,
         Some(_) => MessageWait::Consumer,
         None if cursor.delayed.contains(&offset) => MessageWait::Backoff,
-        None if broker.stopped => MessageWait::Resumption,
+        None if broker.has_stopped(group) => MessageWait::Resumption,
         // The host knows who polls.
         None if !broker.options.polls
             && (members.is_empty() || is_ordered && cursor.owner.is_none()) =>

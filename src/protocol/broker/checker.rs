@@ -4,6 +4,7 @@
 //! The checker shares no code with the broker, and can check any other implementation.
 
 use super::config::{Config, Options, Sharing, WhenFull};
+use super::recovery::{ALL_GROUPS, is_among};
 use super::violation::Violation;
 use super::{Action, End, Group, Message, Place, Receipt};
 use crate::ordered_map::OrderedMap;
@@ -21,7 +22,8 @@ pub struct Checker {
     in_order: OrderedMap<(u32, u32), BTreeSet<u64>>,
     /// With detection of retries: for how many groups each message is unsettled.
     stored: OrderedMap<Message, u32>,
-    stopped: bool,
+    /// The groups that get no deliveries.
+    pub(super) stopped: u64,
     counts: Counts,
     violations: Vec<Violation>,
 }
@@ -56,7 +58,7 @@ impl Checker {
             unsettled: OrderedMap::new(),
             in_order: OrderedMap::new(),
             stored: OrderedMap::new(),
-            stopped: false,
+            stopped: 0,
             counts: Counts::default(),
             violations: Vec::new(),
         }
@@ -86,7 +88,7 @@ impl Checker {
 
     /// The broker is stopped, or resumed.
     pub fn stopped(&mut self, stopped: bool) {
-        self.stopped = stopped;
+        self.stopped = if stopped { ALL_GROUPS } else { 0 };
     }
 
     /// A consumer has processed a message. To be reported before the broker can learn of it.
@@ -181,7 +183,7 @@ impl Checker {
 
     fn delivered(&mut self, receipt: Receipt) {
         let Receipt { place, group, .. } = receipt;
-        if self.stopped {
+        if is_among(self.stopped, group.0 as usize) {
             self.violations.push(Violation::WhileStopped { place });
         }
         let Some(open) = self.unsettled.get_mut(&(place, group)) else {

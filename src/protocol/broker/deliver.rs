@@ -35,7 +35,7 @@ impl Broker {
     /// With [`Options::on_request`](super::Options::on_request): whether a group has a message to [fetch](Self::fetch).
     pub fn has_message(&mut self, group: Group) -> bool {
         let group = group.0 as usize;
-        !self.stopped && group < self.members.len() && self.next_in_turn(group).is_some()
+        !self.has_stopped(group) && group < self.members.len() && self.next_in_turn(group).is_some()
     }
 
     /// Whether a consumer is a member of a group, and has fewer than `prefetch` messages.
@@ -67,7 +67,7 @@ impl Broker {
         self.advance(now, out);
         if self.options.on_request
             && self.config.sharing == Sharing::Competing
-            && !self.stopped
+            && !self.has_stopped(group.0 as usize)
             && self.has_room(group, consumer)
             && let Some((id, offset)) = self.next_in_turn(group.0 as usize)
         {
@@ -185,7 +185,7 @@ impl Broker {
             self.next_poll = Instant::ZERO + Duration::from_nanos(polls.saturating_mul(interval));
         }
         let awaits_poll = !self.options.poll_interval.is_zero();
-        self.deliver_all(now, self.stopped || awaits_poll, out);
+        self.deliver_all(now, awaits_poll, out);
     }
 
     /// Makes the commits that are due, and unless deliveries are `held`, gives each consumer as much as it has room for.
@@ -194,7 +194,7 @@ impl Broker {
         for group in 0..self.members.len() {
             self.auto_commit(now, group, out);
             match self.config.sharing {
-                _ if held => {}
+                _ if held || self.has_stopped(group) => {}
                 Sharing::Competing if self.options.on_request => {}
                 Sharing::Competing => self.forward_competing(now, group, out),
                 Sharing::Exclusive { .. } => {

@@ -33,7 +33,8 @@ impl<'a> Position<'a> {
     /// The offsets that can be read now; `None` if there are none.
     pub fn unread(&mut self) -> Option<Range<u64>> {
         let first = self.broker.next_message(self.id)?;
-        let is_held = self.broker.stopped || !self.broker.cursor(self.id).delayed.is_empty();
+        let is_held = self.broker.has_stopped(self.id.group)
+            || !self.broker.cursor(self.id).delayed.is_empty();
         (!is_held).then(|| first..self.broker.partitions[self.id.partition].log.end())
     }
 

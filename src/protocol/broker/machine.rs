@@ -39,7 +39,8 @@ pub struct Broker {
     pub(super) next_delivery: u64,
     /// By group: the partition in which to look for the next message first.
     pub(super) next_partition: Vec<usize>,
-    pub(super) stopped: bool,
+    /// The groups that get no deliveries, with a bit for each.
+    pub(super) stopped: u64,
     /// How long the partitions of a disconnected member are reserved for it.
     pub(super) session: Duration,
     /// With a poll interval: the time of the next poll; otherwise [`Instant::NEVER`].
@@ -96,7 +97,7 @@ impl Broker {
             expiries: VecDeque::new(),
             next_delivery: 0,
             next_partition: vec![0; groups],
-            stopped: false,
+            stopped: 0,
             session: Duration::ZERO,
             next_poll: Instant::NEVER,
         })
@@ -213,7 +214,7 @@ impl Broker {
         if self.next_poll == now {
             self.next_poll = now + self.options.poll_interval;
             self.mark_all_changed();
-            self.deliver_all(now, self.stopped, out);
+            self.deliver_all(now, false, out);
         }
     }
 

@@ -84,7 +84,7 @@ mod machine;
 mod members;
 mod poll;
 mod publish;
-mod recovery;
+pub(crate) mod recovery;
 mod violation;
 
 pub use checker::{Checker, Counts};

@@ -3,12 +3,45 @@
 use super::group::Members;
 use super::machine::{Broker, CursorId};
 use super::members::Departure;
-use super::{Action, Consumer, Group};
+use super::{Action, Checker, Consumer, Group};
 use clock::Instant;
 use core::mem::take;
 use std::collections::BTreeSet;
 
+/// A set of groups has a bit for each. Only this one has the groups beyond its bits.
+pub(super) const ALL_GROUPS: u64 = u64::MAX;
+
+pub(super) fn is_among(groups: u64, group: usize) -> bool {
+    groups >> group.min(63) & 1 == 1
+}
+
+/// Stops the deliveries to some groups, or lets them go on at the next chance.
+pub fn set_stopped(broker: &mut Broker, checker: &mut Checker, groups: u64, is_stopped: bool) {
+    broker.stopped = if is_stopped {
+        broker.stopped | groups
+    } else {
+        broker.stopped & !groups
+    };
+    checker.stopped = broker.stopped;
+}
+
+/// As [`Broker::replay`], for some of the groups. Afterwards, those that are not stopped get their deliveries.
+pub fn replay(
+    broker: &mut Broker,
+    now: Instant,
+    from: Instant,
+    groups: u64,
+    out: &mut Vec<Action>,
+) {
+    broker.replay_groups(now, from, groups, out);
+}
+
 impl Broker {
+    #[inline]
+    pub(super) fn has_stopped(&self, group: usize) -> bool {
+        self.stopped != 0 && is_among(self.stopped, group)
+    }
+
     /// The broker crashes, and loses everything that is not stable.
     pub fn crash(&mut self, out: &mut Vec<Action>) {
         self.lose_unwritten(out);
@@ -67,43 +100,38 @@ impl Broker {
 
     /// Stops deliveries. Messages in flight can still be acknowledged, and new messages are accepted.
     pub fn stop(&mut self) {
-        self.stopped = true;
+        self.stopped = ALL_GROUPS;
     }
 
     /// Resumes deliveries.
     pub fn resume(&mut self, now: Instant, out: &mut Vec<Action>) {
-        self.stopped = false;
+        self.stopped = 0;
         self.mark_all_changed();
         self.forward(now, out);
     }
 
     /// Whether deliveries are stopped.
     pub fn is_stopped(&self) -> bool {
-        self.stopped
+        self.stopped != 0
     }
 
     /// Resets every group to the first message that was appended at or after `from`, has not expired and is still in
     /// the log. All
     /// messages from there on are delivered as if for the first time; their deliveries in flight are abandoned.
     pub fn replay(&mut self, now: Instant, from: Instant, out: &mut Vec<Action>) {
-        for partition in 0..self.partitions.len() {
+        self.replay_groups(now, from, ALL_GROUPS, out);
+    }
+
+    fn replay_groups(&mut self, now: Instant, from: Instant, groups: u64, out: &mut Vec<Action>) {
+        for partition in (0..self.partitions.len()).filter(|_| groups != 0) {
             let log = &self.partitions[partition].log;
             let first = (log.first_since(from)..log.end())
                 .find(|&offset| !self.is_expired(now, partition, offset))
                 .unwrap_or(log.end());
-            for group in 0..self.members.len() {
+            for group in (0..self.members.len()).filter(|group| is_among(groups, *group)) {
                 self.rewind(CursorId { partition, group }, first, out);
             }
-            let log = &mut self.partitions[partition].log;
-            log.reopened(first);
-            for offset in first..log.end() {
-                if let Some(entry) = log.get_mut(offset)
-                    && !entry.dropped
-                {
-                    self.depth += u64::from(entry.unsettled == 0);
-                    entry.unsettled = self.config.groups;
-                }
-            }
+            self.partitions[partition].log.reopened(first);
         }
         self.reschedule_expiries();
         self.delayed.retain(|&(_, id, offset)| {
@@ -125,15 +153,19 @@ impl Broker {
         let next = partition.cursors[id.group].next;
         for offset in first..next {
             let settled = partition.cursors[id.group].is_settled(offset);
-            if let Some(entry) = partition.log.get(offset)
+            let place = partition.place(offset);
+            if let Some(entry) = partition.log.get_mut(offset)
                 && !entry.dropped
             {
+                let was_over = settled && ended.binary_search(&offset).is_err();
+                self.depth += u64::from(was_over && entry.unsettled == 0);
+                entry.unsettled += u32::from(was_over);
                 out.push(Action::Replayed {
                     message: entry.message,
-                    place: partition.place(offset),
+                    place,
                     group: Group(id.group as u32),
                     published: entry.published,
-                    was_over: settled && ended.binary_search(&offset).is_err(),
+                    was_over,
                 });
             }
         }

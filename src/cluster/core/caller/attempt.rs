@@ -194,6 +194,7 @@ impl Core {
         if outcome != Outcome::Success && self.causes.is_some() {
             self.record_answer_cause(root, outcome);
         }
+        self.detect(root, outcome);
         let attempt = self.tasks[root].attempt;
         let call = self.drop_attempt(root, outcome, true);
         self.release_root(root);
@@ -332,8 +333,11 @@ impl Core {
             let (task, too_slow) = (root, why == GiveUpReason::TooSlow);
             self.reporter.span(SpanFact::GivenUp { task, too_slow });
         }
-        if why == GiveUpReason::TooSlow && self.causes.is_some() {
-            self.record_timeout_cause(root);
+        if why == GiveUpReason::TooSlow {
+            self.detect(root, Outcome::Timeout);
+            if self.causes.is_some() {
+                self.record_timeout_cause(root);
+            }
         }
         let task = &mut self.tasks[root];
         task.gave_up = true;

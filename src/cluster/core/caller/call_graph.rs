@@ -1,9 +1,8 @@
 //! The call graph: for each call site the caller's policies and its view of the service that it calls.
 
-use super::decision::report_breakers;
 use super::state::{CallMode, Channel, Site};
 use crate::core::balancing::{BalancingConfig, Peers};
-use crate::core::id::{ChannelId, RevisionId, SiteId};
+use crate::core::id::{ChannelId, SiteId};
 use crate::core::network::PathId;
 use crate::core::network::location::Location;
 use crate::core::{Core, Edge, InstanceId, NONE, PeersId, Program};
@@ -18,20 +17,22 @@ use std::collections::BTreeMap;
 
 /// What is needed to find the channels and peers of an instance, and to create them again after a crash.
 pub(crate) struct CallGraph {
-    policies: Vec<ExtendedPolicy>,
+    pub(super) policies: Vec<ExtendedPolicy>,
+    /// For each shared layer: the channel that has its state, and its position there.
+    pub(super) holders: Vec<(ChannelId, usize)>,
     pub(in crate::core) balancing: Vec<BalancingConfig>,
     /// By calling and called service: the peers of the caller's first instance; those of the others follow.
     peers_between: OrderedMap<(u32, u32), PeersId>,
     /// By service: the channels and the peers of its first instance; those of the others follow.
-    callers: Vec<CallerState>,
+    pub(super) callers: Vec<CallerState>,
     /// By calling service, endpoint and policy.
     pub(super) participant_sites: BTreeMap<(usize, Target, Option<PolicyId>), SiteId>,
 }
 
 /// What the instances of a service use to call others: the numbers of the first instance's.
 #[derive(Clone, Debug, Default)]
-struct CallerState {
-    channels: Vec<ChannelId>,
+pub(super) struct CallerState {
+    pub(super) channels: Vec<ChannelId>,
     peers: Vec<PeersId>,
 }
 
@@ -41,6 +42,7 @@ impl CallGraph {
         Self {
             policies: own.chain(&program.revision_policies).cloned().collect(),
             balancing: BalancingConfig::of(model, seed, replication),
+            holders: Vec::new(),
             peers_between: OrderedMap::new(),
             callers: vec![CallerState::default(); model.services.len()],
             participant_sites: BTreeMap::new(),
@@ -110,6 +112,7 @@ impl Core {
             }
         }
         self.add_participants(model, &mut existing);
+        self.share_layers();
         for (number, peers) in self.peers.iter_mut().enumerate() {
             peers.salt = stream_key(seed, replication, &number.to_string(), "balancer");
             peers.reset(
@@ -281,6 +284,7 @@ impl Core {
         };
         Channel {
             detaches,
+            shared: Vec::new(),
             shortcut,
             timers,
             has_breakers: pipeline.breaker_state().is_some(),
@@ -307,36 +311,6 @@ impl Core {
             .peers_between
             .get(&(caller.service, service));
         *first.expect("every pair of caller and service has peers") + caller.local
-    }
-
-    /// An instance changes its revision: the policies that differ take over the state of the layers that do not.
-    pub(in crate::core) fn hand_over_policies(
-        &mut self,
-        id: InstanceId,
-        from: RevisionId,
-        to: RevisionId,
-    ) {
-        let (instance, graph) = (&self.instances[id], &self.call_graph);
-        let own = graph.callers[instance.service as usize].channels.iter();
-        let own = Vec::from_iter(own.map(|&first| first + instance.local));
-        for (before, after) in self.program.changed_policies(from, to) {
-            for &old in &own {
-                let is = |id: ChannelId, policy| self.channels[id].policy == Some(policy as u32);
-                let peers = self.channels[old].peers;
-                let follows =
-                    |new: &&ChannelId| is(**new, after) && self.channels[**new].peers == peers;
-                let Some(&new) = own.iter().filter(|_| is(old, before)).find(follows) else {
-                    continue;
-                };
-                let pair = self.channels.get_disjoint_mut([old.index(), new.index()]);
-                let [old, new] = pair.expect("channels of two policies");
-                let (config, old_config) = (&graph.policies[after], &graph.policies[before]);
-                new.pipeline
-                    .take_over(self.now, config, &mut old.pipeline, old_config);
-                report_breakers(&mut self.reporter, old);
-                report_breakers(&mut self.reporter, new);
-            }
-        }
     }
 
     /// An instance has lost its memory: resets its policies and balancers.

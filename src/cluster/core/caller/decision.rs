@@ -299,6 +299,9 @@ impl Core {
     #[inline(never)]
     pub(in crate::core) fn ask_policy(&mut self, call: CallId, event: CallEvent) -> Decision {
         self.paths.counts.policy_decisions += 1;
+        if !self.call_graph.holders.is_empty() {
+            self.fetch_layers(self.calls[call].channel);
+        }
         let record = &mut self.calls[call];
         let channel = &mut self.channels[record.channel];
         let attempted = if channel.hedged {

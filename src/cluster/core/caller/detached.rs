@@ -25,6 +25,7 @@ impl Core {
     /// The timer of a timeout that does not cancel is due.
     #[cold]
     pub(super) fn detach_call(&mut self, call: CallId, timer: TimerId) {
+        self.fetch_layers(self.calls[call].channel);
         let detached = self.take_call_slot();
         let record = &self.calls[call];
         self.calls[detached] = Call {

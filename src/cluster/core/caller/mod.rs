@@ -12,6 +12,7 @@ mod detached;
 mod fallback;
 mod from_zero;
 mod participants;
+mod shared_layers;
 mod shortcut;
 pub(super) mod state;
 

@@ -122,6 +122,7 @@ pub(crate) struct Channel {
     pub(crate) timers: Box<[Option<TimerClass>]>,
     /// For the fast path, with the class of its timer.
     pub(crate) shortcut: Option<(policy::Shortcut, TimerClass)>,
+    pub(crate) shared: Vec<super::shared_layers::SharedLayer>,
     /// Index into the world's peers.
     pub(crate) peers: PeersId,
     /// Whether the service has a single instance.

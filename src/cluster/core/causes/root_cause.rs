@@ -135,6 +135,7 @@ impl Core {
             return RootCause::Version(version);
         }
         let config = self.revisions.last_change(service, config, aspect);
+        let config = config.map(|config| self.pushes.plan.last_change(config));
         config.map_or(RootCause::Nothing, RootCause::Config)
     }
 

@@ -11,21 +11,19 @@ use protocol::transaction::Txn;
 #[derive(Debug, Default)]
 pub(super) struct Uncommitted(OrderedMap<u64, (Txn, Vec<Write>)>);
 
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct Write {
-    /// `None` in a replicated service, whose log has the versions.
-    record: Option<Record>,
+    record: Record,
     effect: Option<Effect>,
     is_corrupt: bool,
     /// Whether it is left out if its effect is there.
     once: bool,
 }
 
-/// The effect of an entry in the log of a replicated service.
+/// The write of an entry in the log of a replicated service.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct ReplicatedEffect {
-    effect: Effect,
-    once: bool,
+pub(crate) struct ReplicatedWrite {
+    write: Write,
     /// The key of the handler, if that has a local transaction.
     local: Option<u64>,
 }
@@ -38,7 +36,7 @@ impl Uncommitted {
     /// Whether another transaction than the `own` one has written a record.
     fn has(&self, record: Record, own: Option<Txn>) -> bool {
         let others = self.0.values().filter(|(txn, _)| Some(*txn) != own);
-        (others.flat_map(|(_, writes)| writes)).any(|write| write.record == Some(record))
+        (others.flat_map(|(_, writes)| writes)).any(|write| write.record == record)
     }
 }
 
@@ -74,7 +72,7 @@ impl Core {
             return false;
         }
         let write = Write {
-            record: Some(record),
+            record,
             effect,
             is_corrupt: self.data.stores.is_logged() && self.corrupts(id, pc),
             once,
@@ -93,14 +91,12 @@ impl Core {
     #[inline]
     fn publish_write(&mut self, write: Write) {
         let data = &mut self.data;
-        if let Some(record) = write.record {
-            if data.read_replicas.any {
-                let version = data.stores.version(record);
-                data.read_replicas.written(self.now, record, version);
-            }
-            if data.stores.is_logged() {
-                (data.stores).log_write(self.now, record, write.is_corrupt, write.effect);
-            }
+        if data.read_replicas.any {
+            let version = data.stores.version(write.record);
+            data.read_replicas.written(self.now, write.record, version);
+        }
+        if data.stores.is_logged() {
+            (data.stores).log_write(self.now, write.record, write.is_corrupt, write.effect);
         }
         if let Some(effect) = write.effect {
             data.orders.add(self.now, effect, write.is_corrupt);
@@ -112,9 +108,7 @@ impl Core {
         if write.once && write.effect.is_some_and(|it| self.data.orders.exists(it)) {
             return;
         }
-        if let Some(record) = write.record {
-            self.data.stores.commit(record);
-        }
+        self.data.stores.commit(write.record);
         self.publish_write(write);
     }
 
@@ -151,33 +145,40 @@ impl Core {
         open.map_or_else(Vec::new, |(_, writes)| writes)
     }
 
-    /// The handler of this root proposes a write to the log of its replicated service.
-    pub(crate) fn propose_effect(
+    /// A task proposes a write to the log of its replicated service. `None` if neither an order nor a rollback cares about it.
+    pub(crate) fn propose_write(
         &mut self,
-        root: TaskId,
-        table: u32,
+        id: TaskId,
+        record: Record,
         once: bool,
-    ) -> Option<ReplicatedEffect> {
-        let (task, writes) = (&self.tasks[root], self.writes_of(root));
-        let effect = self.data.orders.effect(task.origin.order, table)?;
-        if let Some(txn) = writes.txn() {
-            self.data.uncommitted.of(task.key, txn);
+    ) -> Option<ReplicatedWrite> {
+        let task = &self.tasks[id];
+        let (pc, key, writes) = (
+            task.pc,
+            self.tasks[task.root].key,
+            self.writes_of(task.root),
+        );
+        let effect = self.data.orders.effect(task.origin.order, record.0);
+        let is_logged = self.data.stores.is_logged();
+        if effect.is_none() && !is_logged {
+            return None;
         }
-        Some(ReplicatedEffect {
+        if let Some(txn) = writes.txn() {
+            self.data.uncommitted.of(key, txn);
+        }
+        let write = Write {
+            record,
             effect,
+            is_corrupt: is_logged && self.corrupts(id, pc),
             once,
-            local: (writes != Writes::Final).then_some(task.key),
-        })
+        };
+        let local = (writes != Writes::Final).then_some(key);
+        Some(ReplicatedWrite { write, local })
     }
 
     /// The log has committed such a write.
-    pub(crate) fn apply_replicated(&mut self, entry: ReplicatedEffect) {
-        let write = Write {
-            record: None,
-            effect: Some(entry.effect),
-            is_corrupt: false,
-            once: entry.once,
-        };
+    pub(crate) fn apply_replicated(&mut self, entry: ReplicatedWrite) {
+        let write = entry.write;
         match entry.local.map(|key| self.data.uncommitted.0.get_mut(&key)) {
             None => self.commit_write(write),
             Some(Some((_, writes))) => writes.push(write),

@@ -178,6 +178,7 @@ impl Core {
         self.instances[id].report_capacity(&mut self.reporter);
         self.record_downtime_cause(id);
         self.healthy_since = self.now;
+        self.revisions.set_started(id, Some(self.now));
         self.notify(Notice::Started(id));
     }
 }

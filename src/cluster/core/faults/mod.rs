@@ -297,11 +297,7 @@ impl Core {
             // A write asks when it begins.
             FaultKind::SlowDisk { .. } => return,
             FaultKind::Config { config, .. } => {
-                if active {
-                    self.push_config(*config);
-                } else {
-                    self.revert_config();
-                }
+                self.push_by_fault(*config, active);
                 return;
             }
             FaultKind::Surge { workload, .. } => {

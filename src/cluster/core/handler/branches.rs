@@ -218,7 +218,7 @@ impl Core {
     }
 
     /// These tasks, and after them all tasks below them for which they wait.
-    pub(super) fn with_branches(&self, mut found: Vec<TaskId>) -> Vec<TaskId> {
+    pub(in crate::core) fn with_branches(&self, mut found: Vec<TaskId>) -> Vec<TaskId> {
         let mut looked_at = 0;
         while let Some(&id) = found.get(looked_at) {
             looked_at += 1;

@@ -44,6 +44,7 @@ impl Core {
         }
         self.record_wait_cause(id);
         let below = self.with_branches(vec![id]).split_off(1);
+        self.detect_timeouts(&below);
         let task = &mut self.tasks[id];
         self.forks.remove(task.fork());
         (task.state, task.outcome, task.stamp) = (TaskState::Runnable, Outcome::Error, Stamp::NONE);

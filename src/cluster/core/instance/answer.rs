@@ -60,7 +60,6 @@ impl Core {
             self.reporter.span(SpanFact::Served { task, outcome });
         }
         if !open {
-            self.detect(root, outcome);
             let task = &self.tasks[root];
             if self.held.is_write(root) && outcome.is_success() && task.call != CallId::NONE {
                 self.acknowledge_write(task.instance);

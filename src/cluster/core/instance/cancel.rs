@@ -11,6 +11,9 @@ use engine::Stamp;
 impl Core {
     /// Stops a request whose caller has given up.
     pub(in crate::core) fn stop_request(&mut self, root: TaskId) {
+        if self.detectors.is_watching() {
+            self.detect_timeouts(&self.with_branches(vec![root]));
+        }
         self.stop_tasks(root);
         self.release_permit(root, None);
         match self.tasks[root].state {

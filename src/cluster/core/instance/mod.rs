@@ -15,6 +15,7 @@ pub(super) mod held;
 pub(super) mod meter;
 pub(super) mod pool;
 mod processor_sharing;
+pub(super) mod pushes;
 mod quota;
 mod read_only;
 pub(super) mod revision;

@@ -2,15 +2,13 @@
 //!
 //! Requests in progress keep their revision; those that arrive later are served by the new one. The instance keeps
 //! the state of all that does not change.
-//!
-//! When a policy changes, calls in flight stay in its old bulkheads and concurrency limits, and do not count against the
-//! new ones. Its hedges and custom layers are reset.
 
 use super::admission::Guard;
 use crate::core::handler::step_key;
 use crate::core::id::RevisionId;
-use crate::core::{Core, InstanceId, Notice, Pc, Program, Table, TaskId};
+use crate::core::{Core, InstanceId, Pc, Program, Table, TaskId};
 use crate::facts::DeploymentFact;
+use clock::Instant;
 use engine::{Bits, Keyed};
 use model::{Model, Service, ServiceOptions, Step};
 use protocol::ordered_map::OrderedMap;
@@ -30,10 +28,8 @@ pub(crate) struct Revisions {
     assigned: Vec<(u32, u32)>,
     /// By service and version: the deployment that brings it first.
     introduced_by: OrderedMap<(u32, u32), u32>,
-    /// The last pushed configuration, the one before it, and the number of pushes.
-    newest: u32,
-    before: u32,
-    pushes: u32,
+    /// By instance: when it first accepted requests with its version; never while it is starting for the first time.
+    serves_since: Vec<Instant>,
 }
 
 #[derive(Debug)]
@@ -116,13 +112,20 @@ impl Revisions {
             base: model.services.iter().cloned().zip(options).collect(),
             assigned: vec![(0, 0); instances],
             introduced_by,
-            ..Self::default()
+            serves_since: vec![Instant::ZERO; instances],
         }
     }
 
-    /// The last pushed configuration, and the number of pushes.
-    pub(crate) fn newest(&self) -> (u32, u32) {
-        (self.newest, self.pushes)
+    /// Whether an instance had started with its version by this time.
+    pub(crate) fn has_served(&self, instance: InstanceId, at: Instant) -> bool {
+        (self.serves_since.get(instance.index())).is_none_or(|since| *since <= at)
+    }
+
+    /// An instance has started, or a new one takes its place and has not.
+    pub(crate) fn set_started(&mut self, instance: InstanceId, at: Option<Instant>) {
+        if let Some(since) = self.serves_since.get_mut(instance.index()) {
+            *since = at.map_or(Instant::NEVER, |at| at.min(*since));
+        }
     }
 
     /// Whether a service ever changes its revision.
@@ -304,20 +307,6 @@ fn serves_alike(one: &Service, other: &Service) -> bool {
 }
 
 impl Core {
-    /// A configuration is the newest from now on.
-    pub(crate) fn push_config(&mut self, config: u32) {
-        let revisions = &mut self.revisions;
-        revisions.before = std::mem::replace(&mut revisions.newest, config);
-        revisions.pushes += 1;
-        self.reporter.config_pushed(config);
-        self.notify(Notice::ConfigPushed);
-    }
-
-    /// Reverts a bad push.
-    pub(in crate::core) fn revert_config(&mut self) {
-        self.push_config(self.revisions.before);
-    }
-
     /// Whether the write of a task at its step `pc` is corrupt, as those of some versions are.
     #[cold]
     pub(in crate::core) fn corrupts(&mut self, id: TaskId, pc: u32) -> bool {
@@ -345,7 +334,7 @@ impl Core {
     }
 
     /// An instance learns of a configuration.
-    pub(crate) fn set_config(&mut self, id: InstanceId, config: u32) {
+    pub(super) fn set_config(&mut self, id: InstanceId, config: u32) {
         if let Some(has) = self.revisions.assigned.get_mut(id.index()) {
             has.1 = config;
             self.switch_revision(id);
@@ -394,6 +383,7 @@ impl Core {
         self.hand_over_policies(id, old, revision);
         self.update_conditions(&[id]);
         self.assign_free_workers(id);
+        let config = self.pushes.plan.last_change(config);
         self.reporter
             .revision_changed(service as usize, version, config);
     }

@@ -146,7 +146,6 @@ impl Core {
             }
         }
         self.waste_work(root);
-        self.detect(root, Outcome::Rejected);
         self.release_permit(root, Some(Outcome::Rejected));
         self.send_answer(root, Outcome::Rejected);
     }

@@ -116,6 +116,7 @@ impl Core {
                 Job::Message(_) => self.record_job_cause(root),
                 _ => {}
             }
+            self.detect_job(root, running, outcome);
             self.jobs[running].outcome = outcome;
             self.notify(Notice::JobEnded(running));
         }
@@ -124,7 +125,14 @@ impl Core {
     /// The job of a root task, if there is one, is lost with its instance.
     pub(in crate::core) fn lose_job(&mut self, root: TaskId) {
         if let Some(running) = self.tasks[root].take_job() {
+            self.detect_job(root, running, Outcome::Unavailable);
             self.notify(Notice::JobLost(running));
+        }
+    }
+
+    fn detect_job(&mut self, root: TaskId, running: JobId, outcome: Outcome) {
+        if matches!(self.jobs[running].job, Job::Message(_)) {
+            self.detect(root, outcome);
         }
     }
 

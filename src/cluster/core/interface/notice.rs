@@ -80,7 +80,9 @@ pub(crate) enum Notice {
     /// A configuration is the newest from now on.
     ConfigPushed,
     /// A planned push was made, which replaces one configuration by another.
-    PlannedPush { config: u32, before: u32 },
+    PlannedPush(u32),
+    /// The instances of a stage have had this push for as long as its strategy says.
+    StageOver(u32),
     /// An autoscaler requests this number of instances of a service.
     Scale { service: u32, instances: u32 },
     /// A deployment or configuration push, by its number, has an instruction for a queue.
@@ -96,10 +98,10 @@ pub(crate) enum Notice {
 pub(crate) enum QueueControl {
     /// Remember this time: a rollback would replay from here.
     Mark,
-    /// Stop deliveries.
-    Stop,
-    /// Replay from that time, and resume deliveries.
-    Replay,
+    /// Stop the deliveries to these consumer groups, with a bit for each.
+    Stop(u64),
+    /// Replay them from that time, and resume their deliveries.
+    Replay(u64),
 }
 
 impl Core {

@@ -56,6 +56,7 @@ mod presets;
 mod queue_replicas;
 mod queues;
 mod reconciler;
+mod releases;
 mod restarts;
 mod retransmission;
 mod rolling;

@@ -197,6 +197,6 @@ fn a_rollback_has_settled_when_no_caller_uses_a_bad_instance() {
     let bad = "strategy: {rolling: {max_surge: 100%, max_unavailable: 0}}, change: {errors: 100%}, \
                rollback: {mode: automatic, detect: {error_rate: 50%, over: 2s}}";
     let (at, _) = settled("discovery: {kubernetes: {propagation: 5030ms}}", bad);
-    // The bad instances get requests from 25 s on. After the alarm, good ones start for 10 s, and are known 5 s later.
-    assert!((40_000.0..45_000.0).contains(&at), "{at}");
+    // Requests fail from 20 s on, when the old instances stop. After the alarm, good ones start for 10 s, and are known 5 s later.
+    assert!((35_000.0..40_000.0).contains(&at), "{at}");
 }

@@ -141,6 +141,7 @@ pub(super) fn default_settings(preset: Option<Preset>) -> QueueSettings {
             },
             ..PollLoop::default()
         },
+        deletes_acknowledged: matches!(preset, Some(Preset::Sqs | Preset::Rabbitmq)),
         ..QueueSettings::default()
     };
     match preset {

@@ -233,6 +233,16 @@ impl Program {
         pairs
     }
 
+    /// For each policy that a revision changes: the numbers of all its forms.
+    pub(crate) fn policy_families(&self) -> Vec<std::collections::BTreeSet<PolicyId>> {
+        let all = 0..self.policy_numbers.first().map_or(0, Vec::len);
+        let families = all.map(|policy| {
+            let forms = self.policy_numbers.iter().map(|numbers| numbers[policy]);
+            std::collections::BTreeSet::from_iter(forms.chain([policy]))
+        });
+        families.filter(|forms| forms.len() > 1).collect()
+    }
+
     pub(crate) fn table(&self, table: model::Table) -> u32 {
         self.stores[table.store].0 + table.table as u32
     }

@@ -1,0 +1,150 @@
+//! What the configuration centre holds: the pushes so far, which of them are reverted, and which instances each has reached.
+
+use crate::core::{Core, InstanceId, Notice};
+use model::Model;
+use model::internal::PushPlan;
+
+/// The state of the configuration centre. Each change of it has a serial number.
+#[derive(Debug, Default)]
+pub(crate) struct Pushes {
+    pub(crate) plan: PushPlan,
+    /// Those that were made.
+    made: Vec<MadePush>,
+    pub(crate) serial: u32,
+    /// By instance: the serial number of the state that it has learned.
+    known: Vec<u32>,
+}
+
+#[derive(Debug)]
+struct MadePush {
+    /// By instance: the serial number from which it gets the push.
+    reached: Vec<Option<u32>>,
+    /// Whether that is all of them.
+    is_complete: bool,
+    is_reverted: bool,
+    /// Whether an alarm keeps it from further instances.
+    is_held: bool,
+}
+
+impl Pushes {
+    pub(in crate::core) fn new(model: &Model, instances: usize) -> Self {
+        Self {
+            plan: PushPlan::of(model),
+            known: vec![0; instances],
+            ..Self::default()
+        }
+    }
+
+    /// The configuration that the centre has for an instance. Without one, it is that of the services as a whole.
+    pub(crate) fn config_for(&self, instance: Option<InstanceId>) -> u32 {
+        let planned = || {
+            self.plan.pushes()[..self.made.len()]
+                .last()
+                .map_or(0, |push| push.config)
+        };
+        let changes = self.plan.changes(self.made.len(), |number| {
+            let push = &self.made[number];
+            push.is_reverted || !instance.map_or(push.is_complete, |id| self.reaches(number, id))
+        });
+        self.plan.config(&changes).unwrap_or_else(planned)
+    }
+
+    pub(crate) fn reaches(&self, push: usize, instance: InstanceId) -> bool {
+        self.made[push].reached[instance.index()].is_some()
+    }
+
+    /// Whether an instance has learned of a push.
+    pub(crate) fn has(&self, push: usize, instance: InstanceId) -> bool {
+        let reached = self.made[push].reached[instance.index()];
+        reached.is_some_and(|serial| self.knows(instance, serial))
+    }
+
+    pub(crate) fn knows(&self, instance: InstanceId, serial: u32) -> bool {
+        self.known[instance.index()] >= serial
+    }
+
+    /// Whether leaving a push out would change anything, which it does not after a later one has gone back before it.
+    pub(crate) fn is_in_effect(&self, push: usize) -> bool {
+        self.changes_without(Some(push)) != self.changes_without(None)
+    }
+
+    fn changes_without(&self, push: Option<usize>) -> Vec<u32> {
+        let is_left_out = |number| Some(number) == push || self.made[number].is_reverted;
+        self.plan.changes(self.made.len(), is_left_out)
+    }
+
+    /// Whether a push is to reach further instances.
+    pub(crate) fn goes_on(&self, push: usize) -> bool {
+        let push = &self.made[push];
+        !(push.is_complete || push.is_reverted || push.is_held)
+    }
+
+    pub(crate) fn hold(&mut self, push: usize) {
+        self.made[push].is_held = true;
+    }
+}
+
+impl Core {
+    /// A push is made, which has reached no instance yet.
+    pub(crate) fn begin_push(&mut self, push: usize) {
+        let instances = self.instances.len();
+        self.pushes.made.resize_with(push + 1, || MadePush {
+            reached: vec![None; instances],
+            is_complete: false,
+            is_reverted: false,
+            is_held: false,
+        });
+    }
+
+    /// The centre gives a push to these further instances; `None`: to all.
+    pub(crate) fn publish_push(&mut self, number: usize, to: Option<&[InstanceId]>) {
+        let push = &mut self.pushes.made[number];
+        push.is_complete = to.is_none();
+        for id in self
+            .instances
+            .ids()
+            .filter(|id| to.is_none_or(|to| to.contains(id)))
+        {
+            push.reached[id.index()].get_or_insert(self.pushes.serial + 1);
+        }
+        self.publish_config(self.pushes.plan.pushes()[number].config);
+    }
+
+    /// Removes the values of a push. Returns `false` if the configuration without them was not prepared.
+    pub(crate) fn revert_push(&mut self, push: usize) -> bool {
+        let pushes = &mut self.pushes;
+        let Some(config) = pushes.plan.config(&pushes.changes_without(Some(push))) else {
+            return false;
+        };
+        pushes.made[push].is_reverted = true;
+        self.publish_config(self.pushes.plan.last_change(config));
+        true
+    }
+
+    /// A fault pushes a bad configuration, or reverts it.
+    pub(in crate::core) fn push_by_fault(&mut self, config: u32, is_active: bool) {
+        let mut pushes = self.pushes.plan.pushes().iter();
+        match pushes.position(|push| push.config == config) {
+            Some(push) if is_active => {
+                self.begin_push(push);
+                self.publish_push(push, None);
+            }
+            Some(push) => _ = self.revert_push(push),
+            None => {}
+        }
+    }
+
+    fn publish_config(&mut self, reported: u32) {
+        self.pushes.serial += 1;
+        self.reporter.config_pushed(reported);
+        self.notify(Notice::ConfigPushed);
+    }
+
+    /// An instance learns what the centre had for it at a serial number, unless it knows something newer.
+    pub(crate) fn learn_config(&mut self, id: InstanceId, config: u32, serial: u32) {
+        if self.pushes.known[id.index()] <= serial {
+            self.pushes.known[id.index()] = serial;
+            self.set_config(id, config);
+        }
+    }
+}
