@@ -82,7 +82,11 @@ withModel("the table has the settings by the scenarios", PAY, async page => {
   await press(page, "Scenarios");
   await sees(page, "#compare table", "larger");
   assert.deepEqual((await cells("thead th")).slice(1), ["model", "larger"]);
-  assert.deepEqual(await cells("tbody tr > *"), ["no fault", "100 %", "100 %", "fraud down", "✗ 74.7 %", "✗ 74.7 %"]);
+  assert.deepEqual(await cells("tbody tr > *"), [
+    "no fault", "100 %", "100 %",
+    "fraud down", "✗ 74.7 %", "✗ 74.7 %",
+    "points short", "24.3", "24.3",
+  ]);
   await change(page, () => page.fill("#text", PAY.replace("[{timeout", "[fallback, {timeout")));
   await press(page, "Scenarios");
   await page.check("#compare [name=opened]");
