@@ -188,6 +188,7 @@ impl World {
             }
             Notice::Unhealthy(id) => self.deployments.restart(core, id),
             Notice::Kill(id, why) => self.deployments.kill_soon(core, id, why),
+            Notice::Rebooted(id) => self.discovery.update_endpoint(core, id),
             Notice::Unreachable(id) => self.deployments.readiness(core, id, false),
             Notice::Disrupted {
                 instance,

@@ -29,6 +29,10 @@ impl<T> Fair<T> {
         self.lines.get(&tenant)
     }
 
+    pub(crate) fn lines(&self) -> impl Iterator<Item = &VecDeque<T>> {
+        self.lines.values()
+    }
+
     pub(crate) fn push(&mut self, tenant: u32, item: T) {
         let line = self.lines.entry(tenant).or_default();
         if line.is_empty() {

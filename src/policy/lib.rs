@@ -73,7 +73,10 @@ mod window;
 /// What only the other crates of stormglass need. It may change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::balance::round_robin::start_among;
     pub use crate::handover::{retire, swap_layer};
+    pub use crate::outlier::members::{forget_instance, set_members};
+    pub use crate::queue::passed_over_since;
 }
 
 pub use adaptive::AdaptiveRateLimiter;

@@ -287,8 +287,11 @@ impl Station for Deployments {
         if core.instances[id].is_current {
             core.instances[id].replaced_by = None;
         }
-        core.instances[id].killed = None;
+        let has_restarted = core.instances[id].killed.take().is_some();
         if !self.pods.is_empty() {
+            if !has_restarted && self.pod(id).lifecycle == Some(Lifecycle::Starting) {
+                core.replace_host(id);
+            }
             self.pod_started(core, id);
         }
     }

@@ -208,8 +208,12 @@ impl Deployments {
         set: SetId,
     ) -> Option<InstanceId> {
         let spare = standby(core, service).into_iter();
-        let id =
-            spare.min_by_key(|&id| (self.pod(id).stops > 0, !core.instances[id].is_standby))?;
+        let id = spare.min_by_key(|&id| {
+            let instance = &core.instances[id];
+            // Being on standby counts as one crash; a fault at its place is another.
+            let is_hit = instance.is_standby && instance.crashes > 1;
+            (self.pod(id).stops > 0 || is_hit, !instance.is_standby)
+        })?;
         core.instances[id].is_current = true;
         if core.faults_at(id).next().is_none() {
             core.forget_crash_cause(id);

@@ -42,7 +42,7 @@ impl Deployments {
         self.set_timer(core, core.now, Timer::Kill(id, why));
     }
 
-    /// Ends an instance if the reason still holds. Callers with a static list leave it out until it is back.
+    /// Ends an instance if the reason still holds.
     pub(super) fn kill(&mut self, core: &mut Core, id: InstanceId, why: Kill) {
         let (service, is_up) = (
             core.instances[id].service as usize,
@@ -82,9 +82,6 @@ impl Deployments {
                 Some(core.revisions.version(id))
             }
         };
-        if self.services[service].discovery == model::Discovery::Static {
-            self.set_serving(core, id, false);
-        }
         self.pod_mut(id).lifecycle = Some(Lifecycle::Terminating {
             version,
             refuses_at: core.now,

@@ -66,7 +66,7 @@ impl ServiceDiscovery {
     }
 
     /// Updates the endpoint of an instance, whose state may have changed.
-    pub(super) fn update_endpoint(&mut self, core: &mut Core, id: InstanceId) {
+    pub(crate) fn update_endpoint(&mut self, core: &mut Core, id: InstanceId) {
         let Some((endpoints, local)) = self.endpoints_of(core, id) else {
             return;
         };

@@ -143,6 +143,9 @@ impl Queues {
                 is_connected: was_connected,
                 ..
             } = self.clients[id as usize];
+            if has_changed {
+                self.with_coordinator(core, id, |group, now| group.set_down(now, is_down));
+            }
             // The notice of a crash or a stop at this instant is still to come.
             if life == Life::Stopped
                 || !core.instances[instance].has_started()

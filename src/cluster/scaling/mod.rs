@@ -297,7 +297,8 @@ impl Autoscaler {
             if !instance.is_current {
                 continue;
             }
-            let load = load.filter(|_| instance.has_started() && instance.first_ready <= core.now);
+            let reports = instance.has_started() && instance.pauses == 0;
+            let load = load.filter(|_| reports && instance.first_ready <= core.now);
             // The others have done the work of a new instance for a part of the interval, so it would count twice.
             let is_settled = instance.first_ready + self.interval <= core.now;
             add(

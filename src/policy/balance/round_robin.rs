@@ -1,6 +1,6 @@
 //! Round robin: the instances in the order of their index.
 
-use super::{Usable, mix};
+use super::{Balancer, Usable, mix};
 
 /// The next usable instance after the last one picked.
 #[derive(Clone, Debug)]
@@ -11,8 +11,7 @@ pub struct RoundRobin {
 
 impl RoundRobin {
     pub(super) fn new(instances: u32, salt: u64) -> Self {
-        // Callers that start together must not all pick the same instances.
-        let next = ((u128::from(mix(salt)) * u128::from(instances)) >> 64) as u32;
+        let next = first(instances, salt);
         Self { instances, next }
     }
 
@@ -32,5 +31,17 @@ impl RoundRobin {
             picked + 1
         };
         Some(picked)
+    }
+}
+
+/// Where a caller starts. Callers that start together must not all pick the same instances.
+fn first(instances: u32, salt: u64) -> u32 {
+    ((u128::from(mix(salt)) * u128::from(instances)) >> 64) as u32
+}
+
+/// Lets a new round robin start at one of the first `instances`, however many more there may be later.
+pub fn start_among(balancer: &mut Balancer, instances: u32, salt: u64) {
+    if let Balancer::RoundRobin(turns) = balancer {
+        turns.next = first(instances, salt);
     }
 }

@@ -19,6 +19,7 @@ use crate::config::{
 use crate::outcome::Outcome;
 use clock::{Duration, Instant};
 
+pub(crate) mod members;
 mod nginx;
 
 /// One caller's record of failures of the instances of one service.
@@ -38,6 +39,8 @@ pub struct OutlierDetector {
     /// The instances that are not ejected, ascending; only maintained while there are ejected ones.
     usable: Vec<u32>,
     ejected: u32,
+    /// The number of instances that exist.
+    members: u32,
     /// Whether the running interval has seen a request.
     counted: bool,
     rates: Vec<(u32, f64)>,
@@ -55,6 +58,8 @@ struct Host {
     /// instance is healthy.
     multiplier: u32,
     is_ejected: bool,
+    /// Whether no instance has this index at present.
+    is_absent: bool,
     /// The time of its ejection if it is ejected, otherwise that of its last return. With nginx's rules, that of its last
     /// failure or test.
     since: u64,
@@ -79,6 +84,7 @@ impl OutlierDetector {
             hosts: vec![Host::default(); instances as usize].into_boxed_slice(),
             usable: Vec::new(),
             ejected: 0,
+            members: instances,
             counted: false,
             rates: Vec::new(),
             among: Vec::new(),
@@ -91,7 +97,8 @@ impl OutlierDetector {
     #[inline]
     pub fn record(&mut self, now: Instant, instance: u32, outcome: Outcome) {
         self.advance(now);
-        let Some(host) = self.hosts.get_mut(instance as usize) else {
+        let host = self.hosts.get_mut(instance as usize);
+        let Some(host) = host.filter(|host| !host.is_absent) else {
             return;
         };
         self.counted = true;
@@ -330,7 +337,7 @@ impl OutlierDetector {
 
     /// Whether one more instance may be ejected.
     fn has_room(&self) -> bool {
-        let share = |ejected: u32| f64::from(ejected) / self.hosts.len() as f64;
+        let share = |ejected: u32| f64::from(ejected) / f64::from(self.members);
         let within = match self.options.rules {
             EjectionRules::Envoy => share(self.ejected + 1) <= self.config.max_ejection,
             EjectionRules::Grpc => share(self.ejected) < self.config.max_ejection,

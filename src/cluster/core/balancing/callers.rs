@@ -80,6 +80,16 @@ impl Core {
         self.send_awaiting(service);
     }
 
+    /// A new instance has started in the place of another.
+    pub(crate) fn replace_host(&mut self, id: InstanceId) {
+        let instance = &self.instances[id];
+        for peers in self.peers.iter_mut() {
+            if peers.service == instance.service {
+                peers.hosts.replaced(self.now, instance.local);
+            }
+        }
+    }
+
     /// All callers of a service divide their calls between its canaries and the rest; `None`: they no longer do.
     pub(crate) fn set_canaries(&mut self, service: u32, canaries: Option<Canaries>) {
         if self.services[service as usize].canaries == canaries {

@@ -28,6 +28,7 @@ pub(crate) struct BalancingConfig {
     /// Envoy's one threshold for ejections and health checks.
     panic_threshold: f64,
     pub(super) needs_slots: bool,
+    pub(super) initial_instances: u32,
     pub(super) priority: Option<PriorityLevels>,
     /// The instances of the first level, if that is not the caller's zone.
     pub(super) primaries: Option<u32>,
@@ -71,6 +72,7 @@ impl BalancingConfig {
                 has_health_checks: matches!(service.discovery, Discovery::HealthCheck(_))
                     && model::internal::discovery_preset(model, id).is_none(),
                 panic_threshold,
+                initial_instances: service.initial_instances(),
                 needs_slots: service.request_slots().is_some(),
                 priority: service.priority.map(|levels| PriorityLevels {
                     panic_threshold: if options.is_envoy() {

@@ -202,6 +202,16 @@ impl Caches {
         }
     }
 
+    /// Empties a cache at its first use from `flush_at` on.
+    fn flush_if_due(&mut self, now: Instant, step: u32, instance: InstanceId) {
+        if now >= self.steps[step as usize].flush_at && !self.contents(step, instance).was_flushed {
+            *self.contents(step, instance) = Contents {
+                was_flushed: true,
+                ..Contents::default()
+            };
+        }
+    }
+
     /// Looks up a key; `bits` are the random bits of this lookup.
     pub(super) fn look_up(
         &mut self,
@@ -211,12 +221,7 @@ impl Caches {
         bits: u64,
         origin: Origin,
     ) -> Lookup {
-        if now >= self.steps[step as usize].flush_at && !self.contents(step, instance).was_flushed {
-            *self.contents(step, instance) = Contents {
-                was_flushed: true,
-                ..Contents::default()
-            };
-        }
+        self.flush_if_due(now, step, instance);
         let key = self.key(step, bits, origin);
         let config = &self.steps[step as usize];
         let (ttl, grace) = (config.ttl, config.grace);
@@ -265,6 +270,7 @@ impl Caches {
         is_degraded: bool,
     ) {
         if let Content::Keys { capacity, .. } = self.steps[step as usize].content {
+            self.flush_if_due(now, step, instance);
             let lifetime = self.lifetime(step, instance, key, Some(now));
             self.contents(step, instance)
                 .put(key, now, lifetime, capacity, is_degraded);

@@ -60,7 +60,13 @@ impl Core {
             {
                 continue;
             }
+            let is_answered = matches!(task.state, TaskState::AnswerInTransit | TaskState::Lost);
+            // Its work is wasted, as if its caller had given up.
+            let gave_up = task.gave_up;
+            self.tasks[root].gave_up |= !is_answered;
+            self.account_work(root, Duration::ZERO);
             self.stop_tasks(root);
+            self.tasks[root].gave_up = gave_up;
             self.permits.remove(root);
             self.end_holding(root);
             match self.tasks[root].state {

@@ -275,6 +275,9 @@ impl Core {
                         self.crash(id, *mode);
                     } else {
                         self.restart(id);
+                        if *mode == CrashMode::Blackhole && self.instances[id].crashes == 0 {
+                            self.notify(Notice::Rebooted(id));
+                        }
                     }
                     self.instances[id].crash_mode = self.crash_mode(id);
                 }

@@ -12,7 +12,8 @@ use super::Instance;
 use super::custom_admission::CustomAdmission;
 use crate::cause::{Detail, Link};
 use crate::core::caller::decision::cost;
-use crate::core::{CallId, Core, TaskId};
+use crate::core::handler::task::TaskState;
+use crate::core::{CallId, Core, InstanceId, TaskId};
 use crate::span::{Note, Refusal, SpanFact};
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed};
@@ -313,10 +314,23 @@ impl Core {
         }
     }
 
+    /// Reports the wait of a request that newer ones have overtaken, since it may never leave the queue.
+    fn observe_passed_over(&mut self, id: InstanceId) {
+        let instance = &mut self.instances[id];
+        let is_gone = |task| self.tasks[TaskId::from(task)].state == TaskState::Zombie;
+        if let Some(guard) = &mut instance.guard
+            && guard.config.1.is_some_and(|it| it.queue_wait.is_some())
+            && let Some(since) = policy::internal::passed_over_since(&instance.queue, is_gone)
+        {
+            guard.queue_changed(self.now, instance.waiting, self.now.since(since));
+        }
+    }
+
     /// Skips the optional call that a task has reached, if its instance is degraded. Returns whether it did.
     #[inline(never)]
     pub(in crate::core) fn skips_optional(&mut self, id: TaskId) -> bool {
         let now = self.now;
+        self.observe_passed_over(self.tasks[id].instance);
         let task = &mut self.tasks[id];
         let instance = &self.instances[task.instance];
         let degrader = instance.guard.as_ref().and_then(|g| g.degrader.as_ref());

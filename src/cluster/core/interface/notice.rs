@@ -37,6 +37,8 @@ pub(crate) enum Notice {
     Kill(InstanceId, crate::core::Kill),
     /// Kubernetes has noticed that the node of an instance has vanished.
     Unreachable(InstanceId),
+    /// The machine of an instance is back after it had vanished; the instance has yet to start.
+    Rebooted(InstanceId),
     /// A `stop` or a `drain`, by its number among the faults, reaches an instance or leaves it.
     Disrupted {
         instance: InstanceId,

@@ -271,3 +271,44 @@ config: {{pushes: [{{at: 2.5s, set: {{services.s.{key}: 7}}}}, {{at: 6.5s, set: 
         [(2_500.0, 1, 7), (7_000.0, 7, 3)]
     );
 }
+
+#[test]
+fn a_paused_instance_reports_no_queue() {
+    let log = crate::log::run_for(
+        "120s",
+        "
+policies: {p: [timeout: 500ms]}
+services:
+  s:
+    instances: 2
+    balancer: round_robin
+    autoscale: {min: 2, max: 10, queue_length: 5}
+    endpoints: {e: [compute: 10ms]}
+workloads: {w: {target: s.e, policy: p, arrivals: {deterministic: {rate: 10/s}}}}
+faults: [{at: 20s, pause: {instance: s-1}}]
+",
+    );
+    assert_eq!(log.scaled("s"), []);
+}
+
+#[test]
+fn new_instances_avoid_a_zone_that_is_down() {
+    let log = crate::log::run(
+        "
+zones: {a: {}, b: {}}
+services: {s: {instances: 2, autoscale: {min: 2, max: 6, metrics: []}, endpoints: {e: []}}}
+workloads: {w: {target: s.e, AT(0)}}
+faults: [{at: 1s, crash: {zone: b}}]
+config: {pushes: [{at: 2s, set: {services.s.instances: 4}}]}
+",
+    );
+    // Both new instances start, beside the one that is left.
+    assert_eq!(
+        log.up("s")
+            .iter()
+            .filter(|it| it.0 >= 2_000.0)
+            .map(|it| it.1)
+            .sum::<i64>(),
+        2
+    );
+}

@@ -220,3 +220,14 @@ workloads:
         assert_eq!(log.ends("w->s.get"), [15.0, 20.0, 115.0]);
     }
 }
+
+#[test]
+fn a_flush_spares_what_is_stored_after_it() {
+    let log = run("
+services:
+  a: {workers: 9, endpoints: {e: [cache: {keys: {}, flush_at: 1500ms, miss: [call: b.e]}]}}
+  b: {endpoints: {e: [compute: 1s]}}
+workloads: {w: {target: a.e, AT(1000)}, v: {target: a.e, AT(8000)}}
+");
+    assert_eq!(log.arrived("b"), [1_000.0]);
+}

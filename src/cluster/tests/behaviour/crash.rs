@@ -227,3 +227,13 @@ faults: [{mtbf: 30ms, mttr: 10ms, crash: {service: s}}]
         .collect();
     assert_eq!(down, [false, true, true, false, false, true, true, false]);
 }
+
+#[test]
+fn the_work_that_a_crash_destroys_is_wasted() {
+    let log = run("
+services: {s: {workers: 9, endpoints: {e: [compute: 1s]}}}
+workloads: {w: {target: s.e, AT(1000)}, v: {target: s.e, batch: {size: 9, at: 5s}}}
+faults: [{at: 5900ms, for: 1s, crash: {service: s}}]
+");
+    assert_eq!(log.wasted("s"), 9.0 * 900.0);
+}

@@ -160,3 +160,25 @@ faults: [{at: 0s, errors: {service: a, ratio: 1}}]
 ");
     assert_eq!(log.calls("w->a.e"), [(0.0, 0.0, Error)]);
 }
+
+#[test]
+fn a_request_that_others_overtake_degrades_its_instance() {
+    for discipline in ["lifo", "adaptive_lifo", "priority"] {
+        let log = run(&format!(
+            "
+services:
+  a:
+    queue: {{discipline: {discipline}}}
+    degrade: {{queue_wait: 200ms}}
+    endpoints: {{e: [compute: 10ms, {{call: b.e, optional: true}}]}}
+  b: {{endpoints: {{e: [wait: 90ms]}}}}
+workloads:
+  w: {{target: a.e, priority: 0, arrivals: {{deterministic: {{rate: 20/s}}}}}}
+  v: {{target: a.e, priority: 1, AT(60)}}
+"
+        ));
+        // A whole request takes 100 ms, so the queue grows. That of `v` has waited too long from 260 ms on.
+        let first = log.skipped("a")[0];
+        assert!((260.0..=460.0).contains(&first), "{discipline}: {first}");
+    }
+}

@@ -1,7 +1,7 @@
 //! Outlier ejection: callers leave out instances that fail. The rules of ejection are tested with the policy;
 //! these tests check its inputs, and that callers respect its decisions.
 
-use crate::log::{Log, run};
+use crate::log::{Log, run, run_for};
 use policy::Outcome::{Error, Timeout};
 
 /// A request every 10 ms to three instances in turn, of which the first has this fault.
@@ -143,4 +143,74 @@ services:
 workloads: {w: {target: s.e, AT(0 1 2)}}
 ");
     assert_eq!(log.count("w->s.e", Error), 3);
+}
+
+#[test]
+fn the_maximum_is_a_share_of_the_instances_that_exist() {
+    let log = run("
+services:
+  s:
+    instances: 4
+    autoscale: {min: 4, max: 20, queue_length: 100000}
+    balancer: round_robin
+    outlier_ejection: {preset: istio, max_ejection: 50%}
+    endpoints: {e: [compute: 1ms]}
+workloads: {w: {target: s.e, arrivals: {deterministic: {rate: 10/s}}}}
+faults: [{at: 1050ms, for: 3s, errors: {service: s, ratio: 1}}]
+");
+    assert_eq!(log.ejected("s").iter().filter(|it| it.1 > 0).count(), 2);
+    // Only the requests of those three seconds fail.
+    assert_eq!(failures(&log).len(), 30);
+}
+
+#[test]
+fn a_successor_is_not_ejected_but_a_restarted_process_is() {
+    let slowest_at_the_end = |discovery: &str, change: &str| {
+        let log = run_for(
+            "30s",
+            &format!(
+                "
+services:
+  s:
+    instances: 2
+    startup: 2s
+    balancer: round_robin
+    discovery: {discovery}
+    outlier_ejection: {{max_ejection: 50%, base_ejection_time: 200s}}
+    endpoints: {{e: [compute: 150ms]}}
+workloads: {{w: {{target: s.e, arrivals: {{deterministic: {{rate: 10/s}}}}}}}}
+faults:
+- {{at: 1050ms, for: 3s, errors: {{instance: s-1, ratio: 1}}}}
+{change}
+"
+            ),
+        );
+        let calls = log
+            .calls("w->s.e")
+            .into_iter()
+            .filter(|call| call.1 > 28_000.0);
+        calls.map(|call| call.1 - call.0).fold(0.0, f64::max)
+    };
+    // Two instances carry the load without a queue; one does not.
+    for discovery in [
+        "static",
+        "{kubernetes: {propagation: 1s}}",
+        "{health_check: {}}",
+    ] {
+        let slowest = |change| slowest_at_the_end(discovery, change);
+        assert_eq!(
+            slowest("- {at: 5s, stop: {instance: s-1, replace: true}}"),
+            150.0,
+            "{discovery}"
+        );
+        assert_eq!(
+            slowest("deployments: [{service: s, at: 5s}]"),
+            150.0,
+            "{discovery}"
+        );
+        assert!(
+            slowest("- {at: 5s, for: 1s, crash: {instance: s-1}}") > 5_000.0,
+            "{discovery}"
+        );
+    }
 }

@@ -38,9 +38,9 @@ fn a_machine_that_vanishes_is_noticed_when_it_has_been_silent_for_long() {
     let crash = "crash: {instance: s-1, mode: blackhole}";
     let log = strike("node_timeout: 5s", &format!("for: 20s, {crash}"));
     assert_eq!(log.left_out("s"), [(15_500.0, 1), (31_500.0, -1)]);
-    // It is up again before the crash is noticed.
+    // The machine is back before it is missed, and reports the second in which the instance starts.
     let log = strike("node_timeout: 5s", &format!("for: 3s, {crash}"));
-    assert_eq!(log.left_out("s"), []);
+    assert_eq!(log.left_out("s"), [(13_500.0, 1), (14_500.0, -1)]);
 }
 
 #[test]
@@ -120,4 +120,18 @@ deployments: [{service: s, at: 5s}]
     let (first, last) = (failed[0], failed[failed.len() - 1]);
     assert!((10_000.0..=10_100.0).contains(&first), "{first}");
     assert!((13_900.0..=14_000.0).contains(&last), "{last}");
+}
+
+#[test]
+fn a_machine_that_returns_reports_its_instance_as_unready() {
+    let log = crate::log::run_for("60s", "
+policies: {p: [timeout: 500ms]}
+services:
+  s: {instances: 2, startup: 40s, balancer: round_robin, discovery: {kubernetes: {propagation: 1s}}, endpoints: {e: []}}
+workloads: {w: {target: s.e, policy: p, arrivals: {deterministic: {rate: 10/s}}}}
+faults: [{at: 5050ms, for: 5s, crash: {instance: s-1, mode: blackhole}}]
+");
+    // Every other request fails, for the 5 s of the crash and the 1 s of propagation.
+    let calls = log.calls("w->s.e");
+    assert_eq!(calls.iter().filter(|call| !call.2.is_success()).count(), 30);
 }

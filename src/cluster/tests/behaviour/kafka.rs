@@ -266,3 +266,29 @@ faults: [{{at: 1s, crash: {{instance: desk-7}}}}]
         assert_eq!(continuing(&log), [(4, stopped)], "{protocol}");
     }
 }
+
+#[test]
+fn a_session_begins_anew_when_the_coordinator_is_back() {
+    let log = run_for(
+        "100s",
+        "
+services:
+  api: {endpoints: {send: [publish: events]}}
+  log: {endpoints: {none: []}}
+  desk: {instances: 2, endpoints: {handle: []}}
+queues:
+  events:
+    preset: kafka
+    broker: log
+    partitions: 2
+    consumer: desk.handle
+    producer: {partitioner: round_robin}
+    sharing: {exclusive: {session: 20s, heartbeat: 1s}}
+workloads: {w: {target: api.send, arrivals: {deterministic: {rate: 10/s}}}}
+faults: [{at: 10050ms, for: 40s, crash: {service: log}}, {at: 15s, crash: {instance: desk-1}}]
+",
+    );
+    // The dead consumer keeps one of the two partitions until 20 s after the broker's return.
+    assert!((49..=51).contains(&delivered_between(&log, 60_000.0, 70_000.0)));
+    assert!((99..=101).contains(&delivered_between(&log, 90_000.0, 100_000.0)));
+}

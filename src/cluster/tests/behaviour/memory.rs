@@ -76,7 +76,8 @@ fn its_load_goes_to_the_others() {
     let log = run(&format!(
         "
 services:
-  s: {{{MEMORY}, instances: 2, workers: 9, balancer: round_robin, startup: 5s, endpoints: {{e: [compute: 1s]}}}}
+  s: {{{MEMORY}, instances: 2, workers: 9, balancer: round_robin, discovery: {{kubernetes: {{propagation: 0s}}}},
+    startup: 5s, endpoints: {{e: [compute: 1s]}}}}
 workloads: {{w: {{target: s.e, AT(0 1 2 3 4 5 6 1100 1101)}}}}
 "
     ));
@@ -131,4 +132,23 @@ workloads: {w: {target: s.e, batch: {size: 50}}}
         (log.arrived("s").len(), log.count("w->s.e", Unavailable)),
         (4, 50)
     );
+}
+
+#[test]
+fn callers_with_a_static_list_do_not_learn_of_a_kill() {
+    let log = crate::log::run_for(
+        "20s",
+        "
+services:
+  s:
+    instances: 2
+    balancer: round_robin
+    startup: 10s
+    memory: {limit: 1GiB}
+    endpoints: {e: [], big: [allocate: 2GiB, compute: 1ms]}
+workloads: {w: {target: s.e, arrivals: {deterministic: {rate: 10/s}}}, v: {target: s.big, AT(5050)}}
+",
+    );
+    // Every other request fails while the instance starts.
+    assert_eq!(log.count("w->s.e", policy::Outcome::Unavailable), 50);
 }

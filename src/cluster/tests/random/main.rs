@@ -5,6 +5,7 @@ mod effects;
 mod figures;
 mod found;
 mod generator;
+mod idle;
 mod inert;
 mod laws;
 mod ledger;

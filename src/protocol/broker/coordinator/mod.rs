@@ -25,6 +25,8 @@ pub struct Coordinator {
     /// The target assignment.
     target: Owners,
     phase: Phase,
+    /// Whether no broker coordinates the group, so that no session ends.
+    is_down: bool,
     events: VecDeque<GroupEvent>,
 }
 
@@ -109,6 +111,7 @@ impl Coordinator {
             readers: vec![None; partitions as usize],
             target: (0..partitions).map(|partition| (partition, None)).collect(),
             phase: Phase::Stable,
+            is_down: false,
             events: VecDeque::new(),
         }
     }
@@ -224,15 +227,24 @@ impl Coordinator {
         }
     }
 
+    /// The group loses its coordinator, or gets a new one. That gives every member a new session when it loads the group.
+    pub fn set_down(&mut self, now: Instant, is_down: bool) {
+        if std::mem::replace(&mut self.is_down, is_down) && !is_down {
+            for member in self.members.values_mut() {
+                member.expires = member.expires.max(now + self.config.session);
+            }
+        }
+    }
+
     /// When to call [`Self::on_timer`].
     pub fn due(&self) -> Instant {
         let sessions = self.members.values().map(|member| member.expires);
-        sessions.fold(self.phase.due(), Instant::min)
+        (sessions.filter(|_| !self.is_down)).fold(self.phase.due(), Instant::min)
     }
 
     /// Handles everything that is due.
     pub fn on_timer(&mut self, now: Instant) {
-        let expired = self.ids_where(|member| member.expires <= now);
+        let expired = self.ids_where(|member| !self.is_down && member.expires <= now);
         expired.iter().for_each(|&id| self.remove(id));
         if !expired.is_empty() {
             self.members_changed(now);

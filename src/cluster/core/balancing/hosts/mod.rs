@@ -98,6 +98,7 @@ impl Hosts {
                 ..Host::UNTOUCHED
             };
         }
+        self.list_members();
         self.list_ready();
     }
 
@@ -136,7 +137,7 @@ impl Hosts {
         listed: Option<&[u32]>,
         flag: fn(&mut Host) -> &mut bool,
     ) {
-        self.catch_up(now);
+        self.with_detector(now, OutlierDetector::advance);
         for (number, host) in (0..).zip(self.records_mut()) {
             let was_candidate = host.is_candidate();
             *flag(host) = listed.is_none_or(|listed| listed.binary_search(&number).is_ok());
@@ -147,6 +148,28 @@ impl Hosts {
         }
         let candidates = self.list(Host::is_candidate);
         self.candidates = (candidates.len() < self.count as usize).then_some(candidates);
+        self.list_members();
+    }
+
+    /// Tells the detector which hosts exist.
+    fn list_members(&mut self) {
+        if let Some(mut detector) = self.detector.take() {
+            let mut members = self.members();
+            // Without a preset, the only instance is never ejected.
+            if matches!((&self.rules, members.len()), (Rules::Plain, 1)) {
+                members.clear();
+            }
+            policy::internal::set_members(&mut detector, &members);
+            self.detector = Some(detector);
+        }
+    }
+
+    /// A new instance has taken the number of another, whose failures do not count against it.
+    pub(super) fn replaced(&mut self, now: Instant, host: u32) {
+        self.with_detector(now, |detector, time| {
+            detector.advance(time);
+            policy::internal::forget_instance(detector, host);
+        });
     }
 
     fn list_ready(&mut self) {
