@@ -10,8 +10,28 @@ from typing import Any
 Columns = dict[str, list[Any]]
 
 # Columns whose type must not depend on the values that they happen to have.
-_TEXTS = {"name", "without", "method", "objectives", "baseline_objectives", "full_answers"}
-_FLOATS = {"mean", "low", "high", "value", "baseline", "difference", "target", "load", "share"}
+_TEXTS = {
+    "name",
+    "without",
+    "method",
+    "objectives",
+    "baseline_objectives",
+    "full_answers",
+    "condition",
+}
+_FLOATS = {
+    "mean",
+    "low",
+    "high",
+    "value",
+    "baseline",
+    "difference",
+    "target",
+    "load",
+    "share",
+    "allowed",
+    "loss",
+}
 _FLAGS = {"true": True, "false": False}
 
 

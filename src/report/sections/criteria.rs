@@ -4,7 +4,7 @@ use crate::media::data::DataTable;
 use crate::media::document::Cell;
 use crate::media::{Error, File};
 use crate::units::three_digits;
-use study::internal::{Criterion, Placing};
+use study::internal::{Criterion, Placing, RankInput};
 
 /// The heading of the [`shortfalls`].
 pub(crate) const SHORTFALL: &str = "points short";
@@ -24,11 +24,20 @@ pub(crate) fn shortfalls<S>(settings: &[Placing<S>]) -> Option<Vec<Cell>> {
     points.clone().any(|own| own > 0.0).then(|| cells.collect())
 }
 
-/// `criteria.csv`, with a row for each setting and term; nothing without a ranking.
+/// `criteria.csv`; nothing without a ranking.
 pub(crate) fn file(
     settings: &[Placing<String>],
     conditions: &[String],
 ) -> Result<Option<File>, Error> {
+    let table = table(settings, conditions);
+    table.map(|it| it.csv("criteria")).transpose()
+}
+
+/// A row for each setting and term; `None` without a ranking.
+pub(crate) fn table<'a>(
+    settings: &'a [Placing<String>],
+    conditions: &'a [String],
+) -> Option<DataTable<'a, (&'a Placing<String>, &'a RankInput)>> {
     let rows = settings
         .iter()
         .flat_map(|own| own.inputs.iter().map(move |input| (own, input)));
@@ -45,7 +54,5 @@ pub(crate) fn file(
         .number("mean", |(_, it)| it.mean)
         .number("allowed", |(_, it)| it.allowed)
         .number("loss", |(_, it)| it.loss);
-    (!settings.is_empty())
-        .then(|| table.csv("criteria"))
-        .transpose()
+    (!settings.is_empty()).then_some(table)
 }

@@ -30,7 +30,7 @@ pub fn sweep_files(outline: &Outline, record: &SweepRecord) -> Result<Vec<File>,
 }
 
 /// It names settings and conditions by their values: `PATH=VALUE; PATH=VALUE`.
-fn criteria(outline: &Outline, record: &SweepRecord) -> Result<Option<File>, Error> {
+fn criteria(outline: &Outline, record: &SweepRecord) -> Result<Vec<File>, Error> {
     let ranking = super::Ranking::of(outline, record);
     let name = |cell: &usize, axes: &[usize]| {
         let (values, axes) = (&outline.cells[*cell].values, axes.iter());
@@ -42,7 +42,9 @@ fn criteria(outline: &Outline, record: &SweepRecord) -> Result<Option<File>, Err
         .iter()
         .map(|cell| name(cell, &ranking.conditions));
     let decision = ranking.decision.map(|cell| name(cell, &ranking.choices));
-    crate::sections::criteria::file(&decision.standings, &conditions.collect_vec())
+    let conditions = conditions.collect_vec();
+    let table = crate::sections::criteria::table(&decision.standings, &conditions);
+    table.map_or(Ok(Vec::new()), |it| it.files("criteria", &about(outline)))
 }
 
 /// The metadata of a typed file: the plan, and the paths of the axes' columns.
