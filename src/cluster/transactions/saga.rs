@@ -4,6 +4,7 @@
 //! until the saga commits, or the step is undone.
 
 use super::Transactions;
+use super::calls::answer;
 use super::disk::{Forced, Record};
 use super::events::{Body, JobKind, TimerKind};
 use super::locks::Claim;
@@ -124,7 +125,9 @@ impl Transactions {
                 let (claim, body) = ((txn, step), Body::Saga(message));
                 match message {
                     Message::Do(_) => self.call(core, claim, JobKind::Work),
-                    Message::Answer { done, .. } => self.answer_work(core, claim, done),
+                    Message::Answer { done, .. } => {
+                        _ = self.answer_all(core, claim, JobKind::Work, answer(done))
+                    }
                     Message::Undo(_) => self.ask_to_complete(core, claim, JobKind::Undo, body),
                     Message::Undone(_) => self.reply(core, claim, (JobKind::Undo, true), body),
                 }

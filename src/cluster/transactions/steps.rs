@@ -3,7 +3,6 @@
 //! The instances of a service share their database, so the records and the state machine of a step belong to the step, and not
 //! to a site. Any instance can go on with it. A crash loses only what that instance was doing.
 
-use super::calls::answer;
 use super::disk::{Forced, Record};
 use super::events::{Body, JobKind};
 use super::locks::Claim;
@@ -190,11 +189,6 @@ impl Transactions {
             core.work_undone(transaction.origin.order, (transaction.step, number));
         }
         self.abort_work(core, claim);
-    }
-
-    /// The state machine answers the request for work.
-    pub(super) fn answer_work(&mut self, core: &mut Core, claim: Claim, is_done: bool) {
-        self.answer_all(core, claim, JobKind::Work, answer(is_done));
     }
 
     /// The call for the work of a step has ended. A step that has failed is compensated too, if it may have been done.

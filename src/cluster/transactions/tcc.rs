@@ -4,6 +4,7 @@
 //! transactions cannot use what is reserved.
 
 use super::Transactions;
+use super::calls::answer;
 use super::disk::{Forced, Record};
 use super::events::{Body, JobKind, TimerKind};
 use super::locks::Claim;
@@ -200,7 +201,9 @@ impl Transactions {
         let body = Body::Tcc(claim.1, message);
         match message {
             Message::Try(_) => self.call(core, claim, Work),
-            Message::Tried { reserved, .. } => self.answer_work(core, claim, reserved),
+            Message::Tried { reserved, .. } => {
+                _ = self.answer_all(core, claim, Work, answer(reserved))
+            }
             Message::Confirm(_) => self.ask_to_complete(core, claim, Confirm, body),
             Message::Confirmed(_) => self.reply(core, claim, (Confirm, true), body),
             Message::Refused(_) => self.reply(core, claim, (Confirm, false), body),

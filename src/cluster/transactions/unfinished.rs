@@ -43,8 +43,8 @@ impl Transactions {
         ongoing.chain(given_up)
     }
 
-    /// Those whose undo or confirmation has failed more often than any that succeeded in the end, if one of them has failed more
-    /// often than chance explains. So do those with a reservation that nothing will release.
+    /// The transactions that will never finish. Either nothing will release their reservation, or their undo or confirmation has
+    /// failed more often than any that succeeded in the end. The latter count only if one has failed more often than chance explains.
     fn hopeless(&self) -> impl Iterator<Item = &Transaction> {
         let usual = self.most_failures;
         let is_any = (self.ongoing.iter()).any(|it| it.progress.failures > (2 * usual).max(3));

@@ -152,7 +152,7 @@ pub(super) fn write(tipping: &Tipping, (extent, has_doubts): (Extent, bool), doc
         .take(extent.named)
         .any(|(_, point)| detail(point).avoidable.or(detail(point).lost).is_some())
     {
-        doc.note("Needlessly is beyond what the fault itself must cost. That rest stays with a fix, and may miss an SLO.");
+        doc.note("A needless loss is what exceeds the cost of the fault itself. No fix removes that cost, which may miss an SLO.");
     }
     let open = [
         (

@@ -378,7 +378,7 @@ impl Core {
         &self,
         elsewhere: impl Iterator<Item = OrderId>,
     ) -> impl Iterator<Item = OrderId> {
-        // A coordinator may repeat a call for ever, so its transaction says whether that can still change anything.
+        // A coordinator can retry without end, so its calls are left out. `elsewhere` has the orders of unsettled transactions.
         let calls = self.live_calls().map(|call| &self.calls[call]);
         let calls = calls
             .filter(|call| !self.sites[call.site].is_of_station)

@@ -81,7 +81,7 @@ pub(crate) enum Notice {
     JobLost(JobId),
     /// A configuration is the newest from now on.
     ConfigPushed,
-    /// A planned push was made, which replaces one configuration by another.
+    /// The planned push with this number was made.
     PlannedPush(u32),
     /// The instances of a stage have had this push for as long as its strategy says.
     StageOver(u32),

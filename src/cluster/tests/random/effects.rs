@@ -299,13 +299,7 @@ fn check(shop: &Shop) -> Result<(), String> {
 }
 
 proptest! {
-    // PROPTEST_CASES draws more.
-    #![proptest_config(ProptestConfig {
-        failure_persistence: None,
-        max_shrink_iters: 0,
-        cases: std::env::var("PROPTEST_CASES").map_or(150, |cases| cases.parse().unwrap()),
-        ..ProptestConfig::default()
-    })]
+    #![proptest_config(super::seeded_cases())]
 
     #[test]
     fn the_ledger_agrees_with_the_bank(seed in any::<u64>()) {

@@ -1,5 +1,4 @@
-//! What never acts changes nothing: a model has the same calls, with the same times, when it gets an idle autoscaler or
-//! rate limit, a deployment after its end, or a push to a service that nobody calls.
+//! Adding a part that never acts must not change the time or the outcome of any call. `IDLE` lists the parts that are tried.
 
 use super::check::read;
 use clock::{Duration, Instant};
@@ -100,13 +99,7 @@ fn calls(text: &str) -> Calls {
 }
 
 proptest! {
-    // PROPTEST_CASES draws more.
-    #![proptest_config(ProptestConfig {
-        failure_persistence: None,
-        max_shrink_iters: 0,
-        cases: std::env::var("PROPTEST_CASES").map_or(150, |cases| cases.parse().unwrap()),
-        ..ProptestConfig::default()
-    })]
+    #![proptest_config(super::seeded_cases())]
 
     #[test]
     fn something_idle_changes_no_call(seed in any::<u64>()) {

@@ -24,6 +24,16 @@ const LIMITS: Limits = Limits {
     events: 50_000,
 };
 
+/// For tests that draw a model from a seed, which cannot shrink. `PROPTEST_CASES` sets another number of models.
+fn seeded_cases() -> ProptestConfig {
+    ProptestConfig {
+        failure_persistence: None,
+        max_shrink_iters: 0,
+        cases: std::env::var("PROPTEST_CASES").map_or(150, |cases| cases.parse().unwrap()),
+        ..ProptestConfig::default()
+    }
+}
+
 fn holds(bytes: &[u8], limits: &Limits) -> Result<(), TestCaseError> {
     holds_for(&generator::model(bytes), limits)
 }

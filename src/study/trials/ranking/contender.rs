@@ -3,7 +3,7 @@
 use super::cost::Cost;
 use super::score::mean;
 use super::terms::Cell;
-use super::{Criterion, ERROR, Evidence, Goal, Lead, RankInput, Score};
+use super::{CRITERION_SIGNIFICANCE, Criterion, Evidence, Goal, Lead, RankInput, Score};
 use crate::measure::key::{Figure, MetricKey};
 use crate::measure::metrics::Metric;
 use crate::measure::objectives::{Compliance, Verdict};
@@ -133,7 +133,7 @@ impl Contender {
             // A verdict can be unclear by chance.
             Criterion::Slos => self.is_ahead(other, *at) && other.miss.is_some(),
             Criterion::Cost => self.is_ahead(other, *at),
-            _ => self.scores[*at].beats(&other.scores[*at], ERROR),
+            _ => self.scores[*at].beats(&other.scores[*at], CRITERION_SIGNIFICANCE),
         })?;
         let (own, theirs) = (&self.scores[at], &other.scores[at]);
         let evidence = match own.criterion {

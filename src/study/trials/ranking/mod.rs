@@ -21,13 +21,13 @@ pub(crate) use score::Score;
 
 use cost::Cost;
 
-/// The probability that one criterion divides two equal settings. The nine that are measured, with one goal, share 5 %.
+/// The significance level of the test of one criterion. With one goal, nine criteria are tested, so Bonferroni's correction divides 5 % by 9.
 /// It does not depend on the number of settings, so that the same two get the same test among any others.
-const ERROR: f64 = 0.05 / 9.0;
-/// The same for a trade-off. It only withholds advice, so it needs less evidence.
-const TRADE_OFF_ERROR: f64 = 0.05;
-/// Within the noise, so many times the shortfall is not worth a larger change.
-const AS_CLOSE: f64 = 1.2;
+const CRITERION_SIGNIFICANCE: f64 = 0.05 / 9.0;
+/// The significance level for a trade-off. It is not corrected, because a false finding only withholds advice.
+const TRADE_OFF_SIGNIFICANCE: f64 = 0.05;
+/// Among tied settings, a search prefers the smallest change whose shortfall is at most this multiple of the best one.
+const SIMILAR_SHORTFALL_FACTOR: f64 = 1.2;
 /// A setting is tested against so many of the rank before it, and so many trade-offs are kept. A sweep may have thousands.
 const MAX_RIVALS: usize = 32;
 
@@ -49,7 +49,7 @@ impl Ranks {
         let mut groups = groups(all);
         for group in &mut groups {
             let first = &all[group[0]];
-            let limit = AS_CLOSE * first.score(&Criterion::Shortfall).total();
+            let limit = SIMILAR_SHORTFALL_FACTOR * first.score(&Criterion::Shortfall).total();
             let distance = |own: &Contender| {
                 let is_as_close = own.is_always_met == first.is_always_met
                     && own.score(&Criterion::Shortfall).total() <= limit;
@@ -187,7 +187,7 @@ fn advantages(own: &Contender, other: &Contender) -> Vec<(usize, Criterion)> {
     Vec::from_iter((0..own.verdicts.len()).filter_map(|condition| {
         let first = criteria.iter().find(|criterion| {
             let [own, other] = [own, other].map(|it| it.score(criterion).under(condition));
-            own.beats(&other, TRADE_OFF_ERROR)
+            own.beats(&other, TRADE_OFF_SIGNIFICANCE)
         });
         Some((condition, first?.clone()))
     }))

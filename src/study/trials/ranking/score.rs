@@ -1,12 +1,12 @@
 //! How one setting does in one criterion, in each replication.
 
-use super::{Criterion, ERROR, Goal, RankInput};
+use super::{CRITERION_SIGNIFICANCE, Criterion, Goal, RankInput};
 use crate::record::Estimate;
 use crate::trials::difference::{Difference, paired};
 use stats::{Paired, Summary};
 
-/// Sums of the same prices in another order may differ in their last bits.
-const ROUNDING: f64 = 1e-9;
+/// Sums of the same prices in another order differ in their last bits. This share is far above that, and far below any real price.
+const RELATIVE_ROUNDING_ERROR: f64 = 1e-9;
 
 /// The loss in some terms, each of which is a metric under a condition. Less is better.
 #[derive(Clone, Debug)]
@@ -118,7 +118,7 @@ impl Score {
     fn tolerance(&self, other: &Self) -> f64 {
         let smaller = self.total.abs().min(other.total.abs()) / self.divisor(other).unwrap_or(1.0);
         if self.is_exact && other.is_exact {
-            return ROUNDING * smaller;
+            return RELATIVE_ROUNDING_ERROR * smaller;
         }
         self.criterion.tolerance(smaller)
     }
@@ -163,7 +163,11 @@ impl Score {
             (false, true) => Difference::Better(Estimate::default()),
             (true, false) => Difference::Worse(Estimate::default()),
             _ if self.terms.is_empty() && other.terms.is_empty() => Difference::Same,
-            _ => Difference::of(&self.after(other), self.tolerance(other), ERROR),
+            _ => Difference::of(
+                &self.after(other),
+                self.tolerance(other),
+                CRITERION_SIGNIFICANCE,
+            ),
         }
     }
 }
