@@ -1,6 +1,7 @@
 //! What stations hand to the core, to get it back when it is due. The core does not look into it.
 
 use crate::config::events as config;
+use crate::core::Signal;
 use crate::core::id::CacheKey;
 use crate::deployments::events as deployments;
 use crate::discovery::events as discovery;
@@ -23,6 +24,8 @@ pub(crate) enum Message {
     Discovery(discovery::Message),
     Queue(queues::Packet),
     Subchannel(subchannels::Message),
+    /// Of the core itself.
+    Signal(Signal),
 }
 
 /// What the timers of stations are for.
@@ -42,6 +45,10 @@ pub(crate) enum Timer {
     WorkerGrowth(worker_growth::Timer),
     Startup(startup::Attempt),
     StartupTimeout(startup::Attempt),
+    /// Of the core itself: deadlines of requests may have passed. It is set once more to come last in its instant.
+    Deadline {
+        is_last: bool,
+    },
 }
 
 /// The jobs that stations run at instances.

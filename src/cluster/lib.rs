@@ -60,7 +60,7 @@ pub use world::World;
 pub mod internal {
     pub use crate::cause::Detail;
     pub use crate::census::{Census, CensusExtremes};
-    pub use crate::core::{ProfilePlan, ProfileSums, Subject};
+    pub use crate::core::{Outside, ProfilePlan, ProfileSums, Subject};
     pub use crate::quota_meter::QuotaMeter;
     pub use crate::transactions::{OverdueTransactions, UnfinishedTransaction};
     use crate::{ChainId, Chains, Counters, Link, ServiceCounters, World};

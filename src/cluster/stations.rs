@@ -4,7 +4,7 @@
 //! stations. To add one: a folder, a field in [`crate::World`], and a line in the lists of `events.rs` and `world.rs`
 //! for what it uses.
 
-use crate::core::{Core, InstanceId, OrderId, StepId};
+use crate::core::{Core, OrderId, SlotId, StepId};
 
 /// Events that concern all stations. By default they are ignored.
 #[allow(unused_variables)]
@@ -12,15 +12,15 @@ pub(crate) trait Station {
     /// The run starts.
     fn start(&mut self, core: &mut Core) {}
     /// An instance has crashed: what was in its memory is gone.
-    fn crashed(&mut self, core: &mut Core, instance: InstanceId) {}
+    fn crashed(&mut self, core: &mut Core, instance: SlotId) {}
     /// An instance has started.
-    fn started(&mut self, core: &mut Core, instance: InstanceId) {}
+    fn started(&mut self, core: &mut Core, instance: SlotId) {}
     /// An instance is paused from now on, or resumes.
-    fn pause_changed(&mut self, core: &mut Core, instance: InstanceId) {}
+    fn pause_changed(&mut self, core: &mut Core, instance: SlotId) {}
     /// An instance has begun to stop, and still serves.
-    fn terminating(&mut self, core: &mut Core, instance: InstanceId) {}
+    fn terminating(&mut self, core: &mut Core, instance: SlotId) {}
     /// An instance that is about to stop accepts nothing new.
-    fn draining(&mut self, core: &mut Core, instance: InstanceId) {}
+    fn draining(&mut self, core: &mut Core, instance: SlotId) {}
     /// The task that waited for a step was stopped.
     fn step_stopped(&mut self, core: &mut Core, step: StepId) {}
     /// Whether it will end a step that a task waits for.

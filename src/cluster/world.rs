@@ -6,8 +6,8 @@ use crate::cause::{ChainId, Chains};
 use crate::config::ConfigServer;
 use crate::core::id::SegmentId;
 use crate::core::{
-    Core, Edge, InFlightAlarm, KeyCounts, MessageId, Notice, Op, OrderState, Path, PathCounts,
-    StepId, TimerId,
+    Core, Edge, Fate, InFlightAlarm, KeyCounts, MessageId, Notice, Op, OrderState, Path,
+    PathCounts, StepId, TimerId,
 };
 use crate::counters::Counters;
 use crate::deployments::Deployments;
@@ -80,7 +80,7 @@ impl World {
             probes: Probes::new(model, &core, seed, replication),
             warm_ups: WarmUps::new(model, &core),
             growing_workers: GrowingWorkers::new(model),
-            startups: Startups::new(model, &core, seed, replication),
+            startups: Startups::new(model, &core),
             subchannels: Subchannels::new(model, &core, seed, replication),
             core,
         };
@@ -203,6 +203,7 @@ impl World {
             }
             Notice::NameChanged { service } => self.discovery.name_changed(core, service),
             Notice::NetworkChanged => {
+                core.review_pool_links();
                 self.standbys.network_changed(core);
                 self.queues.review(core, None);
                 self.discovery.review_consul(core);
@@ -288,31 +289,41 @@ impl World {
             return;
         };
         let route = (arrived.from, arrived.to);
-        match (arrived.message, arrived.is_delivered) {
+        match (arrived.message, arrived.fate) {
+            (message, Fate::Lost) => self.lost(message),
             (Message::Transaction(message), _) => self.transactions.message(core, route, message),
-            (Message::Group(message), true) => self.groups.message(core, route, message),
-            (Message::Group(_), false) => {}
-            (Message::Discovery(message), true) => self.discovery.message(core, route, message),
-            (Message::Discovery(message), false) => {
-                self.discovery.undelivered(core, route, &message)
+            (Message::Group(message), Fate::Delivered) => self.groups.message(core, route, message),
+            (Message::Group(_), _) => {}
+            (Message::Discovery(message), Fate::Delivered) => {
+                self.discovery.message(core, route, message)
             }
+            (Message::Discovery(message), _) => self.discovery.undelivered(core, route, &message),
             (Message::Subchannel(message), _) => self.subchannels.message(core, route, message),
-            (Message::Queue(message), true) => self.queues.message(core, route, message),
-            (Message::Queue(message), false) => self.queues.undelivered(&message),
+            (Message::Queue(message), Fate::Delivered) => self.queues.message(core, route, message),
+            (Message::Queue(message), _) => self.queues.undelivered(&message),
+            (Message::Signal(signal), _) => core.receive_signal(arrived.from, signal),
         }
     }
 
-    /// TCP resends a message. If it gives up instead, the stations that keep track of their messages learn of the loss.
+    /// TCP resends a message, or gives up.
     #[cold]
     pub(crate) fn resend(&mut self, segment: SegmentId, stamp: Stamp) {
-        let core = &mut self.core;
-        match core
-            .resend(segment, stamp)
-            .map(|slot| core.messages.remove(slot))
-        {
-            Some(Message::Transaction(message)) => self.transactions.timed_out(core, message),
-            Some(Message::Queue(packet)) => self.queues.undelivered(&packet),
-            Some(Message::Group(_) | Message::Discovery(_) | Message::Subchannel(_)) | None => {}
+        if let Some(slot) = self.core.resend(segment, stamp) {
+            let message = self.core.messages.remove(slot);
+            self.lost(message);
+        }
+    }
+
+    /// The stations that keep track of their messages learn of the loss of one that was in transit.
+    #[cold]
+    fn lost(&mut self, message: Message) {
+        match message {
+            Message::Transaction(message) => self.transactions.timed_out(&mut self.core, message),
+            Message::Queue(packet) => self.queues.undelivered(&packet),
+            Message::Group(_)
+            | Message::Discovery(_)
+            | Message::Subchannel(_)
+            | Message::Signal(_) => {}
         }
     }
 
@@ -342,6 +353,7 @@ impl World {
             Timer::Probe(timer) => self.probes.timer(core, timer),
             Timer::WarmUp(timer) => self.warm_ups.timer(core, timer),
             Timer::WorkerGrowth(timer) => self.growing_workers.timer(core, timer),
+            Timer::Deadline { is_last } => core.deadlines_due(is_last),
             Timer::Startup(attempt) => self.startups.attempt(core, attempt),
             Timer::StartupTimeout(attempt) => {
                 if let Some(id) = self.startups.still_starting(core, attempt) {

@@ -1,5 +1,6 @@
 //! A timeout that stops waiting without cancelling: what is inside of it becomes a call of its own.
 
+use crate::config::{ExtendedPolicy, LayerConfig};
 use crate::driver::{Attempt, TimerId, Token};
 use crate::frame::{Frame, Root};
 use crate::hedge::Hedge;
@@ -8,6 +9,17 @@ use crate::layer::Layer;
 use crate::pipeline::Pipeline;
 use crate::timeout::TimeoutLayer;
 use core::ops::Range;
+
+/// The timers of the `deadline` layers in the pipeline of a policy, each with the position of its layer.
+pub fn deadline_timers(pipeline: &Pipeline, policy: &ExtendedPolicy) -> Vec<(TimerId, usize)> {
+    let layers = policy.layers.iter();
+    let layers = Vec::from_iter(layers.filter(|it| !matches!(it.config, LayerConfig::Hedge(_))));
+    let timers = (0..pipeline.slots()).map(|timer| timer as TimerId);
+    let placed = timers.filter_map(|timer| Some((timer, pipeline.position_of(timer)?)));
+    placed
+        .filter(|(_, at)| layers[*at].options.is_deadline)
+        .collect()
+}
 
 impl Pipeline {
     /// Whether a timer is that of a timeout that [detaches](crate::config::LayerOptions::detaches).

@@ -90,6 +90,15 @@ pub fn retire(
     old.0.close_breakers(now);
 }
 
+/// Closes the breakers that a pipeline has for one instance, which another has replaced.
+pub fn close_breakers_of(pipeline: &mut Pipeline, now: Instant, instance: u32) {
+    for layer in &mut pipeline.layers {
+        if let Layer::CircuitBreaker(breakers) = layer {
+            breakers.close_one(now, instance);
+        }
+    }
+}
+
 impl Layer {
     fn take_over(&mut self, old: &Self) {
         match (self, old) {

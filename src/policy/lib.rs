@@ -74,7 +74,8 @@ mod window;
 #[doc(hidden)]
 pub mod internal {
     pub use crate::balance::round_robin::start_among;
-    pub use crate::handover::{retire, swap_layer};
+    pub use crate::detach::deadline_timers;
+    pub use crate::handover::{close_breakers_of, retire, swap_layer};
     pub use crate::outlier::members::{forget_instance, set_members};
     pub use crate::queue::passed_over_since;
 }

@@ -34,7 +34,8 @@ pub mod internal {
     pub use crate::broker::backlog::{MessageWait, OpenMessage, sample_backlog};
     pub use crate::broker::coordinator::{Coordinator, GroupConfig, GroupEvent, GroupProtocol};
     pub use crate::broker::hosted::{
-        Position, cancel, forget_deliveries, lose_unwritten, renew, truncate, uncommitted,
+        Position, cancel, expire, forget_deliveries, lose_unwritten, renew, truncate, uncommitted,
     };
     pub use crate::broker::recovery::{replay, set_stopped};
+    pub use crate::discovery::gossip::alive_since;
 }

@@ -6,7 +6,7 @@
 pub(crate) mod events;
 mod stages;
 
-use crate::core::{Address, Core, InstanceId, Notice, TimerHandle, sampler};
+use crate::core::{Address, Core, DrawNumbers, Notice, SlotId, TimerHandle, sampler};
 use crate::stations::Station;
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed, Sampler, stream_key};
@@ -22,6 +22,8 @@ pub(crate) struct ConfigServer {
     /// By instance: the time of its next poll.
     polls: Vec<Option<TimerHandle>>,
     key: u64,
+    /// By instance: the number for its draws.
+    draws: Vec<u64>,
 }
 
 /// How instances learn of a push.
@@ -35,7 +37,7 @@ enum Propagation {
 
 impl ConfigServer {
     pub(crate) fn new(model: &Model, core: &Core, seed: u64, replication: u32) -> Self {
-        let centre = model.config.as_ref();
+        let (centre, mut numbers) = (model.config.as_ref(), DrawNumbers::default());
         Self {
             propagation: match centre.map(|centre| &centre.propagation) {
                 Some(model::Propagation::Watch { latency }) => {
@@ -44,6 +46,7 @@ impl ConfigServer {
                 Some(model::Propagation::Poll { interval }) => Propagation::Poll(*interval),
                 None => Propagation::Watch(Sampler::Constant(0)),
             },
+            draws: Vec::from_iter(core.instances.iter().map(|it| numbers.next(Some(it), 0))),
             staged: Vec::new(),
             polls: vec![None; core.instances.len()],
             key: stream_key(seed, replication, "config", "propagation"),
@@ -54,7 +57,7 @@ impl ConfigServer {
     fn poll_after(
         &mut self,
         core: &mut Core,
-        id: InstanceId,
+        id: SlotId,
         time: impl FnOnce(Duration, &mut Keyed) -> Duration,
     ) {
         let Propagation::Poll(interval) = self.propagation else {
@@ -63,7 +66,7 @@ impl ConfigServer {
         if !core.revisions.has_revisions(core.instances[id].service) {
             return;
         }
-        let mut bits = Keyed::new(Keyed::child(self.key, id.into()));
+        let mut bits = Keyed::new(Keyed::child(self.key, self.draws[id.index()]));
         let at = core.now + time(interval, &mut bits);
         if let Some(old) = self.polls[id.index()].take() {
             core.cancel_timer(old);
@@ -74,7 +77,7 @@ impl ConfigServer {
     }
 
     /// An instance asks for its configuration, and polls from then on, even while its start-up steps still fail.
-    pub(crate) fn fetch(&mut self, core: &mut Core, id: InstanceId) {
+    pub(crate) fn fetch(&mut self, core: &mut Core, id: SlotId) {
         if core.revisions.has_revisions(core.instances[id].service) {
             core.learn_config(id, core.pushes.config_for(Some(id)), core.pushes.serial);
         }
@@ -98,7 +101,7 @@ impl ConfigServer {
         let key = Keyed::child(self.key, serial.into());
         for id in core.instances.ids() {
             if core.revisions.has_revisions(core.instances[id].service) {
-                let mut bits = Keyed::new(Keyed::child(key, id.into()));
+                let mut bits = Keyed::new(Keyed::child(key, self.draws[id.index()]));
                 let at = core.now + latency.sample(&mut bits);
                 let config = core.pushes.config_for(Some(id));
                 let timer = crate::events::Timer::Config(Timer::Learn { config, serial });
@@ -144,7 +147,7 @@ impl Station for ConfigServer {
     }
 
     /// An instance that has started fetches the newest configuration.
-    fn started(&mut self, core: &mut Core, id: InstanceId) {
+    fn started(&mut self, core: &mut Core, id: SlotId) {
         self.fetch(core, id);
     }
 }

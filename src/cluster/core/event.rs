@@ -1,7 +1,7 @@
 //! The events of the core. Each has a kind and the number of a slot, which has the details.
 
 use crate::core::id::SegmentId;
-use crate::core::{InstanceId, MessageId, TaskId, TimerId};
+use crate::core::{MessageId, SlotId, TaskId, TimerId};
 use engine::Payload;
 
 /// What can happen at a point in time.
@@ -22,9 +22,9 @@ pub(crate) enum Event {
     /// A fault begins or is over.
     Fault(u32),
     /// An instance has started.
-    ProcessStarted(InstanceId),
+    ProcessStarted(SlotId),
     /// The next job of a processor-sharing instance is done.
-    SharedWork(InstanceId),
+    SharedWork(SlotId),
     /// A message of a station reaches its address.
     Message(MessageId),
     /// A timer of a station is due.
@@ -32,7 +32,7 @@ pub(crate) enum Event {
     /// A task has waited for a connection, or for the steps of a `try`, as long as it may.
     StepTimeout(TaskId),
     /// A batch of an instance is done, or has had the time to fill.
-    Batch(InstanceId),
+    Batch(SlotId),
     /// An instance that gets too few cores of this node has finished a job, or used up its quota.
     Cores(u32),
     /// A packed [`Rare`] event. These share one kind, so that unpacking an event needs no branch.
@@ -45,9 +45,9 @@ pub(crate) enum Rare {
     /// The instances of a lost node start elsewhere.
     Eviction(u32),
     /// A `pause` step begins.
-    Pause(InstanceId),
+    Pause(SlotId),
     /// A `pause` step ends.
-    EndOfPause(InstanceId),
+    EndOfPause(SlotId),
     /// TCP resends a lost message, or gives up.
     Retransmission(SegmentId),
 }

@@ -91,7 +91,9 @@ ids! {
     pub(crate) JobId;
     /// The work of a task on shared cores, among that of its instance.
     pub(crate) ShareId;
-    /// An instance, among those of all services.
+    /// The place of an instance, among those of all services. A successor may take it over.
+    pub(crate) SlotId;
+    /// An instance. Its successor has another one, and so another address, even in the same slot.
     pub(crate) InstanceId;
     /// An instance of a replicated service, among those of all such services.
     pub(crate) ReplicaId;
@@ -128,4 +130,4 @@ impl Key for StepId {
 }
 
 /// An instance, a cache step, and the key that was looked up.
-pub(crate) type CacheKey = (InstanceId, u32, u32);
+pub(crate) type CacheKey = (SlotId, u32, u32);

@@ -51,7 +51,9 @@ use handler::variables::Variables;
 use id::{ChannelId, ForkId, JobId, SiteId};
 use instance::admission::Permits;
 use instance::batching::Batches;
+use instance::deadline::Deadlines;
 use instance::held::Held;
+use instance::identity::Identity;
 use instance::pool::Pools;
 use instance::pushes::Pushes;
 use instance::revision::Revisions;
@@ -88,15 +90,18 @@ pub(crate) use fast::Exit;
 pub(crate) use handler::program::{Op, Pc, Program};
 pub(crate) use handler::task::{NO_KEY, Origin};
 pub(crate) use id::{
-    CacheKey, InstanceId, MessageId, OrderId, PeersId, ReplicaId, StepId, TimerId,
+    CacheKey, InstanceId, MessageId, OrderId, PeersId, ReplicaId, SlotId, StepId, TimerId,
 };
 pub(crate) use in_flight::InFlightAlarm;
 pub(crate) use instance::Kill;
+pub(crate) use instance::identity::DrawNumbers;
 pub(crate) use interface::calls::{CallEvent, StationCall, TaskRef};
 pub(crate) use interface::detectors::WatchTarget;
 pub(crate) use interface::jobs::{NewJob, Writes};
-pub(crate) use interface::messages::{Address, TimerHandle};
+pub(crate) use interface::messages::{Address, Fate, TimerHandle};
 pub(crate) use interface::notice::{Notice, QueueControl};
+pub(crate) use network::reach::Reach;
+pub(crate) use network::signals::Signal;
 pub(crate) use nodes::{PARTS, UNNEEDED_TIME};
 pub(crate) use slab::{NONE, Slab};
 pub(crate) use table::Table;
@@ -105,6 +110,7 @@ pub(crate) use workload::keys::Keys;
 pub use caller::state::Edge;
 pub use data::orders::{OrderState, PlacedOrder};
 pub use id::{CallId, TaskId};
+pub use network::outside::Outside;
 pub use paths::{Path, PathCounts};
 pub use workload::key_counts::KeyCounts;
 
@@ -156,7 +162,7 @@ pub(crate) struct Core {
     fallbacks: caller::state::Fallbacks,
     /// The calls that go on after a timeout, each with the timer of that.
     detached: std::collections::BTreeMap<CallId, policy::TimerId>,
-    /// As `timers`: when each is due. Only kept for calls that may be detached.
+    /// As `timers`: when each is due. Only kept for calls that have a deadline, or may be detached.
     timers_due: Vec<Instant>,
     /// The distributions of the policies.
     pub(crate) policy_samplers: Vec<Sampler>,
@@ -172,18 +178,23 @@ pub(crate) struct Core {
 
     // Instances and their handlers.
     pub(crate) services: Vec<ServiceState>,
-    pub(crate) instances: Table<InstanceId, Instance>,
+    pub(crate) instances: Table<SlotId, Instance>,
+    /// All instances so far, also those that were replaced.
+    identities: Table<InstanceId, Identity>,
     /// By service: its instance 0.
-    pub(crate) first_instances: Vec<InstanceId>,
+    pub(crate) first_instances: Vec<SlotId>,
     pub(crate) revisions: Revisions,
     pub(crate) pushes: Pushes,
     pools: Pools,
     nodes: Nodes,
     /// Only of instances that compute in batches.
-    batches: BTreeMap<InstanceId, Batches>,
+    batches: BTreeMap<SlotId, Batches>,
     /// What guarded instances store with requests.
     permits: Permits,
     held: Held,
+    deadlines: Deadlines,
+    /// The steps that stations have ended while their instances are paused.
+    ended_steps: Vec<(StepId, policy::Outcome)>,
     variables: Variables,
     pub(crate) program: Program,
     pub(crate) tasks: Slab<TaskId, Task>,
@@ -203,7 +214,6 @@ pub(crate) struct Core {
     /// The number of instances that are down or starting.
     down: u32,
     startup_key: u64,
-    startups: u64,
     /// When the last fault ended, or the last instance had started.
     pub(crate) healthy_since: Instant,
 
@@ -254,8 +264,8 @@ impl Core {
             .collect();
 
         let messages = Messages::new(
-            instances.len() as u32,
-            workloads.len() as u32,
+            &instances,
+            workloads.len(),
             stream_key(seed, replication, "network", "post"),
         );
         let mut core = Self {
@@ -286,6 +296,9 @@ impl Core {
             held: Held::new(model, &instances),
             variables: Variables::new(model),
             batches: Batches::all(model, &instances),
+            identities: instances.ids().map(Identity::at).collect(),
+            deadlines: Deadlines::new(model),
+            ended_steps: Vec::new(),
             instances,
             workloads,
             sites: Table::new(),
@@ -310,7 +323,6 @@ impl Core {
             retransmissions: Retransmissions::new(),
             paused: 0,
             startup_key: stream_key(seed, replication, "services", "startup"),
-            startups: 0,
             violations: Vec::new(),
             limits: Limits::default(),
             healthy_since: Instant::ZERO,
@@ -399,7 +411,7 @@ impl Core {
     pub(crate) fn instances_of(
         &self,
         service: u32,
-    ) -> impl Iterator<Item = InstanceId> + Clone + use<> {
+    ) -> impl Iterator<Item = SlotId> + Clone + use<> {
         let first = self.first_instances[service as usize];
         (0..self.services[service as usize].instances).map(move |local| first + local)
     }

@@ -149,6 +149,7 @@ impl Instance {
             && !self.is_tracked
             && self.revision == RevisionId::NONE
             && self.replica == ReplicaId::NONE
+            && !self.is_mistaken()
     }
 }
 

@@ -1,7 +1,7 @@
 //! Copies to the counters what would cost too much to report at every change: the load of single instances, and
 //! concurrency limits. It is done when an observer [wants it](crate::Observer::wants_readings).
 
-use crate::core::{Core, InstanceId};
+use crate::core::{Core, SlotId};
 use crate::counters::Counters;
 use crate::quota_meter::QuotaMeter;
 use crate::readings::LimitOwner;
@@ -60,7 +60,7 @@ impl Core {
         let of_calls = self.channels.iter().filter_map(|channel| {
             let limit = channel.pipeline.concurrency_limit()?;
             let caller = self.peers[channel.peers].caller;
-            let is_up = caller == InstanceId::NONE || self.instances[caller].is_up();
+            let is_up = caller == SlotId::NONE || self.instances[caller].is_up();
             Some((LimitOwner::Call(channel.edge as usize), limit, is_up))
         });
         let of_services = self.instances.iter().filter_map(|instance| {

@@ -2,7 +2,7 @@
 
 use super::rollback::PROPAGATION_CHECK;
 use super::{ChangeTarget, Deployments, Timer, current, standby};
-use crate::core::{Core, InstanceId};
+use crate::core::{Core, SlotId};
 
 impl Deployments {
     /// All instances that callers do not use get the target version.
@@ -15,7 +15,7 @@ impl Deployments {
     }
 
     /// The instances that a rollback goes back to, whether callers have left them or not.
-    pub(super) fn blue(&self, core: &Core, service: u32, change: u32) -> Vec<InstanceId> {
+    pub(super) fn blue(&self, core: &Core, service: u32, change: u32) -> Vec<SlotId> {
         let (used, green) = (current(core, service), self.changes[change as usize].set);
         if used.iter().any(|id| self.pod(*id).set == green) {
             standby(core, service)
@@ -50,7 +50,7 @@ impl Deployments {
     }
 
     /// All callers switch to the group of instances that contains this one.
-    pub(super) fn switch_traffic(&mut self, core: &mut Core, to: InstanceId) {
+    pub(super) fn switch_traffic(&mut self, core: &mut Core, to: SlotId) {
         let service = core.instances[to].service;
         let spare = standby(core, service);
         if !spare.contains(&to) {

@@ -2,7 +2,7 @@
 
 use super::replica_sets::SetId;
 use super::verification::Verification;
-use crate::core::{InstanceId, WatchTarget, sampler};
+use crate::core::{SlotId, WatchTarget, sampler};
 use clock::Instant;
 use engine::Sampler;
 use model::internal::{DeploymentOptions, PushPlan, consumers_of};
@@ -47,7 +47,7 @@ pub(super) struct Change {
     pub(super) rollback: Option<Rollback>,
     pub(super) verification: Option<Verification>,
     /// Restored instances that have not passed their probes.
-    pub(super) unverified: Vec<InstanceId>,
+    pub(super) unverified: Vec<SlotId>,
     /// Whether they have failed the probes in the last attempt.
     pub(super) failed: bool,
 }

@@ -2,7 +2,7 @@
 
 use super::lifecycle::Lifecycle;
 use super::{Deployments, Timer, current};
-use crate::core::{Core, InstanceId};
+use crate::core::{Core, SlotId};
 use clock::Duration;
 use model::internal::Disruption;
 
@@ -14,7 +14,7 @@ impl Deployments {
     pub(crate) fn disrupted(
         &mut self,
         core: &mut Core,
-        id: InstanceId,
+        id: SlotId,
         (fault, disruption): (u32, Disruption),
         begins: bool,
     ) {
@@ -40,7 +40,7 @@ impl Deployments {
     }
 
     /// Evicts an instance if the disruption budget allows it, and otherwise tries again later.
-    pub(super) fn try_eviction(&mut self, core: &mut Core, id: InstanceId) {
+    pub(super) fn try_eviction(&mut self, core: &mut Core, id: SlotId) {
         let Some(fault) = self.pod(id).drained_by else {
             return;
         };
@@ -57,7 +57,7 @@ impl Deployments {
     }
 
     /// An instance shuts down, and its set replaces it.
-    fn delete(&mut self, core: &mut Core, id: InstanceId, fault: u32) {
+    fn delete(&mut self, core: &mut Core, id: SlotId, fault: u32) {
         let (instance, own) = (&core.instances[id], self.service_of(core, id));
         if instance.is_standby || instance.terminating {
             return;
@@ -65,7 +65,8 @@ impl Deployments {
         let (service, mut set) = (instance.service, self.pod(id).set);
         core.record_crash_cause(id, fault);
         core.instances[id].killed = None;
-        if !own.keeps_identity {
+        if core.now < own.keeps_identity_from {
+            self.services[service as usize].has_evicted = true;
             self.remove(core, id);
             if let Some(successor) = self.create(core, service, set) {
                 core.record_crash_cause(successor, fault);
@@ -86,16 +87,17 @@ impl Deployments {
     }
 
     /// The node of an instance has been lost for so long that it starts on another one.
-    pub(crate) fn reschedule(&mut self, core: &mut Core, id: InstanceId) {
+    pub(crate) fn reschedule(&mut self, core: &mut Core, id: SlotId) {
         // The reconciler may have removed it in the same instant.
         if !core.instances[id].is_standby {
+            core.retire(id);
             core.leave_node(id);
             self.unplaced(core, id);
         }
     }
 
     /// An instance has no node: callers leave it out until it is ready on another one.
-    pub(crate) fn unplaced(&mut self, core: &mut Core, id: InstanceId) {
+    pub(crate) fn unplaced(&mut self, core: &mut Core, id: SlotId) {
         self.set_serving(core, id, false);
         self.pod_mut(id)
             .lifecycle

@@ -1,6 +1,6 @@
 //! The timers and jobs of this station: plain data, which the core keeps until it is due.
 
-use crate::core::id::InstanceId;
+use crate::core::id::SlotId;
 
 /// What a timer is for. Those of an earlier `round` of a change are ignored.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -8,9 +8,9 @@ pub(crate) enum Timer {
     /// A deployment begins.
     Begin(u32),
     /// Checks whether an instance that is to stop has no more requests.
-    Drain(InstanceId),
+    Drain(SlotId),
     /// An instance restarts because of its requests.
-    Kill(InstanceId, crate::core::Kill),
+    Kill(SlotId, crate::core::Kill),
     /// The pause before the next batch is over.
     Batch { change: u32, round: u32 },
     /// A detector is evaluated.
@@ -32,7 +32,7 @@ pub(crate) enum Timer {
     /// An instance of a service may now have been ready for the required time.
     Reconcile(u32),
     /// A drain asks again for the eviction of an instance.
-    Evict(InstanceId),
+    Evict(SlotId),
     /// An operator rolls a deployment back.
     Undo(u32),
     /// The progress deadline of a deployment may have passed.

@@ -7,7 +7,7 @@
 //! the ones that it has. Those that it has not answered when its `grace` is over are lost as in a crash.
 
 use super::{Deployments, Timer, current};
-use crate::core::{Core, InstanceId, Notice};
+use crate::core::{Core, Notice, SlotId};
 use clock::{Duration, Instant};
 use model::{CrashMode, Discovery};
 
@@ -36,7 +36,7 @@ pub(super) enum Lifecycle {
 impl Deployments {
     /// An instance gets a version: it stops and starts again, or starts. `None`: it stops, and is on standby
     /// from then on.
-    pub(super) fn replace(&mut self, core: &mut Core, id: InstanceId, version: Option<u32>) {
+    pub(super) fn replace(&mut self, core: &mut Core, id: SlotId, version: Option<u32>) {
         let service = core.instances[id].service as usize;
         self.pod_mut(id).available_at = None;
         if self.services[service].discovery == Discovery::Static {
@@ -88,14 +88,14 @@ impl Deployments {
         }
     }
 
-    fn set_lifecycle(&mut self, core: &mut Core, id: InstanceId, lifecycle: Lifecycle) {
+    fn set_lifecycle(&mut self, core: &mut Core, id: SlotId, lifecycle: Lifecycle) {
         core.instances[id].terminating = matches!(lifecycle, Lifecycle::Terminating { .. });
         self.pod_mut(id).lifecycle = Some(lifecycle);
     }
 
     /// Continues to stop an instance: it refuses new requests after `pre_stop`, and stops once it has finished
     /// its requests, or its time is over.
-    pub(super) fn drain(&mut self, core: &mut Core, id: InstanceId) {
+    pub(super) fn drain(&mut self, core: &mut Core, id: SlotId) {
         let Some(Lifecycle::Terminating {
             version,
             refuses_at,
@@ -131,7 +131,7 @@ impl Deployments {
         }
     }
 
-    fn stand_by(&mut self, core: &mut Core, id: InstanceId) {
+    fn stand_by(&mut self, core: &mut Core, id: SlotId) {
         core.instances[id].is_standby = true;
         self.set_lifecycle(core, id, Lifecycle::Standby);
         self.pod_mut(id).drained_by = None;
@@ -139,7 +139,7 @@ impl Deployments {
         core.notify(Notice::Removed(id));
     }
 
-    fn stop_accepting(&mut self, core: &mut Core, id: InstanceId) {
+    fn stop_accepting(&mut self, core: &mut Core, id: SlotId) {
         let instance = &mut core.instances[id];
         instance.refuses_since = core.now;
         instance.update_flags();
@@ -147,7 +147,7 @@ impl Deployments {
         core.notify(Notice::Draining(id));
     }
 
-    fn stop_instance(&mut self, core: &mut Core, id: InstanceId) {
+    fn stop_instance(&mut self, core: &mut Core, id: SlotId) {
         core.instances[id].refuses_since = Instant::NEVER;
         core.crash(id, CrashMode::Refuse);
         if core.instances[id].killed.is_some() {
@@ -158,15 +158,14 @@ impl Deployments {
     }
 
     /// An instance that is down starts with a version, unless a fault has stopped it or it waits for those before it.
-    pub(super) fn start_or_hold(&mut self, core: &mut Core, id: InstanceId, version: u32) {
+    pub(super) fn start_or_hold(&mut self, core: &mut Core, id: SlotId, version: u32) {
         core.instances[id].is_standby = false;
         // A process that restarts stays the same pod, on the same node.
         let is_replaced = core.instances[id].killed.is_none();
         if is_replaced && self.pod_mut(id).drained_by.take().is_some() {
             core.give_up_node(id);
         }
-        let waits_for =
-            |other: &InstanceId| *other < id && !self.pod(*other).is_available(core.now);
+        let waits_for = |other: &SlotId| *other < id && !self.pod(*other).is_available(core.now);
         if self.pod(id).stops > 0
             || is_replaced
                 && self.service_of(core, id).is_ordered()
@@ -188,7 +187,7 @@ impl Deployments {
     }
 
     /// Sets whether callers may choose an instance.
-    pub(super) fn set_serving(&mut self, core: &mut Core, id: InstanceId, serves: bool) {
+    pub(super) fn set_serving(&mut self, core: &mut Core, id: SlotId, serves: bool) {
         let instance = &mut core.instances[id];
         if serves {
             instance.set_reserve(&mut core.reporter, false);

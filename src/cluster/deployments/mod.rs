@@ -26,7 +26,7 @@ mod strategies;
 mod verification;
 
 use crate::census::Census;
-use crate::core::{Address, Core, InstanceId, NONE};
+use crate::core::{Address, Core, NONE, SlotId};
 use crate::facts::DeploymentFact;
 use crate::stations::Station;
 use change::{Change, ChangeTarget, Operator, Phase};
@@ -136,15 +136,15 @@ impl Deployments {
         }
     }
 
-    fn pod(&self, id: InstanceId) -> &Pod {
+    fn pod(&self, id: SlotId) -> &Pod {
         &self.pods[id.index()]
     }
 
-    fn pod_mut(&mut self, id: InstanceId) -> &mut Pod {
+    fn pod_mut(&mut self, id: SlotId) -> &mut Pod {
         &mut self.pods[id.index()]
     }
 
-    fn service_of(&self, core: &Core, id: InstanceId) -> &Reconciler {
+    fn service_of(&self, core: &Core, id: SlotId) -> &Reconciler {
         &self.services[core.instances[id].service as usize]
     }
 
@@ -277,21 +277,18 @@ impl Station for Deployments {
             .collect()
     }
 
-    fn crashed(&mut self, core: &mut Core, id: InstanceId) {
+    fn crashed(&mut self, core: &mut Core, id: SlotId) {
         if !self.pods.is_empty() {
             self.pod_crashed(core, id);
         }
     }
 
-    fn started(&mut self, core: &mut Core, id: InstanceId) {
+    fn started(&mut self, core: &mut Core, id: SlotId) {
         if core.instances[id].is_current {
             core.instances[id].replaced_by = None;
         }
-        let has_restarted = core.instances[id].killed.take().is_some();
+        core.instances[id].killed = None;
         if !self.pods.is_empty() {
-            if !has_restarted && self.pod(id).lifecycle == Some(Lifecycle::Starting) {
-                core.replace_host(id);
-            }
             self.pod_started(core, id);
         }
     }
@@ -320,16 +317,16 @@ fn drained(model: &Model) -> BTreeMap<(u32, u32), Vec<Place>> {
 }
 
 /// The instances of a service that serve requests, or will once they are ready.
-fn current(core: &Core, service: u32) -> Vec<InstanceId> {
+fn current(core: &Core, service: u32) -> Vec<SlotId> {
     with(core, service, true)
 }
 
 /// Its other instances: they are on standby, or were last.
-fn standby(core: &Core, service: u32) -> Vec<InstanceId> {
+fn standby(core: &Core, service: u32) -> Vec<SlotId> {
     with(core, service, false)
 }
 
-fn with(core: &Core, service: u32, is_current: bool) -> Vec<InstanceId> {
+fn with(core: &Core, service: u32, is_current: bool) -> Vec<SlotId> {
     let all = core.instances_of(service);
     all.filter(|id| core.instances[*id].is_current == is_current)
         .collect()

@@ -1,7 +1,7 @@
 //! The nodes on which an autoscaler's instances run, if nodes have no size. Beyond the spare room, each instance waits for a node of its own.
 
 use super::Deployments;
-use crate::core::{Core, InstanceId, UNNEEDED_TIME, sampler};
+use crate::core::{Core, SlotId, UNNEEDED_TIME, sampler};
 use clock::Instant;
 use engine::{Keyed, Sampler};
 use model::Model;
@@ -49,7 +49,7 @@ impl Nodes {
 
 impl Deployments {
     /// Finds a node for a new instance, if its service has grown.
-    pub(super) fn claim_node(&mut self, core: &Core, id: InstanceId) {
+    pub(super) fn claim_node(&mut self, core: &Core, id: SlotId) {
         let own = &mut self.services[core.instances[id].service as usize];
         let Some(nodes) = own.nodes.as_mut().filter(|nodes| nodes.used < own.replicas) else {
             return;

@@ -8,7 +8,7 @@ use super::lifecycle::Lifecycle;
 use super::replica_sets::SetId;
 use super::restarts::Restarts;
 use super::{Deployments, Timer, current};
-use crate::core::{Core, InstanceId};
+use crate::core::{Core, SlotId};
 use clock::Instant;
 use model::{Discovery, Strategy};
 
@@ -81,7 +81,7 @@ impl Pod {
 
 impl Deployments {
     /// An instance has become ready, or is known not to be.
-    pub(crate) fn readiness(&mut self, core: &mut Core, id: InstanceId, is_ready: bool) {
+    pub(crate) fn readiness(&mut self, core: &mut Core, id: SlotId, is_ready: bool) {
         let Some(pod) = self.pods.get_mut(id.index()) else {
             return;
         };
@@ -96,7 +96,7 @@ impl Deployments {
         self.reconcile(core, core.instances[id].service);
     }
 
-    pub(super) fn pod_crashed(&mut self, core: &mut Core, id: InstanceId) {
+    pub(super) fn pod_crashed(&mut self, core: &mut Core, id: SlotId) {
         core.instances[id].first_ready = Instant::NEVER;
         let is_kubernetes = matches!(
             self.service_of(core, id).discovery,
@@ -109,13 +109,13 @@ impl Deployments {
         }
     }
 
-    pub(super) fn pod_started(&mut self, core: &mut Core, id: InstanceId) {
+    pub(super) fn pod_started(&mut self, core: &mut Core, id: SlotId) {
         let discovery = &self.service_of(core, id).discovery;
         let is_probed = matches!(discovery, Discovery::Kubernetes(own) if own.readiness.is_some());
         self.readiness(core, id, !is_probed);
     }
 
-    fn mark_ready(&mut self, core: &mut Core, id: InstanceId) {
+    fn mark_ready(&mut self, core: &mut Core, id: SlotId) {
         let (instance, pod) = (&mut core.instances[id], &mut self.pods[id.index()]);
         let (service, is_current) = (instance.service, instance.is_current);
         let own = &mut self.services[service as usize];

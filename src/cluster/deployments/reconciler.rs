@@ -9,9 +9,11 @@ use super::nodes::Nodes;
 use super::replica_sets::{ReplicaSets, SetId};
 use super::strategies::Rollout;
 use super::{Deployments, current, standby};
-use crate::core::{Core, InstanceId};
-use clock::Duration;
-use model::internal::{ReconcilerSettings, disruptions_of, keeps_identity, reconciler_settings};
+use crate::core::{Core, SlotId};
+use clock::{Duration, Instant};
+use model::internal::{
+    ReconcilerSettings, instance_sets, keeps_identity_from, reconciler_settings,
+};
 use model::{Discovery, Model, Shutdown, Strategy};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -22,6 +24,11 @@ pub(super) struct Reconciler {
     /// The number of instances outside of rollouts.
     pub(super) replicas: u32,
     pub(super) sets: ReplicaSets,
+    /// The most replicas for which slots are in use: those of the model, until an autoscaler acts.
+    most_replicas: u32,
+    max_instances: u32,
+    /// From which time on each replica has how many slots.
+    slots_per_replica: Vec<(Instant, u32)>,
     /// That of the last rollout.
     pub(super) strategy: Strategy,
     pub(super) rollout: Option<Rollout>,
@@ -34,8 +41,10 @@ pub(super) struct Reconciler {
     pub(super) nodes: Option<Nodes>,
     pub(super) shutdown: Shutdown,
     pub(super) discovery: Discovery,
-    /// Whether instances are evicted, and come back under their own numbers.
-    pub(super) keeps_identity: bool,
+    /// From when an evicted instance comes back under its own number.
+    pub(super) keeps_identity_from: Instant,
+    /// Whether one has been replaced by another beside it.
+    pub(super) has_evicted: bool,
     /// Whether it takes messages from a queue, as instances do that callers leave out.
     pub(super) consumes: bool,
 }
@@ -44,8 +53,18 @@ impl Reconciler {
     pub(super) fn new(model: &Model, number: usize) -> Self {
         let service = &model.services[number];
         let mut consumers = model.queues.iter().flat_map(|queue| &queue.consumers);
+        let starts = model
+            .deployments
+            .iter()
+            .map(|it| it.at)
+            .chain([Instant::ZERO]);
         Self {
             replicas: service.initial_instances(),
+            most_replicas: service.instances,
+            max_instances: service.max_instances(),
+            slots_per_replica: starts
+                .map(|at| (at, instance_sets(model, number, at)))
+                .collect(),
             sets: ReplicaSets::new(service.initial_instances()),
             strategy: Strategy::AllAtOnce,
             rollout: None,
@@ -55,8 +74,8 @@ impl Reconciler {
             nodes: Nodes::of(model, number),
             shutdown: service.shutdown,
             discovery: service.discovery.clone(),
-            keeps_identity: disruptions_of(model, number).next().is_some()
-                && keeps_identity(model, number),
+            keeps_identity_from: keeps_identity_from(model, number),
+            has_evicted: false,
             consumes: consumers.any(|consumer| consumer.service == number),
         }
     }
@@ -94,7 +113,9 @@ impl Deployments {
     pub(crate) fn scale(&mut self, core: &mut Core, service: u32, replicas: u32) {
         let own = &mut self.services[service as usize];
         let before = own.limit();
-        own.replicas = replicas;
+        if std::mem::replace(&mut own.replicas, replicas) != replicas {
+            own.most_replicas = own.max_instances;
+        }
         if !own.is_ordered() || replicas == 0 {
             own.sets.scale(replicas, before, own.limit());
         }
@@ -157,7 +178,7 @@ impl Deployments {
     }
 
     /// As a ReplicaSet does: first those that are furthest from serving, then those on the fullest nodes.
-    pub(super) fn sort_for_removal(&self, core: &Core, service: u32, members: &mut [InstanceId]) {
+    pub(super) fn sort_for_removal(&self, core: &Core, service: u32, members: &mut [SlotId]) {
         if self.services[service as usize].is_ordered() {
             return;
         }
@@ -201,18 +222,18 @@ impl Deployments {
     }
 
     /// Starts an instance beside the others: one on standby, or else one that is about to stop, once it has stopped.
-    pub(super) fn create(
-        &mut self,
-        core: &mut Core,
-        service: u32,
-        set: SetId,
-    ) -> Option<InstanceId> {
-        let spare = standby(core, service).into_iter();
-        let id = spare.min_by_key(|&id| {
+    pub(super) fn create(&mut self, core: &mut Core, service: u32, set: SetId) -> Option<SlotId> {
+        let spare = self.free_slots(core, service);
+        for &id in &spare {
+            if core.instances[id].is_standby {
+                core.place_slot(id, self.services[service as usize].most_replicas.max(1));
+            }
+        }
+        let id = spare.into_iter().min_by_key(|&id| {
             let instance = &core.instances[id];
             // Being on standby counts as one crash; a fault at its place is another.
             let is_hit = instance.is_standby && instance.crashes > 1;
-            (self.pod(id).stops > 0 || is_hit, !instance.is_standby)
+            (core.is_stopped(id) || is_hit, !instance.is_standby)
         })?;
         core.instances[id].is_current = true;
         if core.faults_at(id).next().is_none() {
@@ -223,10 +244,22 @@ impl Deployments {
         Some(id)
     }
 
+    /// The slots for new instances. Those for an autoscaler, a deployment or an eviction that has not acted yet stay empty, so that these
+    /// change nothing before they do.
+    fn free_slots(&self, core: &Core, service: u32) -> Vec<SlotId> {
+        let own = &self.services[service as usize];
+        let so_far = own.slots_per_replica.iter().filter(|it| it.0 <= core.now);
+        let sets = so_far.map(|it| it.1).fold(1, u32::max) + u32::from(own.has_evicted);
+        let open = own.most_replicas.saturating_mul(sets);
+        let mut slots = standby(core, service);
+        slots.retain(|id| core.instances[*id].local < open);
+        slots
+    }
+
     /// What is wrong, if a service has other instances than it wants, or wants more or fewer than it may.
     pub(super) fn audit_service(&self, core: &Core, service: u32) -> Option<String> {
         let (own, members) = (&self.services[service as usize], current(core, service));
-        let is_full = standby(core, service).is_empty();
+        let is_full = self.free_slots(core, service).is_empty();
         let has_converged = own.sets.all.iter().enumerate().all(|(number, set)| {
             let count = members
                 .iter()
@@ -246,14 +279,14 @@ impl Deployments {
     }
 
     /// Stops an instance for good.
-    pub(super) fn remove(&mut self, core: &mut Core, id: InstanceId) {
+    pub(super) fn remove(&mut self, core: &mut Core, id: SlotId) {
         core.instances[id].is_current = false;
         self.pod_mut(id).node_ready_at = core.now;
         self.replace(core, id, None);
     }
 
     /// Counts an instance towards another set from now on.
-    pub(super) fn transfer(&mut self, core: &Core, id: InstanceId, to: SetId) {
+    pub(super) fn transfer(&mut self, core: &Core, id: SlotId, to: SetId) {
         let from = std::mem::replace(&mut self.pod_mut(id).set, to);
         let sets = &mut self.services[core.instances[id].service as usize].sets;
         sets.all[from].wanted -= 1;
@@ -261,11 +294,12 @@ impl Deployments {
     }
 
     /// An instance starts with the version of a set, after it has stopped if it runs.
-    pub(super) fn assign(&mut self, core: &mut Core, id: InstanceId, set: SetId) {
+    pub(super) fn assign(&mut self, core: &mut Core, id: SlotId, set: SetId) {
         let pod = self.pod_mut(id);
         // A new pod has none of the back-off of the one in its place.
         (pod.set, pod.is_new, pod.restarts) = (set, true, None);
         core.instances[id].killed = None;
+        core.retire(id);
         let version = self.service_of(core, id).sets.all[set].version;
         self.replace(core, id, Some(version));
     }

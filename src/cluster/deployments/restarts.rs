@@ -6,7 +6,7 @@
 
 use super::lifecycle::Lifecycle;
 use super::{Deployments, Timer};
-use crate::core::{Core, InstanceId, Kill};
+use crate::core::{Core, Kill, SlotId};
 use clock::{Duration, Instant};
 
 /// The kubelet's back-off: the second restart waits for the first of these, and none for more than the second. It
@@ -24,7 +24,7 @@ pub(super) struct Restarts {
 
 impl Deployments {
     /// An instance has failed its liveness probe.
-    pub(crate) fn restart(&mut self, core: &mut Core, id: InstanceId) {
+    pub(crate) fn restart(&mut self, core: &mut Core, id: SlotId) {
         let instance = &mut core.instances[id];
         if self.pod(id).lifecycle.is_some() || !instance.is_up() {
             return;
@@ -38,12 +38,12 @@ impl Deployments {
     }
 
     /// An instance is killed by an event of its own, as a crash needs an empty agenda.
-    pub(crate) fn kill_soon(&self, core: &mut Core, id: InstanceId, why: Kill) {
+    pub(crate) fn kill_soon(&self, core: &mut Core, id: SlotId, why: Kill) {
         self.set_timer(core, core.now, Timer::Kill(id, why));
     }
 
     /// Ends an instance if the reason still holds.
-    pub(super) fn kill(&mut self, core: &mut Core, id: InstanceId, why: Kill) {
+    pub(super) fn kill(&mut self, core: &mut Core, id: SlotId, why: Kill) {
         let (service, is_up) = (
             core.instances[id].service as usize,
             core.instances[id].is_up(),
@@ -66,12 +66,12 @@ impl Deployments {
     }
 
     /// An instance has not started within its time.
-    pub(crate) fn start_timed_out(&mut self, core: &mut Core, id: InstanceId) {
+    pub(crate) fn start_timed_out(&mut self, core: &mut Core, id: SlotId) {
         core.forget_crash_cause(id);
         self.kill_for(core, id, Kill::Unhealthy);
     }
 
-    fn kill_for(&mut self, core: &mut Core, id: InstanceId, why: Kill) {
+    fn kill_for(&mut self, core: &mut Core, id: SlotId, why: Kill) {
         let service = core.instances[id].service as usize;
         let version = match self.pod(id).lifecycle {
             // It was stopping anyway.
@@ -91,7 +91,7 @@ impl Deployments {
     }
 
     /// How long an instance that restarts waits before it starts.
-    pub(super) fn back_off(&mut self, core: &Core, id: InstanceId) -> Duration {
+    pub(super) fn back_off(&mut self, core: &Core, id: SlotId) -> Duration {
         if matches!(core.instances[id].killed, None | Some(Kill::Recycled)) {
             return Duration::ZERO;
         }

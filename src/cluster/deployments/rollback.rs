@@ -5,7 +5,7 @@
 //! message that was unfinished when the deployment began.
 
 use super::{ChangeTarget, Deployments, Phase, Timer, standby};
-use crate::core::{Core, InstanceId, Notice, QueueControl};
+use crate::core::{Core, Notice, QueueControl, SlotId};
 use crate::facts::DeploymentFact;
 use clock::Duration;
 use model::Strategy;
@@ -186,7 +186,7 @@ impl Deployments {
         let all = change.services.iter().flat_map(|it| core.instances_of(*it));
         // One that the push has crashed starts with the revert, and is waited for.
         let is_affected =
-            |id: &InstanceId| core.instances[*id].is_up() || core.instances[*id].killed.is_some();
+            |id: &SlotId| core.instances[*id].is_up() || core.instances[*id].killed.is_some();
         let affected = Vec::from_iter(all.filter(is_affected));
         if !affected.iter().all(|id| core.pushes.knows(*id, serial)) {
             let (change, round) = (number, change.round);

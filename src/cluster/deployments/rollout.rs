@@ -1,7 +1,7 @@
 //! The beginning and the end of a deployment or a configuration push.
 
 use super::{ChangeTarget, Deployments, Phase, Timer};
-use crate::core::{Core, InstanceId, QueueControl};
+use crate::core::{Core, QueueControl, SlotId};
 use crate::facts::DeploymentFact;
 use clock::Duration;
 use model::Strategy;
@@ -114,12 +114,7 @@ impl Deployments {
     }
 
     /// The instances of a batch are available, with the new version or the previous one.
-    pub(super) fn batch_complete(
-        &mut self,
-        core: &mut Core,
-        number: u32,
-        updated: Vec<InstanceId>,
-    ) {
+    pub(super) fn batch_complete(&mut self, core: &mut Core, number: u32, updated: Vec<SlotId>) {
         let is_last = self.rollout_of(number).is_none();
         let change = &mut self.changes[number as usize];
         let ChangeTarget::Version { strategy, .. } = change.target else {

@@ -2,7 +2,7 @@
 
 use super::replica_sets::SetId;
 use super::{Deployments, Phase, Timer, current, standby};
-use crate::core::{Core, InstanceId};
+use crate::core::{Core, SlotId};
 use clock::{Duration, Instant};
 use model::Strategy;
 use model::internal::StrategyOptions;
@@ -17,7 +17,7 @@ pub(super) struct Rollout {
     /// The number of batches that have begun.
     batches: u32,
     /// The instances that have become ready in this batch.
-    pub(super) updated: Vec<InstanceId>,
+    pub(super) updated: Vec<SlotId>,
     /// Counts that rise when it makes progress, and when one last did.
     progress: [i64; 4],
     progressed_at: Instant,
@@ -100,7 +100,7 @@ impl Deployments {
             return;
         };
         let (change, replicas) = (rollout.change, own.replicas);
-        let is_available = |id: &InstanceId| self.pod(*id).is_available(core.now);
+        let is_available = |id: &SlotId| self.pod(*id).is_available(core.now);
         match own.strategy {
             Strategy::RollingUpdate {
                 max_surge,

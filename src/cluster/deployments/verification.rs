@@ -4,7 +4,7 @@
 //! have answered when the next probe is due.
 
 use super::{Deployments, Job, Timer};
-use crate::core::{Core, InstanceId, NewJob, Origin, Writes};
+use crate::core::{Core, NewJob, Origin, SlotId, Writes};
 use crate::span::JobTrigger;
 use clock::Instant;
 use model::Verify;
@@ -13,7 +13,7 @@ use policy::Outcome;
 /// The probes of some instances.
 #[derive(Clone, Debug)]
 pub(super) struct Verification {
-    instances: Vec<InstanceId>,
+    instances: Vec<SlotId>,
     until: Instant,
     verify: Verify,
     /// The number of rounds sent, and the probes of the last round that are not answered.
@@ -45,7 +45,7 @@ impl Deployments {
         // An autoscaler or a drain may have removed some.
         (probes.instances)
             .retain(|id| !core.instances[*id].is_standby && !core.instances[*id].terminating);
-        let all_up = |id: &InstanceId| core.instances[*id].has_started();
+        let all_up = |id: &SlotId| core.instances[*id].has_started();
         if probes.unanswered > 0 || !probes.instances.iter().all(all_up) {
             self.batch_failed(core, number);
             return;

@@ -40,7 +40,7 @@ impl ServiceDiscovery {
         let interval = cache.interval;
         if !interval.is_zero() {
             // Eureka updates at multiples of the interval, whenever it has started.
-            let first = self.jitter(purpose::CACHE, number.into(), interval);
+            let first = self.jitter(purpose::CACHE, self.hosts[number as usize].number, interval);
             self.set_cache_timer(core, number, first);
         }
     }

@@ -2,7 +2,7 @@
 
 use super::ServiceDiscovery;
 use super::view::View;
-use crate::core::{Address, Core, InstanceId};
+use crate::core::{Address, Core, InstanceId, SlotId};
 use crate::facts::DiscoveryFact;
 use clock::Instant;
 use std::collections::BTreeMap;
@@ -17,12 +17,13 @@ pub(super) enum Change {
     Resume,
 }
 
-/// By the number of an instance in its service: the change that a caller has still to notice, and its time.
-pub(super) type Unnoticed = BTreeMap<u32, (Change, Instant)>;
+/// By instance: the change that a caller has still to notice, and its time.
+pub(super) type Unnoticed = BTreeMap<InstanceId, (Change, Instant)>;
 
 impl ServiceDiscovery {
-    pub(super) fn expect_notice(&mut self, core: &Core, id: InstanceId, change: Change) {
+    pub(super) fn expect_notice(&mut self, core: &Core, id: SlotId, change: Change) {
         let (service, local) = (core.instances[id].service, core.instances[id].local);
+        let instance = core.instances[id].id;
         for view in self.views.iter_mut().filter(|view| view.has_preset()) {
             if (view.address, change) == (Address::Instance(id), Change::Crash) {
                 view.unnoticed.clear();
@@ -30,8 +31,9 @@ impl ServiceDiscovery {
             if view.service != service || !core.is_up(view.address) {
                 continue;
             }
-            let before = view.unnoticed.remove(&local);
-            let after = match (change, view.known[local as usize]) {
+            let before = view.unnoticed.remove(&instance);
+            let is_known = view.known[local as usize] && core.has_address(view.peers, id);
+            let after = match (change, is_known) {
                 (Change::Start, false) => Some((change, core.now)),
                 // A stop ends as a crash does, and stays a stop.
                 (Change::Stop | Change::Crash | Change::Pause, true) => {
@@ -42,7 +44,7 @@ impl ServiceDiscovery {
                 }
                 _ => None,
             };
-            view.unnoticed.extend(after.map(|after| (local, after)));
+            view.unnoticed.extend(after.map(|after| (instance, after)));
         }
     }
 }
@@ -51,11 +53,15 @@ impl View {
     /// The caller has added an instance, or removed it.
     pub(super) fn report_delay(&mut self, core: &mut Core, local: u32, is_added: bool) {
         let service = self.service as usize;
-        let instance = &core.instances[core.first_instances[service] + local];
-        let is_healthy = instance.has_started() && !instance.terminating && instance.pauses == 0;
+        let slot = core.first_instances[service] + local;
+        let (instance, addressee) = (&core.instances[slot], core.addressee(self.peers, slot));
+        let is_healthy = instance.id == addressee
+            && instance.has_started()
+            && !instance.terminating
+            && instance.pauses == 0;
         match self
             .unnoticed
-            .remove(&local)
+            .remove(&addressee)
             .map(|(change, at)| (change, core.now.since(at)))
         {
             Some((Change::Start, after)) => core.reporter.start_noticed(service, after),

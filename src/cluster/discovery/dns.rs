@@ -4,17 +4,17 @@
 //! Only the first lookup after a change is an event. For a gRPC client, such a lookup only fills the DNS cache, which its
 //! [`Resolver`] reads after a connection has failed.
 
-use super::view::ViewSource;
+use super::view::{Listing, ViewSource, listing};
 use super::{ServiceDiscovery, TimerKind, purpose};
-use crate::core::{Address, Core, InstanceId, PeersId};
+use crate::core::{Address, Core, PeersId, SlotId};
 use clock::{Duration, Instant};
 
 /// gRPC-Go's DNS resolver (`internal/resolver/dns`), which does not look a name up again when its TTL ends.
 #[derive(Debug)]
 pub(super) struct Resolver {
     interval: Duration,
-    /// By instance: whether the DNS cache has it. Empty before the first lookup.
-    cached: Box<[bool]>,
+    /// What the DNS cache has. Empty before the first lookup.
+    cached: Listing,
     not_before: Instant,
     is_requested: bool,
 }
@@ -54,14 +54,14 @@ impl ServiceDiscovery {
         let Some(name) = self
             .names
             .get_mut(&service)
-            .filter(|_| answer.contains(&true))
+            .filter(|_| answer.iter().any(Option::is_some))
         else {
             return;
         };
         *name = answer;
         for (view_id, view) in (0..).zip(&self.views) {
             if let (ViewSource::Dns { ttl }, true) = (&view.source, view.service == service) {
-                let offset = self.jitter(purpose::LOOKUP, u64::from(view_id), *ttl);
+                let offset = self.jitter(purpose::LOOKUP, view.number, *ttl);
                 let since = (core.now + offset).as_nanos().checked_rem(ttl.as_nanos());
                 let at = core.now
                     + since.map_or(Duration::ZERO, |since| {
@@ -73,7 +73,7 @@ impl ServiceDiscovery {
     }
 
     /// An instance has started, has begun to stop, or is down.
-    pub(super) fn update_name(&mut self, core: &mut Core, id: InstanceId) {
+    pub(super) fn update_name(&mut self, core: &mut Core, id: SlotId) {
         let service = core.instances[id].service;
         if self.names.contains_key(&service) {
             self.name_changed(core, service);
@@ -81,10 +81,9 @@ impl ServiceDiscovery {
     }
 
     /// A caller that has just started has kept no answer.
-    pub(super) fn restart_lookups(&mut self, core: &mut Core, id: InstanceId) {
-        for view_id in 0..self.views.len() as u32 {
-            let view = &self.views[view_id as usize];
-            if view.has_dns() && view.address == Address::Instance(id) {
+    pub(super) fn restart_lookups(&mut self, core: &mut Core, id: SlotId) {
+        for view_id in self.views_at(id) {
+            if self.views[view_id as usize].has_dns() {
                 self.look_up(core, view_id);
                 self.resolve(core, view_id);
             }
@@ -103,7 +102,7 @@ impl ServiceDiscovery {
                 return;
             }
         }
-        self.use_answer(core, view_id, &name);
+        self.use_listing(core, view_id, &name);
     }
 
     /// A connection of a gRPC client has ended, or could not be opened.
@@ -124,19 +123,7 @@ impl ServiceDiscovery {
             resolver.is_requested = false;
             resolver.not_before = core.now + resolver.interval;
             let name = resolver.cached.clone();
-            self.use_answer(core, view_id, &name);
-        }
-    }
-
-    fn use_answer(&mut self, core: &mut Core, view_id: u32, name: &[bool]) {
-        // The new ones first, so that the caller is never without any.
-        for wanted in [true, false] {
-            for (local, _) in (0..)
-                .zip(name)
-                .filter(|(_, is_listed)| **is_listed == wanted)
-            {
-                self.set_alive(core, view_id, local, wanted);
-            }
+            self.use_listing(core, view_id, &name);
         }
     }
 }
@@ -151,8 +138,8 @@ fn stays_with_old_primary(core: &Core, caller: Address, service: u32) -> bool {
         && instances.any(|id| core.instances[id].is_old_primary && !is_cut_off(id))
 }
 
-/// By instance of a service: whether its name should stand for it.
-fn answer(core: &Core, service: u32) -> Box<[bool]> {
+/// What the name of a service should stand for.
+fn answer(core: &Core, service: u32) -> Listing {
     let state = &core.services[service as usize];
     let is_listed = |id| {
         if state.writes.is_empty() {
@@ -161,5 +148,5 @@ fn answer(core: &Core, service: u32) -> Box<[bool]> {
             state.leader == Some(id)
         }
     };
-    core.instances_of(service).map(is_listed).collect()
+    listing(core, service, is_listed)
 }

@@ -5,9 +5,9 @@
 use super::events::EndpointState;
 use super::view::ViewSource;
 use super::{ServiceDiscovery, TimerKind, purpose};
-use crate::core::{Address, Core, InstanceId, Notice, sampler};
+use crate::core::{Address, Core, InstanceId, Notice, SlotId, sampler};
 use crate::facts::DiscoveryFact;
-use clock::Duration;
+use clock::{Duration, Instant};
 use engine::{Keyed, Sampler};
 use model::{CrashMode, Kubernetes};
 
@@ -15,22 +15,41 @@ use model::{CrashMode, Kubernetes};
 #[derive(Debug)]
 pub(super) struct Endpoints {
     service: u32,
-    /// By instance.
-    states: Box<[EndpointState]>,
-    /// By instance: whether its readiness probe succeeds; always `true` without one.
-    is_ready: Box<[bool]>,
+    /// By slot.
+    slots: Box<[Endpoint]>,
     is_probed: bool,
     changes: u32,
     propagation: Sampler,
     node_timeout: Duration,
 }
 
+#[derive(Clone, Copy, Debug)]
+struct Endpoint {
+    /// What callers were told last.
+    instance: InstanceId,
+    state: EndpointState,
+    /// Whether its readiness probe succeeds; always `true` without one.
+    is_ready: bool,
+    /// While its machine is paused: when that counts as lost.
+    lost_at: Instant,
+}
+
 impl Endpoints {
-    pub(super) fn new(service: usize, instances: u32, settings: &Kubernetes) -> Self {
+    /// Empty slots are no endpoints.
+    pub(super) fn new(core: &Core, service: u32, settings: &Kubernetes) -> Self {
+        let endpoint = |slot: SlotId| Endpoint {
+            instance: core.instances[slot].id,
+            state: if core.instances[slot].is_up() {
+                EndpointState::Ready
+            } else {
+                EndpointState::Unready
+            },
+            is_ready: true,
+            lost_at: Instant::NEVER,
+        };
         Self {
-            service: service as u32,
-            states: vec![EndpointState::Ready; instances as usize].into(),
-            is_ready: vec![true; instances as usize].into(),
+            service,
+            slots: core.instances_of(service).map(endpoint).collect(),
             is_probed: settings.readiness.is_some(),
             changes: 0,
             propagation: sampler::lower(&settings.propagation),
@@ -40,25 +59,24 @@ impl Endpoints {
 
     /// The view of a caller that knows every change.
     pub(super) fn current_view(&self) -> ViewSource {
-        let states = self.states.iter();
-        ViewSource::Endpoints(states.map(|state| (self.changes, *state)).collect())
+        ViewSource::Endpoints(
+            self.slots
+                .iter()
+                .map(|it| (self.changes, it.state))
+                .collect(),
+        )
     }
 }
 
 impl ServiceDiscovery {
-    /// Instances on standby are no endpoints yet.
     pub(super) fn start_endpoints(&mut self, core: &mut Core) {
-        for service in 0..self.endpoints.len() {
-            for id in core.instances_of(self.endpoints[service].service) {
-                if !core.instances[id].is_up() {
-                    self.propagate_endpoint(core, id, EndpointState::Unready, true);
-                }
-            }
+        for view_id in 0..self.views.len() as u32 {
+            self.load_endpoints(core, view_id);
         }
     }
 
     /// The endpoints of an instance's service, and its number in it.
-    fn endpoints_of(&mut self, core: &Core, id: InstanceId) -> Option<(&mut Endpoints, usize)> {
+    fn endpoints_of(&mut self, core: &Core, id: SlotId) -> Option<(&mut Endpoints, usize)> {
         let instance = &core.instances[id];
         let mut all = self.endpoints.iter_mut();
         let endpoints = all.find(|endpoints| endpoints.service == instance.service)?;
@@ -66,34 +84,26 @@ impl ServiceDiscovery {
     }
 
     /// Updates the endpoint of an instance, whose state may have changed.
-    pub(crate) fn update_endpoint(&mut self, core: &mut Core, id: InstanceId) {
+    pub(crate) fn update_endpoint(&mut self, core: &mut Core, id: SlotId) {
         let Some((endpoints, local)) = self.endpoints_of(core, id) else {
             return;
         };
-        let instance = &core.instances[id];
-        let state = if !(instance.has_started() && endpoints.is_ready[local]) {
+        let (instance, endpoint) = (&core.instances[id], &mut endpoints.slots[local]);
+        let state = if !(instance.has_started() && endpoint.is_ready && core.now < endpoint.lost_at)
+        {
             EndpointState::Unready
         } else if instance.terminating {
             EndpointState::Terminating
         } else {
             EndpointState::Ready
         };
-        if endpoints.states[local] != state {
-            self.propagate_endpoint(core, id, state, false);
-        }
-    }
-
-    fn propagate_endpoint(
-        &mut self,
-        core: &mut Core,
-        id: InstanceId,
-        state: EndpointState,
-        at_once: bool,
-    ) {
-        let Some((endpoints, local)) = self.endpoints_of(core, id) else {
+        if endpoint.state == state
+            && (endpoint.instance == instance.id || state == EndpointState::Unready)
+        {
             return;
-        };
-        endpoints.states[local] = state;
+        }
+        let instance = instance.id;
+        (endpoint.instance, endpoint.state) = (instance, state);
         endpoints.changes += 1;
         let (service, change) = (endpoints.service, endpoints.changes);
         let key = Keyed::child(self.key, purpose::PROPAGATION);
@@ -105,14 +115,10 @@ impl ServiceDiscovery {
             if view.service != service {
                 continue;
             }
-            let time = if at_once {
-                Duration::ZERO
-            } else {
-                propagation.sample(&mut Keyed::new(Keyed::child(key, view_id.into())))
-            };
+            let time = propagation.sample(&mut Keyed::new(Keyed::child(key, view.number)));
             let kind = TimerKind::Endpoint {
                 view_id,
-                local: local as u32,
+                instance,
                 change,
                 state,
             };
@@ -125,9 +131,10 @@ impl ServiceDiscovery {
         &mut self,
         core: &mut Core,
         view_id: u32,
-        local: u32,
+        instance: InstanceId,
         (change, state): (u32, EndpointState),
     ) {
+        let local = core.instances[core.slot_of(instance)].local;
         let view = &mut self.views[view_id as usize];
         let ViewSource::Endpoints(known_state) = &mut view.source else {
             return;
@@ -139,17 +146,37 @@ impl ServiceDiscovery {
         *known_state = (change, state);
         let service = view.service as usize;
         core.reporter.discovery(service, DiscoveryFact::Message);
-        self.set_alive(core, view_id, local, state == EndpointState::Ready);
+        self.use_endpoint(core, view_id, instance, state);
         self.update_balancer(core, view_id);
     }
 
+    fn use_endpoint(
+        &mut self,
+        core: &mut Core,
+        view_id: u32,
+        instance: InstanceId,
+        state: EndpointState,
+    ) {
+        if state == EndpointState::Ready {
+            return self.add_instance(core, view_id, instance);
+        }
+        self.set_alive(
+            core,
+            view_id,
+            core.instances[core.slot_of(instance)].local,
+            false,
+        );
+        core.learn_address(self.views[view_id as usize].peers, instance);
+    }
+
     /// The end of a process is noticed at once, that of a machine only after it has been silent for some time.
-    pub(super) fn endpoint_crashed(&mut self, core: &mut Core, id: InstanceId) {
+    pub(super) fn endpoint_crashed(&mut self, core: &mut Core, id: SlotId) {
         let vanished = core.instances[id].crash_mode == CrashMode::Blackhole;
         let Some((endpoints, local)) = self.endpoints_of(core, id) else {
             return;
         };
-        endpoints.is_ready[local] = !endpoints.is_probed;
+        let endpoint = &mut endpoints.slots[local];
+        (endpoint.is_ready, endpoint.lost_at) = (!endpoints.is_probed, Instant::NEVER);
         if vanished {
             let at = core.now + endpoints.node_timeout;
             let incarnation = self.incarnations[id.index()];
@@ -163,7 +190,7 @@ impl ServiceDiscovery {
         }
     }
 
-    pub(super) fn on_node_timeout(&mut self, core: &mut Core, id: InstanceId, incarnation: u32) {
+    pub(super) fn on_node_timeout(&mut self, core: &mut Core, id: SlotId, incarnation: u32) {
         if self.incarnations[id.index()] == incarnation {
             self.update_endpoint(core, id);
             if !core.instances[id].has_started() {
@@ -172,8 +199,38 @@ impl ServiceDiscovery {
         }
     }
 
+    /// A paused machine renews no lease, so it counts as lost after the same time, and until it resumes.
+    pub(super) fn review_frozen_node(&mut self, core: &mut Core, id: SlotId) {
+        let Some((endpoints, local)) = self.endpoints_of(core, id) else {
+            return;
+        };
+        let endpoint = &mut endpoints.slots[local];
+        let is_lost = endpoint.lost_at <= core.now;
+        if !core.is_machine_frozen(id) {
+            endpoint.lost_at = Instant::NEVER;
+            if is_lost {
+                core.notify(Notice::Readiness {
+                    instance: id,
+                    is_ready: endpoint.is_ready,
+                });
+            }
+        } else if is_lost {
+            self.update_endpoint(core, id);
+            core.notify(Notice::Unreachable(id));
+        } else if endpoint.lost_at == Instant::NEVER {
+            let at = core.now + endpoints.node_timeout;
+            endpoint.lost_at = at;
+            self.set_timer(
+                core,
+                at,
+                Address::Nowhere,
+                TimerKind::NodeFrozen { instance: id },
+            );
+        }
+    }
+
     /// An instance has started: it is ready at once, or after its first successful probe.
-    pub(super) fn endpoint_started(&mut self, core: &mut Core, id: InstanceId) {
+    pub(super) fn endpoint_started(&mut self, core: &mut Core, id: SlotId) {
         if let Some((endpoints, _)) = self.endpoints_of(core, id)
             && !endpoints.is_probed
         {
@@ -182,32 +239,28 @@ impl ServiceDiscovery {
     }
 
     /// A caller that restarts knows what its machine knows.
-    pub(super) fn reload_endpoints(&mut self, core: &mut Core, id: InstanceId) {
-        for view_id in 0..self.views.len() as u32 {
-            let view = &mut self.views[view_id as usize];
-            let ViewSource::Endpoints(known_state) = &mut view.source else {
-                continue;
-            };
-            if view.address != Address::Instance(id) {
-                continue;
-            }
-            let mut all = self.endpoints.iter();
-            let of = all.find(|endpoints| endpoints.service == view.service);
-            let of = of.expect("a view of this kind has endpoints");
-            for (known_state, state) in known_state.iter_mut().zip(&of.states) {
-                *known_state = (of.changes, *state);
-            }
-            for (local, state) in (0..).zip(of.states.clone()) {
-                self.set_alive(core, view_id, local, state == EndpointState::Ready);
-            }
-            self.update_balancer(core, view_id);
+    pub(super) fn reload_endpoints(&mut self, core: &mut Core, id: SlotId) {
+        for view_id in self.views_at(id) {
+            self.load_endpoints(core, view_id);
         }
     }
 
+    fn load_endpoints(&mut self, core: &mut Core, view_id: u32) {
+        let view = &mut self.views[view_id as usize];
+        let Some(endpoints) = self.endpoints.iter().find(|it| it.service == view.service) else {
+            return;
+        };
+        view.source = endpoints.current_view();
+        for endpoint in endpoints.slots.clone() {
+            self.use_endpoint(core, view_id, endpoint.instance, endpoint.state);
+        }
+        self.update_balancer(core, view_id);
+    }
+
     /// The readiness probe of an instance has changed its result.
-    pub(crate) fn readiness(&mut self, core: &mut Core, id: InstanceId, is_ready: bool) {
+    pub(crate) fn readiness(&mut self, core: &mut Core, id: SlotId, is_ready: bool) {
         if let Some((endpoints, local)) = self.endpoints_of(core, id) {
-            endpoints.is_ready[local] = is_ready;
+            endpoints.slots[local].is_ready = is_ready;
             self.update_endpoint(core, id);
         }
     }

@@ -1,7 +1,8 @@
 //! What Spring Cloud adds to leases: the cache of its balancer, and servers that copy the list of a peer.
 
+use super::view::Listing;
 use super::{ServiceDiscovery, TimerKind, purpose};
-use crate::core::Core;
+use crate::core::{Core, Reach};
 use clock::Duration;
 
 /// The cache of Spring Cloud LoadBalancer, between a caller's Eureka client and its balancer. The real one is filled by
@@ -9,8 +10,8 @@ use clock::Duration;
 #[derive(Debug)]
 pub(super) struct BalancerCache {
     ttl: Duration,
-    /// The list that the client has fetched last, in ascending order.
-    fetched: Box<[u32]>,
+    /// The list that the client has fetched last.
+    fetched: Listing,
     /// Whether it holds a list, and the timer of its expiry is set.
     pub(super) is_filled: bool,
 }
@@ -26,30 +27,24 @@ impl BalancerCache {
 }
 
 impl ServiceDiscovery {
-    /// The run starts with the instances that are up, and a cache of a random age.
-    pub(super) fn start_balancer_cache(&mut self, core: &mut Core, view_id: u32) {
+    /// The run starts with this list, and a cache of a random age.
+    pub(super) fn take_first_list(&mut self, core: &mut Core, view_id: u32, list: Listing) {
         let view = &mut self.views[view_id as usize];
         let Some(cache) = &mut view.balancer_cache else {
-            return;
+            return self.use_listing(core, view_id, &list);
         };
-        let instances = core
-            .instances_of(view.service)
-            .map(|id| &core.instances[id]);
-        cache.fetched = instances
-            .filter(|instance| instance.is_up())
-            .map(|instance| instance.local)
-            .collect();
-        let ttl = cache.ttl;
-        let age = self.jitter(purpose::BALANCER_CACHE, view_id.into(), ttl);
+        cache.fetched = list;
+        let (ttl, number) = (cache.ttl, view.number);
+        let age = self.jitter(purpose::BALANCER_CACHE, number, ttl);
         self.fill_balancer_cache(core, view_id, age);
     }
 
     /// A caller has fetched a list.
-    pub(super) fn take_list(&mut self, core: &mut Core, view_id: u32, list: &[u32]) {
+    pub(super) fn take_list(&mut self, core: &mut Core, view_id: u32, list: &Listing) {
         let Some(cache) = &mut self.views[view_id as usize].balancer_cache else {
-            return self.use_list(core, view_id, list);
+            return self.use_listing(core, view_id, list);
         };
-        cache.fetched = list.into();
+        cache.fetched = list.clone();
         if !cache.is_filled {
             self.fill_balancer_cache(core, view_id, Duration::ZERO);
         }
@@ -65,7 +60,7 @@ impl ServiceDiscovery {
             cache.ttl.saturating_sub(age),
             view.address,
         );
-        cache.is_filled = !list.is_empty() && !left.is_zero();
+        cache.is_filled = list.iter().any(Option::is_some) && !left.is_zero();
         if cache.is_filled {
             self.set_timer(
                 core,
@@ -74,13 +69,7 @@ impl ServiceDiscovery {
                 TimerKind::ExpireCache { view_id },
             );
         }
-        self.use_list(core, view_id, &list);
-    }
-
-    fn use_list(&mut self, core: &mut Core, view_id: u32, list: &[u32]) {
-        for local in 0..self.views[view_id as usize].known.len() as u32 {
-            self.set_alive(core, view_id, local, list.binary_search(&local).is_ok());
-        }
+        self.use_listing(core, view_id, &list);
     }
 
     /// A server that has restarted registers the instances that a peer has.
@@ -92,8 +81,7 @@ impl ServiceDiscovery {
         let is_peer = |id| {
             id != own
                 && core.instances[id].service == core.instances[own].service
-                && core.instances[id].pauses == 0
-                && core.cut_by(host.owner(), id).is_none()
+                && core.reach(host.owner(), id, Duration::MAX) == Reach::Responds
         };
         let mut peers = self
             .hosts

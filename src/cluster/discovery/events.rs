@@ -1,6 +1,7 @@
 //! The messages and timers of this station: plain data, which the core keeps until it is due.
 
-use crate::core::id::InstanceId;
+use super::view::Listing;
+use crate::core::id::{InstanceId, SlotId};
 use protocol::discovery::{GossipTimer, HealthTimer, ProbeResult, SubscriberTimer};
 
 /// Messages about the state of instances. `view_id` is the number of the caller's view.
@@ -16,9 +17,9 @@ pub(crate) enum Message {
         result: ProbeResult,
     },
     /// To a registry, from this lease client.
-    Register(u32),
-    Renew(u32),
-    Deregister(u32),
+    Register(u32, InstanceId),
+    Renew(u32, InstanceId),
+    Deregister(u32, InstanceId),
     /// To this lease client: the registry has no lease to renew.
     UnknownLease(u32),
     Fetch {
@@ -28,7 +29,7 @@ pub(crate) enum Message {
     List {
         view_id: u32,
         number: u64,
-        instances: Box<[u32]>,
+        instances: Listing,
     },
     NoList {
         view_id: u32,
@@ -43,7 +44,7 @@ pub(crate) enum Message {
 /// A health check that has reached an instance.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Check {
-    pub(super) instance: InstanceId,
+    pub(super) instance: SlotId,
     pub(super) view_id: u32,
     pub(super) number: u64,
 }
@@ -51,7 +52,7 @@ pub(crate) struct Check {
 /// A request of Consul's agent to its instance.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct AgentCheck {
-    pub(crate) instance: InstanceId,
+    pub(crate) instance: SlotId,
     pub(super) key: u64,
 }
 
@@ -92,7 +93,7 @@ pub(super) enum TimerKind {
     },
     /// The same for the check of one instance.
     AgentCheck {
-        instance: InstanceId,
+        instance: SlotId,
     },
     Heartbeat {
         client_id: u32,
@@ -111,18 +112,26 @@ pub(super) enum TimerKind {
         member: u32,
         timer: GossipTimer,
     },
-    /// A caller reacts to the change of an endpoint, by the instance's number in the service.
+    /// The response to a caller's blocking query arrives.
+    Watch {
+        view_id: u32,
+    },
+    /// A caller reacts to the change of an endpoint.
     Endpoint {
         view_id: u32,
-        local: u32,
+        instance: InstanceId,
         change: u32,
         state: EndpointState,
     },
     /// The machine of an instance has been silent for too long, since the end of the given incarnation of the
     /// instance.
     NodeLost {
-        instance: InstanceId,
+        instance: SlotId,
         incarnation: u32,
+    },
+    /// The same may hold for a machine that is paused.
+    NodeFrozen {
+        instance: SlotId,
     },
 }
 

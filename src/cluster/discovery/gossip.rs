@@ -1,11 +1,12 @@
 //! Gossip: the instances of a service and its callers form one group, in which each is a member once.
 
-use super::view::ViewSource;
+use super::view::{Listing, ViewSource, listing};
 use super::{Message, ServiceDiscovery, TimerKind, purpose};
-use crate::core::{Address, Core, InstanceId};
+use crate::core::{Address, Core, InstanceId, Reach, SlotId};
 use clock::Instant;
 use engine::Keyed;
 use protocol::discovery::{Gossip, GossipAction, GossipConfig, GossipTimer};
+use protocol::internal::alive_since;
 
 /// One member of the group of a service.
 #[derive(Debug)]
@@ -18,7 +19,10 @@ pub(super) struct GossipMember {
     pub(super) config: GossipConfig,
     /// `None` while it is down.
     pub(super) machine: Option<Gossip>,
-    /// When its state machine was created.
+    /// For its draws.
+    pub(super) number: u64,
+    /// The instance for which its state machine was created, and when.
+    pub(super) instance: Option<InstanceId>,
     pub(super) since: Instant,
     /// It has found the others, so that callers use what the state machine knows.
     pub(super) has_joined: bool,
@@ -28,21 +32,29 @@ pub(super) struct GossipMember {
 
 impl ServiceDiscovery {
     /// The members at an instance are down.
-    pub(super) fn stop_gossip(&mut self, id: InstanceId) {
+    pub(super) fn stop_gossip(&mut self, id: SlotId) {
         let entry = |member: &&mut GossipMember| member.address == Address::Instance(id);
         for member in self.members.iter_mut().filter(entry) {
             member.machine = None;
         }
     }
 
-    fn new_member(&mut self, now: Instant, number: u32) {
-        let incarnation = self.incarnation(self.members[number as usize].address);
-        let key = Keyed::child(Keyed::child(self.key, purpose::MEMBER), number.into());
-        let member = &mut self.members[number as usize];
-        let (first, count) = member.group;
-        let address = number - first;
+    fn new_member(&mut self, core: &Core, number: u32) {
+        let (first, count) = self.members[number as usize].group;
+        let (address, now) = (number - first, core.now);
+        let exists = |seed: &u32| !matches!(self.members[(first + seed) as usize].address, Address::Instance(id) if core.instances[id].is_standby);
         // Each starts with the member after itself, so that not all contact the same one.
-        let seeds: Vec<u32> = (1..count).map(|step| (address + step) % count).collect();
+        let seeds = Vec::from_iter(
+            (1..count)
+                .map(|step| (address + step) % count)
+                .filter(exists),
+        );
+        let incarnation = self.incarnation(self.members[number as usize].address);
+        let member = &mut self.members[number as usize];
+        if let Address::Instance(id) = member.address {
+            member.instance = Some(core.instances[id].id);
+        }
+        let key = Keyed::child(Keyed::child(self.key, purpose::MEMBER), member.number);
         let seed = Keyed::child(key, incarnation.into());
         let machine = Gossip::new(&member.config, address, &seeds, now, seed);
         member.machine = Some(machine.expect("a model states spans that fit"));
@@ -51,11 +63,19 @@ impl ServiceDiscovery {
 
     pub(super) fn start_gossip(&mut self, core: &mut Core) {
         for member in 0..self.members.len() as u32 {
-            self.new_member(Instant::ZERO, member);
+            if !core.is_up(self.members[member as usize].address) {
+                continue;
+            }
+            self.new_member(core, member);
             let entry = &mut self.members[member as usize];
             entry.has_joined = true;
-            let (address, period) = (entry.address, entry.config.probe_interval);
-            let first = self.jitter(purpose::BEGIN, member.into(), period);
+            let (address, period, number) =
+                (entry.address, entry.config.probe_interval, entry.number);
+            if let (Some(view_id), service) = (entry.view_id, entry.service) {
+                let running = listing(core, service, |slot| core.instances[slot].is_up());
+                self.use_listing(core, view_id, &running);
+            }
+            let first = self.jitter(purpose::BEGIN, number, period);
             self.set_timer(
                 core,
                 Instant::ZERO + first,
@@ -76,15 +96,42 @@ impl ServiceDiscovery {
     }
 
     /// The members at an instance that restarts look for the others.
-    pub(super) fn join_gossip(&mut self, core: &mut Core, id: InstanceId) {
+    pub(super) fn join_gossip(&mut self, core: &mut Core, id: SlotId) {
         let now = core.now;
         for member in 0..self.members.len() as u32 {
             if self.members[member as usize].address != Address::Instance(id) {
                 continue;
             }
-            self.new_member(now, member);
+            self.new_member(core, member);
             self.members[member as usize].has_joined = false;
             self.with_member(core, member, |machine, out| machine.start(now, out));
+        }
+    }
+
+    /// A caller that restarts gets the members from the first instance that responds, as with memberlist's `Join`.
+    pub(super) fn restart_membership(&mut self, core: &mut Core, id: SlotId) {
+        for view_id in self.views_at(id) {
+            let ViewSource::Gossip(own) = self.views[view_id as usize].source else {
+                continue;
+            };
+            let GossipMember {
+                address,
+                group: (first, count),
+                config,
+                ..
+            } = self.members[own as usize];
+            let responds = |&other: &u32| {
+                let member = &self.members[other as usize];
+                member.machine.is_some()
+                    && matches!(member.address, Address::Instance(to) if to != id && core.reach(address, to, config.probe_interval) == Reach::Responds)
+            };
+            let seed = (first..first + count).find(responds);
+            self.clear_view(core, view_id);
+            self.use_listing(
+                core,
+                view_id,
+                &self.members_known_to(core, view_id, seed.unwrap_or(own)),
+            );
         }
     }
 
@@ -116,7 +163,7 @@ impl ServiceDiscovery {
         let mut actions = Vec::new();
         act(machine, &mut actions);
         let (own, service, first) = (member.address, member.service, member.group.0);
-        let mut finds_others = false;
+        let mut has_news = false;
         for action in actions {
             match action {
                 GossipAction::Send(address, bytes) => {
@@ -129,44 +176,46 @@ impl ServiceDiscovery {
                     let member = number;
                     self.set_timer(core, at, own, TimerKind::Gossip { member, timer });
                 }
-                GossipAction::Changed { address, alive } => {
-                    let member = &mut self.members[number as usize];
-                    finds_others |= !std::mem::replace(&mut member.has_joined, true);
-                    if let Some(view_id) = member.view_id {
-                        self.member_changed(core, view_id, address, alive);
-                    }
-                }
+                GossipAction::Changed { .. } => has_news = true,
             }
         }
-        if finds_others {
-            self.adopt_membership(core, number);
+        let member = &mut self.members[number as usize];
+        member.has_joined |= has_news;
+        // The protocol does not report a successor that takes the place of a member.
+        if let Some(view_id) = member.view_id
+            && member.has_joined
+            && (has_news
+                || !core.peers[self.views[view_id as usize].peers]
+                    .predecessors
+                    .is_empty())
+        {
+            self.use_listing(core, view_id, &self.members_known_to(core, view_id, number));
         }
     }
 
-    fn member_changed(&mut self, core: &mut Core, view_id: u32, address: u32, alive: bool) {
+    /// The instances that a member considers alive, with itself, as the caller with a view takes them.
+    fn members_known_to(&self, core: &Core, view_id: u32, number: u32) -> Listing {
+        let (member, view) = (
+            &self.members[number as usize],
+            &self.views[view_id as usize],
+        );
+        let (first, mut known) = (member.group.0, listing(core, view.service, |_| false));
+        let alive = member
+            .machine
+            .iter()
+            .flat_map(|it| alive_since(it).chain([(number - first, core.now)]));
         // The other members of the group are only callers.
-        if (address as usize) < self.views[view_id as usize].known.len() {
-            self.set_alive(core, view_id, address, alive);
+        for (local, since) in alive.filter(|it| (it.0 as usize) < view.known.len()) {
+            let other = &self.members[(first + local) as usize];
+            let believed = core.addressee(
+                view.peers,
+                core.first_instances[view.service as usize] + local,
+            );
+            known[local as usize] = other
+                .instance
+                .filter(|_| other.since <= since)
+                .or(Some(believed));
         }
-    }
-
-    /// A member that has just found the others knows the live ones, and itself.
-    fn adopt_membership(&mut self, core: &mut Core, number: u32) {
-        let member = &self.members[number as usize];
-        let (Some(view_id), Some(machine)) = (member.view_id, &member.machine) else {
-            return;
-        };
-        let view = &self.views[view_id as usize];
-        debug_assert!(matches!(view.source, ViewSource::Gossip(own) if own == number));
-        let mut alive = vec![false; view.known.len()];
-        let own = number - member.group.0;
-        for address in machine.alive().chain([own]) {
-            if let Some(alive) = alive.get_mut(address as usize) {
-                *alive = true;
-            }
-        }
-        for (local, alive) in (0..).zip(alive) {
-            self.set_alive(core, view_id, local, alive);
-        }
+        known
     }
 }

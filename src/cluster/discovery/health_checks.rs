@@ -3,7 +3,7 @@
 
 use super::view::ViewSource;
 use super::{Check, Message, ServiceDiscovery, TimerKind, purpose};
-use crate::core::{Address, Core, InstanceId, NewJob, Origin, Writes};
+use crate::core::{Address, Core, NewJob, Origin, SlotId, Writes};
 use crate::events::Job;
 use crate::span::JobTrigger;
 use clock::{Duration, Instant};
@@ -18,8 +18,9 @@ impl ServiceDiscovery {
                 continue;
             };
             let intervals = Vec::from_iter(checkers.iter().map(|one| one.config().interval));
+            let view_number = view.number;
             for (local, interval) in (0_u32..).zip(intervals) {
-                let number = u64::from(view_id) << 32 | u64::from(local);
+                let number = view_number << 32 | u64::from(local);
                 let first = self.jitter(purpose::CHECK, number, interval);
                 self.start_check(core, view_id, local, first);
             }
@@ -35,14 +36,10 @@ impl ServiceDiscovery {
     }
 
     /// A caller that restarts forgets all results, and probes at once.
-    pub(super) fn restart_checks(&mut self, core: &mut Core, id: InstanceId) {
+    pub(super) fn restart_checks(&mut self, core: &mut Core, id: SlotId) {
         let first_number = u64::from(self.incarnations[id.index()]) << 32;
-        for view_id in 0..self.views.len() as u32 {
-            let view = &mut self.views[view_id as usize];
-            if view.address != Address::Instance(id) {
-                continue;
-            }
-            let ViewSource::Checks(checkers) = &mut view.source else {
+        for view_id in self.views_at(id) {
+            let ViewSource::Checks(checkers) = &mut self.views[view_id as usize].source else {
                 continue;
             };
             for checker in checkers.iter_mut() {
@@ -81,7 +78,7 @@ impl ServiceDiscovery {
         };
         let path = [
             purpose::CHECK_WORK,
-            check.view_id.into(),
+            self.views[check.view_id as usize].number,
             instance.local.into(),
             check.number,
         ];
@@ -149,9 +146,14 @@ impl ServiceDiscovery {
     ) {
         let view = &self.views[view_id as usize];
         let (address, service) = (view.address, view.service);
-        let instance = Address::Instance(core.first_instances[service as usize] + local);
+        let slot = core.first_instances[service as usize] + local;
+        let instance = Address::Instance(slot);
         for action in actions {
             match action {
+                // An empty slot has no address.
+                HealthAction::Probe(number) if core.instances[slot].is_standby => {
+                    self.probe_answered(core, instance, view_id, number, ProbeResult::Unreachable);
+                }
                 HealthAction::Probe(number) => {
                     let message = Message::Probe { view_id, number };
                     self.send(core, service, (address, instance), message);

@@ -3,9 +3,9 @@
 //! location, never fails, and answers at the same instant.
 
 use super::cache::ResponseCache;
-use super::view::ViewSource;
+use super::view::{Listing, ViewSource, listing};
 use super::{Message, ServiceDiscovery, TimerKind, purpose};
-use crate::core::{Address, Core, InstanceId};
+use crate::core::{Address, Core, InstanceId, Reach, SlotId};
 use crate::facts::DiscoveryFact;
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed};
@@ -19,7 +19,9 @@ use protocol::discovery::{
 #[derive(Debug)]
 pub(super) struct RegistryHost {
     /// The instance at which it runs; `None`: the ideal registry.
-    pub(super) at: Option<InstanceId>,
+    pub(super) at: Option<SlotId>,
+    /// For its draws.
+    pub(super) number: u64,
     pub(super) config: RegistryConfig,
     /// `None` while that instance is down.
     pub(super) registry: Option<Registry>,
@@ -39,8 +41,10 @@ impl RegistryHost {
 /// An instance as the client of one registry.
 #[derive(Debug)]
 pub(super) struct LeaseClient {
-    pub(super) instance: InstanceId,
+    pub(super) instance: SlotId,
     pub(super) service: u32,
+    /// For its draws.
+    pub(super) number: u64,
     pub(super) host: u32,
     pub(super) terms: Terms,
     pub(super) machine: LeaseHolder,
@@ -51,7 +55,7 @@ const INCARNATION_SHIFT: u32 = 32;
 
 impl ServiceDiscovery {
     /// A registry is down, and loses its leases.
-    pub(super) fn stop_registries(&mut self, id: InstanceId) {
+    pub(super) fn stop_registries(&mut self, id: SlotId) {
         for host in self.hosts.iter_mut().filter(|host| host.at == Some(id)) {
             host.registry = None;
         }
@@ -60,14 +64,15 @@ impl ServiceDiscovery {
     pub(super) fn start_leases(&mut self, core: &mut Core) {
         let now = Instant::ZERO;
         for number in 0..self.hosts.len() as u32 {
-            let period = self.hosts[number as usize].config.eviction;
-            let first = self.jitter(purpose::EVICTION, number.into(), period);
+            let host = &self.hosts[number as usize];
+            let first = self.jitter(purpose::EVICTION, host.number, host.config.eviction);
             self.start_registry(core, number, first, true);
         }
         for client_id in 0..self.lease_clients.len() as u32 {
             let LeaseClient {
                 host,
                 instance,
+                number,
                 terms,
                 ..
             } = self.lease_clients[client_id as usize];
@@ -75,9 +80,9 @@ impl ServiceDiscovery {
             if core.instances[instance].is_up()
                 && let Some(registry) = &mut self.hosts[host as usize].registry
             {
-                registry.register(now, instance.into(), terms);
+                registry.register(now, core.instances[instance].id.into(), terms);
             }
-            let delay = self.jitter(purpose::HEARTBEAT, client_id.into(), terms.heartbeat);
+            let delay = self.jitter(purpose::HEARTBEAT, number, terms.heartbeat);
             let mut actions = Vec::new();
             let machine = &self.lease_clients[client_id as usize].machine;
             machine.go_on(now, delay, &mut actions);
@@ -88,13 +93,14 @@ impl ServiceDiscovery {
             registry.assume_renewed(now);
         }
         for view_id in 0..self.views.len() as u32 {
-            let ViewSource::Leases { subscriber, .. } = &self.views[view_id as usize].source else {
+            let view = &self.views[view_id as usize];
+            let ViewSource::Leases { subscriber, .. } = &view.source else {
                 continue;
             };
-            let refresh = subscriber.config().refresh;
-            let first = self.jitter(purpose::FETCH, view_id.into(), refresh);
+            let first = self.jitter(purpose::FETCH, view.number, subscriber.config().refresh);
+            let running = listing(core, view.service, |slot| core.instances[slot].is_up());
             self.start_fetching(core, view_id, first);
-            self.start_balancer_cache(core, view_id);
+            self.take_first_list(core, view_id, running);
         }
     }
 
@@ -139,17 +145,14 @@ impl ServiceDiscovery {
             return;
         };
         host.evictions += 1;
-        let mut bits = Keyed::new(Keyed::child(
-            Keyed::child(key, number.into()),
-            host.evictions,
-        ));
+        let mut bits = Keyed::new(Keyed::child(Keyed::child(key, host.number), host.evictions));
         registry.evict(core.now, &mut || bits.next_u64(), &mut Vec::new());
         let due = registry.due();
         self.set_eviction(core, due, number);
     }
 
     /// The registries at an instance that restarts start again.
-    pub(super) fn start_registries(&mut self, core: &mut Core, id: InstanceId) {
+    pub(super) fn start_registries(&mut self, core: &mut Core, id: SlotId) {
         for number in 0..self.hosts.len() as u32 {
             let host = &self.hosts[number as usize];
             if host.at == Some(id) {
@@ -161,7 +164,7 @@ impl ServiceDiscovery {
     }
 
     /// An instance that restarts requests its leases.
-    pub(super) fn restart_leases(&mut self, core: &mut Core, id: InstanceId) {
+    pub(super) fn restart_leases(&mut self, core: &mut Core, id: SlotId) {
         for client_id in 0..self.lease_clients.len() as u32 {
             let entry = &self.lease_clients[client_id as usize];
             if entry.instance == id {
@@ -172,22 +175,31 @@ impl ServiceDiscovery {
         }
     }
 
-    /// A caller that restarts fetches its lists at once.
-    pub(super) fn restart_fetching(&mut self, core: &mut Core, id: InstanceId) {
+    /// A caller that restarts gets its lists while it starts, if a registry responds. Otherwise it knows no instance.
+    pub(super) fn restart_fetching(&mut self, core: &mut Core, id: SlotId) {
         let first_number = u64::from(self.incarnations[id.index()]) << INCARNATION_SHIFT;
-        for view_id in 0..self.views.len() as u32 {
+        for view_id in self.views_at(id) {
             let view = &mut self.views[view_id as usize];
-            if view.address != Address::Instance(id) {
+            let ViewSource::Leases { subscriber, hosts } = &mut view.source else {
                 continue;
-            }
+            };
+            let (config, hosts) = (subscriber.config(), hosts.0..hosts.0 + hosts.1);
+            *subscriber = Subscriber::new(config, first_number)
+                .expect("this configuration was accepted before");
             if let Some(cache) = &mut view.balancer_cache {
                 cache.is_filled = false;
             }
-            if let ViewSource::Leases { subscriber, .. } = &mut view.source {
-                *subscriber = Subscriber::new(subscriber.config(), first_number)
-                    .expect("this configuration was accepted before");
-                self.start_fetching(core, view_id, Duration::ZERO);
+            let (caller, service) = (view.address, view.service);
+            self.clear_view(core, view_id);
+            let list = hosts.into_iter().find_map(|host| {
+                let responds = |at| core.reach(caller, at, config.timeout) == Reach::Responds;
+                let is_reached = self.hosts[host as usize].at.is_none_or(responds);
+                is_reached.then(|| self.list(core, host, service))?
+            });
+            if let Some(list) = list {
+                self.take_list(core, view_id, &list);
             }
+            self.start_fetching(core, view_id, Duration::ZERO);
         }
     }
 
@@ -202,12 +214,12 @@ impl ServiceDiscovery {
     }
 
     fn apply_lease_actions(&mut self, core: &mut Core, client_id: u32, actions: Vec<LeaseAction>) {
+        let instance = self.lease_clients[client_id as usize].instance;
         for action in actions {
             let message = match action {
-                LeaseAction::Register => Message::Register(client_id),
-                LeaseAction::Renew => Message::Renew(client_id),
+                LeaseAction::Register => Message::Register(client_id, core.instances[instance].id),
+                LeaseAction::Renew => Message::Renew(client_id, core.instances[instance].id),
                 LeaseAction::SetTimer(at) => {
-                    let instance = self.lease_clients[client_id as usize].instance;
                     self.set_timer(
                         core,
                         at,
@@ -226,6 +238,7 @@ impl ServiceDiscovery {
         let client = &self.lease_clients[client_id as usize];
         let (from, service) = (Address::Instance(client.instance), client.service);
         match self.hosts[client.host as usize].at {
+            Some(id) if core.instances[id].is_standby => {}
             Some(id) => self.send(core, service, (from, Address::Instance(id)), message),
             None => {
                 core.reporter
@@ -235,21 +248,21 @@ impl ServiceDiscovery {
         }
     }
 
-    pub(super) fn on_register(&mut self, core: &mut Core, client_id: u32) {
+    pub(super) fn on_register(&mut self, core: &mut Core, client_id: u32, holder: InstanceId) {
         let client = &self.lease_clients[client_id as usize];
         if let Some(registry) = &mut self.hosts[client.host as usize].registry {
-            registry.register(core.now, client.instance.into(), client.terms);
+            registry.register(core.now, holder.into(), client.terms);
         }
     }
 
-    pub(super) fn on_renew(&mut self, core: &mut Core, client_id: u32) {
+    pub(super) fn on_renew(&mut self, core: &mut Core, client_id: u32, holder: InstanceId) {
         let client = &self.lease_clients[client_id as usize];
         let (instance, service) = (client.instance, client.service);
         let host = &mut self.hosts[client.host as usize];
         let Some(registry) = &mut host.registry else {
             return;
         };
-        if registry.renew(core.now, instance.into()) {
+        if registry.renew(core.now, holder.into()) {
             return;
         }
         match host.at {
@@ -298,6 +311,9 @@ impl ServiceDiscovery {
                 SubscriberAction::Fetch { registry, number } => {
                     let host = hosts.0 + registry;
                     match self.hosts[host as usize].at {
+                        Some(id) if core.instances[id].is_standby => {
+                            self.on_no_list(core, view_id, number)
+                        }
                         Some(id) => {
                             let message = Message::Fetch { view_id, number };
                             let route = (address, Address::Instance(id));
@@ -316,9 +332,9 @@ impl ServiceDiscovery {
         }
     }
 
-    /// The instances of a service that a caller gets from a registry, by their numbers in it; `None` while it serves no
+    /// The instances of a service that a caller gets from a registry, the newest of each slot; `None` while it serves no
     /// list.
-    fn list(&mut self, core: &Core, host: u32, service: u32) -> Option<Box<[u32]>> {
+    fn list(&mut self, core: &Core, host: u32, service: u32) -> Option<Listing> {
         let RegistryHost {
             registry, cache, ..
         } = &mut self.hosts[host as usize];
@@ -326,11 +342,14 @@ impl ServiceDiscovery {
         if !registry.speaks(core.now) {
             return None;
         }
-        let first = u32::from(core.first_instances[service as usize]);
-        let count = core.services[service as usize].instances;
-        let instances = cache.instances(registry).into_iter();
-        let matching = instances.filter_map(|id| id.checked_sub(first));
-        Some(matching.filter(|local| *local < count).collect())
+        let mut list = listing(core, service, |_| false);
+        for instance in cache.instances(registry).into_iter().map(InstanceId::from) {
+            let slot = &core.instances[core.slot_of(instance)];
+            if slot.service == service {
+                list[slot.local as usize] = Some(instance);
+            }
+        }
+        Some(list)
     }
 
     pub(super) fn on_fetch(&mut self, core: &mut Core, at: Address, view_id: u32, number: u64) {
@@ -358,7 +377,7 @@ impl ServiceDiscovery {
         self.send(core, service, (at, caller), message);
     }
 
-    pub(super) fn on_list(&mut self, core: &mut Core, view_id: u32, number: u64, list: &[u32]) {
+    pub(super) fn on_list(&mut self, core: &mut Core, view_id: u32, number: u64, list: &Listing) {
         let view = &mut self.views[view_id as usize];
         let ViewSource::Leases { subscriber, .. } = &mut view.source else {
             return;

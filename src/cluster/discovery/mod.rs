@@ -2,8 +2,7 @@
 //! `protocol::discovery`.
 //!
 //! A run starts as if everything had worked for a long time: every caller knows every instance, and leases are
-//! valid. A caller instance that restarts has lost its knowledge; it considers an instance alive until it
-//! learns otherwise.
+//! valid. A caller that restarts has lost its knowledge, and asks for it again while it starts.
 
 mod cache;
 mod consul;
@@ -19,7 +18,7 @@ mod setup;
 mod termination;
 mod view;
 
-use crate::core::{Address, Core, InstanceId};
+use crate::core::{Address, Core, SlotId};
 use crate::facts::DiscoveryFact;
 use crate::stations::Station;
 use clock::{Duration, Instant};
@@ -32,7 +31,7 @@ use gossip::GossipMember;
 use leases::{LeaseClient, RegistryHost};
 use protocol::discovery::ProbeResult;
 use std::collections::BTreeMap;
-use view::View;
+use view::{Listing, View};
 
 /// What all callers know.
 #[derive(Debug, Default)]
@@ -46,8 +45,8 @@ pub(crate) struct ServiceDiscovery {
     endpoints: Vec<Endpoints>,
     /// By service that uses it.
     consul: BTreeMap<u32, Consul>,
-    /// By service with `dns`, then by instance: whether the name stands for it.
-    names: BTreeMap<u32, Box<[bool]>>,
+    /// By service with `dns`: what its name stands for.
+    names: BTreeMap<u32, Listing>,
     /// By service: how many callers have a view of it.
     watchers: Vec<u32>,
     /// By instance: when it last went down.
@@ -103,13 +102,14 @@ impl ServiceDiscovery {
     }
 
     /// The process of an instance runs again, and finds out whom it can call. Its start-up steps need that already.
-    pub(crate) fn restart_views(&mut self, core: &mut Core, id: InstanceId) {
+    pub(crate) fn restart_views(&mut self, core: &mut Core, id: SlotId) {
         if !self.is_static() {
             self.restart_fetching(core, id);
             self.restart_checks(core, id);
             self.reload_endpoints(core, id);
             self.restart_lookups(core, id);
-            self.review_consul(core);
+            self.restart_watches(core, id);
+            self.restart_membership(core, id);
         }
     }
 
@@ -167,10 +167,10 @@ impl ServiceDiscovery {
                 number,
                 result,
             } => self.probe_answered(core, from, view_id, number, result),
-            Message::Register(client_id) => self.on_register(core, client_id),
-            Message::Renew(client_id) => self.on_renew(core, client_id),
+            Message::Register(client_id, instance) => self.on_register(core, client_id, instance),
+            Message::Renew(client_id, instance) => self.on_renew(core, client_id, instance),
             Message::UnknownLease(client_id) => self.on_unknown_lease(core, client_id),
-            Message::Deregister(client_id) => self.on_deregister(client_id),
+            Message::Deregister(client_id, instance) => self.on_deregister(client_id, instance),
             Message::Fetch { view_id, number } => self.on_fetch(core, to, view_id, number),
             Message::List {
                 view_id,
@@ -238,10 +238,12 @@ impl ServiceDiscovery {
             TimerKind::Gossip { member, timer } => self.on_gossip_timer(core, member, timer),
             TimerKind::Endpoint {
                 view_id,
-                local,
+                instance,
                 change,
                 state,
-            } => self.endpoint_changed(core, view_id, local, (change, state)),
+            } => self.endpoint_changed(core, view_id, instance, (change, state)),
+            TimerKind::Watch { view_id } => self.on_watch_response(core, view_id),
+            TimerKind::NodeFrozen { instance } => self.review_frozen_node(core, instance),
             TimerKind::NodeLost {
                 instance,
                 incarnation,
@@ -264,7 +266,7 @@ impl Station for ServiceDiscovery {
         self.start_consul(core);
     }
 
-    fn crashed(&mut self, core: &mut Core, id: InstanceId) {
+    fn crashed(&mut self, core: &mut Core, id: SlotId) {
         if self.is_static() {
             return;
         }
@@ -280,7 +282,7 @@ impl Station for ServiceDiscovery {
         self.update_name(core, id);
     }
 
-    fn started(&mut self, core: &mut Core, id: InstanceId) {
+    fn started(&mut self, core: &mut Core, id: SlotId) {
         if self.is_static() {
             return;
         }
@@ -297,7 +299,7 @@ impl Station for ServiceDiscovery {
         }
     }
 
-    fn pause_changed(&mut self, core: &mut Core, id: InstanceId) {
+    fn pause_changed(&mut self, core: &mut Core, id: SlotId) {
         if core.instances[id].has_started() {
             let is_paused = core.instances[id].pauses > 0;
             self.expect_notice(
@@ -310,10 +312,11 @@ impl Station for ServiceDiscovery {
                 },
             );
         }
+        self.review_frozen_node(core, id);
         self.review_consul(core);
     }
 
-    fn terminating(&mut self, core: &mut Core, id: InstanceId) {
+    fn terminating(&mut self, core: &mut Core, id: SlotId) {
         self.expect_notice(core, id, Change::Stop);
         self.announce_termination(core, id);
         self.leave_consul(core, id);

@@ -2,14 +2,14 @@
 
 use super::ServiceDiscovery;
 use super::cache::ResponseCache;
-use super::consul::Consul;
+use super::consul::{Consul, Watch};
 use super::dns::Resolver;
 use super::endpoints::Endpoints;
 use super::eureka::BalancerCache;
 use super::gossip::GossipMember;
 use super::leases::{LeaseClient, RegistryHost, subscriber_config};
 use super::view::{View, ViewSource};
-use crate::core::{Address, Caller, Core};
+use crate::core::{Address, Caller, Core, DrawNumbers};
 use clock::{Duration, Instant};
 use engine::stream_key;
 use model::internal::{balancer_options, discovery_preset, eureka, phantom_clients};
@@ -46,7 +46,12 @@ impl ServiceDiscovery {
                 Discovery::Static => continue,
                 Discovery::HealthCheck(_) if discovery_preset(model, service).is_some() => {
                     for caller in &callers {
-                        discovery.add_view(core, service, *caller, ViewSource::Catalog);
+                        discovery.add_view(
+                            core,
+                            service,
+                            *caller,
+                            ViewSource::Catalog(Watch::default()),
+                        );
                     }
                 }
                 Discovery::HealthCheck(check) => {
@@ -91,8 +96,7 @@ impl ServiceDiscovery {
                     discovery.add_gossip_group(core, service, gossip, &callers)
                 }
                 Discovery::Kubernetes(kubernetes) => {
-                    let endpoints =
-                        Endpoints::new(service, core.services[service].instances, kubernetes);
+                    let endpoints = Endpoints::new(core, service as u32, kubernetes);
                     for caller in &callers {
                         discovery.add_view(core, service, *caller, endpoints.current_view());
                     }
@@ -101,7 +105,35 @@ impl ServiceDiscovery {
             }
             discovery.watchers[service] = callers.len() as u32;
         }
+        discovery.number_draws(core);
         discovery
+    }
+
+    fn number_draws(&mut self, core: &Core) {
+        let owner = |address| match address {
+            Address::Instance(id) => Some(&core.instances[id]),
+            Address::Clients(_) | Address::Nowhere => None,
+        };
+        let [mut views, mut clients, mut hosts, mut members]: [DrawNumbers; 4] = Default::default();
+        for host in &mut self.hosts {
+            host.number = hosts.next(owner(host.owner()), 0);
+        }
+        for view in &mut self.views {
+            view.number = views.next(owner(view.address), view.service.into());
+        }
+        for client in &mut self.lease_clients {
+            let (own, host) = (
+                &core.instances[client.instance],
+                &self.hosts[client.host as usize],
+            );
+            client.number = match owner(host.owner()).filter(|it| it.is_spare) {
+                Some(spare) => clients.next(Some(spare), own.place_key()),
+                None => clients.next(Some(own), host.number),
+            };
+        }
+        for member in &mut self.members {
+            member.number = members.next(owner(member.address), member.service.into());
+        }
     }
 
     fn add_view(&mut self, core: &Core, service: usize, caller: Caller, source: ViewSource) -> u32 {
@@ -109,6 +141,7 @@ impl ServiceDiscovery {
         self.views.push(View {
             address: caller.address,
             service: service as u32,
+            number: 0,
             peers: caller.peers,
             source,
             balancer_cache: None,
@@ -145,6 +178,7 @@ impl ServiceDiscovery {
                 self.lease_clients.push(LeaseClient {
                     instance: core.first_instances[service] + local,
                     service: service as u32,
+                    number: 0,
                     host,
                     terms,
                     machine: LeaseHolder::new(lease.heartbeat).expect("a model's is above 0"),
@@ -194,6 +228,7 @@ impl ServiceDiscovery {
             for number in 0..count {
                 self.hosts.push(RegistryHost {
                     at: first_at.map(|first| first + number),
+                    number: 0,
                     config,
                     registry: None,
                     spring: None,
@@ -226,7 +261,12 @@ impl ServiceDiscovery {
         let others = callers.iter().map(|caller| caller.address);
         let others = others.filter(|address| !addresses.contains(address));
         addresses.extend(others.collect::<Vec<_>>());
-        let members = addresses.len() as u32;
+        let group = (self.members.len() as u32, addresses.len() as u32);
+        let members = addresses
+            .iter()
+            .filter(|it| core.is_up(**it))
+            .count()
+            .max(1) as u32;
         let suspicion = || GossipConfig::suspicion_timeout(members, gossip.probe_interval);
         let config = GossipConfig {
             probe_interval: gossip.probe_interval,
@@ -235,7 +275,6 @@ impl ServiceDiscovery {
             suspect_for: gossip.suspect_for.unwrap_or_else(suspicion),
             members,
         };
-        let group = (self.members.len() as u32, members);
         for (number, address) in (group.0..).zip(addresses) {
             let caller = callers.iter().find(|caller| caller.address == address);
             let view_id = caller
@@ -246,6 +285,8 @@ impl ServiceDiscovery {
                 group,
                 config,
                 machine: None,
+                number: 0,
+                instance: None,
                 since: Instant::ZERO,
                 has_joined: false,
                 view_id,

@@ -2,31 +2,31 @@
 //! it returns its leases, and it informs its gossip group. The folder `deployments` updates static lists.
 
 use super::{Message, ServiceDiscovery};
-use crate::core::{Address, Core, InstanceId};
+use crate::core::{Address, Core, InstanceId, SlotId};
 use protocol::discovery::GossipAction;
 
 impl ServiceDiscovery {
     /// An instance has begun to stop, and announces it. Its probes fail without any action.
-    pub(super) fn announce_termination(&mut self, core: &mut Core, id: InstanceId) {
+    pub(super) fn announce_termination(&mut self, core: &mut Core, id: SlotId) {
         for client_id in 0..self.lease_clients.len() as u32 {
             if self.lease_clients[client_id as usize].instance == id {
-                self.send_to_registry(core, client_id, Message::Deregister(client_id));
+                let message = Message::Deregister(client_id, core.instances[id].id);
+                self.send_to_registry(core, client_id, message);
             }
         }
         self.leave_group(core, id);
     }
 
     /// A registry learns that an instance returns its lease.
-    pub(super) fn on_deregister(&mut self, client_id: u32) {
-        let client_id = &self.lease_clients[client_id as usize];
-        let (instance, host) = (client_id.instance, client_id.host);
+    pub(super) fn on_deregister(&mut self, client_id: u32, instance: InstanceId) {
+        let host = self.lease_clients[client_id as usize].host;
         if let Some(registry) = &mut self.hosts[host as usize].registry {
             registry.cancel(instance.into());
         }
     }
 
     /// An instance leaves the group of its own service. It keeps its last view of the services that it calls.
-    fn leave_group(&mut self, core: &mut Core, id: InstanceId) {
+    fn leave_group(&mut self, core: &mut Core, id: SlotId) {
         let service = core.instances[id].service;
         let from = Address::Instance(id);
         let mut members = self.members.iter_mut();

@@ -1,20 +1,34 @@
 //! What one caller knows of one service, and what is reported when this changes.
 
 use super::ServiceDiscovery;
+use super::consul::Watch;
 use super::delays::Unnoticed;
 use super::dns::Resolver;
 use super::eureka::BalancerCache;
 use super::events::EndpointState;
-use crate::core::{Address, Core, InstanceId, PeersId};
+use crate::core::{Address, Core, InstanceId, PeersId, SlotId};
 use crate::facts::DiscoveryFact;
 use clock::Duration;
 use protocol::discovery::{HealthChecker, Subscriber};
+
+/// By slot of a service: the instance that a source of discovery names there.
+pub(super) type Listing = Box<[Option<InstanceId>]>;
+
+/// The listing of the instances of a service that pass a test.
+pub(super) fn listing(core: &Core, service: u32, is_listed: impl Fn(SlotId) -> bool) -> Listing {
+    let slots = core.instances_of(service);
+    slots
+        .map(|slot| is_listed(slot).then(|| core.instances[slot].id))
+        .collect()
+}
 
 /// A caller's view of a service.
 #[derive(Debug)]
 pub(super) struct View {
     pub(super) address: Address,
     pub(super) service: u32,
+    /// For its draws.
+    pub(super) number: u64,
     /// The peers that use it.
     pub(super) peers: PeersId,
     pub(super) source: ViewSource,
@@ -51,14 +65,14 @@ pub(super) enum ViewSource {
     /// By instance: the last change that the caller knows, and the state since then.
     Endpoints(Box<[(u32, EndpointState)]>),
     /// A blocking query for the instances that pass their checks in Consul.
-    Catalog,
+    Catalog(Watch),
     /// The answer for a name, which is kept for this time.
     Dns { ttl: Duration },
 }
 
 impl View {
     pub(super) fn has_preset(&self) -> bool {
-        self.balancer_cache.is_some() || matches!(self.source, ViewSource::Catalog)
+        self.balancer_cache.is_some() || matches!(self.source, ViewSource::Catalog(_))
     }
 
     pub(super) fn has_dns(&self) -> bool {
@@ -67,7 +81,7 @@ impl View {
 
     /// Reports how many instances the caller leaves out, with those that do not exist and that it has not seen go.
     pub(super) fn report(&mut self, core: &mut Core) {
-        let is_left_out = |&(at, id): &(usize, InstanceId)| {
+        let is_left_out = |&(at, id): &(usize, SlotId)| {
             !self.known[at] || core.instances[id].is_standby && !self.undetected[at]
         };
         let all = core.instances_of(self.service).enumerate();
@@ -81,6 +95,47 @@ impl View {
 }
 
 impl ServiceDiscovery {
+    /// A caller knows these instances, and no others. It adds the new ones first, so that it is never without any.
+    pub(super) fn use_listing(
+        &mut self,
+        core: &mut Core,
+        view_id: u32,
+        listing: &[Option<InstanceId>],
+    ) {
+        for &instance in listing.iter().flatten() {
+            self.add_instance(core, view_id, instance);
+        }
+        for (local, _) in (0..).zip(listing).filter(|(_, it)| it.is_none()) {
+            self.set_alive(core, view_id, local, false);
+        }
+    }
+
+    /// A caller considers an instance alive, in place of any other in its slot.
+    pub(super) fn add_instance(&mut self, core: &mut Core, view_id: u32, instance: InstanceId) {
+        let (slot, peers) = (core.slot_of(instance), self.views[view_id as usize].peers);
+        let local = core.instances[slot].local;
+        if core.addressee(peers, slot) < instance {
+            self.set_alive(core, view_id, local, false);
+        }
+        core.learn_address(peers, instance);
+        self.set_alive(core, view_id, local, true);
+    }
+
+    /// A caller that has just started knows nothing.
+    pub(super) fn clear_view(&mut self, core: &mut Core, view_id: u32) {
+        let view = &mut self.views[view_id as usize];
+        view.known.fill(false);
+        view.report(core);
+        self.update_balancer(core, view_id);
+    }
+
+    /// The views that an instance has of other services.
+    pub(super) fn views_at(&self, id: SlotId) -> Vec<u32> {
+        let views = (0..).zip(&self.views);
+        let own = views.filter(|(_, view)| view.address == Address::Instance(id));
+        own.map(|(view_id, _)| view_id).collect()
+    }
+
     /// A caller considers an instance, by its number in the service, alive or not from now on.
     pub(super) fn set_alive(&mut self, core: &mut Core, view_id: u32, local: u32, alive: bool) {
         let view = &mut self.views[view_id as usize];
@@ -95,11 +150,12 @@ impl ServiceDiscovery {
             view.report_delay(core, local, alive);
         } else if !alive {
             let id = core.first_instances[service] + local;
+            let runs = core.instances[id].has_started() && core.has_address(view.peers, id);
             if core.instances[id].terminating {
                 // It has announced its stop.
-            } else if view.has_dns() && core.instances[id].has_started() {
+            } else if view.has_dns() && runs {
                 // It is a standby, or has only just come back.
-            } else if core.instances[id].has_started() {
+            } else if runs {
                 core.reporter.discovery(service, DiscoveryFact::FalseAlarm);
             } else if was_undetected && core.peers[view.peers].hosts.is_in_rotation(local) {
                 let after = core.now.since(self.down_since[id.index()]);
@@ -141,7 +197,7 @@ impl ServiceDiscovery {
     }
 
     /// An instance is down: callers that know it have not noticed yet, and its own knowledge is lost.
-    pub(super) fn instance_went_down(&mut self, core: &mut Core, id: InstanceId) {
+    pub(super) fn instance_went_down(&mut self, core: &mut Core, id: SlotId) {
         let instance = &core.instances[id];
         let (service, local) = (instance.service, instance.local as usize);
         for view_id in 0..self.views.len() {
@@ -164,11 +220,11 @@ impl ServiceDiscovery {
         self.update_members(core, service);
     }
 
-    /// An instance is up: callers have nothing left to notice.
-    pub(super) fn instance_came_up(&mut self, core: &mut Core, id: InstanceId) {
+    /// An instance is up: callers that have its address have nothing left to notice.
+    pub(super) fn instance_came_up(&mut self, core: &mut Core, id: SlotId) {
         let instance = &core.instances[id];
         for view in &mut self.views {
-            if view.service == instance.service {
+            if view.service == instance.service && core.has_address(view.peers, id) {
                 view.undetected[instance.local as usize] = false;
             }
         }

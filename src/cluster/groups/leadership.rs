@@ -2,7 +2,7 @@
 //! the one with the latest term.
 
 use super::Groups;
-use crate::core::{Core, InstanceId, Notice, ReplicaId};
+use crate::core::{Core, Notice, ReplicaId, SlotId};
 use crate::facts::GroupFact;
 use clock::Instant;
 use protocol::replication::{Role, Term};
@@ -48,7 +48,7 @@ impl Groups {
     fn current_leader(
         &self,
         id: ReplicaId,
-        runs: impl Fn(InstanceId) -> bool,
+        runs: impl Fn(SlotId) -> bool,
     ) -> Option<(ReplicaId, Term)> {
         let leads = |id: ReplicaId| match self.replicas[id].role {
             Some(Role::Leader(term)) if runs(self.instance(id)) => Some((id, term)),
@@ -89,7 +89,7 @@ impl Groups {
     /// Determines the leader of a replica's group again, and reports a change.
     pub(super) fn find_leader(&mut self, core: &mut Core, id: ReplicaId) {
         let instances = &core.instances;
-        let runs = |instance_id: InstanceId| {
+        let runs = |instance_id: SlotId| {
             let instance = &instances[instance_id];
             instance.is_up() && instance.pauses == 0
         };

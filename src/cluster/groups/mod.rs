@@ -13,7 +13,7 @@ mod replica;
 mod routing;
 mod steps;
 
-use crate::core::{Address, Core, InstanceId, ReplicaId, StepId, Table, TimerHandle, sampler};
+use crate::core::{Address, Core, ReplicaId, SlotId, StepId, Table, TimerHandle, sampler};
 use crate::stations::Station;
 use clock::{Duration, Instant};
 use driver::Input;
@@ -44,7 +44,7 @@ struct Group {
     service: u32,
     name: String,
     /// The world's number of its instance 0.
-    first_instance: InstanceId,
+    first_instance: SlotId,
     first_replica: ReplicaId,
     size: u32,
     buffer: FailoverBuffer,
@@ -128,7 +128,7 @@ impl Groups {
     }
 
     /// The instance of a replica.
-    fn instance(&self, id: ReplicaId) -> InstanceId {
+    fn instance(&self, id: ReplicaId) -> SlotId {
         self.group(id).first_instance + self.replicas[id].node.0
     }
 
@@ -195,7 +195,7 @@ impl Station for Groups {
     }
 
     /// A replica keeps what it has forced to its disk, and nothing else.
-    fn crashed(&mut self, core: &mut Core, instance: InstanceId) {
+    fn crashed(&mut self, core: &mut Core, instance: SlotId) {
         let id = core.instances[instance].replica;
         // It may have crashed again while it was starting.
         if id == ReplicaId::NONE || !self.replicas[id].running {
@@ -210,7 +210,7 @@ impl Station for Groups {
         self.find_leader(core, id);
     }
 
-    fn started(&mut self, core: &mut Core, instance: InstanceId) {
+    fn started(&mut self, core: &mut Core, instance: SlotId) {
         let id = core.instances[instance].replica;
         if id == ReplicaId::NONE {
             return;
@@ -222,7 +222,7 @@ impl Station for Groups {
     }
 
     /// A paused replica does not lead.
-    fn pause_changed(&mut self, core: &mut Core, instance: InstanceId) {
+    fn pause_changed(&mut self, core: &mut Core, instance: SlotId) {
         let id = core.instances[instance].replica;
         if id != ReplicaId::NONE {
             self.find_leader(core, id);

@@ -4,7 +4,7 @@
 
 pub(crate) mod events;
 
-use crate::core::{Address, Core, InstanceId, NewJob, Notice, Origin, Writes};
+use crate::core::{Address, Core, DrawNumbers, NewJob, Notice, Origin, SlotId, Writes};
 use crate::span::JobTrigger;
 use crate::stations::Station;
 use clock::Duration;
@@ -35,7 +35,9 @@ enum Purpose {
 #[derive(Debug)]
 struct Prober {
     purpose: Purpose,
-    instance: InstanceId,
+    instance: SlotId,
+    /// For its draws.
+    draws: u64,
     probe: Probe,
     /// The first operation of the endpoint that a probe runs.
     entry: Option<u32>,
@@ -61,7 +63,7 @@ impl Prober {
 
 impl Probes {
     pub(crate) fn new(model: &Model, core: &Core, seed: u64, replication: u32) -> Self {
-        let mut list = Vec::new();
+        let (mut list, mut numbers) = (Vec::new(), DrawNumbers::default());
         for (number, service) in model.services.iter().enumerate() {
             let readiness = match &service.discovery {
                 Discovery::Kubernetes(kubernetes) => kubernetes.readiness,
@@ -87,8 +89,11 @@ impl Probes {
                         )
                     });
             let probes = readiness.into_iter().chain(liveness).chain(jobs);
-            let probers = probes.flat_map(|probe| instances.clone().map(move |id| (probe, id)));
-            list.extend(probers.map(|((purpose, probe), instance)| Prober {
+            let probers = (0..)
+                .zip(probes)
+                .flat_map(|probe| instances.clone().map(move |id| (probe, id)));
+            list.extend(probers.map(|((which, (purpose, probe)), instance)| Prober {
+                draws: numbers.next(Some(&core.instances[instance]), which),
                 purpose,
                 instance,
                 probe,
@@ -127,6 +132,9 @@ impl Probes {
                 }
             }
             Timer::Next { .. } => {}
+            // The kubelet is paused, too.
+            Timer::Timeout(job)
+                if core.is_machine_frozen(self.list[job.prober as usize].instance) => {}
             Timer::Timeout(job) => self.answered(core, job, false),
         }
     }
@@ -163,7 +171,7 @@ impl Probes {
                     job: crate::events::Job::Probe(job),
                     instance,
                     entry,
-                    key: Keyed::child(Keyed::child(self.key, number.into()), job.number.into()),
+                    key: Keyed::child(Keyed::child(self.key, prober.draws), job.number.into()),
                     origin: Origin::NONE,
                     cause: if prober.purpose == Purpose::Work {
                         JobTrigger::Refresh
@@ -209,7 +217,7 @@ impl Probes {
         }
     }
 
-    fn of(&self, instance: InstanceId) -> Vec<u32> {
+    fn of(&self, instance: SlotId) -> Vec<u32> {
         let all = (0..).zip(&self.list);
         let own = all.filter(|(_, prober)| prober.instance == instance);
         own.map(|(number, _)| number).collect()
@@ -221,7 +229,7 @@ impl Station for Probes {
     fn start(&mut self, core: &mut Core) {
         for (number, prober) in (0..).zip(&self.list) {
             if core.instances[prober.instance].is_up() {
-                let mut bits = Keyed::new(Keyed::child(self.key, u64::from(number) << 32));
+                let mut bits = Keyed::new(Keyed::child(self.key, prober.draws.rotate_left(32)));
                 let first = prober.probe.interval.mul_f64(bits.unit());
                 let (prober, incarnation) = (number, 0);
                 Self::set_timer(
@@ -236,14 +244,14 @@ impl Station for Probes {
         }
     }
 
-    fn crashed(&mut self, _: &mut Core, instance: InstanceId) {
+    fn crashed(&mut self, _: &mut Core, instance: SlotId) {
         for number in self.of(instance) {
             self.list[number as usize].stop();
         }
     }
 
     /// An instance that is to stop is not restarted.
-    fn terminating(&mut self, _: &mut Core, instance: InstanceId) {
+    fn terminating(&mut self, _: &mut Core, instance: SlotId) {
         for number in self.of(instance) {
             let prober = &mut self.list[number as usize];
             if prober.purpose == Purpose::Liveness {
@@ -253,7 +261,7 @@ impl Station for Probes {
     }
 
     /// An instance that is starting is not ready until a probe succeeds.
-    fn started(&mut self, core: &mut Core, instance: InstanceId) {
+    fn started(&mut self, core: &mut Core, instance: SlotId) {
         for number in self.of(instance) {
             let prober = &mut self.list[number as usize];
             prober.failures = 0;
@@ -263,7 +271,7 @@ impl Station for Probes {
     }
 
     /// An instance that resumes after a pause answers the probes that it has missed.
-    fn pause_changed(&mut self, core: &mut Core, instance: InstanceId) {
+    fn pause_changed(&mut self, core: &mut Core, instance: SlotId) {
         if core.instances[instance].pauses > 0 {
             return;
         }

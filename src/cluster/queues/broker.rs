@@ -1,19 +1,14 @@
 //! Runs the brokers: calls their state machines, and carries out their actions.
 
 use super::{Body, Delivery, Queues, Timer};
-use crate::core::{Core, InstanceId};
+use crate::core::{Core, SlotId};
 use crate::facts::MessageFact;
-use crate::span::SpanFact;
 use clock::Instant;
-use engine::Keyed;
-use protocol::broker::{Action, Broker, End, Group, Message, Origin, Publish, Receipt};
+use protocol::broker::{Action, Broker, End, Group, Origin, Receipt};
 use std::cmp::Reverse;
 
 /// The name under which violations by a broker are reported.
 const CHECKER: &str = "no message is lost";
-
-/// Separates the draws of a dead letter from those of the original message.
-const DEAD: u64 = 0x6465_6164_0000_0000;
 
 impl Queues {
     /// Calls a broker and carries out its actions, unless that is in progress already.
@@ -82,8 +77,8 @@ impl Queues {
                 machine.reject(now, receipt, out);
             }
         });
-        for at in 0..self.closing.len() {
-            self.leave_if_finished(core, self.closing[at]);
+        for at in 0..self.host(queue, broker).closing.len() {
+            self.leave_if_finished(core, (queue, broker), self.host(queue, broker).closing[at]);
         }
     }
 
@@ -171,7 +166,10 @@ impl Queues {
                     Some(at) => {
                         self.send(core, at, consumer.0.into(), queue, Body::Deliver(delivery));
                     }
-                    None => self.consume(core, queue, consumer.0.into(), delivery),
+                    None if core.instances[SlotId::from(consumer.0)].has_started() => {
+                        self.consume(core, queue, consumer.0.into(), delivery);
+                    }
+                    None => self.ledger.release(message),
                 }
             }
             Action::Ended {
@@ -206,7 +204,7 @@ impl Queues {
                         .message_left(number, workload, published, fact);
                 }
                 if matches!(fact, MessageFact::DeadLettered | MessageFact::Expired) {
-                    self.dead_letter(core, queue, message);
+                    self.dead_letter(core, (queue, broker), message);
                 }
             }
             Action::Replayed {
@@ -269,7 +267,7 @@ impl Queues {
         &mut self,
         core: &mut Core,
         queue: u32,
-        from: Option<InstanceId>,
+        from: Option<SlotId>,
         origin: Option<Origin>,
         accepted: bool,
     ) {
@@ -279,7 +277,7 @@ impl Queues {
         else {
             return;
         };
-        let producer = InstanceId::from(producer);
+        let producer = SlotId::from(producer);
         let body = Body::Confirm { sequence, accepted };
         match from {
             None => self.confirmed(core, queue, (None, producer), sequence, accepted),
@@ -287,65 +285,6 @@ impl Queues {
                 self.stream(core, from, producer, queue, body)
             }
             Some(from) => self.send(core, from, producer, queue, body),
-        }
-    }
-
-    /// A message is a dead letter: it goes to the queue for those, if there is one.
-    fn dead_letter(&mut self, core: &mut Core, queue: u32, message: Message) {
-        let Some(target) = self.queues[queue as usize].dead_letter else {
-            return;
-        };
-        let Some(&record) = self.ledger.get(message) else {
-            return;
-        };
-        let key = Keyed::child(record.key ^ DEAD, target.into());
-        let own = self.queues[target as usize].is_poison(key);
-        let letter = self.ledger.insert(
-            target,
-            core.now,
-            key,
-            record.origin,
-            record.is_poison || own,
-        );
-        if core.reporter.details {
-            let (message, letter) = (message.0, letter.0);
-            core.reporter.span(SpanFact::DeadLetter { message, letter });
-        }
-        self.store_dead_letter(core, target, letter);
-    }
-
-    pub(super) fn store_waiting_dead_letters(&mut self, core: &mut Core) {
-        for (queue, message) in std::mem::take(&mut self.dead_letters) {
-            self.store_dead_letter(core, queue, message);
-        }
-    }
-
-    /// The queue of a dead letter stores it, or it waits until the broker is up again.
-    fn store_dead_letter(&mut self, core: &mut Core, queue: u32, letter: Message) {
-        let now = core.now;
-        let hosted = &self.queues[queue as usize];
-        let Some(record) = self.ledger.get(letter) else {
-            return;
-        };
-        let partition = hosted.partition_of(record.key, record.origin);
-        let broker = hosted.broker_of(partition);
-        if !hosted.brokers[broker as usize].is_up {
-            self.dead_letters.push((queue, letter));
-            return;
-        }
-        let publish = Publish {
-            always: true,
-            ..Publish::new(letter, partition)
-        };
-        self.with_broker(core, queue, broker, |machine, out| {
-            machine.publish(now, publish, out);
-        });
-        // Our reference is released after the log has taken its own.
-        if self.is_applying {
-            self.actions.push(Action::Gone(letter));
-            self.askers.push((queue, broker));
-        } else {
-            self.ledger.release(letter);
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use super::events::Job;
 use super::{Body, Delivery, Queues, Timer};
-use crate::core::{Address, Core, InstanceId, Kill, NewJob, Notice, Sampled, Writes};
+use crate::core::{Address, Core, Kill, NewJob, Notice, Sampled, SlotId, Writes};
 use crate::facts::MessageFact;
 use crate::span::JobTrigger;
 use engine::Keyed;
@@ -15,7 +15,7 @@ impl Queues {
         &mut self,
         core: &mut Core,
         queue: u32,
-        instance: InstanceId,
+        instance: SlotId,
         delivery: Delivery,
     ) {
         if !self.run_handler(core, queue, instance, delivery) {
@@ -33,7 +33,7 @@ impl Queues {
         &mut self,
         core: &mut Core,
         queue: u32,
-        instance: InstanceId,
+        instance: SlotId,
         delivery: Delivery,
     ) -> bool {
         let group = delivery.receipt.group;
@@ -147,7 +147,7 @@ impl Queues {
     }
 
     /// An instance has crashed before it could answer for its early failures.
-    pub(super) fn drop_early_failures(&mut self, instance: InstanceId) {
+    pub(super) fn drop_early_failures(&mut self, instance: SlotId) {
         let all = self.early_failures.iter();
         let own = all.filter(|(_, job)| job.instance == instance);
         for (number, job) in Vec::from_iter(own.map(|(&number, &job)| (number, job))) {

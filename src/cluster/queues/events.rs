@@ -1,6 +1,6 @@
 //! The messages, timers and jobs of this station: plain data, which the core keeps until it is due.
 
-use crate::core::id::{InstanceId, StepId};
+use crate::core::id::{SlotId, StepId};
 use clock::Instant;
 use protocol::broker::{Message, Publish, Receipt};
 
@@ -23,7 +23,7 @@ pub(super) enum Body {
     Acknowledge {
         receipt: Receipt,
         done: bool,
-        by: InstanceId,
+        by: SlotId,
     },
     /// To a broker: store these messages.
     Batches(Box<[Publish]>),
@@ -62,6 +62,14 @@ pub(crate) enum Timer {
     Sender(u32),
     /// A broker of this queue may count as lost, or lead again.
     Replicas(u32),
+    /// A broker may learn something about a consumer.
+    Connection {
+        queue: u32,
+        broker: u32,
+        consumer: SlotId,
+    },
+    /// A dead letter arrives.
+    DeadLetters,
     /// The followers of a leader have its next message.
     Copied { queue: u32, broker: u32 },
 }
@@ -70,6 +78,6 @@ pub(crate) enum Timer {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Job {
     pub(super) queue: u32,
-    pub(super) instance: InstanceId,
+    pub(super) instance: SlotId,
     pub(super) delivery: Delivery,
 }

@@ -5,9 +5,9 @@
 
 use super::alarm::next_tick;
 use super::poll::Client;
-use super::reach::{Reach, reach};
+use super::setup::reach;
 use super::{Queues, Work};
-use crate::core::{Core, InstanceId};
+use crate::core::{Core, Reach, SlotId};
 use clock::{Duration, Instant};
 use protocol::broker::Consumer;
 use protocol::internal::Position;
@@ -31,13 +31,13 @@ enum Fetch {
     None,
     /// The leader holds it from `since` on, until it has enough messages.
     Held {
-        leader: Option<InstanceId>,
+        leader: Option<SlotId>,
         since: Instant,
         until: Instant,
     },
     /// The consumer waits for a leader that does not respond, even if another one leads by now.
     Unanswered {
-        leader: Option<InstanceId>,
+        leader: Option<SlotId>,
         until: Instant,
     },
 }

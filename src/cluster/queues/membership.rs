@@ -4,9 +4,8 @@
 //! A coordinator has no place of its own. It is reached through any broker that is part of the cluster.
 
 use super::poll::{Client, Life};
-use super::reach::{Reach, reach};
 use super::{Queues, Timer, Work};
-use crate::core::{Core, InstanceId};
+use crate::core::{Address, Core, Reach, SlotId};
 use clock::Instant;
 use engine::{Bits, Keyed};
 use protocol::broker::Group;
@@ -96,7 +95,7 @@ impl Queues {
     }
 
     /// The consumers in an instance start, or close after their batches, or are gone at once.
-    pub(super) fn set_life(&mut self, core: &mut Core, instance: InstanceId, life: Life) {
+    pub(super) fn set_life(&mut self, core: &mut Core, instance: SlotId, life: Life) {
         for id in 0..self.clients.len() as u32 {
             let client = &mut self.clients[id as usize];
             if client.instance != instance || client.life == Life::Stopped && life != Life::Running
@@ -126,12 +125,12 @@ impl Queues {
     }
 
     /// Looks at whom the consumers of a queue reach: all, or those in one instance.
-    pub(super) fn review_clients(&mut self, core: &mut Core, queue: u32, only: Option<InstanceId>) {
+    pub(super) fn review_clients(&mut self, core: &mut Core, queue: u32, only: Option<SlotId>) {
         let hosted = &mut self.queues[queue as usize];
         if !hosted.polls {
             return;
         }
-        let brokers = hosted.live_brokers(core);
+        let (brokers, session) = (hosted.live_brokers(core), hosted.settings.heartbeat_timeout);
         // No session ends while there is no coordinator.
         let is_down = brokers.is_empty() && !hosted.homes.is_empty();
         let has_changed =
@@ -153,8 +152,9 @@ impl Queues {
             {
                 continue;
             }
-            let responds =
-                |&broker: &InstanceId| reach(core, instance, Some(broker)) == Reach::Responds;
+            let responds = |&broker: &SlotId| {
+                core.reach(Address::Instance(instance), broker, session) == Reach::Responds
+            };
             let is_connected = core.instances[instance].pauses == 0
                 && !is_down
                 && (brokers.is_empty() || brokers.iter().any(responds));

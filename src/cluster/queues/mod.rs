@@ -1,14 +1,17 @@
 //! Message queues in the simulated world.
 //!
 //! `setup` has the settings, `ledger` what is known of each message. `produce` runs `publish` steps, `broker`
-//! runs the brokers' state machines, and `consume` the handlers. `recovery` handles crashes and restarts, and `rollback`
-//! the instructions of a rollback. `weights` lets queues share consumers. A checker follows every broker.
+//! runs the brokers' state machines, and `consume` the handlers. `connections` tells brokers of their consumers, `recovery`
+//! handles crashes and restarts, and `rollback` the instructions of a rollback.
+//! `weights` lets queues share consumers. A checker follows every broker.
 //!
 //! Kafka's clients are `sender` for producers, and `poll`, `fetch` and `membership` for consumers. `replicas` moves leaders.
 
 mod alarm;
 mod broker;
+mod connections;
 mod consume;
+mod dead_letters;
 pub(crate) mod events;
 mod fetch;
 mod ledger;
@@ -16,7 +19,6 @@ mod membership;
 mod poll;
 mod produce;
 mod profile;
-mod reach;
 mod recovery;
 mod replicas;
 mod rollback;
@@ -24,8 +26,9 @@ mod sender;
 mod setup;
 mod weights;
 
-use crate::core::{Address, Core, InstanceId, OrderId, StepId};
+use crate::core::{Address, Core, OrderId, SlotId, StepId};
 use clock::Instant;
+use dead_letters::DeadLetter;
 use events::{Body, Delivery, Job, Packet, Timer};
 use ledger::Ledger;
 use model::Model;
@@ -49,14 +52,14 @@ pub(crate) struct Queues {
     /// Messages whose producers wait for their confirmation.
     unconfirmed: OrderedMap<StepId, UnconfirmedMessage>,
     /// By instance and queue.
-    producers: OrderedMap<(InstanceId, u32), ProducerState>,
-    /// Dead letters whose broker is down: the queue to which they go, and the message.
-    dead_letters: Vec<(u32, Message)>,
+    producers: OrderedMap<(SlotId, u32), ProducerState>,
+    /// Those that their queues have not stored yet.
+    dead_letters: Vec<DeadLetter>,
     /// Handlers that have failed sooner than their consumers may answer, by number; and the last number.
     early_failures: OrderedMap<u32, Job>,
     failures: u32,
     /// The instances that take no more messages, because they are stopping or drained.
-    closing: Vec<InstanceId>,
+    closing: Vec<SlotId>,
     /// The consumers that poll, of all queues.
     clients: Vec<Client>,
     senders: Vec<Sender>,
@@ -190,7 +193,7 @@ impl Queues {
 
     /// Sends a packet, which may be lost.
     #[inline(always)]
-    fn send(&mut self, core: &mut Core, from: InstanceId, to: InstanceId, queue: u32, body: Body) {
+    fn send(&mut self, core: &mut Core, from: SlotId, to: SlotId, queue: u32, body: Body) {
         let packet = Packet { queue, body };
         match core.depart(Address::Instance(from), Address::Instance(to)) {
             Some(slot) => *slot = Some(crate::events::Message::Queue(packet)),
@@ -199,14 +202,7 @@ impl Queues {
     }
 
     /// Sends a packet over a connection, which loses it only if the network is cut, and TCP does not outlast that.
-    fn stream(
-        &mut self,
-        core: &mut Core,
-        from: InstanceId,
-        to: InstanceId,
-        queue: u32,
-        body: Body,
-    ) {
+    fn stream(&mut self, core: &mut Core, from: SlotId, to: SlotId, queue: u32, body: Body) {
         let is_cut = core.cut_by(Address::Instance(from), to).is_some();
         if is_cut && core.resends_between(from, to) {
             return self.send(core, from, to, queue, body);
@@ -247,6 +243,12 @@ impl Queues {
                 self.review_replicas(core, queue, None);
                 self.review_clients(core, queue, None);
             }
+            Timer::Connection {
+                queue,
+                broker,
+                consumer,
+            } => self.review_connection(core, (queue, broker), consumer),
+            Timer::DeadLetters => self.store_waiting_dead_letters(core),
             Timer::Copied { queue, broker } => self.store_copied(core, queue, broker),
         }
         self.do_work(core);
@@ -365,7 +367,7 @@ impl Queues {
             },
             _ => Vec::new(),
         });
-        let dead_letters = self.dead_letters.iter().map(|(_, message)| *message);
+        let dead_letters = self.dead_letters.iter().map(|it| it.message);
         let messages = open
             .chain(packets)
             .chain(dead_letters)

@@ -4,7 +4,7 @@
 use super::alarm::{Alarm, next_tick};
 use super::fetch::Fetcher;
 use super::{Delivery, Queues, Timer, Work};
-use crate::core::{Core, InstanceId};
+use crate::core::{Core, SlotId};
 use clock::Instant;
 use protocol::broker::{Action, Group, Receipt};
 use protocol::internal::Position;
@@ -17,7 +17,7 @@ const MAX_RETURNED: usize = 64;
 /// A consumer that polls.
 #[derive(Debug)]
 pub(super) struct Client {
-    pub(super) instance: InstanceId,
+    pub(super) instance: SlotId,
     pub(super) queue: u32,
     pub(super) group: Group,
     pub(super) life: Life,
@@ -60,7 +60,7 @@ enum PollResult {
 }
 
 impl Client {
-    pub(super) fn new(instance: InstanceId, queue: u32, group: Group, brokers: usize) -> Self {
+    pub(super) fn new(instance: SlotId, queue: u32, group: Group, brokers: usize) -> Self {
         Self {
             instance,
             queue,

@@ -4,7 +4,7 @@
 use super::sender::{Record, Sender};
 use super::setup::HostedQueue;
 use super::{Body, Queues, Timer, Work};
-use crate::core::{Address, Core, InstanceId, NO_KEY, Origin, StepId, TimerHandle};
+use crate::core::{Address, Core, NO_KEY, Origin, SlotId, StepId, TimerHandle};
 use crate::span;
 use model::internal::{BatchingProducer, Partitioner};
 use policy::Outcome;
@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 /// A message whose producer waits for its confirmation.
 #[derive(Debug)]
 pub(super) struct UnconfirmedMessage {
-    instance: InstanceId,
+    instance: SlotId,
     queue: u32,
     message: Message,
     partition: u32,
@@ -45,6 +45,7 @@ impl ProducerState {
         partitioner: Partitioner,
         key: u64,
         origin: Origin,
+        is_available: impl Fn(u32) -> bool,
     ) -> u32 {
         if hosted.is_fair || partitioner == Partitioner::Key && origin.key != NO_KEY {
             return hosted.partition_of(key, origin);
@@ -53,7 +54,10 @@ impl ProducerState {
             return (self.next % u64::from(hosted.partitions)) as u32;
         }
         if self.sticky.1 == 0 {
-            self.sticky = (hosted.available_partition(key), hosted.batch_size);
+            self.sticky = (
+                hosted.available_partition(key, is_available),
+                hosted.batch_size,
+            );
         }
         self.sticky.1 -= 1;
         self.sticky.0
@@ -119,7 +123,12 @@ impl Queues {
                 .extend((0..brokers).map(|broker| Sender::new(instance, queue, broker, batching)));
             self.senders.len() as u32 - brokers
         });
-        let partition = producing.partition(hosted, batching.partitioner, key, origin);
+        let is_available = |broker: u32| {
+            self.senders[(first + broker) as usize]
+                .is_available(core, hosted.brokers[broker as usize].instance)
+        };
+        let partition =
+            producing.partition(hosted, batching.partitioner, key, origin, is_available);
         let broker = hosted.broker_of(partition);
         // A confirmation finds its sender by the remainder.
         let sequence = producing.next * u64::from(brokers) + u64::from(broker);
@@ -187,7 +196,7 @@ impl Queues {
         &mut self,
         core: &mut Core,
         queue: u32,
-        (from, instance): (Option<InstanceId>, InstanceId),
+        (from, instance): (Option<SlotId>, SlotId),
         sequence: u64,
         accepted: bool,
     ) {

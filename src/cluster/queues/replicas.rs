@@ -4,9 +4,9 @@
 //! with the leadership. The controller has no place of its own: it is on the side of most brokers.
 
 use super::alarm::{Alarm, next_tick};
-use super::reach::{Reach, reach};
+use super::setup::reach;
 use super::{Queues, Timer};
-use crate::core::{Core, InstanceId};
+use crate::core::{Address, Core, Reach, SlotId};
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed};
 use model::internal::{Acks, QueueSettings};
@@ -34,7 +34,7 @@ pub(super) struct ReplicaSet {
 
 #[derive(Debug)]
 struct Replica {
-    instance: InstanceId,
+    instance: SlotId,
     is_in_sync: bool,
     /// While the controller does not hear it: when it counts as lost.
     fenced_at: Option<Instant>,
@@ -46,7 +46,7 @@ struct Replica {
 
 impl ReplicaSet {
     pub(super) fn new(
-        instances: impl Iterator<Item = InstanceId>,
+        instances: impl Iterator<Item = SlotId>,
         settings: &QueueSettings,
         key: u64,
     ) -> Self {
@@ -118,7 +118,7 @@ impl ReplicaSet {
     }
 
     /// Starts the sessions of the brokers that are not `live`. One that is `stopping` tells the controller.
-    fn watch_sessions(&mut self, core: &Core, live: &[InstanceId], stopping: Option<InstanceId>) {
+    fn watch_sessions(&mut self, core: &Core, live: &[SlotId], stopping: Option<SlotId>) {
         let model::internal::Replicas {
             session, heartbeat, ..
         } = self.settings;
@@ -129,14 +129,20 @@ impl ReplicaSet {
         } in &mut self.replicas
         {
             // The members of a quorum watch each other's connections.
-            let is_noticed =
-                self.is_quorum && reach(core, *instance, Some(*instance)) == Reach::Refuses;
+            let is_refused =
+                |&other: &SlotId| reach(core, other, Some(*instance)) == Reach::Refuses;
+            let is_noticed = self.is_quorum && live.iter().any(is_refused);
+            let is_told =
+                |&other: &SlotId| core.cut_by(Address::Instance(*instance), other).is_none();
             if live.contains(instance) {
                 *fenced_at = None;
-            } else if is_noticed || stopping == Some(*instance) {
+            } else if is_noticed || stopping == Some(*instance) && live.iter().any(is_told) {
                 *fenced_at = Some(core.now);
             } else if fenced_at.is_none() {
-                let key = Keyed::child(self.key ^ core.now.as_nanos(), instance.index() as u64);
+                let key = Keyed::child(
+                    self.key ^ core.now.as_nanos(),
+                    core.instances[*instance].place_key(),
+                );
                 let mut phases = Keyed::new(key);
                 let left = session.saturating_sub(heartbeat.mul_f64(phases.unit()));
                 *fenced_at =
@@ -153,7 +159,9 @@ impl ReplicaSet {
             ..
         } = self.replicas[self.leader];
         for replica in &mut self.replicas {
-            let responds = |from, to| reach(core, from, Some(to)) == Reach::Responds;
+            let responds = |from, to| {
+                core.reach(Address::Instance(from), to, self.settings.max_lag) == Reach::Responds
+            };
             if responds(leader, replica.instance) && responds(replica.instance, leader) {
                 (replica.out_of_contact, replica.behind_since) = (None, None);
             } else {
@@ -231,7 +239,7 @@ impl Queues {
         &mut self,
         core: &mut Core,
         queue: u32,
-        at: Option<InstanceId>,
+        at: Option<SlotId>,
         mut publish: Publish,
     ) {
         let hosted = &mut self.queues[queue as usize];
@@ -291,7 +299,7 @@ impl Queues {
         &mut self,
         core: &mut Core,
         queue: u32,
-        stopping: Option<InstanceId>,
+        stopping: Option<SlotId>,
     ) {
         let hosted = &self.queues[queue as usize];
         if hosted.settings.replicas.count <= 1 {
@@ -353,7 +361,7 @@ impl Queues {
         core: &mut Core,
         queue: u32,
         broker: u32,
-        leader: InstanceId,
+        leader: SlotId,
         behind_since: Option<Instant>,
     ) {
         self.broker_down(core, queue, broker);

@@ -2,9 +2,9 @@
 //! each partition in batches, and send and retry these in the background, whether or not a step still waits.
 
 use super::alarm::Alarm;
-use super::reach::{Reach, reach};
+use super::setup::reach;
 use super::{Body, Queues, Timer, Work};
-use crate::core::{Core, InstanceId, StepId};
+use crate::core::{Core, Reach, SlotId, StepId};
 use clock::{Duration, Instant};
 use model::internal::{Acks, BatchingProducer};
 use policy::Outcome;
@@ -17,12 +17,12 @@ const MAX_IN_FLIGHT: usize = 5;
 /// What one instance sends to the partitions of one broker.
 #[derive(Debug)]
 pub(super) struct Sender {
-    instance: InstanceId,
+    instance: SlotId,
     queue: u32,
     broker: u32,
     settings: BatchingProducer,
     /// Whom it takes for the leader. It asks again only after a failure.
-    leader: Option<InstanceId>,
+    leader: Option<SlotId>,
     /// By partition, the oldest first; none is empty.
     unsent: BTreeMap<u32, VecDeque<Batch>>,
     in_flight: VecDeque<Request>,
@@ -60,7 +60,7 @@ pub(super) struct Record {
 
 impl Sender {
     pub(super) fn new(
-        instance: InstanceId,
+        instance: SlotId,
         queue: u32,
         broker: u32,
         settings: BatchingProducer,
@@ -103,6 +103,15 @@ impl Sender {
             records: [record].into(),
         });
         true
+    }
+
+    /// Whether messages without a key go to its broker. They avoid one that refuses, or has let a request time out.
+    pub(super) fn is_available(&self, core: &Core, leader: Option<SlotId>) -> bool {
+        match reach(core, self.instance, leader) {
+            Reach::Responds => true,
+            Reach::Unresponsive => self.failures == 0,
+            Reach::Refuses => false,
+        }
     }
 
     /// All messages that it has.
@@ -306,7 +315,7 @@ impl Queues {
         &mut self,
         core: &mut Core,
         id: u32,
-        from: Option<InstanceId>,
+        from: Option<SlotId>,
         sequence: u64,
         accepted: bool,
     ) {
@@ -379,7 +388,7 @@ impl Queues {
     }
 
     /// An instance is about to stop, and sends what lingers.
-    pub(super) fn flush_senders(&mut self, core: &mut Core, instance: InstanceId) {
+    pub(super) fn flush_senders(&mut self, core: &mut Core, instance: SlotId) {
         for id in 0..self.senders.len() {
             if self.senders[id].instance == instance {
                 self.send_ready(core, id as u32, true);
@@ -388,7 +397,7 @@ impl Queues {
     }
 
     /// An instance has crashed, and lost its batches.
-    pub(super) fn drop_batches(&mut self, instance: InstanceId) {
+    pub(super) fn drop_batches(&mut self, instance: SlotId) {
         for sender in self
             .senders
             .iter_mut()

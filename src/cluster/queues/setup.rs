@@ -1,9 +1,9 @@
 //! The settings of a queue, in the form that brokers and consumers need.
 
 use super::alarm::Alarm;
-use super::reach::{Reach, reach};
+use super::connections::Connection;
 use super::replicas::ReplicaSet;
-use crate::core::{Address, Core, InstanceId, NO_KEY, Origin, Pc, TimerHandle, sampler};
+use crate::core::{Address, Core, NO_KEY, Origin, Pc, Reach, SlotId, TimerHandle, sampler};
 use clock::{Duration, Instant};
 use engine::random::mix;
 use engine::{Bits, Keyed, Sampler, stream_key};
@@ -12,6 +12,7 @@ use model::{MessageQueue, Model, RebalanceProtocol, WhenFull};
 use protocol::broker::{self, Backoff, Broker, Checker, Config, Deduplicator, Sharing};
 use protocol::internal::{Coordinator, GroupConfig, GroupProtocol, uncommitted};
 use protocol::ordered_map::OrderedMap;
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// Draws the partition of a message without a key.
@@ -50,7 +51,7 @@ pub(super) struct HostedQueue {
     /// The number of messages in a producer's full batch.
     pub(super) batch_size: usize,
     /// The instances of its broker service.
-    pub(super) homes: Vec<InstanceId>,
+    pub(super) homes: Vec<SlotId>,
     /// With `polls`: whether none of them worked when that was last looked at.
     pub(super) is_down: bool,
     /// With `polls`: by group.
@@ -83,8 +84,12 @@ pub(super) struct BrokerHost {
     /// `None` with one replica.
     pub(super) replicas: Option<Box<ReplicaSet>>,
     /// The instance that leads; `None`: it has no location, and never fails.
-    pub(super) instance: Option<InstanceId>,
+    pub(super) instance: Option<SlotId>,
     pub(super) is_up: bool,
+    /// Without `polls`: by consumer.
+    pub(super) connections: BTreeMap<SlotId, Connection>,
+    /// The consumers that it knows to be closing.
+    pub(super) closing: Vec<SlotId>,
     /// The replays that wait until it is up: from when, and for which groups.
     pub(super) replays: Vec<(Instant, u64)>,
     /// When it has to be called next, at the latest.
@@ -122,6 +127,10 @@ impl HostedQueue {
         });
         let homes = Vec::from_iter(homes.map(|(id, _)| id));
         let (options, settings) = (options(model, queue), queue_settings(model, queue));
+        let settings = QueueSettings {
+            is_pulled: settings.is_pulled || queue.weight.is_some(),
+            ..settings
+        };
         let count = homes.len().clamp(1, queue.partitions as usize) as u32;
         let keys = publishers
             .iter()
@@ -168,6 +177,8 @@ impl HostedQueue {
                 checker: Checker::new(config).with_options(options),
                 instance: homes.get(broker as usize).copied(),
                 is_up: true,
+                connections: BTreeMap::new(),
+                closing: Vec::new(),
                 replays: Vec::new(),
                 due_timer: None,
                 disk_timer: None,
@@ -250,20 +261,21 @@ impl HostedQueue {
         self.broker_of(partition) + self.brokers.len() as u32 * tenant
     }
 
-    /// A random partition whose leader is up, if there is one.
-    pub(super) fn available_partition(&self, key: u64) -> u32 {
+    /// A random partition at a broker that is available, if there is one.
+    pub(super) fn available_partition(&self, key: u64, is_available: impl Fn(u32) -> bool) -> u32 {
         let drawn = Keyed::new(key ^ PARTITION).below(self.partitions);
         let mut in_turn = (drawn..self.partitions).chain(0..drawn);
         in_turn
-            .find(|&partition| self.brokers[self.broker_of(partition) as usize].is_up)
+            .find(|&partition| is_available(self.broker_of(partition)))
             .unwrap_or(drawn)
     }
 
     /// The brokers that run, and are not cut off from most others. Of two halves, that with the first broker counts.
-    pub(super) fn live_brokers(&self, core: &Core) -> Vec<InstanceId> {
-        let is_live = |&broker: &InstanceId| {
+    pub(super) fn live_brokers(&self, core: &Core) -> Vec<SlotId> {
+        let is_live = |&broker: &SlotId| {
+            let session = self.settings.replicas.session;
             let is_linked =
-                |other: &&InstanceId| core.cut_by(Address::Instance(broker), **other).is_none();
+                |other: &&SlotId| core.is_linked(Address::Instance(broker), **other, session);
             let votes = 2 * self.homes.iter().filter(is_linked).count()
                 + usize::from(is_linked(&&self.homes[0]));
             reach(core, broker, Some(broker)) == Reach::Responds && votes > self.homes.len()
@@ -303,6 +315,13 @@ impl BrokerHost {
     pub(super) fn address(&self) -> Address {
         self.instance.map_or(Address::Nowhere, Address::Instance)
     }
+}
+
+/// What a request to a broker meets, however long it takes. One without an instance always responds.
+pub(super) fn reach(core: &Core, from: SlotId, broker: Option<SlotId>) -> Reach {
+    broker.map_or(Reach::Responds, |broker| {
+        core.reach(Address::Instance(from), broker, Duration::MAX)
+    })
 }
 
 /// `None` unless its consumers poll.

@@ -2,7 +2,7 @@
 //! fetches from one of the queues that have a message.
 
 use super::Queues;
-use crate::core::{Core, InstanceId};
+use crate::core::{Core, SlotId};
 use model::Model;
 use protocol::broker::{Consumer, Group};
 use std::cmp::Reverse;
@@ -113,7 +113,7 @@ impl Queues {
         }
         let count = core.services[shared.service as usize].instances;
         for local in (shared.next..count).chain(0..shared.next) {
-            let instance: InstanceId = core.first_instances[shared.service as usize] + local;
+            let instance: SlotId = core.first_instances[shared.service as usize] + local;
             let consumer = Consumer(instance.into());
             let machine = |source: &Source| &self.host(source.queue, source.broker).machine;
             let held = shared

@@ -9,7 +9,7 @@
 
 pub(crate) mod events;
 
-use crate::core::{Address, Core, InstanceId, Notice};
+use crate::core::{Address, Core, Notice, SlotId};
 use crate::stations::Station;
 use clock::{Duration, Instant};
 use events::Timer;
@@ -385,7 +385,7 @@ impl Station for Scaling {
     }
 
     /// The load from before the start of the instance does not count.
-    fn started(&mut self, core: &mut Core, instance: InstanceId) {
+    fn started(&mut self, core: &mut Core, instance: SlotId) {
         core.take_load(instance);
     }
 }

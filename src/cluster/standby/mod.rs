@@ -11,7 +11,7 @@ mod old_primaries;
 mod primary;
 mod voters;
 
-use crate::core::{Address, Core, InstanceId, TimerHandle};
+use crate::core::{Address, Core, SlotId, TimerHandle};
 use crate::stations::Station;
 use clock::Duration;
 use events::Timer;
@@ -54,12 +54,7 @@ impl Standbys {
     }
 
     /// Consul's lock of a service has another master, or none.
-    pub(crate) fn lock_changed(
-        &mut self,
-        core: &mut Core,
-        service: u32,
-        master: Option<InstanceId>,
-    ) {
+    pub(crate) fn lock_changed(&mut self, core: &mut Core, service: u32, master: Option<SlotId>) {
         if let Some(primary) = self.0.get_mut(&service) {
             match master {
                 Some(id) => primary.pass_to(core, id),
@@ -70,7 +65,7 @@ impl Standbys {
     }
 
     /// An instance has stopped or begun to run.
-    fn instance_changed(&mut self, core: &mut Core, id: InstanceId, failure: Option<Failure>) {
+    fn instance_changed(&mut self, core: &mut Core, id: SlotId, failure: Option<Failure>) {
         for primary in self.0.values_mut() {
             if let Some(failure) = failure.filter(|_| primary.instance == id) {
                 primary.fail(core, failure);
@@ -89,15 +84,15 @@ impl Station for Standbys {
         }
     }
 
-    fn crashed(&mut self, core: &mut Core, instance: InstanceId) {
+    fn crashed(&mut self, core: &mut Core, instance: SlotId) {
         self.instance_changed(core, instance, Some(Failure::Crash));
     }
 
-    fn started(&mut self, core: &mut Core, instance: InstanceId) {
+    fn started(&mut self, core: &mut Core, instance: SlotId) {
         self.instance_changed(core, instance, None);
     }
 
-    fn pause_changed(&mut self, core: &mut Core, instance: InstanceId) {
+    fn pause_changed(&mut self, core: &mut Core, instance: SlotId) {
         let is_paused = core.instances[instance].pauses > 0;
         self.instance_changed(core, instance, is_paused.then_some(Failure::Pause));
     }
@@ -109,7 +104,7 @@ enum Failure {
     Pause,
 }
 
-fn runs(core: &Core, id: InstanceId) -> bool {
+fn runs(core: &Core, id: SlotId) -> bool {
     core.instances[id].has_started() && core.instances[id].pauses == 0
 }
 

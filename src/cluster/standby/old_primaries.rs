@@ -3,22 +3,22 @@
 use super::events::Timer;
 use super::voters::Voters;
 use super::{agents, runs, set_timer};
-use crate::core::{Core, InstanceId, Notice, TimerHandle};
+use crate::core::{Core, Notice, SlotId, TimerHandle};
 use engine::Stream;
 use std::collections::BTreeMap;
 
 /// Each with the timer of its reconfiguration, while the Sentinels reach it.
 #[derive(Debug, Default)]
-pub(super) struct OldPrimaries(BTreeMap<InstanceId, Option<TimerHandle>>);
+pub(super) struct OldPrimaries(BTreeMap<SlotId, Option<TimerHandle>>);
 
 impl OldPrimaries {
-    pub(super) fn insert(&mut self, core: &mut Core, id: InstanceId) {
+    pub(super) fn insert(&mut self, core: &mut Core, id: SlotId) {
         self.0.insert(id, None);
         core.instances[id].is_old_primary = true;
     }
 
     /// An instance no longer is one, if it was.
-    pub(super) fn remove(&mut self, core: &mut Core, id: InstanceId) {
+    pub(super) fn remove(&mut self, core: &mut Core, id: SlotId) {
         if let Some(timer) = self.0.remove(&id).flatten() {
             core.cancel_timer(timer);
         }
@@ -26,7 +26,7 @@ impl OldPrimaries {
     }
 
     /// A Sentinel makes it a replica, and closes the connections of its clients so that they ask for the primary again.
-    pub(super) fn reconfigure(&mut self, core: &mut Core, id: InstanceId) {
+    pub(super) fn reconfigure(&mut self, core: &mut Core, id: SlotId) {
         self.0.remove(&id);
         core.instances[id].is_old_primary = false;
         core.disconnect(id);

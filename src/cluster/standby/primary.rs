@@ -7,7 +7,7 @@ use super::events::Timer;
 use super::old_primaries::OldPrimaries;
 use super::voters::Voters;
 use super::{Failure, agents, runs, set_timer};
-use crate::core::{Address, Core, InstanceId, Notice, TimerHandle, sampler};
+use crate::core::{Address, Core, Notice, SlotId, TimerHandle, sampler};
 use crate::facts::GroupFact;
 use clock::{Duration, Instant};
 use engine::{Sampler, Stream, stream_key};
@@ -18,7 +18,7 @@ use model::{CrashMode, Model};
 pub(super) struct Primary {
     service: u32,
     /// The instance that has this role, or had it last.
-    pub(super) instance: InstanceId,
+    pub(super) instance: SlotId,
     promotion: Sampler,
     agent: Option<FailoverAgent>,
     voters: Voters,
@@ -82,7 +82,7 @@ impl Primary {
         })
     }
 
-    pub(super) fn depends_on(&self, core: &Core, id: InstanceId) -> bool {
+    pub(super) fn depends_on(&self, core: &Core, id: SlotId) -> bool {
         core.instances[id].service == self.service || self.voters.contains(id)
     }
 
@@ -153,8 +153,7 @@ impl Primary {
                 && runs(core, id)
                 && !core.instances[id].is_old_primary
                 && !self.is_cut_from(core, id);
-            let log = &mut core.services[self.service as usize].write_log;
-            log.set_following(core.now, core.instances[id].local, follows);
+            core.set_following(id, follows);
         }
         (self.old_primaries).review(core, &self.voters, &mut self.stream);
     }
@@ -241,7 +240,7 @@ impl Primary {
 
     /// The best instance that runs and has a quorum. Agents prefer the one with the most writes. The old primary comes
     /// after the standbys, unless Patroni finds it ahead of them, and an instance that callers leave out comes last.
-    fn successor(&self, core: &Core) -> Option<InstanceId> {
+    fn successor(&self, core: &Core) -> Option<SlotId> {
         let log = &core.services[self.service as usize].write_log;
         let candidates = core.instances_of(self.service);
         let candidates = candidates.filter(|&id| runs(core, id) && self.has_quorum(core, id));
@@ -265,7 +264,7 @@ impl Primary {
         }
     }
 
-    pub(super) fn pass_to(&mut self, core: &mut Core, id: InstanceId) {
+    pub(super) fn pass_to(&mut self, core: &mut Core, id: SlotId) {
         if core.instances[self.instance].pauses > 0 {
             core.record_replaced_cause(self.instance);
         }
@@ -276,7 +275,7 @@ impl Primary {
     }
 
     /// The writes that a successor lacks are lost.
-    fn hand_over(&mut self, core: &mut Core, successor: InstanceId) {
+    fn hand_over(&mut self, core: &mut Core, successor: SlotId) {
         self.vacate(core);
         let (service, local) = (self.service as usize, core.instances[successor].local);
         let log = &mut core.services[service].write_log;
@@ -289,7 +288,7 @@ impl Primary {
         }
     }
 
-    fn lead(&mut self, core: &mut Core, id: InstanceId) {
+    fn lead(&mut self, core: &mut Core, id: SlotId) {
         self.end_failover(core);
         let Some(since) = self.vacant_since.take() else {
             return;
@@ -314,11 +313,11 @@ impl Primary {
     }
 
     /// Without an agent there are no voters.
-    fn has_quorum(&self, core: &Core, id: InstanceId) -> bool {
+    fn has_quorum(&self, core: &Core, id: SlotId) -> bool {
         self.agent.is_none() || self.voters.have_quorum_for(core, id)
     }
 
-    fn is_cut_from(&self, core: &Core, id: InstanceId) -> bool {
+    fn is_cut_from(&self, core: &Core, id: SlotId) -> bool {
         core.cut_by(Address::Instance(self.instance), id).is_some()
     }
 }

@@ -1,16 +1,19 @@
 //! The members of Patroni's etcd, or the Redis Sentinels. An agent wants a primary that reaches a majority of them.
 
-use crate::core::{Address, Core, InstanceId};
+use crate::core::{Address, Core, SlotId};
+use clock::Duration;
 use model::Model;
-use model::internal::failover_voters;
+use model::internal::{FailoverAgent, failover_agent, failover_voters};
 
 #[derive(Debug)]
 pub(super) struct Voters {
     /// The instances that they are, or beside which they run.
-    places: Vec<InstanceId>,
+    places: Vec<SlotId>,
     majority: usize,
     /// Whether they are instances of the model, and so can fail.
     can_fail: bool,
+    /// How long the agent waits for one.
+    patience: Duration,
 }
 
 impl Voters {
@@ -28,23 +31,28 @@ impl Voters {
             places,
             majority: count / 2 + 1,
             can_fail: named.is_some(),
+            patience: match failover_agent(model, service) {
+                Some(FailoverAgent::Patroni { retry_timeout, .. }) => retry_timeout,
+                Some(FailoverAgent::Sentinel { down_after }) => down_after,
+                Some(FailoverAgent::Consul(_)) | None => Duration::MAX,
+            },
         }
     }
 
-    pub(super) fn contains(&self, id: InstanceId) -> bool {
+    pub(super) fn contains(&self, id: SlotId) -> bool {
         self.places.contains(&id)
     }
 
-    pub(super) fn have_quorum_for(&self, core: &Core, id: InstanceId) -> bool {
+    pub(super) fn have_quorum_for(&self, core: &Core, id: SlotId) -> bool {
         let reached = self.places.iter().filter(|&&voter| {
             (!self.can_fail || super::runs(core, voter))
-                && core.cut_by(Address::Instance(id), voter).is_none()
+                && core.is_linked(Address::Instance(id), voter, self.patience)
         });
         reached.count() >= self.majority
     }
 
     /// The number of a fault that keeps an instance from one of them.
-    pub(super) fn obstacle(&self, core: &Core, id: InstanceId) -> Option<u32> {
+    pub(super) fn obstacle(&self, core: &Core, id: SlotId) -> Option<u32> {
         self.places.iter().find_map(|&voter| {
             let is_down = self.can_fail && !super::runs(core, voter);
             let failure = core.faults_at(voter).find(|_| is_down);

@@ -2,11 +2,10 @@
 
 pub(crate) mod events;
 
-use crate::core::{Address, Core, InstanceId, NewJob, Origin, Writes};
+use crate::core::{Address, Core, NewJob, Origin, SlotId, Writes};
 use crate::span::JobTrigger;
 use crate::stations::Station;
 use clock::{Duration, Instant};
-use engine::{Keyed, stream_key};
 use events::Attempt;
 use model::Model;
 use policy::Outcome;
@@ -18,12 +17,10 @@ pub(crate) struct Startups {
     retries: Vec<Duration>,
     /// By instance: how often it has crashed.
     incarnations: Vec<u32>,
-    key: u64,
-    attempts: u64,
 }
 
 impl Startups {
-    pub(crate) fn new(model: &Model, core: &Core, seed: u64, replication: u32) -> Self {
+    pub(crate) fn new(model: &Model, core: &Core) -> Self {
         let retry = |service: &model::Service| {
             let steps = service.startup_steps.as_ref();
             steps.map_or(Duration::ZERO, |steps| steps.retry)
@@ -31,13 +28,11 @@ impl Startups {
         Self {
             retries: model.services.iter().map(retry).collect(),
             incarnations: vec![0; core.instances.len()],
-            key: stream_key(seed, replication, "services", "startup steps"),
-            attempts: 0,
         }
     }
 
     /// An instance is up, and begins with its steps.
-    pub(crate) fn initialize(&mut self, core: &mut Core, instance: InstanceId) {
+    pub(crate) fn initialize(&mut self, core: &mut Core, instance: SlotId) {
         let incarnation = self.incarnations[instance.index()];
         self.attempt(
             core,
@@ -49,7 +44,7 @@ impl Startups {
     }
 
     /// Sets the timer for a start that must end by some time.
-    pub(crate) fn limit(&self, core: &mut Core, instance: InstanceId, until: Instant) {
+    pub(crate) fn limit(&self, core: &mut Core, instance: SlotId, until: Instant) {
         let incarnation = self.incarnations[instance.index()];
         let timer = crate::events::Timer::StartupTimeout(Attempt {
             instance,
@@ -59,7 +54,7 @@ impl Startups {
     }
 
     /// The instance of a start that has not ended.
-    pub(crate) fn still_starting(&self, core: &Core, start: Attempt) -> Option<InstanceId> {
+    pub(crate) fn still_starting(&self, core: &Core, start: Attempt) -> Option<SlotId> {
         let id = start.instance;
         (self.incarnations[id.index()] == start.incarnation && !core.instances[id].has_started())
             .then_some(id)
@@ -78,12 +73,12 @@ impl Startups {
         if self.incarnations[instance.index()] != incarnation {
             return;
         }
-        self.attempts += 1;
+        let key = core.next_startup_key(instance);
         core.run_job(NewJob {
             job: crate::events::Job::Startup(attempt),
             instance,
             entry,
-            key: Keyed::child(self.key, self.attempts),
+            key,
             origin: Origin::NONE,
             cause: JobTrigger::Startup,
             writes: Writes::Final,
@@ -105,12 +100,16 @@ impl Startups {
         let service = core.instances[instance].service as usize;
         core.reporter.start_failed(service);
         let at = core.now + self.retries[service];
-        core.set_timer(at, Address::Nowhere, crate::events::Timer::Startup(attempt));
+        core.set_timer(
+            at,
+            Address::Instance(instance),
+            crate::events::Timer::Startup(attempt),
+        );
     }
 }
 
 impl Station for Startups {
-    fn crashed(&mut self, _: &mut Core, instance: InstanceId) {
+    fn crashed(&mut self, _: &mut Core, instance: SlotId) {
         self.incarnations[instance.index()] += 1;
     }
 }

@@ -17,6 +17,8 @@ pub(crate) enum Message {
     Refuse(Phase),
     Ping(Phase),
     Pong(Phase),
+    /// The host has closed the connection, or asks for no further requests on it.
+    Close(Phase),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

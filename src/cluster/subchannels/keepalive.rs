@@ -24,6 +24,7 @@ impl Subchannels {
 
     /// The answer begins a new phase of the connection, in which the timeout of the ping no longer counts.
     pub(super) fn pong(&mut self, core: &mut Core, Phase { peers, host, .. }: Phase) {
+        self.unreachable.remove(&(peers, host));
         let phase = self.enter(core, (peers, host), Connectivity::Ready, 0);
         self.keep_alive(core, phase);
     }
@@ -57,7 +58,9 @@ impl Subchannels {
                     host,
                     serial,
                 };
-                if self.is_unreachable(core, phase) {
+                if !self.is_unreachable(core, phase) {
+                    self.unreachable.remove(&(peers, host));
+                } else if self.unreachable.insert((peers, host)) {
                     subchannel.unacknowledged_since = Instant::NEVER;
                     core.peers[peers].hosts.set_subchannel(host, subchannel);
                     self.user_timeout(core, phase);

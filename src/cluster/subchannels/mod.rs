@@ -1,19 +1,19 @@
 //! The connections of gRPC clients, after gRPC-Go 1.83 (`clientconn.go`, `pickfirst.go`, `http2_client.go`).
 //!
 //! Their state is in each caller's record of its hosts. A connection takes one round trip to open. A host closes its
-//! connections when it crashes or stops accepting requests, unless its machine has vanished; callers know of that at once.
+//! connections when it crashes or stops accepting requests, unless its machine has vanished.
 
 pub(crate) mod events;
 mod keepalive;
 
-use crate::core::{Address, Connectivity, Core, InstanceId, Notice, PeersId, Subchannel};
+use crate::core::{Address, Connectivity, Core, Notice, PeersId, Reach, SlotId, Subchannel};
 use crate::stations::Station;
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed, stream_key};
 use events::{Due, Message, Phase, Timer};
 use model::Model;
 use model::internal::{ConnectsTo, GrpcChannel, balancer_options};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The growth and the jitter of the backoff, and the least time that an attempt gets (gRPC's `connection-backoff.md`).
 const BACKOFF_FACTOR: f64 = 1.6;
@@ -30,6 +30,8 @@ pub(crate) struct Subchannels {
     channels: BTreeMap<PeersId, Channel>,
     key: u64,
     last_serial: u32,
+    /// The connections with pings whose packets get no acknowledgement.
+    unreachable: BTreeSet<(PeersId, u32)>,
 }
 
 /// One caller towards one service.
@@ -53,7 +55,7 @@ impl Subchannels {
             for caller in callers {
                 let mut order = Vec::from_iter(0..core.services[service].instances);
                 if settings.connects_to == ConnectsTo::FirstOfShuffled {
-                    let key = Keyed::child(!key, u32::from(caller.peers).into());
+                    let key = Keyed::child(!key, core.peers[caller.peers].number);
                     order.sort_by_key(|host| {
                         Keyed::new(Keyed::child(key, (*host).into())).next_u64()
                     });
@@ -71,6 +73,7 @@ impl Subchannels {
             channels,
             key,
             last_serial: 0,
+            unreachable: BTreeSet::new(),
         }
     }
 
@@ -119,7 +122,7 @@ impl Subchannels {
         };
         let phase = self.enter(core, (peers, host), state, failures);
         self.send_connect(core, phase, 0);
-        let timeout = self.backoff(phase, failures).max(MIN_CONNECT_TIMEOUT);
+        let timeout = self.backoff(core, phase, failures).max(MIN_CONNECT_TIMEOUT);
         self.set_timer(core, core.now + timeout, phase, Due::ConnectTimeout);
         phase
     }
@@ -136,6 +139,7 @@ impl Subchannels {
     }
 
     fn connected(&mut self, core: &mut Core, peers: PeersId, host: u32) {
+        self.unreachable.remove(&(peers, host));
         let channel = &self.channels[&peers];
         if channel.settings.connects_to != ConnectsTo::All {
             for &other in &channel.order {
@@ -159,7 +163,7 @@ impl Subchannels {
         );
         self.set_timer(
             core,
-            core.now + self.backoff(pause, failures),
+            core.now + self.backoff(core, pause, failures),
             pause,
             Due::Reconnect,
         );
@@ -178,12 +182,27 @@ impl Subchannels {
     }
 
     /// An instance closes all connections to it.
-    fn close_all(&mut self, core: &mut Core, id: InstanceId) {
+    fn close_all(&mut self, core: &mut Core, id: SlotId) {
         let (service, host) = (core.instances[id].service, core.instances[id].local);
         let callers = self.channels.iter().filter(|(_, it)| it.service == service);
         for peers in Vec::from_iter(callers.map(|(peers, _)| *peers)) {
-            if core.peers[peers].hosts.subchannel(host).state == Connectivity::Ready {
+            let Subchannel { state, serial, .. } = core.peers[peers].hosts.subchannel(host);
+            let (from, to) = (Address::Instance(id), self.channels[&peers].caller);
+            if state != Connectivity::Ready {
+                continue;
+            }
+            // With its own draws, since only the caller knows whether it is still connected.
+            let path = [core.peers[peers].number, host.into(), !core.now.as_nanos()];
+            let key = path.into_iter().fold(self.key, Keyed::child);
+            if core.is_immediate(from, to) && !core.is_frozen(to) {
                 self.closed(core, peers, host);
+            } else if let Some(message) = core.depart_with(from, to, key) {
+                let phase = Phase {
+                    peers,
+                    host,
+                    serial,
+                };
+                *message = Some(crate::events::Message::Subchannel(Message::Close(phase)));
             }
         }
     }
@@ -216,20 +235,25 @@ impl Subchannels {
     }
 
     /// The pause after an attempt that follows so many failed ones. The first has no jitter.
-    fn backoff(&self, phase: Phase, failures: u32) -> Duration {
+    fn backoff(&self, core: &Core, phase: Phase, failures: u32) -> Duration {
         let settings = self.channels[&phase.peers].settings;
         if failures == 0 {
             return settings.initial_backoff;
         }
         let most = settings.max_backoff.as_secs_f64() / settings.initial_backoff.as_secs_f64();
         let growth = libm::pow(BACKOFF_FACTOR, failures.into()).min(most);
-        let drawn = Keyed::new(Keyed::child(self.key, phase.serial.into())).unit();
+        let path = [
+            core.peers[phase.peers].number,
+            phase.host.into(),
+            core.now.as_nanos(),
+        ];
+        let drawn = Keyed::new(path.into_iter().fold(self.key, Keyed::child)).unit();
         settings
             .initial_backoff
             .mul_f64(growth * (1.0 + BACKOFF_JITTER * (2.0 * drawn - 1.0)))
     }
 
-    fn instance(&self, core: &Core, phase: Phase) -> InstanceId {
+    fn instance(&self, core: &Core, phase: Phase) -> SlotId {
         core.first_instances[self.channels[&phase.peers].service as usize] + phase.host
     }
 
@@ -256,11 +280,24 @@ impl Subchannels {
             {
                 return;
             }
-            Message::Connect(phase) if accepts(core, self.instance(core, phase)) => {
+            Message::Connect(phase)
+                if accepts(core, self.instance(core, phase))
+                    && core.has_address(phase.peers, self.instance(core, phase)) =>
+            {
                 Message::Accept(phase)
             }
             Message::Connect(phase) => Message::Refuse(phase),
-            Message::Ping(phase) => Message::Pong(phase),
+            Message::Ping(phase) if core.is_up(to) => Message::Pong(phase),
+            Message::Ping(phase) => Message::Close(phase),
+            // A ping may have begun another phase of the same connection.
+            Message::Close(Phase { peers, host, .. }) => {
+                if core.is_up(to)
+                    && core.peers[peers].hosts.subchannel(host).state == Connectivity::Ready
+                {
+                    self.closed(core, peers, host);
+                }
+                return;
+            }
             Message::Accept(phase) | Message::Refuse(phase) | Message::Pong(phase)
                 if !core.is_up(to) || is_over(core, phase) =>
             {
@@ -269,9 +306,10 @@ impl Subchannels {
             Message::Pong(phase) => return self.pong(core, phase),
             Message::Accept(phase) | Message::Refuse(phase) => {
                 let instance = self.instance(core, phase);
-                // The host may have closed the connection while its answer was in transit.
+                // If the host has closed the connection while its answer was in transit, that news follows it.
                 if matches!(message, Message::Accept(_))
-                    && (accepts(core, instance) || core.has_vanished(instance))
+                    && (accepts(core, instance)
+                        || core.reach(to, instance, Duration::MAX) == Reach::Unresponsive)
                 {
                     self.connected(core, phase.peers, phase.host);
                 } else {
@@ -311,7 +349,7 @@ fn is_over(core: &Core, phase: Phase) -> bool {
 }
 
 /// Whether an instance accepts new connections.
-fn accepts(core: &Core, id: InstanceId) -> bool {
+fn accepts(core: &Core, id: SlotId) -> bool {
     let instance = &core.instances[id];
     instance.has_started() && instance.refuses_since == Instant::NEVER
 }
@@ -334,7 +372,7 @@ impl Station for Subchannels {
         }
     }
 
-    fn crashed(&mut self, core: &mut Core, id: InstanceId) {
+    fn crashed(&mut self, core: &mut Core, id: SlotId) {
         if core.has_vanished(id) {
             self.watch_unreachable(core);
         } else {
@@ -342,14 +380,17 @@ impl Station for Subchannels {
         }
     }
 
-    fn draining(&mut self, core: &mut Core, id: InstanceId) {
+    fn draining(&mut self, core: &mut Core, id: SlotId) {
         self.close_all(core, id);
     }
 }
 
-/// Only pings travel on an open connection. The handshake has its own backoff.
+/// The handshake has its own backoff, so TCP does not resend it.
 fn send(core: &mut Core, from: Address, to: Address, message: Message) {
-    let is_connected = matches!(message, Message::Ping(_) | Message::Pong(_));
+    let is_connected = matches!(
+        message,
+        Message::Ping(_) | Message::Pong(_) | Message::Close(_)
+    );
     let message = crate::events::Message::Subchannel(message);
     if is_connected {
         core.send(from, to, message);

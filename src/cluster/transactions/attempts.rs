@@ -8,7 +8,7 @@ use super::Transactions;
 use super::events::{JobKind, Message, TimerKind};
 use super::locks::Claim;
 use super::transaction::{Few, NOWHERE, Part, Stage};
-use crate::core::{Core, InstanceId, TaskRef};
+use crate::core::{Core, SlotId, TaskRef};
 use policy::Outcome;
 use protocol::transaction::Site;
 
@@ -17,7 +17,7 @@ use protocol::transaction::Site;
 pub(super) struct Attempt {
     pub(super) task: TaskRef,
     pub(super) kind: JobKind,
-    pub(super) instance: InstanceId,
+    pub(super) instance: SlotId,
     pub(super) state: AttemptState,
 }
 
@@ -61,7 +61,7 @@ impl Transactions {
         core: &mut Core,
         claim @ (txn, number): Claim,
         kind: JobKind,
-        (task, instance): (TaskRef, InstanceId),
+        (task, instance): (TaskRef, SlotId),
     ) {
         let is_pinned = self.plan(txn).is_pinned();
         let transaction = &mut self.ongoing[txn];
@@ -102,7 +102,7 @@ impl Transactions {
     }
 
     /// Whether an attempt that arrives at an instance is a hedge that can run beside the attempts before it.
-    fn may_race(&self, core: &Core, (txn, number): Claim, instance: InstanceId) -> bool {
+    fn may_race(&self, core: &Core, (txn, number): Claim, instance: SlotId) -> bool {
         let part = &self.ongoing[txn].parts[number as usize];
         let is_rival = |other: &Attempt| other.instance != instance && core.is_awaited(other.task);
         let is_open = part.stage == Stage::Working && !part.step.refuses_work(self.plan(txn));
@@ -135,6 +135,7 @@ impl Transactions {
             }
         } else if part.step.refuses_work(plan)
             || transaction.xa.is_some()
+                && transaction.progress.cancels == 0
                 && (transaction.progress.outcome.is_some() || transaction.concluded)
         {
             self.answer_waiting(core, claim, JobKind::Work, Outcome::Aborted);
@@ -161,7 +162,7 @@ impl Transactions {
         &mut self,
         core: &mut Core,
         claim @ (txn, number): Claim,
-        instance: InstanceId,
+        instance: SlotId,
     ) -> Site {
         let site = (self.sites).of_participant(self.participation(claim).service, instance);
         let transaction = &mut self.ongoing[txn];

@@ -7,11 +7,12 @@
 use super::events::{Body, Job, JobKind, Message, TimerKind};
 use super::locks::Claim;
 use super::machines::Input;
-use super::transaction::{Few, NOWHERE, Stage};
+use super::transaction::{Few, NOWHERE};
 use super::{Transactions, Txn};
-use crate::core::{CallEvent, Core, InstanceId, Obstacle, StationCall, TaskRef};
+use crate::core::{CallEvent, Core, Obstacle, SlotId, StationCall, TaskRef};
 use crate::facts::TransactionFact;
 use crate::span::JobTrigger;
+use clock::Instant;
 use policy::Outcome;
 use protocol::transaction::Site;
 use protocol::two_phase_commit::{Message as TwoPhase, Vote};
@@ -25,6 +26,8 @@ pub(super) struct Exchange {
     pub(super) request: Option<Body>,
     /// What the answer tells the coordinator's, and whether that answer is a success.
     pub(super) reply: Option<(Body, bool)>,
+    /// Whether a call has succeeded.
+    pub(super) has_succeeded: bool,
 }
 
 impl Exchange {
@@ -92,7 +95,7 @@ impl Transactions {
     }
 
     /// The instance that calls a participant.
-    pub(super) fn caller(&self, claim: Claim) -> InstanceId {
+    pub(super) fn caller(&self, claim: Claim) -> SlotId {
         let transaction = &self.ongoing[claim.0];
         let is_own = transaction.parts[claim.1 as usize].site == transaction.handler;
         let site = if is_own {
@@ -122,7 +125,11 @@ impl Transactions {
             to,
             key,
             origin,
-            has_deadline: is_work && transaction.has_deadline,
+            deadline: if is_work {
+                transaction.deadline
+            } else {
+                Instant::NEVER
+            },
             cause: JobTrigger::Transaction {
                 transaction: txn.0,
                 undoes: kind == JobKind::Undo,
@@ -139,7 +146,7 @@ impl Transactions {
     }
 
     /// The instance that gets all attempts of a call; `None` if the balancer picks them.
-    fn pinned_instance(&self, core: &Core, claim: Claim, from: InstanceId) -> Option<InstanceId> {
+    fn pinned_instance(&self, core: &Core, claim: Claim, from: SlotId) -> Option<SlotId> {
         let (transaction, service) = (&self.ongoing[claim.0], self.participation(claim).service);
         let part = &transaction.parts[claim.1 as usize];
         let is_own = core.instances[from].service == service;
@@ -188,8 +195,13 @@ impl Transactions {
         match event {
             CallEvent::Sent(to) => {
                 self.count_message(core, claim, to);
+                let site = self
+                    .sites
+                    .of_participant(self.participation(claim).service, to);
                 let transaction = &mut self.ongoing[txn];
-                if kind == JobKind::Work && !transaction.is_two_phase() {
+                if let Some(statements) = &mut transaction.xa {
+                    statements.sent(part, site);
+                } else if kind == JobKind::Work && !transaction.is_two_phase() {
                     transaction.parts[part as usize].step.sent.push(task);
                 }
             }
@@ -202,7 +214,7 @@ impl Transactions {
     }
 
     /// A request or an answer travels between a participant's instance and its caller.
-    pub(super) fn count_message(&self, core: &mut Core, claim: Claim, at: InstanceId) {
+    pub(super) fn count_message(&self, core: &mut Core, claim: Claim, at: SlotId) {
         if at != self.caller(claim) {
             self.ongoing[claim.0].report(core, TransactionFact::Message);
         }
@@ -227,6 +239,7 @@ impl Transactions {
         }
         let reply = exchange.reply.take().filter(|(_, is_yes)| *is_yes == ok);
         let is_asked = exchange.request.is_some();
+        exchange.has_succeeded |= ok;
         // In two-phase commit, the calls to one site share its reply.
         let is_step = !transaction.is_two_phase();
         let mut here = transaction.parts.iter().filter(|part| part.site == from);
@@ -281,17 +294,15 @@ impl Transactions {
         }
     }
 
-    /// No further work is needed. In XA, the statement in progress is cancelled.
+    /// No further work is needed.
     pub(super) fn cancel_work(&mut self, core: &mut Core, txn: Txn) {
-        for number in 0..self.ongoing[txn].parts.len() as u32 {
-            let transaction = &mut self.ongoing[txn];
-            let part = &mut transaction.parts[number as usize];
-            if let Some(call) = part.work.call.take() {
+        for number in 0..self.ongoing[txn].parts.len() {
+            if let Some(call) = self.ongoing[txn].parts[number].work.call.take() {
                 core.cancel_station_call(call);
             }
-            if transaction.xa.is_some() && matches!(part.stage, Stage::Waiting | Stage::Working) {
-                self.abort_work(core, (txn, number));
-            }
+        }
+        if self.ongoing[txn].xa.is_some() {
+            self.cancel_statements(core, txn);
         }
     }
 }

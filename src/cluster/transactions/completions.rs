@@ -10,7 +10,7 @@ use super::locks::Claim;
 use super::machines::Input;
 use super::plan::pick_at;
 use super::transaction::{NOWHERE, Stage};
-use crate::core::{Core, InstanceId, NewJob, Origin};
+use crate::core::{Core, NewJob, Origin, SlotId};
 use crate::span::JobTrigger;
 use policy::Outcome;
 use protocol::transaction::Site;
@@ -63,8 +63,8 @@ impl Transactions {
         core: &mut Core,
         claim @ (txn, number): Claim,
         kind: JobKind,
-        caller: InstanceId,
-    ) -> Option<InstanceId> {
+        caller: SlotId,
+    ) -> Option<SlotId> {
         let service = self.participation(claim).service;
         let transaction = &mut self.ongoing[txn];
         let part = &transaction.parts[number as usize];
@@ -230,7 +230,7 @@ impl Transactions {
     }
 
     /// Where a job of a step runs: at the leader of its service, at its host, or at any instance that is up.
-    fn runner(&self, core: &Core, claim @ (txn, number): Claim) -> Option<(Site, InstanceId)> {
+    fn runner(&self, core: &Core, claim @ (txn, number): Claim) -> Option<(Site, SlotId)> {
         let service = self.participation(claim).service;
         let host = self.ongoing[txn].parts[number as usize].step.host;
         let last = (host != NOWHERE).then(|| self.sites[host].instance);

@@ -2,7 +2,6 @@
 
 use super::events::{JobKind, TimerKind};
 use super::machines::Input;
-use super::transaction::Stage;
 use super::{Body, Transactions, Txn};
 use crate::core::Core;
 use crate::facts::TransactionFact;
@@ -74,16 +73,20 @@ impl Transactions {
         }
     }
 
-    /// The deadline of a handler has stopped it. That also ends the work of participants, but not a commit.
+    /// A handler was stopped. If its deadline has done that, it also ends the work of participants, but not a commit.
     pub(super) fn deadline_expired(&mut self, core: &mut Core, txn: Txn) {
         let transaction = &self.ongoing[txn];
         let is_working = transaction
             .parts
             .iter()
-            .any(|part| part.stage != Stage::Done(true));
+            .any(|part| !part.work.has_succeeded);
         let is_up =
             [transaction.handler, transaction.coordinator].map(|at| self.sites[at].is_up(core));
-        if is_working && transaction.progress.outcome.is_none() && is_up == [true; 2] {
+        if core.now >= transaction.deadline
+            && is_working
+            && transaction.progress.outcome.is_none()
+            && is_up == [true; 2]
+        {
             self.abort(core, txn);
             self.process(core, txn);
         }

@@ -28,6 +28,8 @@ pub(super) enum Body {
     Reset,
     /// XA: the connection to the coordinator has broken.
     Closed,
+    /// XA: the coordinator no longer waits for the work of the participant with this number.
+    Cancel(u32),
 }
 
 /// What a timer is for.

@@ -165,7 +165,7 @@ impl Transactions {
             protocol: plan.protocol,
             coordinator: coordinator.into(),
             xa: plan.options.is_xa.then(Box::default),
-            has_deadline: core.has_deadline(waiting),
+            deadline: core.step_deadline(waiting),
             unsent: Vec::new(),
             progress: Progress::default(),
             sites,
@@ -174,7 +174,7 @@ impl Transactions {
             let (task, what) = (waiting.task, Note::Transaction(txn.0));
             core.reporter.span(SpanFact::Note { task, what });
         }
-        if core.has_deadline(waiting) {
+        if self.ongoing[txn].deadline != Instant::NEVER {
             self.under_deadline.insert(waiting, txn);
         }
         self.begin(core, txn);
@@ -250,10 +250,10 @@ impl Transactions {
 
     /// A site forces a record. `key` separates its draw from the others of the transaction: a number for the kind of
     /// record, and its site or step.
-    fn force(&mut self, core: &mut Core, site: Site, key: (u64, u32), forced: Forced) {
+    fn force(&mut self, core: &mut Core, site: Site, key: (u64, u64), forced: Forced) {
         let transaction = &self.ongoing[forced.txn()];
         transaction.report(core, TransactionFact::Forced);
-        let key = Keyed::child(purpose::FORCE + key.0, key.1.into());
+        let key = Keyed::child(purpose::FORCE + key.0, key.1);
         let bits = Keyed::new(Keyed::child(transaction.key, key));
         let plan = &self.plans[transaction.step as usize];
         let (owner, disk) = (self.sites[site].address(), &mut self.sites[site].disk);
@@ -379,7 +379,7 @@ impl Transactions {
             self.sites[site].disk.discard(txn);
         }
         self.checkers.forget(txn);
-        if transaction.has_deadline {
+        if transaction.deadline != Instant::NEVER {
             self.under_deadline.remove(&transaction.waiting);
         }
         let committed = transaction.has_committed();

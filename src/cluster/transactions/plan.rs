@@ -4,7 +4,7 @@
 use super::events::JobKind;
 use super::sites::Sites;
 use super::transaction::{Few, NOWHERE, Part};
-use crate::core::{Core, InstanceId, Keys, NO_KEY, NONE, Origin, Program, sampler};
+use crate::core::{Core, Keys, NO_KEY, NONE, Origin, Program, SlotId, sampler};
 use clock::Duration;
 use engine::{Keyed, Sampler};
 use model::internal::{TransactionOptions, transaction_options};
@@ -183,7 +183,7 @@ impl Plan {
         core: &mut Core,
         sites: &Sites,
         (key, origin): (u64, Origin),
-        [handler, coordinator]: [InstanceId; 2],
+        [handler, coordinator]: [SlotId; 2],
     ) -> Option<Vec<Part>> {
         let parts = (0..)
             .zip(&self.parts)
@@ -192,7 +192,7 @@ impl Plan {
                 let instance = if service == core.instances[handler].service {
                     handler
                 } else if !self.is_pinned() {
-                    return Some(Part::new(InstanceId::NONE, NOWHERE, keys));
+                    return Some(Part::new(SlotId::NONE, NOWHERE, keys));
                 } else {
                     let key = Keyed::child(key ^ purpose::PICK, number);
                     pick_at(core, service, key, origin, coordinator)?
@@ -223,8 +223,8 @@ pub(super) fn pick_at(
     service: u32,
     key: u64,
     origin: Origin,
-    caller: InstanceId,
-) -> Option<InstanceId> {
+    caller: SlotId,
+) -> Option<SlotId> {
     if service == core.instances[caller].service {
         return Some(caller);
     }

@@ -5,7 +5,7 @@
 use super::machines::{Actions, Machines};
 use super::plan::Plan;
 use super::{Transactions, Txn, saga, tcc, two_phase};
-use crate::core::{Core, InstanceId, OrderId, StepId};
+use crate::core::{Core, OrderId, SlotId, StepId};
 use crate::facts::TransactionFact;
 use crate::stations::Station;
 use crate::transactions::disk::Record;
@@ -32,7 +32,7 @@ pub(super) fn machines(
 }
 
 impl Station for Transactions {
-    fn crashed(&mut self, core: &mut Core, instance: InstanceId) {
+    fn crashed(&mut self, core: &mut Core, instance: SlotId) {
         if self.plans.is_empty() {
             return;
         }
@@ -48,7 +48,7 @@ impl Station for Transactions {
         }
     }
 
-    fn started(&mut self, core: &mut Core, instance: InstanceId) {
+    fn started(&mut self, core: &mut Core, instance: SlotId) {
         if self.plans.is_empty() {
             return;
         }
@@ -92,7 +92,7 @@ impl Station for Transactions {
 
 impl Transactions {
     /// An instance will not start again, so others must finish its transactions.
-    pub(crate) fn removed(&mut self, core: &mut Core, instance: InstanceId) {
+    pub(crate) fn removed(&mut self, core: &mut Core, instance: SlotId) {
         if self.plans.is_empty() || !core.instances[instance].is_standby {
             return;
         }
@@ -105,7 +105,7 @@ impl Transactions {
         }
     }
 
-    fn adopt_orphans(&mut self, core: &mut Core, successor: InstanceId) {
+    fn adopt_orphans(&mut self, core: &mut Core, successor: SlotId) {
         for site in (core.instances_of(core.instances[successor].service)).map(Site::from) {
             if std::mem::take(&mut self.sites[site].is_orphaned) {
                 self.sites[site].instance = successor;

@@ -102,7 +102,8 @@ impl Transactions {
         }
         match *record {
             LogRecord::Done(id) => {
-                self.set_dirty(core, id, true);
+                // A step that the orchestrator has given up on stays as it is.
+                self.set_dirty(core, id, !self.ongoing[id.txn].progress.has_given_up);
                 self.commit_work(core, (id.txn, id.step));
                 self.release_part(core, (id.txn, id.step));
             }

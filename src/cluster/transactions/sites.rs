@@ -7,7 +7,7 @@
 use super::disk::Disk;
 use super::plan::Plan;
 use super::transaction::Few;
-use crate::core::{Address, Core, InstanceId};
+use crate::core::{Address, Core, DrawNumbers, SlotId};
 use model::Model;
 use protocol::transaction::Site;
 use std::ops::{Index, IndexMut};
@@ -23,12 +23,14 @@ pub(super) struct Sites {
 /// What runs a site.
 #[derive(Debug)]
 pub(super) struct Host {
-    pub(super) instance: InstanceId,
+    pub(super) instance: SlotId,
     /// Whether that instance was the primary when it crashed, and no other one has been promoted yet.
     pub(super) awaits_promotion: bool,
     /// Whether that instance was removed, and no other one has taken over yet.
     pub(super) is_orphaned: bool,
     pub(super) disk: Disk,
+    /// For its draws.
+    pub(super) number: u64,
 }
 
 impl Sites {
@@ -37,22 +39,27 @@ impl Sites {
         if plans.is_empty() {
             return sites;
         }
-        for (instance, _) in core.instances.entries() {
-            sites.add(instance);
+        let mut numbers = DrawNumbers::default();
+        for (id, instance) in core.instances.entries() {
+            sites.add(id, numbers.next(Some(instance), 0));
         }
         for (service, &first) in model.services.iter().zip(&core.first_instances) {
-            let site = service.standby.is_some().then(|| sites.add(first));
+            let site = service
+                .standby
+                .is_some()
+                .then(|| sites.add(first, numbers.next(None, 0)));
             sites.replicated.push(site);
         }
         sites
     }
 
-    fn add(&mut self, instance: InstanceId) -> Site {
+    fn add(&mut self, instance: SlotId, number: u64) -> Site {
         self.hosts.push(Host {
             instance,
             awaits_promotion: false,
             is_orphaned: false,
             disk: Disk::default(),
+            number,
         });
         Site(self.hosts.len() as u32 - 1)
     }
@@ -63,7 +70,7 @@ impl Sites {
     }
 
     /// The sites of the instances of its service that an instance runs, which is usually its own.
-    pub(super) fn run_by(&self, core: &Core, instance: InstanceId) -> Few<Site> {
+    pub(super) fn run_by(&self, core: &Core, instance: SlotId) -> Few<Site> {
         let all = core.instances_of(core.instances[instance].service);
         Few::from_iter(
             all.map(Site::from)
@@ -77,7 +84,7 @@ impl Sites {
     }
 
     /// The site of a participant that is called at this instance.
-    pub(super) fn of_participant(&self, service: u32, instance: InstanceId) -> Site {
+    pub(super) fn of_participant(&self, service: u32, instance: SlotId) -> Site {
         self.replicated(service).unwrap_or(instance.into())
     }
 }
@@ -106,8 +113,8 @@ impl IndexMut<Site> for Sites {
     }
 }
 
-impl From<InstanceId> for Site {
-    fn from(instance: InstanceId) -> Self {
+impl From<SlotId> for Site {
+    fn from(instance: SlotId) -> Self {
         Self(instance.into())
     }
 }

@@ -143,7 +143,7 @@ impl Transactions {
         let step = self.step_mut(claim);
         step.forcing += 1;
         let host = step.host;
-        self.force(core, host, (kind, claim.1), forced);
+        self.force(core, host, (kind, claim.1.into()), forced);
     }
 
     /// A record of a step is stable.

@@ -145,7 +145,12 @@ impl Transactions {
                 self.cancel_timer(core, txn, site, kind)
             }
             Action::Force(record @ LogRecord::Confirm { .. }, token) => {
-                self.force(core, site, (7, site.0), Forced::Tcc(record, token, None));
+                self.force(
+                    core,
+                    site,
+                    (7, self.sites[site].number),
+                    Forced::Tcc(record, token, None),
+                );
             }
             Action::Force(record, token) => {
                 let kind = match record {

@@ -7,7 +7,7 @@ use super::plan::purpose;
 use super::steps::Step;
 use super::xa::Statements;
 use crate::core::{
-    Core, InstanceId, NONE, Obstacle, OrderId, Origin, Slab, StepId, TaskRef, TimerHandle, Writes,
+    Core, NONE, Obstacle, OrderId, Origin, Slab, SlotId, StepId, TaskRef, TimerHandle, Writes,
 };
 use crate::facts::TransactionFact;
 use clock::{Duration, Instant};
@@ -46,7 +46,7 @@ pub(crate) struct Transaction {
     pub(super) unsent: Vec<Message>,
     pub(super) xa: Option<Box<Statements>>,
     /// Whether a deadline covers its handler, and so its work.
-    pub(super) has_deadline: bool,
+    pub(super) deadline: Instant,
     /// In the order of the model.
     pub(crate) parts: Vec<Part>,
     /// Timers that are set.
@@ -73,6 +73,8 @@ pub(crate) struct Progress {
     pub(crate) failures: u32,
     /// Whether a participant has found a key locked.
     has_met_lock: bool,
+    /// XA: the cancellations of statements that have not reached their sites.
+    pub(super) cancels: u32,
     /// The longest time in doubt of the participants that know the outcome.
     pub(super) longest_doubt: Duration,
     /// Sagas: when the first step was done, and when one was last done, committed or undone.
@@ -104,7 +106,7 @@ pub(crate) struct SiteState {
 #[derive(Debug)]
 pub(crate) struct Part {
     /// The instance that was picked for its work.
-    pub(crate) instance: InstanceId,
+    pub(crate) instance: SlotId,
     pub(crate) site: Site,
     /// The calls for its work, and for what undoes or confirms that.
     pub(super) work: Exchange,
@@ -224,7 +226,11 @@ impl Transaction {
     pub(crate) fn is_over(&self) -> bool {
         let is_coordinated = self.progress.begun && !self.progress.ended;
         let is_open = self.sites.iter().any(|(_, state)| state.open);
-        let is_needed = self.messages > 0 || !self.concluded || is_coordinated || is_open;
+        let is_needed = self.messages > 0
+            || self.progress.cancels > 0
+            || !self.concluded
+            || is_coordinated
+            || is_open;
         !is_needed && (self.is_two_phase() || !self.parts.iter().any(Part::is_busy))
     }
 
@@ -362,7 +368,7 @@ impl Transaction {
 }
 
 impl Part {
-    pub(crate) fn new(instance: InstanceId, site: Site, keys: Few<u32>) -> Self {
+    pub(crate) fn new(instance: SlotId, site: Site, keys: Few<u32>) -> Self {
         Self {
             instance,
             site,

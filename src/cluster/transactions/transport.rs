@@ -7,7 +7,7 @@ use super::Transactions;
 use super::events::{Body, JobKind, Message, TimerKind};
 use super::machines::Input;
 use super::transaction::Transaction;
-use crate::core::{Address, Core, InstanceId};
+use crate::core::{Address, Core, SlotId};
 use crate::facts::TransactionFact;
 use protocol::transaction::{Outcome as Decision, Site, Txn};
 use protocol::two_phase_commit::Message as TwoPhase;
@@ -93,6 +93,7 @@ impl Transactions {
                 Some((part, kind)) => self.message_to_step(core, (txn, part), (kind, to), body),
                 None => self.input(core, txn, to, Input::Message(from, body)),
             },
+            Body::Cancel(part) => self.statement_cancelled(core, (txn, part), to),
             Body::Reset => self.connection_failed(core, txn, from),
             Body::Closed => self.input(core, txn, to, Input::Done(JobKind::Work, 0, false)),
         }
@@ -114,11 +115,15 @@ impl Transactions {
 
     /// A message has reached an instance that is down, or is not the primary.
     #[cold]
-    fn refuse(&mut self, core: &mut Core, at: InstanceId, message: Message) {
+    fn refuse(&mut self, core: &mut Core, at: SlotId, message: Message) {
         let Message { txn, from, to, .. } = message;
         let transaction = &mut self.ongoing[txn];
         if core.has_vanished(at) {
             return self.lost(core, message);
+        }
+        if matches!(message.body, Body::Cancel(_)) {
+            // Its work has ended with its process.
+            return self.receive(core, message);
         }
         let is_awaited = from == transaction.coordinator && transaction.awaited() == Some(to);
         if !is_awaited && !matches!(message.body, Body::Begin) {
@@ -140,17 +145,28 @@ impl Transactions {
     /// A site has crashed: the peers that wait for it learn of that, unless its machine has vanished.
     pub(super) fn break_connections(&mut self, core: &mut Core, txn: Txn, from: Site) {
         for (to, body) in self.ongoing[txn].waiting_for(from) {
-            let message = Message {
-                txn,
-                from,
-                to,
-                body,
-            };
-            if core.has_vanished(self.sites[from].instance) {
-                self.lost(core, message);
-            } else {
-                self.transmit(core, message);
-            }
+            self.hang_up(core, (from, to), txn, body);
+        }
+    }
+
+    /// Sends what the state of a connection tells a peer. That does not count as a message of the protocol.
+    pub(super) fn hang_up(
+        &mut self,
+        core: &mut Core,
+        (from, to): (Site, Site),
+        txn: Txn,
+        body: Body,
+    ) {
+        let message = Message {
+            txn,
+            from,
+            to,
+            body,
+        };
+        if from == to {
+            self.receive(core, message);
+        } else {
+            self.transmit(core, message);
         }
     }
 
@@ -205,7 +221,7 @@ impl Message {
                 !matches!(message, TwoPhase::Prepare { .. } | TwoPhase::Vote { .. })
             }
             Body::Saga(_) | Body::Tcc(..) => true,
-            Body::Reset | Body::Closed => false,
+            Body::Reset | Body::Closed | Body::Cancel(_) => false,
         }
     }
 }

@@ -183,7 +183,7 @@ impl Transactions {
                     _ => 2,
                 };
                 let forced = Forced::TwoPhase(record, token);
-                self.force(core, site, (number, site.0), forced);
+                self.force(core, site, (number, self.sites[site].number), forced);
             }
             Action::Write(record) => {
                 let is_last = matches!(record, LogRecord::End { .. } | LogRecord::Abort { .. });

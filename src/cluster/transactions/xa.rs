@@ -7,7 +7,7 @@ use super::Transactions;
 use super::events::{Body, JobKind, TimerKind};
 use super::locks::Claim;
 use super::machines::Input;
-use super::transaction::{SiteState, Transaction};
+use super::transaction::{Few, SiteState, Stage, Transaction};
 use crate::core::Core;
 use clock::{Duration, Instant};
 use protocol::transaction::{Outcome, Site, Txn};
@@ -20,6 +20,16 @@ pub(super) struct Statements {
     /// The site whose answer the handler waits for.
     awaited: Option<Site>,
     queued: VecDeque<(Site, Message)>,
+    /// The participants that were asked to work, each with every site that was asked.
+    asked: Few<(u32, Site)>,
+}
+
+impl Statements {
+    pub(super) fn sent(&mut self, part: u32, site: Site) {
+        if !self.asked.contains(&(part, site)) {
+            self.asked.push((part, site));
+        }
+    }
 }
 
 impl Transaction {
@@ -30,7 +40,8 @@ impl Transaction {
     /// The handler sends no further statement.
     pub(super) fn drop_statements(&mut self) {
         if let Some(statements) = &mut self.xa {
-            **statements = Statements::default();
+            statements.awaited = None;
+            statements.queued.clear();
         }
     }
 
@@ -74,6 +85,37 @@ impl Transactions {
             }
         }
         self.answer_all(core, claim, JobKind::Work, policy::Outcome::Success);
+    }
+
+    /// The coordinator cancels the statement for which it has no answer, or its connections close.
+    pub(super) fn cancel_statements(&mut self, core: &mut Core, txn: Txn) {
+        let from = self.ongoing[txn].coordinator;
+        for (part, to) in std::mem::take(&mut self.ongoing[txn].statements().asked) {
+            if !self.ongoing[txn].parts[part as usize].work.has_succeeded {
+                self.ongoing[txn].progress.cancels += 1;
+                self.hang_up(core, (from, to), txn, Body::Cancel(part));
+            }
+        }
+    }
+
+    /// A site rolls back what it does, or has done, for a statement that is cancelled.
+    pub(super) fn statement_cancelled(
+        &mut self,
+        core: &mut Core,
+        claim @ (txn, number): Claim,
+        site: Site,
+    ) {
+        let transaction = &mut self.ongoing[txn];
+        transaction.progress.cancels -= 1;
+        let part = &mut transaction.parts[number as usize];
+        part.step.is_cancelled = true;
+        if matches!(part.stage, Stage::Waiting | Stage::Working) {
+            self.abort_work(core, claim);
+        }
+        let is_open = |state: &mut SiteState| state.open && !state.prepared;
+        if self.ongoing[txn].site(site).is_some_and(is_open) && self.sites[site].is_up(core) {
+            self.input(core, txn, site, Input::Done(JobKind::Work, 0, false));
+        }
     }
 
     /// The connection to a site has failed. After the decision to commit, that site is left to recovery.

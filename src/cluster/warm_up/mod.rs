@@ -6,7 +6,7 @@
 
 pub(crate) mod events;
 
-use crate::core::{Address, Core, InstanceId};
+use crate::core::{Address, Core, SlotId};
 use crate::stations::Station;
 use events::Timer;
 use model::{Model, WarmUp};
@@ -63,7 +63,7 @@ impl WarmUps {
 }
 
 impl Station for WarmUps {
-    fn started(&mut self, core: &mut Core, instance: InstanceId) {
+    fn started(&mut self, core: &mut Core, instance: SlotId) {
         let incarnation = &mut self.incarnations[instance.index()];
         *incarnation += 1;
         let (incarnation, step) = (*incarnation, 0);

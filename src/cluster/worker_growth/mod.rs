@@ -2,7 +2,7 @@
 
 pub(crate) mod events;
 
-use crate::core::{Address, Core, InstanceId};
+use crate::core::{Address, Core, SlotId};
 use crate::stations::Station;
 use clock::Instant;
 use events::Timer;
@@ -14,7 +14,7 @@ pub(crate) struct GrowingWorkers {
     /// By service.
     settings: BTreeMap<u32, WorkerGrowth>,
     /// When an instance last had requests that waited.
-    last_wait: BTreeMap<InstanceId, Instant>,
+    last_wait: BTreeMap<SlotId, Instant>,
 }
 
 impl GrowingWorkers {
@@ -51,7 +51,7 @@ impl GrowingWorkers {
     }
 }
 
-fn resize(core: &mut Core, id: InstanceId, workers: u32) {
+fn resize(core: &mut Core, id: SlotId, workers: u32) {
     core.instances[id].set_workers(&mut core.reporter, workers);
     core.assign_free_workers(id);
 }
@@ -66,7 +66,7 @@ impl Station for GrowingWorkers {
         }
     }
 
-    fn crashed(&mut self, core: &mut Core, id: InstanceId) {
+    fn crashed(&mut self, core: &mut Core, id: SlotId) {
         if let Some(growth) = self.settings.get(&core.instances[id].service) {
             resize(core, id, growth.min);
         }

@@ -16,7 +16,7 @@ pub(crate) mod holding;
 mod ids;
 mod machines;
 pub(crate) mod mean_time;
-mod model;
+pub(crate) mod model;
 pub(crate) mod moments;
 mod network;
 pub(crate) mod options;

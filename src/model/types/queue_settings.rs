@@ -13,6 +13,10 @@ pub struct QueueSettings {
     pub is_kafka: bool,
     /// Whether its broker deletes a message at its acknowledgement, so that nothing can be replayed.
     pub deletes_acknowledged: bool,
+    /// Whether a consumer has to ask for each delivery.
+    pub is_pulled: bool,
+    /// Without `polls`: how long a consumer may be silent before its broker drops it.
+    pub heartbeat_timeout: Duration,
     /// The bytes of a message's key and value.
     pub message_size: u64,
     /// The copies of each partition.

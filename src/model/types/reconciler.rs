@@ -128,12 +128,21 @@ pub fn disruptions_of(model: &Model, service: ServiceId) -> impl Iterator<Item =
 
 /// Whether an evicted instance comes back under its own number once it has stopped. Otherwise another starts beside it.
 pub fn keeps_identity(model: &Model, service: ServiceId) -> bool {
-    let mut deployments = model.deployments.iter();
-    model.services[service].has_leader()
+    keeps_identity_from(model, service) != clock::Instant::NEVER
+}
+
+/// From when that is so. A blue-green deployment needs all other numbers.
+pub fn keeps_identity_from(model: &Model, service: ServiceId) -> clock::Instant {
+    let always = model.services[service].has_leader()
         || infrastructure(model).any(|used| used == service)
         || model.service_options(service).is_stateful == Some(true)
-        || reconciler_settings(model, service).is_ordered()
-        || deployments.any(|own| own.service == service && own.strategy == Strategy::BlueGreen)
+        || reconciler_settings(model, service).is_ordered();
+    let own = model.deployments.iter().filter(|it| it.service == service);
+    let starts = own
+        .filter(|it| it.strategy == Strategy::BlueGreen)
+        .map(|it| it.at);
+    let starts = starts.chain(always.then_some(clock::Instant::ZERO));
+    starts.fold(clock::Instant::NEVER, clock::Instant::min)
 }
 
 /// Whether instances of a service are deployed, scaled, stopped or rescheduled, so that results count the ready ones.

@@ -53,6 +53,13 @@ impl BreakerLayer {
         (self.open, self.half_open) = (0, 0);
     }
 
+    /// Closes the breaker of an instance, if it has one of its own.
+    pub(crate) fn close_one(&mut self, now: Instant, instance: u32) {
+        if self.breakers.per_instance {
+            self.watch(instance, |breaker| breaker.close(now));
+        }
+    }
+
     /// How many are open, and half-open.
     #[inline]
     pub(crate) fn counts(&self) -> (u32, u32) {

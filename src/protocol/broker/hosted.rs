@@ -3,6 +3,7 @@
 //! Such consumers never [connect](Broker::connect), so the broker delivers only what they read.
 
 use super::machine::{Broker, CursorId};
+use super::members::Departure;
 use super::{Action, Consumer, Group, Receipt};
 use clock::Instant;
 use core::ops::Range;
@@ -118,6 +119,17 @@ pub fn renew(
 /// One half of [`Broker::crash`]: the messages that are not written yet are lost.
 pub fn lose_unwritten(broker: &mut Broker, out: &mut Vec<Action>) {
     broker.lose_unwritten(out);
+}
+
+/// A consumer has been silent for too long. It is removed as by [`Broker::disconnect`], but its session is over.
+pub fn expire(
+    broker: &mut Broker,
+    now: Instant,
+    group: Group,
+    consumer: Consumer,
+    out: &mut Vec<Action>,
+) {
+    broker.depart(now, group, consumer, Departure::Expired, out);
 }
 
 /// The other half: the broker no longer knows who has which message.

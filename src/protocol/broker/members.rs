@@ -15,6 +15,8 @@ pub(super) enum Departure {
     TooSlow,
     /// It is gone without notice.
     Crashed,
+    /// It has been silent for its whole session.
+    Expired,
 }
 
 impl Broker {
@@ -134,7 +136,7 @@ impl Broker {
         }
         if is_exclusive {
             let is_silent = why == Departure::Crashed || self.options.static_members;
-            let session = if is_silent {
+            let session = if is_silent && why != Departure::Expired {
                 self.session
             } else {
                 Duration::ZERO

@@ -222,6 +222,17 @@ impl Gossip {
     }
 }
 
+/// The other members that a member considers alive: the address of each, and when it took its identity.
+pub fn alive_since(member: &Gossip) -> impl Iterator<Item = (u32, Instant)> + '_ {
+    let identities = member.foca.iter_members().map(Member::id);
+    identities.map(|it| {
+        (
+            it.address,
+            Instant::ZERO + Duration::from_nanos(it.since.saturating_sub(1)),
+        )
+    })
+}
+
 impl core::fmt::Debug for Gossip {
     fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
         f.debug_struct("Gossip")

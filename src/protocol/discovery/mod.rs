@@ -29,7 +29,7 @@
 //!   large groups (section 3.1).
 
 mod codec;
-mod gossip;
+pub(crate) mod gossip;
 mod health;
 mod lease;
 mod registry;

@@ -4,7 +4,7 @@ use super::Audit;
 use crate::core::handler::task::TaskState;
 use crate::core::instance::Instance;
 use crate::core::instance::batching::Batches;
-use crate::core::{Event, InstanceId};
+use crate::core::{Event, SlotId};
 
 impl Audit<'_> {
     /// Admission control holds exactly the requests in its instance, and each of them has a permit.
@@ -83,7 +83,7 @@ impl Audit<'_> {
             let cores = instance.cores();
             sum.1 += cores.map_or(instance.busy, |cores| cores.busy());
             sum.2 += cores.map_or(0, |_| instance.busy);
-            let batches = core.batches.get(&InstanceId::from(id as u32));
+            let batches = core.batches.get(&SlotId::from(id as u32));
             let what = count.compare(instance, batches);
             expect!(self, what.is_none(), "instance {id}: {what:?}");
         }

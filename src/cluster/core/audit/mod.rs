@@ -16,7 +16,7 @@ mod instances;
 
 use crate::core::handler::task::TaskState;
 use crate::core::id::ForkId;
-use crate::core::{CallId, Core, InstanceId, Slab, StepId, TaskId};
+use crate::core::{CallId, Core, Slab, SlotId, StepId, TaskId};
 use engine::Stamp;
 
 impl Core {
@@ -37,7 +37,7 @@ impl Core {
         let live_tasks = Vec::from_iter(ids);
         let mut audit = Audit {
             core: self,
-            owns_step,
+            owns_step: &|step| owns_step(step) || self.ended_steps.iter().any(|it| it.0 == step),
             live_tasks: &live_tasks,
             tasks,
             calls: live(&self.calls),
@@ -186,7 +186,7 @@ impl Audit<'_> {
                 TaskState::Lost => is_root && task.call != CallId::NONE,
             };
             expect!(self, fits, "task {id} cannot be {:?}", task.state);
-            let down = task.instance != InstanceId::NONE
+            let down = task.instance != SlotId::NONE
                 && core.instances[task.instance].crashes > 0
                 && !matches!(
                     task.state,
@@ -267,7 +267,7 @@ impl Audit<'_> {
                 found == actual as usize,
                 "of {actual} tasks below request {id}, {found} are found from it"
             );
-            if task.instance == InstanceId::NONE || !core.instances[task.instance].blocking {
+            if task.instance == SlotId::NONE || !core.instances[task.instance].blocking {
                 continue;
             }
             let at_work = computing[id.index()];

@@ -28,7 +28,7 @@ pub(crate) struct BalancingConfig {
     /// Envoy's one threshold for ejections and health checks.
     panic_threshold: f64,
     pub(super) needs_slots: bool,
-    pub(super) initial_instances: u32,
+    pub(in crate::core) initial_instances: u32,
     pub(super) priority: Option<PriorityLevels>,
     /// The instances of the first level, if that is not the caller's zone.
     pub(super) primaries: Option<u32>,

@@ -5,7 +5,7 @@
 
 use super::{BalancingConfig, Peers, zone};
 use crate::core::instance::Instance;
-use crate::core::{Core, InstanceId};
+use crate::core::{Core, SlotId};
 use policy::Outcome;
 use policy::custom::balancer::Attempt;
 use std::sync::Arc;
@@ -44,7 +44,7 @@ impl Peers {
 
 impl Core {
     /// An instance may be in another zone now.
-    pub(in crate::core) fn relocate(&mut self, id: InstanceId) {
+    pub(in crate::core) fn relocate(&mut self, id: SlotId) {
         let service = self.instances[id].service;
         for peers in self
             .peers

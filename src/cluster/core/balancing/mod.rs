@@ -13,7 +13,7 @@ mod slow_start;
 
 use crate::core::instance::Instance;
 use crate::core::network::location::Location;
-use crate::core::{InstanceId, NONE, ReplicaId};
+use crate::core::{Address, InstanceId, NONE, ReplicaId, SlotId};
 use crate::observer::Reporter;
 pub(crate) use callers::Caller;
 use clock::{Duration, Instant};
@@ -26,6 +26,7 @@ use policy::custom::balancer::BalancerDriver;
 use policy::{Outcome, OutlierDetector, Usable};
 use shards::Shards;
 use slow_start::SlowStart;
+use std::collections::BTreeMap;
 
 /// The share of calls that go to canaries, and by instance whether it is one.
 pub(crate) type Canaries = (f64, Vec<bool>);
@@ -67,7 +68,10 @@ pub(crate) struct Peers {
     /// The number of excluded instances, as last reported.
     ejected: u32,
     /// The calling instance; none for a workload's clients.
-    pub(crate) caller: InstanceId,
+    pub(crate) caller: SlotId,
+    pub(crate) address: Address,
+    /// By slot: the instance that the caller believes there, where that has been replaced.
+    pub(crate) predecessors: BTreeMap<u32, InstanceId>,
     /// Sends fewer requests to new instances.
     slow_start: Option<Box<SlowStart>>,
     /// An instance with so many of its requests is passed over, as with `maxconn` of a server in HAProxy.
@@ -77,6 +81,8 @@ pub(crate) struct Peers {
     shards: Option<Box<Shards>>,
     /// For each call between two attempts at the same instance: that instance.
     waiting: Vec<u32>,
+    /// For draws: see [`crate::core::DrawNumbers`].
+    pub(crate) number: u64,
     /// Differs between callers.
     pub(crate) salt: u64,
     /// Picks in place of `balancer`.
@@ -85,7 +91,7 @@ pub(crate) struct Peers {
 
 impl Peers {
     /// Not yet configured by the service's [`BalancingConfig`]: see [`Self::reset`].
-    pub(crate) fn new(service: u32, instances: u32, caller: InstanceId) -> Self {
+    pub(crate) fn new(service: u32, instances: u32, address: Address) -> Self {
         Self {
             balancer: Balancer::new(&BalancerConfig::Random, instances, 0),
             connections: None,
@@ -102,7 +108,13 @@ impl Peers {
             hash_keys: None,
             instances,
             service,
-            caller,
+            caller: match address {
+                Address::Instance(caller) => caller,
+                _ => SlotId::NONE,
+            },
+            address,
+            predecessors: BTreeMap::new(),
+            number: 0,
             slow_start: None,
             repeats: false,
             max_per_instance: None,
@@ -220,21 +232,22 @@ impl Peers {
         make: &dyn Fn(&Zones<'_>) -> Balancer,
     ) -> Balancer {
         // Instances are in the order of their services.
-        let zones_of = |service: u32| {
+        let slots_of = |service: u32| {
             let first = all_instances.partition_point(|i| i.service < service);
             let own_instances = all_instances[first..].iter();
-            let own_instances = own_instances.take_while(move |i| i.service == service);
-            own_instances.map(|instance| zone(instance.location))
+            own_instances.take_while(move |i| i.service == service)
         };
         // Instances outside all zones count as one more zone.
-        let instances = zones_of(self.service).map(|zone| zone.unwrap_or(u16::MAX));
+        let instances = slots_of(self.service).map(|it| zone(it.location).unwrap_or(u16::MAX));
         let instances: Vec<u16> = instances.collect();
         let mut callers = Vec::new();
         let mut own = None;
-        if self.caller != InstanceId::NONE {
+        if self.caller != SlotId::NONE {
             let caller = &all_instances[self.caller.index()];
             own = zone(caller.location);
-            for zone in zones_of(caller.service).flatten() {
+            let existing =
+                slots_of(caller.service).filter(|it| !it.is_standby || it.id == caller.id);
+            for zone in existing.filter_map(|it| zone(it.location)) {
                 let zone = usize::from(zone);
                 callers.resize(callers.len().max(zone + 1), 0);
                 callers[zone] += 1;
@@ -292,10 +305,17 @@ impl Peers {
     }
 
     /// An instance has closed its connections, and this caller learns of it.
-    fn disconnect(&mut self, now: Instant, instance: u32) {
+    pub(in crate::core) fn disconnect(&mut self, now: Instant, instance: u32) {
         if let Some(connections) = &mut self.connections {
             connections.close(now, instance);
         }
+    }
+
+    /// Another instance has taken a slot.
+    pub(in crate::core) fn replace(&mut self, reporter: &mut Reporter, slot: u32) {
+        self.disconnect(reporter.now, slot);
+        self.hosts.replaced(reporter.now, slot);
+        self.report_ejected(reporter);
     }
 
     /// An instance has refused a write, as it is read-only.

@@ -5,10 +5,9 @@ use super::from_zero::take_slot;
 use super::state::{CallMode, PINNED, SINGLE_INSTANCE};
 use crate::core::handler::task::{Task, TaskState};
 use crate::core::instance::Instance;
-use crate::core::{AgendaItem, CallId, Core, Event, InstanceId, NONE, Slab, TaskId};
+use crate::core::{Address, AgendaItem, CallId, Core, Event, NONE, Signal, Slab, SlotId, TaskId};
 use crate::span::SpanFact;
 use engine::{Keyed, Stamp};
-use model::Abandoned;
 use policy::custom::balancer::Attempt;
 use policy::{CallEvent, Outcome};
 
@@ -87,7 +86,6 @@ impl Core {
         task.sent = self.now;
         task.attempt = attempt;
         task.origin = record.origin;
-        task.has_deadline = record.has_deadline;
         task.gave_up = is_detached;
         task.next = others;
         if self.reporter.details {
@@ -103,6 +101,9 @@ impl Core {
         let edge = site.edge as usize;
         if site.is_of_station {
             self.station_attempt_sent(slot, picked);
+        }
+        if self.deadlines.are_used {
+            self.set_deadline(slot, self.call_deadline(call));
         }
         if picked == NONE {
             self.find_no_instance(call, slot);
@@ -136,7 +137,7 @@ impl Core {
             return;
         }
         let task = &mut self.tasks[slot];
-        task.instance = InstanceId::NONE;
+        task.instance = SlotId::NONE;
         task.state = TaskState::AnswerInTransit;
         task.outcome = Outcome::Unavailable;
         self.agenda.push(AgendaItem::Answer(slot));
@@ -157,6 +158,9 @@ impl Core {
     /// The attempts of a call that began in the warm-up do not count after it either.
     pub(in crate::core) fn report_sent_to_dead(&mut self, root: TaskId) {
         let task = &mut self.tasks[root];
+        if task.call == CallId::NONE {
+            return;
+        }
         let is_new = !std::mem::replace(&mut task.sent_to_dead, true);
         let (call, counters) = (&self.calls[task.call], &self.reporter.counters);
         if is_new && counters.phase(call.started) == counters.phase(self.now) {
@@ -191,8 +195,13 @@ impl Core {
             self.reporter
                 .span(SpanFact::AnswerReceived { task, outcome });
         }
-        if outcome != Outcome::Success && self.causes.is_some() {
-            self.record_answer_cause(root, outcome);
+        if outcome != Outcome::Success {
+            if self.causes.is_some() {
+                self.record_answer_cause(root, outcome);
+            }
+            if outcome == Outcome::Unavailable && self.pools.follows_connections {
+                self.break_pooled_connection(self.tasks[root].call);
+            }
         }
         self.detect(root, outcome);
         let attempt = self.tasks[root].attempt;
@@ -230,7 +239,7 @@ impl Core {
     fn drop_attempt(&mut self, root: TaskId, outcome: Outcome, is_conclusive: bool) -> CallId {
         let id = self.unlink(root);
         let peers = self.calls[id].peers;
-        let is_balanced = peers != SINGLE_INSTANCE && self.tasks[root].instance != InstanceId::NONE;
+        let is_balanced = peers != SINGLE_INSTANCE && self.tasks[root].instance != SlotId::NONE;
         if is_balanced && self.peers[peers].tracks_attempts {
             self.report_to_peers(id, root, outcome, is_conclusive);
         }
@@ -312,14 +321,32 @@ impl Core {
         let task = &self.tasks[root];
         match task.state {
             // When the message arrives, no caller waits for it.
-            TaskState::RequestInTransit | TaskState::AnswerInTransit => {}
+            TaskState::AnswerInTransit => {}
             TaskState::Lost => self.release_root(root),
-            _ if task.has_deadline
-                || self.instances[task.instance].abandoned == Abandoned::Cancel =>
-            {
-                self.stop_request(root);
+            _ if task.instance == SlotId::NONE => {}
+            _ if self.deadlines.are_used || self.instances[task.instance].may_drop => {
+                self.cancel(call, root)
             }
             _ => {}
+        }
+    }
+
+    /// Tells the instance of an attempt that its caller has given up.
+    fn cancel(&mut self, call: CallId, root: TaskId) {
+        let (request, to) = (self.task_ref(root), self.tasks[root].instance);
+        // The instance's own timer is due, too, and must come before a retry.
+        if self.is_overdue(root) && self.is_in_progress(root) && self.instances[to].pauses == 0 {
+            return self.stop_request(root);
+        }
+        if self.instances[to].may_drop {
+            // The task that made the call may be gone.
+            let from = self.peers[self.channels[self.calls[call].channel].peers].address;
+            self.signal(
+                from,
+                Address::Instance(to),
+                request.key,
+                Signal::Cancel(request),
+            );
         }
     }
 
@@ -337,6 +364,9 @@ impl Core {
             self.detect(root, Outcome::Timeout);
             if self.causes.is_some() {
                 self.record_timeout_cause(root);
+            }
+            if self.pools.follows_connections {
+                self.break_pooled_connection(self.tasks[root].call);
             }
         }
         let task = &mut self.tasks[root];
@@ -363,7 +393,7 @@ pub(crate) enum GiveUpReason {
 
 /// The number within its service of the n-th instance from `first` on that is not on standby.
 #[cold]
-fn nth_current(instances: &[Instance], first: InstanceId, n: u32) -> u32 {
+fn nth_current(instances: &[Instance], first: SlotId, n: u32) -> u32 {
     let all = &instances[first.index()..];
     let own = all.iter().take_while(|it| it.service == all[0].service);
     own.filter(|it| it.is_current)

@@ -1,7 +1,7 @@
 //! Attempts whose caller closes their connection.
 
 use super::attempt::GiveUpReason;
-use crate::core::{CallId, Core, InstanceId, PeersId, TaskId};
+use crate::core::{CallId, Core, PeersId, SlotId, TaskId};
 use policy::Outcome;
 
 /// An attempt for which its caller was waiting. Its slot may have another one by now.
@@ -13,7 +13,7 @@ pub(crate) struct OpenAttempt {
 
 impl Core {
     /// The attempts of a caller at an instance.
-    pub(crate) fn open_attempts(&self, peers: PeersId, instance: InstanceId) -> Vec<OpenAttempt> {
+    pub(crate) fn open_attempts(&self, peers: PeersId, instance: SlotId) -> Vec<OpenAttempt> {
         let calls = self.live_calls().chain(self.detached.keys().copied());
         let calls = calls.map(|call| &self.calls[call]);
         let roots = calls

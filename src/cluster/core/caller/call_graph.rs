@@ -5,7 +5,7 @@ use crate::core::balancing::{BalancingConfig, Peers};
 use crate::core::id::{ChannelId, SiteId};
 use crate::core::network::PathId;
 use crate::core::network::location::Location;
-use crate::core::{Core, Edge, InstanceId, NONE, PeersId, Program};
+use crate::core::{Address, Core, DrawNumbers, Edge, NONE, PeersId, Program, SlotId};
 use crate::facts::BulkheadFact;
 use engine::stream_key;
 use model::internal::has_failover;
@@ -113,8 +113,14 @@ impl Core {
         }
         self.add_participants(model, &mut existing);
         self.share_layers();
-        for (number, peers) in self.peers.iter_mut().enumerate() {
+        let mut numbers = DrawNumbers::default();
+        for peers in self.peers.iter_mut() {
+            let number = numbers.next(
+                self.instances.get(peers.caller.index()),
+                peers.service.into(),
+            );
             peers.salt = stream_key(seed, replication, &number.to_string(), "balancer");
+            peers.number = number;
             peers.reset(
                 &self.call_graph.balancing[peers.service as usize],
                 &self.instances,
@@ -243,14 +249,13 @@ impl Core {
         *existing.peers.get_or_insert_with(key, || {
             let first = self.peers.next_id();
             let instances = self.services[service].instances;
-            let first_caller = match caller {
-                Caller::Workload(_) => None,
-                Caller::Service(s) => Some(self.first_instances[s]),
-            };
             for local in 0..callers {
-                let caller = first_caller.map_or(InstanceId::NONE, |first| first + local);
+                let address = match caller {
+                    Caller::Workload(w) => Address::Clients(w as u32),
+                    Caller::Service(s) => Address::Instance(self.first_instances[s] + local),
+                };
                 self.peers
-                    .push(Peers::new(service as u32, instances, caller));
+                    .push(Peers::new(service as u32, instances, address));
             }
             if let Caller::Service(s) = caller {
                 self.call_graph.callers[s].peers.push(first);
@@ -289,7 +294,7 @@ impl Core {
             timers,
             has_breakers: pipeline.breaker_state().is_some(),
             has_bulkheads: pipeline.bulkhead_counts().is_some(),
-            has_deadline: config.layers.iter().any(|layer| layer.options.is_deadline),
+            deadline_timers: policy::internal::deadline_timers(&pipeline, &config).into(),
             hedged: pipeline.is_hedged(),
             reported_breakers: (0, 0),
             reported_bulkheads: BulkheadCounts::default(),
@@ -304,7 +309,7 @@ impl Core {
     }
 
     /// The peers towards a service of an instance of another one.
-    pub(crate) fn peers_of(&self, instance: InstanceId, service: u32) -> PeersId {
+    pub(crate) fn peers_of(&self, instance: SlotId, service: u32) -> PeersId {
         let caller = &self.instances[instance];
         let first = self
             .call_graph
@@ -313,8 +318,17 @@ impl Core {
         *first.expect("every pair of caller and service has peers") + caller.local
     }
 
+    /// The peers of an instance towards all services.
+    pub(in crate::core) fn peers_at(&self, caller: SlotId) -> Vec<PeersId> {
+        let caller = &self.instances[caller];
+        let firsts = self.call_graph.callers[caller.service as usize]
+            .peers
+            .iter();
+        firsts.map(|&first| first + caller.local).collect()
+    }
+
     /// An instance has lost its memory: resets its policies and balancers.
-    pub(in crate::core) fn reset_caller_state(&mut self, id: InstanceId) {
+    pub(in crate::core) fn reset_caller_state(&mut self, id: SlotId) {
         let (service, local) = (self.instances[id].service, self.instances[id].local);
         let memory = &self.call_graph.callers[service as usize];
         for &first in &memory.channels {

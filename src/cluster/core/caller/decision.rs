@@ -7,7 +7,7 @@ use super::state::{Call, CallMode, Channel, PINNED, Site};
 use crate::core::balancing::Peers;
 use crate::core::id::SiteId;
 use crate::core::instance::Instance;
-use crate::core::{CallId, Core, Event, InstanceId, NONE, PeersId, Table};
+use crate::core::{CallId, Core, Event, NONE, PeersId, SlotId, Table};
 use crate::facts::BulkheadFact;
 use crate::observer::Reporter;
 use crate::span::SpanFact;
@@ -46,7 +46,7 @@ struct CallEnv<'a> {
     call: &'a mut Call,
     samplers: &'a Vec<Sampler>,
     peers: &'a mut Table<PeersId, Peers>,
-    instances: &'a Table<InstanceId, Instance>,
+    instances: &'a Table<SlotId, Instance>,
     /// Those of the call's channel.
     peers_id: PeersId,
     /// The instances with other attempts of the call in flight, or about to be sent; `None` if there cannot be
@@ -152,7 +152,7 @@ struct ActionSink<'a> {
     /// The timers of the call, and the classes of those that always have the same duration.
     timers: &'a mut [Stamp],
     classes: &'a [Option<TimerClass>],
-    /// When each timer is due; empty unless a timeout may move them to another call.
+    /// When each timer is due; empty unless there is a deadline, or a timeout may move them to another call.
     due: &'a mut [Instant],
     /// The number of the first timer.
     first: u32,
@@ -329,7 +329,7 @@ impl Core {
             engine: &mut self.engine,
             timers: &mut self.timers[first..first + channel.timers.len()],
             classes: &channel.timers,
-            due: if channel.detaches {
+            due: if channel.detaches || !channel.deadline_timers.is_empty() {
                 &mut self.timers_due[first..]
             } else {
                 &mut []
@@ -372,7 +372,7 @@ impl Core {
                 channel.reported_bulkheads.running,
                 self.peers[channel.peers].caller,
             );
-            if before != after && caller != InstanceId::NONE {
+            if before != after && caller != SlotId::NONE {
                 self.instances[caller].slots_changed(&mut self.reporter, (before, after));
             }
         }

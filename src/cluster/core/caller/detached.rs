@@ -5,16 +5,14 @@
 
 use super::attempt::GiveUpReason;
 use super::state::{Call, CallMode};
-use crate::core::network::tcp::MAX_RTO;
-use crate::core::{CallId, Core, Event, InstanceId, TaskId, handler::task::TaskState};
+use crate::core::network::tcp::{CONNECTION_GIVES_UP, MAX_RTO};
+use crate::core::{CallId, Core, Event, SlotId, TaskId, handler::task::TaskState};
 use clock::{Duration, Instant};
 use engine::{Keyed, Stamp};
 use policy::{CallEvent, Outcome, TimerId};
 
 /// TCP sends a lost message again after a pause that doubles from this time on (RFC 6298).
 const MIN_RETRANSMISSION: Duration = Duration::from_secs(1);
-/// Linux then closes the connection (`tcp_retries2`).
-const CONNECTION_GIVES_UP: Duration = Duration::from_secs(924);
 
 impl Core {
     /// A call to a participant of a transaction is always cancelled: its coordinator goes on to abort or to repeat it.
@@ -37,6 +35,9 @@ impl Core {
             ..*record
         };
         self.detached.insert(detached, timer);
+        if self.deadlines.are_used {
+            self.inherit_deadline(detached, self.call_deadline(call));
+        }
         let pipeline = &mut self.channels[self.calls[call].channel].pipeline;
         let [from, to] = [call, detached].map(|id| id.index() * self.stride);
         let ranges = [from, to].map(|first| first..first + pipeline.frames());
@@ -113,7 +114,7 @@ impl Core {
     }
 
     /// An instance has crashed, and its detached calls are gone with it.
-    pub(in crate::core) fn abandon_detached(&mut self, instance: InstanceId) {
+    pub(in crate::core) fn abandon_detached(&mut self, instance: SlotId) {
         let all = self.detached.keys().copied();
         for call in Vec::from_iter(all.filter(|call| self.caller_of(*call) == instance)) {
             self.remove_detached(call);

@@ -4,7 +4,7 @@
 //!
 //! Such an attempt is in transit to no instance yet, so its caller can give it up like any other.
 
-use crate::core::{CallId, Core, Event, InstanceId, NONE, Notice, TaskId};
+use crate::core::{CallId, Core, Event, NONE, Notice, SlotId, TaskId};
 use crate::span::Activity;
 
 impl Core {
@@ -18,7 +18,7 @@ impl Core {
     pub(super) fn await_instance(&mut self, call: CallId, root: TaskId) {
         let id = self.calls[call].peers;
         let service = self.peers[id].service;
-        self.tasks[root].instance = InstanceId::NONE;
+        self.tasks[root].instance = SlotId::NONE;
         self.services[service as usize].awaiting.push_back(root);
         if self.reporter.details {
             self.reporter.activity(root, Activity::AwaitingInstance);

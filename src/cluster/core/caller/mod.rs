@@ -18,7 +18,7 @@ pub(super) mod state;
 
 use crate::core::handler::task::TaskState;
 use crate::core::id::{ChannelId, SiteId};
-use crate::core::{AgendaItem, CallId, Core, Event, InstanceId, NONE, Op, OrderId, Origin, TaskId};
+use crate::core::{AgendaItem, CallId, Core, Event, NONE, Op, OrderId, Origin, SlotId, TaskId};
 use crate::span::SpanFact;
 use attempt::GiveUpReason;
 use clock::Instant;
@@ -76,12 +76,14 @@ impl Core {
         self.reporter.call_started(self.sites[site].edge as usize);
         let call = self.take_call_slot();
         let mode = self.fill_call(call, new);
-        if mode == CallMode::Pipeline {
-            let is_passed_on =
-                parent != TaskId::NONE && self.tasks[self.tasks[parent].root].has_deadline;
-            self.calls[call].has_deadline =
-                is_passed_on || self.channels[self.calls[call].channel].has_deadline;
-        } else if let CallMode::TimeoutOnly(class) = mode {
+        if self.deadlines.are_used {
+            let deadline = match parent {
+                TaskId::NONE => Instant::NEVER,
+                parent => self.deadline_of(parent),
+            };
+            self.inherit_deadline(call, deadline);
+        }
+        if let CallMode::TimeoutOnly(class) = mode {
             let slot = call.index() * self.stride;
             self.timers[slot] = self.engine.arm(class, Event::Timer(slot as u32));
         }
@@ -115,13 +117,13 @@ impl Core {
 
     /// The instance that makes a call; none for a workload.
     #[inline(always)]
-    pub(in crate::core) fn caller_of(&self, call: CallId) -> InstanceId {
+    pub(in crate::core) fn caller_of(&self, call: CallId) -> SlotId {
         let record = &self.calls[call];
         match record.parent {
             TaskId::NONE if record.mode == CallMode::Detached => {
                 self.peers[self.channels[record.channel].peers].caller
             }
-            TaskId::NONE => InstanceId::NONE,
+            TaskId::NONE => SlotId::NONE,
             parent => self.tasks[parent].instance,
         }
     }
@@ -180,6 +182,9 @@ impl Core {
     /// The caller is gone, and its call with it.
     pub(super) fn abandon_call(&mut self, mut call: CallId) {
         self.report_lost(call);
+        if self.pools.follows_connections {
+            self.break_pooled_connection(call);
+        }
         self.urgent_work.orphaned_calls.push(call);
         self.urgent = true;
         while let Some(first) = self.take_first_call(call) {
@@ -287,7 +292,12 @@ impl Core {
             task.degraded = true;
             return Outcome::Success;
         }
-        let service = self.instances[task.instance].service;
+        self.passed_on(parent, outcome)
+    }
+
+    /// How a handler fails if something that it needs has failed in this way.
+    pub(super) fn passed_on(&self, task: TaskId, outcome: Outcome) -> Outcome {
+        let service = self.instances[self.tasks[task].instance].service;
         if self.services[service as usize].passes_on_failures {
             outcome
         } else {

@@ -6,7 +6,7 @@ use super::call_graph::{Caller, Existing};
 use super::decision::Decision;
 use super::state::{CallMode, PINNED, Site};
 use crate::core::id::{RevisionId, SiteId};
-use crate::core::{CallId, Core, InstanceId, NONE};
+use crate::core::{CallId, Core, NONE, SlotId};
 use engine::Stamp;
 use model::internal::{participant_calls, transaction_options};
 use model::{Model, PolicyId, Target};
@@ -75,7 +75,7 @@ impl Core {
     /// The site from which an instance calls an endpoint of a participant, with this policy of the model.
     pub(crate) fn participant_site(
         &self,
-        from: InstanceId,
+        from: SlotId,
         target: Target,
         policy: Option<PolicyId>,
     ) -> SiteId {
@@ -85,7 +85,7 @@ impl Core {
     }
 
     /// Begins a call whose attempts all go to one instance. The site after that of a participant is for such calls.
-    pub(in crate::core) fn start_pinned_call(&mut self, new: NewCall, to: InstanceId) {
+    pub(in crate::core) fn start_pinned_call(&mut self, new: NewCall, to: SlotId) {
         let Ok(pinned) = u16::try_from(self.instances[to].local) else {
             return self.start_call(new);
         };

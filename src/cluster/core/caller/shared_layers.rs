@@ -6,7 +6,7 @@
 use super::decision::report_breakers;
 use super::state::{CallMode, Channel};
 use crate::core::id::{ChannelId, RevisionId};
-use crate::core::{Core, InstanceId};
+use crate::core::{Core, SlotId};
 use crate::facts::BulkheadFact;
 use crate::observer::Reporter;
 use policy::config::LayerConfig;
@@ -90,7 +90,7 @@ impl Core {
     /// An instance changes its revision, and so the form of some policies.
     pub(in crate::core) fn hand_over_policies(
         &mut self,
-        id: InstanceId,
+        id: SlotId,
         from: RevisionId,
         to: RevisionId,
     ) {

@@ -3,7 +3,7 @@
 
 use crate::core::id::{ChannelId, SiteId};
 use crate::core::network::PathId;
-use crate::core::{CallId, InstanceId, Origin, PeersId, TaskId};
+use crate::core::{CallId, Origin, PeersId, SlotId, TaskId};
 use clock::Instant;
 use engine::TimerClass;
 use policy::{BulkheadCounts, Pipeline};
@@ -28,8 +28,6 @@ pub(crate) struct Call {
     /// The number of random draws that its policy has made.
     pub(crate) draws: u32,
     pub(crate) origin: Origin,
-    /// Whether a deadline covers it: its own, or one that was passed on to its caller.
-    pub(crate) has_deadline: bool,
     /// Whether the profiler waits for its end, which clears this.
     pub(crate) is_sampled: bool,
     /// Only set at a site that is [`PINNED`]: the instance of all its attempts, by its number in the service.
@@ -61,7 +59,6 @@ impl Call {
             attempts: TaskId::NONE,
             draws: 0,
             origin: Origin::NONE,
-            has_deadline: false,
             is_sampled: false,
             pinned: 0,
         }
@@ -93,7 +90,7 @@ pub(crate) enum CallMode {
 pub(crate) struct Site {
     pub(crate) edge: u32,
     /// Instance 0 of the service that it calls; the others follow.
-    pub(crate) first_instance: InstanceId,
+    pub(crate) first_instance: SlotId,
     /// First operation of the endpoint that it calls.
     pub(crate) entry: u32,
     /// The channel of caller instance 0; the others follow.
@@ -133,7 +130,8 @@ pub(crate) struct Channel {
     pub(crate) edge: u32,
     pub(crate) has_breakers: bool,
     pub(crate) has_bulkheads: bool,
-    pub(crate) has_deadline: bool,
+    /// The timers of its `deadline` layers, each with the position of its layer.
+    pub(crate) deadline_timers: Box<[(policy::TimerId, usize)]>,
     /// Whether it has a timeout that does not cancel.
     pub(crate) detaches: bool,
     /// Whether several attempts of a call can be in flight at once.

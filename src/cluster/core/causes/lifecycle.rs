@@ -2,7 +2,7 @@
 
 use super::{CauseTracker, set};
 use crate::cause::{ChainId, Link, RootCause};
-use crate::core::{Core, InstanceId, TaskId};
+use crate::core::{Address, Core, SlotId, TaskId};
 use clock::Instant;
 
 impl Core {
@@ -14,8 +14,13 @@ impl Core {
         });
     }
 
+    /// A read finds no instance of the service that owns its store.
+    pub(in crate::core) fn record_owner_cause(&mut self, id: TaskId, service: u32) {
+        self.record_link(id, |tracker, core| tracker.owner_link(core, service));
+    }
+
     /// A primary is replaced while it is paused, which counts as a downtime.
-    pub(crate) fn record_replaced_cause(&mut self, instance: InstanceId) {
+    pub(crate) fn record_replaced_cause(&mut self, instance: SlotId) {
         self.with_causes(|tracker, core| {
             let (why, none) = (
                 core.paused_by(instance),
@@ -26,12 +31,12 @@ impl Core {
     }
 
     /// The fault that took an instance down is no longer what keeps it down.
-    pub(crate) fn forget_crash_cause(&mut self, instance: InstanceId) {
+    pub(crate) fn forget_crash_cause(&mut self, instance: SlotId) {
         self.with_causes(|tracker, _| set(&mut tracker.crashed_by, instance, None, None));
     }
 
     /// An instance is about to be killed for the requests that it holds.
-    pub(crate) fn record_memory_cause(&mut self, instance: InstanceId) {
+    pub(crate) fn record_memory_cause(&mut self, instance: SlotId) {
         self.with_causes(|tracker, core| {
             let service = core.instances[instance].service;
             let oldest = core
@@ -69,6 +74,17 @@ impl Core {
 }
 
 impl CauseTracker {
+    /// Why the owner of a store does not respond.
+    pub(super) fn owner_link(&self, core: &Core, service: u32) -> Link {
+        let why = self.why_no_instance(core, service);
+        let mut all = core.instances_of(service);
+        if all.any(|id| core.is_frozen(Address::Instance(id))) {
+            Link::Paused { service, why }
+        } else {
+            Link::Down { service, why }
+        }
+    }
+
     /// Empty unless a service is down because it exits after a failure.
     pub(super) fn exit_cause(&self, service: u32, why: RootCause) -> ChainId {
         let known = self.exits.get(service as usize).copied();

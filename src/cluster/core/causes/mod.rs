@@ -17,7 +17,7 @@ mod waits;
 
 use crate::cause::{ChainId, Chains, Link, RootCause};
 use crate::core::id::{ChannelId, SiteId};
-use crate::core::{CallId, Core, InstanceId, TaskId};
+use crate::core::{CallId, Core, SlotId, TaskId};
 use clock::Instant;
 use policy::TimerId;
 use profile::Profiler;
@@ -144,7 +144,7 @@ impl CauseTracker {
     }
 
     /// Why the last job at an instance has failed.
-    fn job_cause(&self, instance: InstanceId) -> ChainId {
+    fn job_cause(&self, instance: SlotId) -> ChainId {
         let recorded = self.jobs.get(instance.index());
         recorded.copied().unwrap_or(ChainId::EMPTY)
     }

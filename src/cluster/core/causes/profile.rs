@@ -7,7 +7,7 @@
 
 use super::CauseTracker;
 use crate::cause::{ChainId, Detail, Link, RootCause};
-use crate::core::{CallId, Core, InstanceId, TaskId};
+use crate::core::{CallId, Core, SlotId, TaskId};
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed};
 use policy::Outcome;
@@ -339,7 +339,7 @@ impl Core {
     }
 
     /// The handler of a message has failed at an instance, or the message is poison.
-    pub(crate) fn delivery_failed(&mut self, queue: u32, at: InstanceId, is_poison: bool) {
+    pub(crate) fn delivery_failed(&mut self, queue: u32, at: SlotId, is_poison: bool) {
         if self.profiler().is_none() {
             return;
         }
@@ -354,7 +354,7 @@ impl Core {
     }
 
     /// The handler of a message was at work when its instance went down. A poison message that did this stays the reason.
-    pub(crate) fn delivery_lost(&mut self, queue: u32, at: InstanceId) {
+    pub(crate) fn delivery_lost(&mut self, queue: u32, at: SlotId) {
         self.with_causes(|tracker, core| {
             let (service, why) = (core.instances[at].service, tracker.why_down(core, at));
             let link = Link::Down { service, why };

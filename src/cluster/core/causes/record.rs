@@ -3,7 +3,7 @@
 use super::{CauseTracker, set, set_record};
 use crate::cause::{ChainId, Detail, Link, RootCause};
 use crate::core::caller::state::Call;
-use crate::core::{CallId, Core, InstanceId, TaskId};
+use crate::core::{CallId, Core, SlotId, TaskId};
 use clock::Instant;
 use policy::{CallEvent, Outcome, TimerId};
 
@@ -29,7 +29,13 @@ impl Core {
     pub(in crate::core) fn record_down_cause(&mut self, root: TaskId, was_there: bool) {
         self.record_chain(root, |tracker, core| {
             let (service, instance) = (core.service_of(root), core.tasks[root].instance);
-            let why = tracker.why_down(core, instance);
+            let why = match tracker.why_down(core, instance) {
+                // The request was meant for its predecessor.
+                RootCause::Nothing if !was_there && core.instances[instance].is_mistaken() => {
+                    tracker.was_down_by(instance, Instant::ZERO)
+                }
+                why => why,
+            };
             let has_alternative = || {
                 let mut others = core.instances_of(service).filter(|id| *id != instance);
                 others.any(|id| core.instances[id].has_started() && !core.instances[id].terminating)
@@ -206,7 +212,7 @@ impl Core {
     }
 
     /// A fault takes an instance down.
-    pub(crate) fn record_crash_cause(&mut self, instance: InstanceId, fault: u32) {
+    pub(crate) fn record_crash_cause(&mut self, instance: SlotId, fault: u32) {
         self.with_causes(|tracker, _| set(&mut tracker.crashed_by, instance, Some(fault), None));
     }
 
@@ -227,7 +233,7 @@ impl Core {
     }
 
     /// An instance is up again.
-    pub(in crate::core) fn record_downtime_cause(&mut self, instance: InstanceId) {
+    pub(in crate::core) fn record_downtime_cause(&mut self, instance: SlotId) {
         self.with_causes(|tracker, core| {
             let why = tracker.why_down(core, instance);
             let none = (RootCause::Nothing, Instant::ZERO);

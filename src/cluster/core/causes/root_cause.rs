@@ -3,13 +3,13 @@
 use crate::cause::{Detail, RootCause};
 use crate::core::faults::delays_agreement;
 use crate::core::instance::revision::Aspect;
-use crate::core::{CallId, Core, InstanceId, NONE, Pc, ReplicaId, TaskId};
+use crate::core::{CallId, Core, NONE, Pc, ReplicaId, SlotId, TaskId};
 use engine::{Bits, Keyed};
 use model::FaultKind;
 
 impl Core {
     /// What makes work at an instance slow.
-    pub(super) fn slowed_by(&self, instance: InstanceId) -> RootCause {
+    pub(super) fn slowed_by(&self, instance: SlotId) -> RootCause {
         let acts =
             |kind: &FaultKind| matches!(kind, FaultKind::Slow { factor, .. } if *factor > 1.0);
         let fault = self.fault_at(instance, acts);
@@ -56,7 +56,7 @@ impl Core {
         (needs_leader && state.leader.is_none()).then_some(Detail::Failover)
     }
 
-    fn lacks_quota(&self, instance: InstanceId) -> bool {
+    fn lacks_quota(&self, instance: SlotId) -> bool {
         let sharing = self.instances[instance].sharing.as_ref();
         sharing.is_some_and(|sharing| sharing.lacks_quota(self.now))
     }
@@ -81,7 +81,7 @@ impl Core {
     }
 
     /// What pauses an instance.
-    pub(super) fn paused_by(&self, instance: InstanceId) -> RootCause {
+    pub(super) fn paused_by(&self, instance: SlotId) -> RootCause {
         let acts = |kind: &FaultKind| matches!(kind, FaultKind::Pause { .. });
         let step = (self.instances[instance].pauses > 0).then_some(RootCause::HandlerPause);
         self.fault_at(instance, acts)
@@ -90,7 +90,7 @@ impl Core {
     }
 
     /// What makes an instance late to agree with others.
-    pub(super) fn delayed_by(&self, instance: InstanceId) -> RootCause {
+    pub(super) fn delayed_by(&self, instance: SlotId) -> RootCause {
         let own = &self.instances[instance];
         let on_network = || {
             let peers = self
@@ -125,7 +125,7 @@ impl Core {
     }
 
     /// The version or the configuration of an instance, if that makes an aspect of it worse.
-    pub(super) fn revision_behind(&self, instance: InstanceId, aspect: Aspect) -> RootCause {
+    pub(super) fn revision_behind(&self, instance: SlotId, aspect: Aspect) -> RootCause {
         let (version, config) = self.revisions.of(instance);
         if (version, config) == (0, 0) {
             return RootCause::Nothing;
@@ -140,11 +140,7 @@ impl Core {
     }
 
     /// The first current fault of a kind that affects an instance.
-    fn fault_at(
-        &self,
-        instance: InstanceId,
-        acts: impl Fn(&FaultKind) -> bool,
-    ) -> Option<RootCause> {
+    fn fault_at(&self, instance: SlotId, acts: impl Fn(&FaultKind) -> bool) -> Option<RootCause> {
         let mut faults = self.faults.iter();
         let fault = faults.find(|fault| fault.hits(instance) && acts(&fault.kind))?;
         Some(RootCause::Fault(fault.number))

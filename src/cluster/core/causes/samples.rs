@@ -11,7 +11,7 @@ use super::waits::MAX_QUEUES;
 use crate::cause::{ChainId, Detail, Link};
 use crate::core::handler::task::TaskState;
 use crate::core::id::ChannelId;
-use crate::core::{CallId, Core, InstanceId, TaskId};
+use crate::core::{CallId, Core, SlotId, TaskId};
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed};
 
@@ -48,12 +48,7 @@ struct Resource {
 
 impl CauseTracker {
     /// What one of the workers of an instance is doing. `queues` is the number of queues that lead there.
-    pub(super) fn sample_worker(
-        &mut self,
-        core: &Core,
-        instance: InstanceId,
-        queues: u32,
-    ) -> ChainId {
+    pub(super) fn sample_worker(&mut self, core: &Core, instance: SlotId, queues: u32) -> ChainId {
         self.sample(core, instance.index(), queues)
     }
 
@@ -139,7 +134,7 @@ impl CauseTracker {
             if matches!(task.state, TaskState::Free | TaskState::Zombie) {
                 continue;
             }
-            if task.instance == InstanceId::NONE {
+            if task.instance == SlotId::NONE {
                 continue;
             }
             let works = if core.instances[task.instance].blocking {

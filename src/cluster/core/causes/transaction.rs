@@ -4,7 +4,7 @@ use super::{CauseTracker, recorded, set};
 use crate::cause::{ChainId, Detail, Link, RootCause};
 use crate::core::handler::task::TaskState;
 use crate::core::interface::attempts::{Progress, StationTask};
-use crate::core::{CallId, Core, InstanceId, Op, StepId, TaskId, TaskRef};
+use crate::core::{CallId, Core, Op, SlotId, StepId, TaskId, TaskRef};
 use policy::Outcome;
 
 /// What is in the way of a transaction. An obstacle is replaced only by one that is as grave.
@@ -15,9 +15,9 @@ pub(crate) enum Obstacle {
     /// This task waits for the call of a participant.
     Work(TaskRef),
     /// The participant at this instance has found a key locked, by a transaction of the step with this number.
-    Lock(InstanceId, Option<u32>),
+    Lock(SlotId, Option<u32>),
     /// It has found a key locked by a transaction that waits in doubt for the coordinator at the second instance.
-    InDoubt(InstanceId, InstanceId),
+    InDoubt(SlotId, SlotId),
     /// A call has failed for this reason.
     Failure(ChainId),
 }

@@ -4,7 +4,7 @@ use super::CauseTracker;
 use crate::cause::{ChainId, Detail, Link, RootCause};
 use crate::core::handler::task::TaskState;
 use crate::core::instance::revision::Aspect;
-use crate::core::{CallId, Core, InstanceId, Op, TaskId};
+use crate::core::{CallId, Core, Op, SlotId, TaskId};
 use clock::Instant;
 use engine::Stamp;
 use model::ServiceId;
@@ -32,7 +32,7 @@ impl CauseTracker {
     fn wait_cause_unchecked(&mut self, core: &Core, id: TaskId, queues: u32) -> ChainId {
         let task = &core.tasks[id];
         let root = &core.tasks[task.root];
-        if task.instance == InstanceId::NONE {
+        if task.instance == SlotId::NONE {
             return self.task_cause(core, id);
         }
         let instance = &core.instances[task.instance];
@@ -105,6 +105,12 @@ impl CauseTracker {
                 if matches!(core.program.ops[task.pc as usize], Op::Allocate { .. }) =>
             {
                 ChainId::EMPTY
+            }
+            TaskState::Sleeping
+                if let Op::RemoteRead { table } = core.program.ops[task.pc as usize]
+                    && task.awaits_owner() =>
+            {
+                self.single(self.owner_link(core, core.program.table_owners[table as usize]))
             }
             // Also one that is about to begin its wait.
             _ if task.state == TaskState::Sleeping
@@ -334,7 +340,7 @@ impl CauseTracker {
     }
 
     /// Why an instance is down, or about to be: a fault, or the deployment that replaces it.
-    pub(super) fn why_down(&self, core: &Core, instance: InstanceId) -> RootCause {
+    pub(super) fn why_down(&self, core: &Core, instance: SlotId) -> RootCause {
         match self.crashed_by.get(instance.index()) {
             Some(&Some(fault)) => RootCause::Fault(fault),
             _ if core.nodes.is_waiting(instance) => RootCause::NoRoom,
@@ -358,7 +364,7 @@ impl CauseTracker {
     }
 
     /// The cause of the last downtime of an instance that is up, if it ended at `from` or later.
-    pub(super) fn was_down_by(&self, instance: InstanceId, from: Instant) -> RootCause {
+    pub(super) fn was_down_by(&self, instance: SlotId, from: Instant) -> RootCause {
         match self.was_down_by.get(instance.index()) {
             Some((why, until)) if *until >= from => *why,
             _ => RootCause::Nothing,

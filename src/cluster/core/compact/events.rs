@@ -4,10 +4,10 @@ use super::{Request, Route, Workers};
 use crate::core::balancing::Peers;
 use crate::core::caller::state::SINGLE_INSTANCE;
 use crate::core::fast::next_event;
-use crate::core::handler::step_key;
+use crate::core::handler::program::draws::step_key;
 use crate::core::id::SiteId;
 use crate::core::workload::Workload;
-use crate::core::{Compact, Core, Event, Exit, InstanceId, Op, Origin, Program, TaskId};
+use crate::core::{Compact, Core, Event, Exit, Op, Origin, Program, SlotId, TaskId};
 use crate::counters::{CallCounters, Latencies, ServiceCounters};
 use clock::{Duration, Instant};
 use engine::{Bits, Engine, Keyed, Sampler, Stamp};
@@ -70,7 +70,7 @@ impl Compact {
             demand_or_due: 0,
             stamp: Stamp::NONE,
             pc: 0,
-            instance: InstanceId::NONE,
+            instance: SlotId::NONE,
             parent: TaskId::NONE,
             site: SiteId::NONE,
             next: TaskId::NONE,
@@ -190,7 +190,7 @@ impl<const ANY: bool> Loop<'_, ANY> {
 
     /// A request gets a worker, or waits for one.
     #[inline(always)]
-    fn acquire(&mut self, id: TaskId, on: InstanceId, is_new: bool) {
+    fn acquire(&mut self, id: TaskId, on: SlotId, is_new: bool) {
         let (request, workers) = (
             &mut self.requests[id.index()],
             &mut self.workers[Self::at(on.index())],
@@ -219,7 +219,7 @@ impl<const ANY: bool> Loop<'_, ANY> {
 
     /// A worker is free: the first request of the queue gets it.
     #[inline(always)]
-    fn release(&mut self, on: InstanceId) {
+    fn release(&mut self, on: SlotId) {
         let workers = &mut self.workers[Self::at(on.index())];
         let (id, service) = (workers.first, workers.service as usize);
         let Some(request) = self.requests.get_mut(id.index()) else {

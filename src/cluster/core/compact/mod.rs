@@ -13,11 +13,11 @@ mod events;
 
 use crate::core::caller::NewCall;
 use crate::core::caller::state::{Call, CallMode, SINGLE_INSTANCE, Site};
-use crate::core::handler::step_key;
+use crate::core::handler::program::draws::step_key;
 use crate::core::handler::task::{Task, TaskState};
 use crate::core::id::{ShareId, SiteId};
 use crate::core::instance::Instance;
-use crate::core::{CallId, Core, InstanceId, Op, Origin, Pc, PeersId, Program, TaskId};
+use crate::core::{CallId, Core, Op, Origin, Pc, PeersId, Program, SlotId, TaskId};
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed, Sampler, Stamp, TimerClass};
 
@@ -49,7 +49,7 @@ struct Request {
     demand_or_due: u64,
     stamp: Stamp,
     pc: Pc,
-    instance: InstanceId,
+    instance: SlotId,
     parent: TaskId,
     site: SiteId,
     /// The next one in its queue.
@@ -71,7 +71,7 @@ struct Workers {
 /// What a call needs of its site and its channel.
 struct Route {
     edge: u32,
-    first_instance: InstanceId,
+    first_instance: SlotId,
     entry: Pc,
     /// The peers of the caller's first instance, or [`SINGLE_INSTANCE`].
     peers: PeersId,

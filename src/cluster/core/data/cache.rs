@@ -6,7 +6,7 @@
 //!
 //! An entry keeps the mark of a degraded response, so its hits are degraded. A cache with only a hit ratio has no entries.
 
-use crate::core::{InstanceId, Keys, Origin, Pc, Program, TaskId, sampler};
+use crate::core::{Keys, Origin, Pc, Program, SlotId, TaskId, sampler};
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed, Sampler};
 use model::{CacheContent, CacheStart, Model};
@@ -166,7 +166,7 @@ impl Caches {
     }
 
     /// Draws the lifetime of an entry, as a multiple of the `ttl`. `stored` is `None` for an initial entry.
-    fn lifetime(&self, step: u32, instance: InstanceId, key: u32, stored: Option<Instant>) -> f32 {
+    fn lifetime(&self, step: u32, instance: SlotId, key: u32, stored: Option<Instant>) -> f32 {
         let config = &self.steps[step as usize];
         let is_aged = stored.is_none() && config.starts == CacheStart::Aged;
         if config.ttl == Duration::MAX || config.lifetimes.is_none() && !is_aged {
@@ -184,7 +184,7 @@ impl Caches {
         (left * whole.as_nanos() as f64 / config.ttl.as_nanos().max(1) as f64) as f32
     }
 
-    fn contents(&mut self, step: u32, instance: InstanceId) -> &mut Contents {
+    fn contents(&mut self, step: u32, instance: SlotId) -> &mut Contents {
         let CacheConfig {
             home, is_shared, ..
         } = self.steps[step as usize];
@@ -203,7 +203,7 @@ impl Caches {
     }
 
     /// Empties a cache at its first use from `flush_at` on.
-    fn flush_if_due(&mut self, now: Instant, step: u32, instance: InstanceId) {
+    fn flush_if_due(&mut self, now: Instant, step: u32, instance: SlotId) {
         if now >= self.steps[step as usize].flush_at && !self.contents(step, instance).was_flushed {
             *self.contents(step, instance) = Contents {
                 was_flushed: true,
@@ -217,7 +217,7 @@ impl Caches {
         &mut self,
         now: Instant,
         step: u32,
-        instance: InstanceId,
+        instance: SlotId,
         bits: u64,
         origin: Origin,
     ) -> Lookup {
@@ -265,7 +265,7 @@ impl Caches {
         &mut self,
         now: Instant,
         step: u32,
-        instance: InstanceId,
+        instance: SlotId,
         key: u32,
         is_degraded: bool,
     ) {
@@ -278,7 +278,7 @@ impl Caches {
     }
 
     /// The job that was to refresh an entry has ended. If it has failed, the next lookup begins another.
-    pub(super) fn refreshed(&mut self, step: u32, instance: InstanceId, key: u32) {
+    pub(super) fn refreshed(&mut self, step: u32, instance: SlotId, key: u32) {
         let contents = self.contents(step, instance);
         if let Some(entry) = contents.entries.get_mut(&key) {
             entry.is_refreshing = false;
@@ -286,7 +286,7 @@ impl Caches {
     }
 
     /// Removes a key, or all keys.
-    pub(super) fn remove(&mut self, step: u32, instance: InstanceId, key: Option<u32>) {
+    pub(super) fn remove(&mut self, step: u32, instance: SlotId, key: Option<u32>) {
         let contents = self.contents(step, instance);
         match key {
             Some(key) => {
@@ -300,7 +300,7 @@ impl Caches {
     }
 
     /// Empties the caches of an instance, apart from shared ones.
-    pub(crate) fn clear(&mut self, instance: InstanceId) {
+    pub(crate) fn clear(&mut self, instance: SlotId) {
         for step in 0..self.steps.len() as u32 {
             if !self.steps[step as usize].is_shared {
                 self.remove(step, instance, None);

@@ -5,10 +5,9 @@
 //! To refresh an entry that has expired but is still delivered, a job of its own does what a request does at a miss.
 
 use crate::core::handler::program::REFRESH;
-use crate::core::handler::step_key;
 use crate::core::handler::task::TaskState;
 use crate::core::wait_queue::WaitQueue;
-use crate::core::{AgendaItem, CacheKey, Core, InstanceId, NewJob, Op, Pc, TaskId, Writes};
+use crate::core::{AgendaItem, CacheKey, Core, NewJob, Op, Pc, SlotId, TaskId, Writes};
 use crate::events::Job;
 use crate::span::{BranchKind, JobTrigger};
 use engine::Stamp;
@@ -32,7 +31,7 @@ struct Miss {
 
 impl Misses {
     /// An instance has crashed.
-    pub(in crate::core) fn clear(&mut self, instance: InstanceId) {
+    pub(in crate::core) fn clear(&mut self, instance: SlotId) {
         self.in_progress.retain(|(of, ..), _| *of != instance);
     }
 }
@@ -44,7 +43,7 @@ impl Core {
         let Op::CoalescedMiss { cache, lookup, .. } = self.program.ops[task.pc as usize] else {
             unreachable!("only a coalesced miss has a key");
         };
-        let bits = step_key(task.key, lookup);
+        let bits = self.program.step_key(task.key, lookup);
         let key = self.data.caches.key(cache, bits, task.origin);
         (task.instance, self.program.cache_homes[cache as usize], key)
     }
@@ -74,7 +73,7 @@ impl Core {
     pub(super) fn refresh(&mut self, id: TaskId, cache: u32, lookup: Pc) {
         let task = &self.tasks[id];
         let (instance, origin) = (task.instance, task.origin);
-        let bits = step_key(task.key, lookup);
+        let bits = self.program.step_key(task.key, lookup);
         let looked_up = self.data.caches.key(cache, bits, origin);
         // With the random numbers of the task, the job draws the same entry.
         let key = task.key;
@@ -174,7 +173,7 @@ impl Core {
     }
 
     /// An instance goes on after a pause, in which requests may have been stopped.
-    pub(in crate::core) fn resume_misses(&mut self, instance: InstanceId) {
+    pub(in crate::core) fn resume_misses(&mut self, instance: SlotId) {
         let own = (instance, 0, 0)..(instance + 1, 0, 0);
         let left = self.data.misses.in_progress.range(own);
         let left = left.filter(|(_, miss)| miss.first == TaskId::NONE);

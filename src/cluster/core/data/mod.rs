@@ -1,5 +1,5 @@
 //! What a handler does with data: it reads and writes records of stores, at their owner or at a replica, and looks
-//! up entries of caches. None of this takes time; the model adds a `compute` step for its cost.
+//! up entries of caches. Only a [`remote`] read takes time; the model adds a `compute` step for the cost of the others.
 
 mod cache;
 mod coalescing;
@@ -7,10 +7,10 @@ pub(super) mod compensations;
 pub(super) mod dirty_keys;
 pub(super) mod orders;
 mod read_replicas;
+mod remote;
 pub(super) mod store;
 pub(super) mod writes;
 
-use crate::core::handler::step_key;
 use crate::core::{CacheKey, Core, Op, Pc, Program, TaskId};
 use crate::span::{Note, SpanFact};
 use cache::{Caches, Lookup};
@@ -97,7 +97,7 @@ impl Core {
     #[inline(never)]
     pub(super) fn look_up_cache(&mut self, id: TaskId, cache: u32, hit: Pc) {
         let task = &mut self.tasks[id];
-        let bits = step_key(task.key, task.pc);
+        let bits = self.program.step_key(task.key, task.pc);
         let (instance, origin) = (task.instance, task.origin);
         let lookup = task.pc;
         let found = self
@@ -163,7 +163,7 @@ impl Core {
     /// Stores what was fetched after a miss.
     pub(super) fn fill_cache(&mut self, id: TaskId, cache: u32, lookup: Pc) {
         let task = &mut self.tasks[id];
-        let bits = step_key(task.key, lookup);
+        let bits = self.program.step_key(task.key, lookup);
         task.pc += 1;
         let (instance, origin) = (task.instance, task.origin);
         let is_degraded = task.degraded;

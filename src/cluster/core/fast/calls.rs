@@ -4,11 +4,10 @@ use super::Next;
 use crate::core::caller::NewCall;
 use crate::core::caller::decision::{Decision, report_breakers};
 use crate::core::caller::state::{CallMode, SINGLE_INSTANCE};
-use crate::core::handler::step_bits;
 use crate::core::handler::task::TaskState;
 use crate::core::network::PathId;
 use crate::core::network::transit::purpose;
-use crate::core::{AgendaItem, CallId, Core, Event, InstanceId, NONE, Op, OrderId, TaskId};
+use crate::core::{AgendaItem, CallId, Core, Event, NONE, Op, OrderId, SlotId, TaskId};
 use engine::Stamp;
 use policy::{CallEvent, Outcome};
 
@@ -25,7 +24,7 @@ impl Core {
         }
         let (call, id) = (self.calls.take_free(), site.channels + new.local);
         let (record, channel) = (&mut self.calls[call], &mut self.channels[id]);
-        let mut from = InstanceId::NONE;
+        let mut from = SlotId::NONE;
         if new.parent != TaskId::NONE {
             let parent = &mut self.tasks[new.parent];
             (parent.state, from) = (TaskState::Calling(call), parent.instance);
@@ -128,7 +127,8 @@ impl Core {
             if let Op::Compute { sampler } = self.program.ops[task.pc as usize]
                 && self.instances[task.instance].plain
             {
-                task.first_demand = self.program.samplers[sampler as usize].draw(step_bits(task));
+                task.first_demand =
+                    self.program.samplers[sampler as usize].draw(self.program.step_bits(task));
             }
             task.stamp = self.engine.schedule_in(time, Event::Deliver(root));
             return Next::Wait;

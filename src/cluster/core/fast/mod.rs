@@ -9,7 +9,6 @@
 mod calls;
 mod workers;
 
-use crate::core::handler::step_bits;
 use crate::core::handler::task::TaskState;
 use crate::core::interface::messages::Messages;
 use crate::core::{AgendaItem, Core, Event, Op, TaskId};
@@ -216,7 +215,9 @@ impl Core {
                 self.fast_call::<NETWORK>(self.call_of(id, site))
             }
             Op::Choose { table } => {
-                self.tasks[id].pc = self.program.alternative(table, step_bits(task).unit());
+                self.tasks[id].pc = self
+                    .program
+                    .alternative(table, self.program.step_bits(task).unit());
                 Next::Run(id)
             }
             Op::Jump { to } => {
@@ -235,7 +236,7 @@ impl Core {
                 self.read(id, table);
                 return Next::Run(id);
             }
-            Op::Fail { ratio, .. } if step_bits(&self.tasks[id]).unit() >= ratio => {
+            Op::Fail { ratio, .. } if self.program.step_bits(&self.tasks[id]).unit() >= ratio => {
                 self.tasks[id].pc += 1;
                 return Next::Run(id);
             }

@@ -1,12 +1,11 @@
 //! The fast path at an instance: a request gets a worker or waits for one, computes, and ends.
 
 use super::Next;
-use crate::core::handler::step_bits;
 use crate::core::handler::task::{Task, TaskState};
 use crate::core::id::ShareId;
 use crate::core::instance::Instance;
 use crate::core::instance::workers::{hold_worker, slowed};
-use crate::core::{CallId, Core, Event, InstanceId, Op, Slab, TaskId};
+use crate::core::{CallId, Core, Event, Op, Slab, SlotId, TaskId};
 use clock::Duration;
 use engine::{Engine, Stamp};
 use model::Abandoned;
@@ -33,7 +32,7 @@ impl Core {
                 let demand = if NETWORK && !task.first_demand.is_zero() {
                     task.first_demand
                 } else {
-                    self.program.samplers[sampler as usize].draw(step_bits(task))
+                    self.program.samplers[sampler as usize].draw(self.program.step_bits(task))
                 };
                 compute(&mut self.engine, (root, task), instance, demand);
                 counters.arrived += 1;
@@ -52,7 +51,8 @@ impl Core {
             Op::Compute { sampler }
                 if instance.only_shares() && !task.gave_up && instance.busy < instance.workers =>
             {
-                let demand = self.program.samplers[sampler as usize].draw(step_bits(task));
+                let demand =
+                    self.program.samplers[sampler as usize].draw(self.program.step_bits(task));
                 counters.arrived += 1;
                 counters.served(now, now, self.reporter.counters.from);
                 instance.queue.passed(now);
@@ -97,7 +97,7 @@ impl Core {
     /// As [`Self::release_worker`]. Returns `false`, with nothing done, if the instance or the next request is not a
     /// usual one.
     #[inline(always)]
-    fn fast_release(&mut self, on: InstanceId) -> bool {
+    fn fast_release(&mut self, on: SlotId) -> bool {
         let now = self.now;
         let instance = &mut self.instances[on];
         let counters = &mut self.reporter.counters.services[instance.service as usize];
@@ -123,7 +123,7 @@ impl Core {
             queue.pop_front();
             instance.waiting -= 1;
             let is_first = !std::mem::replace(&mut task.admitted, true);
-            let demand = self.program.samplers[sampler as usize].draw(step_bits(task));
+            let demand = self.program.samplers[sampler as usize].draw(self.program.step_bits(task));
             compute(&mut self.engine, (next.into(), task), instance, demand);
             counters.queue.fall(now.as_nanos());
             if is_first {

@@ -1,7 +1,7 @@
 //! How an instance stops, and starts again.
 
 use crate::core::handler::task::TaskState;
-use crate::core::{CallId, Core, Event, InstanceId, Notice, TaskId};
+use crate::core::{CallId, Core, Event, Notice, SlotId, TaskId};
 use clock::{Duration, Instant};
 use engine::{Keyed, Stamp};
 use model::CrashMode;
@@ -9,7 +9,7 @@ use policy::Outcome;
 
 impl Core {
     /// The instance stops and loses the work in it.
-    pub(crate) fn crash(&mut self, id: InstanceId, mode: CrashMode) {
+    pub(crate) fn crash(&mut self, id: SlotId, mode: CrashMode) {
         let instance = &mut self.instances[id];
         if instance.is_up() {
             self.down += 1;
@@ -24,6 +24,7 @@ impl Core {
         if instance.crashes > 1 {
             return;
         }
+        instance.crash_mode = mode;
         let queued: Vec<_> = instance
             .queue
             .drain()
@@ -60,13 +61,7 @@ impl Core {
             {
                 continue;
             }
-            let is_answered = matches!(task.state, TaskState::AnswerInTransit | TaskState::Lost);
-            // Its work is wasted, as if its caller had given up.
-            let gave_up = task.gave_up;
-            self.tasks[root].gave_up |= !is_answered;
-            self.account_work(root, Duration::ZERO);
-            self.stop_tasks(root);
-            self.tasks[root].gave_up = gave_up;
+            self.destroy_work(root);
             self.permits.remove(root);
             self.end_holding(root);
             match self.tasks[root].state {
@@ -89,9 +84,8 @@ impl Core {
             }
         }
         self.abandon_detached(id);
-        if mode == CrashMode::Refuse {
-            self.disconnect(id);
-        }
+        self.disconnect(id);
+        self.forget_predecessors(id);
         self.data.caches.clear(id);
         self.held.reset(id);
         self.notify(Notice::Crashed(id));
@@ -99,12 +93,12 @@ impl Core {
     }
 
     /// The crash is over, and the instance starts.
-    pub(super) fn restart(&mut self, id: InstanceId) {
+    pub(super) fn restart(&mut self, id: SlotId) {
         self.restart_after(id, Duration::ZERO);
     }
 
     /// The same, after a delay.
-    pub(crate) fn restart_after(&mut self, id: InstanceId, delay: Duration) {
+    pub(crate) fn restart_after(&mut self, id: SlotId, delay: Duration) {
         let is_last = self.instances[id].crashes == 1;
         // Without a node, it keeps this crash.
         let Some(wait) = (if is_last {
@@ -118,12 +112,9 @@ impl Core {
         if self.instances[id].crashes > 0 {
             return;
         }
+        let mut bits = Keyed::new(self.next_startup_key(id));
         let service = &self.services[self.instances[id].service as usize];
-        let timeout = service.startup_timeout;
-        let time = service
-            .startup
-            .sample(&mut Keyed::new(self.next_startup_key()));
-        self.startups += 1;
+        let (timeout, time) = (service.startup_timeout, service.startup.sample(&mut bits));
         let (instance, delay) = (&mut self.instances[id], delay.max(wait));
         instance.starting = self
             .engine
@@ -134,17 +125,27 @@ impl Core {
         }
     }
 
-    /// The key from which the next start of an instance or a node draws its time.
-    pub(in crate::core) fn next_startup_key(&self) -> u64 {
-        Keyed::child(self.startup_key, self.startups)
+    /// A new key for what a start of an instance draws, such as its time or that of its node.
+    pub(crate) fn next_startup_key(&mut self, id: SlotId) -> u64 {
+        let instance = &mut self.instances[id];
+        instance.startup_draws += 1;
+        Keyed::child(
+            Keyed::child(self.startup_key, instance.place_key()),
+            instance.startup_draws,
+        )
     }
 
     /// The instance has started with empty memory: its policies are in their initial state.
-    pub(crate) fn process_started(&mut self, id: InstanceId, stamp: Stamp) {
-        let instance = &mut self.instances[id];
-        if instance.starting != stamp || self.revisions.is_never_ready(instance.revision) {
+    pub(crate) fn process_started(&mut self, id: SlotId, stamp: Stamp) {
+        let instance = &self.instances[id];
+        if instance.starting != stamp
+            || self.revisions.is_never_ready(instance.revision)
+            || self.defer(id, Event::ProcessStarted(id), stamp)
+        {
             return;
         }
+        self.take_identity(id);
+        let instance = &mut self.instances[id];
         instance.starting = Stamp::NONE;
         instance.up_since = self.now;
         self.down -= 1;
@@ -170,7 +171,7 @@ impl Core {
     }
 
     /// The instance has run its start-up steps.
-    pub(crate) fn finish_initializing(&mut self, id: InstanceId) {
+    pub(crate) fn finish_initializing(&mut self, id: SlotId) {
         let instance = &mut self.instances[id];
         instance.initializing = false;
         instance.load_changed(self.now);
@@ -180,9 +181,10 @@ impl Core {
         self.mark_started(id);
     }
 
-    fn mark_started(&mut self, id: InstanceId) {
+    fn mark_started(&mut self, id: SlotId) {
         self.instances[id].report_capacity(&mut self.reporter);
         self.record_downtime_cause(id);
+        self.close_pools_to(id);
         self.healthy_since = self.now;
         self.revisions.set_started(id, Some(self.now));
         self.notify(Notice::Started(id));

@@ -10,7 +10,7 @@ use crate::core::handler::task::TaskState;
 use crate::core::instance::Instance;
 use crate::core::network::DisturbanceKind;
 use crate::core::network::location::contains;
-use crate::core::{Address, Core, Event, InstanceId, Notice, Table, sampler};
+use crate::core::{Address, Core, Event, Notice, SlotId, Table, sampler};
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed, Sampler, Stamp, Stream, stream_key};
 use model::internal::Disruption;
@@ -28,7 +28,7 @@ pub(crate) struct Fault {
     /// The same with the instance that led when it last began.
     pub(crate) kind: FaultKind,
     /// The instances at its place, in order; for a share of them or the crash of a leader, those of the last time.
-    instances: Vec<InstanceId>,
+    instances: Vec<SlotId>,
     pub(crate) active: bool,
     /// How requests fail, if it is one of errors.
     outcome: Outcome,
@@ -57,7 +57,7 @@ enum Schedule {
 
 impl Fault {
     /// Whether it affects an instance now.
-    pub(crate) fn hits(&self, id: InstanceId) -> bool {
+    pub(crate) fn hits(&self, id: SlotId) -> bool {
         self.active && self.instances.binary_search(&id).is_ok()
     }
 }
@@ -65,7 +65,7 @@ impl Fault {
 /// The faults of a model in order, each once for each of its clocks.
 pub(crate) fn faults(
     model: &Model,
-    all_instances: &Table<InstanceId, Instance>,
+    all_instances: &Table<SlotId, Instance>,
     seed: u64,
     replication: u32,
 ) -> Vec<Fault> {
@@ -108,7 +108,7 @@ pub(crate) fn faults(
 }
 
 /// The instances at a place, in order.
-fn located(place: Place, instances: &Table<InstanceId, Instance>) -> Vec<InstanceId> {
+fn located(place: Place, instances: &Table<SlotId, Instance>) -> Vec<SlotId> {
     let there = instances
         .entries()
         .filter(|(_, it)| contains(place, it.location));
@@ -213,7 +213,7 @@ impl Core {
 
     /// An instance that is down gets another node, or loses its own. Faults of the old place leave it, and those of the new
     /// one reach it.
-    pub(super) fn move_instance(&mut self, id: InstanceId, to: Option<(ZoneId, u32)>) {
+    pub(super) fn move_instance(&mut self, id: SlotId, to: Option<(ZoneId, u32)>) {
         self.instances[id].location = self.instances[id].location.moved(to);
         self.relocate(id);
         for number in 0..self.faults.len() {
@@ -251,7 +251,7 @@ impl Core {
         fault.instances = drawn;
     }
 
-    fn apply(&mut self, number: u32, kind: &FaultKind, instances: &[InstanceId], active: bool) {
+    fn apply(&mut self, number: u32, kind: &FaultKind, instances: &[SlotId], active: bool) {
         let fault = &self.faults[number as usize];
         if let Some(disruption) = fault.disruption {
             let (by, begins) = ((fault.number, disruption), active);
@@ -345,7 +345,7 @@ impl Core {
 
     /// How a request fails for which a number below the `error_ratio` of its instance was drawn. Each source of errors
     /// has its part of that range.
-    pub(in crate::core) fn error_outcome(&self, id: InstanceId, drawn: f64) -> Outcome {
+    pub(in crate::core) fn error_outcome(&self, id: SlotId, drawn: f64) -> Outcome {
         let mut good = 1.0 - self.revisions.conditions(self.instances[id].revision).1;
         let mut outcome = Outcome::Error;
         for fault in self.faults.iter().filter(|fault| fault.hits(id)) {
@@ -360,8 +360,8 @@ impl Core {
 
     /// Updates the speed and the errors of instances for the current faults; work in progress changes its
     /// speed, too.
-    pub(crate) fn update_conditions(&mut self, instances: &[InstanceId]) {
-        let mut changed: Vec<(InstanceId, f64)> = Vec::new();
+    pub(crate) fn update_conditions(&mut self, instances: &[SlotId]) {
+        let mut changed: Vec<(SlotId, f64)> = Vec::new();
         for &id in instances {
             let (mut slow, errors) = self.revisions.conditions(self.instances[id].revision);
             slow *= self.instances[id].cold_slowdown;
@@ -422,7 +422,7 @@ impl Core {
     }
 
     /// Work that has no event of its own, in a batch or on shared cores, follows a pause or a new slowdown.
-    fn set_shared_speed(&mut self, id: InstanceId) {
+    fn set_shared_speed(&mut self, id: SlotId) {
         self.set_batch_speed(id);
         self.settle_work(id);
         let instance = &mut self.instances[id];
@@ -441,19 +441,38 @@ impl Core {
     }
 
     /// The numbers in the model of the faults that affect an instance now.
-    pub(crate) fn faults_at(&self, id: InstanceId) -> impl Iterator<Item = usize> {
+    pub(crate) fn faults_at(&self, id: SlotId) -> impl Iterator<Item = usize> {
         let faults = self.faults.iter().filter(move |fault| fault.hits(id));
         faults.map(|fault| fault.number as usize)
     }
 
+    /// Whether a `stop` keeps a slot empty at present.
+    pub(crate) fn is_stopped(&self, id: SlotId) -> bool {
+        let mut stops = self
+            .faults
+            .iter()
+            .filter(|it| it.disruption == Some(Disruption::Stop));
+        stops.any(|fault| fault.hits(id))
+    }
+
     /// Whether the machine of an instance is gone, so that it neither refuses nor closes connections.
-    pub(crate) fn has_vanished(&self, id: InstanceId) -> bool {
+    pub(crate) fn has_vanished(&self, id: SlotId) -> bool {
         self.instances[id].crashes > 0 && self.instances[id].crash_mode == CrashMode::Blackhole
+    }
+
+    /// Whether the whole machine of an instance is paused, with its kubelet and its agents.
+    pub(crate) fn is_machine_frozen(&self, id: SlotId) -> bool {
+        self.faults.iter().any(|fault| match fault.kind {
+            FaultKind::Pause { place } => {
+                fault.hits(id) && place.part().is_some_and(|part| part.service.is_none())
+            }
+            _ => false,
+        })
     }
 
     /// How callers find out that an instance is down: while any of its crashes makes the machine vanish, no
     /// connection is refused.
-    pub(crate) fn crash_mode(&self, id: InstanceId) -> CrashMode {
+    pub(crate) fn crash_mode(&self, id: SlotId) -> CrashMode {
         let vanished = |fault: &Fault| match fault.kind {
             FaultKind::Crash { mode, .. } | FaultKind::CrashLeader { mode, .. } => {
                 mode == CrashMode::Blackhole && fault.hits(id)

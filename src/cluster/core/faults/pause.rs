@@ -5,14 +5,15 @@
 //! because the instance has to decide first whether to accept it.
 
 use crate::core::handler::task::TaskState;
-use crate::core::{CallId, Core, Event, InstanceId, Notice, Op, Rare, ReplicaId, TaskId};
+use crate::core::{CallId, Core, Event, Notice, Op, Rare, ReplicaId, SlotId, TaskId};
 use crate::span;
+use clock::Instant;
 use engine::Stamp;
 use policy::Outcome;
 
 impl Core {
     /// The instance stops working, and loses nothing.
-    pub(crate) fn pause(&mut self, id: InstanceId) {
+    pub(crate) fn pause(&mut self, id: SlotId) {
         let instance = &mut self.instances[id];
         instance.pauses += 1;
         instance.update_flags();
@@ -36,7 +37,7 @@ impl Core {
 
     /// A `pause` step begins by an event of its own, when the instance has done all that follows from the current one.
     #[cold]
-    pub(in crate::core) fn schedule_pause(&mut self, id: InstanceId, time: clock::Duration) {
+    pub(in crate::core) fn schedule_pause(&mut self, id: SlotId, time: clock::Duration) {
         if !time.is_zero() {
             self.engine.schedule(self.now, Rare::Pause(id).event());
             self.engine
@@ -45,7 +46,10 @@ impl Core {
     }
 
     /// The instance resumes.
-    fn unpause(&mut self, id: InstanceId) {
+    fn unpause(&mut self, id: SlotId) {
+        if self.instances[id].pauses == 1 {
+            self.stop_unwanted(id);
+        }
         let instance = &mut self.instances[id];
         instance.pauses -= 1;
         instance.update_flags();
@@ -60,7 +64,13 @@ impl Core {
         }
         self.set_shared_speed(id);
         self.notify(Notice::PauseChanged(id));
+        if self.instances[id].guard.is_some() && self.instances[id].is_up() {
+            self.admit_unaccepted(id);
+        }
         self.release_deferred(id);
+        for (step, outcome) in std::mem::take(&mut self.ended_steps) {
+            self.end_step(step, outcome);
+        }
         self.assign_free_workers(id);
         self.serve_pools(id);
         self.resume_misses(id);
@@ -68,7 +78,7 @@ impl Core {
     }
 
     /// A fault or a step that pauses the instance is over.
-    pub(crate) fn end_pause(&mut self, id: InstanceId) {
+    pub(crate) fn end_pause(&mut self, id: SlotId) {
         let ended_early = &mut self.instances[id].pauses_ended_early;
         match *ended_early {
             0 => self.unpause(id),
@@ -77,7 +87,7 @@ impl Core {
     }
 
     /// The instance restarts, which ends every pause: a process that hung does not hang any more.
-    pub(crate) fn end_pauses(&mut self, id: InstanceId) {
+    pub(crate) fn end_pauses(&mut self, id: SlotId) {
         let instance = &mut self.instances[id];
         if instance.pauses > 0 {
             instance.pauses_ended_early += std::mem::replace(&mut instance.pauses, 1);
@@ -86,7 +96,7 @@ impl Core {
     }
 
     /// Handles what has reached the instance while it was paused.
-    pub(super) fn release_deferred(&mut self, id: InstanceId) {
+    pub(super) fn release_deferred(&mut self, id: SlotId) {
         let deferred = std::mem::take(&mut self.instances[id].deferred);
         self.urgent = true;
         for (event, stamp) in deferred.into_iter().rev() {
@@ -104,7 +114,7 @@ impl Core {
 
     /// Whether a paused instance must handle `event` later; if so, it will.
     #[cold]
-    pub(in crate::core) fn defer(&mut self, id: InstanceId, event: Event, stamp: Stamp) -> bool {
+    pub(in crate::core) fn defer(&mut self, id: SlotId, event: Event, stamp: Stamp) -> bool {
         let instance = &mut self.instances[id];
         if instance.pauses > 0 {
             instance.deferred.push((event, stamp));
@@ -121,7 +131,7 @@ impl Core {
         stamp: Stamp,
     ) -> bool {
         match self.caller_of(call) {
-            InstanceId::NONE => false,
+            SlotId::NONE => false,
             caller => self.defer(caller, event, stamp),
         }
     }
@@ -135,22 +145,17 @@ impl Core {
         if !task.accept_delayed && replica == ReplicaId::NONE {
             self.report_arrival(root);
         }
-        let task = &mut self.tasks[root];
-        let instance = &mut self.instances[task.instance];
-        let free_workers = instance.workers.saturating_sub(instance.busy);
-        let has_room = instance.waiting + instance.unaccepted
-            < instance.queue_capacity.saturating_add(free_workers);
-        let entry = self.revisions.entry(instance.revision, task.pc);
-        let needs_worker =
-            instance.blocking || matches!(self.program.ops[entry as usize], Op::Compute { .. });
-        let accepts_all = instance.guard.is_none() && !instance.is_tracked;
-        if has_room && needs_worker && accepts_all && replica == ReplicaId::NONE {
-            task.pc = entry;
+        let instance = &self.instances[self.tasks[root].instance];
+        if instance.guard.is_none() && self.can_queue(root, instance.unaccepted) {
+            let task = &mut self.tasks[root];
+            task.pc = self.revisions.entry(instance.revision, task.pc);
             let was_late = std::mem::take(&mut task.accept_delayed);
             let since = if was_late { task.since } else { self.now };
             self.enqueue(root, since);
             return;
         }
+        let task = &mut self.tasks[root];
+        let instance = &mut self.instances[task.instance];
         task.state = TaskState::Unaccepted;
         task.stamp = Stamp::NONE;
         let deferred = (Event::Deliver(root), Stamp::NONE);
@@ -159,6 +164,42 @@ impl Core {
             self.reporter.activity(root, span::Activity::Queued);
         }
         self.add_unaccepted(root);
+    }
+
+    /// Whether a request that has reached a paused instance needs a worker, and finds room behind so many that are not
+    /// accepted yet.
+    fn can_queue(&self, root: TaskId, unaccepted: u32) -> bool {
+        let task = &self.tasks[root];
+        let instance = &self.instances[task.instance];
+        let free_workers = instance.workers.saturating_sub(instance.busy);
+        let entry = self.revisions.entry(instance.revision, task.pc);
+        instance.waiting + unaccepted < instance.queue_capacity.saturating_add(free_workers)
+            && (instance.blocking || matches!(self.program.ops[entry as usize], Op::Compute { .. }))
+            && !instance.is_tracked
+            && instance.refuses_since == Instant::NEVER
+            && instance.replica == ReplicaId::NONE
+    }
+
+    /// An instance with admission control resumes. What that admits joins the queue before a worker takes anything, as it
+    /// would have without it.
+    fn admit_unaccepted(&mut self, id: SlotId) {
+        let mut left = 0;
+        self.instances[id].is_resuming = true;
+        for (event, stamp) in std::mem::take(&mut self.instances[id].deferred) {
+            if let Event::Deliver(root) = event
+                && self.tasks[root].state == TaskState::Unaccepted
+            {
+                if self.can_queue(root, left) {
+                    self.tasks[root].state = TaskState::RequestInTransit;
+                    self.remove_unaccepted(id);
+                    self.deliver_general(root);
+                    continue;
+                }
+                left += 1;
+            }
+            self.instances[id].deferred.push((event, stamp));
+        }
+        self.instances[id].is_resuming = false;
     }
 
     /// A request waits for its instance to accept it, and counts as queued.
@@ -174,7 +215,7 @@ impl Core {
     }
 
     /// One request fewer waits for an instance to accept it.
-    pub(in crate::core) fn remove_unaccepted(&mut self, id: InstanceId) {
+    pub(in crate::core) fn remove_unaccepted(&mut self, id: SlotId) {
         let instance = &mut self.instances[id];
         instance.unaccepted -= 1;
         instance.load_changed(self.now);
@@ -189,6 +230,9 @@ impl Core {
         let since = task.since;
         let instance = &self.instances[task.instance];
         let first = self.program.ops[task.pc as usize];
+        if instance.is_resuming {
+            return self.enqueue(root, since);
+        }
         if instance.blocking || matches!(first, Op::Compute { .. }) {
             self.acquire_worker_since(root, since);
             return;

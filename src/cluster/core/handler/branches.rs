@@ -1,6 +1,5 @@
 //! The branches of a `parallel` and the rounds of a `repeat`: tasks below the task that waits for them.
 
-use super::step_key;
 use super::task::{Fork, Task, TaskState};
 use crate::core::{AgendaItem, Core, Op, Pc, TaskId};
 use crate::span::{BranchKind, SpanFact};
@@ -66,7 +65,7 @@ impl Core {
         let id = self.tasks.take(Task::blank);
         let above = &self.tasks[parent];
         let (key, root) = (
-            Keyed::child(step_key(above.key, above.pc), number),
+            Keyed::child(self.program.step_key(above.key, above.pc), number),
             above.root,
         );
         let (instance, origin) = (above.instance, above.origin);
@@ -140,7 +139,7 @@ impl Core {
             fork.rounds -= 1;
             // With `per`, there may be more rounds than `times`. Only the first one has the number 0.
             let round = times.wrapping_sub(fork.rounds + u32::from(fork.rounds >= times));
-            let key = Keyed::child(step_key(above.key, above.pc), round.into());
+            let key = Keyed::child(self.program.step_key(above.key, above.pc), round.into());
             let task = &mut self.tasks[id];
             (task.key, task.pc, task.state) = (key, body, TaskState::Runnable);
             return true;

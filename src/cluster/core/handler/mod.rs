@@ -13,14 +13,10 @@ use crate::core::caller::NewCall;
 use crate::core::id::{ShareId, SiteId};
 use crate::core::instance::workers::slowed;
 use crate::core::{Core, Event, Kill, Notice, Op, TaskId};
-use engine::{Bits, Keyed, Stamp};
+use engine::{Bits, Stamp};
 use policy::Outcome;
 use program::ServedBy;
-use task::{Task, TaskState};
-
-/// Separates the draws of a handler's steps: an odd constant, so that no two program counters give the same
-/// key.
-const STEP: u64 = 0xd1b5_4a32_d192_ed03;
+use task::TaskState;
 
 impl Core {
     /// Continues after a step that ended with `outcome`: runs the program, with a shortcut for the two most
@@ -49,7 +45,8 @@ impl Core {
             match self.program.ops[pc as usize] {
                 Op::Compute { .. } => return self.begin_compute(id),
                 op @ (Op::Wait { sampler } | Op::Pause { sampler }) => {
-                    let time = self.program.samplers[sampler as usize].draw(step_bits(task));
+                    let time =
+                        self.program.samplers[sampler as usize].draw(self.program.step_bits(task));
                     let time = self.factor(id).map_or(time, |it| time.mul_f64(it));
                     if let Op::Pause { .. } = op {
                         self.schedule_pause(self.tasks[id].instance, time);
@@ -99,7 +96,7 @@ impl Core {
                     return;
                 }
                 Op::Try { timeout, .. } => return self.begin_try(id, timeout),
-                Op::Crash { ratio } if step_bits(task).unit() < ratio => {
+                Op::Crash { ratio } if self.program.step_bits(task).unit() < ratio => {
                     let instance = task.instance;
                     self.record_crash_step_cause(id);
                     self.notify(Notice::Kill(instance, Kill::Crash));
@@ -113,11 +110,13 @@ impl Core {
                     self.tasks[id].pc += 1;
                 }
                 Op::Choose { table } => {
-                    task.pc = self.program.alternative(table, step_bits(task).unit());
+                    task.pc = self
+                        .program
+                        .alternative(table, self.program.step_bits(task).unit());
                 }
                 Op::Jump { to } => task.pc = to,
                 Op::Fail { ratio, outcome } => {
-                    if step_bits(task).unit() < ratio {
+                    if self.program.step_bits(task).unit() < ratio {
                         self.record_fail_step_cause(id);
                         self.task_ended(id, outcome);
                         return;
@@ -125,6 +124,12 @@ impl Core {
                     task.pc += 1;
                 }
                 Op::Read { table } => self.read(id, table),
+                Op::RemoteRead { table } => {
+                    task.due = self.now;
+                    if !self.read_remotely(id, table) {
+                        return;
+                    }
+                }
                 Op::ReadAtReplica { table } => self.read_at_replica(id, table),
                 Op::Write {
                     table,
@@ -180,7 +185,7 @@ impl Core {
         NewCall {
             site: SiteId::from(site) + self.workloads.len() as u32,
             local: self.instances[task.instance].local,
-            key: step_key(task.key, task.pc),
+            key: self.program.step_key(task.key, task.pc),
             parent: id,
             origin: task.origin,
         }
@@ -213,7 +218,14 @@ impl Core {
             }
             let task = &mut self.tasks[id];
             task.stamp = Stamp::NONE;
-            task.pc += 1;
+            match self.program.ops[task.pc as usize] {
+                Op::RemoteRead { table } if task.awaits_owner() => {
+                    if !self.read_remotely(id, table) {
+                        return;
+                    }
+                }
+                _ => task.pc += 1,
+            }
             self.run_program(id);
             return;
         }
@@ -255,7 +267,7 @@ impl Core {
         };
         let (at, mut served_by) = (
             task.instance,
-            self.program.samplers[sampler as usize].draw(step_bits(task)),
+            self.program.samplers[sampler as usize].draw(self.program.step_bits(task)),
         );
         if self.instances[at].is_tracked {
             let factors = [self.memory_pressure(at), self.factor(id)];
@@ -327,18 +339,4 @@ impl Core {
             self.compute(id);
         }
     }
-}
-
-/// The key for what is drawn at a task's step, or for the call made there. It only has to differ from step to
-/// step, also along nested calls (a plain sum would not depend on the order of two steps); the generator made
-/// from it mixes the bits.
-#[inline]
-pub(crate) fn step_key(key: u64, pc: u32) -> u64 {
-    let step = (u64::from(pc) + 1).wrapping_mul(STEP);
-    key.wrapping_add(step).rotate_left(23)
-}
-
-#[inline]
-pub(crate) fn step_bits(task: &Task) -> Keyed {
-    Keyed::new(step_key(task.key, task.pc))
 }

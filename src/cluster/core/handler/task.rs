@@ -2,7 +2,7 @@
 
 use crate::core::id::{ForkId, JobId, ShareId};
 use crate::core::workload::Workload;
-use crate::core::{CallId, InstanceId, NONE, OrderId, Slab, TaskId};
+use crate::core::{CallId, NONE, OrderId, Slab, SlotId, TaskId};
 use crate::observer::Reporter;
 use crate::span::{self};
 use clock::{Duration, Instant};
@@ -39,14 +39,14 @@ pub(crate) struct Task {
     /// For a root: the number of live tasks below it.
     pub(crate) descendants: u32,
     pub(crate) pc: u32,
-    pub(crate) instance: InstanceId,
+    pub(crate) instance: SlotId,
     pub(crate) state: TaskState,
     pub(crate) attempt: u8,
     pub(crate) outcome: Outcome,
     /// Of a root: its caller has given up.
     pub(crate) gave_up: bool,
-    /// Of a root: it came with a deadline, so it stops when its caller gives up, and so do its calls.
-    pub(crate) has_deadline: bool,
+    /// Of a root: its instance has learned of that.
+    pub(crate) is_cancelled: bool,
     /// Of a root: a worker is held.
     pub(crate) has_worker: bool,
     /// For a root: it has been served before, so that a full queue cannot refuse it any more.
@@ -73,16 +73,10 @@ pub(crate) struct Task {
 const _: () = assert!(size_of::<Task>() == 128);
 
 impl Task {
-    /// Whether its instance can tell that the caller has given up.
-    #[inline(always)]
-    pub(crate) fn is_cancelled(&self) -> bool {
-        self.gave_up && self.call == CallId::NONE
-    }
-
     /// Initialises a task in a slot that may have been used before. The caller sets the fields that are written
     /// before they are read (`root`, `call` or `parent`, `origin`, `sent`, `since`, `due`).
     #[inline]
-    pub(crate) fn init(&mut self, key: u64, instance: InstanceId, pc: u32) {
+    pub(crate) fn init(&mut self, key: u64, instance: SlotId, pc: u32) {
         (self.key, self.instance, self.pc) = (key, instance, pc);
         (self.stamp, self.worked, self.gave_up) = (Stamp::NONE, Duration::ZERO, false);
         (self.next, self.prev, self.descendants) = (TaskId::NONE, TaskId::NONE, 0);
@@ -90,7 +84,7 @@ impl Task {
         (self.has_worker, self.admitted) = (false, false);
         (self.computing, self.degraded) = (false, false);
         (self.is_job, self.forwarded, self.sent_to_dead) = (false, false, false);
-        (self.accept_delayed, self.has_deadline) = (false, false);
+        (self.accept_delayed, self.is_cancelled) = (false, false);
         (self.first_demand, self.answer_latency) = (Duration::ZERO, Duration::ZERO);
     }
 
@@ -104,7 +98,7 @@ impl Task {
             sent: Instant::ZERO,
             worked: Duration::ZERO,
             gave_up: false,
-            has_deadline: false,
+            is_cancelled: false,
             call: CallId::NONE,
             parent: TaskId::NONE,
             root: TaskId::NONE,
@@ -112,7 +106,7 @@ impl Task {
             prev: TaskId::NONE,
             descendants: 0,
             pc: 0,
-            instance: InstanceId::NONE,
+            instance: SlotId::NONE,
             state: TaskState::Free,
             attempt: 0,
             outcome: Outcome::Success,

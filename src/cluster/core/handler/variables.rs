@@ -2,7 +2,7 @@
 
 use super::program::Pc;
 use crate::cause::RootCause;
-use crate::core::{Core, InstanceId, TaskId};
+use crate::core::{Core, SlotId, TaskId};
 use clock::Instant;
 use model::{Model, ServiceFigure, Variable, VariableId, VariableScope};
 use std::collections::BTreeMap;
@@ -26,7 +26,7 @@ impl Variables {
     }
 
     /// An instance starts, and its own variables start with it.
-    pub(in crate::core) fn restart(&mut self, instance: InstanceId, now: Instant) {
+    pub(in crate::core) fn restart(&mut self, instance: SlotId, now: Instant) {
         for (number, variable) in (0..).zip(&self.all) {
             if variable.scope == VariableScope::Instance && !variable.is_persistent {
                 self.values
@@ -70,7 +70,7 @@ impl Core {
         value.clamp(0.0, variable.max)
     }
 
-    fn figure(&self, id: InstanceId, figure: ServiceFigure) -> f64 {
+    fn figure(&self, id: SlotId, figure: ServiceFigure) -> f64 {
         let instance = &self.instances[id];
         f64::from(match figure {
             ServiceFigure::QueueLength => instance.waiting + instance.unaccepted,

@@ -13,7 +13,7 @@ use super::custom_admission::CustomAdmission;
 use crate::cause::{Detail, Link};
 use crate::core::caller::decision::cost;
 use crate::core::handler::task::TaskState;
-use crate::core::{CallId, Core, InstanceId, TaskId};
+use crate::core::{CallId, Core, SlotId, TaskId};
 use crate::span::{Note, Refusal, SpanFact};
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed};
@@ -315,7 +315,7 @@ impl Core {
     }
 
     /// Reports the wait of a request that newer ones have overtaken, since it may never leave the queue.
-    fn observe_passed_over(&mut self, id: InstanceId) {
+    fn observe_passed_over(&mut self, id: SlotId) {
         let instance = &mut self.instances[id];
         let is_gone = |task| self.tasks[TaskId::from(task)].state == TaskState::Zombie;
         if let Some(guard) = &mut instance.guard

@@ -1,9 +1,9 @@
 //! A request reaches its instance, which accepts it, or is down, paused or about to stop.
 
 use crate::core::handler::task::TaskState;
-use crate::core::{CallId, Core, Event, Notice, Pc, ReplicaId, TaskId};
+use crate::core::{Core, Event, Notice, Pc, ReplicaId, TaskId};
 use crate::span::SpanFact;
-use model::Abandoned;
+use clock::Instant;
 use policy::Outcome;
 
 impl Core {
@@ -16,11 +16,10 @@ impl Core {
             self.deliver_general(root);
             return;
         }
-        if task.is_cancelled() && (task.has_deadline || instance.abandoned != Abandoned::Serve) {
-            self.release_root(root);
+        let blocking = instance.blocking;
+        if (task.gave_up || self.deadlines.are_used) && self.drops_on_arrival(root) {
             return;
         }
-        let blocking = instance.blocking;
         self.report_arrival(root);
         if blocking {
             self.acquire_worker(root);
@@ -29,43 +28,52 @@ impl Core {
         }
     }
 
+    /// Drops a request that was cancelled or has expired on its way, and otherwise watches its deadline. Returns whether it
+    /// dropped it.
+    #[inline(never)]
+    fn drops_on_arrival(&mut self, root: TaskId) -> bool {
+        let is_unwanted = self.is_unwanted(root);
+        if is_unwanted {
+            self.release_root(root);
+        } else if self.deadlines.are_used {
+            self.watch_deadline(root);
+        }
+        is_unwanted
+    }
+
     /// The same for instances that may be down, paused or guarded. Separate, to keep the common path short.
     #[inline(never)]
     pub(crate) fn deliver_general(&mut self, root: TaskId) {
-        let task = &mut self.tasks[root];
-        let instance = &mut self.instances[task.instance];
-        if !instance.is_up() {
-            if self.causes.is_some() {
-                self.record_down_cause(root, false);
-            }
-            let task = &self.tasks[root];
-            // A machine that has vanished does not answer; one that is starting refuses connections.
-            if self.has_vanished(task.instance) {
-                self.lose(root);
-            } else if task.forwarded {
-                self.return_to_forwarder(root);
-            } else {
-                self.send_answer(root, Outcome::Unavailable);
-            }
+        let id = self.tasks[root].instance;
+        let instance = &self.instances[id];
+        if instance.is_mistaken()
+            && let Some(predecessor) = self.take_addressee(root)
+        {
+            self.report_sent_to_dead(root);
+            return self.turn_back(root, self.identities[predecessor].has_vanished);
+        }
+        if !self.instances[id].is_up() {
+            return self.turn_back(root, self.has_vanished(id));
+        }
+        if (self.tasks[root].gave_up || self.deadlines.are_used) && self.drops_on_arrival(root) {
             return;
         }
-        if task.sent > instance.refuses_since && task.call != CallId::NONE {
-            self.refuse_while_stopping(root);
-            return;
-        }
-        if task.is_cancelled() && (task.has_deadline || instance.abandoned != Abandoned::Serve) {
-            self.release_root(root);
-            return;
-        }
+        let instance = &self.instances[id];
         if instance.pauses > 0 {
-            self.arrive_while_paused(root);
-            return;
+            return self.arrive_while_paused(root);
+        }
+        if instance.refuses_since != Instant::NEVER && self.is_too_late(root) {
+            // If it was down when the request was sent, that was counted then.
+            if self.tasks[root].sent > instance.up_since {
+                self.report_sent_to_dead(root);
+            }
+            return self.turn_back(root, false);
         }
         if instance.replica != ReplicaId::NONE && self.needs_leader(root) {
             self.notify(Notice::AtReplica(root));
             return;
         }
-        let (id, state) = (self.tasks[root].instance, self.tasks[root].state);
+        let state = self.tasks[root].state;
         if self.instances[id].is_tracked {
             if state == TaskState::RequestInTransit && self.lacks_memory(id) {
                 // The instance is killed at this instant, and the request arrives after that.
@@ -136,18 +144,30 @@ impl Core {
         }
     }
 
-    /// A request has reached an instance that accepts no new ones.
+    /// Whether a request has arrived after its instance has stopped accepting new ones, or before it has begun to.
     #[cold]
-    fn refuse_while_stopping(&mut self, root: TaskId) {
+    fn is_too_late(&self, root: TaskId) -> bool {
+        let task = &self.tasks[root];
+        let instance = &self.instances[task.instance];
+        let arrived = if task.accept_delayed {
+            task.since
+        } else {
+            self.now
+        };
+        // A gRPC client sends nothing after a GOAWAY, and what it has sent before is served.
+        let is_served = self.services[instance.service as usize].sends_goaway;
+        !task.is_job && (instance.initializing || arrived > instance.refuses_since && !is_served)
+    }
+
+    /// A request finds no process that takes it. A machine that has vanished does not even refuse.
+    #[cold]
+    fn turn_back(&mut self, root: TaskId, has_vanished: bool) {
         if self.causes.is_some() {
             self.record_down_cause(root, false);
         }
-        let task = &self.tasks[root];
-        // If it was down when the request was sent, that was counted then.
-        if task.sent > self.instances[task.instance].up_since {
-            self.report_sent_to_dead(root);
-        }
-        if self.tasks[root].forwarded {
+        if has_vanished {
+            self.lose(root);
+        } else if self.tasks[root].forwarded {
             self.return_to_forwarder(root);
         } else {
             self.send_answer(root, Outcome::Unavailable);

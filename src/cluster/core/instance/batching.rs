@@ -5,9 +5,8 @@
 
 use super::Instance;
 use super::workers::{hold_worker, slowed};
-use crate::core::handler::step_bits;
 use crate::core::handler::task::TaskState;
-use crate::core::{AgendaItem, Core, Event, InstanceId, Op, Table, TaskId};
+use crate::core::{AgendaItem, Core, Event, Op, SlotId, Table, TaskId};
 use clock::{Duration, Instant};
 use engine::Stamp;
 use model::{Batching, Model};
@@ -43,8 +42,8 @@ impl Batches {
     /// Those of all instances that compute in batches.
     pub(in crate::core) fn all(
         model: &Model,
-        instances: &Table<InstanceId, Instance>,
-    ) -> BTreeMap<InstanceId, Self> {
+        instances: &Table<SlotId, Instance>,
+    ) -> BTreeMap<SlotId, Self> {
         let all = instances.entries().filter_map(|(id, instance)| {
             let batches = Self {
                 settings: model.services[instance.service as usize].batching?,
@@ -94,7 +93,7 @@ impl Core {
 
     /// Gives the free workers of an instance their batches, as far as those are ready.
     #[cold]
-    pub(super) fn start_batches(&mut self, id: InstanceId) {
+    pub(super) fn start_batches(&mut self, id: SlotId) {
         loop {
             let instance = &self.instances[id];
             if instance.busy >= instance.workers || instance.pauses > 0 || instance.waiting == 0 {
@@ -114,14 +113,14 @@ impl Core {
         }
     }
 
-    fn batches_of(&mut self, id: InstanceId) -> &mut Batches {
+    fn batches_of(&mut self, id: SlotId) -> &mut Batches {
         self.batches
             .get_mut(&id)
             .expect("the instance computes in batches")
     }
 
     /// Since when the oldest task in the queue has been waiting.
-    fn oldest_waiting(&mut self, id: InstanceId) -> Instant {
+    fn oldest_waiting(&mut self, id: SlotId) -> Instant {
         let is_live =
             |&(_, task): &(Instant, u32)| self.tasks[TaskId::from(task)].state == TaskState::Queued;
         let queue = &mut self.instances[id].queue;
@@ -132,7 +131,7 @@ impl Core {
         oldest.map_or(self.now, |(since, _)| since)
     }
 
-    fn start_batch(&mut self, id: InstanceId, settings: Batching) {
+    fn start_batch(&mut self, id: SlotId, settings: Batching) {
         let batches = self.batches_of(id);
         batches.started = batches.started.wrapping_add(1);
         let (number, service) = (batches.started, self.instances[id].service as usize);
@@ -154,8 +153,10 @@ impl Core {
                 && !steps.contains(&sampler)
             {
                 steps.push(sampler);
-                fixed =
-                    fixed.max(self.program.samplers[sampler as usize].sample(&mut step_bits(task)));
+                fixed = fixed.max(
+                    self.program.samplers[sampler as usize]
+                        .sample(&mut self.program.step_bits(task)),
+                );
             }
             tasks.push(member);
         }
@@ -181,7 +182,7 @@ impl Core {
 
     /// A batch is done, or a task may have waited long enough for one to fill.
     #[cold]
-    pub(crate) fn batch_due(&mut self, id: InstanceId, stamp: Stamp) {
+    pub(crate) fn batch_due(&mut self, id: SlotId, stamp: Stamp) {
         let running = &mut self.batches_of(id).running;
         if let Some(at) = running.iter().position(|batch| batch.stamp == stamp) {
             let batch = running.swap_remove(at);
@@ -209,7 +210,7 @@ impl Core {
     }
 
     /// The batches of an instance follow its pauses and its slowdown.
-    pub(in crate::core) fn set_batch_speed(&mut self, id: InstanceId) {
+    pub(in crate::core) fn set_batch_speed(&mut self, id: SlotId) {
         let instance = &self.instances[id];
         let slowdown = (instance.pauses == 0).then_some(instance.slowdown);
         for batch in self
@@ -232,7 +233,7 @@ impl Core {
     }
 
     /// An instance has crashed, and lost its batches.
-    pub(in crate::core) fn drop_batches(&mut self, id: InstanceId) {
+    pub(in crate::core) fn drop_batches(&mut self, id: SlotId) {
         for _ in self
             .batches
             .get_mut(&id)

@@ -1,14 +1,98 @@
-//! Cancellation: stops the tasks of a request whose caller has given up or whose instance has crashed, and releases
+//! Cancellation: stops the tasks of a request whose caller has cancelled it or whose instance has crashed, and releases
 //! what they hold.
 
 use super::Instance;
 use crate::core::handler::task::{Task, TaskState};
-use crate::core::{Core, InstanceId, Notice, Op, Slab, StepId, TaskId};
+use crate::core::{
+    AgendaItem, CallId, Core, Event, Notice, Op, Slab, SlotId, StepId, TaskId, TaskRef,
+};
 use crate::span::SpanFact;
 use clock::Duration;
 use engine::Stamp;
+use model::Abandoned;
 
 impl Core {
+    /// An instance learns that the caller of a request has given up.
+    pub(in crate::core) fn cancelled(&mut self, TaskRef { id: root, key }: TaskRef) {
+        let task = &mut self.tasks[root];
+        if (task.key, task.root, task.call) != (key, root, CallId::NONE) || !task.gave_up {
+            return;
+        }
+        task.is_cancelled = true;
+        let instance = &self.instances[task.instance];
+        if instance.abandoned == Abandoned::Cancel
+            && instance.pauses == 0
+            && self.is_in_progress(root)
+        {
+            self.stop_request(root);
+        }
+    }
+
+    /// Whether a task is the root of a request that has reached its instance, and is not answered.
+    pub(in crate::core) fn is_in_progress(&self, root: TaskId) -> bool {
+        use TaskState::{
+            AnswerInTransit, Free, Lingering, Lost, RequestInTransit, Stopped, Zombie,
+        };
+        let task = &self.tasks[root];
+        task.root == root
+            && !matches!(
+                task.state,
+                Free | Zombie | Stopped | RequestInTransit | AnswerInTransit | Lost | Lingering
+            )
+    }
+
+    /// Whether an instance drops a request that it has not begun.
+    #[inline]
+    pub(in crate::core) fn is_unwanted(&self, root: TaskId) -> bool {
+        let task = &self.tasks[root];
+        task.is_cancelled && self.instances[task.instance].abandoned != Abandoned::Serve
+            || task.gave_up && task.call == CallId::NONE && self.is_overdue(root)
+    }
+
+    /// An instance is about to resume, and stops the requests that were cancelled or have expired in the meantime.
+    pub(in crate::core) fn stop_unwanted(&mut self, id: SlotId) {
+        let cancels = self.instances[id].abandoned == Abandoned::Cancel;
+        if !cancels && !self.deadlines.are_used {
+            return;
+        }
+        for root in self.tasks.ids() {
+            if self.tasks[root].instance != id || !self.is_in_progress(root) {
+                continue;
+            }
+            if cancels && self.tasks[root].is_cancelled {
+                self.stop_request(root);
+            } else if self.is_overdue(root) && self.tasks[root].pc != self.program.station_call {
+                self.expire(root);
+            }
+        }
+    }
+
+    /// Takes a root out of whatever it waits in, so that its slot can stand for an answer.
+    pub(super) fn withdraw(&mut self, root: TaskId) {
+        let (id, state) = (self.tasks[root].instance, self.tasks[root].state);
+        let instance = &mut self.instances[id];
+        match state {
+            TaskState::Queued => instance.queue.retain(|item| item != u32::from(root)),
+            TaskState::Unaccepted => instance.deferred.retain(|it| it.0 != Event::Deliver(root)),
+            TaskState::Runnable => {
+                (self.agenda).retain(|item| !matches!(item, AgendaItem::Resume(it) if *it == root))
+            }
+            _ => return,
+        }
+        self.stop_task(root);
+        self.tasks[root].state = TaskState::Stopped;
+    }
+
+    /// Stops a request whose caller may still wait. Its work is wasted, unless it has been answered.
+    pub(in crate::core) fn destroy_work(&mut self, root: TaskId) {
+        let task = &mut self.tasks[root];
+        let gave_up = task.gave_up;
+        task.gave_up |= !matches!(task.state, TaskState::AnswerInTransit | TaskState::Lost);
+        self.account_work(root, Duration::ZERO);
+        self.stop_tasks(root);
+        self.tasks[root].gave_up = gave_up;
+    }
+
     /// Stops a request whose caller has given up.
     pub(in crate::core) fn stop_request(&mut self, root: TaskId) {
         if self.detectors.is_watching() {
@@ -75,7 +159,7 @@ impl Core {
     }
 
     /// Releases what stopped tasks have held.
-    fn release_stopped(&mut self, id_of_instance: InstanceId, workers: u32) {
+    fn release_stopped(&mut self, id_of_instance: SlotId, workers: u32) {
         let instance = &mut self.instances[id_of_instance];
         if instance.queue.len() > 2 * instance.waiting as usize + MAX_ZOMBIES {
             reap_zombies(&mut self.tasks, instance);

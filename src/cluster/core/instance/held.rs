@@ -3,7 +3,7 @@
 
 use super::Instance;
 use crate::core::data::compensations::Compensations;
-use crate::core::{Core, InstanceId, Kill, NONE, Notice, Program, TaskId};
+use crate::core::{Core, Kill, NONE, Notice, Program, SlotId, TaskId};
 use engine::{Bits, Keyed};
 use model::internal::{Action, has_action};
 use model::{Memory, Model, ScaleMetric};
@@ -104,7 +104,7 @@ impl Held {
     }
 
     /// An instance has crashed, and holds no request any more.
-    pub(in crate::core) fn reset(&mut self, id: InstanceId) {
+    pub(in crate::core) fn reset(&mut self, id: SlotId) {
         if let Some(usage) = self.usage.get_mut(id.index()) {
             *usage = Usage {
                 requests: usage.requests,
@@ -118,7 +118,7 @@ impl Held {
     }
 
     /// Whether most of the memory that an instance uses beyond its base has leaked.
-    pub(in crate::core) fn has_leaked(&self, id: InstanceId) -> bool {
+    pub(in crate::core) fn has_leaked(&self, id: SlotId) -> bool {
         self.usage[id.index()].leaked > self.usage[id.index()].bytes / 2
     }
 }
@@ -223,14 +223,14 @@ impl Core {
 
     /// Whether an instance needs more memory than it has. A request that it has answered at once, such as by a refusal,
     /// no longer counts.
-    pub(crate) fn lacks_memory(&self, id: InstanceId) -> bool {
+    pub(crate) fn lacks_memory(&self, id: SlotId) -> bool {
         let memory = self.held.memory[self.instances[id].service as usize];
         memory.is_some_and(|it| self.held.usage[id.index()].bytes > it.limit - it.base)
     }
 
     /// How many times as long work takes that begins now, if an instance is short of memory.
     #[cold]
-    pub(in crate::core) fn memory_pressure(&self, id: InstanceId) -> Option<f64> {
+    pub(in crate::core) fn memory_pressure(&self, id: SlotId) -> Option<f64> {
         let service = self.instances[id].service as usize;
         let ((above, slow), memory) = self
             .held
@@ -244,7 +244,7 @@ impl Core {
     }
 
     /// The requests that an instance holds.
-    pub(in crate::core) fn held_at(&self, id: InstanceId) -> impl Iterator<Item = TaskId> {
+    pub(in crate::core) fn held_at(&self, id: SlotId) -> impl Iterator<Item = TaskId> {
         let slots = self.tasks.ids().zip(&self.held.requests);
         let held = slots.filter_map(|(root, request)| request.map(|_| root));
         held.filter(move |root| self.tasks[*root].instance == id)

@@ -1,7 +1,7 @@
 //! The load meters of instances, for autoscalers and for the figures of the busiest instance.
 
 use super::Instance;
-use crate::core::{Core, InstanceId};
+use crate::core::{Core, SlotId};
 use crate::readings::InstanceLoad;
 use clock::Instant;
 use model::{Each, FaultKind, Model, Occurrence, Place, Sharing};
@@ -148,7 +148,7 @@ impl Instance {
 
 impl Core {
     /// The mean load of an instance since the last call; `None` if that was at this instant.
-    pub(crate) fn take_load(&mut self, id: InstanceId) -> Option<MeanLoad> {
+    pub(crate) fn take_load(&mut self, id: SlotId) -> Option<MeanLoad> {
         self.settle_work(id);
         // No event tells a paused instance that its quota has begun a new period.
         let instance = &self.instances[id];

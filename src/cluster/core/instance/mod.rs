@@ -11,7 +11,9 @@ pub(super) mod batching;
 mod cancel;
 mod capacity;
 mod custom_admission;
+pub(super) mod deadline;
 pub(super) mod held;
+pub(super) mod identity;
 pub(super) mod meter;
 pub(super) mod pool;
 mod processor_sharing;
@@ -27,8 +29,8 @@ use crate::cause::RootCause;
 use crate::core::balancing::Canaries;
 use crate::core::id::RevisionId;
 use crate::core::network::location::{Location, contains};
-use crate::core::{Event, ReplicaId, Table};
-use crate::core::{InstanceId, NONE, TaskId, paths, sampler};
+use crate::core::{Event, InstanceId, ReplicaId, Table, TaskRef};
+use crate::core::{NONE, SlotId, TaskId, paths, sampler};
 use crate::span::InstanceRef;
 use admission::Guard;
 use capacity::Counted;
@@ -36,7 +38,7 @@ use clock::{Duration, Instant};
 use engine::{Sampler, Stamp};
 use meter::Meter;
 use model::internal::{balancer_options, passes_on_failures};
-use model::{Abandoned, CrashMode, Discovery, Model, Placed, Threading};
+use model::{Abandoned, CrashMode, Discovery, Model, Placed, Threading, ZoneId};
 use policy::Queue;
 use processor_sharing::ProcessorSharing;
 use protocol::ordered_map::OrderedMap;
@@ -44,7 +46,7 @@ use stats::Gauge;
 use std::collections::VecDeque;
 use write_log::WriteLog;
 
-/// A running copy of a service.
+/// A running copy of a service, and the slot that it is in.
 #[derive(Debug)]
 #[repr(C, align(64))] // in this order: each request needs what comes first, in two cache lines
 pub(crate) struct Instance {
@@ -80,6 +82,8 @@ pub(crate) struct Instance {
     /// The slots in use at its pools and bulkheads.
     slots: u32,
     pub(crate) location: Location,
+    /// Whether it drops cancelled requests, or may after a change.
+    pub(crate) may_drop: bool,
     /// Its number among the instances of its service, from 0.
     pub(crate) local: u32,
     /// Its number among all replicas, where its service is replicated; else none.
@@ -124,6 +128,8 @@ pub(crate) struct Instance {
     pub(crate) pauses: u32,
     /// Of the faults that pause it, those that a restart has ended before their time.
     pub(crate) pauses_ended_early: u32,
+    /// While the requests that have waited for the end of a pause pass its admission control.
+    pub(in crate::core) is_resuming: bool,
     /// Events that have reached it while it was paused.
     pub(crate) deferred: Vec<(Event, Stamp)>,
     /// Work that a pause has stopped, by task, and how much of it is left.
@@ -140,6 +146,18 @@ pub(crate) struct Instance {
     pub(crate) added_workers: i32,
     /// The workers that were busy when their number last changed. They finish their requests even if there are fewer now.
     pub(crate) busy_at_resize: u32,
+    pub(crate) id: InstanceId,
+    /// The zone and the node of the slot, if nothing speaks against them.
+    pub(in crate::core) usual_place: Option<(ZoneId, u32)>,
+    /// Whether the slot is empty when the run begins.
+    pub(crate) is_spare: bool,
+    /// Whether the next process in the slot is a successor.
+    is_retired: bool,
+    /// The number of callers that take a predecessor for the instance in the slot.
+    stale_callers: u32,
+    /// The requests that were on their way to a predecessor when it started.
+    strays: Vec<(TaskRef, InstanceId)>,
+    pub(in crate::core) startup_draws: u64,
 }
 
 /// Why an instance is killed by its own machine.
@@ -199,10 +217,14 @@ pub(crate) struct ServiceState {
     pub(crate) startup: Sampler,
     /// Whether callers may know fewer than all of its instances.
     pub(crate) is_discovered: bool,
+    /// Whether they have the address of a successor as soon as it starts, without any discovery.
+    pub(crate) announces_successors: bool,
+    /// Whether an instance that stops tells its clients, and serves what they have sent until then.
+    pub(crate) sends_goaway: bool,
     /// Whether its handlers fail with the outcome of a failed call, rather than with an error.
     pub(crate) passes_on_failures: bool,
     /// The instance that leads, where it is replicated, as an observer of all replicas sees it.
-    pub(crate) leader: Option<InstanceId>,
+    pub(crate) leader: Option<SlotId>,
     /// How callers divide their calls while a canary has a share of the traffic.
     pub(crate) canaries: Option<Canaries>,
     /// By endpoint: whether only the primary serves it; empty without a standby.
@@ -221,7 +243,7 @@ pub(crate) struct ServiceState {
 }
 
 /// All instances, with their locations.
-pub(super) fn instances(model: &Model, placed: &Placed) -> Table<InstanceId, Instance> {
+pub(super) fn instances(model: &Model, placed: &Placed) -> Table<SlotId, Instance> {
     let mut instances = Table::new();
     let mut replicas = 0;
 
@@ -229,6 +251,9 @@ pub(super) fn instances(model: &Model, placed: &Placed) -> Table<InstanceId, Ins
         let is_plain_service = paths::is_plain_service(model, number);
         let has_meters = meter::is_needed(model, number);
         let (needs_room, shares_cores) = (model.needs_room(number), model.shares_cores(number));
+        let revisions = model.revisions.iter().filter(|it| it.service == number);
+        let mut versions = revisions.map(|it| &it.settings).chain([service]);
+        let may_drop = versions.any(|it| it.abandoned != Abandoned::Serve);
         for local in 0..model.slots(number) {
             let is_standby = local >= service.initial_instances();
             let places = &placed.places[number];
@@ -291,6 +316,7 @@ pub(super) fn instances(model: &Model, placed: &Placed) -> Table<InstanceId, Ins
                 initializing: false,
                 pauses: 0,
                 pauses_ended_early: 0,
+                is_resuming: false,
                 deferred: Vec::new(),
                 frozen: OrderedMap::new(),
                 terminating: false,
@@ -307,6 +333,14 @@ pub(super) fn instances(model: &Model, placed: &Placed) -> Table<InstanceId, Ins
                 max_workers: service.workers,
                 added_workers: 0,
                 busy_at_resize: 0,
+                may_drop,
+                id: InstanceId::new(id.into()),
+                usual_place: place,
+                is_spare: is_standby,
+                is_retired: false,
+                stale_callers: 0,
+                strays: Vec::new(),
+                startup_draws: 0,
                 counts_while_busy: false,
                 counted: Counted {
                     is_up: !is_standby,
@@ -338,6 +372,12 @@ pub(super) fn services(model: &Model) -> Vec<ServiceState> {
                 .next()
                 .is_some()
             || model.deployments.iter().any(|d| d.service == number),
+        announces_successors: service.has_leader()
+            || matches!(
+                service.discovery,
+                Discovery::Static | Discovery::HealthCheck(_)
+            ) && model::internal::discovery_preset(model, number).is_none(),
+        sends_goaway: balancer_options(model, number).grpc().is_some(),
         leader: None,
         passes_on_failures: passes_on_failures(model, number),
         canaries: None,
@@ -358,8 +398,8 @@ pub(super) fn services(model: &Model) -> Vec<ServiceState> {
 }
 
 /// By service, the number of its first instance.
-pub(super) fn first_instances(model: &Model) -> Vec<InstanceId> {
-    let firsts = (0..model.services.len()).scan(InstanceId::from(0), |next, service| {
+pub(super) fn first_instances(model: &Model) -> Vec<SlotId> {
+    let firsts = (0..model.services.len()).scan(SlotId::from(0), |next, service| {
         let first = *next;
         *next = first + model.slots(service);
         Some(first)

@@ -1,6 +1,6 @@
 //! What the configuration centre holds: the pushes so far, which of them are reverted, and which instances each has reached.
 
-use crate::core::{Core, InstanceId, Notice};
+use crate::core::{Core, Notice, SlotId};
 use model::Model;
 use model::internal::PushPlan;
 
@@ -36,7 +36,7 @@ impl Pushes {
     }
 
     /// The configuration that the centre has for an instance. Without one, it is that of the services as a whole.
-    pub(crate) fn config_for(&self, instance: Option<InstanceId>) -> u32 {
+    pub(crate) fn config_for(&self, instance: Option<SlotId>) -> u32 {
         let planned = || {
             self.plan.pushes()[..self.made.len()]
                 .last()
@@ -49,17 +49,17 @@ impl Pushes {
         self.plan.config(&changes).unwrap_or_else(planned)
     }
 
-    pub(crate) fn reaches(&self, push: usize, instance: InstanceId) -> bool {
+    pub(crate) fn reaches(&self, push: usize, instance: SlotId) -> bool {
         self.made[push].reached[instance.index()].is_some()
     }
 
     /// Whether an instance has learned of a push.
-    pub(crate) fn has(&self, push: usize, instance: InstanceId) -> bool {
+    pub(crate) fn has(&self, push: usize, instance: SlotId) -> bool {
         let reached = self.made[push].reached[instance.index()];
         reached.is_some_and(|serial| self.knows(instance, serial))
     }
 
-    pub(crate) fn knows(&self, instance: InstanceId, serial: u32) -> bool {
+    pub(crate) fn knows(&self, instance: SlotId, serial: u32) -> bool {
         self.known[instance.index()] >= serial
     }
 
@@ -97,7 +97,7 @@ impl Core {
     }
 
     /// The centre gives a push to these further instances; `None`: to all.
-    pub(crate) fn publish_push(&mut self, number: usize, to: Option<&[InstanceId]>) {
+    pub(crate) fn publish_push(&mut self, number: usize, to: Option<&[SlotId]>) {
         let push = &mut self.pushes.made[number];
         push.is_complete = to.is_none();
         for id in self
@@ -141,7 +141,7 @@ impl Core {
     }
 
     /// An instance learns what the centre had for it at a serial number, unless it knows something newer.
-    pub(crate) fn learn_config(&mut self, id: InstanceId, config: u32, serial: u32) {
+    pub(crate) fn learn_config(&mut self, id: SlotId, config: u32, serial: u32) {
         if self.pushes.known[id.index()] <= serial {
             self.pushes.known[id.index()] = serial;
             self.set_config(id, config);

@@ -1,12 +1,12 @@
 //! In a service with a standby, only the primary serves writes.
 
-use crate::core::{CallId, Core, InstanceId, TaskId};
+use crate::core::{CallId, Core, SlotId, TaskId};
 use crate::facts::GroupFact;
 use policy::Outcome;
 
 impl Core {
     /// Whether an instance is a standby, as an old primary is once it knows that it was replaced.
-    pub(in crate::core) fn is_read_only(&self, id: InstanceId) -> bool {
+    pub(in crate::core) fn is_read_only(&self, id: SlotId) -> bool {
         let service = &self.services[self.instances[id].service as usize];
         !service.writes.is_empty()
             && service.leader != Some(id)

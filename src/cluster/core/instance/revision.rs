@@ -4,9 +4,8 @@
 //! the state of all that does not change.
 
 use super::admission::Guard;
-use crate::core::handler::step_key;
 use crate::core::id::RevisionId;
-use crate::core::{Core, InstanceId, Pc, Program, Table, TaskId};
+use crate::core::{Core, Pc, Program, SlotId, Table, TaskId};
 use crate::facts::DeploymentFact;
 use clock::Instant;
 use engine::{Bits, Keyed};
@@ -117,12 +116,12 @@ impl Revisions {
     }
 
     /// Whether an instance had started with its version by this time.
-    pub(crate) fn has_served(&self, instance: InstanceId, at: Instant) -> bool {
+    pub(crate) fn has_served(&self, instance: SlotId, at: Instant) -> bool {
         (self.serves_since.get(instance.index())).is_none_or(|since| *since <= at)
     }
 
     /// An instance has started, or a new one takes its place and has not.
-    pub(crate) fn set_started(&mut self, instance: InstanceId, at: Option<Instant>) {
+    pub(crate) fn set_started(&mut self, instance: SlotId, at: Option<Instant>) {
         if let Some(since) = self.serves_since.get_mut(instance.index()) {
             *since = at.map_or(Instant::NEVER, |at| at.min(*since));
         }
@@ -135,7 +134,7 @@ impl Revisions {
     }
 
     /// The version and the configuration that an instance has.
-    pub(crate) fn of(&self, instance: InstanceId) -> (u32, u32) {
+    pub(crate) fn of(&self, instance: SlotId) -> (u32, u32) {
         self.assigned
             .get(instance.index())
             .copied()
@@ -175,7 +174,7 @@ impl Revisions {
     }
 
     /// The version that an instance has.
-    pub(crate) fn version(&self, instance: InstanceId) -> u32 {
+    pub(crate) fn version(&self, instance: SlotId) -> u32 {
         self.assigned.get(instance.index()).map_or(0, |has| has.0)
     }
 
@@ -313,7 +312,7 @@ impl Core {
         let task = &self.tasks[id];
         let instance = &self.instances[task.instance];
         let corrupt = self.revisions.corrupt(instance.revision);
-        let mut bits = Keyed::new(step_key(task.key, pc) ^ CORRUPT);
+        let mut bits = Keyed::new(self.program.step_key(task.key, pc) ^ CORRUPT);
         let is_corrupt = corrupt > 0.0 && bits.unit() < corrupt;
         if is_corrupt {
             let version = (instance.service, self.revisions.version(task.instance));
@@ -326,7 +325,7 @@ impl Core {
     }
 
     /// An instance gets a version of its service. It has no requests, or keeps them.
-    pub(crate) fn set_version(&mut self, id: InstanceId, version: u32) {
+    pub(crate) fn set_version(&mut self, id: SlotId, version: u32) {
         if let Some(has) = self.revisions.assigned.get_mut(id.index()) {
             has.0 = version;
             self.switch_revision(id);
@@ -334,7 +333,7 @@ impl Core {
     }
 
     /// An instance learns of a configuration.
-    pub(super) fn set_config(&mut self, id: InstanceId, config: u32) {
+    pub(super) fn set_config(&mut self, id: SlotId, config: u32) {
         if let Some(has) = self.revisions.assigned.get_mut(id.index()) {
             has.1 = config;
             self.switch_revision(id);
@@ -342,7 +341,7 @@ impl Core {
     }
 
     /// Switches an instance to the revision for its version and configuration.
-    fn switch_revision(&mut self, id: InstanceId) {
+    fn switch_revision(&mut self, id: SlotId) {
         let service = self.instances[id].service;
         let (version, config) = self.revisions.assigned[id.index()];
         let revision = self.revisions.by_version.get(&(service, version, config));

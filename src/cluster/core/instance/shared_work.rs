@@ -2,7 +2,7 @@
 
 use super::processor_sharing::EndedWork;
 use crate::core::handler::task::TaskState;
-use crate::core::{Core, Event, InstanceId, TaskId};
+use crate::core::{Core, Event, SlotId, TaskId};
 use clock::{Duration, Instant};
 use engine::Stamp;
 
@@ -11,7 +11,7 @@ impl Core {
     #[inline(never)]
     pub(in crate::core) fn start_shared_work(
         &mut self,
-        id: InstanceId,
+        id: SlotId,
         task: TaskId,
         demand: Duration,
     ) {
@@ -27,7 +27,7 @@ impl Core {
     /// The next job on shared cores is complete, or the quota stops work or allows it again. Returns the task that
     /// has to [continue](Self::continue_task).
     #[inline(always)]
-    pub(crate) fn shared_work_done(&mut self, id: InstanceId, stamp: Stamp) -> Option<TaskId> {
+    pub(crate) fn shared_work_done(&mut self, id: SlotId, stamp: Stamp) -> Option<TaskId> {
         self.instances[id]
             .sharing_event
             .take_if(|it| it.0 == stamp)?;
@@ -37,7 +37,7 @@ impl Core {
 
     /// The same for work that is up to date.
     #[inline(never)]
-    pub(in crate::core) fn finish_shared_work(&mut self, id: InstanceId) -> Option<TaskId> {
+    pub(in crate::core) fn finish_shared_work(&mut self, id: SlotId) -> Option<TaskId> {
         let sharing = self.instances[id]
             .sharing
             .as_mut()
@@ -51,7 +51,7 @@ impl Core {
 
     /// Reports the number of busy cores, and schedules the next change.
     #[inline(always)]
-    pub(in crate::core) fn shared_work_changed(&mut self, id: InstanceId) {
+    pub(in crate::core) fn shared_work_changed(&mut self, id: SlotId) {
         let instance = &mut self.instances[id];
         let sharing = instance.sharing.as_mut().expect("asked by the caller");
         if let Some(fact) = sharing.take_quota_fact() {
@@ -70,7 +70,7 @@ impl Core {
 
     /// Replaces the event of an instance's work, unless its time stays.
     #[inline(always)]
-    pub(in crate::core) fn schedule_shared_work(&mut self, id: InstanceId, at: Option<Instant>) {
+    pub(in crate::core) fn schedule_shared_work(&mut self, id: SlotId, at: Option<Instant>) {
         let event = &mut self.instances[id].sharing_event;
         if event.map(|it| it.1) != at {
             *event = at.map(|at| {

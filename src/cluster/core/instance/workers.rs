@@ -3,14 +3,17 @@
 use super::Instance;
 use super::cancel::reap_zombies;
 use crate::cause::Link;
+use crate::core::balancing::Peers;
 use crate::core::handler::task::{Task, TaskState};
 use crate::core::workload::Workload;
-use crate::core::{AgendaItem, Core, InstanceId, Op, TaskId};
+use crate::core::{AgendaItem, Connectivity, Core, Op, SlotId, TaskId};
 use crate::observer::Reporter;
 use crate::span::{Refusal, SpanFact};
 use clock::{Duration, Instant};
-use model::Abandoned;
 use policy::{Outcome, Popped, Verdict};
+
+/// How long a server of gRPC-Go 1.83 waits for the acknowledgement of its GOAWAY (`http2_server.go`).
+const GOAWAY_TIMEOUT: Duration = Duration::from_secs(5);
 
 impl Core {
     /// A task needs a worker: it gets one, waits for one, or is refused.
@@ -164,7 +167,7 @@ impl Core {
 
     /// A worker is free: the next task in the queue gets it.
     #[inline(always)]
-    pub(in crate::core) fn release_worker(&mut self, id: InstanceId) {
+    pub(in crate::core) fn release_worker(&mut self, id: SlotId) {
         let instance = &mut self.instances[id];
         // There may be fewer workers than before.
         let passes_on = instance.waiting > 0
@@ -179,7 +182,7 @@ impl Core {
 
     /// Gives a worker to the next task in the queue that still has to be served; returns whether there is one.
     #[inline(always)]
-    fn pass_worker(&mut self, id: InstanceId) -> bool {
+    fn pass_worker(&mut self, id: SlotId) -> bool {
         let Some(next) = self.next_waiting(id) else {
             return false;
         };
@@ -188,7 +191,7 @@ impl Core {
     }
 
     /// Gives free workers to waiting tasks.
-    pub(crate) fn assign_free_workers(&mut self, id: InstanceId) {
+    pub(crate) fn assign_free_workers(&mut self, id: SlotId) {
         if self.batches.contains_key(&id) {
             return self.start_batches(id);
         }
@@ -208,7 +211,7 @@ impl Core {
 
     /// Takes the next task out of the queue that still has to be served.
     #[inline(always)]
-    pub(super) fn next_waiting(&mut self, id: InstanceId) -> Option<Popped> {
+    pub(super) fn next_waiting(&mut self, id: SlotId) -> Option<Popped> {
         loop {
             let instance = &mut self.instances[id];
             if instance.queue.len() > instance.waiting as usize {
@@ -234,7 +237,7 @@ impl Core {
         let next = TaskId::from(popped.item);
         let root = self.tasks[next].root;
         let instance = &self.instances[self.tasks[next].instance];
-        if self.tasks[root].is_cancelled() && instance.abandoned != Abandoned::Serve {
+        if self.is_unwanted(root) {
             self.tasks[next].state = TaskState::Stopped;
             self.stop_request(root);
             return true;
@@ -299,7 +302,7 @@ impl Core {
         let wasted = self.tasks.ids().filter_map(|id| {
             let task = &self.tasks[id];
             if matches!(task.state, TaskState::Free | TaskState::Zombie)
-                || task.instance == InstanceId::NONE
+                || task.instance == SlotId::NONE
                 || !self.tasks[task.root].gave_up
             {
                 return None;
@@ -319,22 +322,42 @@ impl Core {
         wasted.collect()
     }
 
-    /// Whether requests are at the instance, or in transit to it.
-    pub(crate) fn has_work(&self, id: InstanceId) -> bool {
+    /// Whether an instance that stops has anything left to wait for.
+    pub(crate) fn has_work(&self, id: SlotId) -> bool {
         let instance = &self.instances[id];
         if !instance.has_started() {
             return false;
         }
+        // A gRPC server waits until its clients have acknowledged its GOAWAY, behind their last requests.
+        let awaits_clients = self.services[instance.service as usize].sends_goaway
+            && self.now < instance.refuses_since + GOAWAY_TIMEOUT;
+        let owes_answer = |peers: &Peers| {
+            let exists = peers.caller == SlotId::NONE || !self.instances[peers.caller].is_standby;
+            let state = peers.hosts.subchannel(instance.local).state;
+            peers.service == instance.service
+                && (exists && self.cut_by(peers.address, id).is_some()
+                    || self.is_up(peers.address) && state == Connectivity::Ready)
+        };
         let lives = |root: TaskId| {
             let task = &self.tasks[root];
-            let there = task.instance == id && task.root == root;
-            let gone = matches!(
-                task.state,
-                TaskState::Free | TaskState::Zombie | TaskState::AnswerInTransit | TaskState::Lost
-            );
-            there && !gone
+            task.instance == id
+                && task.root == root
+                && match task.state {
+                    TaskState::Free
+                    | TaskState::Zombie
+                    | TaskState::AnswerInTransit
+                    | TaskState::Lost => false,
+                    TaskState::RequestInTransit => {
+                        awaits_clients || task.is_job || task.accept_delayed
+                    }
+                    _ => true,
+                }
         };
-        instance.busy > 0 || instance.waiting > 0 || self.tasks.ids().any(lives)
+        instance.pauses > 0
+            || instance.busy > 0
+            || instance.waiting > 0
+            || awaits_clients && self.peers.iter().any(owes_answer)
+            || self.tasks.ids().any(lives)
     }
 }
 

@@ -5,9 +5,8 @@
 
 use super::calls::{CallEvent, TaskRef};
 use crate::core::handler::task::TaskState;
-use crate::core::{CallId, Core, InstanceId, OrderId, TaskId, Writes};
+use crate::core::{CallId, Core, OrderId, SlotId, TaskId, Writes};
 use crate::transactions::events::Job;
-use model::Abandoned;
 use policy::Outcome;
 use std::collections::VecDeque;
 
@@ -145,7 +144,7 @@ impl Core {
         if instance.pauses > 0 {
             return;
         }
-        if task.gave_up && instance.abandoned != Abandoned::Serve {
+        if self.is_unwanted(root) {
             return self.stop_request(root);
         }
         let (blocking, known) = (instance.blocking, self.station_task_mut(root));
@@ -157,7 +156,7 @@ impl Core {
     }
 
     /// An instance resumes after a pause.
-    pub(in crate::core) fn resume_attempts(&mut self, instance: InstanceId) {
+    pub(in crate::core) fn resume_attempts(&mut self, instance: SlotId) {
         for root in (0..self.station_calls.tasks.len() as u32).map(TaskId::from) {
             if self.tasks[root].instance == instance
                 && self.progress(root) == Some(Progress::Cleared)

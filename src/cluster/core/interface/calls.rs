@@ -7,9 +7,10 @@ use super::attempts::{Progress, StationTask};
 use crate::core::caller::NewCall;
 use crate::core::handler::task::{Task, TaskState};
 use crate::core::id::SiteId;
-use crate::core::{CallId, Core, Event, InstanceId, NONE, Notice, Origin, TaskId, Writes};
+use crate::core::{Address, CallId, Core, Event, NONE, Notice, Origin, SlotId, TaskId, Writes};
 use crate::span::{JobTrigger, SpanFact};
 use crate::transactions::events::Job;
+use clock::Instant;
 use engine::Keyed;
 use policy::Outcome;
 
@@ -17,15 +18,15 @@ use policy::Outcome;
 #[derive(Debug)]
 pub(crate) struct StationCall {
     pub(crate) job: Job,
-    pub(crate) from: InstanceId,
+    pub(crate) from: SlotId,
     /// See [`Core::participant_site`].
     pub(crate) site: SiteId,
     /// The instance that gets all attempts; `None`: the balancer picks one for each.
-    pub(crate) to: Option<InstanceId>,
+    pub(crate) to: Option<SlotId>,
     /// The key from which everything is drawn that belongs to it.
     pub(crate) key: u64,
     pub(crate) origin: Origin,
-    pub(crate) has_deadline: bool,
+    pub(crate) deadline: Instant,
     pub(crate) cause: JobTrigger,
     pub(crate) writes: Writes,
 }
@@ -41,9 +42,9 @@ pub(crate) struct TaskRef {
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum CallEvent {
     /// An attempt was sent to this instance.
-    Sent(InstanceId),
+    Sent(SlotId),
     /// An attempt has reached this instance, and waits until the station serves or answers it.
-    Arrived(InstanceId),
+    Arrived(SlotId),
     /// Its handler has succeeded, and it waits until the station answers it.
     Served,
     /// It has left its instance in another way: it has failed, was refused or stopped, or the instance has crashed.
@@ -60,7 +61,9 @@ impl Core {
         task.init(key, new.from, self.program.station_call);
         (task.call, task.root, task.attempt) = (CallId::NONE, id, 0);
         (task.sent, task.origin) = (self.now, new.origin);
-        task.has_deadline = new.has_deadline;
+        if self.deadlines.are_used {
+            self.set_deadline(id, new.deadline);
+        }
         self.track(id, StationTask::new(key, new.job, new.writes));
         let from = &self.instances[new.from];
         if self.reporter.details {
@@ -122,9 +125,15 @@ impl Core {
         attempts.filter(|root| self.tasks[*root].state == TaskState::Lost)
     }
 
-    /// Whether a message of a call is lost.
+    /// Whether a message of a call is lost, or its connection is cut.
     pub(crate) fn has_lost_attempt(&self, caller: TaskRef) -> bool {
-        self.lost_attempts(caller).next().is_some()
+        let is_cut = |call: CallId| {
+            let from = Address::Instance(self.caller_of(call));
+            (self.tasks.list(self.calls[call].attempts))
+                .map(|root| self.tasks[root].instance)
+                .any(|to| to != SlotId::NONE && self.cut_by(from, to).is_some())
+        };
+        self.lost_attempts(caller).next().is_some() || self.awaited_call(caller).is_some_and(is_cut)
     }
 
     /// Sends the lost messages of a call again, as TCP does. A machine that has come back resets its old connections.

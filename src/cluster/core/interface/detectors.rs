@@ -4,7 +4,7 @@
 //! counts when its handler ends. Probes and other jobs do not count.
 
 use crate::core::handler::task::TaskState;
-use crate::core::{CallId, Core, InstanceId, TaskId};
+use crate::core::{CallId, Core, SlotId, TaskId};
 use clock::{Duration, Instant};
 use policy::Outcome;
 use protocol::deploy::{Signal, Watch};
@@ -110,7 +110,7 @@ impl WatchedService {
 
 impl Core {
     /// Whether an instance has a change.
-    pub(crate) fn has_change(&self, what: WatchTarget, id: InstanceId) -> bool {
+    pub(crate) fn has_change(&self, what: WatchTarget, id: SlotId) -> bool {
         match what {
             WatchTarget::Version(version) => self.revisions.version(id) == version,
             WatchTarget::Push(push) => self.pushes.has(push as usize, id),
@@ -154,7 +154,7 @@ impl Core {
                 (self.instances_of(service)).filter(|id| self.instances[*id].is_current);
             if watched.service == service
                 && sent >= watched.since
-                && (id != InstanceId::NONE && has_it(id) && self.revisions.has_served(id, sent)
+                && (id != SlotId::NONE && has_it(id) && self.revisions.has_served(id, sent)
                     || !outcome.is_success() && current.all(has_it))
             {
                 self.detectors.watched[number].record(self.now, outcome, self.now.since(sent));

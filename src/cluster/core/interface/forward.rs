@@ -1,7 +1,7 @@
 //! Requests that an instance forwards to another one of its service, and that come back if that one is down.
 
 use crate::core::handler::task::TaskState;
-use crate::core::{AgendaItem, Core, Event, InstanceId, TaskId};
+use crate::core::{AgendaItem, Core, Event, SlotId, TaskId};
 use clock::Duration;
 use engine::Stamp;
 
@@ -12,17 +12,17 @@ const FORWARD: u64 = 0x666f_7277_6172_6400;
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Forwarded {
     /// The instance that its caller had chosen.
-    pub(crate) asked: InstanceId,
+    pub(crate) asked: SlotId,
     /// The instance that has forwarded it last.
-    by: InstanceId,
+    by: SlotId,
     /// The instance that was down, while the request returns.
-    refused_at: Option<InstanceId>,
+    refused_at: Option<SlotId>,
     hops: u32,
 }
 
 impl Core {
     /// Forwards a request to another instance, or refuses it if it was forwarded too often.
-    pub(crate) fn forward(&mut self, root: TaskId, to: InstanceId, max_hops: u32) {
+    pub(crate) fn forward(&mut self, root: TaskId, to: SlotId, max_hops: u32) {
         let task = &mut self.tasks[root];
         let from = task.instance;
         let new = Forwarded {
@@ -63,7 +63,7 @@ impl Core {
     }
 
     /// The instance that was down when a request was forwarded to it; returned only once.
-    pub(crate) fn take_refusal(&mut self, root: TaskId) -> Option<InstanceId> {
+    pub(crate) fn take_refusal(&mut self, root: TaskId) -> Option<SlotId> {
         if self.tasks[root].forwarded {
             self.forwarded[root.index()].refused_at.take()
         } else {
@@ -71,7 +71,7 @@ impl Core {
         }
     }
 
-    fn transmit_forwarded(&mut self, root: TaskId, to: InstanceId, purpose: u64) {
+    fn transmit_forwarded(&mut self, root: TaskId, to: SlotId, purpose: u64) {
         let task = &mut self.tasks[root];
         let from = std::mem::replace(&mut task.instance, to);
         task.state = TaskState::RequestInTransit;

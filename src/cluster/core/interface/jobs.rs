@@ -4,7 +4,7 @@
 
 use crate::core::handler::task::{Task, TaskState};
 use crate::core::id::JobId;
-use crate::core::{AgendaItem, CallId, Core, InstanceId, Notice, Origin, TaskId, TaskRef};
+use crate::core::{AgendaItem, CallId, Core, Notice, Origin, SlotId, TaskId, TaskRef};
 use crate::events::Job;
 use crate::span::JobTrigger;
 use policy::Outcome;
@@ -14,7 +14,7 @@ use protocol::transaction::Txn;
 #[derive(Debug)]
 pub(crate) struct NewJob {
     pub(crate) job: Job,
-    pub(crate) instance: InstanceId,
+    pub(crate) instance: SlotId,
     /// The first operation of the handler.
     pub(crate) entry: u32,
     /// The key from which everything is drawn that belongs to it.

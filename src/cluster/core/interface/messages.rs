@@ -1,11 +1,11 @@
 //! Messages and timers of the stations.
 //!
 //! A message takes network time, and may be lost. If the receiving instance is down, the message is dropped; if
-//! it is paused, the message waits. The core does not look at the contents of messages and timers.
+//! it is paused, the message waits. So does one whose sender is paused. The core does not look at the contents of messages and timers.
 
+use crate::core::instance::Instance;
 use crate::core::network::location::Location;
-use crate::core::network::tcp::MIN_RTO;
-use crate::core::{Core, Event, InstanceId, MessageId, Slab, TimerId};
+use crate::core::{Core, DrawNumbers, Event, MessageId, Slab, SlotId, TimerId};
 use crate::events::{Message, Timer};
 use clock::{Duration, Instant};
 use engine::{Keyed, Stamp, TimerClass};
@@ -13,14 +13,11 @@ use engine::{Keyed, Stamp, TimerClass};
 /// The most timeout lengths that get a timer class. Other timeouts are scheduled as plain timers.
 const MAX_CLASSES: usize = 16;
 
-/// Linux's `tcp_retries2`.
-const MAX_RETRANSMISSIONS: u32 = 15;
-
 /// The sender or receiver of a message, or the owner of a timer.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum Address {
     /// An instance, by its number in the core.
-    Instance(InstanceId),
+    Instance(SlotId),
     /// The clients of a workload, which are always up.
     Clients(u32),
     /// No machine: only for timers.
@@ -40,6 +37,8 @@ struct InFlight {
     to: Address,
     /// `None` in a free slot.
     message: Option<Message>,
+    /// While its sender is paused: the key of its draws.
+    unsent: Option<u64>,
 }
 
 #[derive(Debug)]
@@ -53,14 +52,23 @@ struct PendingTimer {
     due: Instant,
 }
 
-/// A message that has reached its address.
+/// A message that is no longer in transit.
 #[derive(Debug)]
 pub(crate) struct Arrived {
     pub(crate) from: Address,
     pub(crate) to: Address,
     pub(crate) message: Message,
-    /// Whether the receiver is up.
-    pub(crate) is_delivered: bool,
+    pub(crate) fate: Fate,
+}
+
+/// What has become of a message.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Fate {
+    Delivered,
+    /// Its receiver is down.
+    Undelivered,
+    /// It has not come so far.
+    Lost,
 }
 
 /// Messages in transit, and timers that are set.
@@ -76,15 +84,20 @@ pub(crate) struct Messages {
 }
 
 impl Messages {
-    pub(in crate::core) fn new(instances: u32, workloads: u32, key: u64) -> Self {
+    pub(in crate::core) fn new(instances: &[Instance], workloads: usize, key: u64) -> Self {
+        let (instances_count, mut numbers) = (instances.len() as u32, DrawNumbers::default());
+        let senders = instances
+            .iter()
+            .map(Some)
+            .chain((0..workloads).map(|_| None));
         Self {
             in_flight: Slab::new(),
             timers: Slab::new(),
             classes: Vec::new(),
-            sent: (0..instances + workloads)
-                .map(|place| (Keyed::child(key, place.into()), 0))
+            sent: senders
+                .map(|sender| (Keyed::child(key, numbers.next(sender, 0)), 0))
                 .collect(),
-            instances,
+            instances: instances_count,
         }
     }
 
@@ -114,7 +127,7 @@ impl Messages {
         self.timers[slot].event != stamp
     }
 
-    fn next_key(&mut self, from: Address) -> u64 {
+    pub(in crate::core) fn next_key(&mut self, from: Address) -> u64 {
         let place = match from {
             Address::Instance(id) => id.into(),
             Address::Clients(workload) => self.instances + workload,
@@ -141,57 +154,84 @@ impl Core {
     #[inline(never)]
     pub(crate) fn depart(&mut self, from: Address, to: Address) -> Option<&mut Option<Message>> {
         let key = self.messages.next_key(from);
-        let (here, there) = (self.location(from), self.location(to));
-        match self.network.latency(here, there, key) {
-            Some(time) => Some(self.depart_for(from, to, time)),
-            None => self.depart_later(from, to),
-        }
+        self.depart_with(from, to, key)
     }
 
-    /// The network has dropped a message, which stays in transit if TCP resends it.
+    /// The same with draws from this key. Every message of a connection passes here.
+    #[inline(always)]
+    pub(crate) fn depart_with(
+        &mut self,
+        from: Address,
+        to: Address,
+        key: u64,
+    ) -> Option<&mut Option<Message>> {
+        let (here, there) = (self.location(from), self.location(to));
+        if (self.paused | self.down == 0 || !self.is_frozen(from) && !self.is_gone(from))
+            && let Some(time) = self.network.latency(here, there, key)
+        {
+            return Some(self.depart_for(from, to, time));
+        }
+        self.depart_later(from, to, key)
+    }
+
+    /// A message stays in transit if its sender is only paused, or if the network has dropped it and TCP resends it.
     #[cold]
-    fn depart_later(&mut self, from: Address, to: Address) -> Option<&mut Option<Message>> {
-        let connection = self
-            .network
-            .resending(self.location(from), self.location(to))?;
-        let (key, message) = (self.messages.next_key(from), None);
-        let slot = self
-            .messages
-            .in_flight
-            .insert(InFlight { from, to, message });
-        self.resend_later(connection, Event::Message(slot), key);
+    fn depart_later(
+        &mut self,
+        from: Address,
+        to: Address,
+        key: u64,
+    ) -> Option<&mut Option<Message>> {
+        let resending = (self.network).resending(self.location(from), self.location(to));
+        let is_frozen = self.is_frozen(from);
+        if self.is_gone(from) || !is_frozen && resending.is_none() {
+            return None;
+        }
+        let slot = self.messages.in_flight.insert(InFlight {
+            from,
+            to,
+            message: None,
+            unsent: is_frozen.then_some(key),
+        });
+        match resending.filter(|_| !is_frozen) {
+            Some(connection) => self.resend_later(connection, Event::Message(slot), !key),
+            None => _ = self.is_paused(from, Event::Message(slot), Stamp::NONE),
+        }
         Some(&mut self.messages.in_flight[slot].message)
+    }
+
+    /// The sender of a message has resumed or crashed. Returns whether the message is on its way now.
+    #[cold]
+    fn send_unsent(&mut self, slot: MessageId, key: u64) -> bool {
+        let InFlight { from, to, .. } = self.messages.in_flight[slot];
+        let (here, there) = (self.location(from), self.location(to));
+        let is_signal = matches!(
+            self.messages.in_flight[slot].message,
+            Some(Message::Signal(_))
+        );
+        // The machine of a process that has died still closes its connections.
+        if self.is_gone(from) || !self.is_up(from) && !is_signal {
+            return false;
+        }
+        if let Some(time) = self.network.latency(here, there, key) {
+            self.engine.schedule_in(time, Event::Message(slot));
+        } else if let Some(connection) = self.network.resending(here, there) {
+            self.resend_later(connection, Event::Message(slot), !key);
+        } else {
+            return false;
+        }
+        true
     }
 
     /// Sends a message outside of an open connection, so that `retransmit` does not apply to it.
     pub(crate) fn send_once(&mut self, from: Address, to: Address, message: Message) {
         let key = self.messages.next_key(from);
-        if let Some(time) = self
-            .network
-            .latency(self.location(from), self.location(to), key)
+        if !self.is_frozen(from)
+            && !self.is_gone(from)
+            && let Some(time) = (self.network).latency(self.location(from), self.location(to), key)
         {
             *self.depart_for(from, to, time) = Some(message);
         }
-    }
-
-    /// Whether a fault with `retransmit` acts between two instances, in either direction.
-    pub(crate) fn resends_between(&self, one: InstanceId, other: InstanceId) -> bool {
-        let (one, other) = (self.instances[one].location, self.instances[other].location);
-        self.network.resending(one, other).is_some() || self.network.resending(other, one).is_some()
-    }
-
-    /// How long data takes over a connection that is not cut, and that sends lost packets again as TCP does.
-    pub(crate) fn stream_latency(&mut self, from: InstanceId, to: InstanceId) -> Duration {
-        let (here, there) = (self.instances[from].location, self.instances[to].location);
-        let mut waited = Duration::ZERO;
-        for losses in 0..MAX_RETRANSMISSIONS {
-            let key = self.messages.next_key(Address::Instance(from));
-            if let Some(time) = self.network.latency(here, there, key) {
-                return waited.saturating_add(time);
-            }
-            waited = waited.saturating_add(MIN_RTO.saturating_mul(1 << losses));
-        }
-        waited
     }
 
     /// As [`Self::depart`], for a message that arrives after this time.
@@ -206,6 +246,7 @@ impl Core {
             from,
             to,
             message: None,
+            unsent: None,
         });
         self.engine.schedule_in(time, Event::Message(slot));
         let in_flight = &mut self.messages.in_flight[slot];
@@ -213,19 +254,36 @@ impl Core {
         &mut in_flight.message
     }
 
-    /// A message has arrived; `None` if its receiver is paused, and gets it later.
+    /// A message is due; `None` if it stays in transit, as its receiver is paused or it has only just been sent.
     #[inline(always)]
     pub(crate) fn take_message(&mut self, slot: MessageId, stamp: Stamp) -> Option<Arrived> {
-        let InFlight { from, to, .. } = self.messages.in_flight[slot];
-        let is_delivered = self.is_up(to);
-        if is_delivered && self.is_paused(to, Event::Message(slot), stamp) {
+        let InFlight {
+            from, to, unsent, ..
+        } = self.messages.in_flight[slot];
+        let fate = if let Some(key) = unsent {
+            self.messages.in_flight[slot].unsent = None;
+            if self.send_unsent(slot, key) {
+                return None;
+            }
+            Fate::Lost
+        } else if !self.is_up(to) {
+            Fate::Undelivered
+        } else if self.paused != 0
+            && !matches!(
+                self.messages.in_flight[slot].message,
+                Some(Message::Signal(_))
+            )
+            && self.is_paused(to, Event::Message(slot), stamp)
+        {
             return None;
-        }
+        } else {
+            Fate::Delivered
+        };
         Some(Arrived {
             from,
             to,
             message: self.messages.remove(slot),
-            is_delivered,
+            fate,
         })
     }
 
@@ -356,13 +414,19 @@ impl Core {
         self.paused != 0 && matches!(address, Address::Instance(id) if self.defer(id, event, stamp))
     }
 
-    /// The number in the model of a fault that allows no connection from an address to an instance.
-    pub(crate) fn cut_by(&self, from: Address, to: InstanceId) -> Option<u32> {
-        let fault = (self.network).cut_by(self.location(from), self.instances[to].location)?;
-        Some(self.faults[fault as usize].number)
+    /// Whether the process at an address is paused.
+    #[inline]
+    pub(crate) fn is_frozen(&self, address: Address) -> bool {
+        matches!(address, Address::Instance(id) if self.instances[id].pauses > 0 && self.instances[id].is_up())
     }
 
-    fn location(&self, address: Address) -> Location {
+    /// Whether the machine of an address has vanished.
+    #[inline]
+    pub(in crate::core) fn is_gone(&self, address: Address) -> bool {
+        matches!(address, Address::Instance(id) if self.has_vanished(id))
+    }
+
+    pub(in crate::core) fn location(&self, address: Address) -> Location {
         match address {
             Address::Instance(id) => self.instances[id].location,
             Address::Clients(workload) => Location::Client(workload),

@@ -3,58 +3,55 @@
 //! The world delivers notices, the oldest first, before anything else happens at the instant.
 
 use crate::core::id::JobId;
-use crate::core::{Core, InstanceId, PeersId, StepId, TaskId};
+use crate::core::{Core, PeersId, SlotId, StepId, TaskId};
 
 /// One notice. Instances, roots and jobs are named by their numbers in the core.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Notice {
     /// An instance has crashed: what was in its memory is gone.
-    Crashed(InstanceId),
+    Crashed(SlotId),
     /// An instance is down, and will not start again in its place.
-    Removed(InstanceId),
+    Removed(SlotId),
     /// An instance has started.
-    Started(InstanceId),
+    Started(SlotId),
     /// An instance is up, and runs its start-up steps.
-    Initializing(InstanceId),
+    Initializing(SlotId),
     /// An instance is paused from now on, or resumes.
-    PauseChanged(InstanceId),
+    PauseChanged(SlotId),
     /// An instance has begun to stop, and still serves.
-    Terminating(InstanceId),
+    Terminating(SlotId),
     /// An instance that is about to stop accepts nothing new.
-    Draining(InstanceId),
+    Draining(SlotId),
     /// An instance is `drained` from now on, or no longer.
-    DrainedChanged(InstanceId),
+    DrainedChanged(SlotId),
     /// The readiness probe of an instance has changed its result.
-    Readiness {
-        instance: InstanceId,
-        is_ready: bool,
-    },
+    Readiness { instance: SlotId, is_ready: bool },
     /// An instance starts, and is to be ready by this time.
-    StartLimited(InstanceId, clock::Instant),
+    StartLimited(SlotId, clock::Instant),
     /// An instance has failed its liveness probe, and is to restart.
-    Unhealthy(InstanceId),
+    Unhealthy(SlotId),
     /// An instance is to restart because of its requests.
-    Kill(InstanceId, crate::core::Kill),
+    Kill(SlotId, crate::core::Kill),
     /// Kubernetes has noticed that the node of an instance has vanished.
-    Unreachable(InstanceId),
+    Unreachable(SlotId),
     /// The machine of an instance is back after it had vanished; the instance has yet to start.
-    Rebooted(InstanceId),
+    Rebooted(SlotId),
     /// A `stop` or a `drain`, by its number among the faults, reaches an instance or leaves it.
     Disrupted {
-        instance: InstanceId,
+        instance: SlotId,
         by: (u32, model::internal::Disruption),
         begins: bool,
     },
     /// The node of an instance has been lost for as long as its service tolerates.
-    Stranded(InstanceId),
+    Stranded(SlotId),
     /// An instance that is down finds no node.
-    Unplaced(InstanceId),
+    Unplaced(SlotId),
     /// A standby of a service has become its primary.
     Promoted { service: u32 },
     /// A group has lost its leader, or has a new one.
     LeaderChanged,
     /// An instance has Consul's lock of its service, and acts as the master.
-    LockHeld(InstanceId),
+    LockHeld(SlotId),
     /// No instance of a service does so any longer.
     LockLost { service: u32 },
     /// Callers of a service may get another answer when they look up its primary.

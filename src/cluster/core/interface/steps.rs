@@ -1,9 +1,8 @@
 //! Steps that a station does: the task waits until the station reports how the step has ended. Requests that a
 //! station holds before their instance accepts them use the same mechanism.
 
-use crate::core::handler::step_key;
 use crate::core::handler::task::TaskState;
-use crate::core::{AgendaItem, Core, InstanceId, Notice, Origin, StepId, TaskId};
+use crate::core::{Address, AgendaItem, Core, Notice, Origin, SlotId, StepId, TaskId};
 use crate::limits::Violation;
 use policy::Outcome;
 
@@ -31,20 +30,22 @@ impl Core {
     }
 
     /// The instance at which a step waits, the key of its draws, and its origin.
-    pub(crate) fn step_context(&self, step: StepId) -> (InstanceId, u64, Origin) {
+    pub(crate) fn step_context(&self, step: StepId) -> (SlotId, u64, Origin) {
         let task = &self.tasks[step.task];
-        (task.instance, step_key(task.key, task.pc), task.origin)
-    }
-
-    /// Whether a deadline covers the request for which a step waits.
-    pub(crate) fn has_deadline(&self, step: StepId) -> bool {
-        self.tasks[self.tasks[step.task].root].has_deadline
+        (
+            task.instance,
+            self.program.step_key(task.key, task.pc),
+            task.origin,
+        )
     }
 
     /// A step has ended: its task continues after it, or fails.
     pub(crate) fn end_step(&mut self, step: StepId, outcome: Outcome) {
         if !self.is_waiting(step) {
             return;
+        }
+        if self.paused != 0 && self.is_frozen(Address::Instance(self.tasks[step.task].instance)) {
+            return self.ended_steps.push((step, outcome));
         }
         if !outcome.is_success() && self.causes.is_some() {
             self.tasks[step.task].outcome = outcome;

@@ -1,6 +1,6 @@
 //! Locations: the ends of a message, as network rules and faults name them.
 
-use crate::core::{Core, InstanceId, NONE};
+use crate::core::{Core, NONE, SlotId};
 use model::{Place, ZoneId};
 
 /// One end of a message.
@@ -11,7 +11,7 @@ pub(crate) enum Location {
     /// An instance, with what it belongs to. An instance of an external service has [`crate::core::slab::NONE`]
     /// as its zone and its node, which no model can name; one without room has it as its node.
     Instance {
-        id: InstanceId,
+        id: SlotId,
         service: u32,
         local: u32,
         zone: u32,
@@ -60,7 +60,7 @@ pub(crate) fn contains(place: Place, location: Location) -> bool {
 
 impl Core {
     /// Whether an instance is in one of these places.
-    pub(crate) fn is_in(&self, id: InstanceId, places: &[Place]) -> bool {
+    pub(crate) fn is_in(&self, id: SlotId, places: &[Place]) -> bool {
         places
             .iter()
             .any(|place| contains(*place, self.instances[id].location))

@@ -3,8 +3,14 @@
 //! Between two instances the most specific rule applies; the current faults come on top. The clients of a
 //! workload count as being in the zone of the instance that they call, so that their messages take
 //! `within_zone` unless a rule names them.
+//!
+//! All that one instance knows of another has come this way: as a request or a response ([`transit`]), as one of the
+//! [`signals`] or a station's message, or as what a connection meets ([`reach`]). [`outside`] lists the exceptions.
 
 pub(super) mod location;
+pub(super) mod outside;
+pub(super) mod reach;
+pub(super) mod signals;
 pub(super) mod tcp;
 pub(super) mod transit;
 
@@ -22,6 +28,12 @@ struct Path {
     latency: Sampler,
     /// The probability, in units of 2^-53.
     loss: u64,
+}
+
+impl Path {
+    fn is_instant(&self) -> bool {
+        self.loss == 0 && matches!(self.latency, Sampler::Constant(0))
+    }
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -112,8 +124,9 @@ impl Network {
     }
 
     fn is_ideal(&self) -> bool {
-        let instant = |path: &Path| path.loss == 0 && matches!(path.latency, Sampler::Constant(0));
-        self.rules.is_empty() && self.disturbances.is_empty() && self.paths.iter().all(instant)
+        self.rules.is_empty()
+            && self.disturbances.is_empty()
+            && self.paths.iter().all(Path::is_instant)
     }
 
     /// Whether every message arrives at once, whatever its destination.
@@ -265,7 +278,7 @@ impl Network {
     }
 
     /// A fault that loses all messages between two places, in at least one direction.
-    pub(crate) fn cut_by(&self, one: Location, other: Location) -> Option<u32> {
+    pub(in crate::core) fn cut_by(&self, one: Location, other: Location) -> Option<u32> {
         let cuts = |disturbance: &&Disturbance| match &disturbance.kind {
             DisturbanceKind::Delay { .. } => false,
             DisturbanceKind::Loss { from, to, ratio } => {
@@ -275,6 +288,27 @@ impl Network {
             DisturbanceKind::Partition { groups } => divides(groups, one, other),
         };
         self.disturbances.iter().find(cuts).map(|cut| cut.fault)
+    }
+
+    /// The mean time that faults add to a message and its response.
+    fn added_round_trip(&self, one: Location, other: Location) -> Duration {
+        let added = self.disturbances.iter().map(|it| match &it.kind {
+            DisturbanceKind::Delay { from, to, add } if one != other => {
+                let delays = |a, b| f64::from(u8::from(matches(*from, a) && matches(*to, b)));
+                add.mean() * (delays(one, other) + delays(other, one))
+            }
+            _ => 0.0,
+        });
+        Duration::from_nanos_f64(added.sum())
+    }
+
+    /// Whether no message is delayed or lost on a way.
+    fn takes_no_time(&self, from: Location, to: Location) -> bool {
+        let is_disturbed = |lost| self.disturbed_by(from, to, lost).is_some();
+        from == to
+            || self.paths[self.path(from, to) as usize].is_instant()
+                && !is_disturbed(false)
+                && !is_disturbed(true)
     }
 
     /// The connection that resends a lost message, if a fault with `retransmit` acts in its direction. Of several, the

@@ -16,6 +16,9 @@ use std::collections::BTreeMap;
 pub(in crate::core) const MIN_RTO: Duration = Duration::from_millis(200);
 pub(in crate::core) const MAX_RTO: Duration = Duration::from_secs(120);
 
+/// After so long without an acknowledgement, Linux closes a connection (`tcp_retries2`).
+pub(in crate::core) const CONNECTION_GIVES_UP: Duration = Duration::from_secs(924);
+
 /// How long a closed socket still resends its data: nine doubling timeouts, as `tcp_orphan_retries` is 8
 /// (Linux 6.1, `Documentation/networking/ip-sysctl.rst`).
 const ORPHAN_TIMEOUT: Duration = Duration::from_millis(102_200);
@@ -115,12 +118,13 @@ impl Core {
             return self.lose_segment(id);
         }
         if self.now >= segment.deadline() {
-            let awaited = segment
-                .root()
-                .filter(|root| self.tasks[*root].call != CallId::NONE);
-            let Some(root) = awaited else {
+            // Only the sender learns that the connection has timed out.
+            let Event::Deliver(root) = segment.arrival else {
                 return self.lose_segment(id);
             };
+            if self.tasks[root].call == CallId::NONE {
+                return self.lose_segment(id);
+            }
             if !self.defer_for_caller(self.tasks[root].call, timer, stamp) {
                 self.lose_segment(id);
                 self.break_attempt(self.open_attempt(root));

@@ -4,7 +4,7 @@ use super::location::Location;
 use super::{BY_ZONES, Network, PathId, path_by_zones};
 use crate::core::caller::state::Site;
 use crate::core::handler::task::{Task, TaskState};
-use crate::core::{AgendaItem, CallId, Core, Event, InstanceId, NONE, TaskId};
+use crate::core::{AgendaItem, CallId, Core, Event, NONE, SlotId, TaskId};
 use crate::span::SpanFact;
 use clock::Duration;
 use policy::Outcome;
@@ -108,8 +108,8 @@ impl Core {
     pub(in crate::core) fn paths_between(
         &self,
         site: &Site,
-        from: InstanceId,
-        to: InstanceId,
+        from: SlotId,
+        to: SlotId,
     ) -> Option<[PathId; 2]> {
         let Site {
             request_path,
@@ -131,7 +131,7 @@ impl Core {
     #[inline(always)]
     pub(in crate::core) fn caller_location(&self, call: CallId) -> Location {
         match self.caller_of(call) {
-            InstanceId::NONE => Location::Client(self.calls[call].origin.workload),
+            SlotId::NONE => Location::Client(self.calls[call].origin.workload),
             caller => self.instances[caller].location,
         }
     }

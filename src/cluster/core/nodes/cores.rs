@@ -5,7 +5,7 @@
 //! event concerns only the instance that has it, and those that change sides.
 
 use super::sorted::Sorted;
-use crate::core::InstanceId;
+use crate::core::SlotId;
 use crate::core::rounding::{nanos, rounded};
 use clock::{Duration, Instant};
 use std::cmp::Reverse;
@@ -21,7 +21,7 @@ pub(super) struct Claim {
 }
 
 /// The order in which instances become satisfied as the level rises.
-type Rank = (u64, InstanceId);
+type Rank = (u64, SlotId);
 
 impl Claim {
     /// The level from which it is satisfied.
@@ -29,7 +29,7 @@ impl Claim {
         self.wanted.cast_signed() as f64 / self.weight.cast_signed() as f64
     }
 
-    fn rank(self, id: InstanceId) -> Rank {
+    fn rank(self, id: SlotId) -> Rank {
         // The bits of positive numbers have their order.
         (self.level().to_bits(), id)
     }
@@ -109,7 +109,7 @@ impl Cores {
 
     /// Adds a claim, and returns whether it is short. It may still have to [change sides](Self::rebalance).
     #[inline(always)]
-    pub(super) fn insert(&mut self, id: InstanceId, claim: Claim) -> bool {
+    pub(super) fn insert(&mut self, id: SlotId, claim: Claim) -> bool {
         let rank = claim.rank(id);
         let is_short =
             (self.short.items().last()).is_some_and(|(Reverse(first), _)| rank.0 >= first.0);
@@ -119,13 +119,13 @@ impl Cores {
     }
 
     #[inline(always)]
-    pub(super) fn remove(&mut self, id: InstanceId, claim: Claim, is_short: bool) {
+    pub(super) fn remove(&mut self, id: SlotId, claim: Claim, is_short: bool) {
         self.wanted -= claim.wanted;
         self.take(claim.rank(id), claim, is_short);
     }
 
     /// Moves an instance that is on the wrong side; returns it, and whether it is short now. `None`: all are right.
-    pub(super) fn rebalance(&mut self) -> Option<(InstanceId, bool)> {
+    pub(super) fn rebalance(&mut self) -> Option<(SlotId, bool)> {
         let left = i128::from(self.capacity) - i128::from(self.granted);
         let lacks = |claim: &Claim| {
             i128::from(claim.wanted) * i128::from(self.weight) > left * i128::from(claim.weight)
@@ -167,7 +167,7 @@ impl Cores {
     }
 
     /// What each instance gets now.
-    pub(super) fn shares(&self) -> impl Iterator<Item = (InstanceId, f64)> {
+    pub(super) fn shares(&self) -> impl Iterator<Item = (SlotId, f64)> {
         let satisfied = self.satisfied.items().iter();
         let satisfied = satisfied.map(|(rank, claim)| (rank.1, claim.wanted as f64));
         let short = self.short.items().iter().rev();
@@ -182,7 +182,7 @@ mod tests {
     use std::collections::BTreeMap;
 
     /// The shares by their definition: the highest level at which all fit, found by bisection.
-    fn by_definition(capacity: f64, claims: &BTreeMap<InstanceId, Claim>) -> Vec<f64> {
+    fn by_definition(capacity: f64, claims: &BTreeMap<SlotId, Claim>) -> Vec<f64> {
         let share =
             |claim: &Claim, level: f64| (claim.wanted as f64).min(level * claim.weight as f64);
         let (mut low, mut high) = (0.0, 1e3);
@@ -199,7 +199,7 @@ mod tests {
         let (mut cores, mut claims, mut bits) = (Cores::new(4.0), BTreeMap::new(), Keyed::new(7));
         let mut short = BTreeMap::new();
         for _ in 0..3_000 {
-            let id = InstanceId::new(bits.below(9));
+            let id = SlotId::new(bits.below(9));
             if let Some(old) = claims.remove(&id) {
                 cores.remove(id, old, short[&id]);
             }

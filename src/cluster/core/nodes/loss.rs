@@ -1,7 +1,7 @@
 //! Nodes that take no instances, because they are lost or drained.
 
 use super::{Needs, NodePlace, Nodes};
-use crate::core::{Core, InstanceId, Notice, Rare};
+use crate::core::{Core, Notice, Rare, SlotId};
 use clock::{Duration, Instant};
 use engine::Stamp;
 use model::{CrashMode, Place, ZoneId};
@@ -64,9 +64,39 @@ impl Core {
     }
 
     /// Whether an instance is on a node that is being drained.
-    pub(crate) fn is_cordoned(&self, id: InstanceId) -> bool {
+    pub(crate) fn is_cordoned(&self, id: SlotId) -> bool {
         let node = self.instances[id].location.node();
         node.is_some_and(|(zone, node)| self.nodes.cordoned.cover(zone, Some(node)))
+    }
+
+    /// Gives an empty slot its place, in a service with so many `replicas`: that of the one that it can replace. Where nodes
+    /// have no size and that is lost, it takes the one of these places that has the fewest instances, and is not.
+    pub(crate) fn place_slot(&mut self, id: SlotId, replicas: u32) {
+        let instance = &self.instances[id];
+        let first = self.first_instances[instance.service as usize];
+        let Some(usual) = self.instances[first + instance.local % replicas].usual_place else {
+            return;
+        };
+        if self.nodes.needs_room(instance.service) {
+            self.nodes.guests[id].usual = usual;
+            return;
+        }
+        let is_left = |(zone, node): &NodePlace| !self.nodes.lost.cover(*zone, Some(*node));
+        let all = (self.instances_of(instance.service)).map(|other| &self.instances[other]);
+        let crowd = |place: &NodePlace| {
+            let there = all.clone().filter(|it| it.location.node() == Some(*place));
+            (there.filter(|it| !it.is_standby).count(), *place)
+        };
+        let places = all
+            .clone()
+            .take(replicas as usize)
+            .filter_map(|it| it.usual_place);
+        let place = (Some(usual).filter(is_left))
+            .or_else(|| places.filter(is_left).min_by_key(crowd))
+            .unwrap_or(usual);
+        if instance.location.node() != Some(place) {
+            self.move_instance(id, Some(place));
+        }
     }
 
     /// A crash at a place begins or ends. If that is a whole zone or node, no instance starts there meanwhile.

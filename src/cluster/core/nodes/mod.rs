@@ -11,7 +11,7 @@ mod sorted;
 pub(crate) use cores::PARTS;
 
 use crate::core::instance::Instance;
-use crate::core::{InstanceId, NONE, Table, sampler};
+use crate::core::{NONE, SlotId, Table, sampler};
 use clock::{Duration, Instant};
 use cores::{Claim, Cores};
 use engine::{Sampler, Stamp};
@@ -35,11 +35,11 @@ pub(crate) struct Nodes {
     sizes: Vec<NodeSize>,
     scheduler: Scheduler,
     /// By instance.
-    guests: Table<InstanceId, Guest>,
+    guests: Table<SlotId, Guest>,
     /// By service; `None` if it needs no room.
     services: Vec<Option<Needs>>,
     /// The instances that fit nowhere, the oldest first.
-    waiting: Vec<InstanceId>,
+    waiting: Vec<SlotId>,
     lost: Outages,
     cordoned: Outages,
 }
@@ -50,7 +50,7 @@ struct Node {
     /// `None` if only its memory is limited.
     cores: Option<Cores>,
     /// The short instances, by the bits of the reading of the cores' clock at which each has its next event.
-    due: Sorted<Reverse<(u64, InstanceId)>, ()>,
+    due: Sorted<Reverse<(u64, SlotId)>, ()>,
     /// The event for the first of these, and its time.
     event: (Stamp, Instant),
     /// Since when it is lost, and how.
@@ -129,11 +129,7 @@ impl Node {
 }
 
 impl Nodes {
-    pub(super) fn new(
-        model: &Model,
-        placed: Placed,
-        instances: &Table<InstanceId, Instance>,
-    ) -> Self {
+    pub(super) fn new(model: &Model, placed: Placed, instances: &Table<SlotId, Instance>) -> Self {
         if !model.has_limited_nodes() {
             return Self::default();
         }
@@ -197,7 +193,7 @@ impl Nodes {
     }
 
     /// Whether an instance waits for room.
-    pub(super) fn is_waiting(&self, id: InstanceId) -> bool {
+    pub(super) fn is_waiting(&self, id: SlotId) -> bool {
         self.waiting.contains(&id)
     }
 }

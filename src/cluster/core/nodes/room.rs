@@ -1,7 +1,7 @@
 //! Room on nodes: an instance that is to start finds a node or waits.
 
 use super::{Node, NodePlace, Nodes, UNNEEDED_TIME};
-use crate::core::{Core, InstanceId, NONE, Notice};
+use crate::core::{Core, NONE, Notice, SlotId};
 use clock::{Duration, Instant};
 use engine::Keyed;
 use model::{CrashMode, ZoneId};
@@ -27,7 +27,7 @@ impl Core {
         for node in 0..self.nodes.list.len() {
             self.count_requests(node);
         }
-        for id in (0..self.nodes.guests.len() as u32).map(InstanceId::new) {
+        for id in (0..self.nodes.guests.len() as u32).map(SlotId::new) {
             if self.lacks_node(id) && !self.instances[id].is_standby {
                 self.crash(id, CrashMode::Refuse);
                 self.restart_after(id, Duration::ZERO);
@@ -36,18 +36,18 @@ impl Core {
     }
 
     /// The number of an instance's node, if that has a size.
-    pub(crate) fn sized_node(&self, id: InstanceId) -> Option<u32> {
+    pub(crate) fn sized_node(&self, id: SlotId) -> Option<u32> {
         Some(self.nodes.guests.get(id.index())?.node).filter(|node| *node != NONE)
     }
 
-    pub(crate) fn lacks_node(&self, id: InstanceId) -> bool {
+    pub(crate) fn lacks_node(&self, id: SlotId) -> bool {
         let instance = &self.instances[id];
         self.nodes.needs_room(instance.service) && instance.location.node().is_none()
     }
 
     /// An instance is to start. Returns the time until its node is ready; `None` if it has to wait for room, and
     /// [restarts](Self::restart_after) once there is some.
-    pub(in crate::core) fn await_node(&mut self, id: InstanceId) -> Option<Duration> {
+    pub(in crate::core) fn await_node(&mut self, id: SlotId) -> Option<Duration> {
         if self.lacks_node(id) && !self.find_node(id) {
             self.nodes.waiting.push(id);
             self.count_waiting(id, true);
@@ -60,12 +60,12 @@ impl Core {
     }
 
     /// Gives an instance a node, if there is room or the cluster adds one; returns whether it has.
-    fn find_node(&mut self, id: InstanceId) -> bool {
+    fn find_node(&mut self, id: SlotId) -> bool {
         let (nodes, now) = (&self.nodes, self.now);
         let (service, usual) = (self.instances[id].service as usize, nodes.guests[id].usual);
         let found =
             (nodes.scheduler).find(service, usual, |place| nodes.is_usable(place, service, now));
-        let Some(place) = found.or_else(|| self.add_node(service, usual.0)) else {
+        let Some(place) = found.or_else(|| self.add_node(id, usual.0)) else {
             return false;
         };
         self.nodes.scheduler.take(service, place);
@@ -78,19 +78,22 @@ impl Core {
         true
     }
 
-    fn add_node(&mut self, service: usize, usual: ZoneId) -> Option<NodePlace> {
+    fn add_node(&mut self, id: SlotId, usual: ZoneId) -> Option<NodePlace> {
+        let (key, service) = (
+            self.next_startup_key(id),
+            self.instances[id].service as usize,
+        );
         let nodes = &self.nodes;
         let startup = nodes.services[service].as_ref()?.node_startup.as_ref()?;
         let is_open = |zone: &ZoneId| nodes.sizes[*zone].is_limited() && nodes.is_open(*zone);
         let zone = nodes.scheduler.zones_for(service, usual).find(is_open)?;
-        let time = startup.sample(&mut Keyed::new(self.next_startup_key()));
-        self.startups += 1;
+        let time = startup.sample(&mut Keyed::new(key));
         self.reporter.counters.services[service].nodes_added += 1;
         Some(self.nodes.add(zone, self.now, self.now + time))
     }
 
     /// Frees the room of an instance that will not start again, or ends its wait for room.
-    pub(crate) fn give_up_node(&mut self, id: InstanceId) {
+    pub(crate) fn give_up_node(&mut self, id: SlotId) {
         if let Some(at) = self.nodes.waiting.iter().position(|&it| it == id) {
             self.nodes.waiting.remove(at);
             self.count_waiting(id, false);
@@ -102,7 +105,7 @@ impl Core {
     }
 
     /// An instance that is down leaves its node.
-    pub(crate) fn leave_node(&mut self, id: InstanceId) {
+    pub(crate) fn leave_node(&mut self, id: SlotId) {
         let (service, location) = (self.instances[id].service, self.instances[id].location);
         let Some(place) = location.node() else {
             return;
@@ -135,7 +138,7 @@ impl Core {
         }
     }
 
-    fn count_waiting(&mut self, id: InstanceId, begins: bool) {
+    fn count_waiting(&mut self, id: SlotId, begins: bool) {
         let service = self.instances[id].service as usize;
         let gauge = &mut self.reporter.counters.services[service].unplaced;
         if begins {

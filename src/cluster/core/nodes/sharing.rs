@@ -7,7 +7,7 @@ use super::cores::{Claim, Cores};
 use super::{Guest, Nodes, PARTS, Short};
 use crate::core::TaskId;
 use crate::core::rounding::{nanos, rounded};
-use crate::core::{Core, Event, InstanceId, NONE};
+use crate::core::{Core, Event, NONE, SlotId};
 use clock::{Duration, Instant};
 use engine::Stamp;
 use std::cmp::Reverse;
@@ -42,7 +42,7 @@ impl Guest {
 impl Nodes {
     /// The number of an instance's node, if that has cores.
     #[inline]
-    fn with_cores(&self, id: InstanceId) -> Option<usize> {
+    fn with_cores(&self, id: SlotId) -> Option<usize> {
         let node = self.guests.get(id.index())?.node as usize;
         self.list.get(node)?.cores.as_ref().map(|_| node)
     }
@@ -55,21 +55,21 @@ impl Nodes {
 impl Core {
     /// Brings the work of an instance up to date with what its node has given it. Comes before any change of that work.
     #[inline(always)]
-    pub(in crate::core) fn settle_work(&mut self, id: InstanceId) {
+    pub(in crate::core) fn settle_work(&mut self, id: SlotId) {
         if let Some(node) = self.nodes.with_cores(id) {
             self.advance_and_settle(node, id);
         }
     }
 
     #[inline(never)]
-    fn advance_and_settle(&mut self, node: usize, id: InstanceId) {
+    fn advance_and_settle(&mut self, node: usize, id: SlotId) {
         self.nodes.cores(node).advance(self.now);
         self.settle(node, id, false);
     }
 
     /// With `is_due`, the instance has reached its event, whatever rounding says.
     #[inline(always)]
-    fn settle(&mut self, node: usize, id: InstanceId, is_due: bool) {
+    fn settle(&mut self, node: usize, id: SlotId, is_due: bool) {
         let cores = self.nodes.list[node].cores.as_ref().expect("it has cores");
         let guest = &mut self.nodes.guests[id];
         let (passed, worked) = guest.progress(cores, self.now);
@@ -90,13 +90,13 @@ impl Core {
     /// The work of an instance has changed: divides the cores of its node anew.
     /// Returns whether they are or were scarce; only then has it scheduled the events of all who are concerned.
     #[inline(always)]
-    pub(in crate::core) fn divide_cores(&mut self, id: InstanceId) -> bool {
+    pub(in crate::core) fn divide_cores(&mut self, id: SlotId) -> bool {
         let node = self.nodes.with_cores(id);
         node.is_some_and(|node| self.divide(node, id))
     }
 
     #[inline(never)]
-    fn divide(&mut self, node: usize, id: InstanceId) -> bool {
+    fn divide(&mut self, node: usize, id: SlotId) -> bool {
         let running = self.instances[id]
             .sharing
             .as_ref()
@@ -121,7 +121,7 @@ impl Core {
     }
 
     #[inline(never)]
-    fn divide_scarce(&mut self, node: usize, id: InstanceId, mut is_short: bool) {
+    fn divide_scarce(&mut self, node: usize, id: SlotId, mut is_short: bool) {
         while let Some((moved, is_short_now)) = self.nodes.cores(node).rebalance() {
             if moved == id {
                 is_short = is_short_now;
@@ -134,7 +134,7 @@ impl Core {
         self.plan_node(node);
     }
 
-    fn claim_of(&self, id: InstanceId, running: f64) -> Option<Claim> {
+    fn claim_of(&self, id: SlotId, running: f64) -> Option<Claim> {
         let needs = self.nodes.services[self.instances[id].service as usize].as_ref()?;
         (running > 0.0).then(|| {
             let wanted = rounded(running * needs.cpu_share * PARTS).max(1);
@@ -144,7 +144,7 @@ impl Core {
     }
 
     /// Sets the next event of an instance whose work is up to date.
-    fn plan_work(&mut self, node: usize, id: InstanceId, is_short: bool) {
+    fn plan_work(&mut self, node: usize, id: SlotId, is_short: bool) {
         let (node, guest) = (&mut self.nodes.list[node], &mut self.nodes.guests[id]);
         let sharing = self.instances[id].sharing.as_ref().expect("it computes");
         if let Some(before) = guest.short.take() {
@@ -188,7 +188,7 @@ impl Core {
     }
 
     /// If an instance gets fewer cores than it wants: the other service that takes the most of its node, or else its own.
-    pub(in crate::core) fn taker_of_cores(&self, id: InstanceId) -> Option<u32> {
+    pub(in crate::core) fn taker_of_cores(&self, id: SlotId) -> Option<u32> {
         let guest = self.nodes.guests.get(id.index())?;
         guest.short?;
         let node = &self.nodes.list[guest.node as usize];

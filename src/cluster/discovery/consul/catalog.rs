@@ -3,7 +3,8 @@
 use super::check::Check;
 use super::datacenter::{Datacenter, Process};
 use super::{AgentCheck, part_of};
-use crate::core::{Core, InstanceId};
+use crate::core::{Core, InstanceId, SlotId};
+use crate::discovery::view::Listing;
 use clock::{Duration, Instant};
 use model::internal::ConsulCheck;
 
@@ -15,16 +16,18 @@ pub(super) struct Catalog {
     settings: ConsulCheck,
     /// By instance.
     entries: Vec<Entry>,
+    /// What a query for the passing instances returns.
+    pub(super) passing: Listing,
 }
 
 #[derive(Debug)]
 struct Entry {
-    /// Whether the instance has registered with its agent, which remembers that. Only a clean stop undoes it.
-    is_registered: bool,
+    /// The instance that has registered with the agent, which remembers that. Only a clean stop undoes it.
+    registered: Option<InstanceId>,
     /// `None` while it is not registered, or the agent is down.
     check: Option<Check>,
-    /// As the servers have it.
-    is_passing: bool,
+    /// The instance that the servers have as passing.
+    passing: Option<InstanceId>,
     sync: Sync,
 }
 
@@ -35,6 +38,8 @@ enum Sync {
     /// It has failed to, and waits for a leader.
     Failed,
     Retry(Instant),
+    /// A change is on its way, and arrives then.
+    Sent(Instant, Option<InstanceId>),
 }
 
 impl Catalog {
@@ -42,43 +47,50 @@ impl Catalog {
         Self {
             settings,
             entries: Vec::new(),
+            passing: Listing::default(),
         }
     }
 
     pub(super) fn start(&mut self, core: &mut Core, datacenter: &mut Datacenter) {
         for id in core.instances_of(datacenter.service) {
-            let (is_up, stream) = (core.instances[id].is_up(), &mut datacenter.stream);
+            let (is_up, stream) = (core.instances[id].is_up(), datacenter.stream(core, id));
+            let running = is_up.then_some(core.instances[id].id);
             self.entries.push(Entry {
-                is_registered: is_up,
+                registered: running,
                 check: is_up
                     .then(|| Check::new(core, id, self.settings, stream).settled(core, stream)),
-                is_passing: is_up,
+                passing: running,
                 sync: Sync::AtOnce,
             });
         }
     }
 
-    pub(super) fn deregister(&mut self, core: &Core, id: InstanceId) {
-        self.entries[core.instances[id].local as usize].is_registered = false;
+    pub(super) fn deregister(&mut self, core: &Core, id: SlotId) {
+        self.entries[core.instances[id].local as usize].registered = None;
     }
 
-    /// Returns for each instance whether a query for the passing ones has it.
-    pub(super) fn review(&mut self, core: &mut Core, datacenter: &mut Datacenter) -> Vec<bool> {
+    pub(super) fn review(&mut self, core: &mut Core, datacenter: &mut Datacenter) {
         let entries = core.instances_of(datacenter.service).zip(&mut self.entries);
-        Vec::from_iter(entries.map(|(id, entry)| {
+        self.passing = Listing::from_iter(entries.map(|(id, entry)| {
             let (instance, agent) = (&core.instances[id], datacenter.agent(core, id));
-            entry.is_registered = (entry.is_registered || instance.has_started())
-                && !instance.terminating
-                && !instance.is_standby;
-            if !entry.is_registered || agent.process == Process::Down {
+            let registered = (instance
+                .has_started()
+                .then_some(instance.id)
+                .or(entry.registered))
+            .filter(|_| !instance.terminating && !instance.is_standby);
+            if std::mem::replace(&mut entry.registered, registered) != registered {
+                entry.check = None;
+            }
+            if registered.is_none() || agent.process == Process::Down {
                 entry.check = None;
             } else if agent.process == Process::Running {
-                let new = || Check::new(core, id, self.settings, &mut datacenter.stream);
+                let stream = datacenter.stream(core, id);
+                let new = || Check::new(core, id, self.settings, stream);
                 entry.check.get_or_insert_with(new).review(core);
             }
             entry.synchronize(core, datacenter, id);
-            entry.is_passing && agent.is_alive
-        }))
+            entry.passing.filter(|_| agent.is_alive)
+        }));
     }
 
     /// Returns whether the state of the check has changed.
@@ -86,7 +98,7 @@ impl Catalog {
         &mut self,
         core: &mut Core,
         datacenter: &Datacenter,
-        id: InstanceId,
+        id: SlotId,
         answer: Option<(AgentCheck, bool)>,
     ) -> bool {
         let Some(check) = &mut self.entries[core.instances[id].local as usize].check else {
@@ -103,20 +115,30 @@ impl Catalog {
 }
 
 impl Entry {
-    fn synchronize(&mut self, core: &mut Core, datacenter: &mut Datacenter, id: InstanceId) {
+    fn synchronize(&mut self, core: &mut Core, datacenter: &mut Datacenter, id: SlotId) {
         let is_passing = self.check.as_ref().is_some_and(|check| check.is_passing);
+        let passing = self.registered.filter(|_| is_passing);
+        if let Sync::Sent(at, sent) = self.sync {
+            if core.now < at {
+                return;
+            }
+            (self.passing, self.sync) = (sent, Sync::AtOnce);
+        }
         self.sync = match self.sync {
-            _ if is_passing == self.is_passing => Sync::AtOnce,
+            _ if passing == self.passing => Sync::AtOnce,
             _ if !datacenter.takes_writes(core, id) => Sync::Failed,
             Sync::Failed => {
-                let stagger = part_of(SYNC_STAGGER, &mut datacenter.stream);
+                let stagger = part_of(SYNC_STAGGER, datacenter.stream(core, id));
                 Sync::Retry(datacenter.deadline(core, stagger))
             }
             Sync::Retry(at) if core.now < at => return,
-            Sync::AtOnce | Sync::Retry(_) => {
-                self.is_passing = is_passing;
-                Sync::AtOnce
-            }
+            _ => match datacenter.time_to_leader(core, id) {
+                Duration::ZERO => {
+                    self.passing = passing;
+                    Sync::AtOnce
+                }
+                time => Sync::Sent(datacenter.deadline(core, time), passing),
+            },
         };
     }
 }

@@ -1,7 +1,7 @@
 //! The health check that an agent runs for its instance (`agent/checks/check.go`). No network lies between the two.
 
 use super::{AgentCheck, TimerKind, deadline, part_of, runs};
-use crate::core::{Core, InstanceId, NewJob, Origin, Writes};
+use crate::core::{Core, NewJob, Origin, SlotId, Writes};
 use crate::events::Job;
 use crate::facts::DiscoveryFact;
 use crate::span::JobTrigger;
@@ -12,7 +12,7 @@ use model::internal::ConsulCheck;
 
 #[derive(Debug)]
 pub(super) struct Check {
-    instance: InstanceId,
+    instance: SlotId,
     settings: ConsulCheck,
     pub(super) is_passing: bool,
     /// The number of results in a row that contradict `is_passing`; `None` before the first, which is believed.
@@ -29,7 +29,7 @@ impl Check {
     /// A check that has just been registered, and is critical. An HTTP check waits for a part of its interval.
     pub(super) fn new(
         core: &mut Core,
-        instance: InstanceId,
+        instance: SlotId,
         settings: ConsulCheck,
         bits: &mut impl Bits,
     ) -> Self {

@@ -1,9 +1,9 @@
 //! Whether the servers have a leader, and what it knows of the agents of one service.
 
 use super::{TimerKind, deadline, part_of, runs, serf};
-use crate::core::{Address, Core, InstanceId};
+use crate::core::{Address, Core, SlotId};
 use clock::{Duration, Instant};
-use engine::Stream;
+use engine::{Keyed, Stream};
 use model::internal::{Datacenter as Settings, disruption};
 use model::{FaultKind, Model, Place};
 
@@ -18,12 +18,14 @@ pub(super) struct Datacenter {
     members: u32,
     /// The numbers of the faults that take whole machines, each with what it does to their agents.
     machine_faults: Vec<(usize, Process)>,
-    leader: Option<InstanceId>,
+    leader: Option<SlotId>,
     /// A leader that has become unresponsive, and until when the queries that it had are waited for.
-    hung: Option<(InstanceId, Instant)>,
+    hung: Option<(SlotId, Instant)>,
     /// By instance.
     agents: Vec<Agent>,
-    pub(super) stream: Stream,
+    /// By instance: the draws of its agent.
+    streams: Vec<Stream>,
+    key: u64,
 }
 
 /// The state of an agent's process, from the best to the worst.
@@ -38,7 +40,7 @@ pub(super) enum Process {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Agent {
     /// The instance that it is, if the model names one.
-    instance: Option<InstanceId>,
+    instance: Option<SlotId>,
     pub(super) process: Process,
     /// Its `serfHealth` in the catalog.
     pub(super) is_alive: bool,
@@ -82,12 +84,41 @@ impl Datacenter {
             agents: (0..core.services[service as usize].instances)
                 .map(agent)
                 .collect(),
-            stream: Stream::new(key),
+            streams: (0..core.services[service as usize].instances)
+                .map(|local| Stream::new(Keyed::child(key, local.into())))
+                .collect(),
+            key,
         }
     }
 
-    pub(super) fn agent(&self, core: &Core, id: InstanceId) -> Agent {
+    pub(super) fn agent(&self, core: &Core, id: SlotId) -> Agent {
         self.agents[core.instances[id].local as usize]
+    }
+
+    pub(super) fn stream(&mut self, core: &Core, id: SlotId) -> &mut Stream {
+        &mut self.streams[core.instances[id].local as usize]
+    }
+
+    /// How long a change takes from the agent of an instance to the leader.
+    pub(super) fn time_to_leader(&self, core: &Core, id: SlotId) -> Duration {
+        let key = Keyed::child(!self.key, core.instances[id].place_key());
+        let time =
+            |leader| core.keyed_latency(Address::Instance(id), Address::Instance(leader), key);
+        self.linked_leader(core, Address::Instance(id))
+            .map_or(Duration::ZERO, time)
+    }
+
+    /// How long a response takes from the leader to the caller whose draws have a number.
+    pub(super) fn time_from_leader(&self, core: &Core, to: Address, number: u64) -> Duration {
+        let key = Keyed::child(self.key.rotate_left(1), number);
+        let time = |leader| core.keyed_latency(Address::Instance(leader), to, key);
+        self.linked_leader(core, to).map_or(Duration::ZERO, time)
+    }
+
+    /// The leader, or another server that forwards to it.
+    fn linked_leader(&self, core: &Core, from: Address) -> Option<SlotId> {
+        let servers = core.instances_of(self.settings.servers? as u32);
+        (self.leader.into_iter().chain(servers)).find(|&server| core.cut_by(from, server).is_none())
     }
 
     pub(super) fn has_leader(&self) -> bool {
@@ -95,7 +126,7 @@ impl Datacenter {
     }
 
     /// Whether the agent of an instance can write to the servers.
-    pub(super) fn takes_writes(&self, core: &Core, id: InstanceId) -> bool {
+    pub(super) fn takes_writes(&self, core: &Core, id: SlotId) -> bool {
         self.agent(core, id).process == Process::Running
             && self.has_leader()
             && self.reaches_servers(core, Address::Instance(id))
@@ -118,10 +149,10 @@ impl Datacenter {
     }
 
     /// An instance stops cleanly. If it is an agent, it tells the others.
-    pub(super) fn leave(&mut self, core: &mut Core, id: InstanceId) {
+    pub(super) fn leave(&mut self, core: &mut Core, id: SlotId) {
         for local in 0..self.agents.len() {
             if self.agents[local].instance == Some(id) {
-                let time = serf::leave(&self.settings, self.members, &mut self.stream);
+                let time = serf::leave(&self.settings, self.members, &mut self.streams[local]);
                 self.agents[local].news_at = Some(self.deadline(core, time));
             }
         }
@@ -149,26 +180,29 @@ impl Datacenter {
         });
         let before = std::mem::replace(&mut self.leader, leader);
         if let Some(old) = before.filter(|&old| self.is_unresponsive(core, old)) {
-            let wait =
-                part_of(KEEPALIVE_INTERVAL, &mut self.stream).saturating_add(KEEPALIVE_TIMEOUT);
+            let bits = &mut Keyed::new(self.key ^ core.now.as_nanos());
+            let wait = part_of(KEEPALIVE_INTERVAL, bits).saturating_add(KEEPALIVE_TIMEOUT);
             self.hung = Some((old, self.deadline(core, wait)));
         }
         self.hung =
             (self.hung).filter(|&(old, until)| core.now < until && self.is_unresponsive(core, old));
     }
 
-    fn review_agent(&mut self, core: &mut Core, id: InstanceId) {
+    fn review_agent(&mut self, core: &mut Core, id: SlotId) {
         let mut agent = self.agent(core, id);
         let machine = self.machine(core, id);
         agent.process = agent
             .instance
             .map_or(machine, |own| machine.max(process(core, own)));
-        let answers =
-            agent.process == Process::Running && self.reaches_servers(core, Address::Instance(id));
+        let answers = agent.process == Process::Running
+            && self.reaches_servers_in(core, Address::Instance(id), self.settings.probe_interval);
         match agent.news_at {
             _ if answers == agent.is_alive => agent.news_at = None,
             None => {
-                let (settings, stream) = (&self.settings, &mut self.stream);
+                let (settings, stream) = (
+                    &self.settings,
+                    &mut self.streams[core.instances[id].local as usize],
+                );
                 let time = if answers {
                     serf::news(settings, stream)
                 } else {
@@ -185,7 +219,7 @@ impl Datacenter {
     }
 
     /// What the machine of an instance lets its agent do.
-    fn machine(&self, core: &Core, id: InstanceId) -> Process {
+    fn machine(&self, core: &Core, id: SlotId) -> Process {
         let hits = |number: usize| core.faults_at(id).any(|fault| fault == number);
         let faults = self
             .machine_faults
@@ -198,27 +232,33 @@ impl Datacenter {
     }
 
     /// Whether a server neither answers nor closes its connections.
-    fn is_unresponsive(&self, core: &Core, server: InstanceId) -> bool {
+    fn is_unresponsive(&self, core: &Core, server: SlotId) -> bool {
         process(core, server) == Process::Frozen
             || core.has_vanished(server)
             || !self.reaches_servers(core, Address::Instance(server))
     }
 
-    fn reaches_servers(&self, core: &Core, from: Address) -> bool {
+    pub(super) fn reaches_servers(&self, core: &Core, from: Address) -> bool {
+        self.reaches_servers_in(core, from, Duration::MAX)
+    }
+
+    fn reaches_servers_in(&self, core: &Core, from: Address, patience: Duration) -> bool {
         (self.settings.servers).is_none_or(|servers| {
-            is_majority(core, servers, |server| core.cut_by(from, server).is_none())
+            is_majority(core, servers, |server| {
+                core.is_linked(from, server, patience)
+            })
         })
     }
 }
 
-fn is_majority(core: &Core, servers: usize, counts: impl Fn(InstanceId) -> bool) -> bool {
+fn is_majority(core: &Core, servers: usize, counts: impl Fn(SlotId) -> bool) -> bool {
     let counted = core
         .instances_of(servers as u32)
         .filter(|server| counts(*server));
     counted.count() as u32 > core.services[servers].instances / 2
 }
 
-fn process(core: &Core, id: InstanceId) -> Process {
+fn process(core: &Core, id: SlotId) -> Process {
     let instance = &core.instances[id];
     if !instance.has_started() {
         Process::Down

@@ -2,7 +2,7 @@
 
 use super::datacenter::{Datacenter, Process};
 use super::{part_of, runs};
-use crate::core::{Address, Core, InstanceId, Notice};
+use crate::core::{Address, Core, Notice, SlotId};
 use clock::{Duration, Instant};
 use model::internal::SessionLock;
 
@@ -16,13 +16,15 @@ pub(super) struct Lock {
     /// The end of the lock delay.
     free_at: Instant,
     /// The instance that acts as the master, and the one that has had the lock last.
-    master: Option<InstanceId>,
-    last_holder: Option<InstanceId>,
+    master: Option<SlotId>,
+    last_holder: Option<SlotId>,
+    /// One TTL after the last renewal. A master that is cut off from the servers gives up then (`RenewPeriodic`).
+    trusted_until: Instant,
 }
 
 #[derive(Clone, Copy, Debug)]
 struct Session {
-    holder: InstanceId,
+    holder: SlotId,
     /// Whether the process that has created it is gone. The next one does not know it.
     is_orphaned: bool,
     renew_at: Instant,
@@ -37,25 +39,26 @@ impl Lock {
             free_at: Instant::ZERO,
             master: None,
             last_holder: None,
+            trusted_until: Instant::ZERO,
         }
     }
 
     /// The first instance has held the lock for long.
     pub(super) fn start(&mut self, core: &mut Core, datacenter: &mut Datacenter) {
         let holder = core.first_instances[datacenter.service as usize];
-        let age = part_of(self.renewal_interval(), &mut datacenter.stream);
+        let age = part_of(self.renewal_interval(), datacenter.stream(core, holder));
         self.renew(core, datacenter, holder, age);
         self.master = Some(holder);
     }
 
     /// An instance gives the lock up, if it has it and can. No lock delay follows.
-    pub(super) fn release(&mut self, core: &Core, datacenter: &Datacenter, id: InstanceId) {
+    pub(super) fn release(&mut self, core: &Core, datacenter: &Datacenter, id: SlotId) {
         let can_write = core.instances[id].pauses == 0 && datacenter.takes_writes(core, id);
         self.session
             .take_if(|session| session.holder == id && !session.is_orphaned && can_write);
     }
 
-    pub(super) fn crashed(&mut self, id: InstanceId) {
+    pub(super) fn crashed(&mut self, id: SlotId) {
         if let Some(session) = &mut self.session {
             session.is_orphaned |= session.holder == id;
         }
@@ -85,6 +88,16 @@ impl Lock {
             .session
             .filter(|session| !session.is_orphaned)
             .map(|session| session.holder);
+        let is_cut_off = |id: &SlotId| !datacenter.reaches_servers(core, Address::Instance(*id));
+        let holder = match self.master.filter(is_cut_off) {
+            Some(master)
+                if holder.is_none_or(|it| it == master) && core.now < self.trusted_until =>
+            {
+                datacenter.deadline(core, self.trusted_until.since(core.now));
+                Some(master)
+            }
+            _ => holder.filter(|id| !is_cut_off(id)),
+        };
         let master = holder
             .filter(|&id| runs(core, id) && datacenter.agent(core, id).process == Process::Running);
         if std::mem::replace(&mut self.master, master) != master {
@@ -106,14 +119,9 @@ impl Lock {
     }
 
     /// The session of `holder` was created or renewed `age` ago.
-    fn renew(
-        &mut self,
-        core: &mut Core,
-        datacenter: &Datacenter,
-        holder: InstanceId,
-        age: Duration,
-    ) {
+    fn renew(&mut self, core: &mut Core, datacenter: &Datacenter, holder: SlotId, age: Duration) {
         self.last_holder = Some(holder);
+        self.trusted_until = core.now + self.settings.ttl.saturating_sub(age);
         self.session = Some(Session {
             holder,
             is_orphaned: false,
@@ -123,7 +131,7 @@ impl Lock {
     }
 
     /// An instance that can take the lock. Those that have been waiting for it come first.
-    fn successor(&self, core: &Core, datacenter: &Datacenter) -> Option<InstanceId> {
+    fn successor(&self, core: &Core, datacenter: &Datacenter) -> Option<SlotId> {
         let candidates = core.instances_of(datacenter.service).filter(|&id| {
             runs(core, id)
                 && !core.instances[id].terminating

@@ -12,11 +12,11 @@ mod check;
 mod datacenter;
 mod lock;
 mod serf;
+mod watch;
 
 use super::events::{AgentCheck, Timer, TimerKind};
-use super::view::ViewSource;
 use super::{ServiceDiscovery, purpose};
-use crate::core::{Address, Core, InstanceId};
+use crate::core::{Address, Core, SlotId};
 use catalog::Catalog;
 use clock::{Duration, Instant};
 use datacenter::Datacenter;
@@ -24,6 +24,8 @@ use engine::{Bits, Keyed};
 use lock::Lock;
 use model::Model;
 use model::internal::{DiscoveryPreset, FailoverAgent, discovery_preset, failover_agent};
+
+pub(super) use watch::Watch;
 
 /// Consul, as one service uses it.
 #[derive(Debug)]
@@ -71,7 +73,7 @@ impl ServiceDiscovery {
     }
 
     /// An instance has lost its memory, and with it any session.
-    pub(super) fn forget_session(&mut self, core: &Core, id: InstanceId) {
+    pub(super) fn forget_session(&mut self, core: &Core, id: SlotId) {
         if let Some(Consul {
             usage: Usage::Lock(lock),
             ..
@@ -82,7 +84,7 @@ impl ServiceDiscovery {
     }
 
     /// An instance or an agent has begun to stop. If it had nothing to finish, it is down already.
-    pub(super) fn leave_consul(&mut self, core: &mut Core, id: InstanceId) {
+    pub(super) fn leave_consul(&mut self, core: &mut Core, id: SlotId) {
         for Consul { datacenter, usage } in self.consul.values_mut() {
             match usage {
                 _ if core.instances[id].service != datacenter.service => {}
@@ -110,26 +112,15 @@ impl ServiceDiscovery {
             Usage::Lock(lock) => return lock.review(core, datacenter, has_new_leader),
             Usage::Catalog(catalog) => catalog,
         };
-        let passing = catalog.review(core, datacenter);
-        let watchers = (0..).zip(&self.views).filter(|(_, view)| {
-            matches!(view.source, ViewSource::Catalog)
-                && view.service == service
-                && *view.known != *passing
-                && core.is_up(view.address)
-                && (core.now == Instant::ZERO || datacenter.answers_watch(core, view.address))
-        });
-        for view_id in Vec::from_iter(watchers.map(|(view_id, _)| view_id)) {
-            for (local, is_passing) in (0..).zip(&passing) {
-                self.set_alive(core, view_id, local, *is_passing);
-            }
-        }
+        catalog.review(core, datacenter);
+        self.answer_watches(core, service);
     }
 
     /// A deadline of one check has come, or its endpoint has the given result. Mostly, nothing else follows from that.
     pub(crate) fn review_check(
         &mut self,
         core: &mut Core,
-        id: InstanceId,
+        id: SlotId,
         answer: Option<(AgentCheck, bool)>,
     ) {
         let service = core.instances[id].service;
@@ -157,7 +148,7 @@ fn deadline(core: &mut Core, after: Duration, kind: TimerKind) -> Instant {
     at
 }
 
-fn runs(core: &Core, id: InstanceId) -> bool {
+fn runs(core: &Core, id: SlotId) -> bool {
     core.instances[id].has_started() && core.instances[id].pauses == 0
 }
 

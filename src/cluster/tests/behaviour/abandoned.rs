@@ -102,7 +102,7 @@ workloads: {w: {target: a.e, policy: short, AT(0)}}
 }
 
 #[test]
-fn a_request_that_arrives_too_late_is_served_or_dropped() {
+fn a_cancellation_arrives_after_its_request() {
     let late = |abandoned: &str| {
         run(&format!(
             "
@@ -113,12 +113,8 @@ workloads: {{w: {{target: s.e, policy: short, AT(0)}}}}
 "
         ))
     };
-    let log = late("serve");
-    assert_eq!(log.served("s"), [(8.0, 8.0)]);
-    assert_eq!(log.wasted("s"), 10.0);
-    for abandoned in ["drop_queued", "cancel"] {
-        let log = late(abandoned);
-        assert!(log.served("s").is_empty() && log.busy("s").is_empty());
+    for (abandoned, wasted) in [("serve", 10.0), ("drop_queued", 10.0), ("cancel", 5.0)] {
+        assert_eq!(late(abandoned).wasted("s"), wasted, "{abandoned}");
     }
 }
 

@@ -198,3 +198,15 @@ fn a_drained_standby_is_passed_over() {
     let fault = "{at: 9900ms, for: 1s, crash: {leader: db}}";
     assert_eq!(application("60s", database, fault), (10.0, 11.8));
 }
+
+#[test]
+fn a_slow_link_adds_to_the_lag() {
+    let lost = |add: &str| {
+        let slow = format!("{{at: 2s, latency: {{from: db-1, to: db-2, add: {add}}}}}");
+        let faults = format!("{slow}, {{at: 8050ms, crash: {{instance: db-1}}}}");
+        let text = model("protocol: standby, promotion: 5s, lag: 1s", "", &faults);
+        figures(&text).count("lost_writes.count")
+    };
+    // The writes of the last second were never sent. With 30 s, none from 2 s on has arrived at the promotion.
+    assert_eq!([lost("1s"), lost("30s")], [2 * 10, 2 * 61]);
+}

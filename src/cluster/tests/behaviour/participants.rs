@@ -63,11 +63,11 @@ fn the_timeout_of_a_protocol_ejects_an_unresponsive_instance() {
 
 #[test]
 fn abandoned_work_is_served_dropped_or_cancelled() {
-    // Both calls time out at 51. One has worked since 2, and the other waits for the only worker.
+    // Both calls time out at 51, which the bank hears at 52. One has worked since 2, and the other waits for the only worker.
     for (abandoned, completed, wasted) in [
         ("serve", &[102.0, 202.0][..], 200.0),
         ("drop_queued", &[102.0], 100.0),
-        ("cancel", &[], 49.0),
+        ("cancel", &[], 50.0),
     ] {
         for protocol in ["call"].into_iter().chain(ALL) {
             let bank = format!("abandoned: {abandoned}");

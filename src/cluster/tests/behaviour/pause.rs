@@ -203,11 +203,11 @@ faults: [{{at: 4ms, for: 100ms, pause: {{service: s}}}}]
     };
     let limit = "admission: {concurrency_limit: {fixed: 10}},";
     for more in ["", limit] {
-        // They leave the queue immediately, or when they reach its front.
+        // A paused process reads no cancellation.
         let canceled = log(&format!("abandoned: cancel, {more}"));
         assert_eq!(
             canceled.queue("s"),
-            [(50.0, 1), (60.0, 2), (80.0, 1), (90.0, 0)],
+            [(50.0, 1), (60.0, 2), (104.0, 0)],
             "{more}"
         );
         let dropped = log(&format!("abandoned: drop_queued, {more}"));
@@ -286,18 +286,18 @@ faults:
 fn a_crash_in_a_pause_loses_what_was_held() {
     let log = run("
 services: {s: {startup: 1ms, endpoints: {e: [compute: 10ms]}}}
-workloads: {w: {target: s.e, AT(0 10 60)}}
+workloads: {w: {target: s.e, AT(0 10 60 110)}}
 faults:
   - {at: 4ms, for: 100ms, pause: {service: s}}
   - {at: 50ms, for: 5ms, crash: {service: s}}
 ");
     use policy::Outcome::Unavailable;
-    // The crash also loses the requests in the queue; a request after the restart waits until the end of the
-    // pause.
+    // The crash also loses the requests in the queue; the next process starts when the pause is over.
     let expected = [
         (10.0, 50.0, Unavailable),
         (0.0, 50.0, Unavailable),
-        (60.0, 114.0, Success),
+        (60.0, 60.0, Unavailable),
+        (110.0, 120.0, Success),
     ];
     assert_eq!(log.calls("w->s.e"), expected);
 }

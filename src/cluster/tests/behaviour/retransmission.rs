@@ -140,6 +140,7 @@ faults: [{{at: {service_ms}ms, for: {gap}s, partition: {{groups: [[w], [s]], ret
                 .first()
                 .map_or(f64::INFINITY, |ms| ms / 1e3);
         }
+        "error" if log.calls("w->s.e").is_empty() => return f64::INFINITY,
         "error" => Unavailable,
         _ => Success,
     };
@@ -176,9 +177,9 @@ fn delays_and_errors_are_within_a_tenth_of_those_of_real_sockets() {
             misses.push(case);
         }
     }
-    // Without keepalive, a real caller whose request was acknowledged never learns that the server has given up.
+    // The simulated sockets have no keepalive, by which a real caller learns that the server has given up.
     assert_eq!(
         misses,
-        ["kind=response gap=60 requests=1 user_timeout=30 keepalive=false"]
+        ["kind=response gap=60 requests=1 user_timeout=30 keepalive=true"]
     );
 }

@@ -1,111 +1,112 @@
-//! Adding a part that never acts must not change the time or the outcome of any call. `IDLE` lists the parts that are tried.
+//! What never acts changes nothing: an idle part must leave the time and the outcome of everything that instances and
+//! workloads do.
 
 use super::check::read;
-use clock::{Duration, Instant};
-use fastrand::Rng;
-use policy::Outcome;
-use proptest::prelude::*;
-use stormglass_cluster::{EdgeId, Limits, Observer, World};
+use super::history::{Deed, What, deeds, first_difference, model_of, with_faults};
+use super::laws::for_each_model;
+use clock::Instant;
+use model::{Model, Service};
 
-const END: Duration = Duration::from_secs(8);
+/// The number of idle parts that each model gets, one at a time.
+const TRIES: usize = 2;
 
-/// Further keys of the service `app`, and further sections of the model.
-const IDLE: [(&str, &str); 5] = [
-    ("autoscale: {min: 4, max: 20, queue_length: 100000},", ""),
+/// Adds an idle part to a generated model, at a service if it needs one. `None`: the model has such a part already.
+type Addition = fn(&str, &Model, &Service) -> Option<String>;
+
+const ADDITIONS: [(&str, Addition); 9] = [
+    ("an autoscaler", |text, _, service| {
+        let instances = service.instances;
+        let limits = format!("min: {instances}, max: {}", instances + 5);
+        with_key(
+            text,
+            service,
+            &format!("autoscale: {{{limits}, queue_length: 1000000}}"),
+        )
+    }),
+    ("a concurrency limit", |text, _, service| {
+        with_key(
+            text,
+            service,
+            "admission: [concurrency_limit: {fixed: 100000}]",
+        )
+    }),
+    ("a rate limit", |text, _, service| {
+        let bucket = "token_bucket: {rate: 100000/s, burst: 100000}";
+        with_key(
+            text,
+            service,
+            &format!("admission: [rate_limit: {{{bucket}, max_wait: 1s}}]"),
+        )
+    }),
+    ("a deadline", |text, _, _| {
+        with_layer(text, "{deadline: 1h}")
+    }),
+    ("a timeout", |text, _, _| with_layer(text, "{timeout: 1h}")),
     (
-        "admission: {rate_limit: {token_bucket: {rate: 100000/s, burst: 100000}}},",
-        "",
+        "a config change",
+        |text, _, Service { name, workers, .. }| {
+            let set = format!("services.{name}.workers: {workers}, policies.idle: [timeout: 2h]");
+            let text = format!("{text}config: {{pushes: [{{at: 70301us, set: {{{set}}}}}]}}\n");
+            Some(text.replacen("\npolicies:\n", "\npolicies:\n  idle: [timeout: 1h]\n", 1))
+        },
     ),
-    (
-        "",
-        "deployments: [{service: app, at: 1h, strategy: {rolling: {max_surge: 100%}}}]",
-    ),
-    (
-        "",
-        "deployments: [{service: app, at: 1h, strategy: blue_green}]",
-    ),
-    (
-        "",
-        "config: {pushes: [{at: 2001ms, set: {services.unused.workers: 2}}]}",
-    ),
+    ("a late deployment", |text, model, Service { name, .. }| {
+        let strategies = ["blue_green", "all_at_once", "{rolling: {max_surge: 100%}}"];
+        let strategy = strategies[model.run.seed as usize % strategies.len()];
+        let keys = format!("at: 1h, strategy: {strategy}, change: {{slow: 2}}");
+        Some(format!(
+            "{text}deployments: [{{service: {name}, {keys}}}]\n"
+        ))
+    }),
+    ("a late stop", |text, _, Service { name, .. }| {
+        let fault = format!("{{at: 1h, stop: {{service: {name}, replace: true}}}}");
+        // The model's own faults draw by their numbers.
+        (!text.contains("mtbf")).then(|| with_faults(text, &[fault]))
+    }),
+    ("more time", |text, model, _| {
+        let duration = format!("duration: {}", model.run.duration);
+        Some(text.replacen(&duration, "duration: 1m", 1))
+    }),
 ];
 
-fn pick<'a>(rng: &mut Rng, choices: &[&'a str]) -> &'a str {
-    choices[rng.usize(..choices.len())]
+fn with_key(text: &str, service: &Service, key: &str) -> Option<String> {
+    let head = format!("\n  {}:\n", service.name);
+    (text.contains(&head)).then(|| text.replacen(&head, &format!("{head}    {key}\n"), 1))
 }
 
-fn model(seed: u64, (keys, sections): (&str, &str)) -> String {
-    let rng = &mut Rng::with_seed(seed);
-    let faults = Vec::from_iter((0..rng.u8(1..4)).map(|_| {
-        let kind = pick(
-            rng,
-            &[
-                "errors: {service: app, ratio: 100%}",
-                "errors: {instance: app-1, ratio: 80%}",
-                "crash: {instance: app-2}",
-                "crash: {instance: app-3, mode: blackhole}",
-                "pause: {instance: app-4}",
-                "slow: {instance: app-1, factor: 20}",
-                "loss: {from: web, to: app, ratio: 30%}",
-            ],
-        );
-        format!(
-            "{{at: {}ms, for: {}ms, {kind}}}",
-            rng.u32(1..5000),
-            rng.u32(100..3000)
-        )
-    }));
-    format!("
-run: {{duration: {END}, seed: {}}}
-network: {{within_zone: {{latency: 1ms}}}}
-policies: {{inner: [{}, {}, {{timeout: 203ms}}]}}
-services:
-  web: {{instances: 2, workers: 99, endpoints: {{page: [{{call: app.get, policy: inner}}]}}}}
-  app: {{{keys} instances: 4, workers: 2, balancer: {}, {} endpoints: {{get: [compute: {{exponential: {{mean: 20ms}}}}]}}}}
-  unused: {{endpoints: {{get: []}}}}
-workloads: {{users: {{target: web.page, arrivals: {{poisson: {{rate: 60/s}}}}}}}}
-faults: [{}]
-{sections}",
-        rng.u32(..),
-        pick(rng, &["retry: {attempts: 1}", "retry: {attempts: 3, backoff: 7ms}", "hedge: {delay: 31ms}"]),
-        pick(rng, &[
-            "bulkhead: {max_concurrent: 3, queue: 2}",
-            "circuit_breaker: {window: {count: 10}, minimum_calls: 10, open_for: 1s}",
-            "concurrency_limit: {aimd: {initial: 5, min: 1}}",
-        ]),
-        pick(rng, &["random", "round_robin", "least_requests"]),
-        pick(rng, &["", "outlier_ejection: {consecutive: 3},", "outlier_ejection: {preset: istio, max_ejection: 50%},"]),
-        faults.join(", "),
-    )
+/// Puts a layer around each policy.
+fn with_layer(text: &str, layer: &str) -> Option<String> {
+    let heads = (0..5).map(|policy| format!("\n  p{policy}: ["));
+    let add = |text: String, head: String| text.replacen(&head, &format!("{head}{layer}, "), 1);
+    (text.contains("\npolicies:\n")).then(|| heads.fold(text.to_owned(), add))
 }
 
-/// The start, the end and the outcome of each call.
-#[derive(Default)]
-struct Calls(Vec<(EdgeId, Instant, Instant, Outcome)>);
-
-impl Observer for Calls {
-    fn call_ended(&mut self, now: Instant, edge: EdgeId, started: Instant, outcome: Outcome) {
-        self.0.push((edge, started, now, outcome));
-    }
+/// A crash stops a request that is queued, and refuses one that admission control has yet to see. Its caller cannot tell.
+fn results(model: &Model, end: Instant) -> Vec<Deed> {
+    let mut deeds = deeds(model, end);
+    deeds.retain(|deed| !matches!(deed.what, What::Stops | What::Refuses));
+    deeds
 }
 
-fn calls(text: &str) -> Calls {
-    let model = read(text).unwrap_or_else(|error| panic!("{error}")).model;
-    let mut calls = Calls::default();
-    let mut world = World::new(&model, model.run.seed, 0);
-    let ended = world.run(&mut calls, Instant::ZERO + END, &Limits::default());
-    assert_eq!(ended.violations, []);
-    calls
-}
-
-proptest! {
-    #![proptest_config(super::seeded_cases())]
-
-    #[test]
-    fn something_idle_changes_no_call(seed in any::<u64>()) {
-        let without = calls(&model(seed, ("", ""))).0;
-        let changes = |idle: &&(&str, &str)| calls(&model(seed, **idle)).0 != without;
-        let active = Vec::from_iter(IDLE.iter().filter(changes));
-        prop_assert!(active.is_empty(), "{active:?}{}", model(seed, ("", "")));
-    }
+#[test]
+fn something_idle_changes_nothing() {
+    for_each_model(|text, rng| {
+        let model = model_of(text);
+        let end = Instant::ZERO + model.run.duration;
+        let without = results(&model, end);
+        let mut additions = ADDITIONS;
+        rng.shuffle(&mut additions);
+        let valid = additions.into_iter().filter_map(|(name, add)| {
+            let text = add(text, &model, rng.choice(&model.services)?)?;
+            Some((name, read(&text).ok()?.model, text))
+        });
+        let mut checks = valid.take(TRIES).map(|(name, model, text)| {
+            match first_difference(&without, &results(&model, end)) {
+                Some(deed) => Err(format!("{name} shows {deed:?}\n{text}")),
+                None => Ok(()),
+            }
+        });
+        let first = checks.next()?;
+        Some(checks.fold(first, Result::and))
+    });
 }

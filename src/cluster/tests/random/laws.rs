@@ -5,10 +5,12 @@
 
 use super::check::read;
 use super::generator;
+use fastrand::Rng;
 use model::Model;
 use rayon::prelude::*;
 use serde_json::Value;
 use std::ops::Range;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use stormglass_cluster::Limits;
 use study::record::RunRecord;
 use study::{Options, Progress, Unit};
@@ -154,9 +156,34 @@ fn wrong_sums(model: &Model, result: &Value) -> Vec<String> {
 }
 
 fn model(seed: u64) -> String {
+    draw_model(&mut Rng::with_seed(seed))
+}
+
+fn draw_model(rng: &mut Rng) -> String {
     let mut bytes = [0; BYTES];
-    fastrand::Rng::with_seed(seed).fill(&mut bytes);
+    rng.fill(&mut bytes);
     generator::bounded_model(&bytes)
+}
+
+/// Checks a law on one model for each seed. Where the law returns `None`, it does not apply, and gets another model.
+pub(crate) fn for_each_model(law: impl Fn(&str, &mut Rng) -> Option<Result<(), String>> + Sync) {
+    let failed = seeds().into_par_iter().filter_map(|seed| {
+        let rng = &mut Rng::with_seed(seed);
+        let mut results = std::iter::repeat_with(|| {
+            let text = draw_model(rng);
+            let result = catch_unwind(AssertUnwindSafe(|| law(&text, rng)));
+            result.unwrap_or_else(|_| Some(Err(format!("it panics\n{text}"))))
+        });
+        let wrong = results.find_map(|result| result)?.err()?;
+        Some(format!("seed {seed}: {wrong}--- end"))
+    });
+    let failed: Vec<String> = failed.collect();
+    assert!(
+        failed.is_empty(),
+        "{} seeds fail:\n{}",
+        failed.len(),
+        failed.join("\n")
+    );
 }
 
 fn seeds() -> Range<u64> {
@@ -170,20 +197,13 @@ fn seeds() -> Range<u64> {
 
 #[test]
 fn every_run_ends_and_no_figure_is_impossible() {
-    let failed = seeds().into_par_iter().filter_map(|seed| {
-        let text = model(seed);
-        let wrong = lawful_result(&text).err()?;
-        Some(format!(
-            "seed {seed}: {wrong}\n--- its model\n{text}--- end"
-        ))
+    for_each_model(|text, _| {
+        Some(
+            lawful_result(text)
+                .map(drop)
+                .map_err(|wrong| format!("{wrong}\n{text}")),
+        )
     });
-    let failed: Vec<String> = failed.collect();
-    assert!(
-        failed.is_empty(),
-        "{} seeds fail:\n{}",
-        failed.len(),
-        failed.join("\n")
-    );
 }
 
 /// Features go wrong where they meet.

@@ -5,10 +5,12 @@ mod effects;
 mod figures;
 mod found;
 mod generator;
+mod history;
 mod idle;
 mod inert;
 mod laws;
 mod ledger;
+mod partitions;
 mod simple;
 mod spans;
 

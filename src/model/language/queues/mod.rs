@@ -127,6 +127,10 @@ record! {
         /// `ack_timeout`.
         #[role(Tuning)]
         optional requeue: bool = "true",
+        /// How long a consumer may be silent before the broker closes its connection (RabbitMQ's `heartbeat`). The
+        /// `session` of `exclusive` partitions takes its place.
+        #[role(Tuning)]
+        optional heartbeat_timeout: PositiveDuration = "60s",
         /// The share of messages that no consumer can handle.
         optional poison: Ratio = "0",
         /// Whether such a message crashes the instance that has handled it.
@@ -368,6 +372,20 @@ fn set_delivery(
         cx.problem(span, "`message_size` only matters for batches and fetches")
             .help("add `polls: true` or `producer.delivery_timeout`, or remove `message_size`");
     }
+    settings.is_pulled |= shape.poll_every.is_some();
+    let session = match queue.sharing {
+        Sharing::Exclusive { session, .. } if queue.polls || !session.is_zero() => Some(session),
+        _ => None,
+    };
+    if let (Some(span), Some(_)) = (shape.heartbeat_timeout.span(), session) {
+        cx.problem(
+            span,
+            "`heartbeat_timeout` has no effect on consumers that have a session",
+        )
+        .help("set `sharing.exclusive.session`, and remove `heartbeat_timeout`");
+    }
+    let timeout = session.or(shape.heartbeat_timeout.map(|it| it.0));
+    settings.heartbeat_timeout = timeout.unwrap_or(settings.heartbeat_timeout);
     let options = QueueOptions {
         settings,
         poison_crashes: *shape.poison_crashes,

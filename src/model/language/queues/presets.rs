@@ -142,6 +142,8 @@ pub(super) fn default_settings(preset: Option<Preset>) -> QueueSettings {
             ..PollLoop::default()
         },
         deletes_acknowledged: matches!(preset, Some(Preset::Sqs | Preset::Rabbitmq)),
+        is_pulled: matches!(preset, Some(Preset::Sqs)),
+        heartbeat_timeout: Duration::from_secs(60),
         ..QueueSettings::default()
     };
     match preset {

@@ -94,7 +94,9 @@ impl Hosts {
 
     fn update_balancer(&mut self, at: Instant) {
         if let Rules::Envoy(updates) = &mut self.rules {
-            (updates.last, updates.due) = (Some(at), Instant::NEVER);
+            // What a caller knows at the start, it has known for long.
+            updates.last = (at > Instant::ZERO).then_some(at);
+            updates.due = Instant::NEVER;
         }
         self.list_ready();
     }

@@ -125,10 +125,17 @@ impl Hosts {
         }
     }
 
-    /// These hosts are in the rotation from now on, ascending; `None`: all.
-    pub(super) fn set_rotation(&mut self, now: Instant, listed: Option<&[u32]>) {
+    /// These hosts are in the rotation from now on, ascending; `None`: all. Returns whether that is a change.
+    pub(super) fn set_rotation(&mut self, now: Instant, listed: Option<&[u32]>) -> bool {
+        let before = self.list(|host| host.is_in_rotation);
+        if listed.map_or(before.len() == self.count as usize, |listed| {
+            listed == before
+        }) {
+            return false;
+        }
         self.set_listed(now, listed, |host| &mut host.is_in_rotation);
         self.members_changed(now);
+        true
     }
 
     fn set_listed(
@@ -170,6 +177,11 @@ impl Hosts {
             detector.advance(time);
             policy::internal::forget_instance(detector, host);
         });
+        if self.is_candidate(host) {
+            let record = &mut self.records_mut()[host as usize];
+            (record.candidate_since, record.subchannel) = (now, Subchannel::IDLE);
+            self.members_changed(now);
+        }
     }
 
     fn list_ready(&mut self) {

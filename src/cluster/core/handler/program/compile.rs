@@ -95,6 +95,17 @@ impl Program {
         program.handlers.sort_unstable();
         program.station_call = program.here();
         program.ops.extend([Op::ReturnToStation; 2]);
+        let mut originals = BTreeMap::new();
+        for (number, revision) in model.revisions.iter().enumerate() {
+            let (own, revised) = (
+                &program.entries[revision.service],
+                &program.revisions[number],
+            );
+            originals.extend(revised.iter().copied().zip(own.iter().copied()));
+            let startup = program.revised_startups.get(&number).copied();
+            originals.extend(startup.zip(program.startups[revision.service]));
+        }
+        program.number_steps(&originals);
         program
     }
 
@@ -505,6 +516,7 @@ impl Program {
             _ if self.has_read_replicas[read.store] && !is_owners && !fresh => {
                 Op::ReadAtReplica { table }
             }
+            _ if !is_owners => Op::RemoteRead { table },
             _ => Op::Read { table },
         }
     }

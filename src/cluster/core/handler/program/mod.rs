@@ -4,6 +4,7 @@
 //! A program has no state, and all instances share it.
 
 mod compile;
+pub(in crate::core) mod draws;
 
 use crate::core::id::RevisionId;
 use clock::Duration;
@@ -75,6 +76,8 @@ pub(crate) enum Op {
     Read { table: u32 },
     /// Reads a record at a read replica of its store.
     ReadAtReplica { table: u32 },
+    /// Read a record at its owner, which is another service.
+    RemoteRead { table: u32 },
     /// Writes a record.
     Write {
         table: u32,
@@ -136,6 +139,8 @@ pub(crate) struct Hold {
 #[derive(Debug, Default)]
 pub(crate) struct Program {
     pub(crate) ops: Vec<Op>,
+    /// By operation: what separates its draws.
+    step_offsets: Vec<u64>,
     pub(crate) samplers: Vec<Sampler>,
     /// First operations of the branches of a fork.
     pub(crate) forks: Vec<Box<[Pc]>>,

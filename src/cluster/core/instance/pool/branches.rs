@@ -2,7 +2,7 @@
 
 use super::hold::Claim;
 use crate::core::interface::attempts::Progress;
-use crate::core::{Core, InstanceId, TaskId, TaskRef, Writes};
+use crate::core::{Core, SlotId, TaskId, TaskRef, Writes};
 use protocol::transaction::Txn;
 
 /// Connections of a pool that a branch keeps. They count as in use.
@@ -11,7 +11,7 @@ pub(super) struct Kept {
     /// The attempt that has used them last.
     attempt: TaskRef,
     txn: Txn,
-    pub(super) instance: InstanceId,
+    pub(super) instance: SlotId,
     pub(super) pool: u32,
     pub(super) count: u32,
 }

@@ -1,11 +1,15 @@
 //! The connections that pools keep open between their uses, and the limits of the services at the other end.
 //!
-//! No event closes an idle connection. It is removed when a pool or a service next looks at it.
+//! No event closes an idle connection. It is removed when a pool or a service next looks at it. A service that no longer
+//! hears of a pool goes on counting what that had open.
 
 use clock::{Duration, Instant};
 use model::{ConnectionRules, Model, PoolOptions};
 use std::cmp::Reverse;
 use std::collections::{BinaryHeap, VecDeque};
+
+/// How long Linux keeps the connection of a peer that is gone: `tcp_keepalive_time`, and nine probes 75 s apart.
+const KEEPALIVE: Duration = Duration::from_secs(7200 + 9 * 75);
 
 /// The open connections of all pools.
 #[derive(Debug, Default)]
@@ -23,6 +27,8 @@ struct Client {
     in_use: usize,
     /// Since when each of the others has been idle, the longest first.
     idle: VecDeque<Instant>,
+    /// While it is cut off: until when its service counts each connection that was open before.
+    unheard: Option<Vec<Instant>>,
 }
 
 #[derive(Debug, Default)]
@@ -31,6 +37,10 @@ struct Server {
     clients: Vec<usize>,
     /// Until when closed connections still count.
     time_waits: BinaryHeap<Reverse<Instant>>,
+    /// The same for those of processes that are gone.
+    orphans: Vec<Instant>,
+    /// The requests that still run there on connections that their pools have closed.
+    abandoned: usize,
 }
 
 /// The connection that a request gets.
@@ -68,6 +78,7 @@ impl Connections {
             server,
             in_use: 0,
             idle: VecDeque::new(),
+            unheard: None,
         });
     }
 
@@ -77,7 +88,8 @@ impl Connections {
             options, server, ..
         } = self.clients[pool];
         if options.min_size > 0 {
-            let count = self.room(now, server).min(options.min_size as usize);
+            let missing = (options.min_size as usize).saturating_sub(self.clients[pool].in_use);
+            let count = self.room(now, server).min(missing);
             self.clients[pool].idle.resize(count, now);
         }
     }
@@ -91,7 +103,9 @@ impl Connections {
                 Taken::ClosedBy(server as u32)
             }
             Some(_) => Taken::Idle,
-            None if self.room(now, server) == 0 => Taken::RefusedBy(server as u32),
+            None if self.clients[pool].unheard.is_none() && self.room(now, server) == 0 => {
+                Taken::RefusedBy(server as u32)
+            }
             None => Taken::New,
         };
         self.clients[pool].in_use += 1;
@@ -111,11 +125,60 @@ impl Connections {
         self.clients[pool].idle.clear();
     }
 
-    /// The same for all pools that lead to a service.
-    pub(super) fn close_to(&mut self, service: usize) {
-        for &pool in &self.servers[service].clients {
-            self.clients[pool].idle.clear();
+    /// The pools that lead to a service.
+    pub(super) fn clients_of(&self, service: u32) -> Vec<usize> {
+        self.servers[service as usize].clients.clone()
+    }
+
+    /// The service of a pool, if it names one.
+    pub(super) fn server_of(&self, pool: usize) -> Option<u32> {
+        self.clients[pool].options.to.map(|service| service as u32)
+    }
+
+    pub(super) fn set_abandoned(&mut self, service: u32, requests: usize) {
+        self.servers[service as usize].abandoned = requests;
+    }
+
+    /// A service has no process left that could count a connection.
+    pub(super) fn forget(&mut self, service: u32) {
+        let server = &mut self.servers[service as usize];
+        server.orphans.clear();
+        for &pool in &server.clients {
+            self.clients[pool].unheard.iter_mut().for_each(Vec::clear);
         }
+    }
+
+    /// A pool is cut off from its service, or no longer.
+    pub(super) fn set_cut(&mut self, now: Instant, pool: usize, is_cut: bool) {
+        self.clients[pool].unheard = is_cut.then(|| self.counted_until(now, pool));
+    }
+
+    /// The process of a pool is gone. Its service learns of that at this time, unless it is cut off.
+    pub(super) fn orphan(&mut self, now: Instant, pool: usize, noticed: Instant) {
+        let counted = self.counted_until(now, pool);
+        let client = &mut self.clients[pool];
+        let noticed = client.unheard.as_mut().map_or(noticed, |unheard| {
+            unheard.clear();
+            Instant::NEVER
+        });
+        let ends = counted.into_iter().map(|until| until.min(noticed));
+        let orphans = &mut self.servers[client.server].orphans;
+        orphans.retain(|until| *until > now);
+        orphans.extend(ends.filter(|until| *until > now));
+    }
+
+    /// Until when a service would count each connection of a pool if it heard nothing more.
+    fn counted_until(&mut self, now: Instant, pool: usize) -> Vec<Instant> {
+        self.expire(now, pool);
+        let client = &self.clients[pool];
+        let timeout = self.servers[client.server].rules.idle_timeout;
+        let last_used = client
+            .idle
+            .iter()
+            .copied()
+            .chain(std::iter::repeat_n(now, client.in_use));
+        let ends = last_used.map(|since| end(since, timeout).min(since.max(now) + KEEPALIVE));
+        client.unheard.clone().unwrap_or_else(|| ends.collect())
     }
 
     /// Removes the idle connections that a pool has closed by now, or knows to be closed.
@@ -125,6 +188,7 @@ impl Connections {
             server,
             in_use,
             idle,
+            unheard,
         } = &mut self.clients[pool];
         let Server {
             rules, time_waits, ..
@@ -136,7 +200,7 @@ impl Connections {
                 return;
             }
             idle.pop_front();
-            if closed <= now && now < closed + rules.time_wait {
+            if closed <= now && now < closed + rules.time_wait && unheard.is_none() {
                 time_waits.push(Reverse(closed + rules.time_wait));
             }
         }
@@ -148,13 +212,21 @@ impl Connections {
         let Some(max) = rules.max else {
             return usize::MAX;
         };
-        let mut open = 0;
+        let still = |ends: &[Instant]| ends.iter().filter(|until| **until > now).count();
+        let mut open = self.servers[service].abandoned + still(&self.servers[service].orphans);
         for at in 0..self.servers[service].clients.len() {
             let pool = self.servers[service].clients[at];
             self.expire(now, pool);
-            let Client { in_use, idle, .. } = &self.clients[pool];
-            open += in_use + idle.len()
-                - idle.partition_point(|since| now >= end(*since, rules.idle_timeout));
+            let Client {
+                in_use,
+                idle,
+                unheard,
+                ..
+            } = &self.clients[pool];
+            let closed = idle.partition_point(|since| now >= end(*since, rules.idle_timeout));
+            open += unheard
+                .as_deref()
+                .map_or(in_use + idle.len() - closed, still);
         }
         let time_waits = &mut self.servers[service].time_waits;
         while time_waits.peek().is_some_and(|until| until.0 <= now) {

@@ -6,9 +6,8 @@
 use super::connections::Taken;
 use crate::cause::RootCause;
 use crate::core::handler::program::Hold;
-use crate::core::handler::step_bits;
 use crate::core::handler::task::TaskState;
-use crate::core::{Core, Event, InstanceId, Op, Pc, TaskId};
+use crate::core::{Core, Event, Op, Pc, SlotId, TaskId};
 use crate::facts::BulkheadFact;
 use crate::span::BranchKind;
 use clock::Instant;
@@ -101,6 +100,9 @@ impl Core {
     /// closed, the task fails at a `pc` outside the body, which tells [`Self::end_hold`] not to keep it.
     #[cold]
     fn connect(&mut self, child: TaskId, claim: &Claim) {
+        if let Some(service) = self.pools.connections.server_of(claim.index as usize) {
+            self.count_abandoned(service);
+        }
         let task = &mut self.tasks[child];
         let (service, why) = match self.pools.connections.take(self.now, claim.index as usize) {
             Taken::New if claim.step.options.connects => {
@@ -173,11 +175,12 @@ impl Core {
     pub(in crate::core) fn end_hold(&mut self, id: TaskId, pc: Pc, outcome: Outcome) {
         let claim = self.claim(id);
         let is_open = (claim.body..claim.step.connect).contains(&pc);
+        let is_broken = self.pools.follows_connections && self.pools.broken.remove(&id);
         let is_kept = is_open
             && (self.leak(id, &claim, outcome)
                 || !self.program.transactions.is_empty() && self.keep_for_branch(id, &claim));
         if !is_kept {
-            self.release_connection(claim.index, claim.count, is_open);
+            self.release_connection(claim.index, claim.count, is_open && !is_broken);
         }
     }
 
@@ -186,7 +189,7 @@ impl Core {
     fn leak(&mut self, id: TaskId, claim: &Claim, outcome: Outcome) -> bool {
         let (task, options) = (&self.tasks[id], claim.step.options);
         let leaks = options.leaks_on_failure && !outcome.is_success()
-            || options.leak > 0.0 && step_bits(task).unit() < options.leak;
+            || options.leak > 0.0 && self.program.step_bits(task).unit() < options.leak;
         if leaks {
             self.pools.list[claim.index as usize]
                 .leaks
@@ -210,11 +213,27 @@ impl Core {
     /// A task that holds a connection is being stopped.
     pub(in crate::core) fn drop_connection(&mut self, id: TaskId) {
         let claim = self.claim(id);
-        if !(self.instances[self.tasks[id].instance].is_up()
-            && self.leak(id, &claim, Outcome::Error))
-        {
+        let holder = self.tasks[id].instance;
+        self.pools.broken.remove(&id);
+        if self.keeps_shared(claim.index, holder) {
+            self.pools.list[claim.index as usize]
+                .leaks
+                .push((holder, claim.count));
+        } else if !(self.instances[holder].is_up() && self.leak(id, &claim, Outcome::Error)) {
             self.pools.dropped.push((claim.index, claim.count));
         }
+    }
+
+    /// Whether a pool is shared, and cannot know that a holder is gone.
+    fn keeps_shared(&self, index: u32, holder: SlotId) -> bool {
+        self.pools.list[index as usize].instance.is_none() && self.has_vanished(holder)
+    }
+
+    /// The connections that an instance has not returned are closed.
+    pub(super) fn drop_leaks(&mut self, index: u32, instance: SlotId) {
+        let leaks = &mut self.pools.list[index as usize].leaks;
+        let own = leaks.extract_if(.., |(owner, _)| *owner == instance);
+        (self.pools.dropped).extend(own.map(|(_, count)| (index, count)));
     }
 
     /// The tasks have been stopped that held these connections, which are closed.
@@ -228,7 +247,7 @@ impl Core {
     fn serve_pool(&mut self, index: u32) {
         loop {
             let pool = &mut self.pools.list[index as usize];
-            let is_paused = |instance: InstanceId| self.instances[instance].pauses > 0;
+            let is_paused = |instance: SlotId| self.instances[instance].pauses > 0;
             let is_unwanted = pool.race.is_none() && pool.wait_queue.len() == 0;
             if is_unwanted || pool.in_use == pool.size || pool.instance.is_some_and(is_paused) {
                 return;
@@ -255,49 +274,34 @@ impl Core {
     }
 
     /// Gives out the free connections of an instance that resumes after a pause.
-    pub(in crate::core) fn serve_pools(&mut self, instance: InstanceId) {
+    pub(in crate::core) fn serve_pools(&mut self, instance: SlotId) {
         for index in self.pools.of(instance) {
             self.serve_pool(index);
         }
     }
 
-    /// An instance has started, and opens its first connections.
-    pub(in crate::core) fn start_pools(&mut self, instance: InstanceId) {
-        for index in self.pools.of(instance) {
-            if self.pools.list[index as usize].instance.is_some() {
-                self.pools.connections.start(self.now, index as usize);
-            }
-        }
-    }
-
     /// An instance has crashed: its waiting tasks get no connection, and those that are idle, kept or leaked are closed.
     /// So are the idle ones to its service, if no other instance is up.
-    pub(in crate::core) fn close_pools(&mut self, instance: InstanceId) {
+    pub(in crate::core) fn close_pools(&mut self, instance: SlotId) {
         for index in self.pools.of(instance) {
             let pool = &mut self.pools.list[index as usize];
             let before = pool.wait_queue.len() as i32;
             pool.wait_queue
                 .retain(|id| self.tasks[id].instance != instance);
-            let leaks = pool.leaks.extract_if(.., |(owner, _)| *owner == instance);
-            self.pools
-                .dropped
-                .extend(leaks.map(|(_, count)| (index, count)));
+            let change = pool.wait_queue.len() as i32 - before;
             if pool.instance.is_some() {
+                self.orphan_connections(index as usize, instance);
                 self.pools.connections.close(index as usize);
             }
-            let change = pool.wait_queue.len() as i32 - before;
+            if !self.keeps_shared(index, instance) {
+                self.drop_leaks(index, instance);
+            }
             self.report_pool(index, (0, change), [0, 0]);
         }
         let kept = (self.pools.kept).extract_if(.., |kept| kept.instance == instance);
         (self.pools.dropped).extend(kept.map(|kept| (kept.pool, kept.count)));
         self.release_dropped_connections();
-        let service = self.instances[instance].service;
-        if !self
-            .instances_of(service)
-            .any(|id| self.instances[id].is_up())
-        {
-            self.pools.connections.close_to(service as usize);
-        }
+        self.close_pools_to(instance);
     }
 
     /// Whether a task waits for a connection, with this turn.

@@ -3,16 +3,18 @@
 mod branches;
 mod connections;
 mod hold;
+mod links;
 
 use super::Instance;
 use crate::core::wait_queue::WaitQueue;
-use crate::core::{InstanceId, Table};
+use crate::core::{DrawNumbers, SlotId, Table, TaskId, TaskRef};
 use branches::Kept;
 use clock::{Duration, Instant};
 use connections::Connections;
 use engine::{Keyed, stream_key};
 use model::internal::{Action, has_action};
 use model::{Model, PoolOrder};
+use std::collections::BTreeSet;
 
 /// All pools of a world.
 #[derive(Debug, Default)]
@@ -27,17 +29,27 @@ pub(crate) struct Pools {
     /// again.
     dropped: Vec<(u32, u32)>,
     kept: Vec<Kept>,
+    /// Whether any pool [does](Pool::follows_connections).
+    pub(in crate::core) follows_connections: bool,
+    /// The tasks that hold a connection which cannot be used again.
+    broken: BTreeSet<TaskId>,
+    /// The requests that may still run on connections that were closed, each with its service.
+    abandoned: Vec<(u32, TaskRef)>,
 }
 
 /// A pool of one instance, or of all instances of a service.
 #[derive(Debug)]
 struct Pool {
     /// `None` if it is shared.
-    instance: Option<InstanceId>,
+    instance: Option<SlotId>,
     /// Whether it matters which of its connections are open.
     follows_connections: bool,
+    /// Whether a new connection may take steps.
+    connects: bool,
+    /// For its draws.
+    key: u64,
     /// For each `hold` that has not returned its connections: the instance, and their number. They count as in use.
-    leaks: Vec<(InstanceId, u32)>,
+    leaks: Vec<(SlotId, u32)>,
     /// Its number in [`Model::pools`].
     number: usize,
     size: u32,
@@ -58,7 +70,7 @@ struct Race {
 impl Pools {
     pub(in crate::core) fn new(
         model: &Model,
-        instances: &Table<InstanceId, Instance>,
+        instances: &Table<SlotId, Instance>,
         seed: u64,
         replication: u32,
     ) -> Self {
@@ -87,6 +99,7 @@ impl Pools {
         let connects = Vec::from_iter(services.map(|(number, service)| {
             !service.pools.is_empty() && has_action(model, number, opens)
         }));
+        let mut numbers = DrawNumbers::default();
         for (instance, service) in instances.entries().map(|(id, i)| (id, i.service as usize)) {
             pools.first.push(pools.indices.len() as u32);
             let own = (firsts[service]..).zip(&model.services[service].pools);
@@ -103,10 +116,13 @@ impl Pools {
                 if options.is_shared || instances[instance].is_up() {
                     pools.connections.start(Instant::ZERO, index);
                 }
-                let key = Keyed::child(key, index as u64);
+                let key =
+                    Keyed::child(key, numbers.next(Some(&instances[instance]), number as u64));
                 pools.list.push(Pool {
                     instance: (!options.is_shared).then_some(instance),
                     follows_connections: options.to.is_some() || connects[service],
+                    connects: connects[service],
+                    key,
                     leaks: Vec::new(),
                     number,
                     size: pool.size,
@@ -121,11 +137,12 @@ impl Pools {
             }
         }
         pools.first.push(pools.indices.len() as u32);
+        pools.follows_connections = pools.list.iter().any(|it| it.follows_connections);
         pools
     }
 
     /// The index in the list of a pool of an instance.
-    pub(in crate::core) fn index(&self, instance: InstanceId, pool: u32) -> u32 {
+    pub(in crate::core) fn index(&self, instance: SlotId, pool: u32) -> u32 {
         self.indices[(self.first[instance.index()] + pool) as usize]
     }
 
@@ -144,7 +161,7 @@ impl Pools {
         2 * pool.leaked() >= pool.size
     }
 
-    fn of(&self, instance: InstanceId) -> Vec<u32> {
+    fn of(&self, instance: SlotId) -> Vec<u32> {
         self.indices
             [self.first[instance.index()] as usize..self.first[instance.index() + 1] as usize]
             .to_vec()

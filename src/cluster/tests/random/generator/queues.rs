@@ -101,6 +101,9 @@ impl Generator<'_> {
         if timeout != "none" && self.choices.chance(3) {
             keys.push("requeue: false".into());
         }
+        if !keys.iter().any(|key| key.contains("exclusive")) && self.choices.chance(4) {
+            keys.push("heartbeat_timeout: 40ms".into());
+        }
         keys.retain(|key| !key.is_empty());
         keys
     }

@@ -1,0 +1,162 @@
+//! What is outside of the network by design. All other knowledge travels as a message.
+//!
+//! docs/how-it-works.md has the same list, and the test of partitions takes its exceptions from here.
+
+use model::internal::{
+    Action, DiscoveryPreset, FailoverAgent, discovery_preset, failover_agent, failover_voters,
+    has_action, is_reconciled, transaction_options,
+};
+use model::{Discovery, Model, ServiceId, VariableScope};
+
+/// A part of the world that no network fault reaches.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Outside {
+    /// Kubernetes, autoscalers, deployments with their alerts, and the configuration centre.
+    ControlPlane,
+    /// The name servers.
+    Dns,
+    /// What the instances of a service have in common: stores, locks, offsets, and whatever is `shared`.
+    SharedData,
+    /// Brokers, registries, voters, read replicas and recovery jobs to which the model gives no instances.
+    Unplaced,
+    /// The way from an instance to its Consul agent, which is on the same machine.
+    Agents,
+}
+
+impl Outside {
+    /// In the order of the manual.
+    pub const ALL: [Self; 5] = [
+        Self::ControlPlane,
+        Self::Dns,
+        Self::SharedData,
+        Self::Unplaced,
+        Self::Agents,
+    ];
+
+    /// Its name in the manual.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::ControlPlane => "the control plane",
+            Self::Dns => "DNS",
+            Self::SharedData => "shared data",
+            Self::Unplaced => "parts without instances",
+            Self::Agents => "local agents",
+        }
+    }
+
+    /// Whether it can tell others of instances of a service that are cut off. `is_split`: the rest of the service is not.
+    pub fn reveals(self, model: &Model, service: ServiceId, is_split: bool) -> bool {
+        match self {
+            Self::ControlPlane => is_controlled(model, service),
+            Self::Dns => has_name(model, service),
+            Self::SharedData => {
+                has_shared_variable(model)
+                    || serves_shared_pool(model, service)
+                    || is_split && shares_data(model, service)
+            }
+            Self::Unplaced => uses_unplaced(model, service),
+            Self::Agents => {
+                (0..model.services.len()).any(|it| agents_of(model, it) == Some(service))
+            }
+        }
+    }
+}
+
+fn is_controlled(model: &Model, service: ServiceId) -> bool {
+    let pushes = model.config.iter().flat_map(|centre| &centre.pushes);
+    let alerts = pushes.filter_map(|push| push.rollback.as_ref());
+    let mut alerts = alerts.chain(model.deployments.iter().map(|it| &it.rollback));
+    // Autoscalers also see the backlog of queues, and the calls that wait for an instance.
+    let mut autoscalers = model.services.iter().filter_map(|it| it.autoscale.as_ref());
+    let has_backlog = |scale: &model::Autoscale| {
+        let mut metrics = scale.metrics.iter();
+        metrics.any(|it| matches!(it.metric, model::ScaleMetric::Backlog(_)))
+    };
+    matches!(model.services[service].discovery, Discovery::Kubernetes(_))
+        || is_reconciled(model, service)
+        || model.has_limited_nodes()
+        || alerts.any(|it| it.mode != model::RollbackMode::None)
+        || autoscalers.any(|it| it.min == 0 || has_backlog(it))
+}
+
+fn has_name(model: &Model, service: ServiceId) -> bool {
+    matches!(model.services[service].discovery, Discovery::Dns { .. })
+        || model::internal::eureka(model, service).is_some_and(|it| it.workloads_bypass)
+}
+
+fn has_shared_variable(model: &Model) -> bool {
+    let mut variables = model.variables().iter();
+    variables.any(|it| it.scope != VariableScope::Instance || it.follows.is_some())
+}
+
+fn serves_shared_pool(model: &Model, service: ServiceId) -> bool {
+    model.services.iter().enumerate().any(|(owner, it)| {
+        let mut pools = it.pools.iter().map(|pool| model.pool_options(owner, pool));
+        pools.any(|pool| pool.is_shared && pool.to == Some(service))
+    })
+}
+
+fn agents_of(model: &Model, service: ServiceId) -> Option<ServiceId> {
+    match (
+        discovery_preset(model, service),
+        failover_agent(model, service),
+    ) {
+        (Some(DiscoveryPreset::Consul(datacenter, _)), _) => datacenter.agents,
+        (_, Some(FailoverAgent::Consul(lock))) => lock.datacenter.agents,
+        _ => None,
+    }
+}
+
+fn shares_data(model: &Model, service: ServiceId) -> bool {
+    let is_shared = |step: &Action<'_>| match step {
+        Action::Write { .. } => true,
+        Action::Cache { options, .. } => options.is_shared,
+        Action::Hold { pool, .. } => {
+            (model.pool_options(service, &model.services[service].pools[*pool])).is_shared
+        }
+        _ => false,
+    };
+    let takes_part = |step: &Action<'_>| matches!(step, Action::Transaction { transaction, .. } if transaction.participants.iter().any(|it| it.work.service == service));
+    let remembers = |queue: &model::MessageQueue| {
+        (queue.polls || !queue.deduplicate_for.is_zero())
+            && queue.consumers.iter().any(|it| it.service == service)
+    };
+    has_action(model, service, is_shared)
+        || model.services[service].standby.is_some()
+        || (0..model.services.len()).any(|other| has_action(model, other, takes_part))
+        || model.queues.iter().any(remembers)
+}
+
+fn uses_unplaced(model: &Model, service: ServiceId) -> bool {
+    let uses_ideal = |step: &Action<'_>| match step {
+        Action::Publish(queue) => model.queues[*queue].broker.is_none(),
+        Action::Transaction { options, .. } => {
+            transaction_options(options).is_some_and(|it| it.recovery.is_some())
+        }
+        _ => false,
+    };
+    let meets_ideal_broker = |queue: &model::MessageQueue| match queue.broker {
+        None => queue.consumers.iter().any(|it| it.service == service),
+        Some(broker) => {
+            let target = queue.dead_letter.map(|target| &model.queues[target]);
+            broker == service && target.is_some_and(|it| it.broker.is_none())
+        }
+    };
+    let has_ideal_registry = match (
+        &model.services[service].discovery,
+        discovery_preset(model, service),
+    ) {
+        (_, Some(DiscoveryPreset::Consul(datacenter, _))) => datacenter.servers.is_none(),
+        (Discovery::Lease(lease), _) => lease.registry.is_none(),
+        _ => false,
+    };
+    let has_ideal_voters = match failover_agent(model, service) {
+        Some(FailoverAgent::Consul(lock)) => lock.datacenter.servers.is_none(),
+        Some(_) => failover_voters(model, service).is_none(),
+        None => model.services[service].standby.is_some(),
+    };
+    has_action(model, service, uses_ideal)
+        || model.queues.iter().any(meets_ideal_broker)
+        || has_ideal_registry
+        || has_ideal_voters
+}

@@ -1,0 +1,91 @@
+//! What a connection meets, for mechanisms whose periodic messages are not simulated one by one, such as heartbeats.
+//!
+//! Such a mechanism asks here, and never looks at its peer. What lies behind a cut is thus always just unresponsive.
+
+use super::tcp::MIN_RTO;
+use crate::core::{Address, Core, SlotId};
+use clock::Duration;
+use engine::Keyed;
+
+/// Linux's `tcp_retries2`.
+const MAX_RETRANSMISSIONS: u32 = 15;
+
+/// What a request meets, from the best to the worst.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum Reach {
+    Responds,
+    /// Only a timeout tells.
+    Unresponsive,
+    /// The process is gone, and its machine says so.
+    Refuses,
+}
+
+impl Core {
+    /// What a sender meets that waits for a response for the time of its `patience`.
+    pub(crate) fn reach(&self, from: Address, to: SlotId, patience: Duration) -> Reach {
+        if self.has_vanished(to) || !self.is_linked(from, to, patience) {
+            Reach::Unresponsive
+        } else if !self.instances[to].has_started() {
+            Reach::Refuses
+        } else if self.instances[to].pauses > 0 {
+            Reach::Unresponsive
+        } else {
+            Reach::Responds
+        }
+    }
+
+    /// Whether the network carries a round trip, and its faults delay that by no more than `patience` on average.
+    pub(crate) fn is_linked(&self, from: Address, to: SlotId, patience: Duration) -> bool {
+        let (here, there) = (self.location(from), self.instances[to].location);
+        !self.network.is_disturbed()
+            || self.network.cut_by(here, there).is_none()
+                && self.network.added_round_trip(here, there) <= patience
+    }
+
+    /// The number in the model of a fault that allows no connection from an address to an instance.
+    pub(crate) fn cut_by(&self, from: Address, to: SlotId) -> Option<u32> {
+        let fault = (self.network).cut_by(self.location(from), self.instances[to].location)?;
+        Some(self.faults[fault as usize].number)
+    }
+
+    /// Whether a message is certain to arrive at the instant at which it is sent.
+    pub(crate) fn is_immediate(&self, from: Address, to: Address) -> bool {
+        !self.is_frozen(from)
+            && (self.network.is_instant()
+                || (self.network).takes_no_time(self.location(from), self.location(to)))
+    }
+
+    /// Whether a fault with `retransmit` acts between two instances, in either direction.
+    pub(crate) fn resends_between(&self, one: SlotId, other: SlotId) -> bool {
+        let (one, other) = (self.instances[one].location, self.instances[other].location);
+        self.network.resending(one, other).is_some() || self.network.resending(other, one).is_some()
+    }
+
+    /// How long data takes over a connection that is not cut, and that sends lost packets again as TCP does.
+    pub(crate) fn stream_latency(&mut self, from: SlotId, to: SlotId) -> Duration {
+        let (here, there) = (self.instances[from].location, self.instances[to].location);
+        let from = Address::Instance(from);
+        stream_time(|| (self.network).latency(here, there, self.messages.next_key(from)))
+    }
+
+    /// The same with draws from a key, which leaves those of other messages as they are.
+    pub(crate) fn keyed_latency(&self, from: Address, to: Address, mut key: u64) -> Duration {
+        let (here, there) = (self.location(from), self.location(to));
+        stream_time(|| {
+            key = Keyed::child(key, self.now.as_nanos());
+            self.network.latency(here, there, key)
+        })
+    }
+}
+
+/// The time until one of several tries gets through.
+fn stream_time(mut send: impl FnMut() -> Option<Duration>) -> Duration {
+    let mut waited = Duration::ZERO;
+    for losses in 0..MAX_RETRANSMISSIONS {
+        if let Some(time) = send() {
+            return waited.saturating_add(time);
+        }
+        waited = waited.saturating_add(MIN_RTO.saturating_mul(1 << losses));
+    }
+    waited
+}
