@@ -93,7 +93,7 @@ ids! {
     pub(crate) ShareId;
     /// The place of an instance, among those of all services. A successor may take it over.
     pub(crate) SlotId;
-    /// An instance. Its successor has another one, and so another address, even in the same slot.
+    /// An instance. Its successor has another one, even in the same slot.
     pub(crate) InstanceId;
     /// An instance of a replicated service, among those of all such services.
     pub(crate) ReplicaId;

@@ -94,7 +94,7 @@ pub(crate) use id::{
 };
 pub(crate) use in_flight::InFlightAlarm;
 pub(crate) use instance::Kill;
-pub(crate) use instance::identity::DrawNumbers;
+pub(crate) use instance::identity::{DrawNumbers, Succession};
 pub(crate) use interface::calls::{CallEvent, StationCall, TaskRef};
 pub(crate) use interface::detectors::WatchTarget;
 pub(crate) use interface::jobs::{NewJob, Writes};

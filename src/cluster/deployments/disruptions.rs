@@ -2,7 +2,7 @@
 
 use super::lifecycle::Lifecycle;
 use super::{Deployments, Timer, current};
-use crate::core::{Core, SlotId};
+use crate::core::{Core, SlotId, Succession};
 use clock::Duration;
 use model::internal::Disruption;
 
@@ -83,6 +83,7 @@ impl Deployments {
             set = own.sets.target;
             self.transfer(core, id, set);
         }
+        core.retire(id, Succession::NewAddress);
         self.assign(core, id, set);
     }
 
@@ -90,7 +91,7 @@ impl Deployments {
     pub(crate) fn reschedule(&mut self, core: &mut Core, id: SlotId) {
         // The reconciler may have removed it in the same instant.
         if !core.instances[id].is_standby {
-            core.retire(id);
+            core.retire(id, Succession::NewAddress);
             core.leave_node(id);
             self.unplaced(core, id);
         }

@@ -9,7 +9,7 @@ use super::nodes::Nodes;
 use super::replica_sets::{ReplicaSets, SetId};
 use super::strategies::Rollout;
 use super::{Deployments, current, standby};
-use crate::core::{Core, SlotId};
+use crate::core::{Core, SlotId, Succession};
 use clock::{Duration, Instant};
 use model::internal::{
     ReconcilerSettings, instance_sets, keeps_identity_from, reconciler_settings,
@@ -240,6 +240,7 @@ impl Deployments {
             core.forget_crash_cause(id);
         }
         self.claim_node(core, id);
+        core.retire(id, Succession::NewAddress);
         self.assign(core, id, set);
         Some(id)
     }
@@ -299,7 +300,20 @@ impl Deployments {
         // A new pod has none of the back-off of the one in its place.
         (pod.set, pod.is_new, pod.restarts) = (set, true, None);
         core.instances[id].killed = None;
-        core.retire(id);
+        // A new pod has a new address. Other instances are restarted on their machines, unless they come from standby.
+        let is_pod = matches!(
+            self.service_of(core, id).discovery,
+            Discovery::Kubernetes(_)
+        );
+        let is_new = is_pod || core.instances[id].is_standby;
+        core.retire(
+            id,
+            if is_new {
+                Succession::NewAddress
+            } else {
+                Succession::SameAddress
+            },
+        );
         let version = self.service_of(core, id).sets.all[set].version;
         self.replace(core, id, Some(version));
     }

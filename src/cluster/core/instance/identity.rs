@@ -1,5 +1,5 @@
-//! An instance is not its slot. A successor has a new address, which each caller has to learn, and nothing that callers
-//! knew of its predecessor holds for it.
+//! An instance is not its slot. Nothing that callers knew of its predecessor holds for a successor. Unless it is restarted in
+//! place, it also has a new address, which each caller has to learn.
 //!
 //! A caller has one record per slot. If its discovery lists both of them, it knows only the successor.
 
@@ -13,17 +13,28 @@ use engine::Keyed;
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Identity {
     slot: SlotId,
+    /// The first instance that had its address.
+    address: InstanceId,
     /// Whether it was replaced because its machine had vanished.
     pub(super) has_vanished: bool,
 }
 
 impl Identity {
+    /// The first instance in a slot.
     pub(in crate::core) fn at(slot: SlotId) -> Self {
         Self {
             slot,
+            address: u32::from(slot).into(),
             has_vanished: false,
         }
     }
+}
+
+/// Where a successor listens.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum Succession {
+    SameAddress,
+    NewAddress,
 }
 
 /// Numbers the things that instances and workloads have, for their random draws. Those of spare slots are left out of the
@@ -65,36 +76,51 @@ impl Core {
     }
 
     /// The next process in a slot is a new instance.
-    pub(crate) fn retire(&mut self, slot: SlotId) {
-        self.instances[slot].is_retired = true;
+    pub(crate) fn retire(&mut self, slot: SlotId, succession: Succession) {
+        let pending = &mut self.instances[slot].succession;
+        *pending = (*pending).max(Some(succession));
         self.identities[self.instances[slot].id].has_vanished = self.has_vanished(slot);
     }
 
     /// A process starts, which may be that of a successor.
     pub(in crate::core) fn take_identity(&mut self, slot: SlotId) {
-        if !std::mem::take(&mut self.instances[slot].is_retired) {
+        let Some(succession) = self.instances[slot].succession.take() else {
             return;
-        }
-        let successor = self.identities.next_id();
-        self.identities.push(Identity::at(slot));
-        let instance = &mut self.instances[slot];
+        };
+        let (instance, successor) = (&mut self.instances[slot], self.identities.next_id());
         let predecessor = std::mem::replace(&mut instance.id, successor);
+        let has_moved = succession == Succession::NewAddress;
+        let address = if has_moved {
+            successor
+        } else {
+            self.identities[predecessor].address
+        };
+        self.identities.push(Identity {
+            address,
+            ..Identity::at(slot)
+        });
         let (service, local) = (instance.service, instance.local);
         for root in self.tasks.ids() {
             let task = &self.tasks[root];
-            if (task.instance, task.state) == (slot, TaskState::RequestInTransit) && !task.is_job {
+            if has_moved
+                && (task.instance, task.state) == (slot, TaskState::RequestInTransit)
+                && !task.is_job
+            {
                 let stray = (self.task_ref(root), predecessor);
                 self.instances[slot].strays.push(stray);
             }
         }
         for id in self.peers.ids() {
             let peers = &self.peers[id];
-            if peers.service != service || !self.is_up(peers.address) {
+            if peers.service != service
+                || !self.is_up(peers.address)
+                || peers.predecessors.contains_key(&local)
+            {
                 continue;
             }
-            if self.services[service as usize].announces_successors {
+            if !has_moved || self.services[service as usize].announces_successors {
                 self.forget_host(id, local);
-            } else if !peers.predecessors.contains_key(&local) {
+            } else {
                 self.peers[id].predecessors.insert(local, predecessor);
                 self.instances[slot].stale_callers += 1;
             }
@@ -105,7 +131,7 @@ impl Core {
     pub(crate) fn learn_address(&mut self, peers: PeersId, instance: InstanceId) {
         let occupant = &mut self.instances[self.identities[instance].slot];
         let (local, predecessors) = (occupant.local, &mut self.peers[peers].predecessors);
-        let is_stale = occupant.id != instance
+        let is_stale = self.identities[occupant.id].address != self.identities[instance].address
             && !self.services[occupant.service as usize].announces_successors;
         let before = if is_stale {
             predecessors.insert(local, instance)

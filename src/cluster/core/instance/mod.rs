@@ -151,8 +151,8 @@ pub(crate) struct Instance {
     pub(in crate::core) usual_place: Option<(ZoneId, u32)>,
     /// Whether the slot is empty when the run begins.
     pub(crate) is_spare: bool,
-    /// Whether the next process in the slot is a successor.
-    is_retired: bool,
+    /// If the next process in the slot is a successor.
+    succession: Option<identity::Succession>,
     /// The number of callers that take a predecessor for the instance in the slot.
     stale_callers: u32,
     /// The requests that were on their way to a predecessor when it started.
@@ -337,7 +337,7 @@ pub(super) fn instances(model: &Model, placed: &Placed) -> Table<SlotId, Instanc
                 id: InstanceId::new(id.into()),
                 usual_place: place,
                 is_spare: is_standby,
-                is_retired: false,
+                succession: None,
                 stale_callers: 0,
                 strays: Vec::new(),
                 startup_draws: 0,

@@ -11,10 +11,9 @@ fn outcomes(discovery: &str, faults: &str) -> Vec<policy::Outcome> {
             "
 services:
   reg: {{endpoints: {{status: []}}}}
-  app: {{startup: 1s, discovery: {{{discovery}}}, endpoints: {{get: []}}}}
+  app: {{stateful: true, startup: 1s, discovery: {{{discovery}}}, endpoints: {{get: []}}}}
 workloads: {{w: {{target: app.get, AT(12000 110000)}}}}
-deployments: [{{service: app, at: 10s, strategy: all_at_once}}]
-faults: [{faults}]"
+faults: [{{at: 10s, stop: {{service: app, replace: true}}}}, {faults}]"
         ),
     );
     log.calls("w->app.get")
@@ -46,6 +45,21 @@ fn callers_have_to_learn_the_address_of_a_successor() {
     ] {
         assert_eq!(outcomes(discovery, "")[1], Success, "{discovery}");
     }
+}
+
+#[test]
+fn an_instance_that_is_restarted_in_place_keeps_its_address() {
+    let log = run_for(
+        "20s",
+        "
+services:
+  reg: {endpoints: {status: []}}
+  app: {startup: 1s, discovery: {preset: eureka, registry: reg}, endpoints: {get: []}}
+workloads: {w: {target: app.get, AT(12000)}}
+deployments: [{service: app, at: 10s, strategy: all_at_once}]
+faults: [{at: 5s, crash: {service: reg}}]",
+    );
+    assert_eq!(log.count("w->app.get", Success), 1);
 }
 
 #[test]

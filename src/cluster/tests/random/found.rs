@@ -386,3 +386,26 @@ deployments:
 ",
     );
 }
+
+/// The orchestrator gives up on a step that has timed out, while the participant still forces its record.
+#[test]
+fn a_step_that_is_done_after_its_saga_has_given_up_marks_no_key() {
+    holds(
+        "
+policies: {short: [timeout: 5ms]}
+services:
+  shop:
+    endpoints:
+      buy:
+        - transaction:
+            protocol: saga
+            participants: [{work: db.put, policy: short}]
+            keys: {count: 1}
+            undo_attempts: 1
+            retry_interval: 5ms
+            force: 50ms
+  db: {endpoints: {put: []}}
+workloads: {w: {target: shop.buy, batch: {size: 1}}}
+",
+    );
+}

@@ -100,7 +100,8 @@ fn what_happens_behind_a_partition_changes_nothing_on_this_side() {
 
 #[test]
 fn the_manual_has_the_same_exceptions() {
-    let page = include_str!("../../../../docs/how-it-works.md");
+    let page = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/how-it-works.md");
+    let page = std::fs::read_to_string(page).unwrap();
     let (_, table) = page
         .split_once("| outside of the network |")
         .expect("it has the table");

@@ -130,6 +130,7 @@ record! {
         /// How long a consumer may be silent before the broker closes its connection (RabbitMQ's `heartbeat`). The
         /// `session` of `exclusive` partitions takes its place.
         #[role(Tuning)]
+        #[limit(unacknowledged: high detail)]
         optional heartbeat_timeout: PositiveDuration = "60s",
         /// The share of messages that no consumer can handle.
         optional poison: Ratio = "0",

@@ -127,7 +127,9 @@ fn holds(rule: &'static str, harm: fn(&RunRecord) -> u64, generate: fn(&mut Vari
 fn connection_limit() {
     let refused = |record: &RunRecord| record.pools["web.db"].count("refused");
     holds("connection_limit", refused, |it| {
-        it.set(DB_HANGS);
+        // The rule counts the connections of pools, so no query outlives its client here.
+        it.set("faults=[{at: 30s, for: 1m, slow: {service: db, factor: 100000}}]");
+        it.set("services.db.abandoned=cancel");
         it.set("run.duration=100s");
         it.set("workloads.users.arrivals.poisson.rate=40/s");
         it.draw("services.web.instances=#", 2..=8);
