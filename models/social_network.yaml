@@ -2,8 +2,8 @@
 #
 # What it shows: 23 services and 32 edges; a new post calls four services, and through them thirteen more. At
 # 1 m the posts' database becomes five times slower for 20 s and can no longer keep up. The cache in front of
-# it serves nine reads in ten, so the medians of the two timelines hardly move while their tails grow many
-# times over. A new post must be stored, and waits for seconds.
+# it serves nine reads in ten, but those that miss it hold the workers of the timelines, so their other
+# reads wait, too. A new post must be stored, and waits for seconds.
 #
 # Facts
 # - Services, edges, requests: github.com/delimitrou/DeathStarBench, Apache-2.0, commit 6ecb097, read from its

@@ -8,12 +8,12 @@
 #   minute the participants that have voted keep their keys locked, and every other order for the same item or
 #   card is aborted. Only the coordinator's return ends this: all participants are in doubt, so it does not
 #   help that they ask each other (`cooperative`).
-# - At 4 m inventory-1 crashes, which costs less: when it returns, it finds its prepared transactions in its
-#   log and asks for the decisions.
+# - At 4 m inventory-1 crashes for three seconds, which fails about as many orders. When it returns, it finds
+#   its prepared transactions in its log and asks for the decisions, so no key stays locked.
 #
 # The numbers are plausible, not measured: there are 20 000 items, some much more popular than others; a card
 # is charged in 20 ms, one in a hundred takes 120 ms; a write to the log takes 2 ms. Requests to a dead
-# instance fail at once and are retried, until its health check fails. Even without faults, one order in forty finds its
+# instance fail at once and are retried, until its health check fails. Even without faults, one order in thirty finds its
 # item or card locked.
 #
 # Try

@@ -73,6 +73,7 @@ mod window;
 /// What only the other crates of stormglass need. It may change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::admission::has_limited_rate;
     pub use crate::balance::round_robin::start_among;
     pub use crate::detach::deadline_timers;
     pub use crate::handover::{close_breakers_of, retire, swap_layer};

@@ -1,9 +1,10 @@
-//! Turns models into figures and answers. There are five rooms, and each uses only those before it:
+//! Turns models into figures and answers. There are six rooms, and each uses only those before it:
 //!
 //! | room | |
 //! | --- | --- |
 //! | `record` | plain data: what a run has found, and errors |
 //! | `measure` | what is measured of a replication; intervals, verdicts, causes |
+//! | `diagnosis` | what went wrong in a run, and why; [`explain`] is its public part |
 //! | `trials` | runs variants of a model, each for some replications |
 //! | `search` | questions that take many runs: [`compare`], [`sweep`], [`capacity`], [`size`], [`tune`], [`stability`], [`fit`] |
 //! | `store` | results on disk; only with the feature `files` |
@@ -11,6 +12,7 @@
 //! Work runs on the current rayon pool, and results are the same for any number of threads. Without `files` nothing
 //! reads a file or the system's clock; the host can give a clock through [`Progress`].
 
+mod diagnosis;
 mod measure;
 pub mod record;
 mod search;
@@ -23,7 +25,7 @@ mod trials;
 pub use measure::json::{results_schema, schema_of, to_json, write_json};
 pub use measure::metrics::{Metric, find_metric, is_of_workload};
 pub use measure::topology::topology;
-pub use measure::{explain, figures, objectives};
+pub use measure::{figures, objectives};
 pub use record::error::StudyError;
 pub use record::replication::ReplicationResult;
 pub use record::unit::{Better, Unit};
@@ -56,10 +58,11 @@ pub use trials::variant::{Variant, Variant as Replicator};
 /// What only the other crates of stormglass need. It may change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::diagnosis::content::diagnosis::*;
+    pub use crate::diagnosis::content::fix_table::*;
+    pub use crate::diagnosis::diagnose;
+    pub use crate::diagnosis::figure::Figure as IncidentFigure;
     pub use crate::measure::exhausted::{QUEUEING, SATURATED};
-    pub use crate::measure::explain::diagnosis::*;
-    pub use crate::measure::explain::fix_table::*;
-    pub use crate::measure::explain::incidents::diagnose;
     pub use crate::measure::figures::times::Statistic;
     pub use crate::measure::key::{Figure, Kind, MetricKey};
     pub use crate::measure::objectives::{
@@ -68,6 +71,7 @@ pub mod internal {
     };
     pub use crate::measure::sample::latency_ceiling;
     pub use crate::record::assumptions::{BOTTLENECK, CAPACITY, WIDE_RANGE};
+    pub use crate::record::columns::{Column, Scope, column, components};
     pub use crate::record::limits::Origin;
     pub use crate::record::mechanism::Mechanism;
     pub use crate::record::profile::Population;
@@ -154,8 +158,17 @@ pub mod internal {
     pub fn explain_and_diagnose(
         record: &crate::record::RunRecord,
     ) -> (crate::explain::Explanation, Diagnosis) {
-        crate::explain::explain_and_diagnose(record)
+        crate::diagnosis::explain_and_diagnose(record)
     }
+}
+
+/// Explains a run from its record: what went wrong, and why. Nothing is simulated.
+pub mod explain {
+    pub use crate::diagnosis::{
+        Advice, Background, Burst, BurstWorkload, ChainCount, Cure, CureOutcome, CureSearch,
+        CuredFigure, DegradedAnswers, Effort, End, Explanation, Finding, FindingKind, Impact,
+        LeftOut, NoHelp, PathStep, Peak, Price, Recovery, Root, RootKind, explain,
+    };
 }
 
 /// What the answers about a model owe to its assumptions: the range of each figure, the verdicts that other values would

@@ -36,6 +36,13 @@ use priority_shedding::PriorityShedding;
 #[derive(Clone, Debug)]
 pub struct Admission {
     layers: Box<[Layer]>,
+    /// Whether the last rejection was that of a rate limit.
+    has_limited_rate: bool,
+}
+
+/// Whether the last request that an admission rejected exceeded a rate limit, and was not shed for its load.
+pub fn has_limited_rate(admission: &Admission) -> bool {
+    admission.has_limited_rate
 }
 
 /// A request that arrives at a server.
@@ -68,6 +75,7 @@ impl Admission {
     pub fn new(config: &AdmissionConfig) -> Self {
         Self {
             layers: config.layers.iter().map(Layer::new).collect(),
+            has_limited_rate: false,
         }
     }
 
@@ -162,6 +170,7 @@ impl Admission {
                 Layer::AdmissionControl(control) => control.admit(now, random),
             };
             if let Err(rejected) = asked {
+                self.has_limited_rate = matches!(self.layers[at], Layer::RateLimit(_));
                 for layer in &mut self.layers[..at] {
                     if let Layer::ConcurrencyLimit(limit) = layer {
                         limit.release(admitted.held.again());

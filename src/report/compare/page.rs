@@ -11,6 +11,7 @@ use crate::media::html::About;
 use crate::style::{Style, Tone, verdict_mark};
 use crate::units::{NOTHING, bound, figure, plural, seconds, three_digits};
 use crate::words::metric::{is_maximum, metric};
+use crate::words::shorten::broken;
 use study::compare::{Comparison, Difference, SettingRecord, Verdict};
 use study::internal::{Figure, Kind};
 use study::objectives::{self, ObjectiveVerdict};
@@ -304,6 +305,8 @@ pub(super) fn figures<'r>(
     };
     let heading = format!("{} - {}", setting.name, first.name);
     let heading = heading.chars().nth(24).map_or(&*heading, |_| "difference");
+    let [baseline, own] =
+        [first, setting].map(|it| broken(&it.name, super::ranking::HEADING_WIDTH));
     table(&first.name, &setting.name, heading)
         .column("paired", |d| {
             Cell::number(|ratio| three_digits(ratio) + "×", d.variance_ratio)
@@ -314,9 +317,9 @@ pub(super) fn figures<'r>(
             (format!("{sign} {word}"), tone)
         })
         .with_whole_names()
-        .or(table("first", "this", "difference")
+        .or(table(&baseline, &own, "difference")
             .with_wrapped_names()
-            .optional(&["p", "this", "first"]))
+            .optional(&["p", &baseline]))
 }
 
 /// The value with enough digits to see on which side of an objective it is.

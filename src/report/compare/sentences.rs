@@ -141,7 +141,7 @@ pub(super) fn sentence(d: &Difference, several: bool) -> String {
             );
             format!("{what} {}{}", values.join(" → "), degraded_part(d))
         }
-        Verdict::Same => format!("{what} is the same in every replication"),
+        Verdict::Same => format!("{what} equals the baseline's in every run"),
         Verdict::Unknown if d.pairs > 1 => format!("{what} is not judged: a run did not finish"),
         Verdict::Unknown => format!("{what} was measured in fewer than two pairs"),
         Verdict::Indistinguishable => {

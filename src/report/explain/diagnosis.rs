@@ -1,17 +1,18 @@
 //! The diagnosis of a run on one screen: the SLOs that it misses, then each incident with its trigger and its cause.
 
-use super::incident::{Depth, Story, stories, told};
+use super::incident::{event, heading, reruns, tail, told};
+use super::rows::{Rows, per_run};
 use super::{cures, details};
 use crate::media::document::{Cell, Document, Role, Table};
 use crate::style::Tone;
-use crate::units::{listed, milliseconds, plural};
+use crate::units::{listed, milliseconds, only_if, plural};
 use crate::words::capital;
 use crate::words::doubts::by_kind;
 use crate::words::slo::{harm, label, measured, target};
 use itertools::Itertools;
 use study::Unit;
 use study::explain::{Explanation, FindingKind};
-use study::internal::{Diagnosis, Kind, Symptom, Tail, TailPart};
+use study::internal::{Diagnosis, Kind, Story, Symptom, Tail, TailPart, When};
 use study::objectives::{Harm, Verdict};
 use study::record::ObjectiveRecord;
 
@@ -21,6 +22,7 @@ const MAX_LINES: usize = 21;
 const MAX_LINES_WITH_FIXES: usize = 30;
 const MAX_MISSED_SLOS: usize = 3;
 const MAX_TAIL_PARTS: usize = 3;
+const MAX_OTHER_EVENTS: usize = 2;
 
 /// A part of a tail is shown if it has this share of a slow request's time.
 const MIN_PART_SHARE: f64 = 0.03;
@@ -36,7 +38,7 @@ pub fn diagnosis_document(
         .iter()
         .filter(|finding| finding.kind == FindingKind::Doubt);
     let doubts = Vec::from_iter(doubts.map(|finding| finding.words.clone()));
-    let layout = |most: usize, depth, has_tails| {
+    let layout = |room: StoryRoom| {
         Document::write(|doc| {
             headline(
                 explanation,
@@ -51,8 +53,8 @@ pub fn diagnosis_document(
             } {
                 doc.warning(&doubt);
             }
-            write_stories(&stories(diagnosis, depth), most, has_tails, doc);
-            remarks(explanation, diagnosis, most, doc);
+            write_stories(diagnosis, explanation.replications, room, doc);
+            remarks(explanation, diagnosis, room.stories, doc);
             if verbose {
                 doc.warnings(&diagnosis.notes);
                 doc.gap();
@@ -62,25 +64,26 @@ pub fn diagnosis_document(
             }
         })
     };
+    if verbose {
+        return layout(StoryRoom::ALL);
+    }
     // The table of fixes shows the settings, and further incidents give way to it.
-    let (lines, depth) = match explanation.search {
-        _ if verbose => return layout(usize::MAX, Depth::WithSetting, true),
-        Some(_) => (MAX_LINES_WITH_FIXES, Depth::Usual),
-        None => (MAX_LINES, Depth::WithSetting),
+    let has_fixes = explanation.search.is_some();
+    let rooms =
+        [(4, true), (3, true), (3, false), (2, false), (1, false)].map(|(stories, has_details)| {
+            StoryRoom {
+                stories,
+                has_tails: has_details,
+                has_settings: !has_fixes,
+                has_remarks: has_details,
+            }
+        });
+    let lines = if has_fixes {
+        MAX_LINES_WITH_FIXES
+    } else {
+        MAX_LINES
     };
-    let sizes = [
-        (4, depth, true),
-        (3, depth, false),
-        (2, depth, false),
-        (1, depth, false),
-        (1, Depth::Brief, false),
-    ];
-    Document::first_within(
-        lines,
-        sizes
-            .into_iter()
-            .map(|(most, depth, has_tails)| layout(most, depth, has_tails)),
-    )
+    Document::first_within(lines, rooms.into_iter().map(layout))
 }
 
 /// The SLOs that are missed, the clearest first. Without a clear miss, those that are not clearly met.
@@ -154,47 +157,102 @@ fn headline(explanation: &Explanation, diagnosis: &Diagnosis, most: usize, doc: 
     } else if lines.is_empty() {
         doc.title(&format!("{} has no SLO to judge", explanation.model));
     }
-    if explanation.replications > 1 && !diagnosis.incidents.is_empty() {
-        doc.note(&format!(
-            "Counts are sums over {} runs.",
-            explanation.replications
-        ));
-    }
 }
 
-/// At `most` so many stories, each with at most so many further paragraphs.
-pub(crate) fn write_stories(
-    stories: &[Story<'_>],
-    most: usize,
-    has_tails: bool,
-    doc: &mut Document,
-) {
-    let mut left_out: usize = stories.iter().map(|story| story.paragraphs.len()).sum();
-    for (position, story) in stories.iter().take(most).enumerate() {
-        if position == 0 || has_tails && stories[position - 1].tail.is_some() {
-            doc.gap();
-        }
-        for (number, text) in story
-            .paragraphs
-            .iter()
-            .take(most.saturating_add(1))
-            .enumerate()
-        {
-            let when = if number == 0 { &story.when } else { "" };
-            doc.text(Role::Entry(when.to_owned()), Tone::Plain, 0, text);
-            left_out -= 1;
-        }
-        if let Some(tail) = story.tail.filter(|_| has_tails) {
-            doc.gap();
-            tail_table(tail).write(doc);
-        }
+/// How much of the stories an output shows.
+#[derive(Clone, Copy)]
+pub(crate) struct StoryRoom {
+    pub(crate) stories: usize,
+    /// Where slow requests spend their time.
+    pub(crate) has_tails: bool,
+    /// The setting that a rerun has confirmed.
+    pub(crate) has_settings: bool,
+    /// What no story has: other faults and other failures.
+    pub(crate) has_remarks: bool,
+}
+
+impl StoryRoom {
+    const ALL: Self = Self {
+        stories: usize::MAX,
+        has_tails: true,
+        has_settings: true,
+        has_remarks: true,
+    };
+}
+
+/// So many of the worst stories, in the order of time.
+pub(crate) fn in_order(diagnosis: &Diagnosis, most: usize) -> Vec<&Story> {
+    let worst = diagnosis.stories.iter().take(most);
+    Vec::from_iter(worst.sorted_by(|a, b| a.when.partial_cmp(&b.when).expect("times are numbers")))
+}
+
+pub(crate) fn write_stories(diagnosis: &Diagnosis, runs: u32, room: StoryRoom, doc: &mut Document) {
+    let stories = in_order(diagnosis, room.stories);
+    let rows = Rows::of(&stories, runs);
+    let first = stories.iter().position(|story| !story.rows.is_empty());
+    let mut tails = Vec::new();
+    if !stories.is_empty() {
+        doc.gap();
     }
-    if left_out > 0 {
+    for (position, story) in stories.iter().enumerate() {
+        doc.text(
+            Role::Entry(heading(story)),
+            Tone::Plain,
+            0,
+            &told(diagnosis, story),
+        );
+        rows.write(story, Some(position) == first, doc);
+        let reruns = reruns(diagnosis, story, runs, room.has_settings);
+        doc.text(Role::Entry(String::new()), Tone::Plain, 0, &reruns);
+        tails.extend(tail(diagnosis, story).filter(|_| room.has_tails));
+    }
+    let besides = besides(diagnosis, runs, room.has_remarks);
+    if stories.is_empty() && !besides.is_empty() {
+        doc.gap();
+    }
+    doc.text(Role::Entry("Besides".to_owned()), Tone::Plain, 0, &besides);
+    if runs > 1
+        && stories
+            .iter()
+            .any(|story| matches!(story.when, When::During(..)))
+    {
+        doc.note(&format!("A time covers its incident in all {runs} runs."));
+    }
+    if let left_out @ 1.. = diagnosis.stories.len() - stories.len() {
         doc.note(&format!(
             "… and {} (see --verbose)",
             plural(left_out as u64, "more incident")
         ));
     }
+    for tail in tails.into_iter().unique_by(|tail| &tail.subject) {
+        doc.gap();
+        tail_table(tail).write(doc);
+    }
+}
+
+/// What no story has. Without room for all, only the rejections, which may be most of the failures.
+pub(crate) fn besides(diagnosis: &Diagnosis, runs: u32, has_room: bool) -> String {
+    let each = only_if(runs > 1, " per run");
+    let mut sentences = Vec::from_iter(diagnosis.rejections.iter().map(|(workload, rejected)| {
+        format!(
+            "Limits reject requests of `{workload}`, which has no SLO: {}{each}.",
+            per_run(*rejected)
+        )
+    }));
+    let is_timed = |story: &Story| matches!(story.when, When::During(..));
+    if has_room && diagnosis.stories.iter().any(is_timed) {
+        let others = Some(diagnosis.other_failures).filter(|failed| *failed > 0.0);
+        sentences.extend(
+            others.map(|failed| format!("Failures at other times: {}{each}.", per_run(failed))),
+        );
+        let events = listed(
+            diagnosis.other_events.iter().map(|own| event(own, None)),
+            MAX_OTHER_EVENTS,
+            "; ",
+        );
+        sentences.extend(events.map(|events| format!("Not named as a trigger: {events}.")));
+    }
+    sentences.join(" ")
 }
 
 /// What no incident explains. Without any, the tail of the largest workload.
@@ -202,7 +260,7 @@ fn remarks(explanation: &Explanation, diagnosis: &Diagnosis, most: usize, doc: &
     let is_explained = |slo: &&ObjectiveRecord| {
         slo.met
             || diagnosis.incidents.iter().any(|incident| {
-                incident.subject == slo.workload || incident.measured.contains_key(&slo.workload)
+                incident.subject == slo.workload || incident.workloads.contains(&slo.workload)
             })
             || slo.is_least() && explanation.background.failed > 0
     };
@@ -213,7 +271,7 @@ fn remarks(explanation: &Explanation, diagnosis: &Diagnosis, most: usize, doc: &
     let mut notes = Vec::from_iter(
         listed(unexplained, 2, ", ").map(|slos| format!("The cause is not known for: {slos}.")),
     );
-    if told(diagnosis).next().is_none() {
+    if diagnosis.stories.is_empty() {
         if let Some(tail) = diagnosis.tails.first() {
             doc.heading(&tail_heading(tail));
             tail_table(tail).write(doc);
@@ -239,7 +297,7 @@ fn remarks(explanation: &Explanation, diagnosis: &Diagnosis, most: usize, doc: &
 fn tail_heading(tail: &Tail) -> String {
     let (subject, limit) = (&tail.subject, milliseconds(tail.limit_ms));
     if tail.has_default_limit {
-        format!("Many of `{subject}` take over {limit}, which counts as late where there is no SLO")
+        format!("Many of `{subject}` take over {limit}, which counts as late")
     } else {
         format!("The slowest 1 % of `{subject}` take over {limit}")
     }
@@ -290,7 +348,10 @@ pub(crate) fn tail_table(tail: &Tail) -> Table<(&str, f64, f64)> {
     Table::of(parts.chain([("in all", tail.slow.mean_ms, tail.ordinary.mean_ms)]))
         .with_whole_names()
         .column(
-            &format!("mean time of {}", Kind::of_subject(&tail.subject).1),
+            &format!(
+                "mean time of {} in the whole run",
+                Kind::of_subject(&tail.subject).1
+            ),
             |(words, ..)| words,
         )
         .column("slow", |(_, ms, _)| Cell::number(milliseconds, ms))

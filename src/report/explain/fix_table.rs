@@ -4,6 +4,7 @@ use super::cures::{price_of, title};
 use crate::media::document::{Document, Table};
 use crate::sections::slo_cells::{marked, short_percent, signs, slo_cell};
 use crate::units::{NOTHING, joined, listed};
+use crate::words::capital;
 use crate::words::ranking::{Conditions, lead};
 use crate::words::slo::label_of;
 use itertools::{Itertools, chain};
@@ -15,6 +16,7 @@ use study::objectives::{Objective, Verdict};
 
 /// Below this share of a loss, readers see a difference.
 const MAX_SHARE_OF_LOSS: f64 = 0.9;
+const MAX_DOUBLED: usize = 3;
 
 #[derive(Clone, Copy)]
 enum Row<'a> {
@@ -84,11 +86,31 @@ pub(super) fn write(fixes: &[&Cure], search: &CureSearch, has_prices: bool, doc:
     doc.note(&joined(
         &[
             &order(&fixes, table),
+            &doubled(table).unwrap_or_default(),
             "Cells are means of several runs.",
             &signs,
         ],
         " ",
     ));
+}
+
+/// What the column of the larger fault has changed.
+fn doubled(table: &FixTable) -> Option<String> {
+    let mut cells = table.today.iter();
+    let cell = cells.find(|cell| cell.condition == Stress::HarderTriggers)?;
+    let changes = table.doubled.iter().map(|[path, today, new]| {
+        // The last two keys say what it is: `slow.factor`, `warm_up.for`.
+        let keys = path
+            .split('.')
+            .skip(1)
+            .filter(|key| key.parse::<usize>().is_err());
+        format!("`{}` {today} → {new}", keys.tail(2).join("."))
+    });
+    let changes = listed(changes.unique(), MAX_DOUBLED, ", ")?;
+    Some(format!(
+        "{} is {changes}.",
+        capital(heading(cell.condition, table))
+    ))
 }
 
 /// A remark if the baseline does better with the larger fault, which would look like a mistake.

@@ -1,8 +1,9 @@
 //! What went wrong: each incident with its trigger and its root cause, and then the details of each incident.
 
 use super::details::{ended, name, onset, origins, remarks, title, worst};
-use super::diagnosis::{other_problems, tail_table};
-use super::incident::{Depth, stories};
+use super::diagnosis::{besides, in_order, other_problems, tail_table};
+use super::incident::{heading, reruns, tail, told};
+use super::rows::{Rows, table};
 use crate::media::chart::plot::value_format::ValueFormat;
 use crate::media::document::{Cell, Table};
 use crate::media::html::prose;
@@ -35,12 +36,18 @@ pub(crate) fn of(it: &Explanation, diagnosis: &Diagnosis) -> Option<Markup> {
     }
     let remarks =
         html! { @for (tone, text) in remarks(it) { p.about[tone == Tone::Faint] { (text) } } };
+    let stories = in_order(diagnosis, usize::MAX);
+    let rows = Rows::of(&stories, it.replications);
+    let paragraph = |text: String| html! { @if !text.is_empty() { p { (prose(&text)) } } };
     Some(html! {
-        @for (number, story) in stories(diagnosis, Depth::Usual).iter().enumerate() {
-            h3 { (story.when) }
-            @for text in &story.paragraphs { p { (prose(text)) } }
-            @if let Some(tail) = story.tail { (tail_table(tail).id(&format!("tail-{number}")).markup()) }
+        @for (number, story) in stories.iter().enumerate() {
+            h3 { (heading(story)) }
+            (paragraph(told(diagnosis, story)))
+            @if !story.rows.is_empty() { (table(&rows.headings, &rows.of_story(story)).id(&format!("incident-{number}")).markup()) }
+            (paragraph(reruns(diagnosis, story, it.replications, false)))
+            @if let Some(tail) = tail(diagnosis, story) { (tail_table(tail).id(&format!("tail-{number}")).markup()) }
         }
+        (paragraph(besides(diagnosis, it.replications, true)))
         @for words in other_problems(it, diagnosis) { p { (prose(&capital(words))) "." } }
         @if !it.bursts.is_empty() {
             details {

@@ -7,3 +7,4 @@ pub(crate) mod diagnosis;
 pub(crate) mod fix_table;
 pub(crate) mod html;
 pub(crate) mod incident;
+pub(crate) mod rows;

@@ -31,8 +31,8 @@ const MAX_ROWS: usize = 60;
 const FEW_TABLES: usize = 2;
 /// The width of a table in Markdown, in letters, if the experiment names no metrics.
 const TABLE_WIDTH: usize = 160;
-/// Settings are shortened to the first of these lengths with which a metric fits beside them.
-const LETTERS: [usize; 6] = [48, 36, 24, 16, 10, 6];
+/// Settings are shortened to the first of these lengths with which a metric fits beside them. Shorter ones would be unreadable.
+const LETTERS: [usize; 4] = [48, 36, 24, 16];
 
 /// The page of a sweep.
 pub fn sweep_page(outline: &Outline, record: &SweepRecord, style: &Style) -> String {
@@ -159,10 +159,15 @@ impl Tables<'_> {
         // All metrics, and how many of them are worth more than one table.
         let (order, wanted) = in_order(outline, record);
         let (mut shown, mut tables) = self.tables(&order, wanted);
-        if tables.len() > FEW_TABLES {
+        let fits = tables[0].fits(&self.style);
+        if tables.len() > FEW_TABLES || !fits {
             self.has_intervals = false;
             match self.tables(&order, wanted) {
-                (more, fewer) if more > shown || fewer.len() < tables.len() => {
+                (more, fewer)
+                    if more > shown
+                        || fewer.len() < tables.len()
+                        || !fits && fewer[0].fits(&self.style) =>
+                {
                     (shown, tables) = (more, fewer)
                 }
                 _ => self.has_intervals = true,

@@ -166,11 +166,11 @@ pub(crate) fn seconds(s: f64) -> String {
     milliseconds(s * 1e3)
 }
 
-/// A time to recover, given the share of replications that do: `12 s`, `12 s in 70 % of runs`, `not in the run`.
+/// A time to recover, given the share of replications that do: `12 s`, `12 s in 70 % of runs`, `did not recover`.
 pub(crate) fn recovery_time(time: Option<String>, recovered: Option<f64>) -> String {
     match (time, recovered) {
         (None, None) => NOTHING.into(),
-        (None, Some(_)) => "not in the run".into(),
+        (None, Some(_)) => "did not recover".into(),
         (Some(time), Some(share)) if share < 1.0 => format!("{time} in {} of runs", percent(share)),
         (Some(time), _) => time,
     }

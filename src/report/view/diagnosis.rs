@@ -1,21 +1,24 @@
-//! The worst incident of a run in two sentences, and the boxes of the diagram that it belongs to.
+//! The worst incident of a run in two sentences and its rows, and the boxes of the diagram that it belongs to.
 
-use crate::explain::incident::{Depth, causes, event, span_s, symptom, tail, told, triggers};
+use crate::explain::incident::told;
+use crate::explain::rows::{Cells, Rows};
 use crate::run::html::snapshot::missed;
 use crate::run::text::verdict::harms;
-use crate::units::{clock, only_if};
+use crate::units::clock;
 use crate::words::capital;
-use itertools::Itertools;
+use itertools::chain;
 use serde::Serialize;
 use study::explain::{Explanation, FindingKind};
-use study::internal::Incident;
+use study::internal::When;
 use study::record::{NodeKind, RunRecord};
 
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct Callout {
     pub(super) cause: String,
-    /// What users notice.
+    /// When users notice it.
     pub(super) effect: String,
+    /// The headings, and then the rows of the incident; empty if there is none.
+    pub(super) rows: Vec<Cells>,
     /// The boxes from the cause to the users, as positions in the topology.
     path: Vec<usize>,
     /// When it is worst; `None` if it is there all the time.
@@ -28,19 +31,15 @@ impl Callout {
         explanation: &Explanation,
         diagnosis: &study::internal::Diagnosis,
     ) -> Option<Self> {
-        let is_measured =
-            |incident: &&Incident| incident.span_s.is_none_or(|[_, end]| end > record.warmup_s);
-        let incidents = told(diagnosis).filter(is_measured);
-        // Failures come before the slowness that goes with them.
-        let worst = incidents.min_by_key(|incident| {
-            (
-                !incident.misses_slo,
-                incident.symptom,
-                std::cmp::Reverse(incident.affected),
-            )
-        });
-        let Some(worst) = worst.filter(|worst| worst.misses_slo || missed(record).next().is_none())
-        else {
+        let mut stories = diagnosis.stories.iter();
+        let story = stories.find(
+            |story| !matches!(story.when, When::During(_, Some(end)) if end <= record.warmup_s),
+        );
+        let Some(story) = story.filter(|story| {
+            let mut incidents = story.incidents.iter();
+            incidents.any(|position| diagnosis.incidents[*position].misses_slo)
+                || missed(record).next().is_none()
+        }) else {
             let finding = explanation
                 .findings
                 .iter()
@@ -51,31 +50,29 @@ impl Callout {
             return Some(Self {
                 cause: capital(&words) + ".",
                 effect: String::new(),
+                rows: Vec::new(),
                 path: boxes(record, [place]),
                 at_s: None,
             });
         };
-        let span = span_s(&[worst]);
-        let trigger = triggers(worst).first().map(|trigger| event(trigger, span));
-        let mut cause = trigger
-            .into_iter()
-            .chain(causes(&[worst], Depth::Brief))
-            .map(|sentence| capital(&sentence) + ".");
-        let time = span.map_or(String::new(), |[from, to]| {
-            format!("from {} to {}, ", clock(from), clock(to))
-        });
-        let runs = only_if(
-            record.replications > 1,
-            format!(" (sum of {} runs)", record.replications),
-        );
-        let effect = capital(&format!(
-            "{time}{}{runs}.",
-            symptom(&[worst], tail(diagnosis, worst))
-        ));
+        let worst = &diagnosis.incidents[story.incidents[0]];
+        let effect = match story.when {
+            When::During(from, Some(to)) => {
+                format!("This lasts from {} to {}.", clock(from), clock(to))
+            }
+            When::During(from, None) => {
+                format!("This lasts from {} until the end of the run.", clock(from))
+            }
+            When::Always => "This happens all the time.".to_owned(),
+            When::InAll => String::new(),
+        };
+        let rows = Rows::of(&[story], record.replications);
+        let headings = (!story.rows.is_empty()).then(|| rows.headings.clone());
         let peak_s = worst.burst.map(|burst| explanation.bursts[burst].peak.at_s);
         Some(Self {
-            cause: cause.join(" "),
+            cause: told(diagnosis, story),
             effect,
+            rows: Vec::from_iter(chain(headings, rows.of_story(story))),
             path: boxes(record, worst.route.iter().map(String::as_str)),
             at_s: peak_s.or(worst.span_s.map(|[from, to]| from.midpoint(to))),
         })

@@ -4,6 +4,7 @@ use super::diagnosis::Callout;
 use super::pooled::without_noise;
 use crate::compare::overall::{Overall, overall};
 use crate::compare::{verdicts, with_opening};
+use crate::explain::rows::table;
 use crate::media::document::Document;
 use crate::media::html::About;
 use crate::run::chart::over_time::column;
@@ -77,10 +78,17 @@ pub fn proof(
                 .next()
                 .map_or("What remains", |_| "Root cause");
             let (explanation, diagnosis) = explain_and_diagnose(record);
-            if let Some(Callout { cause, effect, .. }) =
-                Callout::of(record, &explanation, &diagnosis)
+            if let Some(Callout {
+                cause,
+                effect,
+                rows,
+                ..
+            }) = Callout::of(record, &explanation, &diagnosis)
             {
                 doc.item(Tone::Plain, 2, &format!("{label}: {cause} {effect}"));
+                if let [headings, rows @ ..] = &rows[..] {
+                    table(headings, rows).write(doc);
+                }
             }
         }
         doc.pictures(column("over-time", &after, plots));

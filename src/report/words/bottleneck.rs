@@ -89,6 +89,6 @@ fn of_service(it: &Bottleneck, what: &str) -> String {
 fn holder(it: &Bottleneck) -> String {
     match &it.transaction {
         Some(endpoint) => format!("; `{endpoint}` holds most of them"),
-        None => "; it is not known which requests hold them".to_owned(),
+        None => String::new(),
     }
 }

@@ -265,7 +265,7 @@ impl<'a> MetricKey<'a> {
     }
 
     /// The key of a figure of what an SLO or an incident is about.
-    pub(super) fn of_subject(subject: &'a str, figure: Figure) -> Self {
+    pub(crate) fn of_subject(subject: &'a str, figure: Figure) -> Self {
         match figure {
             // A workload may be called `orders`, too.
             Figure::Completion(_) | Figure::Wrong => Kind::Orders.key("", figure),

@@ -9,7 +9,6 @@ pub(crate) mod combine;
 pub(crate) mod counters;
 pub(crate) mod drain;
 pub(crate) mod exhausted;
-pub mod explain;
 pub(crate) mod exposure;
 pub(crate) mod fault_log;
 pub mod figures;

@@ -2,16 +2,18 @@
 
 use crate::measure::combine::Combined;
 use crate::measure::counters::{Ended, succeeded};
+use crate::measure::figures::bulkhead::Slots;
 use crate::measure::figures::deployment;
 use crate::measure::figures::node::NodeUse;
 use crate::measure::figures::queue::QueueTotals;
 use crate::measure::figures::service::{ServiceSize, ServiceTotals, WorkerCount};
 use crate::measure::figures::times::millis;
+use crate::measure::lost_work::request_limit;
 use crate::measure::sample::latency_ceiling;
 use crate::measure::windows::{EdgeWindow, P99, WorkloadWindow};
 use crate::record::{
-    EdgeSeries, FaultSpan, InstanceSeries, Keyword, LimitSeries, NodeSeries, QueueSeries, Series,
-    ServiceSeries, UNANSWERED, WorkloadSeries,
+    EdgeSeries, FaultSpan, FurtherSeries, InstanceSeries, Keyword, LimitSeries, NodeSeries,
+    QueueSeries, Series, ServiceSeries, SlowSeries, UNANSWERED, WorkloadSeries,
 };
 use clock::Instant;
 use cluster::LimitOwner;
@@ -87,7 +89,7 @@ impl Combined<'_> {
         let leaderless = leaderless.flat_map(|(group, service)| {
             let name = &self.parts.model.services[service].name;
             let spans = group.leaderless_spans.iter();
-            spans.map(move |span| mark(format!("{name} leaderless"), *span))
+            spans.map(move |span| mark(FaultSpan::leaderless_label(name), *span))
         });
         Series {
             window_s: self.window.as_secs_f64(),
@@ -104,6 +106,42 @@ impl Combined<'_> {
             faults: self.marks(),
             leaderless: leaderless.collect(),
         }
+    }
+
+    pub(crate) fn further_series(&self) -> FurtherSeries {
+        let (model, windows) = (self.parts.model, &self.pooled.windows);
+        let seconds = Vec::from_iter(windows.covered.iter().map(|ns| *ns as f64 / 1e9));
+        let mut series = FurtherSeries::default();
+        for (number, (workload, rows)) in model.workloads.iter().zip(&windows.workloads).enumerate()
+        {
+            let slow = SlowSeries {
+                limit_ms: request_limit(model, number).as_millis_f64(),
+                rate: per_second(rows, &seconds, |row| row.overdue as f64),
+            };
+            series.slow.insert(workload.name.clone(), slow);
+        }
+        for (number, (service, rows)) in model.services.iter().zip(&windows.services).enumerate() {
+            let size = ServiceSize::of(model, number);
+            if !size.busy.are_workers || rows.iter().any(|row| row.held > row.busy) {
+                let rows = rows.iter().zip(&seconds);
+                let shares =
+                    rows.map(|(row, s)| size.workers.share(row.held, row, *s).unwrap_or(0.0));
+                series
+                    .workers
+                    .insert(service.name.clone(), shares.collect());
+            }
+        }
+        for (number, (slots, taken)) in Slots::of_pools(model).zip(&windows.pools).enumerate() {
+            let rows = taken.iter().zip(&seconds).enumerate();
+            let shares = rows.map(|(window, (taken, s))| {
+                let share = slots.share(*taken, *s, |service| windows.services[service][window]);
+                share.unwrap_or(0.0)
+            });
+            series
+                .pools
+                .insert(self.parts.pool(number), shares.collect());
+        }
+        series
     }
 
     /// By the name of a service.

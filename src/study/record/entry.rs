@@ -21,6 +21,7 @@ pub struct Entry(
     pub(super) Option<Box<Profile>>,
     pub(super) Option<Box<InstanceSeries>>,
     pub(super) Option<std::sync::Arc<super::limits::Limits>>,
+    pub(super) Option<std::sync::Arc<super::FurtherSeries>>,
 );
 
 /// The profile is no figure: whether there is one depends on the event loop that has simulated the run.
@@ -137,7 +138,7 @@ impl<K: Into<Keyword>> FromIterator<(K, Value)> for Entry {
         let figures = figures.into_iter();
         let mut figures: Vec<_> = figures.map(|(key, value)| (key.into(), value)).collect();
         figures.shrink_to_fit();
-        Self(figures, View::default(), None, None, None)
+        Self(figures, View::default(), None, None, None, None)
     }
 }
 
@@ -194,7 +195,7 @@ impl<'de> Deserialize<'de> for Entry {
     fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
         let mut figures = Vec::new();
         flatten(String::new(), Node::deserialize(from)?, &mut figures);
-        Ok(Self(figures, View::default(), None, None, None))
+        Ok(Self(figures, View::default(), None, None, None, None))
     }
 }
 

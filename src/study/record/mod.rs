@@ -8,6 +8,7 @@ pub(crate) mod advice;
 pub(crate) mod assumptions;
 pub(crate) mod bottleneck;
 mod causes;
+pub(crate) mod columns;
 pub(crate) mod edge;
 mod entry;
 pub(crate) mod error;
@@ -32,6 +33,7 @@ pub use series::{
     EdgeSeries, FaultSpan, InstanceSeries, LimitSeries, MAX_FAULT_SPANS, NodeSeries, QueueSeries,
     Series, ServiceSeries, UNANSWERED, WorkloadSeries,
 };
+pub(crate) use series::{FurtherSeries, SlowSeries};
 pub use settings::{CallSettings, Feature, QueueSettings, ServiceSettings, Settings};
 pub use topology::{Link, LinkKind, Node, NodeKind, Topology};
 pub use usage::{Exhausted, Resource};
@@ -223,10 +225,10 @@ pub struct RunRecord {
 }
 
 impl RunRecord {
-    /// The end of the last event with this label that began until then; `None` if it lasts.
-    pub(crate) fn ended_s(&self, label: &str, until_s: f64) -> Option<f64> {
-        let span = self.causes.span_before(label, until_s)?;
-        (span.to_s < self.simulated_s).then_some(span.to_s)
+    /// The start and the end of some windows, in simulated seconds.
+    pub(crate) fn span_s(&self, windows: &std::ops::Range<usize>) -> [f64; 2] {
+        [windows.start, windows.end]
+            .map(|window| (window as f64 * self.series.window_s).min(self.simulated_s))
     }
 
     /// The weakest verdict of its SLOs; `None` without any.

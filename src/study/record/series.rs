@@ -149,6 +149,44 @@ impl RunRecord {
     }
 }
 
+/// The series for which [`Series`] cannot get a field; one value per window, means over replications.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct FurtherSeries {
+    /// By workload.
+    pub(crate) slow: BTreeMap<String, SlowSeries>,
+    /// By service whose workers also hold requests while they do not work: the share of them in use.
+    pub(crate) workers: BTreeMap<String, Vec<f64>>,
+    /// By `service.pool`: the share of its connections in use.
+    pub(crate) pools: BTreeMap<String, Vec<f64>>,
+}
+
+/// The successes of a workload that came too late.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct SlowSeries {
+    /// The limit of lost work.
+    pub(crate) limit_ms: f64,
+    /// Per second.
+    pub(crate) rate: Vec<f64>,
+}
+
+impl RunRecord {
+    /// `None` in folders of older versions.
+    pub(crate) fn further_series(&self) -> Option<&FurtherSeries> {
+        self.workloads.values().next()?.5.as_deref()
+    }
+
+    /// The record cannot get another field, so its first workload has them.
+    pub(crate) fn set_further_series(&mut self, series: FurtherSeries) {
+        if let Some(entry) = self.workloads.values_mut().next() {
+            entry.5 = Some(series.into());
+        }
+    }
+
+    pub(crate) fn slow_series(&self, workload: &str) -> Option<&SlowSeries> {
+        self.further_series()?.slow.get(workload)
+    }
+}
+
 /// A node over time; one value per window, means over replications.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -250,6 +288,13 @@ pub struct FaultSpan {
     pub from_s: f64,
     /// Seconds; the end of the run if it had not ended.
     pub to_s: f64,
+}
+
+impl FaultSpan {
+    /// The label of a time in which a service has no leader.
+    pub(crate) fn leaderless_label(service: &str) -> String {
+        format!("{service} leaderless")
+    }
 }
 
 /// JSON has no NaN, and uses `null` instead.

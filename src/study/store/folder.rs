@@ -7,7 +7,7 @@ use crate::StudyError;
 use crate::measure::json::{to_json, write_json};
 use crate::record::limits::{Limit, Limits, WrittenEvent};
 use crate::record::profile::Profile;
-use crate::record::{Causes, InstanceSeries, RunRecord, Series, Topology};
+use crate::record::{Causes, FurtherSeries, InstanceSeries, RunRecord, Series, Topology};
 use crate::search::saved::{RunFolder, SavedResult, SweepFolder};
 use crate::search::sweep::{Outline, SweepRecord};
 use crate::store::output::atomic_swap::FolderLock;
@@ -44,6 +44,9 @@ struct Details<'a> {
     /// Likewise.
     #[serde(default)]
     events: Cow<'a, [WrittenEvent]>,
+    /// Likewise.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    further_series: Option<Cow<'a, FurtherSeries>>,
 }
 
 /// The format of `details.json`. Folders with another format have to be created again.
@@ -58,6 +61,7 @@ pub fn run_files(run: &RunFolder) -> [(&'static str, Contents<'_>); 4] {
         causes: Cow::Borrowed(&run.record.causes),
         limits: Cow::Borrowed(run.record.limits()),
         events: Cow::Borrowed(run.record.written_events()),
+        further_series: run.record.further_series().map(Cow::Borrowed),
         instances: (run.record.instance_series())
             .map(|(service, series)| (service.to_owned(), Cow::Borrowed(series)))
             .collect(),
@@ -212,6 +216,9 @@ impl Reader<'_> {
             found: details.limits.into_owned().into(),
             events: details.events.into_owned(),
         });
+        if let Some(series) = details.further_series {
+            record.set_further_series(series.into_owned());
+        }
         for (service, series) in details.instances {
             record.set_instance_series(&service, series.into_owned());
         }

@@ -148,7 +148,7 @@ interface View {
   verdict: string;
   charts: string;
   why: string;
-  diagnosis: { cause: string; effect: string; path: number[]; at_s: number | null } | null;
+  diagnosis: { cause: string; effect: string; rows: string[][]; path: number[]; at_s: number | null } | null;
   needs_cure: boolean;
   availability: Record<string, number>;
   p99_ms: number | null;

@@ -183,7 +183,7 @@ fn causes_agree_with_the_figures() {
         ),
         (model!("deadlock"), "holds the connections of `erp.db`"),
         (model!("thrashing"), "slow each other down at `pg`"),
-        (model!("shard"), "Each tenant stays in its shard"),
+        (model!("shard"), "each tenant stays in its shard"),
         (
             model!("registry"),
             "self-preservation keeps them in the registry",

@@ -23,7 +23,10 @@ faults: [{at: 3s, for: 2s, slow: {service: notify, factor: 50}}, {at: 20s, for: 
     let dir = folder(&[("m.yaml", model)]);
     let (page, _) = stormglass(dir.path(), "explain m.yaml --no-fixes --out o", 0);
     // 50 a second from 20 s to 50 s, with one at each end.
-    assert!(page.contains("1,501 requests of `payers`"), "{page}");
+    let row = page
+        .lines()
+        .find(|line| line.contains("of payers that fail"));
+    assert!(row.is_some_and(|row| row.ends_with(" 1,501")), "{page}");
     assert!(!dir.path().join("o/slow_requests.png").exists());
 }
 

@@ -35,8 +35,8 @@ fn a_burst_is_explained_from_its_cause_to_the_user() {
     let words = Vec::from_iter(page.split_whitespace()).join(" ");
     let found = [
         "(shop.yaml:11)",
-        "none without that trigger",
         "`back` has no free workers",
+        "Without that trigger, no request",
         " 1. ",
     ]
     .map(|part| words.find(part));
@@ -145,7 +145,7 @@ faults: [{at: 5s, slow: {service: api, factor: 10}}]
         assert_fits_80_columns(&page);
         Vec::from_iter(page.split_whitespace()).join(" ")
     };
-    let hot = "gets 100 % of the messages";
+    let hot = "more than its share of the messages";
     let page = words("run hot.yaml --verbose");
     assert!(
         page.contains(hot) && page.contains("concurrency limit of u->api.track"),
@@ -187,7 +187,7 @@ faults: [{mtbf: 7s, mttr: 2s, crash: {service: s}}]
 }
 
 #[test]
-fn bursts_with_one_cause_are_one_incident() {
+fn faults_of_one_name_have_an_incident_each() {
     let crashes = [(1, 4), (3, 2), (5, 6), (7, 8), (9, 10)]
         .map(|(at, lasts)| format!("{{at: {at}m, for: {lasts}s, crash: {{service: db}}}}"));
     let model = format!(
@@ -200,9 +200,11 @@ faults: [{}]
         crashes.join(", ")
     );
     let dir = folder(&[("m.yaml", &model)]);
-    let (page, _) = stormglass(dir.path(), "run m.yaml", 0);
-    assert_eq!(page.matches("no instance up").count(), 1, "{page}");
-    assert!(page.contains("5 bursts"), "{page}");
+    let (page, _) = stormglass(dir.path(), "run m.yaml --verbose", 0);
+    let rows = page.lines().filter(|line| line.contains("of u that fail"));
+    let counts = Vec::from_iter(rows.filter_map(|row| row.rsplit(' ').next()));
+    // Ten a second, with one at each end.
+    assert_eq!(counts, ["41", "21", "61", "81", "101"], "{page}");
 }
 
 /// All requests of the batch arrive at one instant, and none has begun its wait when the others are refused.

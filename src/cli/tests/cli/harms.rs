@@ -77,7 +77,7 @@ fn lost_messages_are_late_for_ever_and_harm_unless_they_are_allowed() {
     assert!(
         Vec::from_iter(page.split_whitespace())
             .join(" ")
-            .contains("admission control of `handler` has no free slots"),
+            .contains("its admission control sheds load"),
         "{page}"
     );
 }

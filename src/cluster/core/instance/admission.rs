@@ -253,7 +253,8 @@ impl Core {
                 if let Some(at) = rejected.retry_at {
                     *entry(&mut self.permits.pushbacks, root) = (task.key, at.since(self.now));
                 }
-                let limit = rejected.retry_at.map(|_| Detail::RateLimit);
+                let limit = policy::internal::has_limited_rate(&guard.admission)
+                    .then_some(Detail::RateLimit);
                 self.turn_away(root, limit.is_none(), limit);
                 false
             }

@@ -78,6 +78,7 @@ record! {
         /// How a call is counted if the breaker changed its state while the call was in flight.
         optional late: Late = "counts",
         /// How a call is counted if its caller cancels it.
+        #[limit(slow_calls: high bound)]
         optional released: ReleasedMode = "gives_back",
         /// What shares the breaker.
         #[role(Tuning)]

@@ -69,6 +69,7 @@ impl Writer {
             // Entries belong to the numbered item before them, which the terminal writes in the same column.
             Role::Entry(name) if name.is_empty() => self.item(indent + 2, "-", &words),
             Role::Entry(name) => self.item(indent + 1, "-", &format!("**{name}:** {words}")),
+            Role::Row(_, figures) => self.item(indent + 2, "-", &format!("{words}{figures}")),
             Role::Step(count, note) => {
                 self.item(indent + 2, "-", &format!("→ {words} ({count})"));
                 if !note.is_empty() {

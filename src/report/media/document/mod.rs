@@ -103,6 +103,8 @@ pub(crate) enum Role {
     Entry(String),
     /// A step of a path below an entry, with its count and a remark.
     Step(String, String),
+    /// On the terminal, a row below an entry: the width of the widest name among such rows, and its figures.
+    Row(usize, String),
 }
 
 /// The style in which a document for Markdown is drawn, where a layout needs a width.

@@ -7,6 +7,8 @@ use unicode_width::UnicodeWidthStr;
 
 /// The width of the names of entries.
 const NAMES: usize = 12;
+/// With less room for its name, a row is not indented.
+const MIN_ROW_NAME: usize = 20;
 
 impl Document {
     pub(crate) fn page(&self, style: &Style) -> String {
@@ -42,6 +44,7 @@ fn write(text: &Text, page: &mut Page) {
         Role::Command => page.line(tone, indent, &page.style.printable(words)),
         Role::Entry(name) => entry(name, text, page),
         Role::Step(count, note) => step(count, note, text, page),
+        Role::Row(width, figures) => row(*width, figures, text, page),
     }
 }
 
@@ -56,6 +59,31 @@ fn entry(name: &str, text: &Text, page: &mut Page) {
         let line = page.style.paint(text.tone, line);
         page.line(Tone::Plain, text.indent, &(name + &line));
     }
+}
+
+/// A name below the texts of entries, and its figures after the widest name. A longer name takes several lines.
+fn row(width: usize, figures: &str, text: &Text, page: &mut Page) {
+    let figures = &*page.style.printable(figures);
+    let room = page.style.columns().saturating_sub(figures.width());
+    let indent = if room >= NAMES + MIN_ROW_NAME {
+        NAMES
+    } else {
+        0
+    };
+    let width = width.min(room - indent);
+    let mut lines = page.wrapped(page.style.columns() - width.max(MIN_ROW_NAME), &text.words);
+    let last = lines
+        .pop_if(|last| last.width() <= width)
+        .unwrap_or_default();
+    for line in lines {
+        page.line(text.tone, indent, &line);
+    }
+    let gap = " ".repeat(width - last.width());
+    page.line(
+        text.tone,
+        indent,
+        format!("{last}{gap}{figures}").trim_end(),
+    );
 }
 
 /// An arrow below the texts of entries, the text, and its count at the right.

@@ -8,6 +8,7 @@ use crate::media::chart::plot::{Curve, CurveKind, FAILING, Measure, Plot, highes
 use crate::units::only_if;
 use itertools::Itertools;
 use std::collections::BTreeMap;
+use study::internal::{Column, SATURATED, Scope, column, utilized_resource};
 use study::record::{RunRecord, Series, ServiceSeries};
 
 /// A service is full if at least this share of its workers is busy over a whole window.
@@ -62,7 +63,7 @@ fn groups(record: &RunRecord, graph: &Graph<'_>) -> Option<Vec<Group>> {
     let parts = BTreeMap::from_iter(parts.map(|part| (part.name, part)));
     let services = series.services.iter().map(|(name, service)| {
         let part = parts.get(name.as_str()).copied();
-        of_service(series, name, service, part, most)
+        of_service(record, name, service, part, most)
     });
     let order = |a: &Ranked, b: &Ranked| a.0.is_quiet.cmp(&b.0.is_quiet).then(b.1.total_cmp(&a.1));
     let services = services.filter(|(service, _)| !service.strips.is_empty());
@@ -72,23 +73,32 @@ fn groups(record: &RunRecord, graph: &Graph<'_>) -> Option<Vec<Group>> {
 }
 
 fn of_service(
-    series: &Series,
+    record: &RunRecord,
     name: &str,
     service: &ServiceSeries,
     part: Option<&Part<'_>>,
     most_failing: f64,
 ) -> Ranked {
-    let busy = highest(&service.utilization);
+    let (series, busy) = (&record.series, highest(&service.utilization));
     let queue = highest(&service.queue_length);
     let strip = |what, values: &[f64], most| strip(series, what, values, most);
     let mut strips = Vec::new();
     if busy >= 0.01 {
-        let mut plot = strip(measure::BUSY, &service.utilization, busy.max(1.0));
+        let what = match utilized_resource(record, name) {
+            Some("cores") => measure::BUSY_CORES,
+            _ => measure::BUSY,
+        };
+        let mut plot = strip(what, &service.utilization, busy.max(1.0));
         if highest(&service.wasted) >= 0.01 {
             let wasted = Curve::of(measure::WASTED, CurveKind::Area, service.wasted.clone());
             plot.curves.push(wasted);
         }
         strips.push(plot);
+    }
+    // Workers that wait are in use without being busy, and may run out first.
+    let in_use = column(record, (Scope::Service, name), Column::InUse);
+    if highest(&in_use) >= SATURATED && busy < SATURATED {
+        strips.push(strip(measure::IN_USE, &in_use, highest(&in_use).max(1.0)));
     }
     let healthy = strips.len();
     // A queue of less than one request on average over a window is left out.

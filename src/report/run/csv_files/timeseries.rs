@@ -1,39 +1,41 @@
-//! `timeseries.csv`: a row for each window and component.
-//!
-//! `time_s,scope,name,rate,goodput,degraded,failed_KIND…,p50_ms,p90_ms,p95_ms,p99_ms,p99_9_ms,queue_length,
-//! utilization,breakers_open`, `instances` where a service is autoscaled, and `concurrency_limit` where there is one.
-//! `time_s` is the start of the window,
-//! and rates are per second. For a service, `rate` counts arrivals, `goodput` answers, and `failed_rejected`
-//! refusals; for a queue, messages taken in, acknowledged and refused, and `queue_length` those in it; for a node,
-//! `queue_length` is the cores that work waits for; for a call, only `breakers_open` and `concurrency_limit` are filled.
-//! `ready` and `pods` follow where a service is deployed, scaled, stopped or rescheduled, and `ready_v0`, `ready_v1` and so
-//! on where one has several versions.
+//! `timeseries.csv`: a row for each window and component. docs/results.md says what its columns mean.
 
 use super::number;
 use crate::media::Error;
 use crate::media::chart::plot::add;
 use crate::media::data::csv_writer::CsvWriter;
+use itertools::chain;
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
+use study::internal::{Column, Scope, column, components};
 use study::record::{RunRecord, Series};
 
 /// Kinds of failure that always have a column, so that the files of two runs can be joined; others are added
 /// when they occur.
 const KINDS: [&str; 5] = ["timeout", "rejected", "unavailable", "error", "aborted"];
 
-/// A component's values by column, then by window. A column that it does not have is empty.
-#[derive(Default)]
-struct Columns<'a> {
-    /// `rate`, `goodput`, `degraded`.
-    rates: [&'a [f64]; 3],
-    /// By kind.
-    failed: Vec<&'a [f64]>,
-    quantiles: [&'a [f64]; 5],
-    queue_length: &'a [f64],
-    utilization: &'a [f64],
-    breakers_open: &'a [f64],
-    instances: &'a [f64],
-    limit: &'a [f64],
-}
+/// The columns before those of the kinds of failure, after them, and after those that count instances.
+const FIRST: [Column; 3] = [Column::Rate, Column::Goodput, Column::Degraded];
+const MIDDLE: [Column; 8] = [
+    Column::P50,
+    Column::P90,
+    Column::P95,
+    Column::P99,
+    Column::P999,
+    Column::QueueLength,
+    Column::Utilization,
+    Column::BreakersOpen,
+];
+const LAST: [Column; 8] = [
+    Column::FailedShare,
+    Column::DegradedShare,
+    Column::SlowShare,
+    Column::InUse,
+    Column::Wasted,
+    Column::InstancesUp,
+    Column::FailedStarts,
+    Column::Oldest,
+];
 
 /// `timeseries.csv`.
 ///
@@ -44,32 +46,36 @@ pub fn timeseries(record: &RunRecord) -> Result<Vec<u8>, Error> {
     let kinds = kinds(series);
     let has_instances = series.services.values().any(|s| !s.instances.is_empty());
     let has_limits = !series.limits.is_empty();
-    let mut writer = CsvWriter::new();
-    let failed = Vec::from_iter(kinds.iter().map(|kind| format!("failed_{kind}")));
-    let mut columns = vec!["time_s", "scope", "name", "rate", "goodput", "degraded"];
-    columns.extend(failed.iter().map(String::as_str));
-    columns.extend(["p50_ms", "p90_ms", "p95_ms", "p99_ms", "p99_9_ms"]);
-    columns.extend(["queue_length", "utilization", "breakers_open"]);
-    columns.extend(has_instances.then_some("instances"));
-    columns.extend(has_limits.then_some("concurrency_limit"));
+    let middle = Vec::from_iter(chain!(
+        MIDDLE,
+        has_instances.then_some(Column::Instances),
+        has_limits.then_some(Column::ConcurrencyLimit)
+    ));
     let (instance_columns, instances) = instances(record);
-    columns.extend(instance_columns.iter().map(String::as_str));
-    writer.write_record(&columns)?;
+    let mut writer = CsvWriter::new();
+    writer.write_record(chain!(
+        ["time_s", "scope", "name"].map(str::to_owned),
+        FIRST.map(|own| own.name().to_owned()),
+        kinds.iter().map(|kind| format!("failed_{kind}")),
+        middle.iter().map(|own| own.name().to_owned()),
+        instance_columns.iter().cloned(),
+        LAST.map(|own| own.name().to_owned()),
+    ))?;
     let mut table = writer.finish()?;
 
     let zeros = vec![0.0; windows(series)];
     let mut rows = Vec::new();
-    for (scope, name, mut of) in components(series, &kinds, &zeros) {
-        of.failed.resize(kinds.len(), &[]);
-        let last = [of.queue_length, of.utilization, of.breakers_open];
-        let mut columns = [&of.rates[..], &of.failed, &of.quantiles, &last].concat();
-        columns.extend(has_instances.then_some(of.instances));
-        columns.extend(has_limits.then_some(of.limit));
-        let width = columns.len() + instance_columns.len();
-        let own = instances.get(name).filter(|_| scope == "service");
-        columns.extend(own.into_iter().flatten().map(Vec::as_slice));
-        columns.resize(width, &[]);
-        rows.push((CsvWriter::cells(["", scope, name])?, columns));
+    for component @ (scope, name) in components(record) {
+        let counts = instances.get(name).filter(|_| scope == Scope::Service);
+        let counts = (0..instance_columns.len()).map(|position| counts?.get(position));
+        let columns = Vec::from_iter(chain!(
+            FIRST.map(|own| column(record, component, own)),
+            (kinds.iter()).map(|kind| failed(series, component, kind, &zeros).into()),
+            middle.iter().map(|own| column(record, component, *own)),
+            counts.map(|values| values.map(Cow::from).unwrap_or_default()),
+            LAST.map(|own| column(record, component, own)),
+        ));
+        rows.push((CsvWriter::cells(["", scope.name(), name])?, columns));
     }
     // Numbers need no quotes, and are nearly all of the table.
     for window in 0..zeros.len() {
@@ -116,70 +122,21 @@ fn instances(record: &RunRecord) -> (Vec<String>, BTreeMap<&str, Vec<Vec<f64>>>)
     (names, values.collect())
 }
 
-/// Scope, name and values of everything that has a row in each window.
-fn components<'a>(
+/// The failures of one kind per second. Services and queues only count what they refuse.
+fn failed<'a>(
     series: &'a Series,
-    kinds: &[&str],
+    (scope, name): (Scope, &str),
+    kind: &str,
     zeros: &'a [f64],
-) -> Vec<(&'static str, &'a str, Columns<'a>)> {
-    let refused = |rates: &'a [f64]| {
-        let rates_of = |kind: &&str| if *kind == "rejected" { rates } else { &[] };
-        kinds.iter().map(rates_of).collect()
-    };
-    let limit = |name: &str| series.limits.get(name).map_or(&[][..], |it| &it.limit);
-    let mut components = Vec::new();
-    for (name, w) in &series.workloads {
-        let failed = |kind: &&str| w.failed.get(*kind).map_or(zeros, Vec::as_slice);
-        let columns = Columns {
-            rates: [&w.issued, &w.goodput, &w.degraded],
-            failed: kinds.iter().map(failed).collect(),
-            quantiles: [&w.p50_ms, &w.p90_ms, &w.p95_ms, &w.p99_ms, &w.p99_9_ms],
-            ..Columns::default()
-        };
-        components.push(("workload", name.as_str(), columns));
+) -> &'a [f64] {
+    match (scope, kind) {
+        (Scope::Workload, _) => {
+            (series.workloads[name].failed.get(kind)).map_or(zeros, Vec::as_slice)
+        }
+        (Scope::Service, "rejected") => &series.services[name].refused,
+        (Scope::Queue, "rejected") => &series.queues[name].refused,
+        _ => &[],
     }
-    for (name, s) in &series.services {
-        let columns = Columns {
-            rates: [&s.arrivals, &s.completed, &[]],
-            failed: refused(&s.refused),
-            queue_length: &s.queue_length,
-            utilization: &s.utilization,
-            instances: &s.instances,
-            limit: limit(name),
-            ..Columns::default()
-        };
-        components.push(("service", name, columns));
-    }
-    for (name, node) in &series.nodes {
-        let columns = Columns {
-            queue_length: &node.waiting,
-            utilization: &node.utilization,
-            ..Columns::default()
-        };
-        components.push(("node", name, columns));
-    }
-    for (name, q) in &series.queues {
-        let columns = Columns {
-            rates: [&q.published, &q.acknowledged, &[]],
-            failed: refused(&q.refused),
-            queue_length: &q.depth,
-            ..Columns::default()
-        };
-        components.push(("queue", name, columns));
-    }
-    let limited = series
-        .limits
-        .keys()
-        .filter(|name| series.edges.contains_key(*name));
-    for name in BTreeSet::from_iter(series.breakers.keys().chain(limited)) {
-        let columns = Columns {
-            breakers_open: series.breakers.get(name).map_or(&[], Vec::as_slice),
-            limit: limit(name),
-            ..Columns::default()
-        };
-        components.push(("call", name, columns));
-    }
-    components
 }
 
 fn kinds(series: &Series) -> Vec<&str> {
@@ -226,13 +183,14 @@ mod tests {
             rows[0].join(","),
             "time_s,scope,name,rate,goodput,degraded,failed_timeout,failed_rejected,\
              failed_unavailable,failed_error,failed_aborted,p50_ms,p90_ms,p95_ms,p99_ms,\
-             p99_9_ms,queue_length,utilization,breakers_open"
+             p99_9_ms,queue_length,utilization,breakers_open,failed_share,degraded_share,slow_share,\
+             in_use,wasted,instances_up,failed_starts,oldest_s"
         );
         // Two workloads, four services, one edge with a breaker.
         assert_eq!(rows.len(), 1 + 600 * 7);
         let find = |scope: &str, name: &str| {
             let row = rows.iter().find(|r| r[..3] == ["0.3", scope, name]);
-            row.unwrap()[3..].join(",")
+            row.unwrap()[3..19].join(",")
         };
         assert_eq!(
             find("workload", "shoppers"),

@@ -23,26 +23,43 @@ const MIN_WAIT: f64 = 0.05;
 /// The busiest instance of a service is named if its utilization is above that of all by this much.
 const MIN_IMBALANCE: f64 = 0.05;
 
-/// The three services with the highest utilization.
+/// The three services or pools with the highest utilization. Of a primary and its standbys, it is that of the primary.
 pub(super) fn busiest(record: &RunRecord) -> String {
-    let services = &record.services;
-    let all = services
-        .iter()
-        .filter_map(|(name, service)| Some((name, service.mean("utilization")?)));
-    let busiest = Vec::from_iter(all.sorted_by(|a, b| b.1.total_cmp(&a.1)).take(3));
-    let mut resources = busiest
-        .iter()
-        .map(|(name, _)| utilized_resource(record, name));
-    let common = resources.all_equal_value().ok().flatten();
-    let mut parts = busiest.iter().map(|(name, busy)| {
-        match utilized_resource(record, name).filter(|_| common.is_none()) {
-            Some(resource) => format!("{name} {} of {resource}", share(*busy)),
-            None => format!("{name} {}", share(*busy)),
+    let services = record.services.iter().filter_map(|(name, service)| {
+        let resource = utilized_resource(record, name);
+        let has_standby =
+            (record.groups.get(name)).is_some_and(|group| group.word("protocol") == "standby");
+        match service
+            .mean("busiest_instance.utilization")
+            .filter(|_| has_standby)
+        {
+            Some(busy) => Some((service.word("busiest_instance.name"), resource, busy)),
+            None => Some((&**name, resource, service.mean("utilization")?)),
         }
     });
+    let pools = (record.pools.iter())
+        .filter_map(|(name, pool)| Some((&**name, Some("connections"), pool.mean("utilization")?)));
+    let busiest = Vec::from_iter(
+        chain!(services, pools)
+            .sorted_by(|a, b| b.2.total_cmp(&a.2))
+            .take(3),
+    );
+    let common = busiest
+        .iter()
+        .map(|(_, resource, _)| *resource)
+        .all_equal_value()
+        .ok()
+        .flatten();
+    let mut parts =
+        busiest.iter().map(
+            |(name, resource, busy)| match resource.filter(|_| common.is_none()) {
+                Some(resource) => format!("{name} {} of {resource}", share(*busy)),
+                None => format!("{name} {}", share(*busy)),
+            },
+        );
     let of = common.map_or(String::new(), |resource| format!(" of {resource}"));
     only_if(
-        !services.is_empty(),
+        !busiest.is_empty(),
         format!("Highest mean utilization{of}: {}", parts.join(", ")),
     )
 }

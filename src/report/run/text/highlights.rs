@@ -1,5 +1,6 @@
 //! One line for what a model is about: the time without a leader, the transactions in doubt, the backlog of a queue.
 
+use crate::explain::rows::per_run;
 use crate::units::{count, milliseconds, only_if, percent, plural, seconds};
 use itertools::{Itertools, chain};
 use std::collections::BTreeMap;
@@ -13,28 +14,22 @@ const MIN_THROTTLED: f64 = 0.01;
 
 /// As clauses; those about data first.
 pub(crate) fn all(record: &RunRecord) -> Vec<String> {
-    let each = |entries: &BTreeMap<String, Entry>, line: fn(&str, &Entry) -> Option<String>| {
-        Vec::from_iter(entries.iter().filter_map(|(name, entry)| line(name, entry)))
-    };
-    let with_maxima = |entries: &BTreeMap<String, Entry>,
-                       line: fn(&str, &Entry, &str) -> Option<String>| {
+    let each = |entries: &BTreeMap<String, Entry>,
+                line: fn(&RunRecord, &str, &Entry) -> Option<String>| {
         Vec::from_iter(
             entries
                 .iter()
-                .filter_map(|(name, entry)| line(name, entry, of_maximum(record))),
+                .filter_map(|(name, entry)| line(record, name, entry)),
         )
     };
     let lines = chain!(
-        with_maxima(&record.transactions, in_doubt),
-        with_maxima(&record.transactions, half_done),
+        each(&record.transactions, in_doubt),
+        each(&record.transactions, half_done),
         each(&record.transactions, anomalies),
-        with_maxima(&record.groups, leaderless),
-        with_maxima(&record.groups, stale_reads),
+        each(&record.groups, leaderless),
+        each(&record.groups, stale_reads),
         record.deployments.iter().filter_map(rollback),
-        record
-            .orders
-            .iter()
-            .filter_map(|all| orders(all, of_maximum(record))),
+        record.orders.iter().filter_map(|all| orders(record, all)),
         backlogs(record).into_iter().map(|(_, words)| words),
         detection(record),
         each(&record.services, throttling),
@@ -43,53 +38,67 @@ pub(crate) fn all(record: &RunRecord) -> Vec<String> {
     lines.collect()
 }
 
-fn in_doubt(name: &str, step: &Entry, mean: &str) -> Option<String> {
+/// `3 transactions`, or `2.4 transactions per run` of several runs.
+fn counted(record: &RunRecord, sum: u64, noun: &str) -> String {
+    match record.replications {
+        1 => plural(sum, noun),
+        runs => format!("{} {noun}s per run", per_run(sum as f64 / f64::from(runs))),
+    }
+}
+
+/// A maximum in milliseconds.
+fn longest(record: &RunRecord, entry: &Entry, key: &str) -> Option<String> {
+    Some(milliseconds(entry.mean(key)?) + of_maximum(record))
+}
+
+fn in_doubt(record: &RunRecord, name: &str, step: &Entry) -> Option<String> {
     let left = Some(step.count("left_in_doubt")).filter(|left| *left > 0)?;
-    let longest = milliseconds(step.mean("longest_in_doubt_ms")?);
     Some(format!(
-        "`{name}` leaves {} in doubt for up to {longest}{mean}, with keys locked",
-        plural(left, "transaction")
+        "`{name}` leaves {} in doubt for up to {}, with keys locked",
+        counted(record, left, "transaction"),
+        longest(record, step, "longest_in_doubt_ms")?
     ))
 }
 
-fn half_done(name: &str, step: &Entry, mean: &str) -> Option<String> {
+fn half_done(record: &RunRecord, name: &str, step: &Entry) -> Option<String> {
     let left = Some(step.count("left_half_done")).filter(|left| *left > 0)?;
-    let longest = milliseconds(step.mean("longest_half_done_ms")?);
     Some(format!(
-        "`{name}` leaves {} half done for up to {longest}{mean}",
-        plural(left, "transaction")
+        "`{name}` leaves {} half done for up to {}",
+        counted(record, left, "transaction"),
+        longest(record, step, "longest_half_done_ms")?
     ))
 }
 
-fn anomalies(name: &str, step: &Entry) -> Option<String> {
+fn anomalies(record: &RunRecord, name: &str, step: &Entry) -> Option<String> {
     let anomalies = Some(step.count("anomalies")).filter(|anomalies| *anomalies > 1)?;
-    Some(format!(
-        "{} reads and writes see data that `{name}` may still undo",
-        count(anomalies)
-    ))
+    let anomalies = counted(record, anomalies, "reads and write");
+    Some(format!("{anomalies} see data that `{name}` may still undo"))
 }
 
-fn leaderless(name: &str, group: &Entry, mean: &str) -> Option<String> {
-    let longest = milliseconds(group.mean("leaderless_ms.max")?);
+fn leaderless(record: &RunRecord, name: &str, group: &Entry) -> Option<String> {
+    let longest = longest(record, group, "leaderless_ms.max")?;
     let role = if group.word("protocol") == "standby" {
         "primary"
     } else {
         "leader"
     };
-    Some(match group.count("leaderless_ms.count") {
-        1 => format!("`{name}` has no {role} once, for {longest}"),
-        times => format!(
-            "`{name}` has no {role} {} times, for up to {longest}{mean}",
-            count(times)
-        ),
-    })
+    Some(
+        match (group.count("leaderless_ms.count"), record.replications) {
+            (1, 1) => format!("`{name}` has no {role} once, for {longest}"),
+            (times, _) => format!(
+                "`{name}` has no {role} {}, for up to {longest}",
+                counted(record, times, "time")
+            ),
+        },
+    )
 }
 
-fn stale_reads(name: &str, group: &Entry, mean: &str) -> Option<String> {
+fn stale_reads(record: &RunRecord, name: &str, group: &Entry) -> Option<String> {
     let most = milliseconds(group.mean("staleness_ms.max")?);
     Some(format!(
-        "`{name}` serves {}, up to {most} old{mean}",
-        plural(group.count("stale_reads"), "stale read")
+        "`{name}` serves {}, up to {most} old{}",
+        counted(record, group.count("stale_reads"), "stale read"),
+        of_maximum(record)
     ))
 }
 
@@ -105,14 +114,11 @@ fn rollback(change: &Entry) -> Option<String> {
     })
 }
 
-fn orders(orders: &Entry, mean: &str) -> Option<String> {
-    let (placed, slowest) = (
-        count(orders.count("placed")),
-        milliseconds(orders.mean("completion_ms.max")?),
-    );
-    (orders.count("wrong") == 0).then(|| {
-        format!("none of the {placed} orders of the whole run ends wrong, and the slowest takes {slowest}{mean}")
-    })
+fn orders(record: &RunRecord, orders: &Entry) -> Option<String> {
+    let placed = counted(record, orders.count("placed"), "order");
+    let slowest = longest(record, orders, "completion_ms.max")?;
+    (orders.count("wrong") == 0)
+        .then(|| format!("none of the {placed} ends wrong, and the slowest takes {slowest}"))
 }
 
 /// The queues that had a backlog, the largest first.
@@ -173,7 +179,7 @@ fn detection(record: &RunRecord) -> impl Iterator<Item = String> {
     })
 }
 
-fn throttling(name: &str, service: &Entry) -> Option<String> {
+fn throttling(_: &RunRecord, name: &str, service: &Entry) -> Option<String> {
     let share =
         service.count("quota.throttled") as f64 / service.count("quota.periods").max(1) as f64;
     (share >= MIN_THROTTLED).then(|| {

@@ -10,8 +10,7 @@ mod timeline;
 pub(crate) mod verdict;
 mod workloads;
 
-use crate::explain::diagnosis::{other_problems, write_stories};
-use crate::explain::incident::{Depth, stories};
+use crate::explain::diagnosis::{StoryRoom, other_problems, write_stories};
 use crate::media::document::{Document, Role, WIDE};
 use crate::media::page::Page;
 use crate::sections::assumptions;
@@ -21,7 +20,7 @@ use crate::words::doubts::by_kind;
 use crate::words::{by_key, capital};
 use itertools::Itertools;
 use study::explain::Explanation;
-use study::internal::{Diagnosis, Symptom, explain_and_diagnose, kept_flags};
+use study::internal::{Diagnosis, explain_and_diagnose, kept_flags};
 use study::record::{Entry, RunRecord, Violation, Withheld};
 
 /// Whether a delay in a queue is that of a lost message.
@@ -43,28 +42,26 @@ struct Room {
     /// SLOs, workloads, warnings and highlights.
     rows: usize,
     incidents: usize,
-    depth: Depth,
     has_timeline: bool,
 }
 
 impl Room {
-    const ALL: Self = Self::new(usize::MAX, usize::MAX, Depth::Usual, true);
+    const ALL: Self = Self::new(usize::MAX, usize::MAX, true);
     /// Ever smaller layouts.
     const OF_A_SCREEN: [Self; 7] = [
-        Self::new(8, 4, Depth::Usual, true),
-        Self::new(4, 3, Depth::Usual, true),
-        Self::new(4, 3, Depth::Usual, false),
-        Self::new(3, 2, Depth::Usual, false),
-        Self::new(3, 2, Depth::Brief, false),
-        Self::new(2, 1, Depth::Brief, false),
-        Self::new(1, 1, Depth::Brief, false),
+        Self::new(8, 4, true),
+        Self::new(4, 3, true),
+        Self::new(4, 3, false),
+        Self::new(3, 3, false),
+        Self::new(3, 2, false),
+        Self::new(2, 1, false),
+        Self::new(1, 1, false),
     ];
 
-    const fn new(rows: usize, incidents: usize, depth: Depth, has_timeline: bool) -> Self {
+    const fn new(rows: usize, incidents: usize, has_timeline: bool) -> Self {
         Self {
             rows,
             incidents,
-            depth,
             has_timeline,
         }
     }
@@ -147,11 +144,13 @@ fn layout(
         if room.has_timeline {
             timeline::write(record, room.is_verbose(), style, doc);
         }
-        let mut stories = stories(diagnosis, room.depth);
-        let shown = room.incidents.min(stories.len());
-        stories[..shown].sort_by_key(|story| story.from_s.map_or(u64::MAX, |from_s| from_s as u64));
-        write_stories(&stories, room.incidents, false, doc);
-        other_failures(record, diagnosis, doc);
+        let stories = StoryRoom {
+            stories: room.incidents,
+            has_tails: false,
+            has_settings: false,
+            has_remarks: room.rows > 1,
+        };
+        write_stories(diagnosis, record.replications, stories, doc);
         if room.is_verbose() {
             tables(record, doc);
         }
@@ -159,7 +158,7 @@ fn layout(
         if !room.is_verbose() {
             doc.item(Tone::Plain, 0, &components::busiest(record));
         }
-        if !stories.is_empty() {
+        if !diagnosis.stories.is_empty() {
             let command = format!(
                 "stormglass explain {}{}",
                 folder.unwrap_or("DIR"),
@@ -193,28 +192,6 @@ fn tables(record: &RunRecord, doc: &mut Document) {
     components::pools(&record.pools, doc);
     components::discovery(&record.discovery, doc);
     facts(record, doc);
-}
-
-/// The failures of the table that no incident has, if there are incidents.
-fn other_failures(record: &RunRecord, diagnosis: &Diagnosis, doc: &mut Document) {
-    let failures = diagnosis
-        .incidents
-        .iter()
-        .filter(|incident| incident.symptom == Symptom::Failed);
-    let told: u64 = failures
-        .flat_map(|incident| incident.measured.values())
-        .sum();
-    let all: u64 = record
-        .workloads
-        .values()
-        .map(|own| own.failed() + own.count("unanswered"))
-        .sum();
-    let text = match all.saturating_sub(told) {
-        others if told == 0 || others == 0 => return,
-        1 => "One more request fails.".to_owned(),
-        others => format!("{} more requests fail.", count(others)),
-    };
-    doc.text(Role::Entry("Besides".to_owned()), Tone::Plain, 0, &text);
 }
 
 /// The list of a run's files: the folder as it is to be shown, and their names. Names that differ only in their

@@ -132,7 +132,7 @@ impl ModelParts<'_> {
     }
 
     /// `app.db`, as results name it.
-    fn pool(&self, number: usize) -> String {
+    pub(crate) fn pool(&self, number: usize) -> String {
         let pool = self.model.pools().nth(number);
         let (service, pool) = pool.expect("the world counts the pools of the model");
         format!("{}.{}", self.model.services[service].name, pool.name)

@@ -150,8 +150,10 @@ impl PooledProfiles {
                 });
             let worst = missed.max_by(|a, b| a.2.total_cmp(&b.2));
             let late_ms = late_limit(model, subject).as_millis_f64();
-            let has_default_limit =
-                worst.is_none() && tail_limit(&own).is_none() && tails[&subject] > late_ms;
+            // The delay of a queue has its lost messages, which have no samples above its SLO.
+            let has_default_limit = worst.is_none()
+                && (matches!(subject, Subject::Workload(_)) || tail_limit(&own).is_none())
+                && tails[&subject] > late_ms;
             let (position, limit_ms) = match worst {
                 Some((position, objective, _)) => (position, objective.target),
                 None if has_default_limit => (own.len() + 1, late_ms),

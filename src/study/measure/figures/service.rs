@@ -158,7 +158,7 @@ pub(crate) struct ServiceSize {
     /// Workers, or cores if workers share them.
     pub(crate) busy: WorkerCount,
     /// Workers in any case.
-    workers: WorkerCount,
+    pub(crate) workers: WorkerCount,
     /// The memory of one instance.
     memory: Option<Memory>,
 }

@@ -9,6 +9,8 @@ use model::{Model, Source};
 
 /// A backlog that grows by this share of its arrivals is overloaded, and no warm-up would end that.
 const OVERLOADED: f64 = 0.1;
+/// A workload with a lower availability has an outage, and no warm-up would end that either.
+const MIN_AVAILABILITY: f64 = 0.9;
 
 impl Sample<'_> {
     /// A warning for each latency that still rises after the warm-up, in a model without faults or changes of load.
@@ -26,6 +28,8 @@ impl Sample<'_> {
         {
             let rises = transient.still_rises(warmup, measured)
                 && self.mean(kind.key(name, Figure::Growth)) < Some(OVERLOADED)
+                && (self.mean(kind.key(name, Figure::Availability)))
+                    .is_none_or(|share| share >= MIN_AVAILABILITY)
                 && !(kind == Kind::Workload && model.has_sessions(at))
                 && !model.workloads.iter().any(|it| changes_load(&it.source));
             if rises {

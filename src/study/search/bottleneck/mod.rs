@@ -6,9 +6,9 @@
 mod usage;
 
 use crate::StudyError;
+use crate::diagnosis::content::diagnosis::Factor;
+use crate::diagnosis::incidents::root_causes;
 use crate::measure::exhausted::{QUEUEING, SATURATED};
-use crate::measure::explain::diagnosis::Factor;
-use crate::measure::explain::incidents::root_causes;
 use crate::measure::objectives::Judgement;
 use crate::measure::reach::Reach;
 use crate::record::bottleneck::{Bottleneck, Limit, Resource};

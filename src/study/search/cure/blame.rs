@@ -5,11 +5,11 @@ use super::changes::{Recipe, levers};
 use super::leads::Leads;
 use super::trial::Fix;
 use crate::StudyError;
-use crate::measure::explain::diagnosis::{
+use crate::diagnosis::content::diagnosis::{
     Diagnosis, FiredLimit, Incident, LimitRerun, Side, Symptom, Tail,
 };
-use crate::measure::explain::limits::MAX_LIMITS;
-use crate::measure::explain::reruns::compare_setting;
+use crate::diagnosis::limits::MAX_LIMITS;
+use crate::diagnosis::reruns::compare_setting;
 use crate::record::RunRecord;
 use crate::search::overlap;
 use crate::trials::bench::Bench;

@@ -3,7 +3,7 @@
 use super::change::{Id, Lever};
 use super::changes::Recipe;
 use super::leads::Scope;
-use crate::measure::explain::Effort;
+use crate::diagnosis::Effort;
 use crate::search::is_within;
 use itertools::Itertools;
 use std::collections::BTreeMap;

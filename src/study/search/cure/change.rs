@@ -1,7 +1,7 @@
 //! A change of a model: some levers, each at one of its amounts.
 
 use super::changes::Recipe;
-use crate::measure::explain::Effort;
+use crate::diagnosis::Effort;
 use crate::search::is_within;
 use crate::trials::bench::Bench;
 use itertools::Itertools;

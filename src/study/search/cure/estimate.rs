@@ -2,7 +2,7 @@
 
 use super::change::{Caveat, Change, Fact, Id};
 use super::remedies::is_usual_protection;
-use crate::measure::explain::Effort;
+use crate::diagnosis::Effort;
 use itertools::Itertools;
 
 /// The points of each further step, assumption or new mechanism, and of more effort than a setting.

@@ -12,10 +12,10 @@ use super::shortlist::{MAX_FIXES, Shortlist};
 use super::trial::{Entry, Fix, Trial};
 use super::{blame, outage, reruns, table};
 use crate::StudyError;
-use crate::measure::explain::diagnosis::Diagnosis;
-use crate::measure::explain::fix_table::FixTable;
-use crate::measure::explain::incidents::diagnose;
-use crate::measure::explain::{Cure, CureOutcome, CureSearch, NoHelp};
+use crate::diagnosis::content::diagnosis::Diagnosis;
+use crate::diagnosis::content::fix_table::FixTable;
+use crate::diagnosis::diagnose;
+use crate::diagnosis::{Cure, CureOutcome, CureSearch, NoHelp};
 use crate::measure::lost_work::default_limits;
 use crate::measure::objectives::{Objective, objectives_of};
 use crate::measure::wanted::Wanted;
@@ -28,6 +28,7 @@ use crate::trials::effort::Effort;
 use crate::trials::incident::{RunCost, affordable_reruns, search_budgets};
 use crate::trials::progress::Progress;
 use crate::trials::stress::StressTest;
+use crate::trials::stress::harder;
 use clock::Duration;
 use model::{Loaded, Set, Template};
 
@@ -190,6 +191,7 @@ impl<'a> Question<'a> {
                 .iter()
                 .map(|limit| limit.as_millis_f64())
                 .collect(),
+            doubled: harder::doubled(loaded),
             ..FixTable::default()
         });
         let trial = Trial {
@@ -255,7 +257,9 @@ impl<'a> Question<'a> {
             record.recoveries = outage::recoveries(&trial, run, &leads)?;
         } else if !run.causes.events.is_empty() {
             record.warnings.push(
-                "the run is too long to be repeated with actions during the outage".to_owned(),
+                "mitigations, such as a restart during the outage, were not tried, as the run has too many requests; \
+                 shorten `run.duration` to try them"
+                    .to_owned(),
             );
         }
         Ok(true)

@@ -4,9 +4,9 @@
 use super::change::{Id, Lever, Standing};
 use super::changes::Recipe;
 use super::remedies::{self, Cue};
+use crate::diagnosis::content::diagnosis::{Diagnosis, FiredLimit, Incident, Symptom};
+use crate::diagnosis::diagnose;
 use crate::measure::exhausted::SATURATED;
-use crate::measure::explain::diagnosis::{Diagnosis, FiredLimit, Incident, Symptom};
-use crate::measure::explain::incidents::diagnose;
 use crate::record::bottleneck::{Bottleneck, Limit, Resource};
 use crate::record::mechanism::{Mechanism, Role};
 use crate::record::{RunRecord, edge};

@@ -4,7 +4,7 @@ use super::changes::values_within;
 use super::leads::Leads;
 use super::trial::Trial;
 use crate::StudyError;
-use crate::measure::explain::{Recovery, explain};
+use crate::diagnosis::{Recovery, explain};
 use crate::measure::key::Figure;
 use crate::measure::wanted::Wanted;
 use crate::record::RunRecord;

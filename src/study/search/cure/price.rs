@@ -2,7 +2,7 @@
 //!
 //! Outside of `explain`, a cost includes only those nodes of `node_startup` that the initial instances need.
 
-use crate::measure::explain::Price;
+use crate::diagnosis::Price;
 use crate::search::price;
 use model::{Loaded, Model, Scheduling, Service};
 

@@ -166,7 +166,7 @@ pub(super) fn of(cue: Cue) -> &'static [Remedies] {
             WAITING_OUT, &[Raise("instances")],
         ],
         M::Blocked => &[HARDWARE],
-        M::CircuitBreaker | M::TrialCalls => &[&[Set("circuit_breaker.scope"), Apply(BreakerIgnoresErrors)]],
+        M::CircuitBreaker | M::TrialCalls => &[&[Set("circuit_breaker.released"), Set("circuit_breaker.scope"), Apply(BreakerIgnoresErrors)]],
         M::Ejection => &[&[Apply(EjectionIgnoresErrors), Raise("outlier_ejection.consecutive"), Lower("outlier_ejection.base_ejection_time")]],
         M::Retries => &[FEWER_RETRIES, SHEDDING],
         M::AbandonedWork => &[&[Set("abandoned"), Apply(Deadline), Lower("queue.capacity"), Apply(ConcurrencyLimit), Set("queue.discipline")], FEWER_RETRIES],

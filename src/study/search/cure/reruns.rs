@@ -3,12 +3,13 @@
 
 use super::change::listed;
 use crate::StudyError;
+use crate::diagnosis::content::diagnosis::{Diagnosis, Factor, Incident, Trigger};
+use crate::diagnosis::diagnose;
+use crate::diagnosis::incidents::triggers::left_out as left_out_trigger;
+use crate::diagnosis::reruns::{are_too_few, compare_metric, is_cause, is_no_better};
+use crate::diagnosis::settings::events::events;
+use crate::diagnosis::{Burst, CureSearch, LeftOut, explain_with, stories, unintended};
 use crate::measure::causes::event_label;
-use crate::measure::explain::diagnosis::{Diagnosis, Factor, Incident, Trigger};
-use crate::measure::explain::incidents::diagnose;
-use crate::measure::explain::incidents::triggers::written;
-use crate::measure::explain::reruns::{are_too_few, compare_metric, is_cause, is_no_better};
-use crate::measure::explain::{Burst, CureSearch, LeftOut, explain_with};
 use crate::measure::key::{Figure, Kind, MetricKey};
 use crate::record::limits::short_location;
 use crate::record::mechanism::Mechanism;
@@ -51,7 +52,10 @@ impl Effect {
             return;
         };
         let mut refuted = incident.root_causes.remove(position);
-        refuted.words += ", but a rerun without that does no better";
+        refuted.tell(vec![format!(
+            "{}, but a rerun without that does no better",
+            refuted.clauses[0]
+        )]);
         if incident.root_causes.is_empty() {
             let alike = diagnose(without).incidents.into_iter().filter(|other| {
                 (other.symptom, &other.subject) == (incident.symptom, &incident.subject)
@@ -140,7 +144,7 @@ pub(super) fn leave_out(
     let bursts = explain_with(run, diagnosis).bursts;
     let mut bench = bench.capped(RunCost::cap(run));
     bench.options.seed = Some(run.seed);
-    let singles = candidates(diagnosis, &loaded.model);
+    let singles = candidates(diagnosis, &loaded.model, run.warmup_s);
     let unchecked = singles.len().saturating_sub(most);
     for candidate in singles
         .into_iter()
@@ -181,7 +185,7 @@ pub(super) fn leave_out(
             .filter(|incident| !is_joint || is_open(incident))
         {
             let named = incident.triggers.iter().position(|trigger| {
-                trigger.confirmed.is_none() && trigger.label == candidate.label
+                trigger.confirmed.is_none() && trigger.path.as_ref() == Some(&candidate.path)
             });
             let is_named = named.is_some()
                 || settings(incident, &loaded.model)
@@ -192,6 +196,8 @@ pub(super) fn leave_out(
                 .iter()
                 .find(|tail| tail.subject == incident.subject);
             let (metric, value, is_confirmed) = match incident.burst {
+                // What is there all the time is not due to an event, whatever that adds to the whole run.
+                None if incident.is_background() && candidate.start_s > run.warmup_s => continue,
                 _ if candidate.start_s
                     >= incident.span_s.map_or(run.simulated_s, |[_, end]| end) =>
                 {
@@ -214,15 +220,16 @@ pub(super) fn leave_out(
             }
             let is_unclear =
                 !is_confirmed && metric.is_none() && are_too_few(incident.affected as f64, value);
-            let mut trigger = written(
+            let mut trigger = left_out_trigger(
                 run,
                 &candidate.label,
-                (!is_joint).then(|| candidate.path.clone()),
+                (!is_joint).then_some(&candidate.path),
+                incident.span_s.map_or(run.simulated_s, |[_, end]| end),
             );
             if let Some(effect) = &candidate.effect {
                 trigger.words = format!("`{}` has {}", effect.service, effect.name);
                 // The failures of a burst may only have moved to another time.
-                let all: u64 = run.causes.counts.iter().map(|row| row.count).sum();
+                let all: u64 = unintended(run).map(|row| row.count).sum();
                 let is_refuted = metric.is_some()
                     || is_no_better(incident.affected as f64, value)
                     || left_out.failed_in_all >= all;
@@ -234,9 +241,6 @@ pub(super) fn leave_out(
             }
             incident.triggers.push(Trigger {
                 location: location.clone(),
-                ended_s: incident
-                    .span_s
-                    .and_then(|[_, end]| run.ended_s(&candidate.label, end)),
                 confirmed: (!is_unclear).then_some(is_confirmed),
                 without: Some(value),
                 metric,
@@ -269,6 +273,7 @@ pub(super) fn leave_out(
         // An event comes before a setting that it needs.
         triggers.sort_by_key(|trigger| trigger.start_s.is_none());
     }
+    stories::tell(run, diagnosis);
     if unchecked > 0 {
         diagnosis.notes.push(format!(
             "the {most} likeliest triggers were checked by reruns, and {unchecked} others were not"
@@ -301,8 +306,9 @@ fn missed(run: &RunRecord) -> Vec<String> {
 }
 
 /// The likeliest first: for each incident in turn, what its evidence names, or else the last event before its end.
-fn candidates(diagnosis: &Diagnosis, model: &Model) -> Vec<Candidate> {
-    let events = timeline(model).into_iter().map(|event| Candidate {
+fn candidates(diagnosis: &Diagnosis, model: &Model, warmup_s: f64) -> Vec<Candidate> {
+    let events = events(model, warmup_s);
+    let events = events.map(|event| Candidate {
         label: event_label(model, event.id),
         path: event.path,
         removal: event
@@ -331,7 +337,7 @@ fn candidates(diagnosis: &Diagnosis, model: &Model) -> Vec<Candidate> {
             let named = incident
                 .triggers
                 .iter()
-                .position(|trigger| trigger.label == candidate.label);
+                .position(|trigger| trigger.path.as_ref() == Some(&candidate.path));
             let named = named.or(own
                 .iter()
                 .any(|setting| setting.path == candidate.path)
@@ -453,11 +459,7 @@ fn count_failures(candidate: &Candidate, bursts: &[Burst], without: &RunRecord) 
         (burst.from_s..=burst.to_s).contains(&time.min(without.simulated_s))
     };
     let failed = |is_counted: &dyn Fn(usize) -> bool| {
-        let rows = without
-            .causes
-            .counts
-            .iter()
-            .filter(|row| is_counted(row.window as usize));
+        let rows = unintended(without).filter(|row| is_counted(row.window as usize));
         rows.map(|row| row.count).sum()
     };
     let own = candidate.removal.last();

@@ -8,7 +8,7 @@ use super::ladder::{HELPS, Ladder};
 use super::leads::{Leads, Scope};
 use super::price::Hardware;
 use crate::StudyError;
-use crate::measure::explain::fix_table::{Screened, TriedChange};
+use crate::diagnosis::content::fix_table::{Screened, TriedChange};
 use crate::search::is_within;
 use crate::trials::baseline::KnownWarnings;
 use crate::trials::bench::Bench;

@@ -5,7 +5,7 @@ use super::screen::Screen;
 use super::search::Found;
 use super::trial::{Entry, Fix, Trial};
 use crate::StudyError;
-use crate::measure::explain::{Cure, CureOutcome, CureSearch, Effort};
+use crate::diagnosis::{Cure, CureOutcome, CureSearch, Effort};
 use crate::trials::ranking::Criterion;
 use itertools::Itertools;
 use std::collections::BTreeSet;

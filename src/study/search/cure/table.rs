@@ -4,7 +4,7 @@
 
 use super::trial::{Fix, Trial};
 use crate::StudyError;
-use crate::measure::explain::fix_table::FixTable;
+use crate::diagnosis::content::fix_table::FixTable;
 use crate::record::advice::Unsaved;
 use crate::search::advice::latest;
 use itertools::Itertools;

@@ -5,7 +5,7 @@ use super::setup::Setup;
 use super::timeline::BusiestMonth;
 use super::{Case, Cell, DeploymentCause, Level, LoadRow, Plan, Review, ReviewPlan};
 use crate::StudyError;
-use crate::measure::explain::explain_and_diagnose;
+use crate::diagnosis::explain_and_diagnose;
 use crate::record::{Verdict, edge};
 use crate::search::catalogue::{self, DEPLOYMENTS, Kind, Stage, catalogue, yaml};
 

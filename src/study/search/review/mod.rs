@@ -48,7 +48,7 @@ pub use recommendation::*;
 pub use record::*;
 
 use crate::StudyError;
-use crate::measure::explain::explain;
+use crate::diagnosis::explain;
 use crate::measure::figures::times::Statistic;
 use crate::measure::key::{Figure, Kind, MetricKey};
 use crate::measure::objectives::{Verdict, objectives_of};

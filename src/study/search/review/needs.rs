@@ -2,7 +2,7 @@
 
 use super::proposal::Proposal;
 use super::setup::Setup;
-use crate::measure::explain::Price;
+use crate::diagnosis::Price;
 use crate::search::cure::Hardware;
 use crate::search::{price, rounded};
 use crate::trials::quantity::{number, significant};

@@ -10,7 +10,7 @@ use super::risks::Classes;
 use super::setup::{Part, Setup};
 use super::{Concern, Overload, Recommendation, Review, Together, WithinBudget, loads, safeguards};
 use crate::StudyError;
-use crate::measure::explain::Price;
+use crate::diagnosis::Price;
 use crate::search::catalogue::{DEPLOYMENTS, Kind};
 use crate::trials::conditions::Conditions;
 use crate::trials::stress::lost_work;

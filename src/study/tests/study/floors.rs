@@ -1,11 +1,12 @@
-//! The modules of `measure/explain` import only from their own floor and those below it, and never in a circle.
+//! The modules of `diagnosis` import only from their own floor and those below it, and never in a circle.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
 
 /// From the lowest on.
-const FLOORS: [&str; 9] = [
+const FLOORS: [&str; 11] = [
+    "figure",
     "content",
     "units",
     "settings",
@@ -13,11 +14,12 @@ const FLOORS: [&str; 9] = [
     "causes",
     "limits",
     "incidents",
+    "stories",
     "summary",
     "reruns",
 ];
 
-/// The names below `explain`.
+/// The names below `diagnosis`.
 type Module = Vec<String>;
 type Imports = BTreeMap<Module, BTreeSet<Module>>;
 
@@ -64,9 +66,8 @@ fn paths(source: &str) -> Vec<Module> {
 fn imports(sources: &BTreeMap<Module, String>) -> Imports {
     let target = |from: &Module, path: Module| {
         let ups = path.iter().take_while(|name| *name == "super").count();
-        let (start, rest) = if path.starts_with(&["crate", "measure", "explain"].map(String::from))
-        {
-            (&from[..0], &path[3..])
+        let (start, rest) = if path.starts_with(&["crate", "diagnosis"].map(String::from)) {
+            (&from[..0], &path[2..])
         } else {
             (&from[..from.len().checked_sub(ups)?], &path[ups..])
         };
@@ -115,7 +116,7 @@ fn circles(mut imports: Imports) -> Vec<String> {
 fn the_diagnosis_has_floors_and_no_circle() {
     let mut sources = BTreeMap::new();
     read(
-        &Path::new(env!("CARGO_MANIFEST_DIR")).join("measure/explain"),
+        &Path::new(env!("CARGO_MANIFEST_DIR")).join("diagnosis"),
         &[],
         &mut sources,
     );
@@ -130,7 +131,7 @@ fn a_wrong_import_is_noticed() {
     let sources = [
         ("", "pub use summary::explain;"),
         ("summary", "use super::{causes::{a, b}, units};"),
-        ("units", "fn f() { crate::measure::explain::reruns::g() }"),
+        ("units", "fn f() { crate::diagnosis::reruns::g() }"),
         ("reruns", "// use super::summary::h;"),
         ("causes", ""),
         ("causes a", "use super::b::B;"),

@@ -4,7 +4,14 @@
 use std::fs;
 use std::path::Path;
 
-const ROOMS: [&str; 5] = ["record", "measure", "trials", "search", "store"];
+const ROOMS: [&str; 6] = [
+    "record",
+    "measure",
+    "diagnosis",
+    "trials",
+    "search",
+    "store",
+];
 
 /// The folders of `search` that answer a question. Only `review` may use the others.
 const QUESTIONS: [&str; 10] = [

@@ -4,10 +4,10 @@
 //! are computed in the order of the replications after all have ended.
 
 use crate::StudyError;
+use crate::diagnosis::settings::written::written_limits;
 use crate::measure::causes::profile::{PooledProfiles, needs_profile};
 use crate::measure::combine::Combined;
 use crate::measure::exhausted::Exhaustion;
-use crate::measure::explain::settings::written::written_limits;
 use crate::measure::figures::kind;
 use crate::measure::metrics::{Metric, Metrics};
 use crate::measure::objectives;
@@ -191,7 +191,7 @@ fn record(
         warmup: schedule.warmup_end.since(Instant::ZERO),
     };
     let (series, causes) = (combined.series(), combined.causes());
-    let instances = combined.instance_series();
+    let (instances, further) = (combined.instance_series(), combined.further_series());
     let tails = PooledProfiles::tails(&combined.pooled);
     // With many services the windows are most of the memory, which the figures can use again.
     let mut times = Pooled {
@@ -268,6 +268,7 @@ fn record(
         causes,
         wall_s: 0.0,
     };
+    record.set_further_series(further);
     for (service, series) in instances {
         record.set_instance_series(&service, series);
     }

@@ -2,7 +2,7 @@
 
 use super::{StressTest, of_slos};
 use crate::StudyError;
-use crate::measure::explain::fix_table::{Border, Stress};
+use crate::diagnosis::content::fix_table::{Border, Stress};
 use crate::trials::baseline::Cascade;
 use crate::trials::effort::Effort;
 use crate::trials::outcome::Outcome;

@@ -2,6 +2,7 @@
 //!
 //! A config change, a recorded load or delay, and a crash without an end have no size, and so do not get harder.
 
+use crate::diagnosis::content::fix_table::Stress;
 use crate::trials::bench::Bench;
 use crate::trials::conditions::{Conditions, LoadLevel};
 use crate::trials::quantity::{number, written};
@@ -46,7 +47,16 @@ pub(super) fn scaled(
     Some(conditions)
 }
 
-/// Scales faults, releases, batches and steps in the load. A rollout gets harder by slower starts.
+/// The keys that make the triggers twice as hard, each with its value in the model and the new one.
+pub(crate) fn doubled(loaded: &Loaded) -> Vec<[String; 3]> {
+    let sets = triggers(loaded, Stress::HarderTriggers.factors().0).into_iter();
+    Vec::from_iter(sets.map(|set| {
+        let today = loaded.sources.value(&set.path).unwrap_or_default();
+        [set.path, today, set.value]
+    }))
+}
+
+/// Scales faults, releases, batches and steps in the load. A rollout gets harder by slower starts and colder code.
 fn triggers(Loaded { model, sources }: &Loaded, size: f64) -> Vec<Set> {
     let rolled_out = model
         .deployments
@@ -86,8 +96,11 @@ fn resized(
         ["for" | "mttr", ..]
         | ["latency" | "slow_disk", "add", ..]
         | ["startup"]
+        | ["warm_up", "for"]
         | ["startup", "boot", ..] => (dimension == Dimension::Duration).then_some(size * today),
-        ["slow" | "slow_disk" | "surge", "factor"] | ["change", "slow"] => rise_from(1.0),
+        ["slow" | "slow_disk" | "surge", "factor"] | ["change" | "warm_up", "slow"] => {
+            rise_from(1.0)
+        }
         ["errors" | "loss", "ratio"] | ["change", "errors" | "corrupt"] => {
             Some((size * today).min(1.0))
         }

@@ -4,14 +4,14 @@
 //! are finalists, which `search::choose` ranks.
 
 mod border;
-mod harder;
+pub(crate) mod harder;
 mod losses;
 
 pub(crate) use harder::slower;
 pub(crate) use losses::{lasting_harm, loss, lost_work};
 
 use crate::StudyError;
-use crate::measure::explain::fix_table::{Stress, StressResult};
+use crate::diagnosis::content::fix_table::{Stress, StressResult};
 use crate::measure::metrics::Unit;
 use crate::measure::objectives::Judgement;
 use crate::measure::wanted::Wanted;

@@ -54,6 +54,10 @@ pub(crate) const P99_9: Measure = measure("p99.9", Color::Blue5, ValueFormat::Mi
 
 /// Busy workers ÷ workers.
 pub(crate) const BUSY: Measure = measure("worker utilization", Color::Blue, ValueFormat::Share);
+/// The same of a service whose workers share cores.
+pub(crate) const BUSY_CORES: Measure = measure("core utilization", Color::Blue, ValueFormat::Share);
+/// The share of workers that hold a request.
+pub(crate) const IN_USE: Measure = measure("workers in use", Color::Blue, ValueFormat::Share);
 /// The share of workers that are busy with requests whose callers had given up.
 pub(crate) const WASTED: Measure = measure("wasted", Color::Black, ValueFormat::Share);
 /// A service's queue.

@@ -117,7 +117,7 @@ pub(super) fn settings(site: &Site<'_>) -> Vec<Setting> {
         // These describe the requests.
         None if matches!(&*key.id, "rate_limit.cost" | "rate_limit.keys") => false,
         None if is_within(owner, "policies") || is_within(&key.name, "admission") => {
-            key.value.and_then(Amount::read).is_some()
+            key.value.and_then(Amount::read).is_some() || site.leads.has_fired(&key.path)
         }
         None => {
             site.leads.has_fired(&key.path)

@@ -24,7 +24,7 @@ mod tests;
 
 use super::change::{Change, Id, Lever, Step};
 use super::leads::Leads;
-use crate::measure::explain::Effort;
+use crate::diagnosis::Effort;
 
 pub(crate) use keys::{Setting, policy_settings};
 use model::internal::{conflicts, mean_time_ns};

@@ -3,7 +3,7 @@
 use super::keys::{Setting, settings};
 use super::owner::Part;
 use super::site::{Site, edit};
-use crate::measure::explain::Effort;
+use crate::diagnosis::Effort;
 use crate::search::catalogue::yaml;
 use crate::search::cure::amount::{Amount, with_times};
 use crate::search::cure::change::{Caveat, Edit, Id, Lever};

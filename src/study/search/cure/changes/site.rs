@@ -2,7 +2,7 @@
 
 use super::owner::{Owner, Part};
 use super::software::{self, Balancing, Software};
-use crate::measure::explain::Effort;
+use crate::diagnosis::Effort;
 use crate::search::cure::change::{Caveat, Edit, Fact, Lever, listed};
 use crate::search::cure::leads::Leads;
 use itertools::Itertools;

@@ -5,7 +5,7 @@
 use super::Recipe::{self, *};
 use super::owner::Part;
 use super::site::Site;
-use crate::measure::explain::Effort;
+use crate::diagnosis::Effort;
 use crate::search::cure::amount::Amount;
 use crate::search::cure::change::{Id, Lever};
 use crate::search::is_within;

@@ -1,7 +1,7 @@
 //! The changes that are offered where the software of a call is known.
 
 use super::{Leads, levers};
-use crate::measure::explain::Effort;
+use crate::diagnosis::Effort;
 use crate::search::cure::Lever;
 use model::{Loaded, Set};
 

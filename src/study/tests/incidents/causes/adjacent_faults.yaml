@@ -6,6 +6,6 @@ workloads: {u: {target: api.get, arrivals: {deterministic: {rate: 50/s}}}}
 faults: [{at: 5s, for: 2s, errors: {service: api, ratio: 100%}}, {at: 7s, for: 4s, errors: {service: api, ratio: 100%}}]
 
 #> fixes
-#= search.left_out[?is_cause[0]].path == ['faults.0', 'faults.1']
-#= search.left_out[0].failed[0] | @ >= `196` && @ <= `204`
-#= search.left_out[1].failed[0] | @ >= `98` && @ <= `102`
+#= search.left_out[?is_cause[0]].path == ['faults.1', 'faults.0']
+#= search.left_out[1].failed[0] | @ >= `196` && @ <= `204`
+#= search.left_out[0].failed[0] | @ >= `98` && @ <= `102`

@@ -10,4 +10,4 @@ workloads: {u: {target: db.get, policy: p, arrivals: {deterministic: {rate: 140/
 
 #> explain
 #= diagnosis.incidents[0].root_causes[0].mechanism == 'hot_instance'
-#~ Its balancer has weights
+#~ its balancer has weights

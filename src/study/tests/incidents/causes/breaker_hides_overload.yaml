@@ -7,4 +7,4 @@ workloads: {u: {target: db.get, policy: p, arrivals: {deterministic: {rate: 100/
 #> explain
 #= diagnosis.incidents[0].root_causes[0].[mechanism, at] == ['workers', 'db']
 #= contains(diagnosis.incidents[0].made_worse[*].mechanism, 'circuit_breaker')
-#~ but its callers need 100
+#~ at times has no free workers

@@ -1,4 +1,5 @@
-# All consumers are down from 10 s to 130 s. The incident has the times at which late messages were published.
+# All consumers are down from 10 s to 130 s. The incident lasts until no message is older than the SLO allows. The backlog of 120 s
+# falls by a second each second, as the consumers are twice as fast as the load.
 run: {duration: 6m, warmup: 10s}
 slo: {queues: {q: {delay: {p99: 60s}}}}
 services:
@@ -10,4 +11,4 @@ faults: [{at: 10s, for: 2m, crash: {service: lab}}]
 
 #> explain
 #= diagnosis.incidents[0].root_causes[0].[mechanism, behind.mechanism, behind.at] == ['no_consumer', 'down', 'lab']
-#= diagnosis.incidents[0].span_s | [0] > `9` && [0] < `11` && [1] > `125` && [1] < `135`
+#= diagnosis.incidents[0].span_s | [0] > `9` && [0] < `11` && [1] > `185` && [1] < `195`

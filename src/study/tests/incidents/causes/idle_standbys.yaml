@@ -6,4 +6,4 @@ workloads: {u: {target: db.get, policy: p, arrivals: {poisson: {rate: 20/s}}}}
 
 #> explain
 #= diagnosis.incidents[0].root_causes[0].[mechanism, at] == ['hot_instance', 'db']
-#~ Requests go to its leader
+#~ requests go to its leader

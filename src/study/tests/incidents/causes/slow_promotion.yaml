@@ -10,7 +10,7 @@ faults: [{at: 30s, crash: {leader: db, mode: blackhole}}]
 
 #> diagnose
 #= diagnosis.incidents[0].root_causes[0].[mechanism, at] == ['failover', 'db']
-#~ 20 s, until a standby is promoted
+#~ no primary, until a standby is promoted
 
 #> advice
 #= fixes[0].ids == ['cut:replication.promotion'] && length(fixes[1:] | [?drawbacks == `[]`]) == `0`

@@ -6,11 +6,11 @@ workloads: {u: {target: db.get, arrivals: {deterministic: {rate: 100/s}}}}
 faults: [{at: 30s, slow: {service: db, factor: 4}}]
 
 #> explain
-#~ can serve about 50 req/s, but its callers need 100
+#~ has no free workers
 
 #> explain
 # Four instances are half busy, and requests still queue.
 #+ faults=[]
 #+ services.db.instances=4
 #+ services.db.endpoints.get=[compute: {exponential: {mean: 20ms}}]
-#~ but at times no free workers
+#~ at times has no free workers

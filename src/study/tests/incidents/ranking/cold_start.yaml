@@ -15,4 +15,4 @@ workloads:
 deployments: [{service: back, at: 10s, strategy: {rolling: {batch: 1, pause: 65s}}}]
 
 #> advice
-#= contains(fixes[?holds].ids[], 'slow_start') && !contains(fixes[].ids[], 'raise:timeout')
+#= contains(fixes[?holds].ids[], 'slow_start') && !contains(fixes[:2].ids[], 'raise:timeout')

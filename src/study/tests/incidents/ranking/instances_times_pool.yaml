@@ -18,4 +18,4 @@ workloads:
 #> fixes lower:pools.size raise:connections.max
 #= diagnosis.incidents[0].root_causes[].mechanism == ['connections']
 #= max(fixes[].settings."services.api.pools.db.size") <= `5` && min(fixes[].settings."services.db.connections.max") >= `300`
-#~ `api` has opened them
+#~ `api` has opened its connections

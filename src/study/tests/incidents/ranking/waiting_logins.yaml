@@ -14,4 +14,4 @@ faults:
 #= contains(fixes[?holds].ids[], 'bulkhead') && length(fixes[?ids == ['set:abandoned']].drawbacks[] | [?contains(@, '`logins` take over')]) == `1`
 # One of two workloads is lost for 90 of 240 s, which is 18.75 %.
 #= fixes[?ids == ['bulkhead']] | [0].results[0].lost_work | mean > `0.16` && mean < `0.21`
-#~ The call to `backend.get` has no timeout
+#~ the call to `backend.get` has no timeout

@@ -169,12 +169,9 @@ fn an_incident_begins_when_successes_stop() {
 }
 
 #[test]
-fn the_instances_that_are_up_are_a_number_that_occurred() {
-    assert!(
-        first(&case("early_switch")).root_causes[0]
-            .words
-            .contains("2 of 6")
-    );
+fn an_overload_names_the_instances_that_are_missing() {
+    let words = &first(&case("early_switch")).root_causes[0].words;
+    assert!(words.contains("short of instances"), "{words}");
 }
 
 #[test]

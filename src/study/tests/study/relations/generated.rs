@@ -1,7 +1,7 @@
 //! Each rule on random variants of its example. Where it warns, its fault does the harm in nine of ten variants. After its
 //! advice, and where it is silent, the fault does that harm in none.
 
-use super::{DB_HANGS, Example, failed, failed_or_late};
+use super::{Example, failed, failed_or_late};
 use model::Set;
 use model::internal::conflicts;
 use rand_xoshiro::Xoshiro256PlusPlus;

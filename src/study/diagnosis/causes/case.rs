@@ -1,0 +1,172 @@
+//! The evidence for one root cause of an incident, and the questions that several rules ask of it.
+
+use crate::diagnosis::content::diagnosis::Reason;
+use crate::diagnosis::evidence::view::View;
+use crate::diagnosis::evidence::witness::{Witness, leading, ranked};
+use crate::record::mechanism::Mechanism;
+use crate::record::{Cause, CauseKind, edge};
+
+/// A statement about the evidence is made without its share if it holds for this much, so that no other one holds for more.
+pub(super) const MIN_SHARE_OF_EVIDENCE: f64 = 0.5;
+/// A second holder is named if it has this part of the share of the first.
+const SIMILAR_SHARE: f64 = 0.5;
+
+pub(super) struct Case<'a> {
+    /// The time in which most of the evidence lies.
+    pub(super) view: View<'a>,
+    pub(super) mechanism: Mechanism,
+    pub(super) at: &'a str,
+    /// The clause of its rule.
+    pub(super) clause: String,
+    pub(super) witnesses: &'a [&'a Witness<'a>],
+    /// What most holders wait for, or the failure to which the mechanism mostly reacts; and its main clause.
+    pub(super) behind: Option<(Reason, String)>,
+}
+
+impl<'a> Case<'a> {
+    pub(super) fn service(&self) -> &'a str {
+        edge::callee(self.at)
+    }
+
+    /// The key that most of the evidence has.
+    pub(super) fn most<K: Ord>(&self, key: impl Fn(&'a Witness<'a>) -> Option<K>) -> Option<K> {
+        most(self.witnesses.iter().copied(), key)
+    }
+
+    /// What the record calls the thing that the root cause is due to, such as `liveness probe of web`.
+    pub(super) fn due_to(&self) -> Option<&'a str> {
+        self.most(|witness| Some(&*witness.chain.get(witness.root)?.due_to.as_ref()?.label))
+    }
+
+    /// The call for which those wait that hold the resource.
+    pub(super) fn awaited(&self) -> Option<&'a str> {
+        self.most(awaited)
+    }
+
+    /// The endpoints whose requests were seen to hold the resource, with their shares; the largest first.
+    fn sampled_holders(&self) -> Vec<(&'a str, f64)> {
+        let held = self
+            .witnesses
+            .iter()
+            .filter_map(|witness| Some((holder(witness)?, witness.weight)));
+        let (all, known) = (
+            self.witnesses
+                .iter()
+                .map(|witness| witness.weight)
+                .sum::<f64>(),
+            ranked(held),
+        );
+        if known.iter().map(|(_, weight)| weight).sum::<f64>() < MIN_SHARE_OF_EVIDENCE * all {
+            return Vec::new();
+        }
+        shares(known)
+    }
+
+    /// The endpoints of the service by their shares of its requests in progress. At a call, only those of its caller count.
+    fn requests_in_progress(&self) -> Vec<(&'a str, f64)> {
+        let calls = self.view.record.series.edges.iter().filter(|(call, _)| {
+            edge::callee(call) == self.service()
+                && (edge::caller(self.at) == self.at || edge::caller(call) == edge::caller(self.at))
+        });
+        let open = calls.filter_map(|(call, series)| {
+            Some((edge::target(call), self.view.mean(&series.in_flight)?))
+        });
+        shares(ranked(open.filter(|(_, requests)| *requests > 0.0)))
+    }
+
+    /// The endpoint whose requests hold most of the resource.
+    pub(super) fn holder(&self) -> Option<&'a str> {
+        let crowd = || (self.mechanism == Mechanism::Cores).then(|| self.requests_in_progress());
+        Some(
+            self.sampled_holders()
+                .first()
+                .copied()
+                .or_else(|| crowd()?.first().copied())?
+                .0,
+        )
+    }
+
+    /// A clause about workers, connections, slots or locks, with who holds them and what those do meanwhile.
+    pub(super) fn with_holders(&self, state: String) -> String {
+        let holders = self.sampled_holders();
+        let first = holders.first().map(|(first, _)| *first);
+        let own = || (self.witnesses.iter().copied()).filter(|witness| holder(witness) == first);
+        let is_connecting = |witness: &Witness<'_>| {
+            (witness.behind().iter().any(|link| link.is_connecting())).then_some(())
+        };
+        let doing = match (most(own(), is_connecting), most(own(), awaited)) {
+            (Some(()), _) => Some("open connections".to_owned()),
+            (None, call) => call.map(|call| format!("wait for `{}`", edge::target(call))),
+        };
+        // Where all requests are alike, it says nothing that they hold it.
+        let (who, kinds) = match self.mechanism {
+            Mechanism::Lock => ("transactions of", self.view.record.transactions.len()),
+            _ => ("requests for", self.view.endpoints_in_use(self.service())),
+        };
+        let who = match holders[..] {
+            _ if kinds < 2 => None,
+            [(first, part), (second, other), ..] if other >= SIMILAR_SHARE * part => (part + other
+                >= MIN_SHARE_OF_EVIDENCE)
+                .then(|| format!("{who} `{first}` and `{second}`")),
+            [(first, MIN_SHARE_OF_EVIDENCE..), ..] => Some(format!("{who} `{first}`")),
+            _ => None,
+        };
+        match (who, doing) {
+            (Some(who), Some(doing)) => format!("{state}, as {who} hold them while they {doing}"),
+            (Some(who), None) => format!("{state}, as {who} hold most of them"),
+            (None, Some(doing)) => format!("{state}, as requests hold them while they {doing}"),
+            (None, None) => state,
+        }
+    }
+
+    /// The endpoint with most of the requests in progress, if the service has others.
+    pub(super) fn crowd(case: &Case<'_>) -> Option<String> {
+        match case.requests_in_progress()[..] {
+            [(first, part @ MIN_SHARE_OF_EVIDENCE..), (_, other), ..]
+                if other < SIMILAR_SHARE * part =>
+            {
+                Some(format!("most requests in progress are for `{first}`"))
+            }
+            _ => None,
+        }
+    }
+
+    /// That nothing limits the wait of the holders for a callee that an event has hit.
+    pub(super) fn missing_timeout(case: &Case<'_>) -> Option<String> {
+        let call = case.most(|witness| witness.event_link().and(awaited(witness)))?;
+        case.view
+            .lacks_timeout(call)
+            .then(|| format!("the call to `{}` has no timeout", edge::target(call)))
+    }
+}
+
+fn most<'a, K: Ord>(
+    witnesses: impl Iterator<Item = &'a Witness<'a>>,
+    key: impl Fn(&'a Witness<'a>) -> Option<K>,
+) -> Option<K> {
+    leading(witnesses, key)
+        .filter(|(_, share)| *share >= MIN_SHARE_OF_EVIDENCE)
+        .map(|(key, _)| key)
+}
+
+fn shares(weights: Vec<(&str, f64)>) -> Vec<(&str, f64)> {
+    let total: f64 = weights.iter().map(|(_, weight)| weight).sum();
+    weights
+        .into_iter()
+        .map(|(name, weight)| (name, weight / total))
+        .collect()
+}
+
+/// Work that waits for a core has no holder of its own, but the queue before it has.
+fn holder<'a>(witness: &Witness<'a>) -> Option<&'a str> {
+    let links = witness.chain.iter().take(witness.root + 1).rev();
+    links
+        .take_while(|link| link.at == witness.place())
+        .find_map(|link| link.holder())
+}
+
+fn awaited<'a>(witness: &Witness<'a>) -> Option<&'a str> {
+    let is_step = |link: &&&Cause| !matches!(link.what, CauseKind::InVain | CauseKind::Missed);
+    let step = witness.behind().iter().find(is_step)?;
+    (step.what == CauseKind::Waiting).then_some(&*step.at)
+}

@@ -1,0 +1,109 @@
+//! The mechanisms between a root cause and the users, and the retries and the useless work that add to its load.
+
+use super::policies::plugin;
+use super::{clause, factor};
+use crate::diagnosis::content::diagnosis::{Factor, Reason};
+use crate::diagnosis::evidence::view::View;
+use crate::diagnosis::evidence::witness::{
+    FIGURES_MARGIN, MIN_LOAD_FACTOR, Witness, core_windows, mechanisms, ranked,
+};
+use crate::measure::exhausted::SATURATED;
+use crate::record::mechanism::{Mechanism as M, Role};
+use crate::record::{RunRecord, edge};
+use itertools::Itertools;
+
+/// A mechanism made an incident worse if it lies on the way of this share of the root cause's evidence.
+const MIN_WORSE_SHARE: f64 = 0.2;
+const MAX_WORSE: usize = 2;
+
+pub(crate) fn made_worse(
+    record: &RunRecord,
+    root: &Factor,
+    witnesses: &[&Witness<'_>],
+) -> Vec<Factor> {
+    let view = View {
+        record,
+        windows: core_windows(witnesses.iter().copied(), FIGURES_MARGIN),
+    };
+    let total: f64 = witnesses.iter().map(|witness| witness.weight).sum();
+    let parts = witnesses.iter().flat_map(|witness| {
+        on_the_way(root, witness).map(|reason| (reason, witness.weight / total))
+    });
+    let parts = ranked(parts)
+        .into_iter()
+        .filter(|(_, part)| *part >= MIN_WORSE_SHARE);
+    let mut factors = Vec::from_iter(parts.map(|(reason, part)| {
+        let at = &reason.at;
+        let words = match reason.mechanism {
+            M::Workers if view.has_endless_queue(at) => {
+                format!("that holds up the workers of `{at}`, whose queue has no limit")
+            }
+            M::Workers => format!("that holds up the workers of `{at}`"),
+            M::AbandonedWork if view.has_endless_queue(at) => {
+                format!(
+                    "`{at}` queues requests without limit and works for callers that have given up"
+                )
+            }
+            mechanism => plugin(&view, mechanism, at).unwrap_or_else(|| clause(&reason)),
+        };
+        Factor {
+            // Any consumer without free workers lets its messages wait.
+            is_minor: matches!(reason.mechanism, M::Prefetch | M::Partition),
+            ..factor(&view, reason, part * root.share, vec![words])
+        }
+    }));
+    if let Some(retries) = retries(&view, root) {
+        factors.insert(factors.len().min(MAX_WORSE - 1), retries);
+    }
+    factors.truncate(MAX_WORSE);
+    factors
+}
+
+fn on_the_way(root: &Factor, witness: &Witness<'_>) -> impl Iterator<Item = Reason> + use<> {
+    let steps = mechanisms(&witness.chain)
+        .into_iter()
+        .filter(|&(mechanism, position)| {
+            let is_at_root = witness.chain[position].at == root.at;
+            match mechanism.role() {
+                _ if mechanism == M::AbandonedWork => {
+                    is_at_root && root.mechanism.grows_with_load()
+                }
+                Role::Resource => {
+                    position < witness.root && !(is_at_root && mechanism == M::Workers)
+                }
+                Role::Reaction => position < witness.root && mechanism != M::Redelivery,
+                _ => false,
+            }
+        });
+    let reasons =
+        steps.map(|(mechanism, position)| Reason::new(mechanism, &witness.chain[position].at));
+    reasons.sorted().dedup()
+}
+
+/// The call on the way to an overload that has the most attempts.
+fn retries(view: &View<'_>, root: &Factor) -> Option<Factor> {
+    let service = edge::callee(&root.at);
+    let upstream = view.upstream(service);
+    let calls = view
+        .record
+        .series
+        .edges
+        .keys()
+        .filter(|call| upstream.contains(edge::callee(call)));
+    let retried = calls.filter_map(|call| Some((call, view.attempts(call)?)));
+    let (call, attempts) = retried
+        .max_by(|a, b| a.1.total_cmp(&b.1))
+        .filter(|(_, attempts)| *attempts >= MIN_LOAD_FACTOR && root.mechanism.grows_with_load())?;
+    let (caller, target) = (edge::caller(call), edge::target(call));
+    let words = format!("`{caller}` adds to the load with retries of `{target}`");
+    // Retries go with every overload. They are a part of its cause only if it has more than it can serve,
+    // and the first attempts alone would fit.
+    let is_cause = matches!(root.mechanism, M::Workers | M::Cores)
+        && view
+            .offered_load(service)
+            .is_some_and(|load| (SATURATED..=attempts).contains(&load));
+    Some(Factor {
+        is_minor: !is_cause,
+        ..factor(view, Reason::new(M::Retries, call), root.share, vec![words])
+    })
+}

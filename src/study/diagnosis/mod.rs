@@ -1,0 +1,46 @@
+//! Explains a run: what went wrong, and why.
+//!
+//! The record has the chain of causes of every failed request, and a profile of where requests spent their time. Nothing is
+//! simulated: the same record gives the same answer.
+//!
+//! The modules are floors. Each uses only those before it, which `tests/study/floors.rs` checks:
+//!
+//! | floor | purpose |
+//! | --- | --- |
+//! | `figure` | a measured value with its unit, its subject and its period |
+//! | `content`, `units` | the plain data of an answer; numbers in words |
+//! | `settings` | the limits and the events of the model, as they are written |
+//! | `evidence` | what the record shows: its events, bursts of failures, the state of services, the root cause in each chain |
+//! | `causes` | one rule for each mechanism: its clauses, which have no measured figure, and its rows |
+//! | `limits` | the limits that the evidence has met. They are only suspected, so they are shown once a rerun confirms them |
+//! | `incidents` | divides a run into incidents, and weighs their causes into a diagnosis |
+//! | `stories` | the incidents of one trigger as they are shown: what happens, and rows of figures before and during it |
+//! | `summary` | an [`Explanation`]: the same evidence counted by burst, event and chain |
+//! | `reruns` | what a rerun confirms or refutes |
+
+mod causes;
+pub(crate) mod content;
+mod evidence;
+pub(crate) mod figure;
+pub(crate) mod incidents;
+pub(crate) mod limits;
+pub(crate) mod reruns;
+pub(crate) mod settings;
+pub(crate) mod stories;
+mod summary;
+mod units;
+
+pub use content::cure::{
+    Cure, CureOutcome, CureSearch, CuredFigure, Effort, LeftOut, NoHelp, Price, Recovery,
+};
+pub use content::explanation::{
+    Advice, Background, Burst, BurstWorkload, ChainCount, DegradedAnswers, End, Explanation,
+    Finding, FindingKind, Impact, PathStep, Peak, Root, RootKind,
+};
+pub(crate) use evidence::bursts::unintended;
+pub use stories::diagnose;
+pub use summary::explain;
+pub(crate) use summary::{explain_and_diagnose, explain_with};
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,187 @@
+//! Decides whether an event is a cause, by comparing the run with one without that event.
+
+use super::content::cure::{CureSearch, LeftOut};
+use super::content::diagnosis::{Incident, Symptom, Tail};
+use super::content::explanation::{Burst, Explanation};
+use super::evidence::bursts::{MIN_SHARE_OF_BURST, unintended};
+use crate::measure::figures::times::Statistic;
+use crate::measure::key::{Figure, MetricKey};
+use crate::record::profile::queue_of;
+use crate::record::{FaultSpan, RunRecord};
+
+/// An event is a cause only if leaving it out prevents this share of the harm; the second if the evidence does not name it,
+/// as any change may move a chance episode.
+const MIN_SPARED: (f64, f64) = (0.25, 0.5);
+/// Two counts differ by more than chance from so many standard deviations on.
+const CLEAR: f64 = 3.0;
+/// A setting is not confirmed if the whole rerun loses this many times as much work. Less may be chance.
+const MAX_OTHER_HARM: f64 = 1.05;
+/// A fallback responds at once, so full responses in its place may be late in this share of all requests.
+const LOST_FOR_FULL_RESPONSES: f64 = 0.01;
+
+impl Explanation {
+    /// Sets `is_cause` in the `left_out` of a search, and measures the onset and end of each burst from its causes.
+    pub fn check_causes(&mut self, record: &RunRecord, search: &mut CureSearch) {
+        for it in &mut search.left_out {
+            let bursts = self.bursts.iter().enumerate();
+            it.is_cause = Vec::from_iter(bursts.map(|burst| is_cause(record, it, burst)));
+        }
+        for (at, burst) in self.bursts.iter_mut().enumerate() {
+            let checked = search
+                .left_out
+                .iter()
+                .filter(|it| it.is_cause[at].is_some());
+            if checked.clone().next().is_some() {
+                let causes = checked.filter(|it| it.is_cause[at] == Some(true));
+                time_by(record, &Vec::from_iter(causes), burst);
+            }
+        }
+    }
+}
+
+/// `None` if the event begins after the burst, or if the rerun has no requests during the burst.
+pub(crate) fn is_cause(
+    record: &RunRecord,
+    it: &LeftOut,
+    (at, burst): (usize, &Burst),
+) -> Option<bool> {
+    let first = spans(record, it).next();
+    if first.is_some_and(|span| span.from_s >= burst.to_s) || it.requests[at] == 0 {
+        return None;
+    }
+    // If the rerun has fewer requests, its failures are scaled up to the same number.
+    let (failed, ended) = (it.failed[at] as f64, it.requests[at] as f64);
+    let without = failed * (burst.requests as f64 / ended).max(1.0);
+    let spared = burst.failed as f64 - without;
+    let own = burst.roots.iter().filter(|root| root.label == it.cause);
+    let met = own.map(|root| root.failed).sum::<u64>() as f64;
+    let is_met = first.is_some() && met >= MIN_SHARE_OF_BURST * burst.failed as f64;
+    let all: u64 = unintended(record).map(|row| row.count).sum();
+    let (all, left) = (all as f64, it.failed_in_all as f64);
+    let burst_shrinks = spared > CLEAR * (burst.failed as f64 + without).sqrt();
+    let is_not_moved = all - left >= MIN_SPARED.0 * spared;
+    let run_is_cured = left < MIN_SPARED.0 * all && all - left > CLEAR * (all + left).sqrt();
+    // Unless the chains name the event, the burst may have vanished by chance, or moved to another time.
+    let has_evidence = is_met || burst_shrinks && is_not_moved || run_is_cured;
+    let least = if is_met { MIN_SPARED.0 } else { MIN_SPARED.1 };
+    Some(spared >= least * burst.failed as f64 && has_evidence)
+}
+
+/// Whether a rerun has spared most of the failures of a burst, but these are so few that it may be chance.
+pub(crate) fn are_too_few(failed: f64, without: f64) -> bool {
+    let spared = failed - without;
+    spared >= MIN_SPARED.1 * failed && spared <= CLEAR * (failed + without).sqrt()
+}
+
+/// Whether a rerun without a mechanism has about as many failures in a burst, or more.
+pub(crate) fn is_no_better(failed: f64, without: f64) -> bool {
+    failed - without < MIN_SPARED.0 * failed
+}
+
+/// For an incident that is no burst: its metric, the value of that in a rerun `without` an event, and whether this confirms
+/// the event.
+pub(crate) fn compare_metric(
+    [with, without]: [&RunRecord; 2],
+    incident: &Incident,
+    tail: Option<&Tail>,
+    is_named: bool,
+) -> Option<(String, f64, bool)> {
+    let tail_metric = if queue_of(&incident.subject).is_some() {
+        Figure::Delay(Statistic::P99)
+    } else {
+        Figure::Latency(Statistic::P99)
+    };
+    // The metric, and its value where nothing is wrong.
+    let (metric, healthy) = match incident.symptom {
+        Symptom::Failed => (Figure::Availability, 1.0),
+        Symptom::Degraded => (Figure::Degraded, 0.0),
+        Symptom::DeadLetters | Symptom::Lost => (Figure::Lost, 0.0),
+        Symptom::WrongOrders => (Figure::Wrong, 0.0),
+        Symptom::Stuck => (Figure::Stuck, 0.0),
+        Symptom::LostWrites => (Figure::LostWrites, 0.0),
+        Symptom::RolledBack => return None,
+        Symptom::Slow => (
+            tail?
+                .objective
+                .as_deref()
+                .and_then(Figure::named)
+                .unwrap_or(tail_metric),
+            tail?.ordinary.mean_ms,
+        ),
+    };
+    let metric = MetricKey::of_subject(&incident.subject, metric).to_string();
+    let [now, value] = [with, without].map(|record| record.metrics.get(&metric)?.mean);
+    let spared = 1.0 - (value? - healthy) / (now? - healthy);
+    // A few failures are clear, too, if the rerun has none at all.
+    let is_clear = value? == healthy
+        || spared * incident.affected as f64 > CLEAR * (incident.affected as f64).sqrt();
+    Some((
+        metric,
+        value?,
+        if is_named {
+            spared >= MIN_SPARED.0
+        } else {
+            spared >= MIN_SPARED.1 && is_clear
+        },
+    ))
+}
+
+/// The same for a rerun with another value of a setting. A burst is judged by its failures, and has no metric. `None` if the
+/// rerun cannot tell.
+pub(crate) fn compare_setting(
+    [run, rerun]: [&RunRecord; 2],
+    incident: &Incident,
+    tail: Option<&Tail>,
+) -> Option<(Option<String>, f64, bool)> {
+    // A setting may only move the harm: from slow requests to failed ones, from dead letters to a backlog, or to another time.
+    let lost_work = MetricKey::of_subject(&incident.subject, Figure::LostWork).to_string();
+    let [before, after] = [run, rerun].map(|record| record.metrics.get(&lost_work)?.mean);
+    let slack = if incident.symptom == Symptom::Degraded {
+        LOST_FOR_FULL_RESPONSES
+    } else {
+        0.0
+    };
+    let is_moved = after > before.map(|share| MAX_OTHER_HARM * share + slack);
+    let Some([from_s, to_s]) = incident.burst.and(incident.span_s) else {
+        let (metric, value, is_better) =
+            compare_metric([run, rerun], incident, tail, incident.misses_slo)?;
+        return Some((Some(metric), value, is_better && !is_moved));
+    };
+    let failed = |record: &RunRecord| {
+        let during = unintended(record).filter(|row| {
+            (from_s..=to_s).contains(
+                &((f64::from(row.window) + 0.5) * record.series.window_s).min(record.simulated_s),
+            )
+        });
+        during
+            .filter(|row| row.workload == incident.subject)
+            .map(|row| row.count)
+            .sum::<u64>() as f64
+    };
+    let [before, after] = [run, rerun].map(failed);
+    let is_better = !is_moved && before - after >= MIN_SPARED.0 * before;
+    (!is_better || after == 0.0 || before - after > CLEAR * (before + after).sqrt())
+        .then_some((None, after, is_better))
+}
+
+/// The times at which an event was active. Empty for settings and changes of load.
+fn spans<'a>(record: &'a RunRecord, it: &'a LeftOut) -> impl Iterator<Item = &'a FaultSpan> {
+    let events = record.causes.events.iter();
+    events.filter(|span| record.causes.key_of(span) == Some(&it.path))
+}
+
+/// Measures the onset and the end of a burst from its causes alone.
+fn time_by(record: &RunRecord, causes: &[&LeftOut], burst: &mut Burst) {
+    let first = burst.roots.first().map(|root| &root.label);
+    if causes.iter().all(|it| Some(&it.cause) != first) {
+        burst.root_to_user_s = None;
+    }
+    let ends = causes.iter().map(|it| {
+        let begun = spans(record, it).filter(|span| span.from_s < burst.to_s);
+        let end = begun.map(|span| span.to_s).reduce(f64::max);
+        end.filter(|end| *end < record.simulated_s - 1e-9)
+    });
+    let last = ends.collect::<Option<Vec<f64>>>();
+    let last = last.and_then(|ends| ends.into_iter().reduce(f64::max));
+    burst.end.after_root_s = last.map(|end| burst.to_s - end);
+}
