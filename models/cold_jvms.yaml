@@ -8,7 +8,7 @@
 #
 # Neither remedy is enough alone. A balancer with a slow start spares new instances, but only where old ones are left to
 # do the work (23,000 fail). One instance at a time, each 90 s after the one before, leaves enough warm ones, but each
-# new one gets its eighth of the requests at once, which is too much for it (22,000 fail). Both together lose none, and
+# new one gets its eighth of the requests at once, which is too much for it (21,000 fail). Both together lose none, and
 # take 15 minutes.
 #
 # The numbers are plausible, not measured.

@@ -5,8 +5,8 @@
 # What it shows: the steps of a rollback, and what happens to the orders.
 # - The rolling update replaces one of three instances at a time. At first most charges still go to the old
 #   version, so the detector sees few errors.
-# - The rollback stops the queues, restores the ledger to its state before the change (which undoes the wrong
-#   charges and also the right ones made since), puts the old version of payment back, probes it, and replays
+# - The rollback stops the queues, restores the ledger to its state before the change (which undoes all
+#   charges made since, also the right ones), puts the old version of payment back, probes it, and replays
 #   the charges.
 # - Each replayed charge confirms its order again. No effect happens twice, thanks to `once`, the idempotency
 #   key of a write.

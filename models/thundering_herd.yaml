@@ -4,7 +4,7 @@
 #
 # What it shows: until the first copy of a page is ready, each request for it has it rendered once more. 4,000 such
 # jobs wait at the renderer, most of them for pages that the caches have by then, and requests for the other pages time
-# out for 20 s. With `coalesce`, one request for each page and instance has it rendered, and the others wait for its
+# out for half a minute. With `coalesce`, one request for each page and instance has it rendered, and the others wait for its
 # response: 200 jobs wait, and failures end after 2 s. Go's `singleflight`, Varnish and nginx (`proxy_cache_lock`) do this.
 # The numbers are made up.
 #

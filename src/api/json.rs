@@ -117,6 +117,7 @@ enum Content {
 #[serde(rename_all = "snake_case")]
 enum Part {
     Page,
+    Markdown,
     Report,
     Files,
 }
@@ -130,6 +131,9 @@ enum Reply<R> {
         /// The summary as text.
         #[serde(skip_serializing_if = "Option::is_none")]
         page: Option<String>,
+        /// The same as Markdown.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        markdown: Option<String>,
         /// The HTML report, if this kind of result has one.
         #[serde(skip_serializing_if = "Option::is_none")]
         report: Option<String>,
@@ -178,6 +182,7 @@ impl Project {
         let files = wanted(Part::Files).map(files).transpose()?;
         Ok(Reply::Answered {
             page: wanted(Part::Page).map(|it| it.page(&Style::default())),
+            markdown: wanted(Part::Markdown).and_then(Render::markdown),
             report: wanted(Part::Report).and_then(|it| it.report(None)),
             files: files.into_iter().flatten().filter_map(as_text).collect(),
             answer,

@@ -127,8 +127,8 @@ impl<R: 'static> Job<R> {
         }
     }
 
-    pub(crate) fn map<T: 'static>(self, change: fn(R) -> T) -> Job<T> {
-        let work = move |progress: &Progress| Ok((self.work)(progress)?.map(change));
+    pub(crate) fn map<T: 'static>(self, change: impl FnOnce(R) -> T + Send + 'static) -> Job<T> {
+        let work = move |progress: &Progress| Ok((self.work)(progress)?.map_once(change));
         Job {
             is_parallel: self.is_parallel,
             real_code: self.real_code,
@@ -165,6 +165,10 @@ impl<R> Answer<R> {
 
     /// The same answer with its result changed.
     pub fn map<T>(self, change: fn(R) -> T) -> Answer<T> {
+        self.map_once(change)
+    }
+
+    fn map_once<T>(self, change: impl FnOnce(R) -> T) -> Answer<T> {
         Answer {
             result: change(self.result),
             warnings: self.warnings,

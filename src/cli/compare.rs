@@ -15,6 +15,7 @@ use study::compare::{Correction, Precision};
 #[command(after_help = "\
 Examples:
   stormglass compare shop.yaml shop-with-hedges.yaml
+  stormglass compare shop.yaml --setting saga --setting xa --scenario 'bank down' --format markdown
   stormglass compare old.yaml new.yaml --under-faults --format markdown
   stormglass compare shop.yaml --with policies.pay.retry.attempts=1 --scenario all
   stormglass compare shop.yaml --with 'none: policies.pay.retry.attempts=1' \\
@@ -28,8 +29,13 @@ pub(crate) struct CompareArgs {
     #[arg(long = "with", value_name = "[NAME:] PATH=VALUE")]
     with: Vec<Written<Variant>>,
 
-    /// Compare in this scenario of the model; repeat it, or give `all`, for a table of settings by scenarios. Without `--with`,
-    /// the scenarios that change neither faults nor load are the settings.
+    /// Compare the model with this scenario of it, as a setting to choose from; can be repeated. The row without a fault is then
+    /// always there, and nothing unnamed is added.
+    #[arg(long = "setting", value_name = "NAME", conflicts_with = "under_faults")]
+    settings: Vec<String>,
+
+    /// Compare in this scenario of the model; repeat it, or give `all`, for a table of settings by scenarios. Without `--with` or
+    /// `--setting`, the scenarios that change neither faults nor load are the settings.
     #[arg(
         long = "scenario",
         value_name = "NAME",
@@ -127,6 +133,7 @@ pub(crate) fn compare(args: &CompareArgs) -> Result<Exit, Exit> {
     request.as_assumed = args.assumptions.as_assumed;
     let mut rank = api::RankRequest::default();
     (rank.compare, rank.verbose) = (request, args.verbose);
+    rank.setting = Some(args.settings.clone()).filter(|names| !names.is_empty());
     rank.scenario.clone_from(&args.scenarios);
     let print = |result: &RankedComparison| match args.output.format {
         Format::Latex => print_latex(&api::internal::comparison_latex(result)),

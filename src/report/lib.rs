@@ -92,8 +92,12 @@ pub fn html(found: &SavedResult, about: &About) -> String {
 pub mod internal {
     pub use crate::capacity::designs::{designs_document, designs_files};
     pub use crate::compare::latex::{ranking_latex, scenarios_latex};
-    pub use crate::compare::ranking::{ranking_charts, ranking_document, ranking_tables};
-    pub use crate::compare::scenarios::{scenarios_charts, scenarios_document, scenarios_tables};
+    pub use crate::compare::ranking::{
+        ranking_charts, ranking_document, ranking_record, ranking_tables,
+    };
+    pub use crate::compare::scenarios::{
+        scenarios_charts, scenarios_document, scenarios_record, scenarios_tables,
+    };
     pub use crate::explain::diagnosis::diagnosis_document;
     pub use crate::media::chart::missing_character;
     pub use crate::media::latex::Latex;

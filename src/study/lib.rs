@@ -81,6 +81,7 @@ pub mod internal {
     pub use crate::search::bottleneck::is_short;
     pub use crate::search::capacity::question::CapacityQuestion;
     pub use crate::search::compare::{
+        context::{DecisionContext, Described},
         ranking::{RankedSetting, Ranking},
         scenarios::{PlannedRow, ScenarioTable, TableColumn, TableRow},
         timeline::SettingTimeline,
@@ -101,6 +102,7 @@ pub mod internal {
     pub use crate::search::weakest::tipping::{
         AsWritten, BlamedSetting, TippingDetail, TippingRelief, detail, unmeasured,
     };
+    pub use crate::trials::changed::changed_paths;
     pub use crate::trials::fairness::changes_conditions;
     pub use crate::trials::ranking::{
         Criterion, Evidence, Lead, Placing, RankInput, Rationale, TradeOff,

@@ -1,11 +1,13 @@
 //! The mistakes of a model, what is probably unintended in it, and what it assumes.
 
 use crate::error::diagnostics;
+use crate::project::Input;
 use crate::request::request;
 use crate::{
     Answer, Diagnostic, Error, Job, PlannedSweep, Progress, Project, Question, Render, Style,
 };
-use model::{Document, Model, Part, Place};
+use model::internal::warning_in_scenarios;
+use model::{Document, Loaded, Model, Part, Place, Scenario, Set};
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -140,6 +142,8 @@ impl CheckResult {
         self.valid = true;
         self.doubts = model::doubts([&loaded]);
         self.warnings = diagnostics(&model::lint(&loaded));
+        let in_scenarios = scenario_warnings(&input, &loaded, &scenarios, &project.sets);
+        self.warnings.extend(diagnostics(&in_scenarios));
         self.assumptions = loaded.sources.assumptions().iter().map(assumed).collect();
         self.scenarios = scenarios.into_iter().map(|one| one.name).collect();
         if with_places {
@@ -147,6 +151,31 @@ impl CheckResult {
         }
         Ok(input.warnings())
     }
+}
+
+/// The warnings that only scenarios have. Those that several share stand once.
+fn scenario_warnings(
+    input: &Input,
+    loaded: &Loaded,
+    scenarios: &[Scenario],
+    sets: &[Set],
+) -> Vec<model::Diagnostic> {
+    let mut all = Vec::from_iter(model::lint(loaded).into_iter().map(|own| (own, Vec::new())));
+    let of_model = all.len();
+    for scenario in scenarios {
+        let changed = input.model(&[&scenario.sets, sets].concat());
+        for warning in changed.iter().flat_map(model::lint) {
+            let is_same = |own: &model::Diagnostic| {
+                (own.key(), own.message()) == (warning.key(), warning.message())
+            };
+            match all.iter_mut().find(|(own, _)| is_same(own)) {
+                Some((_, names)) => names.push(&*scenario.name),
+                None => all.push((warning, vec![&*scenario.name])),
+            }
+        }
+    }
+    let own = all[of_model..].iter();
+    Vec::from_iter(own.map(|(warning, names)| warning_in_scenarios(loaded, names, warning)))
 }
 
 fn is_experiment(text: &str) -> bool {

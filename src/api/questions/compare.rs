@@ -138,6 +138,7 @@ impl CompareRequest {
                         ..ranking
                     },
                     by_scenario: None,
+                    context: None,
                     verbose: false,
                 },
             ))

@@ -13,6 +13,7 @@ mod explain;
 mod export;
 mod fit;
 pub(crate) mod import;
+mod layout;
 mod outline;
 mod proof;
 mod rank;

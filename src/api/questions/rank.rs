@@ -1,25 +1,31 @@
 //! A comparison with its settings ranked.
 
 use super::compare::{CompareRequest, inputs};
+use super::layout::Layout;
 use crate::request::request;
 use crate::values::values;
 use crate::{Error, File, Job, Project, Question, Render, Style};
+use itertools::{Itertools, chain};
 use report::internal::{Latex, ranking_charts, ranking_document, ranking_latex, ranking_tables};
+use report::internal::{ranking_record, scenarios_record};
 use report::internal::{scenarios_charts, scenarios_document, scenarios_latex, scenarios_tables};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::mem::take;
 use study::compare::{Comparison, SettingRecord};
-use study::internal::{Ranking, ScenarioTable};
+use study::internal::{DecisionContext, Ranking, ScenarioTable, command_line};
 
 request! {
     /// What `stormglass compare` does: compares settings, ranks them, and says which to take.
     RankRequest {
         /// The settings, and how they are compared.
         compare: CompareRequest,
-        /// The scenarios to compare them in, or `all`. Without other settings, the scenarios that change neither faults nor load
-        /// are the settings.
+        /// The scenarios of the model that are settings to choose from. With this key, `scenario` names only conditions, nothing
+        /// unnamed is added, and the row `no fault` is always there.
+        setting: Option<Vec<String>>,
+        /// The scenarios to compare them in, `no fault`, or `all`. Without other settings, the scenarios that change neither faults
+        /// nor load are the settings.
         scenario: Vec<String>,
         /// Its page has every pair, and not only the ranked table.
         verbose: bool,
@@ -37,6 +43,9 @@ pub struct RankedComparison {
     /// The settings in each of several scenarios. The other keys then repeat the first scenario.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) by_scenario: Option<ScenarioTable>,
+    /// The system, the settings and the scenarios in words; absent in results of older versions.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) context: Option<DecisionContext>,
     #[serde(skip)]
     pub(super) verbose: bool,
 }
@@ -46,11 +55,13 @@ fn is_empty(ranking: &Ranking) -> bool {
 }
 
 impl RankedComparison {
-    fn document(&self, verbose: bool) -> report::Document {
+    /// The decision record, which may end with the differences of all pairs.
+    fn record(&self, has_pairs: bool) -> report::Document {
         let shown = self.for_people();
+        let context = shown.context.as_ref();
         match &shown.by_scenario {
-            Some(table) => scenarios_document(table, verbose),
-            None => ranking_document(&shown.comparison, &shown.ranking, verbose),
+            Some(table) => scenarios_record(table, context, has_pairs),
+            None => ranking_record(&shown.comparison, &shown.ranking, context, has_pairs),
         }
     }
 
@@ -71,7 +82,8 @@ impl RankedComparison {
         let is_ambiguous = |other: &SettingRecord| {
             other.name == first.model || other.model == first.model && other.file != first.file
         };
-        if settings.iter().any(is_ambiguous) {
+        let mut described = self.context.iter().filter_map(|all| all.settings.first());
+        if settings.iter().any(is_ambiguous) || described.any(|own| !own.keys.is_empty()) {
             return Cow::Borrowed(self);
         }
         let name = |own: &String| {
@@ -83,6 +95,9 @@ impl RankedComparison {
         };
         let mut shown = self.clone();
         shown.comparison.settings[0].name.clone_from(&first.model);
+        for described in shown.context.iter_mut().flat_map(|all| &mut all.settings) {
+            described.name = name(&described.name);
+        }
         shown.ranking.decision = self.ranking.decision.map(name);
         shown
             .ranking
@@ -98,6 +113,10 @@ impl RankedComparison {
             for row in &mut table.scenarios {
                 row.comparison.settings[0].name.clone_from(&first.model);
                 row.metrics = take(&mut row.metrics)
+                    .into_iter()
+                    .map(|(own, all)| (name(&own), all))
+                    .collect();
+                row.timelines = take(&mut row.timelines)
                     .into_iter()
                     .map(|(own, all)| (name(&own), all))
                     .collect();
@@ -132,31 +151,89 @@ impl Question for RankRequest {
 
     fn prepare(self, project: &Project) -> Result<Job<RankedComparison>, Error> {
         let inputs = inputs(project, &self.compare.others, &self.compare.settings)?;
-        let variants = values(&self.compare.with);
-        let job = match &self.scenario[..] {
-            [] => self.compare.job(inputs, &project.sets, variants)?,
-            names => self
-                .compare
-                .in_scenarios(inputs, &project.sets, variants, names)?,
-        };
-        Ok(if self.verbose {
-            job.map(|ranked| RankedComparison {
-                verbose: true,
-                ..ranked
-            })
-        } else {
-            job
-        })
+        let (sets, verbose, command) = (&project.sets, self.verbose, self.command(project));
+        let layout = Layout::of(&self, &inputs, sets)?;
+        let cells = layout.cells(&inputs, sets)?;
+        // The job reports the models that cannot be read.
+        let context = layout.context(&inputs, sets, &cells[cells.len() - 1]).ok();
+        let job = self.compare.in_layout(inputs, sets, layout, cells)?;
+        Ok(job.map(move |ranked| RankedComparison {
+            context: context.map(|context| DecisionContext { command, ..context }),
+            verbose,
+            ..ranked
+        }))
     }
+}
+
+impl RankRequest {
+    /// The same as a command; `None` if it has settings that flags cannot state.
+    fn command(&self, project: &Project) -> Option<String> {
+        let (request, usual) = (&self.compare, CompareRequest::default());
+        let files = chain([&project.file], &request.others);
+        let mut words = Vec::from_iter(files.map(|file| file.display().to_string()));
+        let mut add = |flag: &str, values: Vec<String>| {
+            words.extend(
+                values
+                    .into_iter()
+                    .flat_map(|value| [format!("--{flag}"), value]),
+            );
+        };
+        add("with", texts(&request.with));
+        for own in &request.settings {
+            let sets = values(&own.set);
+            let sets = sets.strip_prefix(&project.sets[..]);
+            let sets = sets.filter(|sets| own.file == project.file && !sets.is_empty())?;
+            add(
+                "with",
+                vec![format!("{}: {}", own.name, sets.iter().join("; "))],
+            );
+        }
+        add("setting", texts(self.setting.iter().flatten()));
+        if self.setting.as_ref().is_some_and(Vec::is_empty) {
+            return None;
+        }
+        add("scenario", self.scenario.clone());
+        add("set", texts(&project.sets));
+        add("seed", texts(request.seed));
+        add("replications", texts(request.replications));
+        add("metric", request.metrics.clone());
+        add("precision", texts(&request.precision));
+        let has_most =
+            request.precision.is_some() && request.max_replications != usual.max_replications;
+        add(
+            "max-replications",
+            texts(has_most.then_some(request.max_replications)),
+        );
+        add(
+            "correction",
+            texts((request.correction != usual.correction).then_some("bonferroni")),
+        );
+        add("time", texts(&request.time));
+        words.extend(request.as_assumed.then(|| "--as-assumed".to_owned()));
+        Some(command_line(chain(
+            ["compare"],
+            words.iter().map(String::as_str),
+        )))
+    }
+}
+
+fn texts(all: impl IntoIterator<Item = impl ToString>) -> Vec<String> {
+    all.into_iter().map(|one| one.to_string()).collect()
 }
 
 impl Render for RankedComparison {
     fn page(&self, style: &Style) -> String {
-        report::internal::page(&self.document(self.verbose), style)
+        let (shown, verbose) = (self.for_people(), self.verbose);
+        let added = shown.context.as_ref().map_or(&[][..], |all| &all.added);
+        let document = match &shown.by_scenario {
+            Some(table) => scenarios_document(table, added, verbose),
+            None => ranking_document(&shown.comparison, &shown.ranking, added, verbose),
+        };
+        report::internal::page(&document, style)
     }
 
     fn markdown(&self) -> Option<String> {
-        Some(self.document(self.verbose).markdown())
+        Some(self.record(self.verbose).markdown())
     }
 
     fn files(&self) -> Result<Vec<File>, Error> {
@@ -172,6 +249,6 @@ impl Render for RankedComparison {
     }
 
     fn report(&self, title: Option<&str>) -> Option<String> {
-        Some(report::internal::html(&self.document(true), title))
+        Some(report::internal::html(&self.record(true), title))
     }
 }

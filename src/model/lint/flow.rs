@@ -11,6 +11,8 @@ use std::cmp::Reverse;
 
 /// A higher rate per second counts as infinite.
 const MAX: f64 = 1e18;
+/// So many limits behind each other are followed.
+const MAX_LIMITS_IN_A_ROW: usize = 3;
 
 /// The rates at every endpoint and call, and the load on every service.
 pub(super) struct Flow {
@@ -45,13 +47,41 @@ pub(super) struct Channel {
     pub(super) sites: Vec<usize>,
     /// By layer: the rate of calls that reach it.
     pub(super) entering: Vec<f64>,
+    /// The share of calls that its limits let pass.
+    passed: f64,
     /// By layer and site: how often the layer runs the call, and its mean time in nanoseconds.
     layers: Vec<Vec<(f64, f64)>>,
 }
 
 impl Flow {
     pub(super) fn new(graph: &Graph<'_>, answers: &Answers) -> Self {
-        let visits = answers.visits(graph);
+        let mut admitted = vec![1.0; graph.sites.len()];
+        let mut flow = Self::with_visits(graph, answers, &answers.visits(graph));
+        // A request that a limit rejects does not come to its later steps, and so not to their limits.
+        for _ in 0..MAX_LIMITS_IN_A_ROW {
+            let now = flow.admitted(graph);
+            if now == admitted {
+                break;
+            }
+            admitted = now;
+            let visits = answers.behind_limits(graph, &admitted).visits(graph);
+            flow = Self::with_visits(graph, answers, &visits);
+        }
+        flow
+    }
+
+    /// By site: the share of its attempts that pass the limits of its policy and of its callee.
+    fn admitted(&self, graph: &Graph<'_>) -> Vec<f64> {
+        let mut shares = vec![1.0; graph.sites.len()];
+        for channel in &self.channels {
+            let callee = graph.service_of(&graph.sites[channel.sites[0]]);
+            let share = channel.passed * self.accepted(graph, callee);
+            channel.sites.iter().for_each(|site| shares[*site] = share);
+        }
+        shares
+    }
+
+    fn with_visits(graph: &Graph<'_>, answers: &Answers, visits: &[f64]) -> Self {
         let demands: Vec<Utilization> = (0..graph.endpoints.len())
             .map(|endpoint| demand(graph, answers, endpoint))
             .collect();
@@ -163,6 +193,7 @@ impl Channel {
             Scope::Service => number,
             Scope::Instance => number * f64::from(graph.model.services[service].instances),
         };
+        self.passed = 1.0;
         for (index, layer) in graph.layers(site).iter().enumerate() {
             let runs = &self.layers[index];
             let sum: f64 = rates.iter().sum();
@@ -192,6 +223,7 @@ impl Channel {
                 None
             };
             let share = most.map_or(1.0, |most| if sum > most { most / sum } else { 1.0 });
+            self.passed *= share;
             for (rate, (runs, _)) in rates.iter_mut().zip(runs) {
                 *rate = (*rate * share * runs).min(MAX);
             }
@@ -202,7 +234,7 @@ impl Channel {
 
 /// The peak rate of a workload within the run; `None` if it depends on the answers (closed workloads), or if
 /// all requests arrive at one instant.
-pub(super) fn offered(source: &Source, duration: Duration) -> Option<f64> {
+pub fn offered(source: &Source, duration: Duration) -> Option<f64> {
     match source {
         Source::Poisson(profile) | Source::Deterministic(profile) => {
             let begun = profile
@@ -288,6 +320,7 @@ fn channels(graph: &Graph<'_>, answers: &Answers) -> Vec<Channel> {
                 through(graph, layers, answers.attempt[site], &mut record);
             }
             Channel {
+                passed: 1.0,
                 entering: vec![0.0; layers.len()],
                 layers: seen,
                 sites,

@@ -43,10 +43,13 @@ mod unused_changes;
 mod unused_settings;
 mod warnings;
 
+use crate::syntax::problem::{Problem, Span};
 use crate::syntax::report::Diagnostic;
+use crate::syntax::tree::Node;
 use crate::types::{Loaded, Model};
 use answer::Answers;
 use flow::Flow;
+pub use flow::offered;
 use graph::Graph;
 use hot_keys::HotKey;
 use miette::Severity;
@@ -75,6 +78,29 @@ pub(crate) fn unreached_services(model: &Model) -> Vec<String> {
     let services = model.services.iter().enumerate();
     let unreached = services.filter(|(id, _)| !reached[graph.endpoints_of(*id)].contains(&true));
     unreached.map(|(_, service)| service.name.clone()).collect()
+}
+
+/// A warning of a model in some of its scenarios. It points at the first of them, and `check --strict` lets it pass.
+pub fn warning_in_scenarios(loaded: &Loaded, names: &[&str], warning: &Diagnostic) -> Diagnostic {
+    let entries = loaded.sources.scenarios.iter().flat_map(Node::entries);
+    let key = entries.map(|(key, _)| key).find(|key| key.text == names[0]);
+    let noun = if names.len() > 1 {
+        "scenarios"
+    } else {
+        "scenario"
+    };
+    let message = format!(
+        "in the {noun} `{}`: {}",
+        names.join("`, `"),
+        warning.message
+    );
+    let mut problem = Problem::new(key.map_or(Span::START, |key| key.span), message);
+    problem.help.clone_from(&warning.help);
+    Diagnostic {
+        key: warning.key.clone(),
+        severity: Severity::Advice,
+        ..loaded.sources.describe(&problem)
+    }
 }
 
 /// Whether a warning is about a risk in the modelled system that `check --strict` lets pass.

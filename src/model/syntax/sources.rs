@@ -179,7 +179,7 @@ impl Sources {
     }
 
     /// A problem as a diagnostic, with its file, line and key.
-    fn describe(&self, problem: &Problem) -> Diagnostic {
+    pub(crate) fn describe(&self, problem: &Problem) -> Diagnostic {
         let text = &self.texts[problem.span.source as usize];
         let key = text.tree.as_ref().map_or_else(
             || text.base.clone(),

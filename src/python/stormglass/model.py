@@ -278,6 +278,7 @@ class Model(Searches):
         self,
         others: Model | Iterable[Model] | Mapping[str, Model | Changes] = (),
         *,
+        setting: Texts = (),
         scenario: Texts = (),
         seed: int | None = None,
         replications: int | None = None,
@@ -297,8 +298,10 @@ class Model(Searches):
         Args:
             others: Models, which are called B, C and so on. Or, by name, models or changes of
                 this one: `{"once": {"policies.charge.retry.attempts": 1}}`.
-            scenario: The scenarios to compare them in, or `"all"`. Without `others`, the scenarios
-                that change neither faults nor load are the settings.
+            setting: The scenarios of this model that are settings to choose from. With it, nothing
+                unnamed is added, and the row without a fault is always there.
+            scenario: The scenarios to compare them in, or `"all"`. Without `others` or `setting`,
+                the scenarios that change neither faults nor load are the settings.
             replications: Runs of each setting, or with `precision` their initial number; by
                 default the model's, or 10.
             metrics: Such as `"shoppers.latency.p99"`; by default each workload's main metrics.
@@ -323,7 +326,11 @@ class Model(Searches):
             time=optional(time),
         )
         ranked = request(
-            "rank", compare=asked["compare"], scenario=texts(scenario), verbose=verbose
+            "rank",
+            compare=asked["compare"],
+            setting=texts(setting) or None,
+            scenario=texts(scenario),
+            verbose=verbose,
         )
         return Comparison(project.ask(ranked, threads, progress))
 

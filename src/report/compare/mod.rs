@@ -6,6 +6,7 @@ mod over_time;
 pub(crate) mod overall;
 mod page;
 pub(crate) mod ranking;
+mod record;
 mod runs;
 pub(crate) mod scenarios;
 pub(crate) mod sentences;

@@ -59,7 +59,12 @@ pub(super) fn pairs(record: &Comparison, doc: &mut Document) {
                 doc.item(Tone::Faint, 2, change);
             }
         }
-        verdicts(record, setting, UNFOLDED / (record.settings.len() - 1), doc);
+        verdicts(
+            record,
+            setting,
+            Some(UNFOLDED / (record.settings.len() - 1)),
+            doc,
+        );
     }
 }
 
@@ -118,18 +123,18 @@ pub(crate) fn with_opening(
     })
 }
 
-/// A sentence for each difference of a setting. HTML shows at most so many `unfolded`.
+/// A sentence for each difference of a setting. HTML shows at most so many `unfolded`, or else all.
 pub(crate) fn verdicts(
     record: &Comparison,
     setting: &SettingRecord,
-    unfolded: usize,
+    unfolded: Option<usize>,
     doc: &mut Document,
 ) {
     let all = by_importance(record, setting);
     let significant = all.iter().filter(|d| is_significant(d)).count();
-    let unfolded = significant.min(unfolded.max(1));
+    let unfolded = unfolded.map(|most| significant.min(most.max(1)));
     for (at, d) in all.iter().enumerate() {
-        if at == unfolded {
+        if Some(at) == unfolded {
             doc.fold(all.len() - at);
         }
         // A sentence shows the direction itself.

@@ -1,17 +1,19 @@
 //! A comparison as one table of ranked settings, with the one to take and what that costs.
 
+use super::chart;
+use super::over_time::OverTime;
 use super::page::{by_importance, changes, compare_document, mark, pairs, warnings, with_opening};
 use super::runs::Shown;
 use super::sentences::{is_load, is_noticed, is_significant, several, verdict};
-use super::{chart, over_time};
 use crate::media::chart::slide;
 use crate::media::data::DataTable;
-use crate::media::document::{Cell, Document, Media, Table};
+use crate::media::document::{Cell, Document, Table};
 use crate::media::{Error, File};
 use crate::sections::criteria::{self, SHORTFALL, shortfalls};
 use crate::style::{Tone, verdict_mark};
 use crate::units::only_if;
 use crate::units::{figure, listed, plural, recovered_of, recovery_time};
+use crate::words::capital;
 use crate::words::metric::metric;
 use crate::words::ranking::{Conditions, choice, reasons};
 use crate::words::shorten::broken;
@@ -21,7 +23,7 @@ use study::Better;
 use study::compare::{Comparison, Difference, SettingRecord, Verdict};
 use study::internal::Statistic;
 use study::internal::{Criterion, Figure, Kind, MetricKey};
-use study::internal::{RankedSetting, Ranking};
+use study::internal::{DecisionContext, RankedSetting, Ranking};
 use study::objectives::Verdict as Slos;
 
 /// The most metrics in the table, warnings below it, and effects in a sentence.
@@ -35,29 +37,69 @@ const MIN_METRICS: usize = 5;
 pub(super) const HEADING_WIDTH: usize = 10;
 pub(super) const NO_ADVICE: &str = "No setting is advised: they differ in their load, faults, SLOs or duration, or a run did not finish";
 
-/// The ranked table. If it is `verbose`, each pair follows.
-pub fn ranking_document(record: &Comparison, ranking: &Ranking, verbose: bool) -> Document {
+/// The decision record. With `has_pairs`, it ends with each setting against the first.
+pub fn ranking_record(
+    record: &Comparison,
+    ranking: &Ranking,
+    context: Option<&DecisionContext>,
+    has_pairs: bool,
+) -> Document {
     if ranking.settings.is_empty() {
         return compare_document(record);
     }
-    let ranked = Ranked { record, ranking };
+    let ranked = Ranked {
+        record,
+        ranking,
+        is_whole: true,
+    };
+    Document::write(|doc| {
+        doc.is_comment = true;
+        ranked.write_decision(&[], doc);
+        super::record::subject(record, context, doc);
+        doc.section("ranking", "Results");
+        ranked.write_table(usize::MAX, doc);
+        super::record::over_time(OverTime::of_ranking(record, ranking).as_slice(), doc);
+        crate::sections::assumptions::write(record.assumptions.as_ref(), doc);
+        super::record::method(&[record], context, doc);
+        doc.violations(record.violations);
+        doc.warnings(record.stopped.as_slice());
+        doc.warnings(&warnings(record));
+        if has_pairs {
+            super::record::pairs(&[(None, record)], doc);
+        }
+    })
+}
+
+/// The ranked table for a terminal, with the sentences on what was `added`. If it is `verbose`, each pair follows.
+pub fn ranking_document(
+    record: &Comparison,
+    ranking: &Ranking,
+    added: &[String],
+    verbose: bool,
+) -> Document {
+    if ranking.settings.is_empty() {
+        return compare_document(record);
+    }
+    let ranked = Ranked {
+        record,
+        ranking,
+        is_whole: false,
+    };
+    let opening = |metrics: usize, doc: &mut Document| {
+        ranked.write_decision(added, doc);
+        ranked.write_table(metrics, doc);
+    };
     if verbose {
         return with_opening(
             record,
-            |doc| ranked.write(MAX_METRICS, doc),
-            |doc| {
-                doc.html_section("time", "Over time");
-                doc.pictures(over_time::picture(record, ranking));
-                doc.html_section("pairs", "Pairs");
-                pairs(record, doc);
-            },
+            |doc| opening(MAX_METRICS, doc),
+            |doc| pairs(record, doc),
         );
     }
     let warnings = warnings(record);
     let screen = |(metrics, shown): (usize, usize)| {
         Document::write(|doc| {
-            doc.is_comment = true;
-            ranked.write(metrics, doc);
+            opening(metrics, doc);
             crate::sections::assumptions::write(record.assumptions.as_ref(), doc);
             doc.warnings(record.stopped.as_slice());
             doc.warnings(&warnings[..warnings.len().min(shown)]);
@@ -112,15 +154,19 @@ pub fn ranking_tables(record: &Comparison, ranking: &Ranking) -> Result<Vec<File
 /// Only by a bug.
 pub fn ranking_charts(record: &Comparison, ranking: &Ranking) -> Result<Vec<File>, Error> {
     let mut files = Vec::from(chart::draw(record)?.files());
-    if let Some(picture) = over_time::picture(record, ranking) {
-        files.extend(slide::draw(&picture, &chart::alarm(record))?.files());
+    if let Some(over_time) = OverTime::of_ranking(record, ranking) {
+        files.extend(slide::draw(&over_time.picture(), &chart::alarm(record))?.files());
     }
     Ok(files)
 }
 
 /// The metrics of the ranked table.
 pub(super) fn table_metrics<'a>(record: &'a Comparison, ranking: &'a Ranking) -> Vec<String> {
-    let ranked = Ranked { record, ranking };
+    let ranked = Ranked {
+        record,
+        ranking,
+        is_whole: false,
+    };
     ranked
         .metrics(MAX_METRICS)
         .0
@@ -133,31 +179,38 @@ pub(super) fn table_metrics<'a>(record: &'a Comparison, ranking: &'a Ranking) ->
 struct Ranked<'a> {
     record: &'a Comparison,
     ranking: &'a Ranking,
+    /// Whether it is for a record, which leaves nothing out.
+    is_whole: bool,
 }
 
 impl Ranked<'_> {
-    fn write(&self, max_metrics: usize, doc: &mut Document) {
-        let (settings, baseline) = (&self.ranking.settings, &self.record.settings[0].name);
+    fn write_decision(&self, added: &[String], doc: &mut Document) {
+        let settings = &self.ranking.settings;
         let scenario = self
             .ranking
             .scenario
             .as_ref()
             .map(|name| format!(" in `{name}`"))
             .unwrap_or_default();
-        doc.only(Media::SUMMARY, |doc| {
-            doc.title(&format!(
-                "{} settings of {}{scenario}, best first",
-                settings.len(),
-                self.record.settings[0].model
-            ))
-        });
+        doc.title(&format!(
+            "{} settings of {}{scenario}{}",
+            settings.len(),
+            self.record.settings[0].model,
+            only_if(!self.is_whole, ", best first")
+        ));
         self.advice(doc);
-        doc.html_section("ranking", "Ranking");
+        added
+            .iter()
+            .for_each(|text| doc.paragraph(Tone::Warning, 2, text));
+    }
+
+    fn write_table(&self, max_metrics: usize, doc: &mut Document) {
+        let baseline = &self.record.settings[0].name;
         doc.gap();
         let (metrics, left_out) = self.metrics(max_metrics);
         self.table(&metrics).write(doc);
         doc.note(&format!(
-            "against `{baseline}`, with 95 % confidence: ↑ higher, ↓ lower"
+            "↑ is clearly higher than with `{baseline}`, and ↓ clearly lower."
         ));
         for (sign, meaning) in [
             ("!", "better only by degraded or missing responses"),
@@ -171,11 +224,24 @@ impl Ranked<'_> {
                 doc.note(&format!("{sign} {meaning}"));
             }
         }
-        doc.more(left_out, 0, "in ranking.csv");
+        if !self.is_whole {
+            doc.more(left_out, 0, "in ranking.csv");
+        }
     }
 
     fn advice(&self, doc: &mut Document) {
-        let (Self { record, ranking }, best) = (*self, &self.ranking.settings[0]);
+        let (
+            Self {
+                record,
+                ranking,
+                is_whole,
+            },
+            best,
+        ) = (*self, &self.ranking.settings[0]);
+        let conditions = Conditions {
+            is_whole,
+            ..Conditions::default()
+        };
         if !ranking.is_fair {
             return doc.verdict((Tone::Plain, NO_ADVICE.to_owned()), &[]);
         }
@@ -222,20 +288,24 @@ impl Ranked<'_> {
         } else {
             costs.splice(..0, self.added_resources());
         }
-        let costs = listed(costs, MAX_EFFECTS, "; ")
+        let costs = listed(costs, conditions.most(MAX_EFFECTS), "; ")
             .unwrap_or_else(|| "no metric in the table gets worse".to_owned());
         let gains = listed(
             effects(own, |d| d.verdict == Verdict::Better),
-            MAX_EFFECTS,
+            conditions.most(MAX_EFFECTS),
             "; ",
         );
         let details = [
-            listed(changes(own, baseline), 2, "; ").map(|changes| format!("change: {changes}")),
+            listed(changes(own, baseline), 2, "; ")
+                .filter(|_| !is_whole)
+                .map(|changes| format!("change: {changes}")),
             gains.map(|gains| format!("gain: {gains}")),
             (own.name != baseline.name).then(|| format!("cost: {costs}")),
         ];
+        let details =
+            details.map(|text| text.map(|text| if is_whole { capital(&text) + "." } else { text }));
         let decision = ranking.decision.map(|name| format!("`{name}`"));
-        let reasons = reasons(&decision, &Conditions::default());
+        let reasons = reasons(&decision, &conditions);
         doc.verdict(
             (
                 tone,
@@ -346,8 +416,16 @@ impl Ranked<'_> {
                     .collect(),
             ));
         }
-        let totals = shortfalls(&self.ranking.decision.standings);
-        lines.extend(totals.map(|cells| (SHORTFALL.to_owned(), cells)));
+        let standings = &self.ranking.decision.standings;
+        lines.extend(shortfalls(standings).map(|cells| {
+            let cells = cells.into_iter().enumerate();
+            (
+                SHORTFALL.to_owned(),
+                cells
+                    .map(|(at, cell)| cell.shaded(criteria::shade(standings, at, 0)))
+                    .collect(),
+            )
+        }));
         lines.extend(metrics.iter().map(|d| {
             (
                 metric(&d.metric, several(self.record)),
@@ -357,17 +435,25 @@ impl Ranked<'_> {
                     .collect(),
             )
         }));
+        if self.is_whole {
+            lines.extend(criteria::resources(standings));
+        }
         let mut wide = Table::of(0..settings.len())
             .id("ranking-table")
             .column("setting", |row| &*settings[row].name);
         for (name, cells) in &lines {
             wide = wide.column(name, |row| cells[row].clone());
         }
-        let mut tall = Table::of(0..lines.len()).column("", |row| &*lines[row].0);
+        let mut tall = Table::of(0..lines.len())
+            .column("", |row| &*lines[row].0)
+            .about("metric");
         for (column, setting) in settings.iter().enumerate() {
             tall = tall.column(&broken(&setting.name, HEADING_WIDTH), |row| {
                 lines[row].1[column].clone()
             });
+        }
+        if self.is_whole && lines.len() > settings.len() {
+            return tall.id("ranking-table");
         }
         wide.with_whole_names().or(tall.in_blocks())
     }

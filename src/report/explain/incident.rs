@@ -134,7 +134,8 @@ fn without(
             per_run(failed / f64::from(runs))
         ),
     };
-    let which = if incidents[0].triggers.len() > 1 {
+    let events = (incidents[0].triggers.iter()).filter(|own| own.start_s.is_some());
+    let which = if events.count() > 1 {
         "the first trigger"
     } else {
         "that trigger"

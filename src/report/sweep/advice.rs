@@ -52,6 +52,7 @@ pub(super) fn write(
     ];
     let cells = ranking.of_conditions.iter();
     let conditions = Conditions {
+        is_whole: false,
         preposition: "at",
         names: cells.map(|cell| sweep.condition(*cell)).collect(),
     };

@@ -149,6 +149,10 @@ pub(crate) fn details(record: &Tune) -> Vec<String> {
         lines.extend(remarks(record, best));
     }
     lines.extend(record.depends.iter().map(|it| dependence(record, it)));
+    if record.outcome == TuneOutcome::NothingMeets {
+        let hint = "`tune` only changes values, and adds no layer; `stormglass explain` also tries new ones, such as a retry";
+        lines.push(hint.to_owned());
+    }
     lines
 }
 

@@ -87,10 +87,16 @@ impl View {
 
 /// The drawing of a model before anything is measured. `data-node`, `data-from` and `data-to` count its nodes.
 pub fn diagram(of: &Topology) -> String {
+    let (boxes, edges) = unmeasured(of, |_| String::new());
+    topology::with_room_for(NOTE, &boxes, &edges).into_string()
+}
+
+/// Boxes with these notes, and edges without figures.
+pub(crate) fn unmeasured(of: &Topology, note: fn(&Node) -> String) -> (Vec<NodeBox>, Vec<Edge>) {
     let node_box = |node: &Node| NodeBox {
         name: node.name.clone(),
         kind: node.kind,
-        note: String::new(),
+        note: note(node),
         detail: String::new(),
         busy: None,
         zones: node.zones.clone(),
@@ -104,6 +110,5 @@ pub fn diagram(of: &Topology) -> String {
         failed: 0,
     };
     let boxes = Vec::from_iter(of.nodes.iter().map(node_box));
-    let edges = Vec::from_iter(of.links.iter().map(edge));
-    topology::with_room_for(NOTE, &boxes, &edges).into_string()
+    (boxes, of.links.iter().map(edge).collect())
 }

@@ -50,7 +50,7 @@ pub fn proof(
     let main = Vec::from_iter((!plots.is_empty()).then(|| plots.remove(main)));
     let opening = |doc: &mut Document| {
         doc.verdict((tone, words), &[]);
-        verdicts(comparison, changed, UNFOLDED, doc);
+        verdicts(comparison, changed, Some(UNFOLDED), doc);
         doc.pictures(column("effect", &after, main));
     };
     let document = with_opening(comparison, opening, |doc| {

@@ -20,6 +20,8 @@ pub(crate) struct Conditions {
     /// Such as "in" or "at".
     pub(crate) preposition: &'static str,
     pub(crate) names: Vec<String>,
+    /// Whether sentences name all, however many there are.
+    pub(crate) is_whole: bool,
 }
 
 impl Conditions {
@@ -27,13 +29,19 @@ impl Conditions {
         Self {
             preposition: "in",
             names: names.map(|name| format!("`{name}`")).collect(),
+            is_whole: false,
         }
+    }
+
+    /// How many things a sentence names, of which a screen has room for so many.
+    pub(crate) fn most(&self, on_screen: usize) -> usize {
+        if self.is_whole { usize::MAX } else { on_screen }
     }
 
     fn listed(&self, positions: impl IntoIterator<Item = usize>) -> Option<String> {
         let names = positions.into_iter().filter_map(|at| self.names.get(at));
         let names = Vec::from_iter(names.filter(|_| self.names.len() > 1));
-        series(&names, MAX_NAMED)
+        series(&names, self.most(MAX_NAMED))
     }
 
     /// Such as " in `surge` and `crash`".
@@ -60,12 +68,15 @@ pub(crate) fn choice(decision: &Rationale<String>, first: &str, baseline: &str) 
 
 /// Sentences on what decided, on ties, on rivals that are better somewhere, and on which settings do not recover.
 pub(crate) fn reasons(decision: &Rationale<String>, conditions: &Conditions) -> Vec<String> {
-    let names = |settings: &[String]| listed(settings, MAX_NAMED, "; ");
+    let names = |settings: &[String]| listed(settings, conditions.most(MAX_NAMED), "; ");
     let equal = names(&decision.equal).map(|names| format!("It is as good as {names}."));
     let undecided = names(&decision.undecided)
         .map(|names| format!("These runs cannot tell it from {names}; more replications might."));
     let lead = decision.lead.as_ref().map(|it| lead("It", it, conditions));
-    let trade_offs = decision.trade_offs.iter().take(MAX_TRADE_OFFS);
+    let trade_offs = decision
+        .trade_offs
+        .iter()
+        .take(conditions.most(MAX_TRADE_OFFS));
     let trade_offs = trade_offs.map(|it| trade_off(it, conditions));
     chain!(
         lead,
@@ -194,18 +205,11 @@ fn collapses(settings: &[Placing<String>], conditions: &Conditions) -> Vec<Strin
         };
         Some((text, &own.setting))
     });
-    let all = by_key(failures);
-    let rest: usize = all
-        .iter()
-        .skip(MAX_COLLAPSES)
-        .map(|(_, names)| names.len())
-        .sum();
-    let sentences = all.iter().take(MAX_COLLAPSES).map(|(text, names)| {
+    let (all, most) = (by_key(failures), conditions.most(MAX_COLLAPSES));
+    let rest: usize = all.iter().skip(most).map(|(_, names)| names.len()).sum();
+    let sentences = all.iter().take(most).map(|(text, names)| {
         let verb = if names.len() > 1 { "do" } else { "does" };
-        format!(
-            "{} {verb} {text}.",
-            series(names, MAX_COLLAPSES).unwrap_or_default()
-        )
+        format!("{} {verb} {text}.", series(names, most).unwrap_or_default())
     });
     let more =
         (rest > 0).then(|| format!("criteria.csv names {rest} more that do not always recover."));

@@ -28,7 +28,7 @@ pub(crate) mod reruns;
 pub(crate) mod settings;
 pub(crate) mod stories;
 mod summary;
-mod units;
+pub(crate) mod units;
 
 pub use content::cure::{
     Cure, CureOutcome, CureSearch, CuredFigure, Effort, LeftOut, NoHelp, Price, Recovery,

@@ -4,6 +4,7 @@ use super::content::cure::{CureSearch, LeftOut};
 use super::content::diagnosis::{Incident, Symptom, Tail};
 use super::content::explanation::{Burst, Explanation};
 use super::evidence::bursts::{MIN_SHARE_OF_BURST, unintended};
+use super::evidence::view::View;
 use crate::measure::figures::times::Statistic;
 use crate::measure::key::{Figure, MetricKey};
 use crate::record::profile::queue_of;
@@ -111,10 +112,15 @@ pub(crate) fn compare_metric(
     };
     let metric = MetricKey::of_subject(&incident.subject, metric).to_string();
     let [now, value] = [with, without].map(|record| record.metrics.get(&metric)?.mean);
-    let spared = 1.0 - (value? - healthy) / (now? - healthy);
+    let (spared, affected) = match harmed_meanwhile([with, without], incident) {
+        Some([before, after]) => (1.0 - after / before, before),
+        None => (
+            1.0 - (value? - healthy) / (now? - healthy),
+            incident.affected as f64,
+        ),
+    };
     // A few failures are clear, too, if the rerun has none at all.
-    let is_clear = value? == healthy
-        || spared * incident.affected as f64 > CLEAR * (incident.affected as f64).sqrt();
+    let is_clear = spared == 1.0 || spared * affected > CLEAR * affected.sqrt();
     Some((
         metric,
         value?,
@@ -124,6 +130,23 @@ pub(crate) fn compare_metric(
             spared >= MIN_SPARED.1 && is_clear
         },
     ))
+}
+
+/// The requests with the harm of an incident during its time, in a run and its rerun. A short incident hardly moves a metric of the whole run.
+fn harmed_meanwhile(runs: [&RunRecord; 2], incident: &Incident) -> Option<[f64; 2]> {
+    let [own, other] = runs.map(|record| {
+        let limit_ms = record
+            .slow_series(&incident.subject)
+            .map(|slow| slow.limit_ms);
+        let windows = incident.windows.clone()?;
+        let harm = View { record, windows }.harm(&incident.subject, incident.symptom)?;
+        Some((harm, (record.series.window_s, limit_ms)))
+    });
+    let ((own, units), (other, other_units)) = own.zip(other)?;
+    // If the rerun has fewer requests, its harm is scaled up to the same number.
+    let scale = (own.ended as f64 / other.ended as f64).max(1.0);
+    (units == other_units && own.harmed > 0 && other.ended > 0)
+        .then_some([own.harmed as f64, other.harmed as f64 * scale])
 }
 
 /// The same for a rerun with another value of a setting. A burst is judged by its failures, and has no metric. `None` if the

@@ -9,6 +9,7 @@
 pub(crate) mod baseline;
 pub(crate) mod bench;
 pub(crate) mod cache;
+pub(crate) mod changed;
 pub(crate) mod conditions;
 pub(crate) mod difference;
 pub(crate) mod effort;

@@ -72,7 +72,7 @@ for (const transport of TRANSPORTS) {
     await sees(page, "#diagram .node", /db.*queued/s);
     await clickArrow(page, "call from users to db");
     await change(page, () => press(page, /lower attempts/i));
-    await sees(page, "#cause", /of users fail(\.| \(sum)/);
+    await sees(page, "#incident", "requests of users that fail");
     await page.press("#scrubber", "End");
     await sees(page, "#moment", "none fail");
     await sees(page, "#difference.warn", /Better: availability rises .* but an SLO is missed/);

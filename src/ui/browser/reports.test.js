@@ -78,6 +78,12 @@ async function withReport(result, options, use) {
   }
 }
 
+/** @param {string} result Its report fits a phone, also with all that is folded. */
+const checkPhone = result => withReport(result, { viewport: { width: 390, height: 800 } }, async page => {
+  await page.locator("details").evaluateAll(all => all.forEach(each => each.setAttribute("open", "")));
+  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 390);
+});
+
 /** @param {Page} page */
 const background = page => page.evaluate(() => getComputedStyle(document.body).backgroundColor);
 
@@ -170,6 +176,7 @@ test("report: a run is drawn, and answers to mouse and keyboard", { timeout: 300
     assert.notEqual(await background(page), light);
     assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
   });
+  await checkPhone("run");
 });
 
 const SHORT = "--set run.duration=4s --set faults=[]";
@@ -194,5 +201,6 @@ for (const { rows, command, more = [] } of RESULTS) {
         assert.notEqual(await page.title(), "taken");
       });
     }
+    await checkPhone(kind);
   });
 }

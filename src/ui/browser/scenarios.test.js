@@ -78,9 +78,9 @@ withModel("a fix for a scenario leaves its fault out of the base model", PAY.rep
 });
 
 withModel("the table has the settings by the scenarios", PAY, async page => {
-  const cells = selector => page.locator("#compare table").first().locator(selector).allTextContents();
+  const cells = selector => page.locator("#scenarios-table").locator(selector).allTextContents();
   await press(page, "Scenarios");
-  await sees(page, "#compare table", "larger");
+  await sees(page, "#scenarios-table", "larger");
   assert.deepEqual((await cells("thead th")).slice(1), ["model", "larger"]);
   assert.deepEqual(await cells("tbody tr > *"), [
     "no fault", "100 %", "100 %",
@@ -90,8 +90,34 @@ withModel("the table has the settings by the scenarios", PAY, async page => {
   await change(page, () => page.fill("#text", PAY.replace("[{timeout", "[fallback, {timeout")));
   await press(page, "Scenarios");
   await page.check("#compare [name=opened]");
-  await sees(page, "#compare table", "100 % (25 %)");
+  await sees(page, "#scenarios-table", "100 % (25 % degraded)");
   assert.deepEqual((await cells("thead th")).slice(1), ["now", "before"]);
+});
+
+withModel("edits are kept as a setting and as a scenario, and the ticked ones make the record", PAY, async (page, { folder }) => {
+  const ticks = list => page.locator(`#ticked-${list} label`).allTextContents().then(all => all.map(name => name.trim()));
+  const keep = async (edit, name, kind) => {
+    const text = edit(await page.inputValue("#text"));
+    await change(page, () => page.fill("#text", text));
+    await press(page, "Scenarios");
+    await page.fill("#keep input", name);
+    await press(page, `Keep as a ${kind}`);
+    await sees(page, "#scenarios-table", name);
+  };
+  await keep(text => text.replace("[{timeout", "[fallback, {timeout"), "soft landing", "setting");
+  await keep(text => `${text}faults: [{at: 5s, for: 2s, crash: {service: pay}}]\n`, "pay down", "scenario");
+  assert.deepEqual([await ticks("settings"), await ticks("scenarios")], [["larger", "soft landing"], ["fraud down", "pay down"]]);
+  assert.ok((await page.inputValue("#text")).startsWith(PAY));
+  await page.getByRole("checkbox", { name: "larger" }).uncheck();
+  await page.locator("#scenarios-table th", { hasText: "larger" }).waitFor({ state: "detached" });
+  await sees(page, "#scenarios-table", "soft landing");
+  const [file] = await Promise.all([page.waitForEvent("download"), press(page, "Download it as Markdown")]);
+  await savedRun(page, folder);
+  const flags = ["--setting", "soft landing", "--scenario", "fraud down", "--scenario", "pay down", "--as-assumed", "--format", "markdown"];
+  const tables = text => text.split("\n").filter(line => line.startsWith("|"));
+  const record = tables(readFileSync(await file.path(), "utf8"));
+  assert.deepEqual(record, tables(stormglass(folder, "compare", "model.yaml", ...flags)));
+  assert.match(record.find(line => line.startsWith("| fraud down | 100")), /25 % degraded.*74\.7 %/);
 });
 
 withModel("a workload's SLO, a rate limit and the protocol can be changed", PAY, async (page, { folder }) => {

@@ -30,7 +30,7 @@ const namesNoFlag = async page => assert.doesNotMatch(await page.evaluate(() => 
 
 walk("`checkout` says why it fails, and the second click fixes it", async page => {
   await press(page, /^checkout/);
-  await sees(page, "#cause", /payment is 8× slower.*payment has no free workers/);
+  await sees(page, "#cause", /payment is 8× slower.*payment .*no free workers/);
   await sees(page, "#diagram .blamed", "payment");
   await sees(page, "#cures", /Scale payment from 8 to 12 cores.*meets all SLOs/);
   await press(page, "Apply");
@@ -84,7 +84,7 @@ walk("the shop is imported, slowed, fixed, saved, and sent as a diff and a repor
   await page.setInputFiles("#chooser", [traces, compose]);
   await sees(page, "#ran", "16 runs");
   // 2.5 % of the calls of the catalogue fail, and a checkout has no retry.
-  await sees(page, "#cause", /catalog.* returns errors.* of POST_checkout fail/);
+  await sees(page, "#diagnosis", /catalog.* returns errors.* of POST_checkout that fail/s);
   await sees(page, "#moment", /0\.\d+ % fail/);
   await namesNoFlag(page);
   await press(page, "Close this message");

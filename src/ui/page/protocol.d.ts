@@ -30,6 +30,7 @@ interface Failure {
 interface Reply {
   answer?: { result: Partial<Results> };
   page?: string;
+  markdown?: string;
   report?: string;
   error?: Failure;
 }
@@ -86,6 +87,8 @@ interface FileChange {
 interface Variant {
   name: string;
   changes: Change[];
+  /** Of a scenario: whether it changes neither faults nor load. */
+  is_setting?: boolean;
 }
 
 type Action = Change & { label: string; stronger: string[] };

@@ -3,15 +3,14 @@ import { enableCharts } from "../../report/media/html/assets/charts.js";
 import { all, make, one } from "../../report/media/html/assets/dom.js";
 import { formatted } from "../../report/media/html/assets/figures.js";
 import { enableTables } from "../../report/media/html/assets/tables.js";
+import { enableChoices, tableQuestion } from "./choices.js";
 import { remarkOnSearch } from "./diagnosis.js";
 import { button, download, explained, notifyOf, parsed, prose } from "./elements.js";
 import { unlessCancelled } from "./events.js";
 import { select } from "./parts.js";
-import { beforeAndNow } from "./runs.js";
 import { keyOfSubject } from "./scenario.js";
 import { askAbout, changed, editModel, model, opened, selectScenario } from "./session.js";
 import { fileStem } from "./share.js";
-import { scenarios, textWithoutVariant } from "./variants.js";
 
 /** @typedef {"capacity" | "size" | "weakest" | "stability" | "review" | "compare"} SearchName */
 
@@ -47,24 +46,13 @@ function requestOf(panel) {
     [name, type === "checkbox" ? checked : "number" in dataset ? Number(value) : value.replaceAll(" ", "")]));
 }
 
-/**
- * The table of settings by scenarios. Its settings are the user's edits, the variants of an example, or else the model's own.
- * @param {boolean} isOfEdits
- */
-function tableQuestion(isOfEdits) {
-  const request = (/** @type {object} */ settings) => ({ compare: { ...settings, as_assumed: true }, scenario: scenarios.length ? ["all"] : [] });
-  if (isOfEdits && scenarios.length && model.steps.length) {
-    const { about, second } = beforeAndNow(model, { text: model.steps[0].text, scenario: undefined });
-    return { about, request: request({ others: [second] }) };
-  }
-  const variants = (model.variants ?? []).map(({ name, changes }) => `${name}: ${changes.map(({ id, value }) => `${id}=${value}`).join("; ")}`);
-  return { about: { ...model, text: textWithoutVariant(), scenario: undefined }, request: request({ with: variants }) };
-}
-
 /** @param {SearchName} name */
 async function search(name) {
   askedSearches.get(name)?.stop.abort();
   const panel = one(`#${name}`), output = one(".output", panel), key = keyOfSubject(model), stop = new AbortController();
+  const question = name === "compare" ? tableQuestion() : { about: { ...model }, request: requestOf(panel) };
+  askedSearches.delete(name);
+  if (!question) return output.replaceChildren(make("p", {}, "Tick a setting or a scenario, or keep your edits as one."));
   askedSearches.set(name, { key, stop });
   const bar = make("progress", { ariaLabel: "Progress of the search" }), state = make("span", {}, "Searching");
   const cancel = button("Cancel", () => {
@@ -81,12 +69,12 @@ async function search(name) {
     if (fraction > 0) bar.value = fraction;
     state.textContent = `Searching for ${Math.round((performance.now() - began) / 1000)} s`;
   };
-  const { about, request } = name === "compare" ? tableQuestion(Boolean(requestOf(panel).opened)) : { about: { ...model }, request: requestOf(panel) };
-  const reply = await askAbout(name === "compare" ? "rank" : name, request, about, { signal: stop.signal, onProgress, render: ["report"] });
+  const render = name === "compare" ? ["report", "markdown"] : ["report"];
+  const reply = await askAbout(name === "compare" ? "rank" : name, question.request, question.about, { signal: stop.signal, onProgress, render });
   stop.signal.throwIfAborted();
   if (reply.error) return output.replaceChildren(...reply.error.diagnostics.map(reason => make("p", { className: "note" }, explained(reason))));
   askedSearches.set(name, { key, stop, result: reply.result });
-  showReport(name, reply.result, reply.report ?? "");
+  showReport(name, reply.result, reply.report ?? "", reply.markdown);
   if (!panel.hidden) showTab(name);
 }
 
@@ -117,11 +105,13 @@ function offersOf(name, result) {
  * @param {SearchName} name
  * @param {Advised} result
  * @param {string} report
+ * @param {string} [markdown]
  */
-function showReport(name, result, report) {
+function showReport(name, result, report, markdown) {
   const page = parsed(report), output = one(`#${name} .output`), data = JSON.parse(one("#data", page).textContent);
   const keep = button("Download this report", () => download(`${fileStem()}-${name}.html`, report));
-  const choices = make("p", { className: "buttons" }, ...offersOf(name, result), keep);
+  const record = markdown ? [button("Download it as Markdown", () => download(`${fileStem()}-decision.md`, markdown))] : [];
+  const choices = make("p", { className: "buttons" }, ...offersOf(name, result), keep, ...record);
   const sections = all("main > section", page);
   sections.forEach(section => section.removeAttribute("id"));
   output.replaceChildren(...all("header.top > :not(h1)", page), choices, ...sections);
@@ -130,6 +120,7 @@ function showReport(name, result, report) {
 }
 
 export function enableSearches() {
+  enableChoices();
   one("[data-tab=result]").onclick = () => showTab("result");
   for (const panel of all(".search")) {
     const name = /** @type {SearchName} */ (panel.id);

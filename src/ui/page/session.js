@@ -64,8 +64,8 @@ let waitingEdits = 0;
 export async function askAbout(name, request, about, { render, ...options } = {}) {
   const files = { ...about.files, [about.name]: about.text };
   const set = about.scenario && !["edit", "complete", "export"].includes(name) ? await scenarioSets({ ...about }) : [];
-  const { answer, report, error } = await ask({ request: { [name]: request }, main: about.name, files, set, render }, options);
-  return error ? { error } : { result: /** @type {Results[Name]} */ (answer?.result[name]), report };
+  const { answer, report, markdown, error } = await ask({ request: { [name]: request }, main: about.name, files, set, render }, options);
+  return error ? { error } : { result: /** @type {Results[Name]} */ (answer?.result[name]), report, markdown };
 }
 
 /**

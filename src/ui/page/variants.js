@@ -3,9 +3,6 @@ import { all, one } from "../../report/media/html/assets/dom.js";
 import { button, notifyOf, rebuild } from "./elements.js";
 import { askAbout, model, outlined, selectScenario, setText, undo } from "./session.js";
 
-/** @type {Variant[]} */
-export let scenarios = [];
-
 /** The last step, if it chose a variant. Another variant takes its place. */
 const variantStep = () => model.steps.slice(-1).find(step => step.gesture === "variant");
 export const textWithoutVariant = () => variantStep()?.text ?? model.text;
@@ -26,12 +23,9 @@ export async function chooseVariant(variant) {
 
 export function enableVariants() {
   outlined.listen(({ outline }) => {
-    scenarios = outline.scenarios;
-    const choices = [...scenarios, ...model.variants ?? []];
+    const choices = [...outline.scenarios, ...model.variants ?? []];
     one("#story").hidden = !choices.length && !model.story;
     one("#story p").textContent = model.story?.toSpliced(2, 0, model.title ?? "").join(" ") ?? "";
-    one("[data-tab=compare]").hidden = !choices.length;
-    one("#compare .options label").hidden = !scenarios.length || !model.steps.length;
     const buttons = () => [button("base model", () => chooseVariant()), ...choices.map(each => button(each.name, () => chooseVariant(each)))];
     rebuild(one("#variant-row"), choices, () => choices.length ? buttons() : []);
     const chosen = 1 + choices.findIndex(({ name }) => name === (model.scenario ?? variantStep()?.change));

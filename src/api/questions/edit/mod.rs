@@ -2,6 +2,7 @@
 
 mod cache;
 mod drawing;
+mod keep;
 mod layout;
 mod policy;
 mod rate_limit;
@@ -16,6 +17,7 @@ pub(super) use time::own_time;
 
 use crate::request::request;
 use crate::{Answer, Error, Job, Project, Question, Render, Set, Style};
+use keep::KeptEdits;
 use model::{Template, WrittenValue};
 use references::Draft;
 use schemars::JsonSchema;
@@ -29,6 +31,8 @@ request! {
     EditRequest {
         /// In order.
         changes: Vec<Change>,
+        /// First adds a scenario that leads from the model to an edited text of it.
+        keep: Option<KeptEdits>,
     }
 }
 
@@ -106,6 +110,9 @@ impl Question for EditRequest {
     fn prepare(self, project: &Project) -> Result<Job<EditedModel>, Error> {
         let mut draft = Draft::of(project)?;
         let original = draft.text.clone();
+        if let Some(kept) = &self.keep {
+            kept.write(project, &mut draft)?;
+        }
         for change in &self.changes {
             let template = draft.template()?;
             let document =

@@ -115,6 +115,8 @@ struct Machine {
 struct ScenarioPart {
     name: String,
     changes: Vec<Change>,
+    /// Whether it changes neither faults nor load.
+    is_setting: bool,
 }
 
 impl Question for OutlineRequest {
@@ -166,7 +168,10 @@ impl Question for OutlineRequest {
             objectives: [controls.objectives("slo"), vec![duration]].concat(),
             has_objectives: loaded.model.slo != model::Slo::default(),
             machines: machines(&controls),
-            scenarios: scenarios.into_iter().map(scenario).collect(),
+            scenarios: scenarios
+                .into_iter()
+                .map(|own| scenario(&loaded.model, own))
+                .collect(),
         };
         let work = |_: &_| Ok(Answer::plain(outline));
         Ok(Job::unsaved(input.warnings(), work))
@@ -307,12 +312,14 @@ fn machines(controls: &Controls<'_>) -> Vec<Machine> {
     machines.collect()
 }
 
-fn scenario(scenario: Scenario) -> ScenarioPart {
+fn scenario(model: &Model, scenario: Scenario) -> ScenarioPart {
+    let is_setting = !study::internal::changes_conditions(model, &scenario.model, &scenario.sets);
     let sets = scenario.sets.into_iter().filter(|set| set.path != "name");
     let changes = sets.map(|set| Change::new(set.path, set.value)).collect();
     ScenarioPart {
         name: scenario.name,
         changes,
+        is_setting,
     }
 }
 

@@ -12,6 +12,7 @@ mod choices;
 mod compare;
 mod compare_tables;
 mod cures;
+mod decision_record;
 mod doubts;
 mod emphasis;
 mod explain;

@@ -49,7 +49,7 @@ lessons! {
     poison_message: [Cause("poison", "shipments", None)],
     proxy_memory: [Cause("out_of_memory", "proxy", None)],
     queue_backlog: [Cause("workers", "mailer", None), Figure("/queues/mails/drain/time_ms/mean", 66e4..78e4, "drained")],
-    rate_limit: [Cause("rate_limit", "search->db.query", None), Figure("/workloads/buyers/availability/mean", 0.999..1.1, "buyers")],
+    rate_limit: [Figure("/workloads/crawler/availability/mean", 0.6..0.7, "limits reject"), Figure("/workloads/buyers/availability/mean", 0.999..1.1, "buyers")],
     registries: [Cause("stale_endpoints", "stock", None), Figure("/discovery/stock/down_detected_ms/max/mean", 18e4..335e3, "eureka")],
     rolling_update: [Cause("stale_endpoints", "shop", None), Figure("/discovery/shop/down_detected_ms/max/mean", 100.0..2e3, "kubernetes")],
     saga: [Figure("/transactions/order.create/anomalies", 1.0..f64::MAX, "undo"), Figure("/transactions/order.create/left_half_done", 1.0..f64::MAX, "half done")],
@@ -61,7 +61,7 @@ lessons! {
     thundering_herd: [Cause("workers", "renderer", Some("renderer.render")), Figure("/workloads/readers/availability/mean", 0.9..0.99, "cache misses")],
     train_ticket: [Cause("deadlock", "ts-seat-service", None)],
     two_phase_commit: [Cause("in_doubt", "inventory", None), Figure("/transactions/order.create/longest_in_doubt_ms/mean", 59e3..61e3, "in doubt")],
-    which_breaker: [Cause("circuit_breaker", "caller->callee.work", None), Figure("/workloads/bystanders/availability/mean", 0.999..1.1, "bystanders")],
+    which_breaker: [Worse("circuit_breaker"), Figure("/workloads/bystanders/availability/mean", 0.999..1.1, "bystanders")],
 }
 
 fn models() -> PathBuf {

@@ -30,6 +30,8 @@ pub(super) struct Answer {
 pub(super) struct Answers {
     /// By site: the time there and back.
     network: Vec<Time>,
+    /// By site: the share of attempts that limits let pass.
+    admitted: Vec<f64>,
     /// By endpoint.
     pub(super) of: Vec<Answer>,
     /// By site: the answer to one attempt, including the network.
@@ -104,6 +106,7 @@ impl Answers {
             .collect();
         let mut answers = Self {
             network,
+            admitted: vec![1.0; graph.sites.len()],
             of: vec![Answer::UNKNOWN; graph.endpoints.len()],
             attempt: vec![Answer::UNKNOWN; graph.sites.len()],
             call: vec![Answer::UNKNOWN; graph.sites.len()],
@@ -160,6 +163,16 @@ impl Answers {
         answers.of
     }
 
+    /// The same if limits let only these shares of the attempts pass, by site. A cycle of calls is followed once.
+    pub(super) fn behind_limits(&self, graph: &Graph<'_>, admitted: &[f64]) -> Self {
+        let mut answers = self.clone();
+        answers.admitted.copy_from_slice(admitted);
+        for &endpoint in &graph.order {
+            answers.of[endpoint] = answers.endpoint(graph, endpoint);
+        }
+        answers
+    }
+
     fn endpoint(&mut self, graph: &Graph<'_>, endpoint: usize) -> Answer {
         let handler = &graph.endpoints[endpoint];
         for site in handler.sites.clone() {
@@ -173,6 +186,7 @@ impl Answers {
         let callee = self.of[call_site.target];
         // The caller waits for the callee, but does not do its work.
         let callee = Answer {
+            ok: callee.ok * self.admitted[site],
             work: 0.0,
             held: callee.typical,
             ..callee

@@ -11,11 +11,12 @@ use study::internal::{Figure, ScenarioTable, TableRow};
 use study::objectives::Verdict;
 
 /// The most settings, scenarios or changes that a sentence names.
-const MAX_NAMED: usize = 3;
+pub(super) const MAX_NAMED: usize = 3;
 /// The advice mentions degraded responses from this share on; the table has all.
 const NOTABLE: f64 = 0.01;
 
-pub(super) fn write(table: &ScenarioTable, doc: &mut Document) {
+/// If it `is_whole`, it is for a record, which names all and has the changes in a table.
+pub(super) fn write(table: &ScenarioTable, is_whole: bool, doc: &mut Document) {
     if !table.is_fair {
         return doc.verdict(
             (Tone::Plain, crate::compare::ranking::NO_ADVICE.to_owned()),
@@ -54,9 +55,13 @@ pub(super) fn write(table: &ScenarioTable, doc: &mut Document) {
         (has_slos && own != before).then(|| format!("Those of `{baseline}` are {before}."));
     let own = settings.iter().find(|setting| setting.name == *best);
     let change = own
+        .filter(|_| !is_whole)
         .and_then(|own| listed(changes(own, &settings[0]), MAX_NAMED, "; "))
         .map(|changes| format!("change: {changes}"));
-    let scenarios = Conditions::scenarios(table.scenarios.iter().map(|row| &*row.name));
+    let scenarios = Conditions {
+        is_whole,
+        ..Conditions::scenarios(table.scenarios.iter().map(|row| &*row.name))
+    };
     let decision = table.decision.map(|name| format!("`{name}`"));
     let reasons = reasons(&decision, &scenarios);
     doc.verdict(
@@ -109,12 +114,12 @@ fn degradation(table: &ScenarioTable) -> Option<String> {
 }
 
 /// Names the scenarios in which all settings miss an SLO, and the command that finds a fix.
-pub(super) fn write_next_step(table: &ScenarioTable, doc: &mut Document) {
+pub(super) fn write_next_step(table: &ScenarioTable, most: usize, doc: &mut Document) {
     let is_open = |row: &&TableRow| {
         TableCell::of_row(table, row).all(|cell| cell.verdict() == Some(Verdict::Missed))
     };
     let open = Vec::from_iter(table.scenarios.iter().filter(is_open));
-    if let Some(names) = quoted(open.iter().map(|row| &row.name), MAX_NAMED) {
+    if let Some(names) = quoted(open.iter().map(|row| &row.name), most) {
         let finding = only_if(
             table.settings.len() > 1,
             format!("No setting meets the SLOs in {names}. "),

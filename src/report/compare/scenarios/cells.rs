@@ -88,8 +88,8 @@ impl<'a> TableCell<'a> {
             .map(short_percent)
     }
 
-    /// In how many of its runs it collapses, unless that is all or none: ` [2/6]`.
-    pub(super) fn split(self) -> Option<String> {
+    /// In how many of its runs it collapses, unless that is all or none.
+    pub(super) fn split(self) -> Option<u32> {
         let record = &self.row.comparison;
         let slos = self.compliance().map_or(&[][..], |it| &it.objectives);
         let promised = Vec::from_iter(slos.iter().map(|slo| slo.objective.metric()));
@@ -117,10 +117,9 @@ impl<'a> TableCell<'a> {
                 }
                 _ => None,
             });
-        let count = counts
+        counts
             .filter(|count| (1..record.replications).contains(count))
-            .max()?;
-        Some(format!(" [{count}/{}]", record.replications))
+            .max()
     }
 
     pub(super) fn compliance(self) -> Option<&'a Compliance> {

@@ -5,7 +5,8 @@ use super::{has_several, with_settings};
 use crate::compare::ranking::{Place, place};
 use crate::compare::runs::Shown;
 use crate::compare::sentences::is_noticed;
-use crate::media::document::{Cell, Document, Media, Table};
+use crate::media::document::{Cell, Document, Table};
+use crate::sections::criteria;
 use crate::sections::slo_cells::marked;
 use crate::style::Tone;
 use crate::units::{joined, only_if, recovery_time};
@@ -18,16 +19,88 @@ use study::objectives::{Objective, Verdict};
 /// The most metrics of a scenario on a terminal without `--verbose`.
 const MAX_METRICS: usize = 8;
 
+/// A scenario with the metrics that it shows.
+type Group<'a> = (&'a TableRow, Vec<MetricKey<'a>>);
+
+/// For a record: all metrics, and the resources.
+pub(super) fn write_whole(table: &ScenarioTable, doc: &mut Document) {
+    let (groups, name) = (groups(table), names(table));
+    let mut lines = Vec::new();
+    for (row, keys) in &groups {
+        lines.extend(keys.iter().map(|key| {
+            let cells = TableCell::of_row(table, row).map(|cell| value(table, cell, *key));
+            (&*row.name, name(*key), Vec::from_iter(cells))
+        }));
+    }
+    let resources = criteria::resources(&table.decision.standings).into_iter();
+    lines.extend(resources.map(|(name, cells)| ("all", name, cells)));
+    if lines.is_empty() {
+        return;
+    }
+    doc.section("details", heading(table));
+    let start = Table::of(&lines)
+        .id("details-table")
+        .column("scenario", |line| line.0)
+        .column("metric", |line| &*line.1);
+    with_settings(start, table, |line, at| line.2[at].clone()).write(doc);
+    notes(table, &groups, doc);
+}
+
+/// A terminal has no room for two columns of names, so each scenario is a line above its metrics.
 pub(super) fn write(table: &ScenarioTable, verbose: bool, doc: &mut Document) {
-    let groups = table.scenarios.iter().zip(stakes(table));
-    let groups = groups.map(|(row, stake)| (row, shown(table, row, stake)));
-    let groups = Vec::from_iter(groups.filter(|(_, keys)| !keys.is_empty()));
+    let (groups, name) = (groups(table), names(table));
     if groups.is_empty() {
         return;
     }
+    doc.section("details", heading(table));
+    let most = if verbose || !table.named_metrics.is_empty() {
+        usize::MAX
+    } else {
+        MAX_METRICS
+    };
+    let lines = groups.iter().flat_map(|(row, keys)| {
+        [None]
+            .into_iter()
+            .chain(keys.iter().take(most).map(Some))
+            .map(|key| (*row, key))
+    });
+    let start = Table::of(lines).column("", |(row, key)| match key {
+        None => (row.name.clone(), Tone::Heading),
+        Some(key) => (format!("· {}", name(*key)), Tone::Plain),
+    });
+    with_settings(start, table, |(row, key), at| {
+        let column = &table.settings[at];
+        key.map_or("".into(), |key| {
+            value(table, TableCell { row, column }, *key)
+        })
+    })
+    .write(doc);
+    let left_out = groups
+        .iter()
+        .map(|(_, keys)| keys.len().saturating_sub(most));
+    doc.more(left_out.sum(), 0, "with `--verbose`");
+    notes(table, &groups, doc);
+}
+
+fn groups(table: &ScenarioTable) -> Vec<Group<'_>> {
+    let groups = table.scenarios.iter().zip(stakes(table));
+    let groups = groups.map(|(row, stake)| (row, shown(table, row, stake)));
+    groups.filter(|(_, keys)| !keys.is_empty()).collect()
+}
+
+fn heading(table: &ScenarioTable) -> &'static str {
+    if table.settings.len() > 1 && table.named_metrics.is_empty() {
+        "What else differs"
+    } else {
+        "Metrics"
+    }
+}
+
+/// What a metric is called. That has its workload or transaction, if there are several.
+fn names(table: &ScenarioTable) -> impl Fn(MetricKey<'_>) -> String + use<> {
     let [workloads, transactions] =
         [Figure::LostWork, Figure::LeftInDoubt].map(|figure| has_several(table, figure));
-    let name = |key: MetricKey<'_>| {
+    move |key| {
         metric(
             &key.to_string(),
             if key.kind == Kind::Transaction {
@@ -36,66 +109,10 @@ pub(super) fn write(table: &ScenarioTable, verbose: bool, doc: &mut Document) {
                 workloads
             },
         )
-    };
-    let value = |row, key, at: usize| {
-        value(
-            table,
-            TableCell {
-                row,
-                column: &table.settings[at],
-            },
-            key,
-        )
-    };
-    let is_comparison = table.settings.len() > 1 && table.named_metrics.is_empty();
-    doc.section(
-        "details",
-        if is_comparison {
-            "What differs"
-        } else {
-            "Metrics"
-        },
-    );
-    doc.only(Media::WIDE, |doc| {
-        let lines = groups
-            .iter()
-            .flat_map(|(row, keys)| keys.iter().map(|key| (*row, *key)));
-        let start = Table::of(lines)
-            .id("details-table")
-            .column("scenario", |(row, _)| &*row.name)
-            .column("metric", |(_, key)| name(key));
-        with_settings(start, table, |(row, key), at| value(row, key, at)).write(doc);
-    });
-    // A terminal has no room for two columns of names, so each scenario is a line above its metrics.
-    doc.only(Media::TERMINAL, |doc| {
-        let most = if verbose || !table.named_metrics.is_empty() {
-            usize::MAX
-        } else {
-            MAX_METRICS
-        };
-        let lines = groups.iter().flat_map(|(row, keys)| {
-            [None]
-                .into_iter()
-                .chain(keys.iter().take(most).map(Some))
-                .map(|key| (*row, key))
-        });
-        let start = Table::of(lines).column("", |(row, key)| match key {
-            None => (row.name.clone(), Tone::Heading),
-            Some(key) => (format!("· {}", name(*key)), Tone::Plain),
-        });
-        with_settings(start, table, |(row, key), at| {
-            key.map_or("".into(), |key| value(row, *key, at))
-        })
-        .write(doc);
-        doc.more(
-            groups
-                .iter()
-                .map(|(_, keys)| keys.len().saturating_sub(most))
-                .sum(),
-            0,
-            "with `--verbose`",
-        );
-    });
+    }
+}
+
+fn notes(table: &ScenarioTable, groups: &[Group<'_>], doc: &mut Document) {
     let slos = groups
         .iter()
         .flat_map(|(row, keys)| TableCell::of_row(table, row).cartesian_product(keys));

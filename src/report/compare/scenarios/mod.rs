@@ -5,19 +5,22 @@ mod cells;
 mod chart;
 mod details;
 
+use super::over_time::OverTime;
 use super::ranking::HEADING_WIDTH;
+use super::record;
 use crate::media::chart::slide;
 use crate::media::data::DataTable;
 use crate::media::document::{Cell, Document, Media, Table};
 use crate::media::{Error, File};
 use crate::sections::criteria::{self, SHORTFALL, shortfalls};
 use crate::sections::slo_cells::marked;
+use crate::style::Tone;
 use crate::units::{joined, only_if, plural, quoted};
 use crate::words::shorten::broken;
 use cells::TableCell;
 pub(super) use cells::unit;
-use itertools::{Itertools, iproduct};
-use study::internal::{Figure, MetricKey, ScenarioTable};
+use itertools::{Itertools, chain};
+use study::internal::{DecisionContext, Figure, MetricKey, ScenarioTable};
 use study::objectives::Verdict;
 
 /// The name of the metric is broken into lines of this width, so that it is never cut.
@@ -25,31 +28,80 @@ const MAX_METRIC_WIDTH: usize = 14;
 /// The most warnings without `--verbose`.
 const MAX_WARNINGS: usize = 2;
 
-/// The table with its advice. If it is `verbose`, it has all rows that differ, and the differences of each pair.
-pub fn scenarios_document(table: &ScenarioTable, verbose: bool) -> Document {
+/// The decision record. With `has_pairs`, it ends with the differences of each pair.
+pub fn scenarios_record(
+    table: &ScenarioTable,
+    context: Option<&DecisionContext>,
+    has_pairs: bool,
+) -> Document {
+    let rows = Vec::from_iter(table.scenarios.iter().map(|row| &row.comparison));
     Document::write(|doc| {
         doc.is_comment = true;
         doc.title(&title(table));
-        advice::write(table, doc);
-        doc.html_section("scenarios", "By scenario");
-        overview(table, doc);
-        doc.pictures([chart::picture(table)]);
-        details::write(table, verbose, doc);
-        advice::write_next_step(table, doc);
-        remarks(table, verbose, doc);
-        if verbose && table.settings.len() > 1 {
-            doc.only(Media::SUMMARY, |doc| {
-                for (row, at) in iproduct!(&table.scenarios, 1..table.settings.len()) {
-                    let settings = &row.comparison.settings;
-                    doc.heading(&format!(
-                        "{}: {} against {}",
-                        row.name, settings[at].name, settings[0].name
-                    ));
-                    super::page::figures(&row.comparison, &settings[at]).write(doc);
-                }
-            });
+        advice::write(table, true, doc);
+        record::subject(rows[0], context, doc);
+        doc.section("scenarios", "Results");
+        overview(table, true, doc);
+        advice::write_next_step(table, usize::MAX, doc);
+        record::over_time(&OverTime::of_table(table), doc);
+        details::write_whole(table, doc);
+        assumptions(table, doc);
+        record::method(&rows, context, doc);
+        warnings(table, has_pairs, usize::MAX, doc);
+        if has_pairs {
+            pairs(table, doc);
         }
     })
+}
+
+/// The table for a terminal, with its advice and the sentences on what was `added`. If it is `verbose`, it has all rows that
+/// differ, and the differences of each pair.
+pub fn scenarios_document(table: &ScenarioTable, added: &[String], verbose: bool) -> Document {
+    Document::write(|doc| {
+        doc.title(&(title(table) + only_if(table.settings.len() > 1, ", best first")));
+        advice::write(table, false, doc);
+        added
+            .iter()
+            .for_each(|text| doc.paragraph(Tone::Warning, 2, text));
+        overview(table, false, doc);
+        details::write(table, verbose, doc);
+        advice::write_next_step(table, advice::MAX_NAMED, doc);
+        assumptions(table, doc);
+        warnings(
+            table,
+            verbose,
+            if verbose { usize::MAX } else { MAX_WARNINGS },
+            doc,
+        );
+        let counts = table
+            .scenarios
+            .iter()
+            .map(|row| row.comparison.replications);
+        let (least, most) = counts.minmax().into_option().unwrap_or_default();
+        let (counts, seed) = (
+            [least, most].iter().dedup().join(" to "),
+            table.scenarios[0].comparison.seed,
+        );
+        doc.facts(&format!("{counts} replications of each · seed {seed}"));
+        if verbose {
+            pairs(table, doc);
+        }
+    })
+}
+
+fn pairs(table: &ScenarioTable, doc: &mut Document) {
+    if table.settings.len() > 1 {
+        record::pairs(&in_scenarios(table), doc);
+    }
+}
+
+fn in_scenarios(table: &ScenarioTable) -> Vec<super::InScenario<'_>> {
+    Vec::from_iter(
+        table
+            .scenarios
+            .iter()
+            .map(|row| (Some(&*row.name), &row.comparison)),
+    )
 }
 
 /// The metrics, the differences and the replications of all scenarios as CSV.
@@ -71,25 +123,25 @@ pub fn scenarios_tables(table: &ScenarioTable) -> Result<Vec<File>, Error> {
         .text("objectives", |(cell, ..)| {
             cell.verdict().map_or("", Verdict::name)
         });
-    let comparisons = Vec::from_iter(
-        table
-            .scenarios
-            .iter()
-            .map(|row| (Some(&*row.name), &row.comparison)),
-    );
     let mut files = vec![metrics.csv("scenarios")?];
-    files.extend(super::tables(&comparisons)?);
+    files.extend(super::tables(&in_scenarios(table))?);
     let names = Vec::from_iter(table.scenarios.iter().map(|row| row.name.clone()));
     files.extend(criteria::file(&table.decision.standings, &names)?);
     Ok(files)
 }
 
-/// The chart of the SLO at stake.
+/// The chart of the SLO at stake, and one over time for each scenario that separates the settings.
 ///
 /// # Errors
 /// Only by a bug.
 pub fn scenarios_charts(table: &ScenarioTable) -> Result<Vec<File>, Error> {
-    Ok(slide::draw(&chart::picture(table), "")?.files().into())
+    let over_time = OverTime::of_table(table);
+    let pictures = chain(
+        [chart::picture(table)],
+        over_time.iter().map(OverTime::picture),
+    );
+    let charts = slide::draw_all(&Vec::from_iter(pictures), "")?;
+    Ok(charts.into_iter().flat_map(|chart| chart.files()).collect())
 }
 
 /// The metrics that the tables show in any scenario.
@@ -114,7 +166,7 @@ fn title(table: &ScenarioTable) -> String {
     let scenarios = plural(table.scenarios.len() as u64, "scenario");
     match table.settings.len() {
         1 => format!("{model} in {scenarios}"),
-        settings => format!("{settings} settings of {model} in {scenarios}, best first"),
+        settings => format!("{settings} settings of {model} in {scenarios}"),
     }
 }
 
@@ -131,15 +183,18 @@ fn with_settings<R: Copy>(
     all.in_blocks()
 }
 
-/// A row for each scenario.
-fn overview(table: &ScenarioTable, doc: &mut Document) {
+/// A row for each scenario. If it `is_whole`, cells have words where a terminal has signs.
+fn overview(table: &ScenarioTable, is_whole: bool, doc: &mut Document) {
     let is_degraded = TableCell::all(table).any(|cell| cell.degraded().is_some());
     let stakes = cells::stakes(table);
     let (metric, mut names) = cells::labels(table, &stakes);
     let totals = shortfalls(&table.decision.standings);
     names.extend(totals.iter().map(|_| SHORTFALL.to_owned()));
     let heading = broken(
-        &format!("{metric}{}", only_if(is_degraded, " (degraded)")),
+        &format!(
+            "{metric}{}",
+            only_if(is_degraded && !is_whole, " (degraded)")
+        ),
         MAX_METRIC_WIDTH,
     );
     let start = Table::of(0..names.len())
@@ -155,9 +210,18 @@ fn overview(table: &ScenarioTable, doc: &mut Document) {
             column: &table.settings[at],
         };
         let (text, verdict) = cell.text(stakes[row].as_ref());
-        let degraded = cell.degraded().map(|share| format!(" ({share})"));
-        let split = cell.split().unwrap_or_default();
-        marked(text + &degraded.unwrap_or_default() + &split, verdict)
+        let noun = only_if(is_whole, " degraded");
+        let degraded = cell.degraded().map(|share| format!(" ({share}{noun})"));
+        let runs = cell.row.comparison.replications;
+        let split = cell.split().map(|count| match is_whole {
+            true => format!(", collapses in {count} of {runs}"),
+            false => format!(" [{count}/{runs}]"),
+        });
+        marked(
+            text + &degraded.unwrap_or_default() + &split.unwrap_or_default(),
+            verdict,
+        )
+        .shaded(criteria::shade(&table.decision.standings, at, row))
     })
     .with_wrapped_names()
     .write(doc);
@@ -170,7 +234,7 @@ fn overview(table: &ScenarioTable, doc: &mut Document) {
         only_if(!is_degraded, "No response is degraded."),
         &signs,
         only_if(
-            TableCell::all(table).any(|cell| cell.split().is_some()),
+            !is_whole && TableCell::all(table).any(|cell| cell.split().is_some()),
             "[k/n] collapses in k of n runs.",
         ),
         only_if(
@@ -179,6 +243,11 @@ fn overview(table: &ScenarioTable, doc: &mut Document) {
         ),
     ];
     doc.note(&joined(&legend, " "));
+    if totals.is_some() {
+        doc.only(Media::HTML, |doc| {
+            doc.note("The stronger the colour of a cell, the further it falls short.")
+        });
+    }
 }
 
 /// Whether more than one component has this figure.
@@ -189,9 +258,8 @@ fn has_several(table: &ScenarioTable, figure: Figure) -> bool {
     !keys.filter(|key| key.figure == figure).all_equal()
 }
 
-/// What limits the result, and what was run.
-fn remarks(table: &ScenarioTable, verbose: bool, doc: &mut Document) {
-    let comparisons = || table.scenarios.iter().map(|row| &row.comparison);
+/// What depends on assumed values.
+fn assumptions(table: &ScenarioTable, doc: &mut Document) {
     let assuming = table
         .scenarios
         .iter()
@@ -209,7 +277,17 @@ fn remarks(table: &ScenarioTable, verbose: bool, doc: &mut Document) {
             row.name
         ));
     }
-    doc.violations(comparisons().map(|record| record.violations).sum());
+}
+
+/// At most so many warnings. Those that concern only differences need the pairs.
+fn warnings(table: &ScenarioTable, has_pairs: bool, most: usize, doc: &mut Document) {
+    doc.violations(
+        table
+            .scenarios
+            .iter()
+            .map(|row| row.comparison.violations)
+            .sum(),
+    );
     let not_run =
         quoted(&table.not_run, usize::MAX).map(|names| format!("It was stopped before {names}."));
     let stopped = table.scenarios.iter().filter_map(|row| {
@@ -223,28 +301,16 @@ fn remarks(table: &ScenarioTable, verbose: bool, doc: &mut Document) {
     let all = table.scenarios.iter().flat_map(|row| {
         super::page::warnings(&row.comparison)
             .into_iter()
-            .filter(|text| verbose || !row.warnings_on_pairs.contains(text))
+            .filter(|text| has_pairs || !row.warnings_on_pairs.contains(text))
             .map(|text| (text, &row.name))
     });
     let warnings = Vec::from_iter(crate::words::by_key(all).into_iter().map(|(text, rows)| {
-        let names = quoted(&rows, 2).filter(|_| rows.len() < table.scenarios.len());
+        let names = quoted(&rows, most.max(2)).filter(|_| rows.len() < table.scenarios.len());
         text + &names
             .map(|names| format!(" (in {names})"))
             .unwrap_or_default()
     }));
-    let shown = warnings
-        .len()
-        .min(if verbose { usize::MAX } else { MAX_WARNINGS });
+    let shown = warnings.len().min(most);
     doc.warnings(&warnings[..shown]);
     doc.more(warnings.len(), shown, "with `--verbose`");
-    let counts = comparisons()
-        .map(|record| record.replications)
-        .minmax()
-        .into_option()
-        .unwrap_or_default();
-    let counts = [counts.0, counts.1].iter().dedup().join(" to ");
-    doc.facts(&format!(
-        "{counts} replications of each · seed {}",
-        table.scenarios[0].comparison.seed
-    ));
 }

@@ -109,7 +109,7 @@ fn first(blocks: &[&Block], plots: &mut Plots) -> (Markup, usize) {
         [Block::Pictures(pictures), ..] => picture::draw(pictures, plots),
         [Block::File(name, text), ..] => source::file(name, text),
         [Block::Drawing(lines), ..] => html! { pre { (lines) } },
-        [Block::Gap, ..] | [] => html! {},
+        [Block::Gap | Block::Mermaid(_), ..] | [] => html! {},
     };
     (markup, 1)
 }
@@ -162,12 +162,13 @@ pub(super) fn table(grid: &Grid) -> Markup {
                 tbody { @for row in 0..grid.rows.len() { tr {
                     @for (at, &(column, has_figures)) in columns.iter().enumerate() {
                         @let cell = &column.cells[row];
+                        @let shade = (cell.shade > 0.0).then(|| format!("--shade:{:.2}", cell.shade));
                         @if has_figures {
-                            td.n.(cell.tone.class()) data-v=[cell.value.filter(|it| it.is_finite())] { (content(cell)) }
+                            td.n.shaded[shade.is_some()].(cell.tone.class()) style=[shade] data-v=[cell.value.filter(|it| it.is_finite())] { (content(cell)) }
                         } @else if at == 0 {
                             th scope="row" { (content(cell)) }
                         } @else {
-                            td.(cell.tone.class()) { (content(cell)) }
+                            td.shaded[shade.is_some()].(cell.tone.class()) style=[shade] { (content(cell)) }
                         }
                     }
                 } } }

@@ -28,6 +28,7 @@ impl Document {
                 (Block::Text(text), _) => writer.write(text),
                 (Block::Table(grid), _) => writer.table(&grid.part(Media::MARKDOWN)),
                 (Block::Drawing(lines), _) => writer.block(&code_block("text", lines)),
+                (Block::Mermaid(lines), _) => writer.block(&code_block("mermaid", lines)),
                 (Block::Gap, _) => writer.open.clear(),
                 (Block::Pictures(_) | Block::File(..) | Block::Fold(_) | Block::Html(_), _) => {}
             }
@@ -120,7 +121,7 @@ impl Writer {
 fn is_figure(cell: &Cell) -> bool {
     let unsigned = cell
         .text
-        .trim_start_matches(['+', '-', '<', '✗', '↑', '↓', ' ']);
+        .trim_start_matches(['+', '-', '<', '?', '✗', '↑', '↓', ' ']);
     cell.text == NOTHING || unsigned.starts_with(|letter: char| letter.is_ascii_digit())
 }
 

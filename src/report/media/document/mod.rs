@@ -59,6 +59,8 @@ enum Block {
     Table(Grid),
     /// Lines that need letters of a fixed width.
     Drawing(String),
+    /// A diagram for Markdown.
+    Mermaid(String),
     /// An empty line on the terminal, and the end of a list.
     Gap,
     Pictures(Vec<Picture>),
@@ -293,6 +295,11 @@ impl Document {
     /// Adds the lines that `draw` writes in this style.
     pub(crate) fn drawing(&mut self, style: &Style, draw: impl FnOnce(&mut Page)) {
         self.add(Block::Drawing(Page::write(style, draw)));
+    }
+
+    /// Adds a diagram to the Markdown.
+    pub(crate) fn mermaid(&mut self, lines: String) {
+        self.add(Block::Mermaid(lines));
     }
 
     /// Adds charts to the HTML.

@@ -19,7 +19,11 @@ impl Document {
                     Block::Table(grid) => grid.write(page),
                     Block::Drawing(lines) => page.text += lines,
                     Block::Gap => page.blank(),
-                    Block::Pictures(_) | Block::File(..) | Block::Fold(_) | Block::Html(_) => {}
+                    Block::Pictures(_)
+                    | Block::File(..)
+                    | Block::Fold(_)
+                    | Block::Html(_)
+                    | Block::Mermaid(_) => {}
                 }
             }
         })

@@ -36,7 +36,7 @@ pub(super) fn written_events(model: &Model, sources: &Sources, warmup_s: f64) ->
     events.collect()
 }
 
-fn words(model: &Model, event: &Event) -> String {
+pub(crate) fn words(model: &Model, event: &Event) -> String {
     match event.id {
         EventId::Fault(number) => {
             let length = match (event.start, event.end) {

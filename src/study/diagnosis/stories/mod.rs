@@ -82,6 +82,29 @@ impl<'a> Group<'a> {
         self.incidents[0].1
     }
 
+    /// Those of its first incident that has any.
+    fn triggers(&self) -> Vec<&'a Trigger> {
+        let mut each = (self.incidents.iter()).map(|(_, own)| Vec::from_iter(triggers(own)));
+        each.find(|own| !own.is_empty()).unwrap_or_default()
+    }
+
+    /// Whether the rows of both would count the same requests, and no two triggers tell them apart.
+    fn shares_requests(&self, other: &Self) -> bool {
+        let overlaps = (self.windows.as_ref().zip(other.windows.as_ref()))
+            .is_some_and(|(own, other)| own.start < other.end && other.start < own.end);
+        let [own, others] = [self, other].map(|group| Some(&group.triggers().first()?.path));
+        overlaps
+            && rows::is_of_requests(self.lead())
+            && rows::is_of_requests(other.lead())
+            && own.zip(others).is_none_or(|(own, others)| own == others)
+    }
+
+    fn absorb(&mut self, other: Self) {
+        self.windows = (self.windows.take().zip(other.windows))
+            .map(|(own, other)| own.start.min(other.start)..own.end.max(other.end));
+        self.incidents.extend(other.incidents);
+    }
+
     /// Adds an incident if it belongs here. One with the same symptom extends the time, and one with another must lie in it.
     fn take(&mut self, position: usize, incident: &'a Incident) -> bool {
         let lead = self.lead();
@@ -199,6 +222,17 @@ fn groups<'a>(record: &RunRecord, diagnosis: &'a Diagnosis) -> Vec<Group<'a>> {
             });
         }
     }
+    let mut at = 0;
+    while at < groups.len() {
+        match (0..at).find(|earlier| groups[*earlier].shares_requests(&groups[at])) {
+            Some(earlier) => {
+                let later = groups.remove(at);
+                groups[earlier].absorb(later);
+                at = 0;
+            }
+            None => at += 1,
+        }
+    }
     for group in &mut groups {
         group.windows = group
             .windows
@@ -211,7 +245,7 @@ fn groups<'a>(record: &RunRecord, diagnosis: &'a Diagnosis) -> Vec<Group<'a>> {
 
 fn story(diagnosis: &Diagnosis, group: &Group<'_>, before: &View<'_>) -> Story {
     let (record, lead, measured) = (before.record, group.lead(), events::measured(before.record));
-    let triggers = Vec::from_iter(triggers(lead).cloned());
+    let triggers = Vec::from_iter(group.triggers().into_iter().cloned());
     let when = match &group.windows {
         None if !lead.is_background() => When::InAll,
         Some(windows)

@@ -14,6 +14,7 @@ use crate::measure::wanted::Wanted;
 use crate::search::assumptions::try_ends;
 use crate::search::shell::run_command;
 use crate::trials::bench::Bench;
+use crate::trials::changed::changed_paths;
 use crate::trials::conditions::Conditions;
 use crate::trials::effort::Effort;
 use crate::trials::outcome::Outcome;
@@ -24,8 +25,7 @@ use cases::{Case, OVERLOAD, cases};
 use clock::Duration;
 use itertools::Itertools;
 use judge::{LeftOut, figures, not_judged, unknown};
-use model::{Document, Loaded, Scenario, Set, Template};
-use serde_json::Value as Json;
+use model::{Loaded, Scenario, Set, Template};
 use std::collections::BTreeMap;
 
 /// The events for cases, then for more replications of them, then for other assumed values.
@@ -142,51 +142,14 @@ pub fn change(
     })
 }
 
-/// The values in which two models differ. Their names are not a change.
+/// The values in which two models differ.
 fn changes(versions: &[Version<'_>; 2]) -> Vec<String> {
-    let sections = |version: &Version<'_>| {
-        let document = Document::new(version.loaded.sources.text().to_owned());
-        let written = document
-            .into_iter()
-            .flat_map(|document| document.root().children());
-        let set = version
-            .sets
-            .iter()
-            .filter_map(|set| set.path.split('.').next());
-        Vec::from_iter(written.map(|(key, _)| key).chain(set.map(str::to_owned)))
-    };
     let models = versions.each_ref().map(|version| version.loaded);
-    let sections = versions
-        .iter()
-        .flat_map(sections)
-        .unique()
-        .filter(|key| key != "name");
-    sections
-        .flat_map(|key| changed_values(models, &key))
-        .collect()
-}
-
-fn changed_values(models: [&Loaded; 2], path: &str) -> Vec<String> {
-    let keys: Vec<String> = match models.map(|model| model.sources.json(path)) {
-        [old, new] if old == new => return Vec::new(),
-        [Some(Json::Object(old)), Some(Json::Object(new))] => {
-            old.keys().chain(new.keys()).unique().cloned().collect()
-        }
-        [Some(Json::Array(old)), Some(Json::Array(new))] if old.len() == new.len() => {
-            (0..old.len()).map(|index| index.to_string()).collect()
-        }
-        _ => {
-            let [old, new] = models.map(|model| {
-                model
-                    .sources
-                    .value(path)
-                    .unwrap_or_else(|| "none".to_owned())
-            });
-            return vec![format!("{path}: {old} → {new}")];
-        }
-    };
-    let below = |key: &String| changed_values(models, &format!("{path}.{key}"));
-    keys.iter().flat_map(below).collect()
+    let sets = versions.iter().flat_map(|version| version.sets.iter());
+    Vec::from_iter(changed_paths(models, sets).into_iter().map(|path| {
+        let [old, new] = models.map(|model| model.sources.value(&path).unwrap_or("none".into()));
+        format!("{path}: {old} → {new}")
+    }))
 }
 
 struct Study<'a> {

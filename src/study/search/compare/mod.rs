@@ -5,6 +5,7 @@
 //! mean has a Student's t interval. All settings are compared with the first.
 
 pub(crate) mod assumed;
+pub(crate) mod context;
 mod judge;
 mod pairing;
 mod precision;

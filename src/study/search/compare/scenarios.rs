@@ -2,11 +2,15 @@
 
 use super::pairing::usual;
 use super::ranking::{is_fair, ranks};
-use super::{ComparePlan, Comparison, Setting, measure, reserve};
+use super::timeline::SettingTimeline;
+use super::{ComparePlan, Comparison, Difference, Setting, Verdict, measure, reserve};
 use crate::StudyError;
+use crate::measure::figures::times::Statistic;
+use crate::measure::key::Figure;
 use crate::measure::metrics::{Metric, find_metric};
 use crate::measure::wanted::Wanted;
 use crate::record::Estimate;
+use crate::record::Verdict::Missed;
 use crate::trials::progress::Progress;
 use crate::trials::ranking::Rationale;
 use crate::trials::variant::Variant;
@@ -14,6 +18,10 @@ use itertools::{Itertools, chain};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+
+/// The least differences that separate settings: of a share of the requests, and of a p99 in relation to the baseline's.
+const MIN_SHARE: f64 = 0.001;
+const MIN_TIME_RATIO: f64 = 0.25;
 
 /// Settings by scenarios.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
@@ -52,6 +60,9 @@ pub struct TableRow {
     pub metrics: BTreeMap<String, BTreeMap<String, Estimate>>,
     /// Those of the `warnings` that concern only the `differences`, and not these metrics.
     pub warnings_on_pairs: Vec<String>,
+    /// By setting: its workloads over time; absent unless the scenario separates the settings.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub timelines: BTreeMap<String, SettingTimeline>,
     /// Each setting against the first.
     #[serde(flatten)]
     pub comparison: Comparison,
@@ -109,7 +120,11 @@ impl ScenarioTable {
                 other => other?,
             };
             let cells = row.settings.iter().zip(&measured.variants);
+            let charted = cells.clone().filter(|_| separates(&measured.comparison));
             scenarios.push(TableRow {
+                timelines: charted
+                    .map(|(setting, variant)| (setting.name.clone(), SettingTimeline::of(variant)))
+                    .collect(),
                 name: row.name.clone(),
                 explain: row.explain.clone(),
                 metrics: cells
@@ -143,6 +158,26 @@ impl ScenarioTable {
             not_run,
         })
     }
+}
+
+/// Whether only some settings miss an SLO, or users clearly get something else from them.
+fn separates(row: &Comparison) -> bool {
+    let verdicts = row.settings.iter().map(|own| own.objectives.as_ref());
+    let mut misses = verdicts.map(|all| all.is_some_and(|all| all.verdict == Missed));
+    let is_large = |d: &Difference| {
+        let size = d.mean.unwrap_or_default().abs();
+        match Figure::of_metric(&d.metric) {
+            Some(
+                Figure::Availability | Figure::LostWork | Figure::Degraded | Figure::Recovered,
+            ) => size >= MIN_SHARE,
+            Some(Figure::Latency(Statistic::P99) | Figure::Delay(Statistic::P99)) => {
+                size >= MIN_TIME_RATIO * d.baseline.unwrap_or_default()
+            }
+            _ => false,
+        }
+    };
+    let is_clear = |d: &&Difference| matches!(d.verdict, Verdict::Better | Verdict::Worse);
+    !misses.all_equal() || row.differences.iter().filter(is_clear).any(is_large)
 }
 
 /// The usual metrics, the `named` ones, and those with an SLO.

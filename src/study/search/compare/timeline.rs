@@ -1,11 +1,13 @@
 //! What users get over time with one setting.
 
+use crate::measure::causes::event_label;
 use crate::measure::schedule::Schedule;
 use crate::measure::windows::{P99, WorkloadWindow};
 use crate::record::FaultSpan;
 use crate::trials::quantity::significant;
 use crate::trials::variant::Variant;
-use model::internal::fault_events;
+use model::internal::{EventId, fault_events, timeline};
+use policy::Outcome;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -19,10 +21,13 @@ pub struct SettingTimeline {
     pub goodput: BTreeMap<String, Vec<Option<f64>>>,
     /// By workload: its p99 in milliseconds; null without a success.
     pub p99_ms: BTreeMap<String, Vec<Option<f64>>>,
+    /// By workload: its degraded responses per second; absent if it has none.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub degraded: BTreeMap<String, Vec<Option<f64>>>,
     /// By queue: the mean number of its messages.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub backlog: BTreeMap<String, Vec<Option<f64>>>,
-    /// The scheduled faults.
+    /// The scheduled faults, and the starts of deployments and config changes.
     pub faults: Vec<FaultSpan>,
 }
 
@@ -70,12 +75,27 @@ impl SettingTimeline {
                 });
                 (queue.name.clone(), depths.collect())
             });
+        let changes = timeline(model).into_iter().filter_map(|event| {
+            let is_change = matches!(event.id, EventId::Deployment(_) | EventId::Push(_));
+            let start = event
+                .start
+                .filter(|start| is_change && *start < schedule.end)?;
+            Some(FaultSpan {
+                label: event_label(model, event.id),
+                from_s: start.as_secs_f64(),
+                to_s: start.as_secs_f64() + schedule.window.as_secs_f64(),
+            })
+        });
+        let mut degraded =
+            series(|row, seconds| row.ended[Outcome::Degraded as usize] as f64 / seconds);
+        degraded.retain(|_, rates: &mut Vec<_>| rates.iter().any(|rate| *rate > Some(0.0)));
         Self {
+            degraded,
             backlog: backlog.collect(),
             window_s: schedule.window.as_secs_f64(),
             goodput: series(|row, seconds| row.good() as f64 / seconds),
             p99_ms: series(|row, _| row.quantiles[P99] as f64 / 1e6 / f64::from(row.measured)),
-            faults: faults.collect(),
+            faults: faults.chain(changes).collect(),
         }
     }
 }

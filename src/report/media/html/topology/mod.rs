@@ -80,6 +80,11 @@ pub(crate) fn draw(boxes: &[NodeBox], links: &[Edge]) -> Markup {
 
 /// The same with boxes that are wide enough for this note, which a script may put there.
 pub(crate) fn with_room_for(note: &str, boxes: &[NodeBox], links: &[Edge]) -> Markup {
+    html! { (without_legend(note, boxes, links)) (legend(&merged(links))) }
+}
+
+/// The drawing alone, for boxes and edges without figures.
+pub(crate) fn without_legend(note: &str, boxes: &[NodeBox], links: &[Edge]) -> Markup {
     let arrows = merged(links);
     let ends: Vec<(usize, usize)> = arrows.iter().map(|arrow| (arrow.from, arrow.to)).collect();
     let wide = box_width(boxes, &ends).max((text_width(note, NOTE) + PADDING).ceil());
@@ -123,7 +128,6 @@ pub(crate) fn with_room_for(note: &str, boxes: &[NodeBox], links: &[Edge]) -> Ma
                 @for (number, (node_box, at)) in boxes.iter().zip(&drawn.nodes).enumerate() { (node(number, node_box, corner(*at), wide)) }
             }
         }
-        (legend(&arrows))
     }
 }
 
