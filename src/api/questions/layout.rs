@@ -12,7 +12,7 @@ use crate::{Error, Set, Variant};
 use itertools::{Itertools, chain};
 use model::internal::{has_faults, without_faults};
 use model::{Model, Scenario};
-use study::internal::{DecisionContext, Described, changes_conditions};
+use study::internal::{DecisionContext, Described, changed_paths, changes_conditions};
 
 /// The name that stands for the model itself and all its scenarios.
 const ALL: &str = "all";
@@ -295,15 +295,24 @@ impl Layout {
             }
             context.scenarios.push(described);
         }
+        let mut paths = Vec::new();
         for (setting, cell) in self.settings.iter().zip(last) {
             let input = &inputs[setting.input];
             let own = setting.sets.strip_prefix(sets).unwrap_or(&setting.sets);
-            let mut described =
-                Described::setting(&setting.name, [&in_row, &input.model(&cell.sets)?], own);
+            let models = [&in_row, &input.model(&cell.sets)?];
+            paths.extend(changed_paths(models, own.iter()));
+            let mut described = Described::setting(&setting.name, models, own);
             if input.file != inputs[0].file {
                 described.keys.insert(0, input.file.display().to_string());
             }
             context.settings.push(described);
+        }
+        if let Some(first) = context
+            .settings
+            .first_mut()
+            .filter(|own| own.keys.is_empty())
+        {
+            *first = Described::baseline(&first.name, &in_row, &paths);
         }
         Ok(context)
     }

@@ -11,8 +11,8 @@ use crate::media::document::{Cell, Document, Table};
 use crate::media::{Error, File};
 use crate::sections::criteria::{self, SHORTFALL, shortfalls};
 use crate::style::{Tone, verdict_mark};
-use crate::units::only_if;
 use crate::units::{figure, listed, plural, recovered_of, recovery_time};
+use crate::units::{joined, only_if};
 use crate::words::capital;
 use crate::words::metric::metric;
 use crate::words::ranking::{Conditions, choice, reasons};
@@ -35,6 +35,7 @@ const MAX_LINES: usize = 35;
 const MIN_METRICS: usize = 5;
 /// A heading is broken into lines of about so many letters.
 pub(super) const HEADING_WIDTH: usize = 10;
+pub(super) const LOST_WORK: &str = "Lost work is what fails or comes late.";
 pub(super) const NO_ADVICE: &str = "No setting is advised: they differ in their load, faults, SLOs or duration, or a run did not finish";
 
 /// The decision record. With `has_pairs`, it ends with each setting against the first.
@@ -225,8 +226,19 @@ impl Ranked<'_> {
             }
         }
         if !self.is_whole {
-            doc.more(left_out, 0, "in ranking.csv");
+            return doc.more(left_out, 0, "in ranking.csv");
         }
+        let terms = [
+            only_if(
+                shortfalls(&self.ranking.decision.standings).is_some(),
+                "Points short are the bad requests beyond what the SLOs allow, in percent.",
+            ),
+            only_if(
+                metrics.iter().any(|d| place(&d.metric) == Place::LostWork),
+                LOST_WORK,
+            ),
+        ];
+        doc.note(&joined(&terms, " "));
     }
 
     fn advice(&self, doc: &mut Document) {
@@ -444,16 +456,11 @@ impl Ranked<'_> {
         for (name, cells) in &lines {
             wide = wide.column(name, |row| cells[row].clone());
         }
-        let mut tall = Table::of(0..lines.len())
-            .column("", |row| &*lines[row].0)
-            .about("metric");
+        let mut tall = Table::of(0..lines.len()).column("", |row| &*lines[row].0);
         for (column, setting) in settings.iter().enumerate() {
             tall = tall.column(&broken(&setting.name, HEADING_WIDTH), |row| {
                 lines[row].1[column].clone()
             });
-        }
-        if self.is_whole && lines.len() > settings.len() {
-            return tall.id("ranking-table");
         }
         wide.with_whole_names().or(tall.in_blocks())
     }

@@ -64,7 +64,7 @@ fn diagram(of: &Topology, doc: &mut Document) {
             plural(services.count() as u64, "service")
         ));
     }
-    let (boxes, edges) = crate::view::unmeasured(of, size);
+    let (boxes, edges) = topology::unmeasured(of, size);
     doc.embed(topology::without_legend("", &boxes, &edges));
     let nodes = of.nodes.iter().enumerate().map(|(at, node)| {
         let [open, close] = match node.kind {

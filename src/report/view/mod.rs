@@ -15,14 +15,13 @@ pub use proof::proof;
 use crate::explain;
 use crate::media::html::plot::Plots;
 use crate::media::html::topology;
-use crate::media::html::topology::{Edge, NodeBox};
-use crate::run::html::{graph, snapshot, verdict};
+use crate::run::html::{snapshot, verdict};
 use diagnosis::Callout;
 use maud::{Markup, html};
 use serde::Serialize;
 use std::collections::BTreeMap;
 use study::internal::explain_and_diagnose;
-use study::record::{Link, LinkKind, Node, RunRecord, Topology};
+use study::record::{RunRecord, Topology};
 use timeline::Timeline;
 
 /// The longest note that a page puts into a box.
@@ -87,28 +86,6 @@ impl View {
 
 /// The drawing of a model before anything is measured. `data-node`, `data-from` and `data-to` count its nodes.
 pub fn diagram(of: &Topology) -> String {
-    let (boxes, edges) = unmeasured(of, |_| String::new());
+    let (boxes, edges) = topology::unmeasured(of, |_| String::new());
     topology::with_room_for(NOTE, &boxes, &edges).into_string()
-}
-
-/// Boxes with these notes, and edges without figures.
-pub(crate) fn unmeasured(of: &Topology, note: fn(&Node) -> String) -> (Vec<NodeBox>, Vec<Edge>) {
-    let node_box = |node: &Node| NodeBox {
-        name: node.name.clone(),
-        kind: node.kind,
-        note: note(node),
-        detail: String::new(),
-        busy: None,
-        zones: node.zones.clone(),
-    };
-    let edge = |link: &Link| Edge {
-        from: link.from,
-        to: link.to,
-        label: graph::label(link),
-        is_call: link.kind == LinkKind::Call,
-        ended: 0,
-        failed: 0,
-    };
-    let boxes = Vec::from_iter(of.nodes.iter().map(node_box));
-    (boxes, of.links.iter().map(edge).collect())
 }

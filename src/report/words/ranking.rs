@@ -70,8 +70,9 @@ pub(crate) fn choice(decision: &Rationale<String>, first: &str, baseline: &str) 
 pub(crate) fn reasons(decision: &Rationale<String>, conditions: &Conditions) -> Vec<String> {
     let names = |settings: &[String]| listed(settings, conditions.most(MAX_NAMED), "; ");
     let equal = names(&decision.equal).map(|names| format!("It is as good as {names}."));
-    let undecided = names(&decision.undecided)
-        .map(|names| format!("These runs cannot tell it from {names}; more replications might."));
+    let undecided = names(&decision.undecided).map(|names| {
+        format!("These runs cannot tell whether it ranks above {names}; more replications might.")
+    });
     let lead = decision.lead.as_ref().map(|it| lead("It", it, conditions));
     let trade_offs = decision
         .trade_offs
@@ -171,7 +172,7 @@ fn trade_off(own: &TradeOff<String>, conditions: &Conditions) -> String {
             " It pays only if {gained} {verb} over {} times as frequent as the rest.",
             significant(factor, 2)
         ),
-        Some(_) => " Apart from recovery and lasting harm, it would be ahead.".to_owned(),
+        Some(_) => " By its mean shortfall alone, it would be ahead.".to_owned(),
         None => String::new(),
     };
     format!("{} {gains}{losses}.{price}", own.rival)

@@ -22,7 +22,10 @@ fn names_stay_as_the_user_wrote_them_and_unclear_is_not_missed() {
         "compare m.yaml --scenario all --seed 5 --replications 4 --format markdown --out o",
         0,
     );
-    let header = page.lines().find(|line| line.starts_with('|')).unwrap();
+    let header = page
+        .lines()
+        .find(|line| line.starts_with("| availability"))
+        .unwrap();
     assert!(
         header.contains("| today |") && header.contains("| use `List<img>` 重试 |"),
         "{header}"
@@ -63,7 +66,10 @@ faults: [{at: 10s, for: 30s, crash: {instance: o-1}}]
         longest.filter(|time| *time > 29.0).count(),
     );
     assert!((1..10).contains(&hit));
-    let row = page.lines().find(|line| line.starts_with("| m |")).unwrap();
+    let row = page
+        .lines()
+        .rfind(|line| line.starts_with("| m |"))
+        .unwrap();
     assert!(
         row.contains(&format!("{worst:.1} s in {hit} of 10 runs")),
         "{row}"

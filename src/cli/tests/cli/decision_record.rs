@@ -134,6 +134,7 @@ fn a_scenario_that_separates_the_settings_has_a_chart_and_a_shade() {
         charts,
         ["settings-vendor-down.png", "settings-vendor-down.svg"]
     );
+    stormglass(dir.path(), "report o", 0);
     let report = fs::read_to_string(dir.path().join("o/report.html")).unwrap();
     let sections = report
         .split("<section id=\"")

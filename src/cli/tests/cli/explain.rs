@@ -155,11 +155,9 @@ faults: [{at: 5s, slow: {service: api, factor: 10}}]
     assert!(page.contains(hot), "{page}");
     let out = dir.path().join("output/hot");
     assert!(out.join("limits.svg").exists());
-    let series = fs::read_to_string(out.join("timeseries.csv")).unwrap();
-    let limits = series
-        .lines()
-        .filter(|line| line.contains(",call,u->api.track,"));
-    let limits = Vec::from_iter(limits.filter_map(|line| line.rsplit(',').next()));
+    let series = crate::support::table(&dir, "output/hot/timeseries.csv");
+    let limits = series.iter().filter(|row| row["name"] == "u->api.track");
+    let limits = Vec::from_iter(limits.map(|row| &*row["concurrency_limit"]));
     assert_eq!((limits[0], limits[limits.len() - 1]), ("40", "10"));
 }
 

@@ -119,10 +119,11 @@ fn markdown_has_the_cells_and_only_the_details_that_differ() {
         "compare",
         &["--scenario", "all", "--format", "markdown"],
     );
-    let rows = |start: &str| Vec::from_iter(page.lines().filter(|line| line.starts_with(start)));
+    let (_, results) = page.split_once("**Results**").unwrap();
+    let rows = |start: &str| Vec::from_iter(results.lines().filter(|line| line.starts_with(start)));
     assert_eq!(
         rows("| vendor down")[0],
-        "| vendor down | 100 % | 100 % (25 %) | **✗ 74.9 %** |"
+        "| vendor down | 100 % | 100 % (25 % degraded) | **✗ 74.9 %** |"
     );
     // Only the availability differs, which the cells already show.
     assert_eq!(rows("| vendor down").len(), 1);
@@ -184,7 +185,7 @@ fn the_folder_has_the_table_and_gives_its_report() {
         4 * 3
     );
     assert!(read("differences.csv").contains("\nvendor down,skip,users.time_to_recover,"));
-    assert!(read("report.html").contains("0 % (25 %)"));
+    assert!(read("report.html").contains("0 % (25 % degraded)"));
     assert!(dir.path().join("o/scenarios.png").exists());
 }
 

@@ -107,9 +107,12 @@ fn degradation(table: &ScenarioTable) -> Option<String> {
         .filter(|(share, _)| *share >= NOTABLE)
         .max_by(|a, b| a.0.total_cmp(&b.0))?;
     Some(format!(
-        "In `{}`, {} of its responses are degraded.",
+        "In `{}`, {} of its responses{} are degraded.",
         cell.row.name,
-        cell.degraded()?
+        cell.degraded()?,
+        cell.most_degraded()
+            .map(|name| format!(" to `{name}`"))
+            .unwrap_or_default()
     ))
 }
 

@@ -88,6 +88,22 @@ impl<'a> TableCell<'a> {
             .map(short_percent)
     }
 
+    /// The workload that has that share, unless the model has only one.
+    pub(super) fn most_degraded(self) -> Option<&'a str> {
+        let shares = self
+            .metrics()
+            .filter_map(|(name, value)| Some((MetricKey::parse(name)?, value.mean?)));
+        let shares = Vec::from_iter(shares.filter(|(key, _)| key.kind == Kind::Workload));
+        let degraded = shares
+            .iter()
+            .filter(|(key, _)| key.figure == Figure::Degraded);
+        let (key, _) = degraded.max_by(|a, b| a.1.total_cmp(&b.1))?;
+        (shares
+            .iter()
+            .any(|(other, _)| other.component != key.component))
+        .then_some(key.component)
+    }
+
     /// In how many of its runs it collapses, unless that is all or none.
     pub(super) fn split(self) -> Option<u32> {
         let record = &self.row.comparison;

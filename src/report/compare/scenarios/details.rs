@@ -2,7 +2,7 @@
 
 use super::cells::{TableCell, legend, stakes, unit};
 use super::{has_several, with_settings};
-use crate::compare::ranking::{Place, place};
+use crate::compare::ranking::{LOST_WORK, Place, place};
 use crate::compare::runs::Shown;
 use crate::compare::sentences::is_noticed;
 use crate::media::document::{Cell, Document, Table};
@@ -118,6 +118,10 @@ fn notes(table: &ScenarioTable, groups: &[Group<'_>], doc: &mut Document) {
         .flat_map(|(row, keys)| TableCell::of_row(table, row).cartesian_product(keys));
     let mut keys = groups.iter().flat_map(|(_, keys)| keys);
     let notes = [
+        only_if(
+            keys.clone().any(|key| key.figure == Figure::LostWork),
+            LOST_WORK,
+        ),
         only_if(
             keys.clone()
                 .any(|key| unit(&key.to_string()) == Unit::Count),

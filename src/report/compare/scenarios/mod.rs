@@ -210,7 +210,8 @@ fn overview(table: &ScenarioTable, is_whole: bool, doc: &mut Document) {
             column: &table.settings[at],
         };
         let (text, verdict) = cell.text(stakes[row].as_ref());
-        let noun = only_if(is_whole, " degraded");
+        let whose = cell.most_degraded().map(|name| format!(" of {name}"));
+        let noun = only_if(is_whole, whose.unwrap_or_default() + " degraded");
         let degraded = cell.degraded().map(|share| format!(" ({share}{noun})"));
         let runs = cell.row.comparison.replications;
         let split = cell.split().map(|count| match is_whole {
@@ -232,6 +233,10 @@ fn overview(table: &ScenarioTable, is_whole: bool, doc: &mut Document) {
             "Without an SLO, a cell shows the workload or queue that is hit hardest.",
         ),
         only_if(!is_degraded, "No response is degraded."),
+        only_if(
+            is_degraded && !is_whole && has_several(table, Figure::Availability),
+            "The degraded share is the highest of any workload.",
+        ),
         &signs,
         only_if(
             !is_whole && TableCell::all(table).any(|cell| cell.split().is_some()),

@@ -79,27 +79,13 @@ fn of(record: &RunRecord) -> (Vec<NodeBox>, Vec<Edge>) {
         Edge {
             from: link.from,
             to: link.to,
-            label: label(link),
+            label: topology::label(link),
             is_call: link.kind == LinkKind::Call,
             ended: succeeded + failed,
             failed: failed + covered,
         }
     });
     (boxes.collect(), links.collect())
-}
-
-pub(crate) fn label(link: &Link) -> String {
-    let endpoints = link.edges.iter().filter_map(|edge| edge.rsplit_once('.'));
-    let endpoints: Vec<&str> = endpoints.map(|(_, endpoint)| endpoint).collect();
-    match link.kind {
-        LinkKind::Call => endpoints.join(", "),
-        LinkKind::Transaction => "transactions".to_owned(),
-        LinkKind::Publish => "publishes".to_owned(),
-        LinkKind::Consume => "consumes".to_owned(),
-        LinkKind::DeadLetter => "dead letters".to_owned(),
-        LinkKind::Read => "reads".to_owned(),
-        LinkKind::Write => "writes".to_owned(),
-    }
 }
 
 /// The utilization of the instances that serve, from that of so many instances. A standby serves nothing.

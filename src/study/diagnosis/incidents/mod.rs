@@ -218,7 +218,9 @@ impl<'a> Finder<'a> {
             (Some(queue), _) if has_limit => {
                 periods::of_messages(record, queue, profile.limit_ms / 1e3, &self.before)
             }
-            (None, Some(series)) => {
+            (None, Some(series))
+                if profile.objective.is_some() || self.is_served_before(subject) =>
+            {
                 periods::of_requests(record, subject, &series.rate, &self.before)
             }
             _ => Vec::new(),
@@ -274,6 +276,12 @@ impl<'a> Finder<'a> {
         let has_dead_letters = (self.incidents.iter())
             .any(|other| other.symptom == Symptom::DeadLetters && other.subject == *subject);
         !has_dead_letters && (is_behind || is_much_slower)
+    }
+
+    /// Without that and without an SLO, nothing tells what is slow for a workload.
+    fn is_served_before(&self, workload: &str) -> bool {
+        let ended = self.record.causes.ended.get(workload).into_iter().flatten();
+        ended.take(self.before.end).any(|count| *count > 0)
     }
 
     fn is_slow_before(&self, workload: &str) -> bool {

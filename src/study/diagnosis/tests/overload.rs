@@ -41,9 +41,9 @@ fn too_little_capacity_is_a_root_where_nothing_happens() {
             .replace("mean: 5ms", "mean: 8ms"),
     );
     let burst = rooted(&it, RootKind::Capacity, "overload at back", 1.0);
-    // One worker of 8 ms serves 125/s.
-    let served = during(&record, "calls that back completes");
-    assert!((served / 125.0 - 1.0).abs() < 0.05, "{served}");
+    // One worker of 8 ms serves 125 of the 200 requests a second, so it never rests.
+    let busy = during(&record, "busy workers of back");
+    assert!(busy > 0.999, "{busy}");
     assert!(!burst.end.recovered);
 }
 
@@ -129,7 +129,8 @@ faults: [{at: 20s, for: 20s, crash: {zone: a}}]
     let root = root_cause(&record);
     assert_eq!((root.mechanism, &*root.at), (Mechanism::Workers, "web"));
     let up = during(&record, "instances of web that are up");
-    assert!((1.0..1.5).contains(&up), "{up}");
+    // The backlog grows by 50/s with one instance, and then takes as long to drain with two.
+    assert!((up - 1.5).abs() < 0.1, "{up}");
 }
 
 /// All callers use the same of two instances: half of the workers could help, and get nothing.

@@ -62,12 +62,20 @@ impl Described {
         let has_others = paths.iter().any(is_rewritten) && added.clone().next().is_some();
         let paths = (paths.iter()).filter(|path| !(has_others && is_of_events(path)));
         let sentences = chain(added.filter(|_| has_others), changes(models, paths));
-        let or = if sets.is_empty() {
-            "The model as it is written."
-        } else {
-            "It changes no value."
-        };
-        Self::of(name, sentences, or, sets)
+        Self::of(name, sentences, "It changes no value.", sets)
+    }
+
+    /// The model itself, with what it has at the `paths` that other settings change.
+    pub fn baseline(name: &str, model: &Loaded, paths: &[String]) -> Self {
+        let values = paths.iter().filter_map(|path| {
+            let value = plain(&model.sources.json(path)?);
+            Some(match Vec::from_iter(path.split('.'))[..] {
+                ["policies", name] => format!("{} have: {value}.", calls(&model.model, name)),
+                _ => format!("It has {value} as the {}.", subject(path)),
+            })
+        });
+        let first = "It is the model as it is written.".to_owned();
+        Self::of(name, chain([first], values), "", &[])
     }
 
     /// A scenario: all that happens in `new`, and what else it has in place of `old`.
@@ -131,12 +139,14 @@ fn happenings(Loaded { model, sources, .. }: &Loaded) -> Vec<String> {
 /// A sentence for each changed policy, and for each other changed value.
 fn changes<'a>(models: [&Loaded; 2], paths: impl Iterator<Item = &'a String>) -> Vec<String> {
     Vec::from_iter(paths.map(|path| match Vec::from_iter(path.split('.'))[..] {
+        ["policies", _, _, _, _, ..] => of_value(models, path),
         ["policies", name, ..] if let Some(sentence) = of_policy(models, name) => sentence,
         _ => of_value(models, path),
     }))
 }
 
-fn of_value(models: [&Loaded; 2], path: &str) -> String {
+/// What is at a path, in words: ``transaction protocol of `order.place` ``.
+fn subject(path: &str) -> String {
     let (owner, keys) = match &Vec::from_iter(path.split('.'))[..] {
         ["services", name, "endpoints", endpoint, keys @ ..] if keys.len() > 1 => {
             (format!(" of `{name}.{endpoint}`"), keys.to_vec())
@@ -146,10 +156,17 @@ fn of_value(models: [&Loaded; 2], path: &str) -> String {
             name,
             keys @ ..,
         ] if !keys.is_empty() => (format!(" of `{name}`"), keys.to_vec()),
+        ["policies", name, keys @ ..] if keys.len() > 1 => {
+            (format!(" of the policy `{name}`"), keys.to_vec())
+        }
         keys => (String::new(), keys.to_vec()),
     };
     let words = keys.iter().filter(|key| key.parse::<usize>().is_err());
-    let what = words.tail(2).join(" ").replace('_', " ") + &owner;
+    words.tail(2).join(" ").replace('_', " ") + &owner
+}
+
+fn of_value(models: [&Loaded; 2], path: &str) -> String {
+    let what = subject(path);
     match models.map(|model| model.sources.json(path).as_ref().map(plain)) {
         [Some(old), Some(new)] => format!("It sets the {what} to {new} instead of {old}."),
         [None, Some(new)] => format!("It sets the {what} to {new}."),

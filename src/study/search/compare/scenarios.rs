@@ -164,7 +164,7 @@ impl ScenarioTable {
 fn separates(row: &Comparison) -> bool {
     let verdicts = row.settings.iter().map(|own| own.objectives.as_ref());
     let mut misses = verdicts.map(|all| all.is_some_and(|all| all.verdict == Missed));
-    let is_large = |d: &Difference| {
+    let is_notable = |d: &Difference| {
         let size = d.mean.unwrap_or_default().abs();
         match Figure::of_metric(&d.metric) {
             Some(
@@ -177,7 +177,7 @@ fn separates(row: &Comparison) -> bool {
         }
     };
     let is_clear = |d: &&Difference| matches!(d.verdict, Verdict::Better | Verdict::Worse);
-    !misses.all_equal() || row.differences.iter().filter(is_clear).any(is_large)
+    !misses.all_equal() || row.differences.iter().filter(is_clear).any(is_notable)
 }
 
 /// The usual metrics, the `named` ones, and those with an SLO.

@@ -9,7 +9,7 @@ use crate::units::{count, joined, percent};
 use maud::{Markup, html};
 use paint::font::width as text_width;
 use shape::{Shape, circle, curve};
-use study::record::NodeKind;
+use study::record::{Link, LinkKind, Node, NodeKind, Topology};
 
 /// The least and the largest width of a box, in the drawing's units, which are those of its text.
 const WIDTHS: (f64, f64) = (138.0, 240.0);
@@ -71,6 +71,43 @@ pub(crate) struct Edge {
     /// The number of ended calls, if they were counted.
     pub(crate) ended: u64,
     pub(crate) failed: u64,
+}
+
+/// Boxes with these notes, and edges without figures.
+pub(crate) fn unmeasured(of: &Topology, note: fn(&Node) -> String) -> (Vec<NodeBox>, Vec<Edge>) {
+    let node_box = |node: &Node| NodeBox {
+        name: node.name.clone(),
+        kind: node.kind,
+        note: note(node),
+        detail: String::new(),
+        busy: None,
+        zones: node.zones.clone(),
+    };
+    let edge = |link: &Link| Edge {
+        from: link.from,
+        to: link.to,
+        label: label(link),
+        is_call: link.kind == LinkKind::Call,
+        ended: 0,
+        failed: 0,
+    };
+    let boxes = Vec::from_iter(of.nodes.iter().map(node_box));
+    (boxes, of.links.iter().map(edge).collect())
+}
+
+/// What is at the end of a link.
+pub(crate) fn label(link: &Link) -> String {
+    let endpoints = link.edges.iter().filter_map(|edge| edge.rsplit_once('.'));
+    let endpoints: Vec<&str> = endpoints.map(|(_, endpoint)| endpoint).collect();
+    match link.kind {
+        LinkKind::Call => endpoints.join(", "),
+        LinkKind::Transaction => "transactions".to_owned(),
+        LinkKind::Publish => "publishes".to_owned(),
+        LinkKind::Consume => "consumes".to_owned(),
+        LinkKind::DeadLetter => "dead letters".to_owned(),
+        LinkKind::Read => "reads".to_owned(),
+        LinkKind::Write => "writes".to_owned(),
+    }
 }
 
 /// The drawing and what its colours mean.
