@@ -7,6 +7,7 @@ use policy::config::ExtendedPolicy;
 
 pub use crate::language::doubts::{INCOMPLETE, OPEN_QUESTION, incomplete};
 pub use crate::language::experiment::design::{StatedDesign, stated_design};
+pub use crate::language::experiment::scenario::{SCENARIO, model_of_cell, split_scenario};
 pub use crate::language::policies::effective::{effective_layers, layers_in};
 pub use crate::language::policies::element::CANCELS;
 pub use crate::language::schema::definitions;

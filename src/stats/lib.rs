@@ -13,6 +13,7 @@ mod paired;
 mod series;
 mod stopping;
 mod student;
+mod total_effects;
 mod transient;
 mod variance_shares;
 mod warmup;
@@ -33,6 +34,7 @@ pub use warmup::{Truncation, mser, mser5};
 /// What only the other crates of stormglass need. It may change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::total_effects::total_effects;
     pub use crate::transient::{Reading, Transient};
     pub use crate::variance_shares::{Factor, Share, variance_shares};
 

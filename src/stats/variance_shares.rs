@@ -43,6 +43,18 @@ pub struct Share {
     pub interval: Option<Interval>,
 }
 
+impl Share {
+    /// An estimate may be negative, as chance is taken off; a share is not.
+    pub(crate) fn around(estimate: f64, half_width: Option<f64>) -> Self {
+        let value = estimate.max(0.0);
+        let interval = half_width.map(|half| Interval {
+            low: (value - half).max(0.0),
+            high: (value + half).min(1.0),
+        });
+        Self { value, interval }
+    }
+}
+
 impl Factor {
     /// The number of cells that a sample of these factors needs.
     pub fn cells_needed(all: &[Self]) -> usize {
@@ -92,33 +104,21 @@ pub fn variance_shares(
     let repeats = if runs.len() > 1 { runs.len() } else { 0 };
     let by_runs = Vec::from_iter((0..repeats).map(|run| design.shares(0..0, Some(run))));
     let share = |(at, value): (usize, &f64)| {
-        let value = value.max(0.0);
-        let half = libm::hypot(half_width(&by_blocks, at), half_width(&by_runs, at))
-            + UNRESOLVED * all.cliffs[at];
-        let interval = Interval {
-            low: (value - half).max(0.0),
-            high: (value + half).min(1.0),
-        };
-        Share {
-            value,
-            interval: (blocks + repeats > 0).then_some(interval),
-        }
+        let [of_blocks, of_runs] = [&by_blocks, &by_runs]
+            .map(|all| jackknife(all.iter().map(|shares| Some(shares.as_ref()?.values[at]))));
+        let half = libm::hypot(of_blocks, of_runs) + UNRESOLVED * all.cliffs[at];
+        Share::around(*value, (blocks + repeats > 0).then_some(half))
     };
     Some(all.values.iter().enumerate().map(share).collect())
 }
 
 /// Half of the jackknife's interval, from the shares that each lack one part of the data.
-fn half_width(estimates: &[Option<Shares>], at: usize) -> f64 {
+pub(crate) fn jackknife(estimates: impl Iterator<Item = Option<f64>>) -> f64 {
     // If all variation is in one part, the share may be anything.
-    if estimates.iter().any(Option::is_none) {
+    let Some(spread) = estimates.collect::<Option<Summary>>() else {
         return 1.0;
-    }
-    let spread: Summary = estimates
-        .iter()
-        .flatten()
-        .map(|shares| shares.values[at])
-        .collect();
-    let count = estimates.len() as f64;
+    };
+    let count = spread.count() as f64;
     spread.variance().map_or(0.0, |variance| {
         student_t_quantile(0.975, count - 1.0) * (count - 1.0) * libm::sqrt(variance / count)
     })

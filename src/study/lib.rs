@@ -69,6 +69,7 @@ pub mod internal {
         compliance::{at_stake, holds},
         doubt::limit_note,
     };
+    pub use crate::measure::recovery::falls_short;
     pub use crate::measure::sample::latency_ceiling;
     pub use crate::record::assumptions::{BOTTLENECK, CAPACITY, WIDE_RANGE};
     pub use crate::record::columns::{Column, Scope, column, components};
@@ -94,7 +95,7 @@ pub mod internal {
     pub use crate::search::shell::{command_line, keep_in_commands, kept_flags};
     pub use crate::search::sweep::design::SweepDesign;
     pub use crate::search::sweep::differences::{CellDifference, baselines};
-    pub use crate::search::sweep::effects::{Effects, NoEffects};
+    pub use crate::search::sweep::effects::{Effects, MetricEffects, NoEffects};
     pub use crate::search::sweep::engine::check_metrics;
     pub use crate::search::sweep::ranking::SweepRanking;
     pub use crate::search::tune::policies::tune_policies;

@@ -98,7 +98,7 @@ impl PlannedSweep {
             .first()
             .into_iter()
             .chain(outline.cells.last());
-        let model_of = |cell| template.loaded(&outline.sets(cell));
+        let model_of = |cell| model::internal::model_of_cell(&template, &outline.sets(cell));
         let mut models = Vec::from_iter(ends.flat_map(model_of));
         if let Some(range) = models.first().and_then(CapacityRange::as_imported) {
             let mut all = outline.cells.iter().flat_map(model_of);
@@ -108,7 +108,7 @@ impl PlannedSweep {
         let samples = Vec::from_iter(cells_with_new_words(outline).flat_map(model_of));
         let real_code = crate::real_code::of(models.iter().chain(&samples).map(|it| &it.model));
         let warnings = diagnostics(&unscaled);
-        let design = SweepDesign::new(&experiment);
+        let design = SweepDesign::new(&experiment).with_scenarios(&experiment, &template);
         let mut files = vec![experiment.model];
         files.append(&mut named.lock().unwrap_or_else(PoisonError::into_inner));
         Ok(Self {

@@ -131,6 +131,6 @@ pub(super) fn read_tree(
 const EXTENSION: &str = "x-";
 
 /// Removes the keys that only hold anchors.
-pub(super) fn drop_extensions(tree: &mut Node) {
+pub(crate) fn drop_extensions(tree: &mut Node) {
     tree.remove_keys(|key| key.starts_with(EXTENSION));
 }

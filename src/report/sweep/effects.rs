@@ -11,29 +11,35 @@ use crate::media::latex::{PaperColumn, PaperTable};
 use crate::units::{joined, only_if, quoted};
 use crate::words::shorten::broken;
 use itertools::{Itertools, iproduct};
-use study::internal::{Effects, NoEffects, SweepDesign};
+use study::internal::{Effects, MetricEffects, NoEffects, SweepDesign};
 use study::record::Estimate;
 use study::sweep::{Outline, SweepRecord};
 
-const TITLE: &str = "Share of the variance that each factor explains alone";
-/// The name of the last row.
+const TITLE: &str = "Share of the variance that each factor explains";
+/// The name of what no factor explains alone.
 const REST: &str = "interactions and noise";
-/// Further metrics are only in the file.
+/// Further metrics are only in the file; a chart with total effects has half as many.
 const MAX_METRICS: usize = 6;
 /// The width of a share with its interval.
 const HEADING_WIDTH: usize = 19;
+/// A factor matters mainly with others if its total effect is at least this, and so many times its share alone.
+const MIN_TOTAL: f64 = 0.1;
+const MIN_TOTAL_FACTOR: f64 = 2.0;
 
 /// The share of each factor in the variance of the main metrics.
 pub(super) struct EffectTable<'a> {
     outline: &'a Outline,
     record: &'a SweepRecord,
-    /// The axis of each row; `None` for the rest. The factor with the largest share of the first metric is first.
-    rows: Vec<Option<usize>>,
-    /// The position of each metric, and its shares by row.
-    columns: Vec<(usize, Vec<Estimate>)>,
-    /// The metrics without shares.
+    /// The position of each factor among the effects, and its axis. The one with the largest share of the first metric is first.
+    factors: Vec<(usize, usize)>,
+    /// The position of each metric, and its effects.
+    metrics: Vec<(usize, MetricEffects)>,
+    /// The metrics without effects.
     unknown: Vec<usize>,
 }
+
+/// A row of the file: a metric, an axis or else the rest, the share alone, the total effect, and the metric's noise.
+type DataRow = (usize, Option<usize>, [Estimate; 3]);
 
 pub(super) fn write(outline: &Outline, record: &SweepRecord, doc: &mut Document) {
     let why = match EffectTable::of(outline, record) {
@@ -51,47 +57,82 @@ impl<'a> EffectTable<'a> {
     pub(super) fn of(outline: &'a Outline, record: &'a SweepRecord) -> Result<Self, NoEffects> {
         let effects = Effects::of(outline, record)?;
         let (order, main) = in_order(outline, record);
-        let shares = order[..main].iter().map(|&figure| {
-            effects
-                .shares(record, figure)
-                .map(|shares| (figure, shares))
-                .ok_or(figure)
+        let each = order[..main].iter().map(|&figure| {
+            let own = effects.of_metric(record, figure);
+            own.map(|own| (figure, own)).ok_or(figure)
         });
-        let (mut columns, unknown): (Vec<_>, Vec<usize>) = shares.partition_result();
-        let share = |at: &usize| {
-            columns
+        let (metrics, unknown): (Vec<_>, Vec<usize>) = each.partition_result();
+        let share = |at: usize| {
+            metrics
                 .first()
-                .and_then(|(_, shares)| shares[*at].mean)
+                .and_then(|(_, own)| own.alone[at].mean)
                 .unwrap_or(0.0)
         };
-        let factors = (0..effects.axes.len()).sorted_by(|a, b| share(b).total_cmp(&share(a)));
-        let order = Vec::from_iter(factors.chain([effects.axes.len()]));
-        for (_, shares) in &mut columns {
-            *shares = order.iter().map(|at| shares[*at]).collect();
-        }
-        let rows = order
-            .iter()
-            .map(|at| effects.axes.get(*at).copied())
-            .collect();
+        let factors = effects.axes.iter().copied().enumerate();
+        let factors = factors.sorted_by(|a, b| share(b.0).total_cmp(&share(a.0)));
         Ok(Self {
             outline,
             record,
-            rows,
-            columns,
+            factors: factors.collect(),
+            metrics,
             unknown,
         })
     }
 
-    fn shown(&self) -> &[(usize, Vec<Estimate>)] {
-        &self.columns[..self.columns.len().min(MAX_METRICS)]
+    fn has_totals(&self) -> bool {
+        self.metrics.iter().any(|(_, own)| !own.totals.is_empty())
+    }
+
+    fn has_noise(&self) -> bool {
+        self.metrics.iter().all(|(_, own)| own.noise.is_some())
     }
 
     /// The names of the rows, given those of the axes.
     fn names<'n>(&self, axes: &'n [String]) -> Vec<&'n str> {
-        self.rows
-            .iter()
-            .map(|axis| axis.map_or(REST, |axis| &axes[axis]))
-            .collect()
+        let rest = if self.has_noise() {
+            &["interactions", "noise"][..]
+        } else {
+            &[REST]
+        };
+        let factors = self.factors.iter().map(|(_, axis)| &*axes[*axis]);
+        factors.chain(rest.iter().copied()).collect()
+    }
+
+    /// The columns of the first metrics, each with its heading and its rows: the shares alone, and then the total effects.
+    fn columns(
+        &self,
+        most: usize,
+        heading: impl Fn(usize) -> String,
+    ) -> Vec<(String, Vec<Estimate>)> {
+        let mut columns = Vec::new();
+        for (figure, own) in self.metrics.iter().take(most) {
+            let (name, rest) = (heading(*figure), own.alone[self.factors.len()]);
+            let mut alone = Vec::from_iter(self.factors.iter().map(|(at, _)| own.alone[*at]));
+            match own.noise.filter(|_| self.has_noise()) {
+                Some(noise) => {
+                    let mean = rest
+                        .mean
+                        .zip(noise.mean)
+                        .map(|(rest, noise)| (rest - noise).max(0.0));
+                    alone.extend([
+                        Estimate {
+                            mean,
+                            ..Estimate::default()
+                        },
+                        noise,
+                    ]);
+                }
+                None => alone.push(rest),
+            }
+            let rows = alone.len();
+            columns.push((format!("{name}, alone"), alone));
+            if !own.totals.is_empty() {
+                let mut totals = Vec::from_iter(self.factors.iter().map(|(at, _)| own.totals[*at]));
+                totals.resize(rows, Estimate::default());
+                columns.push((format!("{name}, total"), totals));
+            }
+        }
+        columns
     }
 
     fn method(&self) -> String {
@@ -100,31 +141,70 @@ impl<'a> EffectTable<'a> {
         } else {
             "Analysis of variance"
         };
-        match self.columns.first() {
-            Some((_, shares)) if shares[0].low.is_some() => {
+        match self.metrics.first() {
+            Some((_, own)) if own.alone[0].low.is_some() => {
                 format!("{method}, with 95 % intervals")
             }
             _ => format!("{method}; intervals need at least two runs of each cell"),
         }
     }
 
+    /// What the totals mean or why there are none, and which factors matter only together.
+    fn remarks(&self, axes: &[String]) -> Vec<String> {
+        let mut remarks = vec![if self.has_totals() {
+            "A total also has the interactions of its factor.".to_owned()
+        } else {
+            "Total effects need every combination of values, as in a grid.".to_owned()
+        }];
+        for (figure, own) in self.metrics.iter().take(MAX_METRICS) {
+            let name = heading(self.record, *figure);
+            let joint = self.factors.iter().filter(|(at, _)| {
+                let least = own
+                    .totals
+                    .get(*at)
+                    .and_then(|total| total.low.or(total.mean));
+                own.noise.is_some()
+                    && least
+                        >= own.alone[*at]
+                            .mean
+                            .map(|alone| MIN_TOTAL.max(MIN_TOTAL_FACTOR * alone))
+            });
+            let joint = Vec::from_iter(joint.map(|(_, axis)| &axes[*axis]));
+            if let Some(factors) = quoted(&joint, usize::MAX) {
+                let verb = if joint.len() > 1 { "matter" } else { "matters" };
+                remarks.push(format!(
+                    "For `{name}`, {factors} {verb} mainly together with other factors."
+                ));
+            }
+            if own.is_of_ranks {
+                remarks.push(format!(
+                    "The shares of `{name}` are those of its ranks, as some runs do not recover."
+                ));
+            }
+        }
+        remarks
+    }
+
     fn write(&self, doc: &mut Document) {
-        if !self.columns.is_empty() {
+        if !self.metrics.is_empty() {
             doc.section("effects", TITLE);
             let axes = Names::stated(self.outline, self.record).axes;
             let names = self.names(&axes);
             let mut table = Table::of(0..names.len())
                 .id("effects-table")
                 .column("factor", |row| names[row]);
-            for (figure, shares) in self.shown() {
-                table = table.column(
-                    &broken(heading(self.record, *figure), HEADING_WIDTH),
-                    |row| text(shares[row]),
-                );
+            for (name, shares) in self.columns(MAX_METRICS, |figure| {
+                heading(self.record, figure).to_owned()
+            }) {
+                table = table.column(&broken(&name, HEADING_WIDTH), |row| text(shares[row]));
             }
             table.in_blocks().write(doc);
-            doc.note(&format!("{}.", self.method()));
-            doc.more(self.columns.len(), MAX_METRICS, "in effects.csv");
+            doc.note(&format!(
+                "{}. {}",
+                self.method(),
+                self.remarks(&axes).join(" ")
+            ));
+            doc.more(self.metrics.len(), MAX_METRICS, "in effects.csv");
         }
         if let Some(names) = quoted(
             self.unknown.iter().map(|at| &self.record.figures[*at].name),
@@ -136,17 +216,21 @@ impl<'a> EffectTable<'a> {
         }
     }
 
-    /// A row for each metric and factor.
-    pub(super) fn data(&self) -> DataTable<'a, (usize, Option<usize>, Estimate)> {
+    /// A row for each metric and factor, and one for the rest of each metric.
+    pub(super) fn data(&self) -> DataTable<'a, DataRow> {
         let (outline, record) = (self.outline, self.record);
-        let known = self.columns.iter().flat_map(|(figure, shares)| {
-            self.rows
-                .iter()
-                .zip(shares)
-                .map(|(axis, share)| (*figure, *axis, *share))
+        let rows = self.factors.iter().map(|(at, axis)| (*at, Some(*axis)));
+        let rows = Vec::from_iter(rows.chain([(self.factors.len(), None)]));
+        let known = iproduct!(&self.metrics, &rows).map(|((figure, own), (at, axis))| {
+            let total = own.totals.get(*at).copied().unwrap_or_default();
+            (
+                *figure,
+                *axis,
+                [own.alone[*at], total, own.noise.unwrap_or_default()],
+            )
         });
-        let unknown = iproduct!(&self.unknown, &self.rows)
-            .map(|(figure, axis)| (*figure, *axis, Estimate::default()));
+        let unknown = iproduct!(&self.unknown, &rows)
+            .map(|(figure, (_, axis))| (*figure, *axis, Default::default()));
         let method = if SweepDesign::of(record).is_sampled {
             "sobol"
         } else {
@@ -157,67 +241,68 @@ impl<'a> EffectTable<'a> {
             .text("factor", |(_, axis, _)| {
                 axis.map_or(REST, |axis| &outline.axes[axis].path)
             })
-            .estimate("share", |(.., share)| share)
+            .estimate("share", |(.., [alone, ..])| alone)
             .text("method", |_| method)
+            .number("total", |(.., [_, total, _])| total.mean)
+            .number("total_low", |(.., [_, total, _])| total.low)
+            .number("total_high", |(.., [_, total, _])| total.high)
+            .number("noise", |(.., [.., noise])| noise.mean)
     }
 
     pub(super) fn picture(&self) -> Option<Picture> {
-        self.columns.first()?;
-        let interval = |(axis, share): (&Option<usize>, &Estimate)| {
-            Interval::of(
-                *share,
-                format!("{:.2}", share.mean?),
-                axis.map_or(Color::Grey, |_| Color::Blue),
-            )
+        self.metrics.first()?;
+        let interval = |(row, share): (usize, &Estimate)| {
+            let color = if row < self.factors.len() {
+                Color::Blue
+            } else {
+                Color::Grey
+            };
+            Interval::of(*share, format!("{:.2}", share.mean?), color)
         };
-        let columns = self.shown().iter().map(|(figure, shares)| Column {
-            name: words::heading(&metric_words(self.record, *figure)),
+        let most = MAX_METRICS / (1 + usize::from(self.has_totals()));
+        let columns = self.columns(most, |figure| {
+            words::heading(&metric_words(self.record, figure))
+        });
+        let columns = columns.into_iter().map(|(name, shares)| Column {
+            name,
             axis: Axis::linear(ValueFormat::Count, 0.0, 1.0),
             target: None,
-            cells: self.rows.iter().zip(shares).map(interval).collect(),
+            cells: shares.iter().enumerate().map(interval).collect(),
         });
         let factors = factor_words(self.outline, self.record);
         let rows = self
             .names(&factors)
             .into_iter()
             .map(|name| (name.to_owned(), None));
-        let more = only_if(
-            self.columns.len() > MAX_METRICS,
-            "more metrics in effects.csv",
-        );
-        let about = joined(&[&*self.method(), more], " · ");
+        let totals = only_if(self.has_totals(), "total: with its interactions");
+        let more = only_if(self.metrics.len() > most, "more metrics in effects.csv");
+        let about = joined(&[&*self.method(), totals, more], " · ");
         let body = Body::intervals(rows, columns.collect());
         Some(Picture::new("effects", TITLE, &about, body).with_source(&self.outline.name))
     }
 
     pub(super) fn for_paper(&self) -> PaperTable {
-        let columns = self.columns.iter().map(|(figure, shares)| {
-            PaperColumn::of_texts(
-                &metric_words(self.record, *figure),
-                shares.iter().map(|share| text(*share)),
-            )
-        });
+        let columns = self.columns(usize::MAX, |figure| metric_words(self.record, figure));
+        let columns = (columns.into_iter())
+            .map(|(name, shares)| PaperColumn::of_texts(&name, shares.into_iter().map(text)));
+        let factors = factor_words(self.outline, self.record);
         PaperTable {
             caption: format!("{TITLE}, in {}. {}.", self.outline.name, self.method()),
-            names: vec![PaperColumn::of_texts(
-                "factor",
-                self.names(&factor_words(self.outline, self.record)),
-            )],
+            names: vec![PaperColumn::of_texts("factor", self.names(&factors))],
             span: String::new(),
             figures: columns.collect(),
         }
     }
 }
 
-/// `0.42 (0.38 to 0.46)`.
+/// `0.42 (0.38 to 0.46)`; empty without a share.
 fn text(share: Estimate) -> String {
     let ends = share
         .low
         .zip(share.high)
         .map(|(low, high)| format!(" ({low:.2} to {high:.2})"));
-    format!(
-        "{:.2}{}",
-        share.mean.unwrap_or(f64::NAN),
-        ends.unwrap_or_default()
-    )
+    let text = share
+        .mean
+        .map(|mean| format!("{mean:.2}{}", ends.unwrap_or_default()));
+    text.unwrap_or_default()
 }

@@ -49,8 +49,8 @@ fn words(key: MetricKey<'_>) -> Option<String> {
         (Kind::Queue, Figure::Other("depth.max")) => "peak backlog",
         (Kind::Orders, Figure::Wrong) => "wrong orders",
         (Kind::Call, Figure::Amplification) => "attempts per call",
-        (Kind::Cascade, Figure::Collateral) => "collateral failures",
-        (Kind::Cascade, Figure::Amplification) => "peak to normal load",
+        (Kind::Cascade, Figure::Collateral) => "collateral failures since the fault",
+        (Kind::Cascade, Figure::Amplification) => "load amplification",
         (Kind::Cascade, Figure::Other("services")) => "blast radius",
         (Kind::Transaction, Figure::Stuck) => "stuck transactions",
         (Kind::Transaction, Figure::Other(state @ ("started" | "committed" | "aborted"))) => {

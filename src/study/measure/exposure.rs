@@ -10,6 +10,8 @@ pub(crate) struct Exposure {
     pub(super) events: Vec<(Event, Hit)>,
     /// By service: the edges that lead to it.
     pub(super) edges: Vec<Vec<usize>>,
+    /// By service: the edges of its own calls, each with its callee.
+    pub(super) calls: Vec<Vec<(usize, usize)>>,
     /// By service: the workloads whose requests cause its load.
     pub(super) users: Vec<Vec<usize>>,
 }
@@ -37,10 +39,15 @@ impl Exposure {
                 .zip(0usize..),
         );
         let mut edges = vec![Vec::new(); model.services.len()];
-        let mut users = edges.clone();
+        let (mut users, mut calls) = (edges.clone(), vec![Vec::new(); edges.len()]);
         for (edge, name) in edge_names.iter().enumerate() {
             if let Some(&service) = ids.get(crate::record::edge::callee(name)) {
                 edges[service].push(edge);
+                // The edges of workloads come first, and a workload may be named like a service.
+                let caller = ids.get(crate::record::edge::caller(name));
+                if let Some(&caller) = caller.filter(|_| edge >= model.workloads.len()) {
+                    calls[caller].push((edge, service));
+                }
             }
         }
         let callees = links(
@@ -61,6 +68,7 @@ impl Exposure {
         Self {
             events: events.map(with_hit).collect(),
             edges,
+            calls,
             users,
         }
     }

@@ -200,7 +200,7 @@ impl Health {
 }
 
 /// Whether fewer than a share of all requests were answered, by more than chance.
-pub(crate) fn falls_short(answered: f64, all: f64, share: f64) -> bool {
+pub fn falls_short(answered: f64, all: f64, share: f64) -> bool {
     answered < share * all && surprise(answered, all, share) > ODDS
 }
 

@@ -19,7 +19,7 @@ metrics: [the_users.latency.mean]
 vary:
   services.s.endpoints.e.0.compute: {'*fast 100%': 500ms, '[slow] <"a|b">': 1500ms}
   services.s.workers: [50, 60, 70]
-figure: {lines: services.s.workers, labels: {services.s.workers: 'Workers & {more}'}}
+figure: {lines: services.s.workers, labels: {services.s.workers: 'Workers & {more}, λ ρ Σ Α ο'}}
 "#;
 const COMMANDS: [&str; 3] = [
     "sweep e.yaml",
@@ -82,7 +82,7 @@ fn the_tables_compile_where_latex_is_installed() {
     }
     let [(dir, first), (_, second), (_, third)] = COMMANDS.map(printed);
     let paper = format!(
-        "\\documentclass{{article}}\\usepackage{{booktabs}}\\begin{{document}}\n{first}{second}{third}\\end{{document}}\n"
+        "\\documentclass[twocolumn]{{article}}\\textwidth=506pt\\columnsep=24pt\\usepackage{{booktabs}}\\begin{{document}}\n{first}{second}{third}\\end{{document}}\n"
     );
     std::fs::write(dir.path().join("paper.tex"), paper).unwrap();
     let mut latex = Command::new("pdflatex");
@@ -91,9 +91,9 @@ fn the_tables_compile_where_latex_is_installed() {
         .current_dir(&dir)
         .output()
         .unwrap();
+    let log = String::from_utf8_lossy(&output.stdout);
     assert!(
-        output.status.success(),
-        "{}",
-        String::from_utf8_lossy(&output.stdout)
+        output.status.success() && !log.contains(r"Overfull \hbox"),
+        "{log}"
     );
 }

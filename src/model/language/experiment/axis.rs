@@ -154,6 +154,14 @@ pub(crate) struct Quantity {
 }
 
 impl Quantity {
+    /// Both in the unit of `high`; `None` unless that is higher. Zero needs no unit.
+    pub(super) fn up_to(&self, high: &Self) -> Option<[String; 2]> {
+        let low = self
+            .in_unit_of(high)
+            .or((self.number == 0.0).then_some(0.0))?;
+        (low < high.number).then(|| [low, high.number].map(|end| shortest(end) + &high.unit))
+    }
+
     /// Its number in the unit of another; `None` if they are of different kinds.
     fn in_unit_of(&self, other: &Self) -> Option<f64> {
         if self.unit == other.unit {

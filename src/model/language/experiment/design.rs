@@ -1,10 +1,10 @@
 //! `conditions`, `baseline` and `figure`: how the cells of an experiment are compared and drawn.
 
-use super::axis::{Scale, unquoted};
+use super::axis::{Quantity, Scale, unquoted};
 use super::shape::{ExperimentShape, by_path};
 use super::{Axis, Experiment};
 use crate::language::defs::{Defs, parsed};
-use crate::language::reader::{Reader, Spanned, Value};
+use crate::language::reader::{List, Reader, Spanned, Value};
 use crate::language::shape::record;
 use crate::syntax::problem::Span;
 use crate::syntax::quantity::parse_quantity;
@@ -26,6 +26,8 @@ pub struct StatedDesign {
     pub is_x_log: Option<bool>,
     /// The same for `y_scale`.
     pub is_y_log: Option<bool>,
+    /// The ends of the axis of the metrics, as they are written.
+    pub y_range: Option<[String; 2]>,
     /// By path or metric.
     pub labels: BTreeMap<String, String>,
 }
@@ -52,6 +54,8 @@ record! {
         optional x_scale: Scale,
         /// The scale of the metrics; chosen by their values when absent.
         optional y_scale: Scale,
+        /// The lower and the upper end of the figures of all metrics with that unit, such as `[0%, 100%]`.
+        optional y_range: List<Quantity, 2>,
         /// Your own words for varied paths and for `metrics`, as NAME: TEXT.
         optional labels: ByPath,
     }
@@ -93,6 +97,19 @@ pub(super) fn resolve(shape: &ExperimentShape, cx: &mut Reader<'_>) -> StatedDes
     };
     [design.is_x_log, design.is_y_log] =
         [&figure.x_scale, &figure.y_scale].map(|scale| Some(scale.as_ref()?.value == Scale::Log));
+    if let Some(range) = &figure.y_range {
+        design.y_range = match &range.value.0[..] {
+            [low, high] => low.up_to(high),
+            _ => None,
+        };
+        if design.y_range.is_none() {
+            cx.problem(
+                range.span,
+                "`y_range` needs a lower and a higher value of the same kind",
+            )
+            .help("write it like `[0%, 100%]` or `[0ms, 2s]`");
+        }
+    }
     for (place, path) in [&figure.x, &figure.lines, &figure.panels]
         .into_iter()
         .enumerate()

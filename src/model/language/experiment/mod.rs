@@ -5,10 +5,11 @@
 
 mod axis;
 pub(crate) mod design;
+pub(crate) mod scenario;
 mod shape;
 
 use crate::language::defs::Defs;
-use crate::language::file::file_stem;
+use crate::language::file::{drop_extensions, file_stem};
 use crate::language::quantity::Count;
 use crate::language::reader::{OptionalKey, Reader, ShortOrMap, Spanned, Value};
 use crate::language::root;
@@ -123,8 +124,9 @@ pub fn read_experiment(text: &str, name: &str) -> Result<Experiment, Report> {
     let registry = Registry::new();
     let mut cx = root::reader(&(), &registry);
     let required = "an experiment has at least `model` and `vary`";
-    let tree = sources.parse(required, &mut cx.problems)?;
+    let mut tree = sources.parse(required, &mut cx.problems)?;
     sources.texts[0].tree = Some(tree.clone());
+    drop_extensions(&mut tree);
     if let (Some(services), None) = (tree.get("services"), tree.get("vary")) {
         cx.problem(services.span, "this is a model, not an experiment")
             .help("an experiment has `model: FILE` and `vary`");
@@ -142,6 +144,8 @@ pub fn read_experiment(text: &str, name: &str) -> Result<Experiment, Report> {
 pub fn experiment_schema() -> String {
     let mut defs = Defs::default();
     let root = ExperimentShape::schema(&mut defs);
+    // A place for anchors.
+    defs.made["ExperimentShape"]["patternProperties"] = serde_json::json!({"^x-": {}});
     defs.document("stormglass experiment", &root)
 }
 

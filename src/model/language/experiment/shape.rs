@@ -21,7 +21,7 @@ record! {
         required model: String,
         /// New values for every cell, as PATH: VALUE.
         optional set: Sets,
-        /// The varied paths, each with a list of values, `{from, to, steps}`, or `{LABEL: VALUE, …}`.
+        /// The varied paths, each with a list of values, `{from, to, steps}`, or `{LABEL: VALUE, …}`; `scenario` varies the model's scenarios.
         required vary: Axes,
         /// How the values are combined into cells.
         default sampling: SamplingShape = "grid",
@@ -31,7 +31,7 @@ record! {
         default replications: ReplicationsShape = "10",
         /// The metrics in the table, such as `shoppers.latency.p99`; all when absent.
         optional metrics: List<String, 1>,
-        /// The varied paths that are no choices, beside load, faults and network; service times when absent.
+        /// The varied paths that are no choices, beside load, faults and network; service times and `fail` when absent.
         optional conditions: List<Spanned<String>>,
         /// The values that the others are compared with, as PATH: VALUE or LABEL; the first of each choice when absent.
         optional baseline: ByPath,

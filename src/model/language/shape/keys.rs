@@ -14,7 +14,8 @@ pub(crate) fn without_removed<'n>(node: &'n Node, record: &Record) -> Cow<'n, No
     let source = node.span.source;
     let is_removed = |(key, value): &(Key, Node)| {
         matches!(value.kind, NodeKind::Null)
-            && value.span.source != source
+            // The set may have made the map, too.
+            && (value.span.source != source || source != 0 && !node.extent.holds(value.span))
             && record.fields.iter().any(|field| field.key == key.text)
     };
     let mut node = Cow::Borrowed(node);

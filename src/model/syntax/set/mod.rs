@@ -148,6 +148,9 @@ pub(crate) fn assign(root: &mut Node, path: &str, value: Node, at: Span) -> Resu
     {
         return Ok(());
     }
+    if matches!(value.kind, NodeKind::Null) && reshape::is_absent_layer(root, path) {
+        return Ok(());
+    }
     put(root, path, value, at)
 }
 

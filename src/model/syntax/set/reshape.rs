@@ -10,7 +10,7 @@ use crate::syntax::suggest::is_misspelled;
 use crate::syntax::tree::{Key, Node, NodeKind};
 
 /// The layers that a set can add to a policy.
-pub(super) const LAYERS: [&str; 10] = [
+pub(super) const LAYERS: [&str; 11] = [
     "fallback",
     "retry",
     "hedge",
@@ -21,6 +21,7 @@ pub(super) const LAYERS: [&str; 10] = [
     "client_throttle",
     "timeout",
     "deadline",
+    "custom",
 ];
 
 /// What a set does to the shape of a tree. Paths name each level by its key or index.
@@ -156,6 +157,14 @@ impl<'p> Reshape<'p> {
             }
         }
     }
+}
+
+/// Whether a path names a layer that its policy could have, but has not. Then there is nothing to remove.
+pub(super) fn is_absent_layer(root: &Node, path: &str) -> bool {
+    matches!(
+        Reshape::of(root, path, false),
+        Some(Reshape::AddLayer { .. })
+    )
 }
 
 /// Changes the map or list at a path; a missing one is an empty map.

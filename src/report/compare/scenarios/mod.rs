@@ -214,9 +214,12 @@ fn overview(table: &ScenarioTable, is_whole: bool, doc: &mut Document) {
         let noun = only_if(is_whole, whose.unwrap_or_default() + " degraded");
         let degraded = cell.degraded().map(|share| format!(" ({share}{noun})"));
         let runs = cell.row.comparison.replications;
-        let split = cell.split().map(|count| match is_whole {
-            true => format!(", collapses in {count} of {runs}"),
-            false => format!(" [{count}/{runs}]"),
+        let split = cell.split().map(|count| {
+            if is_whole {
+                format!(", collapses in {count} of {runs}")
+            } else {
+                format!(" [{count}/{runs}]")
+            }
         });
         marked(
             text + &degraded.unwrap_or_default() + &split.unwrap_or_default(),

@@ -3,6 +3,7 @@
 
 use super::plot::{Axis, Color, Curve, CurveKind, Pattern, Plot};
 use super::slide::labels::{Area, fit, widest};
+use crate::words::shorten::broken;
 use itertools::Itertools;
 use maud::{Markup, html};
 use paint::font::width;
@@ -20,8 +21,12 @@ const TICK_LENGTH: f64 = 2.5;
 const MARKER_RADIUS: f64 = 2.0;
 /// The length of the sample of a line in the legend.
 const SAMPLE_LENGTH: f64 = 20.0;
+/// About so many letters fit a line of the legend.
+const LEGEND_LETTERS: usize = 54;
 /// With more points than this, markers and error bars would hide a line: only some of its points get them.
 const MAX_MARKERS: usize = 24;
+/// So many panels below each other fit a page. More stand in two columns.
+const MAX_ROWS: usize = 4;
 /// The darkest come first, as they print best.
 const COLORS: [Color; 8] = [
     Color::Black,
@@ -88,6 +93,20 @@ struct Layout<'a> {
 }
 
 impl Figure {
+    /// As many figures as it takes for each to fit a page.
+    pub(crate) fn pages(&self) -> Vec<Self> {
+        let page = |panels: &[Plot]| {
+            let mut panels = panels.to_vec();
+            panels[0].about.clone_from(&self.panels[0].about);
+            Self {
+                panels,
+                legend: self.legend.clone(),
+                has_rows: self.has_rows,
+            }
+        };
+        self.panels.chunks(2 * MAX_ROWS).map(page).collect()
+    }
+
     pub(crate) fn svg(&self) -> String {
         let Plot { x, y, curves, .. } = &self.panels[0];
         let (across, up, frame_height) = if self.has_rows {
@@ -107,17 +126,19 @@ impl Figure {
         let frame = Area::new((left, WIDTH - MARGIN - overhang), (top, top + frame_height));
         let height = (frame.bottom + 2.0 * LINE_HEIGHT + 2.0 * MARGIN).ceil();
         let pitch = height - below_legend + MARGIN;
-        let total = (height + pitch * (self.panels.len() - 1) as f64).ceil();
+        let columns = self.panels.len().div_ceil(MAX_ROWS).min(2);
+        let total = (height + pitch * (self.panels.len().div_ceil(columns) - 1) as f64).ceil();
+        let whole = WIDTH * columns as f64;
         let (across, up) = (&across, &up);
         let svg = html! {
-            svg xmlns="http://www.w3.org/2000/svg" width={ (WIDTH) "pt" } height={ (total) "pt" }
-                viewBox={ "0 0 " (WIDTH) " " (total) } role="img" font-family="Helvetica, Arial, sans-serif" font-size=(TEXT_SIZE) {
+            svg xmlns="http://www.w3.org/2000/svg" width={ (whole) "pt" } height={ (total) "pt" }
+                viewBox={ "0 0 " (whole) " " (total) } role="img" font-family="Helvetica, Arial, sans-serif" font-size=(TEXT_SIZE) {
                 title { (printable(&y.name)) }
                 desc { (printable(&self.panels[0].about)) }
                 rect width="100%" height="100%" fill="#fff" {}
                 @for (number, plot) in self.panels.iter().enumerate() {
                     @let layout = Layout { figure: self, plot, across, up, frame };
-                    g transform=[(number > 0).then(|| format!("translate(0 {})", pitch * number as f64))] {
+                    g transform=[(number > 0).then(|| format!("translate({} {})", WIDTH * (number % columns) as f64, pitch * (number / columns) as f64))] {
                         @if has_titles { (text((left, top - TEXT_SIZE), "start", &fit(&plot.title, TEXT_SIZE, WIDTH - left))) }
                         (layout.axes(height))
                         @for (index, curve) in plot.curves.iter().enumerate() { (layout.curve(index, curve)) }
@@ -145,7 +166,9 @@ impl Figure {
             ((start, y), text((start + sample, y), "start", &name))
         };
         if curves.len() > 1 {
-            entries.push(place(&format!("{}:", self.legend), 0.0).1);
+            for line in broken(&format!("{}:", self.legend), LEGEND_LETTERS).lines() {
+                entries.push(place(line, 0.0).1);
+            }
             for (index, curve) in curves.iter().enumerate() {
                 let ((x, y), name) = place(&curve.name, SAMPLE_LENGTH + 2.0);
                 let line = vec![(x, y), (x + SAMPLE_LENGTH, y)];

@@ -1,12 +1,13 @@
 //! How a failure spread: the spans in which more than a twentieth of the calls to each service failed. Users
 //! are at the top, the services that they call below; an arrow shows that a callee failed before its caller.
 
-use super::graph::{Graph, crossings};
+use super::graph::{Graph, Part, crossings};
 use super::over_time::{self, per_window, total};
 use crate::media::chart::picture::{Body, Group, Picture, Strips};
 use crate::media::chart::plot::{Axis, Band, FAILING, Plot, Shade, highest, measure};
 use crate::units::seconds;
 use itertools::Itertools;
+use study::internal::falls_short;
 use study::record::{RunRecord, Series};
 
 /// A service or workload that failed.
@@ -22,7 +23,7 @@ struct Row<'a> {
 /// `None` if no service or workload exceeded the threshold.
 pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
     let graph = Graph::of(record);
-    let rows = rows(&graph);
+    let rows = rows(&graph, &record.series);
     // If several failed first in the same window, the deepest callee is taken.
     let order = |row: &&Row<'_>| (row.spans[0].0, usize::MAX - graph.parts[row.part].depth);
     let first = rows.iter().min_by_key(order)?;
@@ -41,7 +42,8 @@ pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
         strips: vec![row.strip(series, &x)],
     });
     let (groups, window) = (groups.collect(), per_window("", record));
-    let about = format!("shaded: more than 5 % of its calls failed · {window}");
+    let about =
+        format!("shaded: more than 5 % of its calls failed, and more than usual · {window}");
     let body = Body::Strips(Strips { groups, arrows });
     Some(Picture::new("cascade", &title, &about, body).with_source(&record.model))
 }
@@ -76,16 +78,50 @@ fn around(rows: &[Row<'_>], series: &Series) -> Axis {
 }
 
 /// Workloads first, then by depth in the call graph, then by the time of their failure.
-fn rows<'a>(graph: &'a Graph<'_>) -> Vec<Row<'a>> {
-    let parts = graph.parts.iter().enumerate().map(|(number, part)| Row {
+fn rows<'a>(graph: &'a Graph<'_>, series: &Series) -> Vec<Row<'a>> {
+    let first_fault_s = series
+        .faults
+        .iter()
+        .map(|fault| fault.from_s)
+        .reduce(f64::min);
+    let before = (first_fault_s.unwrap_or(0.0) / series.window_s) as usize;
+    let parts = graph
+        .parts
+        .iter()
+        .enumerate()
+        .filter(|(_, part)| !part.is_shielded);
+    let parts = parts.map(|(number, part)| Row {
         part: number,
         name: part.name,
         failing: &part.failing,
-        spans: crossings(&part.failing, FAILING, (part.failing.len() / 100).max(2)),
+        spans: crossings(
+            &beyond_noise(part, before),
+            FAILING,
+            (part.failing.len() / 100).max(2),
+        ),
     });
     let mut rows: Vec<Row<'a>> = parts.filter(|row| !row.spans.is_empty()).collect();
     rows.sort_by_key(|row| (graph.parts[row.part].depth, row.spans[0].0));
     rows
+}
+
+/// The failed shares of a part; 0 where chance explains them, given the share of so many windows `before` the first fault.
+fn beyond_noise(part: &Part<'_>, before: usize) -> Vec<f64> {
+    let windows = || part.failing.iter().zip(&part.ended);
+    let known = windows()
+        .take(before)
+        .filter(|(share, _)| share.is_finite());
+    let (failed, all) = known.fold((0.0, 0.0), |(failed, all), (share, ended)| {
+        (failed + share * ended, all + ended)
+    });
+    let usual = if all > 0.0 { failed / all } else { 0.0 };
+    Vec::from_iter(windows().map(|(share, ended)| {
+        if falls_short((1.0 - share) * ended, *ended, 1.0 - usual) {
+            *share
+        } else {
+            0.0
+        }
+    }))
 }
 
 /// Pairs of rows, callee and caller, in which the callee was failing when its caller began to fail.
@@ -109,7 +145,7 @@ mod tests {
     fn users_are_above_whom_they_call_and_arrows_lead_from_cause_to_effect() {
         let record = checkout();
         let graph = Graph::of(&record);
-        let rows = rows(&graph);
+        let rows = rows(&graph, &record.series);
         let names: Vec<&str> = rows.iter().map(|row| row.name).collect();
         // Of the calls of admins one in a hundred failed, of those to inventory none.
         assert_eq!(names, ["shoppers", "gateway", "order", "payment"]);
@@ -127,7 +163,7 @@ mod tests {
             .unwrap();
         late.failed.get_mut("timeout").unwrap()[..140].fill(0.0);
         let graph = Graph::of(&record);
-        let rows = rows(&graph);
+        let rows = rows(&graph, &record.series);
         assert_eq!(arrows(&graph, &rows), [(1, 0), (2, 1)]);
     }
 }

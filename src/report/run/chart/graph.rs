@@ -21,6 +21,10 @@ pub(super) struct Part<'a> {
     pub(super) depth: usize,
     /// Failed ÷ ended by window: the calls to a service, or the requests of a workload. NaN if none ended.
     pub(super) failing: Vec<f64>,
+    /// The number of these calls or requests by window, in all replications.
+    pub(super) ended: Vec<f64>,
+    /// Whether it is a service whose calls have only failed because their callers' policies rejected them.
+    pub(super) is_shielded: bool,
     /// The number of open breakers in its callers, mean over each window; empty if they have no breakers.
     pub(super) open: Vec<f64>,
 }
@@ -39,6 +43,10 @@ impl<'a> Graph<'a> {
                     is_workload: node.kind == NodeKind::Workload,
                     depth: depths[at],
                     failing: Vec::new(),
+                    ended: Vec::new(),
+                    is_shielded: node.kind == NodeKind::Service
+                        && (record.services.get(&node.name))
+                            .is_some_and(|own| own.count("refused") == 0),
                     open: Vec::new(),
                 });
             }
@@ -57,6 +65,9 @@ impl<'a> Graph<'a> {
             // A plain call and a transaction may share an edge.
             for edge in link.edges.iter().filter(|edge| counted.insert(*edge)) {
                 if let Some(series) = record.series.edges.get(edge) {
+                    let mut others = series.failed.iter().filter(|(kind, _)| *kind != "rejected");
+                    parts[to].is_shielded &= others
+                        .all(|(_, rates)| rates.iter().all(|rate| *rate <= 0.0 || rate.is_nan()));
                     for part in chain([to], parts[from].is_workload.then_some(from)) {
                         let [succeeded, failed] = &mut ended[part];
                         add(succeeded, &series.succeeded);
@@ -71,7 +82,10 @@ impl<'a> Graph<'a> {
         for (part, [succeeded, mut failed]) in parts.iter_mut().zip(ended) {
             failed.resize(succeeded.len(), 0.0);
             let windows = succeeded.iter().zip(failed);
-            part.failing = windows.map(|(good, bad)| bad / (good + bad)).collect();
+            let per_window = record.series.window_s * f64::from(record.replications);
+            (part.failing, part.ended) = windows
+                .map(|(good, bad)| (bad / (good + bad), (good + bad) * per_window))
+                .unzip();
         }
         Self {
             parts,

@@ -6,7 +6,7 @@ use crate::media::chart::plot::axis::extent;
 use crate::media::chart::plot::{Axis, ValueFormat};
 use crate::style::Style;
 use crate::sweep::{Names, Ranking, by_interest, objectives};
-use crate::units::only_if;
+use crate::units::{joined, only_if};
 use crate::words::shorten::shorten;
 use itertools::Itertools;
 use std::collections::BTreeMap;
@@ -21,7 +21,9 @@ const LONGEST_MARK: usize = 16;
 /// The share of an axis that the label of a value needs.
 const MIN_MARK_GAP: f64 = 0.05;
 /// More panels cannot be read on one slide.
-const MAX_PANELS: usize = 12;
+const MAX_PANELS: usize = 16;
+/// With more axes than this, the title of a panel has only their values.
+const MAX_NAMED_AXES: usize = 1;
 
 /// The varied axes of a sweep and its figures.
 pub(super) struct Design<'a> {
@@ -222,7 +224,10 @@ impl<'a> Design<'a> {
         let title = |levels: &[usize]| {
             axes.iter()
                 .zip(levels)
-                .map(|(axis, level)| format!("{}: {}", axis.name, axis.levels[*level].label))
+                .map(|(axis, level)| {
+                    let name = only_if(axes.len() <= MAX_NAMED_AXES, format!("{}: ", axis.name));
+                    name + &axis.levels[*level].label
+                })
                 .join(", ")
         };
         all.take(MAX_PANELS)
@@ -230,17 +235,23 @@ impl<'a> Design<'a> {
             .collect()
     }
 
-    /// The remark in the subtitle about panels that are not drawn.
-    pub(super) fn left_out_panels(&self) -> String {
+    /// The remark in the subtitle about what the titles of panels lack, and about panels that are not drawn.
+    pub(super) fn about_panels(&self) -> String {
+        let names = self.panel_axes().iter().map(|axis| &axis.name).join(", ");
+        let names = only_if(
+            self.panel_axes().len() > MAX_NAMED_AXES,
+            format!("panels: {names}"),
+        );
         let all: usize = self
             .panel_axes()
             .iter()
             .map(|axis| axis.levels.len())
             .product();
-        only_if(
+        let left_out = only_if(
             all > MAX_PANELS,
             format!("the first {MAX_PANELS} of {all} panels"),
-        )
+        );
+        joined(&[names, left_out], "; ")
     }
 
     /// The remark in the subtitle about figures that are not drawn.

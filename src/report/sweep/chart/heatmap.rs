@@ -43,7 +43,25 @@ pub(super) fn picture(design: &Design<'_>, figure: usize) -> Picture {
             NOT_MEASURED,
         ),
     };
-    let words = ["heatmap", "mean and 95 % interval"];
+    let cell = |number: usize| Cell {
+        is_missed: design
+            .judged(number, figure)
+            .is_some_and(|(_, own)| own == Verdict::Missed),
+        ..cell(number)
+    };
+    let has_interval = |cell| {
+        design
+            .estimate(cell, figure)
+            .is_some_and(|own| interval(own, unit, None).is_some())
+    };
+    let words = [
+        "heatmap",
+        if (0..design.cells()).any(has_interval) {
+            "mean and 95 % interval"
+        } else {
+            "mean"
+        },
+    ];
     Picture {
         of: Some(name.to_owned()),
         ..maps(
@@ -66,13 +84,7 @@ pub(super) fn maps(
 ) -> Picture {
     let [columns, rows] = [0, 1].map(|axis| &design.axes[axis]);
     let count = |axis: usize| design.axes[axis].levels.len().min(MAX_LEVELS[axis]);
-    let at = |levels: &[usize]| {
-        let number = design.cell(levels)?;
-        Some(Cell {
-            is_missed: design.verdict(number) == Some(Verdict::Missed),
-            ..cell(number)
-        })
-    };
+    let at = |levels: &[usize]| design.cell(levels).map(cell);
     // Numbers are sorted upwards, other values downwards.
     let mut down: Vec<usize> = (0..count(1)).collect();
     if rows.is_numeric() {
@@ -99,7 +111,7 @@ pub(super) fn maps(
         maps: maps.collect(),
         key,
     };
-    let mut about = vec![remark.to_owned(), design.left_out_panels()];
+    let mut about = vec![remark.to_owned(), design.about_panels()];
     for (at, axis) in design.axes.iter().enumerate().take(2) {
         let (some, all) = (count(at), axis.levels.len());
         if some < all {
@@ -107,7 +119,7 @@ pub(super) fn maps(
         }
     }
     about.push(design.left_out());
-    let title = format!("{subject} by {} and {}", columns.name, rows.name);
+    let title = format!("{subject} against {} and {}", columns.name, rows.name);
     super::picture(design, name, title, &about, Body::Maps(maps))
 }
 

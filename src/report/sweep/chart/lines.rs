@@ -30,7 +30,7 @@ fn picture(design: &Design<'_>, figures: &[usize]) -> Picture {
     let about = [
         "means with 95 % confidence intervals".to_owned(),
         about_lines(design),
-        design.left_out_panels(),
+        design.about_panels(),
         design.left_out(),
     ];
     let metrics = match figures {
@@ -59,7 +59,7 @@ pub(super) fn figure(design: &Design<'_>, metric: usize) -> Figure {
     let about = [
         "means; error bars are 95 % confidence intervals".to_owned(),
         about_lines(design),
-        design.left_out_panels(),
+        design.about_panels(),
     ];
     panels[0].about = joined(&about, "; ");
     let has_rows = !axis.is_numeric();
@@ -79,8 +79,8 @@ pub(super) fn figure(design: &Design<'_>, metric: usize) -> Figure {
     {
         legend += &format!(" ({MAX_LINES} of {all})");
     }
-    if !design.left_out_panels().is_empty() {
-        legend += &format!(" ({})", design.left_out_panels());
+    if !design.about_panels().is_empty() {
+        legend += &format!(" ({})", design.about_panels());
     }
     Figure {
         panels,

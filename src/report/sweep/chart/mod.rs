@@ -16,14 +16,16 @@ use crate::media::chart::paper::Figure;
 use crate::media::chart::picture::{Body, Picture};
 use crate::media::chart::{Chart, slide, stem};
 use crate::media::{Error, File};
-use crate::units::{availability, joined, milliseconds, percent, rate, three_digits};
+use crate::units::{
+    availability, joined, milliseconds, only_if, percent, plural, rate, three_digits,
+};
 use crate::words::slo::missing;
 use design::Design;
 use rayon::prelude::*;
 use study::Unit;
 use study::internal::SweepDesign;
 use study::objectives::Verdict;
-use study::sweep::{Outline, SweepRecord};
+use study::sweep::{Outline, SweepRecord, ValueType};
 
 /// The charts of at most `most` metrics; empty if nothing was varied or measured.
 pub(crate) fn pictures(outline: &Outline, record: &SweepRecord, most: usize) -> Vec<Picture> {
@@ -108,6 +110,27 @@ pub(super) fn unused_keys(outline: &Outline, record: &SweepRecord) -> Vec<String
             format!("`y_scale: log` needs values above 0, so the axis of `{metric}` is linear")
         }));
     }
+    if stated.y_range.is_some() {
+        let all = figures(outline, record, SLIDES).into_iter();
+        let limited = all.filter_map(|(metric, mut figure)| {
+            Some((metric, limit(&mut figure, y_range(record, metric)?)))
+        });
+        let limited = Vec::from_iter(limited);
+        if limited.is_empty() {
+            warnings.push("no metric with a figure has the unit of `y_range`".to_owned());
+        }
+        warnings.extend(
+            limited
+                .iter()
+                .filter(|(_, count)| *count > 0)
+                .map(|(metric, count)| {
+                    format!(
+                        "`y_range` leaves {} out of the figure of `{metric}`",
+                        plural(*count as u64, "point")
+                    )
+                }),
+        );
+    }
     warnings
 }
 
@@ -148,18 +171,52 @@ pub fn draw(outline: &Outline, record: &SweepRecord) -> Result<Vec<Chart>, Error
         .collect()
 }
 
-/// For each of the first metrics of a sweep, `figure-METRIC.svg` for one column of a paper.
+/// For each of the first metrics of a sweep, `figure-METRIC.svg` for a paper. Further pages of panels have a number.
 pub(crate) fn paper_figures(outline: &Outline, record: &SweepRecord) -> Vec<File> {
-    let file = |(metric, figure): (&str, Figure)| {
-        File::new(
-            &format!("{}.svg", stem("figure", metric)),
-            figure.svg().into_bytes(),
-        )
-    };
-    figures(outline, record, SLIDES)
-        .into_iter()
-        .map(file)
-        .collect()
+    let mut files = Vec::new();
+    for (metric, mut figure) in figures(outline, record, SLIDES) {
+        if let Some(range) = y_range(record, metric) {
+            limit(&mut figure, range);
+        }
+        for (page, number) in figure.pages().iter().zip(1..) {
+            let name = stem("figure", metric) + &only_if(number > 1, format!("-{number}"));
+            files.push(File::new(&format!("{name}.svg"), page.svg().into_bytes()));
+        }
+    }
+    files
+}
+
+/// The experiment's `y_range`, if it has the unit of a metric. Bare numbers suit every metric.
+fn y_range(record: &SweepRecord, metric: &str) -> Option<[f64; 2]> {
+    let ends = SweepDesign::of(record).y_range.as_ref()?;
+    let kind = ValueType::of(ends.iter().map(String::as_str));
+    let unit = record
+        .figures
+        .iter()
+        .find(|figure| figure.name == metric)?
+        .unit;
+    let suits = matches!(
+        (kind, unit),
+        (ValueType::Integer | ValueType::Number, _)
+            | (ValueType::Ratio, Unit::Ratio)
+            | (ValueType::Ms, Unit::Milliseconds)
+            | (ValueType::PerS, Unit::PerSecond)
+    );
+    Some([kind.number(&ends[0])?, kind.number(&ends[1])?]).filter(|_| suits)
+}
+
+/// Gives a figure these ends. Returns the number of points that lie beyond them, and are left out.
+fn limit(figure: &mut Figure, [low, high]: [f64; 2]) -> usize {
+    let mut left_out = 0;
+    for plot in &mut figure.panels {
+        (plot.y.log, plot.y.low, plot.y.high) = (plot.y.log && low > 0.0, low, high);
+        plot.rules.retain(|rule| (low..=high).contains(&rule.y));
+        let values = plot.curves.iter_mut().flat_map(|curve| &mut curve.y);
+        for value in values.filter(|value| **value < low || **value > high) {
+            (*value, left_out) = (f64::NAN, left_out + 1);
+        }
+    }
+    left_out
 }
 
 /// The metrics of a sweep that have slides; pages have room for more.

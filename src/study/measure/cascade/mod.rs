@@ -95,6 +95,13 @@ impl Cascade {
         let mut workloads = Vec::from_iter(
             subjects(model, windows, &before).map(|(health, rows)| strikes.recovery(health, &rows)),
         );
+        let ends = subjects(model, windows, &before)
+            .map(|(health, rows)| strikes.trouble_end(health, &rows));
+        let (start, end) = (strikes.all[0].start, ends.max().unwrap_or(schedule.end));
+        let span =
+            before.end..(end.as_nanos().div_ceil(schedule.window.as_nanos()) as usize).min(count);
+        let covered = windows.covered[span.clone()].iter().sum::<u128>();
+        let part = (end.since(start).as_nanos() as f64 / covered as f64).min(1.0);
         let queues = workloads.split_off(model.workloads.len());
 
         let (mut failed, mut requests) = (0, 0);
@@ -118,7 +125,7 @@ impl Cascade {
             collateral: per(failed as f64, requests as f64),
             services: services.clone().filter(suffers).count(),
             amplification: services
-                .filter_map(|service| spread.amplification(service))
+                .filter_map(|service| spread.amplification(service, &span, part))
                 .reduce(f64::max),
         })
     }
@@ -180,6 +187,19 @@ impl<'a> Strikes<'a> {
             }
         }
         lulls
+    }
+
+    /// When it has recovered from the last fault. One without an end, and without a harm that passes, lasts as long as the run.
+    fn trouble_end(&self, health: Health, rows: &[WorkloadWindow]) -> Instant {
+        let lull = self
+            .lulls()
+            .pop()
+            .filter(|(_, until)| *until == self.schedule.end);
+        let end =
+            lull.and_then(|lull| Some(lull.0 + health.recovery(rows, self.schedule.window, lull)?));
+        let last_start = self.all.last().map(|strike| strike.start);
+        end.filter(|end| Some(*end) > last_start)
+            .unwrap_or(self.schedule.end)
     }
 
     /// The longest recovery. One that the next fault interrupts goes on after that.

@@ -1,6 +1,5 @@
 //! What faults do to each service: whether it saturates or fails requests, and by how much its load is amplified.
 
-use crate::measure::counters::succeeded;
 use crate::measure::exhausted::SATURATED;
 use crate::measure::exposure::Exposure;
 use crate::measure::figures::service::ServiceSize;
@@ -8,6 +7,7 @@ use crate::measure::observed::per;
 use crate::measure::recovery::{CHANCE, falls_short};
 use crate::measure::windows::Windows;
 use model::Model;
+use policy::Outcome;
 use std::ops::Range;
 
 /// A service fails requests if it loses this share more than before.
@@ -15,7 +15,7 @@ const MORE_FAILURES: f64 = 0.01;
 /// A busy service is saturated if it holds so many times the most requests that it held before, and so many more.
 const BACKLOG_FACTOR: f64 = 3.0;
 const MIN_BACKLOG: f64 = 5.0;
-/// With fewer requests before the first fault, the usual load of a service is not known.
+/// With fewer requests before the first fault or after it, the amplification of a service is not known.
 const MIN_REQUESTS: f64 = 20.0;
 
 /// The windows of a replication with a fault.
@@ -89,20 +89,12 @@ impl<'a> Spread<'a> {
 
     /// Windows are added up for as long as they have too many failures together (Page's CUSUM).
     fn fails(&self, service: usize, mut during: Range<usize>) -> bool {
-        let add = |(mut answered, mut all): (f64, f64), window: usize| {
-            let edges = &self.exposure.edges[service];
-            for &edge in edges {
-                let ended = &self.windows.edges[edge][window].ended;
-                answered += succeeded(ended) as f64;
-                all += ended.iter().sum::<u64>() as f64;
-            }
-            // Consumers have no edge.
-            if edges.is_empty() {
-                let row = &self.windows.services[service][window];
-                answered += row.arrived.saturating_sub(row.refused + row.abandoned) as f64;
-                all += row.arrived as f64;
-            }
-            (answered, all)
+        let add = |(answered, all): (f64, f64), window: usize| {
+            let (failed, requests) = self.own_failures(service, window);
+            (
+                answered + requests.saturating_sub(failed) as f64,
+                all + requests as f64,
+            )
         };
         let (answered, all) = self.before.clone().fold((0.0, 0.0), add);
         let noise = CHANCE * (all - answered).sqrt();
@@ -119,40 +111,54 @@ impl<'a> Spread<'a> {
         })
     }
 
-    /// The peak is that of the span of windows whose factor is highest after its noise is taken off; 1 if none stands out.
-    pub(super) fn amplification(&self, service: usize) -> Option<f64> {
-        let (users, count) = (&self.exposure.users[service], self.windows.covered.len());
-        let load = self.load(service);
-        let requests = RunningSum::of(count, |window| {
+    /// The requests that a service fails by itself in a window, and all of its requests. It refuses them, is down, or its own
+    /// limits reject its calls. An open circuit breaker only passes on the failures of its callee.
+    fn own_failures(&self, service: usize, window: usize) -> (u64, u64) {
+        let row = &self.windows.services[service][window];
+        let ended = |edge: usize, outcome: Outcome| {
+            self.windows.edges[edge][window].ended[outcome as usize]
+        };
+        let edges = self.exposure.edges[service].iter();
+        let unreached: u64 = edges.map(|edge| ended(*edge, Outcome::Unavailable)).sum();
+        let limited = self.exposure.calls[service].iter().map(|&(edge, callee)| {
+            let breaker = self.windows.breakers.iter().find(|(own, _)| *own == edge);
+            if breaker.is_some_and(|(_, open)| open[window] > 0) {
+                return 0;
+            }
+            ended(edge, Outcome::Rejected)
+                .saturating_sub(self.windows.services[callee][window].refused)
+        });
+        (
+            row.refused + unreached + limited.sum::<u64>(),
+            row.arrived + unreached,
+        )
+    }
+
+    /// The attempts that are sent to a service in some windows ÷ those that the user requests of that time normally cause. The
+    /// trouble takes this `part` of these windows, and their rest is normal. `None` if there are too few requests to tell.
+    pub(super) fn amplification(
+        &self,
+        service: usize,
+        span: &Range<usize>,
+        part: f64,
+    ) -> Option<f64> {
+        let (users, load) = (&self.exposure.users[service], self.load(service));
+        let requests = |windows| {
             users
                 .iter()
-                .map(|user| self.windows.workloads[*user][window].issued)
-                .sum()
-        });
-        let (usual_load, usual_requests) = (load.over(&self.before), requests.over(&self.before));
-        let sample =
-            Some(usual_load.min(usual_requests)).filter(|sample| *sample >= MIN_REQUESTS)?;
-        let (mut peak, mut certain, mut length) = (1.0, 1.0, 1);
-        while self.before.end + length <= count {
-            let mut span = self.before.end..self.before.end + length;
-            while span.end <= count {
-                let (growth, own) = (
-                    requests.over(&span) / usual_requests,
-                    load.over(&span) / usual_load,
-                );
-                let noise = 1.0 + CHANCE * ((1.0 + 1.0 / growth) / sample).sqrt();
-                if growth * sample >= MIN_REQUESTS && own > certain * noise * growth {
-                    let factor = own / self.steepest_growth(users, &span, growth);
-                    if factor > certain * noise {
-                        (peak, certain) = (factor, factor / noise);
-                    }
-                }
-                let step = length.div_ceil(2);
-                span = span.start + step..span.end + step;
-            }
-            length *= 2;
+                .map(|user| self.issued[*user].over(windows))
+                .sum::<f64>()
+        };
+        let (usual_load, usual_requests) = (load.over(&self.before), requests(&self.before));
+        let (sample, growth) = (
+            usual_load.min(usual_requests),
+            requests(span) / usual_requests,
+        );
+        if sample < MIN_REQUESTS || part * growth * sample < MIN_REQUESTS {
+            return None;
         }
-        Some(peak)
+        let factor = load.over(span) / usual_load / self.steepest_growth(users, span, growth);
+        Some(1.0 + (factor - 1.0) / part)
     }
 
     /// What is sent to a service counts even while it is down or paused. Only calls are counted where they are sent.

@@ -97,9 +97,10 @@ services:
 workloads: {users: {target: a.get, policy: thrice, arrivals: {poisson: {rate: 50/s}}}}
 faults: [{at: 20s, for: 20s, errors: {service: c, ratio: 100%}}]",
     );
-    // One request may straddle an end of the peak, which has some hundred.
+    // One request may straddle an end of the fault, which has a thousand.
     assert_near(&record, "cascade.amplification", 27.0, 0.1);
-    assert_near(&record, "cascade.services", 2.0, 0.0);
+    // `a` and `b` only pass the errors on.
+    assert_near(&record, "cascade.services", 0.0, 0.0);
     assert_eq!(record.metrics["cascade.collateral"].mean, None);
 }
 
@@ -132,6 +133,50 @@ fn a_bulkhead_below_the_workers_ends_collateral_failures() {
         0.005,
     );
     assert_near(&with(9), "cascade.collateral", 0.0, 0.0);
+}
+
+/// Every second attempt fails for 5 s, so a request makes 1 + 1/2 + 1/4 of them. A pause only delays requests.
+#[test]
+fn the_amplification_does_not_depend_on_the_length_of_the_run() {
+    for (fault, expected) in [
+        ("errors: {service: back, ratio: 50%}", 1.75),
+        ("pause: {service: back}", 1.0),
+    ] {
+        for duration in ["1m", "10m"] {
+            let record = simulate(&format!(
+                "run: {{duration: {duration}}}
+policies: {{thrice: [retry: {{attempts: 3, backoff: 0s, retry_on: [error]}}]}}
+services:
+  front: {{workers: 4, endpoints: {{get: [{{call: back.get, policy: thrice}}, call: other.get]}}}}
+  back: {{workers: 4, endpoints: {{get: [compute: 1ms]}}}}
+  other: {{workers: 4, endpoints: {{get: [compute: 1ms]}}}}
+workloads: {{users: {{target: front.get, arrivals: {{deterministic: {{rate: 200/s}}}}}}}}
+faults: [{{at: 22s, for: 5s, {fault}}}]"
+            ));
+            assert_near(&record, "cascade.amplification", expected, 0.05 * expected);
+        }
+    }
+}
+
+#[test]
+fn only_a_service_that_is_in_trouble_itself_is_in_the_blast_radius() {
+    for (policy, fault, expected) in [
+        ("timeout: 1s", "errors: {service: pay, ratio: 10%}", 0.0),
+        ("timeout: 1s", "crash: {service: pay}", 0.0),
+        (
+            "circuit_breaker: {window: {count: 10}}",
+            "crash: {service: pay}",
+            0.0,
+        ),
+        ("timeout: 1s", "pause: {service: pay}", 1.0),
+        (
+            "rate_limit: {token_bucket: {rate: 30/s, burst: 5}}",
+            "surge: {workload: buy, factor: 5}",
+            1.0,
+        ),
+    ] {
+        assert_near(&shop(policy, fault), "cascade.services", expected, 0.0);
+    }
 }
 
 #[test]

@@ -26,9 +26,9 @@ pub(super) fn kind() -> ComponentKind {
     t.mean("collateral", Ratio, Less, |cascade| cascade.collateral)
         .help("The share of requests that fail from the first fault on, in the workloads that never call what the faults have hit; null if all do");
     t.mean("services", Count, Less, |cascade| Some(cascade.services as f64))
-        .help("The blast radius: how many services saturate or fail requests, although no fault has hit them");
+        .help("The blast radius: the services that no fault has hit, and that saturate, refuse requests, go down, or reject their own calls by a limit");
     t.mean("amplification", Count, Less, |cascade| cascade.amplification)
-        .help("The peak load on any service ÷ the load that the same user requests caused before the first fault; null if there were none");
+        .help("From the first fault until recovery: the attempts at a service ÷ those that the user requests of that time normally cause; the highest of any service, and null with too few requests");
     t.from(0).of_cascade();
     ComponentKind {
         key: "cascade",

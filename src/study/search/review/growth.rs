@@ -43,8 +43,8 @@ impl FromStr for Growth {
             let (share, period) = text.split_once('/')?;
             let percent: f64 = share.trim().strip_suffix('%')?.trim().parse().ok()?;
             let (_, months) = PERIODS.iter().find(|(name, _)| *name == period.trim())?;
-            let monthly = libm::pow(1.0 + percent / 100.0, 1.0 / months);
-            (percent > -100.0).then_some(Self { monthly })
+            let monthly = libm::pow((1.0 + percent / 100.0).max(0.0), 1.0 / months);
+            percent.is_finite().then_some(Self { monthly })
         };
         match read() {
             Some(growth) if (MAX_YEARLY.recip()..=MAX_YEARLY).contains(&growth.after(12.0)) => Ok(growth),

@@ -11,6 +11,7 @@ use super::plan::RunLength;
 use crate::measure::wanted::Wanted;
 use crate::search::hash::digest;
 use crate::trials::evaluate::each;
+use model::internal::model_of_cell;
 use model::{Experiment, Model, Replications, Report, Set, Template, Warmup};
 use std::collections::BTreeMap;
 use std::fmt::Debug;
@@ -208,7 +209,7 @@ impl<'a> Checker<'a> {
         let varied = self.experiment.vary.iter().zip(values);
         let varied = varied.map(|(axis, value)| Set::new(&*axis.path, &**value));
         let sets: Vec<Set> = self.experiment.set.iter().cloned().chain(varied).collect();
-        self.template.with(&sets)
+        Ok(model_of_cell(self.template, &sets)?.model)
     }
 
     /// The parts of the model of a cell.

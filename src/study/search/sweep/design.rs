@@ -2,8 +2,9 @@
 
 use super::{Outline, SweepRecord, is_condition};
 use crate::search::shell::kept_flags;
-use model::internal::{StatedDesign, stated_design};
-use model::{Experiment, Sampling};
+use crate::trials::fairness::changes_conditions;
+use model::internal::{SCENARIO, StatedDesign, split_scenario, stated_design};
+use model::{Experiment, Sampling, Set, Template};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -21,6 +22,10 @@ pub struct SweepDesign {
     pub is_x_log: Option<bool>,
     /// The same for `y_scale`.
     pub is_y_log: Option<bool>,
+    /// The ends of the axis of the metrics, as they are written.
+    pub y_range: Option<[String; 2]>,
+    /// Whether a varied scenario changes what happens to the model.
+    pub is_scenario_condition: bool,
     /// Whether the cells are a Latin hypercube or a Sobol sequence.
     pub is_sampled: bool,
     /// Whether a constraint compares two varied paths.
@@ -40,6 +45,7 @@ impl SweepDesign {
             places,
             is_x_log,
             is_y_log,
+            y_range,
             labels,
         } = stated_design(experiment);
         let is_varied = |path: &str| experiment.vary.iter().any(|axis| axis.path == path);
@@ -51,12 +57,29 @@ impl SweepDesign {
             has_ties: experiment.constraints.iter().any(|it| is_varied(&it.right)),
             is_x_log,
             is_y_log,
+            y_range,
+            is_scenario_condition: false,
             conditions,
             baseline,
             places,
             labels,
             flags: kept_flags().to_owned(),
         }
+    }
+
+    /// The same for an experiment that may vary the scenarios of this model.
+    pub fn with_scenarios(mut self, experiment: &Experiment, template: &Template) -> Self {
+        if let Some(axis) = experiment.vary.iter().find(|axis| axis.path == SCENARIO)
+            && let Ok(plain) = template.loaded(&[])
+        {
+            let names = (0..axis.len())
+                .filter_map(|at| split_scenario(&[Set::new(SCENARIO, axis.value(at))]).0);
+            let (names, all) = (Vec::from_iter(names), template.scenarios(&plain));
+            self.is_scenario_condition = all.iter().flatten().any(|own| {
+                names.contains(&own.name) && changes_conditions(&plain.model, &own.model, &own.sets)
+            });
+        }
+        self
     }
 
     /// That of a finished sweep.
@@ -70,22 +93,22 @@ impl SweepDesign {
         record
     }
 
-    /// Whether a varied path is a condition. By default, a service time is a condition if the sweep has another choice.
+    /// Whether a varied path is a condition. By default, a service time or a rate of failures is one if the sweep has another choice.
     pub(super) fn is_condition(&self, outline: &Outline, path: &str) -> bool {
-        let is_service_time = |path: &str| {
+        let is_of_work = |path: &str| {
             path.starts_with("services.")
                 && path
                     .split('.')
                     .skip(4)
-                    .any(|key| key == "compute" || key == "wait")
+                    .any(|key| matches!(key, "compute" | "wait" | "fail"))
         };
-        let is_choice = |path: &str| !is_condition(path) && !is_service_time(path);
+        let is_condition =
+            |path: &str| is_condition(path) || path == SCENARIO && self.is_scenario_condition;
+        let is_choice = |path: &str| !is_condition(path) && !is_of_work(path);
         is_condition(path)
             || match &self.conditions {
                 Some(stated) => stated.iter().any(|own| own == path),
-                None => {
-                    is_service_time(path) && outline.axes.iter().any(|axis| is_choice(&axis.path))
-                }
+                None => is_of_work(path) && outline.axes.iter().any(|axis| is_choice(&axis.path)),
             }
     }
 }

@@ -10,6 +10,9 @@ use itertools::{Itertools, iproduct};
 use stats::Paired;
 use std::collections::BTreeMap;
 
+/// Two means that differ by less than this share of them are the same.
+const ROUNDING: f64 = 1e-9;
+
 /// A metric in one cell, minus that in the baseline under the same conditions.
 #[derive(Clone, Copy, Debug)]
 pub struct CellDifference {
@@ -21,7 +24,7 @@ pub struct CellDifference {
     pub figure: usize,
     /// The replications in which both have a value.
     pub pairs: u64,
-    /// The means of the baseline and of the cell, over these pairs.
+    /// The estimates of the baseline and of the cell, as all other tables have them.
     pub means: [Option<f64>; 2],
     /// With Bonferroni's correction, so that all intervals of the sweep hold together with 95 % confidence. It has
     /// no interval if no run has differed.
@@ -47,10 +50,7 @@ impl CellDifference {
                     cell,
                     baseline,
                     figure,
-                    paired(
-                        &record.column(baseline, figure),
-                        &record.column(cell, figure),
-                    ),
+                    pairs_of(record, [baseline, cell], figure),
                 )
             }),
         );
@@ -72,7 +72,7 @@ impl CellDifference {
                 baseline,
                 figure,
                 pairs: pairs.difference().count(),
-                means: [pairs.first().mean(), pairs.second().mean()],
+                means: [baseline, cell].map(|own| record.estimate(own, figure).mean),
                 difference: Estimate {
                     mean: pairs.difference().mean(),
                     low: interval.map(|interval| interval.low),
@@ -89,6 +89,35 @@ impl CellDifference {
         };
         all.into_iter().map(judged).collect()
     }
+}
+
+/// The runs of two cells, moved so that their means are the cells' estimates. A percentile of all runs together is not the mean of
+/// those of the runs; as in sectioning, the spread is then that of the differences around the difference of the estimates.
+fn pairs_of(record: &SweepRecord, cells: [usize; 2], figure: usize) -> Paired {
+    let [first, second] = cells.map(|cell| record.column(cell, figure));
+    let pairs = paired(&first, &second);
+    let [old, new] = cells.map(|cell| record.estimate(cell, figure).mean);
+    let means = pairs.first().mean().zip(pairs.difference().mean());
+    let Some(((old, new), (mean, difference))) = old.zip(new).zip(means) else {
+        return pairs;
+    };
+    let shift = new - old - difference;
+    if shift.abs() <= ROUNDING * old.abs().max(new.abs()) {
+        return pairs;
+    }
+    let count = pairs.difference().count() as f64;
+    let variance = pairs
+        .difference()
+        .variance()
+        .filter(|variance| *variance > 0.0);
+    let stretch = variance.map_or(1.0, |variance| {
+        (1.0 + shift * shift * count / (count - 1.0) / variance).sqrt()
+    });
+    let both = first.iter().zip(&second).filter_map(|(a, b)| a.zip(*b));
+    Paired::from_iter(both.map(|(a, b)| {
+        let moved = a - mean + old;
+        (moved, moved + new - old + stretch * (b - a - difference))
+    }))
 }
 
 /// By cell: the cell that has the baseline's values, and else its own. Where there is none, as with `zip`, it is the first

@@ -203,7 +203,9 @@ impl Outline {
             ("--seed", cell.seed),
             ("--replications", replications as u64),
         ];
-        bare_run_command(&self.model.file, &self.sets(cell), &options)
+        let (scenario, sets) = model::internal::split_scenario(&self.sets(cell));
+        let scenario = scenario.map(|name| format!(" {}", shell_line(["--scenario", &name])));
+        bare_run_command(&self.model.file, &sets, &options) + &scenario.unwrap_or_default()
     }
 
     /// The shard, from 1, that a cell belongs to. Cells are assigned in turn, so that values that change along

@@ -8,6 +8,7 @@ use crate::trials::evaluate::each;
 use crate::trials::progress::Progress;
 use clock::Duration;
 use itertools::Itertools;
+use model::internal::model_of_cell;
 use model::{Experiment, Model, Replications, Report, Template};
 use std::sync::Arc;
 use std::sync::atomic::AtomicUsize;
@@ -120,8 +121,8 @@ impl SweepPlan {
 
     /// The model of a cell.
     pub fn model(&self, cell: &Cell) -> Model {
-        let model = self.template.with(&self.outline.sets(cell));
-        model.expect("the same sets made a model before")
+        let model = model_of_cell(&self.template, &self.outline.sets(cell));
+        model.expect("the same sets made a model before").model
     }
 
     pub(super) fn length(&self, cell: &Cell) -> RunLength {
