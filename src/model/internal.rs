@@ -33,12 +33,12 @@ pub use crate::types::calls::{
 };
 pub use crate::types::holding::with_wider_holds;
 pub use crate::types::mean_time::{far_above, mean_time_ns};
-pub use crate::types::model::instance_sets;
 pub use crate::types::pushes::PushPlan;
 pub use crate::types::queue_settings::{
     Acks, BatchingProducer, Fetching, Partitioner, PollLoop, QueueSettings, Replicas,
     queue_settings,
 };
+pub use crate::types::reconciler::instance_sets;
 pub use crate::types::reconciler::{
     DeploymentOptions, Disruption, DisruptionBudget, ReconcilerSettings, StrategyOptions,
     deployment_options, disruption, disruptions_of, equal_versions, fault_label, is_never_ready,

@@ -3,8 +3,8 @@
 use super::reconciler::{Disruption, disruptions_of, keeps_identity};
 use super::{
     ConfigCentre, Deployment, Distribution, Fault, Machines, MessageQueue, ModelOptions, Network,
-    Orders, Policy, PolicyId, Pool, Revision, Run, Service, ServiceId, Slo, Store, Strategy,
-    Target, Workload, Zone,
+    Orders, Policy, PolicyId, Pool, Revision, Run, Service, ServiceId, Slo, Store, Target,
+    Workload, Zone,
 };
 use crate::syntax::sources::Sources;
 use policy::config::{Extended, LayerConfig};
@@ -72,7 +72,8 @@ impl Model {
     pub fn slots(&self, service: ServiceId) -> u32 {
         let is_evicted = disruptions_of(self, service).any(|kind| kind != Disruption::Stop)
             && !keeps_identity(self, service);
-        let sets = instance_sets(self, service, clock::Instant::NEVER) + u32::from(is_evicted);
+        let sets = super::reconciler::instance_sets(self, service, clock::Instant::NEVER)
+            + u32::from(is_evicted);
         self.services[service].max_instances().saturating_mul(sets)
     }
 
@@ -97,34 +98,4 @@ impl Model {
             service.name, service.endpoints[target.endpoint].name
         )
     }
-}
-
-/// How many times its number of instances a service may have at once by the deployments up to a time.
-pub fn instance_sets(model: &Model, service: ServiceId, until: clock::Instant) -> u32 {
-    let it = &model.services[service];
-    let own = model
-        .deployments
-        .iter()
-        .filter(|one| one.service == service && one.at <= until);
-    if own.clone().any(|one| one.strategy == Strategy::BlueGreen) {
-        return 2;
-    }
-    let starts = own
-        .filter(|one| matches!(one.strategy, Strategy::RollingUpdate { .. }))
-        .map(|one| one.at);
-    // At worst, the new instances start one by one, and the last old one takes all of its grace.
-    let lasts = it
-        .shutdown
-        .grace
-        .saturating_add(clock::Duration::from_nanos_f64(
-            it.startup.mean_ns() * f64::from(it.instances),
-        ));
-    let overlapping = |first| {
-        starts
-            .clone()
-            .filter(|at| *at >= first && at.since(first) <= lasts)
-            .count()
-    };
-    let most = starts.clone().map(overlapping).max().unwrap_or(0);
-    1 + most as u32
 }

@@ -188,3 +188,33 @@ pub fn equal_versions(model: &Model, service: ServiceId, version: u32) -> Vec<u3
     let own = content(version);
     Vec::from_iter((0..version).filter(|earlier| content(*earlier) == own))
 }
+
+/// How many times its number of instances a service may have at once by the deployments up to a time.
+pub fn instance_sets(model: &Model, service: ServiceId, until: clock::Instant) -> u32 {
+    let it = &model.services[service];
+    let own = model
+        .deployments
+        .iter()
+        .filter(|one| one.service == service && one.at <= until);
+    if own.clone().any(|one| one.strategy == Strategy::BlueGreen) {
+        return 2;
+    }
+    let starts = own
+        .filter(|one| matches!(one.strategy, Strategy::RollingUpdate { .. }))
+        .map(|one| one.at);
+    // At worst, the new instances start one by one, and the last old one takes all of its grace.
+    let lasts = it
+        .shutdown
+        .grace
+        .saturating_add(clock::Duration::from_nanos_f64(
+            it.startup.mean_ns() * f64::from(it.instances),
+        ));
+    let overlapping = |first| {
+        starts
+            .clone()
+            .filter(|at| *at >= first && at.since(first) <= lasts)
+            .count()
+    };
+    let most = starts.clone().map(overlapping).max().unwrap_or(0);
+    1 + most as u32
+}

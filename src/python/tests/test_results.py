@@ -132,3 +132,4 @@ def test_a_sweep_has_the_share_of_each_factor(shop: Model) -> None:
     assert effects["factor"][:2] == list(vary)
     # The availabilities are 80 % and 99.2 %, each with a standard deviation of at most 1.3 points.
     assert effects["share"] == pytest.approx([0.99, 0, 0.01], abs=0.02)
+    assert effects["total"][:2] == pytest.approx([0.99, 0], abs=0.02)

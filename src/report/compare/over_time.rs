@@ -21,7 +21,7 @@ const MAX_WORKLOADS: usize = 3;
 const MIN_BACKLOG: f64 = 50.0;
 /// The letters of a line of text.
 const COLUMNS: usize = 60;
-/// Text prefers a rate whose lines are this far apart on average, in relation to the highest goodput.
+/// From this spread on, degraded responses get a panel, and text prefers a rate to other panels.
 const MIN_SPREAD: f64 = 0.02;
 
 type Series = BTreeMap<String, Vec<Option<f64>>>;
@@ -103,12 +103,8 @@ impl<'a> OverTime<'a> {
                 format,
             })
         };
-        let degraded =
-            each("Degraded responses", |own| &own.degraded, ValueFormat::Rate).filter(|panel| {
-                self.settings
-                    .iter()
-                    .any(|(_, own)| own.degraded.contains_key(panel.subject))
-            });
+        let degraded = each("Degraded responses", |own| &own.degraded, ValueFormat::Rate)
+            .filter(|panel| self.spread(*panel) >= MIN_SPREAD);
         let peak = |depths: &[Option<f64>]| depths.iter().flatten().copied().fold(0.0, f64::max);
         let queues = self.settings.iter().flat_map(|(_, own)| &own.backlog);
         let fullest = (queues.map(|(queue, depths)| (queue, peak(depths))))
@@ -142,6 +138,24 @@ impl<'a> OverTime<'a> {
                 None => Vec::new(),
             }
         }))
+    }
+
+    /// How far the lines of a panel are apart on average, in relation to its highest value. For a rate, that is the highest goodput.
+    fn spread(&self, panel: Panel<'_>) -> f64 {
+        let lines = self.lines(panel);
+        let gaps = (0..lines[0].len()).filter_map(|window| {
+            let values = lines.iter().filter_map(|line| line.get(window));
+            let ends = values.filter(|value| value.is_finite()).minmax();
+            ends.into_option().map(|(low, high)| high - low)
+        });
+        let top = match panel.format {
+            ValueFormat::Rate => top(&self.lines(Panel {
+                series: |own| &own.goodput,
+                ..panel
+            })),
+            _ => top(&lines),
+        };
+        gaps.sum::<f64>() / (lines[0].len() as f64 * top).max(f64::MIN_POSITIVE)
     }
 
     fn plot(&self, panel: Panel<'_>) -> Plot {
@@ -215,24 +229,8 @@ impl<'a> OverTime<'a> {
 
     /// The panel in which the settings differ most, as a line of text for each.
     pub(super) fn write_lines(&self, doc: &mut Document) {
-        let top = |lines: &[Vec<f64>]| lines.iter().flatten().copied().fold(0.0, f64::max);
         let spread = |panel: &Panel<'_>| {
-            let lines = self.lines(*panel);
-            let gaps = (0..lines[0].len()).filter_map(|window| {
-                let values = lines.iter().filter_map(|line| line.get(window));
-                let ends = values.filter(|value| value.is_finite()).minmax();
-                ends.into_option().map(|(low, high)| high - low)
-            });
-            // Degraded responses count in relation to all.
-            let all = match panel.format {
-                ValueFormat::Rate => self.lines(Panel {
-                    series: |own| &own.goodput,
-                    ..*panel
-                }),
-                _ => lines.clone(),
-            };
-            let spread =
-                gaps.sum::<f64>() / (lines[0].len() as f64 * top(&all)).max(f64::MIN_POSITIVE);
+            let spread = self.spread(*panel);
             (
                 panel.format == ValueFormat::Rate && spread >= MIN_SPREAD,
                 spread,
@@ -298,6 +296,10 @@ impl<'a> OverTime<'a> {
             }
         });
     }
+}
+
+fn top(lines: &[Vec<f64>]) -> f64 {
+    lines.iter().flatten().copied().fold(0.0, f64::max)
 }
 
 /// The baseline, and as many of the other `ranked` settings as there are colours. So a setting has one colour in all charts.

@@ -159,15 +159,11 @@ impl<'a> EffectTable<'a> {
         for (figure, own) in self.metrics.iter().take(MAX_METRICS) {
             let name = heading(self.record, *figure);
             let joint = self.factors.iter().filter(|(at, _)| {
-                let least = own
-                    .totals
-                    .get(*at)
-                    .and_then(|total| total.low.or(total.mean));
-                own.noise.is_some()
-                    && least
-                        >= own.alone[*at]
-                            .mean
-                            .map(|alone| MIN_TOTAL.max(MIN_TOTAL_FACTOR * alone))
+                let least = own.totals.get(*at).and_then(|total| total.low);
+                least
+                    >= own.alone[*at]
+                        .mean
+                        .map(|alone| MIN_TOTAL.max(MIN_TOTAL_FACTOR * alone))
             });
             let joint = Vec::from_iter(joint.map(|(_, axis)| &axes[*axis]));
             if let Some(factors) = quoted(&joint, usize::MAX) {

@@ -41,9 +41,9 @@ impl History<'_> {
         if self.is_cut {
             return vec![None; self.model.workloads.len() + self.model.queues.len()];
         }
-        let each = subjects(self.model, self.windows, before).map(|(mut health, rows)| {
-            health.share = share.unwrap_or(health.share);
-            health.recovery(&rows, self.schedule.window, (over, self.end()))
+        let each = subjects(self.model, self.windows, self.schedule, before).map(|mut subject| {
+            subject.health.share = share.unwrap_or(subject.health.share);
+            subject.recovery((over, self.end()))
         });
         each.collect()
     }

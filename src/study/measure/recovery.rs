@@ -4,12 +4,13 @@
 //! Requests are counted when they are issued or when they end, whichever gives more, so that neither failures
 //! nor a growing backlog are missed. A window with fewer answers is bad only if that is not due to chance with
 //! so few requests; otherwise the windows before it are added to it until it is clear. A replication is healthy
-//! if the last tenth of the time after the trigger is.
+//! if the last tenth of the time after the trigger is. After a scheduled event, [`Steps`] take the place of windows.
 
 use crate::measure::counters::succeeded;
 use crate::measure::windows::WorkloadWindow;
 use clock::{Duration, Instant};
 use model::{Model, Source};
+use std::borrow::Cow;
 use std::ops::Range;
 
 /// The requirements for a window.
@@ -21,6 +22,46 @@ pub(crate) struct Health {
     pub(crate) slowest: Option<Duration>,
     /// Whether users wait for their responses, so that they send nothing while they hang.
     pub(crate) is_closed: bool,
+}
+
+/// Windows that begin anew at the end of each scheduled event, and grow with the time since then. So they are the same
+/// in runs of any length.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub(crate) struct Steps {
+    pub(crate) ends: Vec<Instant>,
+    /// By workload and then queue. Those of a workload have no quantiles, and `late` is by its [`Health`].
+    pub(crate) rows: Vec<Vec<WorkloadWindow>>,
+}
+
+/// A workload or a queue in one replication.
+pub(crate) struct Subject<'a> {
+    pub(crate) health: Health,
+    /// The length of a window, and all of them.
+    pub(crate) windows: (Duration, Cow<'a, [WorkloadWindow]>),
+    /// The ends of its steps, and their rows.
+    pub(crate) steps: (&'a [Instant], &'a [WorkloadWindow]),
+}
+
+impl Subject<'_> {
+    /// The time from `from` to the end of the window or step after which it was healthy; `None` if it was not
+    /// before `end`.
+    pub(crate) fn recovery(&self, (from, end): (Instant, Instant)) -> Option<Duration> {
+        let ((length, windows), (ends, steps)) = (&self.windows, self.steps);
+        // A run that was stopped early has not reached its end.
+        let windows = windows.get(..end.as_nanos().div_ceil(length.as_nanos()) as usize)?;
+        let count = ends.partition_point(|step| *step <= end);
+        if ends
+            .binary_search(&from)
+            .is_ok_and(|first| first + (LAST as usize) < count)
+        {
+            return self
+                .health
+                .recovery(&steps[..count], &ends[..count], (from, end));
+        }
+        let ends = (1..=windows.len()).map(|i| Instant::ZERO + length.saturating_mul(i as u64));
+        self.health
+            .recovery(windows, &Vec::from_iter(ends), (from, end))
+    }
 }
 
 /// A healthy system answers this share of its requests, or as many as its SLO asks.
@@ -81,27 +122,24 @@ impl Health {
         }
     }
 
-    /// The time from `from` to the end of the window after which a workload was healthy; `None` if it was not
-    /// before `end`.
-    pub(crate) fn recovery(
+    /// [`Subject::recovery`] in windows with these ends.
+    fn recovery(
         &self,
         all: &[WorkloadWindow],
-        length: Duration,
+        ends: &[Instant],
         (from, end): (Instant, Instant),
     ) -> Option<Duration> {
-        let start = |i: usize| Instant::ZERO + length.saturating_mul(i as u64);
-        let settled = last_part((from, end));
-        // A run that was stopped early has not reached its end.
-        let expected = end.as_nanos().div_ceil(length.as_nanos());
-        let all = all.get(..expected as usize)?;
-        let first = (0..all.len()).find(|i| start(i + 1) > from)?;
+        let start = |i: usize| i.checked_sub(1).map_or(Instant::ZERO, |i| ends[i]);
+        let window_of = |at: Instant| ends.iter().position(|end| *end > at);
+        let first = window_of(from)?;
         // In the window in which the trigger ends, only the part after it has to be answered.
-        let skipped = from.since(start(first)).as_nanos() as f64 / length.as_nanos() as f64;
-        let tail = (first..all.len()).find(|i| start(i + 1) > settled)?;
+        let skipped =
+            from.since(start(first)).as_secs_f64() / ends[first].since(start(first)).as_secs_f64();
         let counts = self.counts(all, first, skipped);
-        let last = tail - first..counts.len();
+        let last = window_of(last_part((from, end)))? - first..counts.len();
+        let half = window_of(from + end.since(from).mul_f64(0.5))? - first;
         let hangs = |window: &WindowCounts| window.ended == 0.0 && window.in_flight.0 > 0.0;
-        let is_stalled = self.is_closed && counts[counts.len() / 2..].iter().all(hangs);
+        let is_stalled = self.is_closed && counts[half..].iter().all(hangs);
         if is_stalled || self.is_bad(&counts, last.clone(), 0.0) {
             return None;
         }
@@ -109,7 +147,7 @@ impl Health {
         let in_flight = counts[last.clone()].iter().map(|window| window.in_flight.1);
         let usual = in_flight.sum::<f64>() / last.len() as f64;
         let bad = (0..last.start).rfind(|i| self.is_bad(&counts, *i..i + 1, usual));
-        Some(bad.map_or(Duration::ZERO, |i| start(first + i + 1).since(from)))
+        Some(bad.map_or(Duration::ZERO, |i| ends[first + i].since(from)))
     }
 
     /// From window `first` on, part of which is not judged.
@@ -125,7 +163,10 @@ impl Health {
             in_flight = (before + issued - ended).max(0.0);
             let median = window.quantiles[0].checked_div(window.measured.into());
             let most = self.slowest.map(|most| u128::from(most.as_nanos()));
-            let is_late = median.zip(most).is_some_and(|(median, most)| median > most);
+            let is_late = match median {
+                Some(median) => most.is_some_and(|most| median > most),
+                None => 2.0 * window.late as f64 > answered,
+            };
             counts.push(WindowCounts {
                 issued: part * issued,
                 answered,
@@ -221,7 +262,6 @@ fn surprise(answered: f64, all: f64, share: f64) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::measure::windows::Windows;
     use policy::Outcome;
 
     const LENGTH: Duration = Duration::from_secs(1);
@@ -239,12 +279,13 @@ mod tests {
             window.ended[Outcome::Timeout as usize] = failed;
             window
         };
-        let windows = Windows {
-            workloads: vec![rows.iter().map(window).collect()],
-            ..Default::default()
+        let subject = Subject {
+            health,
+            windows: (LENGTH, rows.iter().map(window).collect()),
+            steps: (&[], &[]),
         };
         let at = |s| Instant::ZERO + Duration::from_secs(s);
-        let time = health.recovery(&windows.workloads[0], LENGTH, (at(from), at(end)))?;
+        let time = subject.recovery((at(from), at(end)))?;
         Some(time.as_nanos() / 1_000_000_000)
     }
 

@@ -65,7 +65,7 @@ impl Schedule {
 }
 
 /// The shortest length of the form 1, 2 or 5 × 10^k ns that gives at most this many windows.
-fn window_length(duration: Duration, most: u64) -> Duration {
+pub(crate) fn window_length(duration: Duration, most: u64) -> Duration {
     let mut power = 1u64;
     loop {
         for digit in [1, 2, 5] {

@@ -10,6 +10,7 @@ use crate::measure::figures::limit::LimitWindow;
 use crate::measure::figures::node::NodeUse;
 use crate::measure::figures::queue::QueueTotals;
 use crate::measure::figures::service::ServiceTotals;
+use crate::measure::recovery::Steps;
 use clock::{Duration, Instant};
 use cluster::{EdgeId, LimitOwner};
 use std::collections::BTreeMap;
@@ -53,6 +54,8 @@ pub(crate) struct Windows {
     pub(crate) breakers: Vec<(EdgeId, Vec<u128>)>,
     /// Concurrency limits by window.
     pub(crate) limits: BTreeMap<LimitOwner, Vec<LimitWindow>>,
+    /// Only of one replication.
+    pub(crate) steps: Steps,
 }
 
 /// A workload's requests in one window.
@@ -129,6 +132,7 @@ impl Windows {
             edges: table(edges.len(), of_requests),
             breakers,
             limits: BTreeMap::new(),
+            steps: Steps::default(),
         }
     }
 
@@ -139,6 +143,7 @@ impl Windows {
 
     /// Adds another replication of the same model.
     pub(crate) fn merge(&mut self, other: &Self) {
+        self.steps = Steps::default();
         add_rows(&mut self.covered, &other.covered, |a, b| *a += b);
         add_tables(&mut self.workloads, &other.workloads, WorkloadWindow::add);
         add_tables(&mut self.services, &other.services, ServiceTotals::add);

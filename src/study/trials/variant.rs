@@ -138,7 +138,8 @@ impl<'a> Variant<'a> {
         });
         let warnings = Vec::from_iter(self.warnings.iter().cloned().chain(cut));
         if warnings.is_empty() && !self.runs.is_empty() && !has_faults(&self.model) {
-            return self.sample().short_warm_ups(&self.model);
+            let sample = self.sample();
+            return sample.short_warm_ups(&self.model, &sample.tally.timeline);
         }
         warnings
     }

@@ -122,7 +122,7 @@ faults: [{at: 60s, for: 2s, surge: {workload: users, factor: 20}}]
     for words in [
         "deadlock: `a.search` holds the workers of `a`, `b.seats` holds the workers of `b`",
         "`users` sends 20×",
-        "From 1:0",
+        "from 1:0",
     ] {
         assert!(diagnosis.contains(words), "{diagnosis}");
     }

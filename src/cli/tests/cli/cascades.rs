@@ -288,3 +288,22 @@ fn capacity_compares_designs() {
             .contains("designs-0")
     );
 }
+
+#[test]
+fn the_time_to_recover_depends_on_neither_the_length_of_the_run_nor_its_windows() {
+    let model = "services: {app: {startup: 10s, endpoints: {get: [compute: 10ms]}}}
+workloads: {u: {target: app.get, arrivals: {deterministic: {rate: 10/s}}}}
+faults: [{at: 31s, for: 5s, crash: {service: app}}]";
+    let dir = folder(&[("m.yaml", model)]);
+    for options in [
+        "--duration 1m",
+        "--duration 2h",
+        "--duration 2h --set faults.0.at=50s",
+    ] {
+        let run = json(dir.path(), &format!("run m.yaml --out run {options}"));
+        assert_eq!(
+            run["metrics"]["u.time_to_recover"]["mean"], 10e3,
+            "{options}"
+        );
+    }
+}

@@ -156,10 +156,14 @@ fn a_scenario_that_separates_the_settings_has_a_chart_and_a_shade() {
         .split("style=\"--shade:")
         .skip(1)
         .map(|rest| &rest[..4]);
-    assert_eq!(
-        Vec::from_iter(BTreeSet::from_iter(shades)),
-        ["0.22", "0.45"]
-    );
+    let shades = BTreeSet::from_iter(shades);
+    assert_eq!(shades.len(), 2);
+    for (shade, shortfall) in shades.iter().zip([0.05_f64, 0.2]) {
+        assert!(
+            (shade.parse::<f64>().unwrap() - shortfall.sqrt()).abs() < 0.01,
+            "{shade}"
+        );
+    }
     for key in [
         "policies.p.fallback=",
         "services.vendor.instances=2",

@@ -53,3 +53,18 @@ fn a_sweep_warns_of_the_cells_that_are_slow_to_fill() {
     );
     assert!(page.contains("`run.warmup`"));
 }
+
+/// The shedder starts by admitting six times the capacity, and takes minutes to settle.
+#[test]
+fn a_run_warns_while_its_availability_rises() {
+    let model = "run: {duration: 100s, warmup: 60s}
+policies: {t: [timeout: 500ms]}
+services: {s: {admission: {priority_shedding: {}}, endpoints: {get: [compute: 10ms]}}}
+workloads: {u: {target: s.get, policy: t, keys: {count: 10000}, arrivals: {poisson: {rate: 600/s}}}}";
+    let dir = folder(&[("m.yaml", model)]);
+    for (times, expected) in [("", true), ("--warmup 300s --duration 340s", false)] {
+        let args = format!("run m.yaml --format=json {times}");
+        let run: Value = serde_json::from_str(&stormglass(dir.path(), args.trim(), 0).0).unwrap();
+        assert_eq!(warns(&run["warnings"]), expected, "{times}");
+    }
+}

@@ -57,7 +57,7 @@ pub(super) fn picture(design: &Design<'_>, figure: usize) -> Picture {
     let words = [
         "heatmap",
         if (0..design.cells()).any(has_interval) {
-            "mean and 95 % interval"
+            "mean, and 95 % interval where it fits"
         } else {
             "mean"
         },

@@ -109,6 +109,33 @@ fn shown(count: usize) -> Vec<usize> {
     (0..MAX_LINES).map(at).collect()
 }
 
+/// The number of each label's colour and marker. It comes from the label's letters, so that it is the same in other
+/// sweeps. If labels meet there, those later in the alphabet take the next free ones.
+pub(super) fn looks(labels: &[&str]) -> Vec<usize> {
+    let count = labels.len().max(Color::OWN.len());
+    let own = |at: &usize| {
+        labels[*at]
+            .bytes()
+            .fold(0, |sum, byte| (sum * 31 + usize::from(byte)) % 65_521)
+            % Color::OWN.len()
+    };
+    let mut order = Vec::from_iter(0..labels.len());
+    order.sort_by_key(|at| labels[*at]);
+    let mut looks = vec![usize::MAX; labels.len()];
+    order.retain(|at| {
+        let is_taken = looks.contains(&own(at));
+        if !is_taken {
+            looks[*at] = own(at);
+        }
+        is_taken
+    });
+    for at in order {
+        let mut next = (own(&at)..).map(|look| look % count);
+        looks[at] = next.find(|look| !looks.contains(look)).unwrap_or(at);
+    }
+    looks
+}
+
 /// The panels of a metric, which share their axes.
 fn plots(design: &Design<'_>, figure: usize) -> Vec<Plot> {
     let (name, unit) = (heading(&design.words(figure)), design.figure(figure).1);
@@ -117,16 +144,28 @@ fn plots(design: &Design<'_>, figure: usize) -> Vec<Plot> {
         .map_or_else(Vec::new, |next| shown(next.levels.len()));
     let curves_of = |panel: &[usize]| match design.lines() {
         None => vec![curve(design, figure, panel, "mean", Color::Blue)],
-        Some(next) => (lines.iter().enumerate())
-            .map(|(at, line)| {
-                let color = Color::level(next.is_numeric(), at, lines.len());
-                let name = &next.levels[*line].label;
+        Some(next) => {
+            let names = Vec::from_iter(lines.iter().map(|line| &*next.levels[*line].label));
+            let looks = looks(&names);
+            let one = |(at, line): (usize, &usize)| {
+                let color = if next.is_numeric() && lines.len() > 2 {
+                    Color::level(true, at, lines.len())
+                } else {
+                    Color::own(looks[at])
+                };
                 Curve {
-                    pattern: Some(Pattern(at)),
-                    ..curve(design, figure, &[&[*line], panel].concat(), name, color)
+                    pattern: Some(Pattern(looks[at])),
+                    ..curve(
+                        design,
+                        figure,
+                        &[&[*line], panel].concat(),
+                        names[at],
+                        color,
+                    )
                 }
-            })
-            .collect(),
+            };
+            lines.iter().enumerate().map(one).collect()
+        }
     };
     let panels = Vec::from_iter(
         design

@@ -207,7 +207,7 @@ fn rows_are_best_first_with_their_verdicts_and_no_values_collide() {
 
 /// Availability is 99.9 % in the first cell and 2 points less for each step along an axis; 97 % are wanted.
 #[test]
-fn cells_that_miss_an_objective_look_missed_in_the_charts_of_every_metric() {
+fn cells_that_miss_an_objective_look_missed_on_every_line_and_on_its_own_map() {
     let (outline, mut record) = grid(&[ATTEMPTS, RATE]);
     judged(&mut record, &[("users.availability", 0.97)]);
     let pictures = super::pictures(&outline, &record, 6);
@@ -219,6 +219,10 @@ fn cells_that_miss_an_objective_look_missed_in_the_charts_of_every_metric() {
                     assert_eq!(plot.curves[0].missed, [false, false, true]);
                     assert_eq!(plot.curves[1].missed, [false, true, true]);
                 }
+            }
+            Body::Maps(maps) if picture.of.as_deref() != Some("users.availability") => {
+                assert!(maps.cells().all(|cell| !cell.is_missed));
+                continue;
             }
             Body::Maps(maps) => {
                 let missed = Vec::from_iter(maps.cells().map(|cell| cell.is_missed));
@@ -233,4 +237,15 @@ fn cells_that_miss_an_objective_look_missed_in_the_charts_of_every_metric() {
                 .any(|label| label.text.ends_with("misses an SLO"))
         );
     }
+}
+
+#[test]
+fn a_label_keeps_its_look_in_another_order_and_beside_other_labels() {
+    use super::lines::looks;
+    let alone = ["1", "2", "3"].map(|label| looks(&[label])[0]);
+    assert_eq!(looks(&["3", "1", "2"]), [alone[2], alone[0], alone[1]]);
+    // More labels than colours must meet, and still get a marker each.
+    let mut many = looks(&["a", "g", "m", "s", "y", "b", "h", "n"]);
+    many.sort_unstable();
+    assert_eq!(many, [0, 1, 2, 3, 4, 5, 6, 7]);
 }

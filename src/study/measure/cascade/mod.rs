@@ -11,7 +11,7 @@ use super::exposure::{Exposure, Hit};
 use super::figures::ModelParts;
 use super::figures::queue::QueueTotals;
 use super::observed::per;
-use super::recovery::{Health, LATEST_END};
+use super::recovery::{Health, LATEST_END, Subject};
 use super::schedule::Schedule;
 use super::windows::{QUANTILES, Windows, WorkloadWindow};
 use clock::{Duration, Instant};
@@ -24,6 +24,8 @@ use std::ops::Range;
 
 /// A shorter time between two faults cannot show a recovery.
 const MIN_WINDOWS: usize = 3;
+/// The same where it is measured in steps.
+const MIN_LULL: Duration = Duration::from_secs(2);
 /// A queue without an SLO is often empty when it is looked at. Its messages usually count as this old.
 const MIN_AGE: Duration = Duration::from_millis(250);
 
@@ -66,6 +68,7 @@ struct Strike<'a> {
 struct Strikes<'a> {
     all: Vec<Strike<'a>>,
     are_recurring: bool,
+    has_steps: bool,
     schedule: &'a Schedule,
 }
 
@@ -84,7 +87,7 @@ impl Cascade {
         let exposure = parts
             .exposure
             .get_or_init(|| Exposure::of(model, &parts.edges));
-        let strikes = Strikes::of(exposure, log, schedule);
+        let strikes = Strikes::of(exposure, log, schedule, !windows.steps.ends.is_empty());
         let before = windows_before(strikes.all.first()?.start, schedule);
         let count = Some(windows.covered.len()).filter(|count| *count > before.end)?;
         // The windows from the first fault on, until one hits a workload or a service itself.
@@ -92,11 +95,9 @@ impl Cascade {
             let own = strikes.all.iter().find(|strike| is_hit(strike.hit));
             before.end..own.map_or(count, |strike| schedule.window_of(strike.start).min(count))
         };
-        let mut workloads = Vec::from_iter(
-            subjects(model, windows, &before).map(|(health, rows)| strikes.recovery(health, &rows)),
-        );
-        let ends = subjects(model, windows, &before)
-            .map(|(health, rows)| strikes.trouble_end(health, &rows));
+        let subjects = Vec::from_iter(subjects(model, windows, schedule, &before));
+        let mut workloads = Vec::from_iter(subjects.iter().map(|one| strikes.recovery(one)));
+        let ends = subjects.iter().map(|one| strikes.trouble_end(one));
         let (start, end) = (strikes.all[0].start, ends.max().unwrap_or(schedule.end));
         let span =
             before.end..(end.as_nanos().div_ceil(schedule.window.as_nanos()) as usize).min(count);
@@ -136,6 +137,7 @@ impl<'a> Strikes<'a> {
         exposure: &'a Exposure,
         log: &[(usize, Instant, Instant)],
         schedule: &'a Schedule,
+        has_steps: bool,
     ) -> Self {
         let in_run = |time: Option<Instant>| time.filter(|time| *time < schedule.end);
         let strike = |start, end, hit| {
@@ -164,25 +166,32 @@ impl<'a> Strikes<'a> {
         Self {
             all,
             are_recurring,
+            has_steps: has_steps && !are_recurring,
             schedule,
         }
     }
 
-    /// The times from the end of all faults that pass until the window in which the next one begins.
+    /// The times from the end of all faults that pass until the next one begins; without steps, until its window does.
     fn lulls(&self) -> Vec<(Instant, Instant)> {
         let (schedule, mut lulls, mut over) = (self.schedule, Vec::new(), None);
         for (number, strike) in self.all.iter().enumerate() {
             over = over.max(strike.end);
-            let next = self
-                .all
-                .get(number + 1)
-                .map(|next| schedule.window_of(next.start));
-            let until = next.map_or(schedule.end, |window| {
-                Instant::ZERO + schedule.window.saturating_mul(window as u64)
-            });
-            if let Some(from) = over.take_if(|from| {
-                schedule.window_of(*from) + MIN_WINDOWS <= schedule.window_of(until)
-            }) {
+            let next = self.all.get(number + 1).map(|next| next.start);
+            let until = match next {
+                Some(start) if self.has_steps => start,
+                Some(start) => {
+                    Instant::ZERO
+                        + schedule
+                            .window
+                            .saturating_mul(schedule.window_of(start) as u64)
+                }
+                None => schedule.end,
+            };
+            let is_long = |from: &mut Instant| match next {
+                Some(_) if self.has_steps => *from + MIN_LULL <= until,
+                _ => schedule.window_of(*from) + MIN_WINDOWS <= schedule.window_of(until),
+            };
+            if let Some(from) = over.take_if(is_long) {
                 lulls.push((from, until));
             }
         }
@@ -190,25 +199,24 @@ impl<'a> Strikes<'a> {
     }
 
     /// When it has recovered from the last fault. One without an end, and without a harm that passes, lasts as long as the run.
-    fn trouble_end(&self, health: Health, rows: &[WorkloadWindow]) -> Instant {
+    fn trouble_end(&self, subject: &Subject<'_>) -> Instant {
         let lull = self
             .lulls()
             .pop()
             .filter(|(_, until)| *until == self.schedule.end);
-        let end =
-            lull.and_then(|lull| Some(lull.0 + health.recovery(rows, self.schedule.window, lull)?));
+        let end = lull.and_then(|lull| Some(lull.0 + subject.recovery(lull)?));
         let last_start = self.all.last().map(|strike| strike.start);
         end.filter(|end| Some(*end) > last_start)
             .unwrap_or(self.schedule.end)
     }
 
     /// The longest recovery. One that the next fault interrupts goes on after that.
-    fn recovery(&self, health: Health, rows: &[WorkloadWindow]) -> Option<Recovery> {
+    fn recovery(&self, subject: &Subject<'_>) -> Option<Recovery> {
         let (mut longest, mut ill_since, mut waited) = (None, None, Duration::ZERO);
         for (from, until) in self.lulls() {
             let since = *ill_since.get_or_insert(from);
             waited = waited.saturating_add(until.since(from));
-            if let Some(time) = health.recovery(rows, self.schedule.window, (from, until)) {
+            if let Some(time) = subject.recovery((from, until)) {
                 longest = longest.max(Some(Recovery::After((from + time).since(since))));
                 (ill_since, waited) = (None, Duration::ZERO);
             }
@@ -221,12 +229,13 @@ impl<'a> Strikes<'a> {
     }
 }
 
-/// Each workload and then each queue: when it is healthy, and its windows.
+/// Each workload and then each queue.
 pub(crate) fn subjects<'a>(
     model: &'a Model,
     windows: &'a Windows,
+    schedule: &'a Schedule,
     before: &'a Range<usize>,
-) -> impl Iterator<Item = (Health, Cow<'a, [WorkloadWindow]>)> {
+) -> impl Iterator<Item = Subject<'a>> {
     let workloads = windows
         .workloads
         .iter()
@@ -252,9 +261,21 @@ pub(crate) fn subjects<'a>(
         };
         (health, rows.iter().map(as_requests).collect())
     });
-    workloads
-        .chain(queues)
-        .map(|(health, rows)| (health.as_before(&rows[before.clone()]), rows))
+    let (all, steps) = (workloads.chain(queues).enumerate(), &windows.steps);
+    all.map(|(number, (health, rows))| {
+        let own = steps.rows.get(number).map_or(&[][..], Vec::as_slice);
+        // If the first event is in the first window, only the step that it ends shows what is normal.
+        let normal = if before.is_empty() && steps.ends.first() > Some(&Instant::ZERO) {
+            &own[..1]
+        } else {
+            &rows[before.clone()]
+        };
+        Subject {
+            health: health.as_before(normal),
+            windows: (schedule.window, rows),
+            steps: (&steps.ends, own),
+        }
+    })
 }
 
 /// The windows that show a model before its first scheduled fault; none if it has no such fault.
@@ -275,7 +296,7 @@ pub(crate) fn windows_before(onset: Instant, schedule: &Schedule) -> Range<usize
 }
 
 /// The messages of a window as requests that take as long as the oldest has waited.
-fn as_requests(row: &QueueTotals) -> WorkloadWindow {
+pub(super) fn as_requests(row: &QueueTotals) -> WorkloadWindow {
     let mut window = WorkloadWindow {
         issued: row.published.max(row.acknowledged) + row.refused,
         ..WorkloadWindow::default()

@@ -243,11 +243,19 @@ impl QueueRecorder {
 
     /// The increase since the end of the last window.
     pub(crate) fn close_window(&mut self, end: Instant) -> QueueTotals {
+        let mut mark = self.window;
+        let increase = self.since(&mut mark, end);
+        self.window = mark;
+        increase
+    }
+
+    /// The increase since the totals of a mark, which moves to `end`.
+    pub(crate) fn since(&self, mark: &mut QueueTotals, end: Instant) -> QueueTotals {
         let totals = QueueTotals {
             depth: self.depth.integral(end.as_nanos()),
             ..self.totals
         };
-        let before = core::mem::replace(&mut self.window, totals);
+        let before = core::mem::replace(mark, totals);
         QueueTotals {
             oldest: self.backlog.age(end.as_nanos()).into(),
             looks: 1,

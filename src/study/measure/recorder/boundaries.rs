@@ -42,6 +42,12 @@ impl Recorder<'_> {
             let number = self.next_reading.0 + 1;
             self.next_reading = (number, Growth::due(&self.schedule, number));
         }
+        while let Some(end) = self.steps.due
+            && end <= now
+        {
+            self.steps
+                .close(end, counters, &self.queues, &mut self.windows);
+        }
         loop {
             let window_end = self.window_end();
             if !self.warm && self.schedule.warmup_end <= now.min(window_end) {
@@ -139,6 +145,7 @@ impl Recorder<'_> {
 
     /// Must be called after `close_edges`.
     fn close_requests(&mut self, end: Instant, counters: &mut Counters) {
+        self.steps.close_window(counters);
         for (workload, latencies) in counters.latencies.iter_mut().enumerate() {
             let rows = &mut self.windows.workloads[workload];
             let edge = &self.windows.edges[workload][rows.len()];

@@ -13,6 +13,7 @@ mod boundaries;
 mod checks;
 mod marks;
 mod observer;
+mod steps;
 
 use super::figures::workload::{Overdue, late_ns};
 use crate::measure::causes::CauseRecorder;
@@ -46,6 +47,7 @@ use marks::{CallMarks, ServiceMarks, Starts};
 use model::Model;
 use stats::Histogram;
 use std::collections::BTreeMap;
+use steps::StepRecorder;
 
 /// Hears how far a replication has come, and can stop it.
 pub(crate) trait Watcher {
@@ -83,6 +85,7 @@ pub(crate) struct Recorder<'a> {
     growth: Vec<Growth>,
     /// The number of the next reading of all backlogs, and when it is due.
     next_reading: (usize, Instant),
+    steps: StepRecorder,
     /// By service: the arrival times of the requests that are still in its queues at the end.
     queued: Vec<Vec<Instant>>,
     services: Vec<ServiceMarks>,
@@ -169,6 +172,9 @@ impl<'a> Recorder<'a> {
             *limit = late_ns(model, workload);
             it.overdue_after[workload] = request_limit(model, workload);
         }
+        if windowed.requests {
+            it.steps = StepRecorder::of(model, &it.schedule);
+        }
         it.busiest = BusiestRecorder::of(model, &world.counters);
         for (s, service) in model.services.iter().enumerate() {
             it.discovery
@@ -228,6 +234,7 @@ impl<'a> Recorder<'a> {
             has_sessions: vec![false; workloads],
             growth: vec![Growth::default(); workloads],
             next_reading: (0, schedule.warmup_end),
+            steps: StepRecorder::default(),
             queued: vec![Vec::new(); services],
             services: vec![ServiceMarks::default(); services],
             nodes: Vec::new(),

@@ -28,6 +28,9 @@ impl Observer for Recorder<'_> {
         if !self.warm {
             next = next.min(self.schedule.warmup_end);
         }
+        if let Some(due) = self.steps.due {
+            next = next.min(due);
+        }
         Tick::At(next.min(self.next_reading.1).min(self.schedule.end))
     }
 

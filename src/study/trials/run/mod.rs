@@ -215,7 +215,7 @@ fn record(
     let slo = objectives::records(simulator.model, &sample, stopped.is_none());
     let records = (0..metrics.len()).map(|at| sample.record(at)).collect();
     if stopped.is_none() && warnings.is_empty() {
-        warnings = sample.short_warm_ups(simulator.model);
+        warnings = sample.short_warm_ups(simulator.model, &times.windows);
     }
     drop(sample);
     let metrics = by_name(metrics.list, records);

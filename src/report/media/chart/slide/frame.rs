@@ -87,7 +87,9 @@ impl<'a> Frame<'a> {
 
     /// Marks about `many` values of the y axis, with labels at the left.
     pub(super) fn y_axis(&mut self, many: usize, size: f64, marks: Marks) {
-        let ticks = self.chart.as_coord_spec().y_spec().ticks(many as f64);
+        let mut ticks = self.chart.as_coord_spec().y_spec().ticks(many as f64);
+        // A log scale may have more ticks than a low frame has room for.
+        ticks.dedup_by(|next, last| (self.y(next.0) - self.y(last.0)).abs() < 0.8 * size);
         let label = |value: &f64| label(&ticks, *value);
         let mut mesh = self.chart.configure_mesh();
         mesh.disable_x_mesh().disable_x_axis();

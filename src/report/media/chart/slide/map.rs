@@ -129,7 +129,11 @@ impl Sizes {
         let (room, above) = (place.right - place.left, place.top + 6.0);
         let down = fit(&maps.down, self.label, room * 0.45);
         sheet.text((place.left, above), &down, &soft(HPos::Left));
-        let title = fit(&map.title, self.label, room * 0.5);
+        let title = fit(
+            &map.title,
+            self.label,
+            room * 0.95 - paint::font::width(&down, self.label),
+        );
         sheet.text(
             (place.right, above),
             &title,
