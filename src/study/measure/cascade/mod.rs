@@ -106,8 +106,19 @@ impl Cascade {
         let queues = workloads.split_off(model.workloads.len());
 
         let (mut failed, mut requests) = (0, 0);
-        for (workload, rows) in windows.workloads.iter().enumerate() {
-            for row in &rows[unhit(&|hit| hit.workloads.contains(&workload))] {
+        for (workload, subject) in subjects[..model.workloads.len()].iter().enumerate() {
+            let is_hit = |hit: &Hit| hit.workloads.contains(&workload);
+            let own = strikes.all.iter().find(|strike| is_hit(strike.hit));
+            let until = own.map_or(end, |strike| strike.start.min(end));
+            let (ends, steps) = subject.steps;
+            // Only windows have the requests that are unanswered at the end of the run.
+            let rows = if strikes.has_steps && until < schedule.end {
+                let [first, last] = [start, until].map(|at| ends.partition_point(|end| *end <= at));
+                &steps[first..last]
+            } else {
+                &windows.workloads[workload][before.end..unhit(&is_hit).end.min(span.end)]
+            };
+            for row in rows {
                 let judged = row.ended.iter().sum::<u64>() + row.unanswered;
                 (failed, requests) = (failed + judged - succeeded(&row.ended), requests + judged);
             }

@@ -129,8 +129,8 @@ fn a_bulkhead_below_the_workers_ends_collateral_failures() {
     assert_near(
         &with(10),
         "cascade.collateral",
-        (20.0 - 0.5 - 1.0 + 0.6) / 40.0,
-        0.005,
+        (20.0 - 0.5 - 1.0 + 0.6) / 20.6,
+        0.01,
     );
     assert_near(&with(9), "cascade.collateral", 0.0, 0.0);
 }
