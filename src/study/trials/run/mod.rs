@@ -200,6 +200,8 @@ fn record(
         completion: combined.pooled.completion.take(),
         ..Pooled::default()
     };
+    times.windows.covered = std::mem::take(&mut combined.pooled.windows.covered);
+    times.windows.workloads = std::mem::take(&mut combined.pooled.windows.workloads);
     let profiles = std::mem::take(&mut combined.pooled.profiles);
     combined.pooled = Pooled::default();
     let metrics = Metrics::of_parts(parts, &Wanted::ALL);
