@@ -30,6 +30,10 @@ pub trait Env {
     fn key(&mut self) -> u64 {
         0
     }
+    /// What a custom layer is told of the call.
+    fn request(&self) -> crate::custom::Request<'_> {
+        Default::default()
+    }
     /// The tokens that the call takes at a rate limit, from the driver's distribution `source`. All attempts of a call
     /// should take the same number.
     fn cost(&mut self, source: u32) -> u64 {

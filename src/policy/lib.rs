@@ -78,7 +78,7 @@ pub mod internal {
     pub use crate::detach::deadline_timers;
     pub use crate::handover::{close_breakers_of, retire, swap_layer};
     pub use crate::outlier::members::{forget_instance, set_members};
-    pub use crate::queue::passed_over_since;
+    pub use crate::queue::{oldest_since, passed_over_since};
 }
 
 pub use adaptive::AdaptiveRateLimiter;

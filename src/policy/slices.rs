@@ -62,6 +62,12 @@ impl<T: Copy + Default + AddAssign + SubAssign> Slices<T> {
         self.sum
     }
 
+    /// The slices as of the last call, the running one first.
+    pub(crate) fn newest_first(&self) -> impl Iterator<Item = &T> {
+        let (recent, older) = self.slots.split_at(self.running + 1);
+        recent.iter().rev().chain(older.iter().rev())
+    }
+
     /// The next time at which the sum may change without another call.
     pub(crate) fn next_change(&self) -> u64 {
         self.end

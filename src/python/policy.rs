@@ -3,7 +3,7 @@
 use crate::session::{Object, seconds};
 use api::policy::Outcome;
 use api::policy::config::{CustomConfig, Role};
-use api::policy::custom::{Admit, Custom, Record};
+use api::policy::custom::{Admit, Custom, Record, Request};
 use clock::{Duration, Instant};
 use pyo3::exceptions::PyTypeError;
 use pyo3::intern;
@@ -23,6 +23,33 @@ pub(crate) struct Call {
     /// The number of the attempt, from 1; each `Retry` adds one.
     #[pyo3(get)]
     attempt: u32,
+    /// The endpoint that is called, as `service.endpoint`.
+    #[pyo3(get)]
+    endpoint: Option<String>,
+    /// Such as a customer; `None` if its workload has no `keys`.
+    #[pyo3(get)]
+    key: Option<u64>,
+    /// That of its workload. Lower numbers are more important.
+    #[pyo3(get)]
+    priority: u32,
+    /// When a `deadline` around it ends, in seconds since the start of the run.
+    #[pyo3(get)]
+    deadline: Option<f64>,
+    /// The number of the user's request for which it is made; `None` for a message's handler.
+    #[pyo3(get)]
+    user_request: Option<u64>,
+    /// When the user's request began, in seconds since the start of the run.
+    #[pyo3(get)]
+    user_started: Option<f64>,
+    /// At a server: how many requests waited for a worker when it arrived.
+    #[pyo3(get)]
+    queue_length: Option<u32>,
+    /// At a server: how many seconds the oldest of them had waited.
+    #[pyo3(get)]
+    queue_age: Option<f64>,
+    /// At a server, once it has ended: how many seconds it has waited for a worker.
+    #[pyo3(get)]
+    queue_time: Option<f64>,
     /// Whatever the policy wants to keep for this call; `None` at first.
     #[pyo3(get, set)]
     state: Py<PyAny>,
@@ -44,6 +71,8 @@ struct Layer {
     /// The calls inside, by their numbers.
     calls: BTreeMap<u64, Py<Call>>,
     admitted: u64,
+    /// The call that arrives, and its endpoint.
+    next: (Request<'static>, Option<String>),
 }
 
 pub(crate) fn make(config: &CustomConfig) -> Result<Box<dyn Custom>, String> {
@@ -59,6 +88,7 @@ fn layer(policy: Object) -> Box<dyn Custom> {
         policy,
         calls: BTreeMap::new(),
         admitted: 0,
+        next: Default::default(),
     })
 }
 
@@ -70,10 +100,38 @@ fn at(py: Python<'_>, call: Option<Py<Call>>, now: Instant) -> Bound<'_, Call> {
 }
 
 impl Custom for Layer {
+    fn arrives(&mut self, request: &Request<'_>) {
+        let (next, endpoint) = &mut self.next;
+        *endpoint = request.endpoint.map(str::to_owned);
+        (next.key, next.priority, next.deadline) =
+            (request.key, request.priority, request.deadline);
+        (next.user_request, next.user_started) = (request.user_request, request.user_started);
+        (next.queue_length, next.queue_age) = (request.queue_length, request.queue_age);
+    }
+
+    fn waited(&mut self, number: &mut u64, time: Duration) {
+        self.policy.ask((), |policy| {
+            if let Some(call) = self.calls.get(number) {
+                call.borrow_mut(policy.py()).queue_time = Some(time.as_secs_f64());
+            }
+            Ok(())
+        });
+    }
+
     fn admit(&mut self, now: Instant, number: &mut u64, random: &mut dyn FnMut() -> u64) -> Admit {
         self.policy.ask(Admit::Pass, |policy| {
             let py = policy.py();
+            let (request, endpoint) = &mut self.next;
             let call = Call {
+                endpoint: endpoint.take(),
+                key: request.key,
+                priority: request.priority,
+                deadline: request.deadline.map(seconds),
+                user_request: request.user_request,
+                user_started: request.user_started.map(seconds),
+                queue_length: request.queue_length,
+                queue_age: request.queue_age.map(Duration::as_secs_f64),
+                queue_time: None,
                 now: seconds(now),
                 started: seconds(now),
                 attempt: 1,

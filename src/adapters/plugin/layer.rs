@@ -3,7 +3,7 @@
 use super::object::Object;
 use super::protocol;
 use clock::{Duration, Instant};
-use policy::custom::{Admit, Custom, Record};
+use policy::custom::{Admit, Custom, Record, Request};
 use policy::{BreakerState, Outcome};
 
 #[derive(Debug)]
@@ -11,6 +11,8 @@ pub(super) struct PluginLayer {
     object: Object,
     state: Option<BreakerState>,
     calls: u64,
+    /// What version 2 of the protocol adds to the next line.
+    more: String,
 }
 
 impl PluginLayer {
@@ -19,6 +21,7 @@ impl PluginLayer {
             state: object.traits.state,
             object,
             calls: 0,
+            more: String::new(),
         }
     }
 
@@ -29,13 +32,17 @@ impl PluginLayer {
         read: fn(&str) -> protocol::WithState<T>,
     ) -> T {
         let space = if outcome.is_empty() { "" } else { " " };
-        let arguments = format_args!("{call} {now} {seed}{space}{outcome}");
+        let more = std::mem::take(&mut self.more);
+        let arguments = format_args!("{call} {now} {seed}{space}{outcome}{more}");
         let (decision, state) = self.object.ask(verb, arguments, read);
         self.state = self.state.and(state.or(self.state));
         decision
     }
 
     fn end(&mut self, now: Instant, call: u64, seed: u64, outcome: &str) -> Option<Duration> {
+        if self.more.is_empty() && self.object.sees_requests() {
+            self.more.push_str(" -");
+        }
         self.ask(
             ["end", outcome],
             [call, now.as_nanos(), seed],
@@ -53,6 +60,18 @@ impl PluginLayer {
 }
 
 impl Custom for PluginLayer {
+    fn arrives(&mut self, request: &Request<'_>) {
+        if self.object.sees_requests() {
+            self.more = protocol::request(request);
+        }
+    }
+
+    fn waited(&mut self, _: &mut u64, time: Duration) {
+        if self.object.sees_requests() {
+            self.more = format!(" {}", time.as_nanos());
+        }
+    }
+
     fn admit(&mut self, now: Instant, call: &mut u64, random: &mut dyn FnMut() -> u64) -> Admit {
         self.calls += 1;
         *call = self.calls;

@@ -42,7 +42,8 @@ pub struct Plugin {
     processes: Mutex<BTreeMap<usize, Arc<Process>>>,
     /// The response to each text of settings, so that reading many variants of a model asks once.
     checked: Mutex<BTreeMap<String, Result<Traits, String>>>,
-    version: OnceLock<String>,
+    /// That of the protocol, and its own.
+    version: OnceLock<(u8, String)>,
     failure: OnceLock<Failure>,
 }
 
@@ -85,7 +86,7 @@ impl Plugin {
     /// The version that it gives of itself. It is started for that.
     pub fn version(&self) -> &str {
         self.process();
-        self.version.get().map_or("", String::as_str)
+        self.version.get().map_or("", |(_, own)| own)
     }
 
     /// Whether a model has named it.
@@ -168,7 +169,8 @@ impl Plugin {
         let first = self.version.get_or_init(|| version.clone());
         if *first != version {
             self.fail(format!(
-                "has changed its version from `{first}` to `{version}`"
+                "has changed its version from `{} {}` to `{} {}`",
+                first.0, first.1, version.0, version.1
             ));
         }
         process

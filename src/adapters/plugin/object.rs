@@ -37,6 +37,11 @@ impl Object {
         }
     }
 
+    /// Whether its plugin speaks version 2 of the protocol.
+    pub(super) fn sees_requests(&self) -> bool {
+        matches!(self.plugin.version.get(), Some((2, _)))
+    }
+
     /// Another object with the same settings, in its first state.
     pub(super) fn fresh_copy(&self) -> Self {
         Self::new(&self.plugin, Arc::clone(&self.settings), self.traits)

@@ -1,8 +1,8 @@
-//! The words of version 1 of the protocol. A reader's error is what the plugin should have written.
+//! The words of the protocol. A reader's error is what the plugin should have written.
 
-use clock::Duration;
+use clock::{Duration, Instant};
 use policy::BreakerState;
-use policy::custom::{Admit, Setting, Settings};
+use policy::custom::{Admit, Request, Setting, Settings};
 use std::fmt::Write;
 
 /// What a plugin says of an object when it makes it.
@@ -43,14 +43,39 @@ fn percent_encoded(text: &str) -> String {
     text.bytes().map(encoded).collect()
 }
 
-pub(super) fn version(line: &str) -> Result<String, &'static str> {
+/// ` ENDPOINT KEY PRIORITY DEADLINE REQUEST START QUEUED AGE`, which version 2 adds to `admit`.
+pub(super) fn request(request: &Request<'_>) -> String {
+    let mut text = format!(" {}", request.endpoint.map_or("-".into(), percent_encoded));
+    let numbers = [
+        request.key,
+        Some(request.priority.into()),
+        request.deadline.map(Instant::as_nanos),
+        request.user_request,
+        request.user_started.map(Instant::as_nanos),
+        request.queue_length.map(u64::from),
+        request.queue_age.map(Duration::as_nanos),
+    ];
+    for number in numbers {
+        let _ = match number {
+            Some(number) => write!(text, " {number}"),
+            None => write!(text, " -"),
+        };
+    }
+    text
+}
+
+/// The version of the protocol, and that of the plugin.
+pub(super) fn version(line: &str) -> Result<(u8, String), &'static str> {
     match line
         .strip_prefix("stormglass-plugin ")
         .and_then(|rest| rest.split_once(' '))
     {
-        Some(("1", version)) => Ok(version.to_owned()),
-        Some(_) => Err("version 1 of the protocol, the only one that this stormglass speaks"),
-        None => Err("`stormglass-plugin 1 VERSION`; anything else belongs on standard error"),
+        Some(("1", version)) => Ok((1, version.to_owned())),
+        Some(("2", version)) => Ok((2, version.to_owned())),
+        Some(_) => Err("version 1 or 2 of the protocol, the only ones that this stormglass speaks"),
+        None => Err(
+            "`stormglass-plugin 1 VERSION`, or the same with 2; anything else belongs on standard error",
+        ),
     }
 }
 

@@ -51,6 +51,8 @@ use handler::variables::Variables;
 use id::{ChannelId, ForkId, JobId, SiteId};
 use instance::admission::Permits;
 use instance::batching::Batches;
+use instance::context::Contexts;
+pub(crate) use instance::context::UserRequest;
 use instance::deadline::Deadlines;
 use instance::held::Held;
 use instance::identity::Identity;
@@ -193,6 +195,7 @@ pub(crate) struct Core {
     permits: Permits,
     held: Held,
     deadlines: Deadlines,
+    contexts: Contexts,
     /// The steps that stations have ended while their instances are paused.
     ended_steps: Vec<(StepId, policy::Outcome)>,
     variables: Variables,
@@ -298,6 +301,7 @@ impl Core {
             batches: Batches::all(model, &instances),
             identities: instances.ids().map(Identity::at).collect(),
             deadlines: Deadlines::new(model),
+            contexts: Contexts::new(model, &program.entries),
             ended_steps: Vec::new(),
             instances,
             workloads,

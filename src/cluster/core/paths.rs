@@ -202,6 +202,7 @@ fn of_model(model: &Model) -> Path {
         .chain(revisions.iter().flat_map(|it| &it.policies));
     let mut layers = policies.flat_map(|it| &it.config.layers);
     if layers.any(|it| it.options.is_deadline || it.options.fallback_call.is_some())
+        || super::instance::context::are_read(model)
         || (0..services.len()).any(|it| {
             has_action(model, it, |step| {
                 matches!(
@@ -214,7 +215,6 @@ fn of_model(model: &Model) -> Path {
             }) || model.is_drained(it)
                 || model.service_options(it).worker_growth.is_some()
                 || model.service_options(it).refuse.is_some()
-                || model.service_options(it).custom_admission.is_some()
         })
     {
         return Path::General;

@@ -125,6 +125,7 @@ impl Transactions {
             to,
             key,
             origin,
+            user: transaction.user,
             deadline: if is_work {
                 transaction.deadline
             } else {

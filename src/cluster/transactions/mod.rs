@@ -166,6 +166,7 @@ impl Transactions {
             coordinator: coordinator.into(),
             xa: plan.options.is_xa.then(Box::default),
             deadline: core.step_deadline(waiting),
+            user: core.step_user(waiting),
             unsent: Vec::new(),
             progress: Progress::default(),
             sites,

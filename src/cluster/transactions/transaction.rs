@@ -47,6 +47,7 @@ pub(crate) struct Transaction {
     pub(super) xa: Option<Box<Statements>>,
     /// Whether a deadline covers its handler, and so its work.
     pub(super) deadline: Instant,
+    pub(super) user: crate::core::UserRequest,
     /// In the order of the model.
     pub(crate) parts: Vec<Part>,
     /// Timers that are set.

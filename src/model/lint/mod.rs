@@ -30,6 +30,7 @@ mod relations;
 mod retries;
 mod rollouts;
 mod rules;
+mod software;
 mod standby;
 mod startup;
 mod tails;

@@ -3,10 +3,10 @@
 use super::answer::Answers;
 use super::graph::Graph;
 use super::warnings::Warnings;
-use crate::internal::{call_sites, layers_in, mean_time_ns, timeline};
-use crate::types::{CrashMode, FaultKind, Model, PolicyId, ServiceId, Target};
+use crate::internal::{call_sites, error_outcome, layers_in, timeline};
+use crate::types::{CrashMode, FaultKind, Model, Place, PolicyId, ServiceId, Target};
 use policy::Outcome;
-use policy::config::LayerConfig;
+use policy::config::{ExtendedPolicy, LayerConfig};
 use serde_json::Value as Json;
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -66,6 +66,25 @@ pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
                     .find(has_other_callee)
                     .map(callee)
                     .map(shared_breaker),
+                (LayerConfig::Retry(retry), Some("finagle"))
+                    if written[index]["retry"].get("implementation").is_none() =>
+                {
+                    let is_nack = |call: &&Call| {
+                        retry.retry_on.contains(Outcome::Rejected)
+                            && fails_with(model, call.1.service, Outcome::Rejected)
+                    };
+                    let fails_fast = calls.iter().find(|call| goes_down(model, call.1.service));
+                    (calls.iter().find(is_nack).map(callee).map(plain_503))
+                        .or(fails_fast.map(callee).map(fail_fast))
+                }
+                (LayerConfig::Retry(_), None)
+                    if is_httpclient_without_resets(&policy.config, index) =>
+                {
+                    let resets = |call: &&Call| {
+                        crashes(call) || fails_with(model, call.1.service, Outcome::Unavailable)
+                    };
+                    calls.iter().find(resets).map(callee).map(reset_get)
+                }
                 _ => None,
             };
             if let Some((message, help)) = difference {
@@ -73,7 +92,7 @@ pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
             }
         }
     }
-    late_deletes(model, out);
+    super::software::check(model, out);
 }
 
 fn preset(layer: &Json) -> Option<&str> {
@@ -116,6 +135,62 @@ fn crashing_services(model: &Model) -> BTreeSet<ServiceId> {
     hit.collect()
 }
 
+/// Whether an `errors` fault gives the requests of a service this outcome.
+fn fails_with(model: &Model, service: ServiceId, outcome: Outcome) -> bool {
+    model.faults.iter().enumerate().any(|(number, fault)| {
+        matches!(fault.kind, FaultKind::Errors { place, .. } if instances_of(model, service, place) > 0)
+            && error_outcome(model, number) == outcome
+    })
+}
+
+/// Whether one fault crashes all instances of a service.
+fn goes_down(model: &Model, service: ServiceId) -> bool {
+    let all = model.services[service].instances as usize;
+    model.faults.iter().any(|fault| {
+        matches!(fault.kind, FaultKind::Crash { place, .. } if instances_of(model, service, place) >= all)
+    })
+}
+
+fn instances_of(model: &Model, service: ServiceId, place: Place) -> usize {
+    let all = model.instances_at(place).into_iter();
+    all.filter(|(of, ..)| *of == service).count()
+}
+
+fn is_httpclient_without_resets(policy: &ExtendedPolicy, index: usize) -> bool {
+    let repeats = |layer: &LayerConfig| matches!(layer, LayerConfig::Retry(retry) if retry.retry_on.contains(Outcome::Unavailable));
+    policy.layers[index] == ExtendedPolicy::apache_httpclient().layers[0]
+        && !policy.layers.iter().any(|layer| repeats(layer))
+}
+
+fn reset_get(callee: &str) -> (String, &'static str) {
+    (
+        format!(
+            "if these calls are GETs, HttpClient repeats one whose connection to `{callee}` is reset; the model does not"
+        ),
+        "for requests other than POST and PATCH, add `retry: {attempts: 2, retry_on: [unavailable]}` after the preset",
+    )
+}
+
+fn plain_503(callee: &str) -> (String, &'static str) {
+    (
+        format!(
+            "the model retries every rejection by `{callee}`; Finagle retries only nacks, not a plain 503, and stops \
+             sending while most responses are nacks"
+        ),
+        "unless the server is Finagle, too, set `retry.retry_on=[unavailable]`",
+    )
+}
+
+fn fail_fast(callee: &str) -> (String, &'static str) {
+    (
+        format!(
+            "the model calls `{callee}` as soon as it is back; Finagle fails fast until it next reconnects, which \
+             took 16 s more after an outage of 30 s"
+        ),
+        "expect a longer outage, unless the client has `noFailFast`",
+    )
+}
+
 fn dead_application(callee: &str) -> (String, &'static str) {
     (
         format!(
@@ -154,27 +229,6 @@ fn shared_breaker(callee: &str) -> (String, &'static str) {
         ),
         "add the handler to each HttpClient, and give each callee its own policy in the model",
     )
-}
-
-fn late_deletes(model: &Model, out: &mut Warnings<'_>) {
-    for queue in model
-        .queues
-        .iter()
-        .filter(|queue| queue.redeliver_at_timeout)
-    {
-        let is_late = |consumer: &&Target| {
-            mean_time_ns(model, **consumer) > queue.ack_timeout.as_nanos() as f64
-        };
-        if let Some(consumer) = queue.consumers.iter().find(is_late) {
-            let message = format!(
-                "the model ignores the late acknowledgements of `{}`; SQS still deletes a message that no other \
-                 worker has received since",
-                model.target_name(*consumer)
-            );
-            let help = "if no worker is idle, raise `ack_timeout` above the handler's time to get the result of SQS";
-            out.preset_differs(&format!("queues.{}", queue.name), message, help);
-        }
-    }
 }
 
 /// A run does not repeat this one, since no model can say that the mesh has turned locality off.

@@ -54,7 +54,7 @@ pub struct LayerOptions {
     /// Timeout: whether it only stops waiting. The call inside goes on, and keeps its permits until it ends. This needs a
     /// driver that calls [`Pipeline::detach`](crate::Pipeline::detach); with others the timeout cancels the call.
     pub detaches: bool,
-    /// Retry, circuit breaker and rate limit: the library whose edge cases apply.
+    /// Retry, circuit breaker, rate limit and client throttle: the library whose edge cases apply.
     pub library: Option<Library>,
     /// Retry: whether a pause is drawn between its own length and the next one's (Spring Retry's `random`), in place of
     /// the jitter.
@@ -83,6 +83,10 @@ pub enum Library {
     SpringRetry,
     /// The retries of Spring Framework 7.0.
     SpringFramework,
+    /// The breaker of go-zero 1.11, which is a client throttle.
+    GoZero,
+    /// The breaker of Kratos 2.9 (aegis 0.2), which is a client throttle.
+    Kratos,
 }
 
 impl Library {

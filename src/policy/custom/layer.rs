@@ -100,6 +100,7 @@ impl CustomLayer {
             word: 0,
         };
         let call = &mut frame.word;
+        self.states.get(index).layer.arrives(&env.request());
         match self.watch(index, |layer| layer.admit(now, call, &mut || env.random())) {
             Admit::Wait(span) if !span.is_zero() => {
                 frame.state |= WAITS_TO_BEGIN;

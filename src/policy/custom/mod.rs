@@ -17,14 +17,23 @@ pub mod balancer;
 #[cfg(test)]
 pub(crate) mod erratic;
 mod layer;
+mod request;
 
 pub(crate) use layer::CustomLayer;
+pub use request::Request;
 
 /// The implementation of a custom layer, for the calls of one caller instance to one target service.
 ///
 /// `call` is the layer's own 64-bit state of each call, 0 before `admit`. Time and randomness (`random`) are
 /// arguments: an implementation that uses another clock or generator is not reproducible.
 pub trait Custom: fmt::Debug + Send {
+    /// Describes the call for which [`admit`](Self::admit) is called next.
+    fn arrives(&mut self, _request: &Request<'_>) {}
+
+    /// At a server: how long a request has waited for a worker. [`record`](Self::record) or
+    /// [`release`](Self::release) is called for it next.
+    fn waited(&mut self, _call: &mut u64, _time: Duration) {}
+
     /// Whether a call can pass.
     fn admit(&mut self, now: Instant, call: &mut u64, random: &mut dyn FnMut() -> u64) -> Admit;
 

@@ -85,6 +85,42 @@ class Call:
     def attempt(self) -> int:
         """The number of the attempt, from 1; each `Retry` adds one."""
 
+    @property
+    def endpoint(self) -> str | None:
+        """The endpoint that is called, as `service.endpoint`."""
+
+    @property
+    def key(self) -> int | None:
+        """Such as a customer; `None` if its workload has no `keys`."""
+
+    @property
+    def priority(self) -> int:
+        """That of its workload. Lower numbers are more important."""
+
+    @property
+    def deadline(self) -> float | None:
+        """When a `deadline` around it ends, in seconds since the start of the run."""
+
+    @property
+    def user_request(self) -> int | None:
+        """The number of the user's request for which it is made; `None` for a message's handler."""
+
+    @property
+    def user_started(self) -> float | None:
+        """When the user's request began, in seconds since the start of the run."""
+
+    @property
+    def queue_length(self) -> int | None:
+        """At a server: how many requests waited for a worker when it arrived."""
+
+    @property
+    def queue_age(self) -> float | None:
+        """At a server: how many seconds the oldest of them had waited."""
+
+    @property
+    def queue_time(self) -> float | None:
+        """At a server, once it has ended: how many seconds it has waited for a worker."""
+
     def random(self) -> float:
         """A random number from 0 up to 1, which follows from the seed of the run."""
 

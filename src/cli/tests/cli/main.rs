@@ -43,6 +43,8 @@ mod places;
 mod plan;
 #[cfg(unix)]
 mod plugin_balancers;
+#[cfg(unix)]
+mod plugin_requests;
 #[cfg(target_os = "linux")]
 mod plugins;
 mod policies;

@@ -104,6 +104,9 @@ impl Core {
         }
         if self.deadlines.are_used {
             self.set_deadline(slot, self.call_deadline(call));
+            let entry = self.sites[self.calls[call].site].entry;
+            let context = (self.tasks[slot].key, self.contexts.of_call(call), entry);
+            self.contexts.set_request(slot, context);
         }
         if picked == NONE {
             self.find_no_instance(call, slot);

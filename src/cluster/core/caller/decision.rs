@@ -5,6 +5,7 @@
 use super::attempt::{GiveUpReason, list_attempted};
 use super::state::{Call, CallMode, Channel, PINNED, Site};
 use crate::core::balancing::Peers;
+use crate::core::handler::task::Origin;
 use crate::core::id::SiteId;
 use crate::core::instance::Instance;
 use crate::core::{CallId, Core, Event, NONE, PeersId, SlotId, Table};
@@ -13,7 +14,9 @@ use crate::observer::Reporter;
 use crate::span::SpanFact;
 use clock::{Duration, Instant};
 use engine::{Bits, Engine, Keyed, Sampler, Stamp, TimerClass};
+use policy::custom::Request;
 use policy::{Action, CallEvent, Env, Frame, Outcome, Pushback, Sink, TimerId};
+use std::cell::Cell;
 
 /// Separates the draws of a policy from the other draws of its call.
 const POLICY: u64 = 0x706f_6c69_6379;
@@ -57,6 +60,8 @@ struct CallEnv<'a> {
     pushback: Pushback,
     /// How often a retry has asked for an instance that it has not tried.
     repicks: u32,
+    /// What a custom layer sees of a call of the endpoint with this first operation; `None` unless contexts travel.
+    request: Option<&'a dyn Fn(u32, Origin) -> Request<'a>>,
 }
 
 impl Call {
@@ -141,6 +146,13 @@ impl Env for CallEnv<'_> {
         self.pushback
     }
 
+    fn request(&self) -> Request<'_> {
+        let shown = self
+            .request
+            .map(|of| of(self.sites[self.call.site].entry, self.call.origin));
+        shown.unwrap_or_default()
+    }
+
     fn key(&mut self) -> u64 {
         u64::from(self.call.origin.record())
     }
@@ -150,10 +162,10 @@ impl Env for CallEnv<'_> {
 struct ActionSink<'a> {
     engine: &'a mut Engine<Event>,
     /// The timers of the call, and the classes of those that always have the same duration.
-    timers: &'a mut [Stamp],
+    timers: &'a [Cell<Stamp>],
     classes: &'a [Option<TimerClass>],
     /// When each timer is due; empty unless there is a deadline, or a timeout may move them to another call.
-    due: &'a mut [Instant],
+    due: &'a [Cell<Instant>],
     /// The number of the first timer.
     first: u32,
     send: Option<u8>,
@@ -175,16 +187,16 @@ impl Sink for ActionSink<'_> {
         match action {
             Action::Send(attempt) if self.send.is_none() => self.send = Some(attempt),
             Action::SetTimer(timer, at) => {
-                if let Some(due) = self.due.get_mut(timer as usize) {
-                    *due = at;
+                if let Some(due) = self.due.get(timer as usize) {
+                    due.set(at);
                 }
                 let event = Event::Timer(self.first + u32::from(timer));
-                self.timers[timer as usize] = match self.classes[timer as usize] {
+                self.timers[timer as usize].set(match self.classes[timer as usize] {
                     Some(class) => self.engine.arm(class, event),
                     None => self.engine.schedule(at, event),
-                };
+                });
             }
-            Action::CancelTimer(timer) => self.timers[timer as usize] = Stamp::NONE,
+            Action::CancelTimer(timer) => self.timers[timer as usize].set(Stamp::NONE),
             Action::Finish(outcome) => self.finish = Some(outcome),
             Action::Cancel(attempt)
                 if self.send.is_none()
@@ -313,7 +325,31 @@ impl Core {
         };
         let first = call.index() * self.stride;
         let frames = &mut self.frames[first..first + channel.pipeline.frames()];
+        // A custom layer sees the deadline that an outer layer sets in the same decision.
+        let timers = &mut self.timers[first..first + channel.timers.len()];
+        let timers = Cell::from_mut(timers).as_slice_of_cells();
+        let due = if channel.detaches || !channel.deadline_timers.is_empty() {
+            Cell::from_mut(&mut self.timers_due[first..]).as_slice_of_cells()
+        } else {
+            &[]
+        };
+        let request;
+        let request: Option<&dyn Fn(u32, Origin) -> _> = if self.deadlines.are_used {
+            request = |entry, origin| {
+                let running = |at: usize| (timers[at].get() != Stamp::NONE).then(|| due[at].get());
+                let deadline = self
+                    .deadlines
+                    .of_call(call, &channel.deadline_timers, running);
+                let context = (self.contexts.of_call(call), entry);
+                self.contexts
+                    .shown(context, (origin, &self.workloads), deadline)
+            };
+            Some(&request)
+        } else {
+            None
+        };
         let mut env = CallEnv {
+            request,
             now: self.now,
             call: record,
             samplers: &self.policy_samplers,
@@ -327,13 +363,9 @@ impl Core {
         };
         let mut sink = ActionSink {
             engine: &mut self.engine,
-            timers: &mut self.timers[first..first + channel.timers.len()],
+            timers,
             classes: &channel.timers,
-            due: if channel.detaches || !channel.deadline_timers.is_empty() {
-                &mut self.timers_due[first..]
-            } else {
-                &mut []
-            },
+            due,
             first: first as u32,
             extra_actions: &mut self.extra_actions,
             waits_for: &mut self.waits_for,

@@ -37,6 +37,8 @@ impl Core {
         self.detached.insert(detached, timer);
         if self.deadlines.are_used {
             self.inherit_deadline(detached, self.call_deadline(call));
+            self.contexts
+                .set_call(detached, self.contexts.of_call(call));
         }
         let pipeline = &mut self.channels[self.calls[call].channel].pipeline;
         let [from, to] = [call, detached].map(|id| id.index() * self.stride);

@@ -37,6 +37,8 @@ impl Core {
             self.reporter.span(SpanFact::CallWaits { call, layer });
         }
         let second = self.open_call(new);
+        self.contexts
+            .set_call(second, self.contexts.of_call(failed));
         self.fallbacks.first.insert(second, failed);
         self.fallbacks.second.insert(failed, second);
         self.ask_or_send(second);

@@ -82,6 +82,7 @@ impl Core {
                 parent => self.deadline_of(parent),
             };
             self.inherit_deadline(call, deadline);
+            self.inherit_context(call, parent);
         }
         if let CallMode::TimeoutOnly(class) = mode {
             let slot = call.index() * self.stride;

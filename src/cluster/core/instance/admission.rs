@@ -113,8 +113,18 @@ impl Guard {
 
     /// A request is about to be served after it has `waited`.
     #[cold]
-    pub(crate) fn served_after(&mut self, now: Instant, waited: Duration) {
+    pub(crate) fn served_after(&mut self, now: Instant, root: TaskId, waited: Duration) {
         self.admission.dequeued(now, waited);
+        if let Some(custom) = &mut self.custom {
+            custom.served(root, waited);
+        }
+    }
+
+    #[cold]
+    pub(super) fn queued(&mut self, root: TaskId, since: Instant) {
+        if let Some(custom) = &mut self.custom {
+            custom.queued(root, since);
+        }
     }
 
     #[cold]
@@ -217,14 +227,19 @@ impl Core {
             key: u64::from(task.origin.record()),
         };
         let mut bits = Keyed::new(task.key ^ ADMISSION);
-        let earliest = match &mut guard.custom {
-            Some(custom) => custom.admit(self.now, root, Keyed::new(bits.next_u64())),
+        let earliest = match guard.custom {
+            Some(_) => self.ask_custom_admission(root),
             None => Some(Instant::ZERO),
         };
         let Some(earliest) = earliest else {
             self.turn_away(root, true, None);
             return false;
         };
+        let task = &mut self.tasks[root];
+        let guard = self.instances[task.instance]
+            .guard
+            .as_mut()
+            .expect("it is guarded");
         let tokens = |layer: usize| {
             let source = (*guard.costs.get(layer)?)?;
             let key = if task.call == CallId::NONE {
@@ -261,6 +276,28 @@ impl Core {
         }
     }
 
+    /// When a request may go on by the custom layer of its instance; `None` if that rejects it.
+    #[cold]
+    fn ask_custom_admission(&mut self, root: TaskId) -> Option<Instant> {
+        let (task, deadline) = (&self.tasks[root], self.deadline_of(root));
+        let context = self
+            .contexts
+            .of_request(root, task.key)
+            .unwrap_or((None, task.pc));
+        let mut shown = self
+            .contexts
+            .shown(context, (task.origin, &self.workloads), deadline);
+        let instance = &mut self.instances[task.instance];
+        let is_gone = |task| self.tasks[TaskId::from(task)].state == TaskState::Zombie;
+        let oldest = policy::internal::oldest_since(&instance.queue, is_gone);
+        shown.queue_length = Some(instance.waiting);
+        shown.queue_age = Some(self.now.since(oldest.unwrap_or(self.now)));
+        // Its draws leave those of the other checks as they are.
+        let bits = Keyed::new(Keyed::new(task.key ^ ADMISSION).next_u64());
+        let custom = instance.guard.as_mut()?.custom.as_mut()?;
+        custom.admit(self.now, (root, &shown), bits)
+    }
+
     /// Rejects a request. `is_load` says whether the work in the instance is the cause; for a rate limit it is not.
     fn turn_away(&mut self, root: TaskId, is_load: bool, limit: Option<Detail>) {
         self.reporter
@@ -283,7 +320,7 @@ impl Core {
     pub(in crate::core) fn served_after(&mut self, root: TaskId, waited: Duration) {
         let instance = &mut self.instances[self.tasks[root].instance];
         if let Some(guard) = &mut instance.guard {
-            guard.served_after(self.now, waited);
+            guard.served_after(self.now, root, waited);
         }
     }
 

@@ -7,12 +7,13 @@ use crate::events::Timer;
 use clock::Instant;
 use engine::Stamp;
 use model::Model;
+use policy::TimerId;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The deadlines of all requests.
 #[derive(Debug, Default)]
 pub(crate) struct Deadlines {
-    /// Whether any policy has one. If not, the rest stays empty.
+    /// Whether any policy has one, or [contexts](super::context) travel. If not, the rest stays empty.
     pub(in crate::core) are_used: bool,
     /// By slot of a root: the key of its owner, and its deadline.
     requests: Vec<(u64, Instant)>,
@@ -29,9 +30,27 @@ impl Deadlines {
         let revised = model.revisions.iter().flat_map(|it| &it.policies);
         let mut layers = (model.policies.iter().chain(revised)).flat_map(|it| &it.config.layers);
         Self {
-            are_used: layers.any(|it| it.options.is_deadline),
+            are_used: layers.any(|it| it.options.is_deadline) || super::context::are_read(model),
             ..Self::default()
         }
+    }
+
+    /// That of a call with these timers of `deadline` layers. `due` is `None` for one that does not run.
+    pub(in crate::core) fn of_call(
+        &self,
+        call: CallId,
+        timers: &[(TimerId, usize)],
+        due: impl Fn(usize) -> Option<Instant>,
+    ) -> Instant {
+        let mut by_layer = BTreeMap::new();
+        for &(timer, layer) in timers {
+            // Inside of a hedge, each copy has a timer of its own, and the newest is due last.
+            if let Some(due) = due(timer.into()) {
+                let last = by_layer.entry(layer).or_insert(Instant::ZERO);
+                *last = due.max(*last);
+            }
+        }
+        (by_layer.into_values()).fold(self.inherited[call.index()], Instant::min)
     }
 }
 
@@ -69,16 +88,10 @@ impl Core {
     #[cold]
     pub(in crate::core) fn call_deadline(&self, call: CallId) -> Instant {
         let first = call.index() * self.stride;
-        let mut by_layer = BTreeMap::new();
-        for &(timer, layer) in &self.channels[self.calls[call].channel].deadline_timers {
-            let slot = first + usize::from(timer);
-            // Inside of a hedge, each copy has a timer of its own, and the newest is due last.
-            if self.timers[slot] != Stamp::NONE {
-                let due = by_layer.entry(layer).or_insert(Instant::ZERO);
-                *due = self.timers_due[slot].max(*due);
-            }
-        }
-        (by_layer.into_values()).fold(self.deadlines.inherited[call.index()], Instant::min)
+        let timers = &self.channels[self.calls[call].channel].deadline_timers;
+        self.deadlines.of_call(call, timers, |timer| {
+            (self.timers[first + timer] != Stamp::NONE).then(|| self.timers_due[first + timer])
+        })
     }
 
     /// A request has reached its instance, which watches its deadline from now on.

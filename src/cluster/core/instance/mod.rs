@@ -10,6 +10,7 @@ mod arrival;
 pub(super) mod batching;
 mod cancel;
 mod capacity;
+pub(super) mod context;
 mod custom_admission;
 pub(super) mod deadline;
 pub(super) mod held;

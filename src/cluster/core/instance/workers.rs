@@ -109,7 +109,7 @@ impl Core {
         };
         if first {
             if let Some(guard) = &mut instance.guard {
-                guard.served_after(self.now, self.now.since(arrived));
+                guard.served_after(self.now, task.root, self.now.since(arrived));
             }
             self.reporter.served(instance.service as usize, arrived);
         }
@@ -382,6 +382,9 @@ fn enqueue(
     instance.waiting += 1;
     reporter.add_queued(instance.service, 1);
     reporter.set_state(id, task, TaskState::Queued);
+    if let Some(guard) = &mut instance.guard {
+        guard.queued(task.root, since);
+    }
     instance.queue_changed(reporter.now, Duration::ZERO);
 }
 

@@ -27,6 +27,7 @@ pub(crate) struct StationCall {
     pub(crate) key: u64,
     pub(crate) origin: Origin,
     pub(crate) deadline: Instant,
+    pub(crate) user: crate::core::UserRequest,
     pub(crate) cause: JobTrigger,
     pub(crate) writes: Writes,
 }
@@ -63,6 +64,8 @@ impl Core {
         (task.sent, task.origin) = (self.now, new.origin);
         if self.deadlines.are_used {
             self.set_deadline(id, new.deadline);
+            self.contexts
+                .set_request(id, (key, new.user, self.program.station_call));
         }
         self.track(id, StationTask::new(key, new.job, new.writes));
         let from = &self.instances[new.from];

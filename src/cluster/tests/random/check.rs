@@ -6,6 +6,8 @@ use super::ledger::Ledger;
 use super::spans::SpanChecker;
 use clock::{Duration, Instant};
 use model::{Files, Loaded, Model};
+use policy::Outcome;
+use policy::custom::{Admit, Custom, Record, Registry};
 use std::io;
 use stormglass_cluster::{Counters, EndReason, Ended, Limits, Link, Observer, Tick, World};
 
@@ -21,6 +23,30 @@ impl Files for Trace {
     }
 }
 
+/// A custom layer that never acts.
+#[derive(Debug)]
+struct Passes;
+
+impl Custom for Passes {
+    fn admit(&mut self, _: Instant, _: &mut u64, _: &mut dyn FnMut() -> u64) -> Admit {
+        Admit::Pass
+    }
+
+    fn record(
+        &mut self,
+        _: Instant,
+        _: &mut u64,
+        outcome: Outcome,
+        _: &mut dyn FnMut() -> u64,
+    ) -> Record {
+        Record::End(outcome)
+    }
+
+    fn boxed_clone(&self) -> Box<dyn Custom> {
+        Box::new(Self)
+    }
+}
+
 /// The number of parts into which a run is divided.
 const PIECES: u64 = 16;
 
@@ -29,7 +55,8 @@ const PIECES: u64 = 16;
 /// # Errors
 /// With what is wrong with it.
 pub(crate) fn read(text: &str) -> Result<Loaded, String> {
-    model::read(text, "random.yaml", &Trace, &[])
+    let registry = Registry::new().with("passes", |_| Ok(Box::new(Passes)));
+    model::read_with(text, "random.yaml", &Trace, &[], &registry)
         .map_err(|report| format!("a model that cannot be read:\n{report}\n{text}"))
 }
 

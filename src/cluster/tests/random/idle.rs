@@ -13,7 +13,7 @@ const TRIES: usize = 2;
 /// Adds an idle part to a generated model, at a service if it needs one. `None`: the model has such a part already.
 type Addition = fn(&str, &Model, &Service) -> Option<String>;
 
-const ADDITIONS: [(&str, Addition); 9] = [
+const ADDITIONS: [(&str, Addition); 11] = [
     ("an autoscaler", |text, _, service| {
         let instances = service.instances;
         let limits = format!("min: {instances}, max: {}", instances + 5);
@@ -37,6 +37,23 @@ const ADDITIONS: [(&str, Addition); 9] = [
             service,
             &format!("admission: [rate_limit: {{{bucket}, max_wait: 1s}}]"),
         )
+    }),
+    ("a custom admission", |text, _, service| {
+        let custom = "custom: {implementation: passes}";
+        let head = format!("\n  {}:\n", service.name);
+        let (before, after) = text.split_once(&head)?;
+        let own = after.lines().take_while(|line| line.starts_with("    "));
+        if own
+            .into_iter()
+            .any(|line| line.starts_with("    admission: ["))
+        {
+            let after = after.replacen("admission: [", &format!("admission: [{custom}, "), 1);
+            return Some(format!("{before}{head}{after}"));
+        }
+        with_key(text, service, &format!("admission: [{custom}]"))
+    }),
+    ("a custom layer", |text, _, _| {
+        with_layer(text, "{custom: {implementation: passes}}")
     }),
     ("a deadline", |text, _, _| {
         with_layer(text, "{deadline: 1h}")

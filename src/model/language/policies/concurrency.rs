@@ -4,10 +4,13 @@ use crate::language::quantity::{
     Count, ExclusiveRatio, Number, PositiveDuration, PositiveRatio, Ratio,
 };
 use crate::language::reader::List;
-use crate::language::reader::{Reader, Spanned};
-use crate::language::shape::{choice, record};
-use policy::OutcomeSet;
-use policy::config::{ClientThrottleConfig, ConcurrencyAlgorithm, ConcurrencyConfig, Scope};
+use crate::language::reader::{OptionalKey, Reader, Spanned};
+use crate::language::shape::{choice, record, words};
+use clock::Duration;
+use policy::config::{
+    ClientThrottleConfig, ConcurrencyAlgorithm, ConcurrencyConfig, Extended, Library, Scope,
+};
+use policy::{Outcome, OutcomeSet};
 
 /// A number of concurrent calls.
 type Limit = Count<1, 1_000_000>;
@@ -143,18 +146,67 @@ record! {
 record! {
     /// Rejects a share of the calls while the callee rejects many (Google SRE book, ch. 21).
     ClientThrottleShape {
-        /// The number of requests that are still sent for each accepted one.
+        /// The library whose breaker is imitated. It supplies the defaults of the other keys.
+        optional preset: ThrottlePreset,
+        /// The number of requests that are still sent for each accepted one; 2 when absent.
         #[role(Capacity)]
         #[limit(admitted: high bound, throttle: low bound)]
-        default k: Number<1> = "2",
-        /// The window over which requests are counted.
+        optional k: Number<1>,
+        /// The window over which requests are counted; 2m when absent.
         #[limit(throttle: high detail)]
-        default window: PositiveDuration = "2m",
+        optional window: PositiveDuration,
         /// The kinds of failure that do not count as accepted; `rejected` and `unavailable` when absent.
         optional failure_on: List<OutcomeSet, 1>,
         /// What shares the counts.
         default scope: Scope = "service",
     }
+}
+
+pub(crate) struct ThrottlePreset(Extended<ClientThrottleConfig>);
+
+words! {
+    /// The library whose breaker is imitated.
+    "a preset": ThrottlePreset {
+        /// go-zero 1.11. It lets a call through each second, and refuses less while calls succeed.
+        "go_zero" => Self(go_zero()),
+        /// Kratos 2.9. It refuses nothing below 100 calls in its window, and takes a rejection for a success.
+        "kratos" => Self(kratos()),
+    }
+}
+
+/// Its gRPC client also counts `RESOURCE_EXHAUSTED` as a failure (`zrpc/internal/codes/accept.go`).
+pub(super) fn go_zero() -> Extended<ClientThrottleConfig> {
+    throttle(
+        Library::GoZero,
+        1.5,
+        10,
+        SERVER_FAILURES.with(Outcome::Rejected),
+    )
+}
+
+/// It counts the statuses 500, 503 and 504, and its servers shed load with 429.
+pub(super) fn kratos() -> Extended<ClientThrottleConfig> {
+    throttle(Library::Kratos, 1.0 / 0.6, 3, SERVER_FAILURES)
+}
+
+const SERVER_FAILURES: OutcomeSet = OutcomeSet::NONE
+    .with(Outcome::Timeout)
+    .with(Outcome::Unavailable)
+    .with(Outcome::Error);
+
+fn throttle(
+    library: Library,
+    k: f64,
+    seconds: u64,
+    on: OutcomeSet,
+) -> Extended<ClientThrottleConfig> {
+    let mut throttle = library.with(ClientThrottleConfig {
+        k,
+        window: Duration::from_secs(seconds),
+        scope: Scope::Service,
+    });
+    throttle.options.throttle_on = Some(on);
+    throttle
 }
 
 /// The configuration of a policy's concurrency limit.
@@ -194,12 +246,19 @@ pub(crate) fn resolve_admission_concurrency(
 }
 
 /// The configuration of a policy's client throttle.
-pub(super) fn resolve_throttle(shape: &ClientThrottleShape) -> ClientThrottleConfig {
-    ClientThrottleConfig {
-        k: shape.k.0,
-        window: shape.window.0,
-        scope: *shape.scope,
-    }
+pub(super) fn resolve_throttle(shape: &ClientThrottleShape) -> Extended<ClientThrottleConfig> {
+    let mut throttle = shape
+        .preset
+        .as_ref()
+        .map_or_else(Extended::default, |preset| preset.0);
+    throttle.k = shape.k.as_ref().map_or(throttle.k, |k| k.0);
+    throttle.window = shape
+        .window
+        .as_ref()
+        .map_or(throttle.window, |window| window.0);
+    throttle.scope = *shape.scope;
+    throttle.options.throttle_on = shape.failure_on.plain().or(throttle.options.throttle_on);
+    throttle
 }
 
 fn resolve_aimd(shape: &AimdShape, cx: &mut Reader<'_>) -> ConcurrencyAlgorithm {

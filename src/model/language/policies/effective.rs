@@ -62,9 +62,11 @@ fn filled(layer: Json, resolved: &Extended<LayerConfig>) -> Json {
             "max_concurrent": bulkhead.max_concurrent,
             "queue": (bulkhead.queue < u32::MAX).then_some(bulkhead.queue),
         }),
-        LayerConfig::RateLimit(_)
-        | LayerConfig::ConcurrencyLimit(_)
-        | LayerConfig::ClientThrottle(_) => {
+        LayerConfig::ClientThrottle(throttle) => {
+            add_defaults(&mut layer, &SCHEMA.0);
+            json!({"k": throttle.k, "window": throttle.window.to_string()})
+        }
+        LayerConfig::RateLimit(_) | LayerConfig::ConcurrencyLimit(_) => {
             add_defaults(&mut layer, &SCHEMA.0);
             return layer;
         }

@@ -120,6 +120,10 @@ words! {
         "apache_httpclient" => Self(ExtendedPolicy::apache_httpclient()),
         /// A reference of Apache Dubbo, with its defaults.
         "dubbo" => Self::dubbo(),
+        /// The breaker that go-zero's clients have by default.
+        "go_zero" => Self(ExtendedPolicy { layers: vec![concurrency::go_zero().map(LayerConfig::ClientThrottle)] }),
+        /// The circuit breaker middleware of Kratos.
+        "kratos" => Self(ExtendedPolicy { layers: vec![concurrency::kratos().map(LayerConfig::ClientThrottle)] }),
     }
 }
 
@@ -344,8 +348,9 @@ fn resolve_layer(
             LayerConfig::ConcurrencyLimit(resolve_concurrency(&limit, cx)?)
         }
         Layer::ClientThrottle(throttle) => {
-            options.throttle_on = throttle.failure_on.plain();
-            LayerConfig::ClientThrottle(resolve_throttle(&throttle))
+            let throttle = resolve_throttle(&throttle);
+            options = throttle.options;
+            LayerConfig::ClientThrottle(throttle.config)
         }
         Layer::Timeout(time) | Layer::Deadline(time) => LayerConfig::Timeout(match time.value.0 {
             Distribution::Constant(duration) => Span::Constant(duration),

@@ -12,6 +12,8 @@ const MERGE_WINDOW: Duration = Duration::from_secs(1);
 /// The first and the longest pause of gRPC's connection backoff (`doc/connection-backoff.md`).
 const INITIAL_BACKOFF: Duration = Duration::from_secs(1);
 const MAX_BACKOFF: Duration = Duration::from_secs(120);
+/// gRPC-Go and gRPC-Java raise a shorter time between pings to this.
+const MIN_KEEPALIVE: Duration = Duration::from_secs(10);
 /// gRPC-Go's `MinResolutionInterval`.
 const RESOLUTION_INTERVAL: Duration = Duration::from_secs(30);
 /// Dubbo's `LEAST_RECONNECT_DURATION`.
@@ -54,7 +56,7 @@ record! {
 record! {
     /// Pings that find an unresponsive instance.
     KeepaliveShape {
-        /// A ping is sent when nothing has been read for this time.
+        /// A ping is sent when nothing has been read for this time. As in gRPC, a time below 10s counts as 10s.
         #[role(Threshold)]
         #[limit(unnoticed: high delay)]
         required time: PositiveDuration,
@@ -119,7 +121,7 @@ fn resolve_channel(
         initial_backoff: initial.min(max_backoff),
         max_backoff,
         keepalive: settings.keepalive.as_ref().map(|it| Keepalive {
-            time: it.time.0,
+            time: it.time.0.max(MIN_KEEPALIVE),
             timeout: it.timeout.0,
         }),
         resolution_interval: Some(RESOLUTION_INTERVAL),

@@ -128,9 +128,12 @@ fn of_grpc(model: &Model, id: ServiceId, message: String, stays_if_back: bool) -
     let mut conflict = Conflict::new(&RULE, path(model, id, "balancer"), message, vec![fix]);
     if stays_if_back {
         conflict.help = format!(
-            "give gRPC's clients a keepalive, and its servers a `MAX_CONNECTION_AGE` of {ADVISED_LIFETIME}; to model both, {}",
+            "give gRPC's clients a keepalive that its servers permit, and those a `MAX_CONNECTION_AGE` of {ADVISED_LIFETIME}; to model both, {}",
             conflict.help
         );
+    } else {
+        conflict.help +=
+            ", and permit such pings at the servers, which by default close the connection";
     }
     conflict
 }

@@ -49,6 +49,8 @@ pub(crate) fn preset_layers(element: &Node) -> Option<&'static [&'static str]> {
         ("preset", "apache_httpclient") => {
             &["retry: {attempts: 2, backoff: 1s, retry_on: [rejected_by_callee]}"]
         }
+        ("preset", "go_zero") => &["client_throttle: {preset: go_zero}"],
+        ("preset", "kratos") => &["client_throttle: {preset: kratos}"],
         ("preset", "dubbo") => &[
             "retry: {attempts: 3, another: true, retry_on: [timeout, rejected, unavailable]}",
             "timeout: 1s",
