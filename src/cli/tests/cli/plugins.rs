@@ -242,10 +242,42 @@ fn a_sweep_resumes_only_with_the_same_version() {
     }
 }
 
+/// Runs `models/checkout.yaml` with a built-in layer at this position of the policy `charge`, and then with an example plugin.
+fn assert_same_counts(name: &str, position: usize, built_in: &str, settings: &str) {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
+    let run = |layer: &str| {
+        let (set, plugin) = (
+            format!("--set=policies.charge.{position}={layer}"),
+            format!("--plugin={name}=plugins/{name}/run"),
+        );
+        let mut run = command(
+            &root,
+            &[
+                "run",
+                "models/checkout.yaml",
+                "--format=json",
+                &set,
+                &plugin,
+            ],
+        );
+        run.envs(std::env::vars_os());
+        serde_json::from_str::<Value>(&finish(run, 0).0).unwrap()
+    };
+    let built_in = run(built_in);
+    let real = run(&format!(
+        "{{custom: {{implementation: {name}, with: {{{settings}}}}}}}"
+    ));
+    assert!(built_in["calls"]["order->payment.charge"]["failed"]["rejected"].as_u64() > Some(1000));
+    assert_eq!(real["workloads"], built_in["workloads"], "{settings}");
+    for key in ["attempts", "failed"] {
+        let count = |result: &Value| result["calls"]["order->payment.charge"][key].clone();
+        assert_eq!(count(&real), count(&built_in), "{settings}");
+    }
+}
+
 #[test]
 #[ignore = "needs Java, Maven and Go"]
 fn the_example_plugins_give_the_counts_of_their_presets() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     for (name, preset, settings) in [
         (
             "resilience4j",
@@ -258,37 +290,27 @@ fn the_example_plugins_give_the_counts_of_their_presets() {
             "Timeout: 5s, MaxRequests: 5",
         ),
     ] {
-        let run = |layer: String| {
-            let (set, plugin) = (
-                format!("--set=policies.charge.1={layer}"),
-                format!("--plugin={name}=plugins/{name}/run"),
-            );
-            let mut run = command(
-                &root,
-                &[
-                    "run",
-                    "models/checkout.yaml",
-                    "--format=json",
-                    &set,
-                    &plugin,
-                ],
-            );
-            run.envs(std::env::vars_os());
-            serde_json::from_str::<Value>(&finish(run, 0).0).unwrap()
-        };
-        let built_in = run(format!("{{circuit_breaker: {{preset: {name}, {preset}}}}}"));
-        let real = run(format!(
-            "{{custom: {{implementation: {name}, with: {{{settings}}}}}}}"
-        ));
-        assert!(
-            built_in["calls"]["order->payment.charge"]["failed"]["rejected"].as_u64() > Some(1000)
-        );
-        assert_eq!(real["workloads"], built_in["workloads"], "{name}");
-        for key in ["attempts", "failed"] {
-            let count = |result: &Value| result["calls"]["order->payment.charge"][key].clone();
-            assert_eq!(count(&real), count(&built_in), "{name}");
-        }
+        let built_in = format!("{{circuit_breaker: {{preset: {name}, {preset}}}}}");
+        assert_same_counts(name, 1, &built_in, settings);
     }
+}
+
+#[test]
+#[ignore = "needs Node.js"]
+fn the_cockatiel_plugin_gives_the_counts_of_its_presets() {
+    assert_same_counts(
+        "cockatiel",
+        1,
+        "{circuit_breaker: {preset: cockatiel}}",
+        "circuitBreaker: {halfOpenAfter: 10s, breaker: {ConsecutiveBreaker: 5}}",
+    );
+    // Without jitter, because a plugin draws a seed for every request, and the preset only for a retry.
+    assert_same_counts(
+        "cockatiel",
+        0,
+        "{retry: {preset: cockatiel, jitter: none}}",
+        "retry: {maxAttempts: 3, backoff: {ExponentialBackoff: {generator: noJitterGenerator}}}",
+    );
 }
 
 /// Some calls time out, too, but these are not the reason for the rejections that follow them.
