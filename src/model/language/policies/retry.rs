@@ -102,7 +102,7 @@ words! {
         "aws_standard" => RetryConfig::aws_standard().into(),
         /// The standard mode of the AWS SDK for JavaScript.
         "aws_javascript" => RetryConfig::aws_javascript().into(),
-        /// The standard mode of the AWS SDK for Java 2.
+        /// The standard mode of the AWS SDK for Java 2.40.
         "aws_java" => RetryConfig::aws_java(),
         /// The legacy mode of botocore, which is boto3's default.
         "aws_legacy" => RetryConfig::aws_legacy().into(),

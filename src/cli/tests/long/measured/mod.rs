@@ -1,5 +1,6 @@
 //! The program's answers against what real servers and applications did.
 
+mod clients;
 mod prediction;
 mod proxies;
 mod spring;
