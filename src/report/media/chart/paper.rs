@@ -141,7 +141,7 @@ impl Figure {
                     g transform=[(number > 0).then(|| format!("translate({} {})", WIDTH * (number % columns) as f64, pitch * (number / columns) as f64))] {
                         @if has_titles { (text((left, top - TEXT_SIZE), "start", &fit(&plot.title, TEXT_SIZE, WIDTH - left))) }
                         (layout.axes(height))
-                        @for (index, curve) in plot.curves.iter().enumerate() { (layout.curve(index, curve)) }
+                        @for (index, curve) in plot.curves.iter().enumerate() { (layout.curve(look(index, curve), curve)) }
                     }
                 }
                 (legend)
@@ -173,7 +173,7 @@ impl Figure {
                 let ((x, y), name) = place(&curve.name, SAMPLE_LENGTH + 2.0);
                 let line = vec![(x, y), (x + SAMPLE_LENGTH, y)];
                 let lines = Vec::from_iter((curve.kind != CurveKind::Dots).then_some(line));
-                let sample = series(index, &lines, &[], &[(x + SAMPLE_LENGTH / 2.0, y)]);
+                let sample = series(look(index, curve), &lines, &[], &[(x + SAMPLE_LENGTH / 2.0, y)]);
                 entries.push(html! { (sample) (name) });
             }
         }
@@ -313,6 +313,11 @@ impl Layout<'_> {
         }
         series(index, &lines, &bars, &means(&marked))
     }
+}
+
+/// The number of a curve's colour and marker: that of its pattern, or else its position.
+fn look(index: usize, curve: &Curve) -> usize {
+    curve.pattern.map_or(index, |pattern| pattern.0)
 }
 
 /// The lines, error bars and markers of a series, as one group.
