@@ -176,7 +176,7 @@ fn a_program_that_is_no_plugin_is_refused() {
     for (program, says) in [
         ("./missing", "127"),
         ("echo hello", "stormglass-plugin 1 VERSION"),
-        ("echo stormglass-plugin 2 new", "version 1"),
+        ("echo stormglass-plugin 3 new", "version 1 or 2"),
     ] {
         let (_, errors) = stormglass(
             dir.path(),

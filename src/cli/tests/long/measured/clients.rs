@@ -5,7 +5,7 @@ use rayon::prelude::*;
 use serde_json::Value;
 use std::collections::BTreeMap;
 
-const MEASURED: &str = include_str!("../../../../cluster/tests/data/clients.json");
+const MEASURED: &str = include_str!("clients.json");
 
 /// docs/accuracy.md says why.
 const KNOWN_MISSES: [&str; 5] = [
